@@ -7,6 +7,7 @@ import {
   type SyncSetSummary,
   summarizeSyncSet,
 } from '../../shared/replication/sync-set-summary.ts'
+import { knock } from '../../shared/resp/knock.ts'
 import type { Login } from '../tools/connect/address.ts'
 import { type Fields, parseInfo } from '../tools/connect/fields.ts'
 import { host, masterName, type Node } from './layout.ts'
@@ -32,6 +33,7 @@ export class Probe<N extends Probed = Node> {
   private readonly logins: () => readonly Login[]
   private loggingIn: Promise<boolean> | undefined
   private triedAtMs = 0
+  private hasKnocked = false
 
   /** @param logins is asked each time, because passwords may change while the node runs */
   constructor(node: N, logins: () => readonly Login[], tls: ConnectionOptions | null = null) {
@@ -58,12 +60,15 @@ export class Probe<N extends Probed = Node> {
     this.redis.on('error', () => {})
     this.redis.on('close', () => {
       this.isLockedOut = false
+      this.hasKnocked = false
     })
   }
 
   private async call(command: string, ...args: string[]): Promise<unknown> {
+    const knocks = !this.hasKnocked && this.redis.status === 'ready'
+    if (knocks) this.hasKnocked = true
     try {
-      return await this.redis.call(command, ...args)
+      return await this.redis.call(knocks ? knock(command) : command, ...args)
     } catch (error) {
       if (!isDenial(error)) throw error
       this.loggingIn ??= this.logIn().finally(() => {

@@ -43,7 +43,7 @@ export function createSentinel(
   const { clock, timers, random, log, network } = ports
   const sentinel = new Sentinel({ state, store, clock, random, log, world: worldOf(state, ports) })
   const engine = new SentinelEngine(sentinel, new CommandTable(sentinelCommands))
-  const sessions = new Sessions(engine, network.descriptors)
+  const sessions = new Sessions(engine, network.descriptors, timers)
   const shell = new Shell(engine, ports, loglevel)
   sentinel.deliver = shell.deliver
   return {

@@ -1,7 +1,9 @@
 /** Turns accepted connections into clients of the engine, and closes idle ones. */
 import { clientState } from '../../shared/client/client.ts'
 import { AcceptPolicy } from '../../shared/net/accept-policy.ts'
-import type { Accepted, DescriptorLimit } from '../../shared/ports/network.ts'
+import type { Session } from '../../shared/net/reserve.ts'
+import type { Accepted, ConnectionEvents, DescriptorLimit } from '../../shared/ports/network.ts'
+import type { Timers } from '../../shared/ports/timers.ts'
 import type { SentinelEngine } from '../engine/engine.ts'
 import type { Sentinel } from '../engine/sentinel.ts'
 
@@ -17,10 +19,11 @@ export class Sessions {
   private readonly sentinel: Sentinel
   private readonly engine: SentinelEngine
 
-  constructor(engine: SentinelEngine, descriptors: DescriptorLimit) {
+  constructor(engine: SentinelEngine, descriptors: DescriptorLimit, timers: Timers) {
     const { store, clients, stats } = engine.sentinel
     const { users } = engine.ctx.host
-    this.policy = new AcceptPolicy({ store, clients, users, stats, descriptors, denied: DENIED })
+    const parts = { store, clients, users, stats, descriptors, timers }
+    this.policy = new AcceptPolicy({ ...parts, denied: DENIED, awaitsReplica: () => false })
     this.sentinel = engine.sentinel
     this.engine = engine
   }
@@ -41,12 +44,17 @@ export class Sessions {
 
   /** `unixPath` is the path of the connection's unix socket, or null for TCP. */
   accept(connection: Accepted, unixPath: string | null): void {
+    const begin = (): Session => this.begin(connection, unixPath)
+    if (this.policy.admit(connection, begin)) connection.open(begin().events)
+  }
+
+  private begin(connection: Accepted, unixPath: string | null): Session {
     const { sentinel, engine, policy } = this
-    if (!policy.admit(connection)) return
     const client = policy.addClient(connection, unixPath, sentinel.clock.wallMs())
-    connection.open({
+    const events: ConnectionEvents = {
       data: (chunk, n) => engine.receive(client, chunk, n),
       closed: () => engine.disconnected(client),
-    })
+    }
+    return { client, events }
   }
 }

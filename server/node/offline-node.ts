@@ -41,7 +41,7 @@ export function offlinePorts({ clock, random, lua, loadRe2, search, processInfo 
     },
     files: noFiles(),
     network: {
-      descriptors: { scarce: () => false, exhausted: () => false },
+      descriptors: { forPeers: 0, scarce: () => false, exhausted: () => false },
       dial: () => new NullTransport(),
       listeners: () => ({
         isClosed: true,

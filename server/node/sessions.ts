@@ -1,9 +1,11 @@
 /** Turns accepted connections into clients, and passes their bytes to the engine. */
 import type { Client } from '../../shared/client/client.ts'
 import { AcceptPolicy } from '../../shared/net/accept-policy.ts'
-import type { Accepted, DescriptorLimit } from '../../shared/ports/network.ts'
+import type { Session } from '../../shared/net/reserve.ts'
+import type { Accepted, ConnectionEvents, DescriptorLimit } from '../../shared/ports/network.ts'
 import { RequestParser } from '../../shared/resp/request-parser.ts'
 import type { Engine } from '../engine/engine.ts'
+import { AbsentReplicas } from '../replication/absent-replicas.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Turns } from '../scheduler/turns.ts'
 
@@ -36,6 +38,7 @@ export class Sessions {
   private readonly engine: Engine
   private readonly turns: Turns
   private readonly replication: Replication
+  private readonly absent: AbsentReplicas
   /** The connections that were accepted while the server starts; null after `welcome`. */
   private early: Early[] | null
   /** For `expect`. */
@@ -43,7 +46,13 @@ export class Sessions {
 
   constructor(engine: Engine, turns: Turns, replication: Replication, descriptors: DescriptorLimit) {
     const { store, clients, host, stats } = engine.server
-    this.policy = new AcceptPolicy({ store, clients, users: host.users, stats, descriptors, denied: DENIED })
+    const parts = { store, clients, users: host.users, stats, descriptors, timers: turns.timers }
+    this.absent = new AbsentReplicas(replication.primary.peers, () => turns.nowMs())
+    this.policy = new AcceptPolicy({
+      ...parts,
+      denied: DENIED,
+      awaitsReplica: at => this.absent.hasOneAt(at),
+    })
     this.engine = engine
     this.turns = turns
     this.replication = replication
@@ -56,14 +65,15 @@ export class Sessions {
     this.early = null
     for (const { connection, unixPath, release } of early ?? []) {
       release()
-      if (!connection.isClosed) this.open(connection, unixPath)
+      if (!connection.isClosed) connection.open(this.begin(connection, unixPath).events)
     }
   }
 
   /** Takes a new connection; `unixPath` is the path of its unix socket, or null for TCP. */
   accept(connection: Accepted, unixPath: string | null): void {
-    if (!this.policy.admit(connection)) return
-    if (this.early === null) return this.open(connection, unixPath)
+    const begin = (): Session => this.begin(connection, unixPath)
+    if (!this.policy.admit(connection, this.early === null ? begin : null)) return
+    if (this.early === null) return connection.open(begin().events)
     const release = this.policy.limit.reserve()
     connection.onClose(release)
     this.early.push({ connection, unixPath, release })
@@ -101,11 +111,11 @@ export class Sessions {
     for (const client of server.clients.byId.values()) server.close(client, true)
   }
 
-  private open(connection: Accepted, unixPath: string | null): void {
+  private begin(connection: Accepted, unixPath: string | null): Session {
     const { engine, turns } = this
     const client = this.policy.addClient(connection, unixPath, turns.clock.wallMs())
     connection.barrier = engine.server.confirmation.barrier(client)
-    connection.open({
+    const events: ConnectionEvents = {
       data: (chunk, n) => turns.receive(client, chunk, n),
       stalled: () => {
         turns.begin()
@@ -113,10 +123,12 @@ export class Sessions {
       },
       closed: () => {
         this.replication.disconnected(client)
+        this.absent.closed(client)
         this.onClosed(client)
         engine.disconnected(client)
         turns.recheck()
       },
-    })
+    }
+    return { client, events }
   }
 }

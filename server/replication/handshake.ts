@@ -11,6 +11,7 @@ import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import { type Lineage, lineageOf } from '../../shared/replication/lineage.ts'
+import { knock } from '../../shared/resp/knock.ts'
 import { authRequest, encodeRequest } from '../../shared/resp/request.ts'
 
 /**
@@ -84,7 +85,7 @@ export class Handshake {
    * pending.
    */
   start(): Uint8Array {
-    const ping = encodeRequest(['PING'])
+    const ping = encodeRequest([knock('PING')])
     if (!this.options.failover) return ping
     const words = this.introduction()
     this.expected.push(...words.map(([step]) => step))
@@ -161,7 +162,7 @@ export class Handshake {
     if (options.password !== '') words.push(['auth', authRequest(options.user, options.password)])
     words.push(['listening-port', ['REPLCONF', 'listening-port', String(options.port)]])
     if (options.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', options.announceIp]])
-    const capabilities = ['eof', 'psync2', 'holdfast', 'quorum', 'chunks']
+    const capabilities = ['eof', 'psync2', 'holdfast', 'quorum', 'chunks', 'knock']
     if (options.metadataDigest !== null) capabilities.push(`metadata-${options.metadataDigest}`)
     words.push(['capa', ['REPLCONF', ...capabilities.flatMap(each => ['capa', each])]])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])

@@ -47,6 +47,8 @@ export class ReplicaPeer implements LogReader {
   majorVersion: number
   /** It has announced `capa chunks` (`chunk-refusal.ts`). */
   knowsChunks: boolean
+  /** It has announced `capa knock` (`absent-replicas.ts`). */
+  knocks: boolean
   /** Null unless it has announced one (`metadata-repair.ts`). */
   metadataDigest: string | null
   /** Null unless it has announced `capa quorum`: whether its user may speak as a member (`rights.ts`). */
@@ -105,6 +107,7 @@ export class ReplicaPeer implements LogReader {
     this.isRedis8 = false
     this.majorVersion = 0
     this.knowsChunks = false
+    this.knocks = false
     this.metadataDigest = null
     this.mayBeMember = null
     this.isReader = false

@@ -8,7 +8,9 @@ import type { Client } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 import type { ConfigStore } from '../config/store.ts'
 import type { Accepted, DescriptorLimit } from '../ports/network.ts'
+import type { Timers } from '../ports/timers.ts'
 import { ClientLimit } from './client-limit.ts'
+import { Reserve, type Session } from './reserve.ts'
 
 const FULL = Buffer.from('-ERR max number of clients reached\r\n')
 
@@ -20,33 +22,52 @@ interface Parts {
   readonly descriptors: DescriptorLimit
   /** The error for a connection that protected mode keeps out. */
   readonly denied: Uint8Array
+  readonly timers: Timers
+  /** See `ReserveParts`. */
+  awaitsReplica(host: string | undefined): boolean
 }
 
 export class AcceptPolicy {
   readonly limit: ClientLimit
   private readonly parts: Parts
+  private readonly reserve: Reserve
 
   constructor(parts: Parts) {
-    const { store, clients, descriptors, stats } = parts
+    const { store, clients, descriptors, stats, users, timers, awaitsReplica } = parts
     this.parts = parts
     this.limit = new ClientLimit(store, clients, descriptors, () => stats.rejectedConnections++)
+    const turnAway = (connection: Accepted): void => this.refuse(connection, FULL)
+    this.reserve = new Reserve({ users, timers, awaitsReplica, turnAway, limit: this.limit })
   }
 
-  /** The error for a connection that is not allowed, or null. See `Accepted` for the arguments. */
+  /** The error for a connection that gets no ordinary place, or null. See `Accepted` for the arguments. */
   refusal(fd: number, remoteHost: string | undefined): Uint8Array | null {
-    const { store, users, denied } = this.parts
     if (this.limit.reached(fd)) return FULL
-    if (!store.bool('protected-mode') || !users.default.noPassword) return null
-    return remoteHost === undefined || remoteHost === '127.0.0.1' || remoteHost === '::1' ? null : denied
+    return this.protects(remoteHost) ? this.parts.denied : null
   }
 
-  /** Whether the connection is allowed; otherwise it gets its error and is closed. */
-  admit(connection: Accepted): boolean {
-    const refusal = this.refusal(connection.fd, connection.remoteHost)
+  private protects(remoteHost: string | undefined): boolean {
+    const { store, users } = this.parts
+    if (!store.bool('protected-mode') || !users.default.noPassword) return false
+    return remoteHost !== undefined && remoteHost !== '127.0.0.1' && remoteHost !== '::1'
+  }
+
+  /**
+   * Whether the connection gets an ordinary place. Otherwise it gets its error and is closed, or else a
+   * place of the reserve, for which `begin` makes it a client. Without `begin` there is no reserve.
+   */
+  admit(connection: Accepted, begin: (() => Session) | null): boolean {
+    const { fd, remoteHost } = connection
+    const refusal = this.refusal(fd, remoteHost)
     if (refusal === null) return true
-    this.parts.stats.rejectedConnections++
-    connection.refuse(refusal)
+    if (begin === null || this.protects(remoteHost)) this.refuse(connection, refusal)
+    else this.reserve.screen(connection, begin)
     return false
+  }
+
+  private refuse(connection: Accepted, error: Uint8Array): void {
+    this.parts.stats.rejectedConnections++
+    connection.refuse(error)
   }
 
   /** `unixPath` is the path of its unix socket, or null for TCP; `now` is wall-clock ms. */

@@ -5,19 +5,25 @@
 import type { Clients } from '../client/clients.ts'
 import type { ConfigStore } from '../config/store.ts'
 import type { DescriptorLimit } from '../ports/network.ts'
+import { Lobby } from './lobby.ts'
 
 export class ClientLimit {
-  readonly descriptors: DescriptorLimit
+  /** For the connections that have no place. */
+  readonly lobby: Lobby
   /** Counts a connection that the limit has turned away. */
   readonly onRejected: () => void
   /** The number of further connections that count: those that `primary-port` relays. */
   others: () => number
+  /** The number of clients that do not count: they have places of the lobby or the reserve. */
+  beyond = 0
+  private readonly descriptors: DescriptorLimit
   private readonly store: ConfigStore
   private readonly clients: Clients
   private readonly reserved: Set<() => void>
 
   constructor(store: ConfigStore, clients: Clients, descriptors: DescriptorLimit, onRejected: () => void) {
     this.descriptors = descriptors
+    this.lobby = new Lobby(descriptors)
     this.onRejected = onRejected
     this.others = () => 0
     this.store = store
@@ -27,8 +33,9 @@ export class ClientLimit {
 
   /** Whether there is no place for the connection that was just accepted with this descriptor. */
   reached(fd: number): boolean {
-    const taken = this.clients.byId.size + this.reserved.size + this.others()
-    return taken >= this.store.number('maxclients') || this.descriptors.scarce(fd)
+    const { descriptors } = this
+    const taken = this.clients.byId.size - this.beyond + this.reserved.size + this.others()
+    return taken >= this.store.number('maxclients') || descriptors.scarce(fd + descriptors.forPeers)
   }
 
   /** Takes a place until the returned function is first called. */

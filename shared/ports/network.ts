@@ -56,6 +56,8 @@ export interface Destination {
 
 /** The limit on open files, as far as it concerns sockets. */
 export interface DescriptorLimit {
+  /** How many of those that are not `scarce` are kept for the connections beyond `maxclients`. */
+  readonly forPeers: number
   /** Whether a socket with this descriptor would take one of those that are kept for files. */
   scarce(fd: number): boolean
   /** Whether the next socket would be `scarce`. */

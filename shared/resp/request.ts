@@ -20,6 +20,6 @@ export function encodeRequest(words: Words): Uint8Array {
 }
 
 /** `user` is '' for the default user. */
-export function authRequest(user: string, password: string): string[] {
+export function authRequest(user: string, password: string): [string, ...string[]] {
   return user === '' ? ['AUTH', password] : ['AUTH', user, password]
 }

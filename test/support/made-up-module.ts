@@ -44,8 +44,8 @@ export async function scriptedPrimary(rdb: Buffer) {
   const primary = { rdb, port: 0, stream: (...lines: string[]) => link.write(encodeLines(...lines)) }
   primary.port = await serve(socket => {
     socket.on('data', chunk => {
-      for (const [name] of chunk.toString('latin1').matchAll(/PING|INFO|REPLCONF(?!\s+\$3\s+ACK)|PSYNC/g)) {
-        if (name !== 'PSYNC') socket.write(name === 'PING' ? '+PONG\r\n' : '+OK\r\n')
+      for (const [name] of chunk.toString('latin1').matchAll(/pING|INFO|REPLCONF(?!\s+\$3\s+ACK)|PSYNC/g)) {
+        if (name !== 'PSYNC') socket.write(name === 'pING' ? '+PONG\r\n' : '+OK\r\n')
         else {
           link = socket
           socket.write(`+FULLRESYNC ${'a'.repeat(40)} 0\r\n$${primary.rdb.length}\r\n`)

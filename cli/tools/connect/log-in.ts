@@ -2,6 +2,7 @@
  * Authenticates a new connection. Servers and sentinels have passwords of their own, but often the same: a
  * process that demands one, and for which none was given, is offered the other kind's.
  */
+import { knock } from '../../../shared/resp/knock.ts'
 import { Refused, sentence } from '../failure.ts'
 import type { Address, Login } from './address.ts'
 import { parseInfo } from './fields.ts'
@@ -65,8 +66,8 @@ async function authenticate(peer: Peer, { user, password }: Login): Promise<stri
 }
 
 /** Like `errorOf`, for a request that may be the first: a server that turns us away says so at once. */
-async function greet(peer: Peer, ...words: string[]): Promise<string | null> {
-  const error = await peer.errorOf(...words)
+async function greet(peer: Peer, name: string, ...args: string[]): Promise<string | null> {
+  const error = await peer.errorOf(knock(name), ...args)
   if (error === null || !/^(DENIED|ERR max number of clients)/.test(error)) return error
   throw new Refused(sentence(`${peer.where} refuses the connection: ${error.split('. ')[0]}`))
 }

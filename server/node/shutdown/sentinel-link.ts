@@ -3,6 +3,7 @@ import type { Dial } from '../../../shared/ports/dial.ts'
 import type { Network } from '../../../shared/ports/network.ts'
 import type { Timers } from '../../../shared/ports/timers.ts'
 import { type ClientLimits, RespClient } from '../../../shared/resp/client.ts'
+import { knock } from '../../../shared/resp/knock.ts'
 import { isError, type Reply } from '../../../shared/resp/reply.ts'
 import { authRequest } from '../../../shared/resp/request.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
@@ -53,8 +54,8 @@ export class SentinelLink {
    * Sends one request; an error reply is a valid result.
    * @throws SentinelError when there is no reply in time
    */
-  *ask(...words: string[]): Task<Answer> {
-    this.client.ask(words, reply => this.resume(reply))
+  *ask(name: string, ...args: string[]): Task<Answer> {
+    this.client.ask([knock(name), ...args], reply => this.resume(reply))
     const reply = yield* this.wait()
     return isError(reply) ? new SentinelError(reply.error) : reply
   }

@@ -6,6 +6,7 @@ import type { ConnectionOptions } from 'node:tls'
 import { fromUtf8, utf8 } from '../../config/split-args.ts'
 import type { Dial } from '../../ports/dial.ts'
 import { type ClientLimits, RespClient } from '../../resp/client.ts'
+import { knock } from '../../resp/knock.ts'
 import { isError, type Reply } from '../../resp/reply.ts'
 import { authRequest } from '../../resp/request.ts'
 import { Dialled } from './dialled.ts'
@@ -28,6 +29,7 @@ export class Conversation {
   /** How to end each wait that is under way. */
   private readonly waits = new Set<(error: Error) => void>()
   private failure: Error | null = null
+  private hasKnocked = false
 
   private constructor({ host, port }: Peer, answerWithinMs: number, secure: ConnectionOptions | null) {
     const dial: Dial = {
@@ -66,6 +68,8 @@ export class Conversation {
 
   /** Sends one request; an error reply is a valid result. Rejects when the peer does not reply in time. */
   ask(...words: string[]): Promise<Answer> {
+    if (!this.hasKnocked) words[0] = knock(words[0]!)
+    this.hasKnocked = true
     return this.wait(resolve => this.client.ask(words.map(fromUtf8), reply => resolve(decode(reply))))
   }
 

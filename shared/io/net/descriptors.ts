@@ -4,7 +4,7 @@
  *
  * Redis reserves 32 for itself. Node needs about twenty before the first client, and more if the
  * configuration requires files and sockets; so the reserve is computed from those in use and those planned,
- * and is at least 32.
+ * and is at least 32. Some more are kept for servers, sentinels and tools (shared/net/reserve.ts).
  *
  * Node raises the soft limit to the hard one when it starts; Redis does this itself and logs it.
  */
@@ -17,12 +17,15 @@ const KEPT_MIN = 32
 const SPARE = 6
 /** Reserved for probes and scrapes of the control plane; not available to clients. */
 const PROBES = 2
+/** The most that are kept for peers; with a low limit, a quarter of what Redis would give to clients. */
+const PEERS_MAX = 64
 /** Those of a thread's event loop. */
 export const THREAD_DESCRIPTORS = 6
 /** Below this limit, a thread's descriptors are too expensive. */
 const TIGHT = 1024
 
 export class Descriptors {
+  readonly forPeers: number
   /** The limit on open descriptors; Infinity when there is none. */
   private limit: number
   /** Number of descriptors that are not available to clients. */
@@ -38,7 +41,9 @@ export class Descriptors {
     this.limit = openFilesLimit()
     this.forProbes = controlled ? PROBES : 0
     const further = this.tight ? 0 : optional
-    this.kept = Math.max(KEPT_MIN, openNow() + planned + further + this.forProbes + SPARE)
+    const own = Math.max(KEPT_MIN, openNow() + planned + further + this.forProbes + SPARE)
+    this.forPeers = Math.max(0, Math.min(PEERS_MAX, Math.floor((this.limit - own) / 4)))
+    this.kept = own + this.forPeers
   }
 
   /** Whether there are so few that optional threads and io_uring should be avoided. */

@@ -28,49 +28,84 @@ interface Outcomes {
 /** How Node gives the result of OpenSSL's verification to those who create a TLSSocket themselves. */
 type Verified = { ssl: { verifyError(): Error | null } }
 
+/** Answering a hello takes a signature, a millisecond or more. A round of the event loop makes so many. */
+const HELLOS_PER_ROUND = 4
+
+/** The handshakes whose hello has arrived, the oldest first. */
+const greeted = new Set<() => void>()
+let isScheduled = false
+
+function answerHellos(): void {
+  for (const answer of [...greeted.values().take(HELLOS_PER_ROUND)]) {
+    greeted.delete(answer)
+    answer()
+  }
+  isScheduled = greeted.size > 0
+  if (isScheduled) setImmediate(answerHellos)
+}
+
+/** Returns a function that makes the handshake fail, if it has not ended. */
 export function shakeHands(
   raw: Socket,
   secureContext: SecureContext,
   { authentication, seconds }: HandshakeTerms,
   outcomes: Outcomes,
-): void {
+): () => void {
   const addr = formatAddress(raw.remoteAddress, raw.remotePort)
   const laddr = formatAddress(raw.localAddress, raw.localPort)
-  const socket = new (process.getBuiltinModule('node:tls').TLSSocket)(raw, {
-    isServer: true,
-    secureContext,
-    requestCert: authentication !== 'no',
-    rejectUnauthorized: authentication === 'yes',
-  })
+  let outermost = raw
   let pending = true
   const settle = (): boolean => {
     if (!pending) return false
     pending = false
     clearTimeout(timer)
+    greeted.delete(answer)
     return true
   }
-  const fail = (reason: string): void => {
+  // The checks of a load balancer connect and leave without a word.
+  const fail = (reason: string, isUsual = raw.bytesRead === 0): void => {
     if (settle()) {
       outcomes.failed({
-        // The checks of a load balancer connect and leave without a word.
-        level: raw.bytesRead === 0 ? 'verbose' : 'warning',
+        level: isUsual ? 'verbose' : 'warning',
         text: `Error accepting a client connection: ${reason} (addr=${addr} laddr=${laddr})`,
       })
     }
-    socket.destroy()
+    outermost.destroy()
   }
   const timer = setTimeout(fail, seconds * 1000, `no TLS handshake within ${seconds} seconds`).unref()
   const closed = (): void => {
     if (pending) fail('closed during the TLS handshake')
   }
-  // Node reports errors in TLS records only by `_tlsError`, also after the handshake.
-  for (const event of ['error', '_tlsError']) socket.on(event, error => fail(failureOf(error)))
-  socket.once('end', closed).once('close', closed)
-  socket.once('secure', () => {
-    const refusal = refuseCertificate(socket, authentication)
-    if (refusal !== null) fail(refusal)
-    else if (settle()) outcomes.secured(socket.pause())
+  const answer = (): void => {
+    if (raw.destroyed) return
+    // It begins with the bytes that `raw` has read.
+    const socket = new (process.getBuiltinModule('node:tls').TLSSocket)(raw, {
+      isServer: true,
+      secureContext,
+      requestCert: authentication !== 'no',
+      rejectUnauthorized: authentication === 'yes',
+    })
+    outermost = socket
+    // Node reports errors in TLS records only by `_tlsError`, also after the handshake.
+    for (const event of ['error', '_tlsError']) socket.on(event, error => fail(failureOf(error)))
+    socket.once('end', closed).once('close', closed)
+    socket.once('secure', () => {
+      const refusal = refuseCertificate(socket, authentication)
+      if (refusal !== null) fail(refusal)
+      else if (settle()) outcomes.secured(socket.pause())
+    })
+  }
+  raw.on('error', error => fail(failureOf(error)))
+  raw.once('end', closed).once('close', closed)
+  raw.once('readable', () => {
+    if (!pending || raw.readableLength === 0) return closed()
+    greeted.add(answer)
+    if (!isScheduled) setImmediate(answerHellos)
+    isScheduled = true
   })
+  return () => {
+    if (pending) fail('max number of clients reached', true)
+  }
 }
 
 /** With `tls-auth-clients optional` no certificate is required, but one that is shown must be valid. */

@@ -1,7 +1,7 @@
 /**
  * Owns the connections to a TLS port until their handshake is complete. As in Redis, each takes a place of
- * `maxclients`. Departs from Redis: a handshake has a deadline, and a few clients beyond the limit get theirs
- * too, so that they can be told why they are refused.
+ * `maxclients`. Departs from Redis: a handshake has a deadline, and those beyond the limit take places of
+ * the lobby, so that peers get in and applications can be told why they are refused.
  */
 import type { Socket } from 'node:net'
 import type { ConfigStore } from '../../config/store.ts'
@@ -13,22 +13,18 @@ import type { Tls } from './tls.ts'
 
 /** The longest time from the connection to the end of its handshake, unless `timeout` is shorter. */
 const DEADLINE_S = 10
-/** The most handshakes at a time with clients for which there is no place. */
-const SURPLUS_MAX = 8
 
 export class Handshakes {
   private readonly store: ConfigStore
   private readonly log: Log
   private readonly tls: Tls
   private readonly limit: ClientLimit
-  private surplus: number
 
   constructor(store: ConfigStore, log: Log, tls: Tls, limit: ClientLimit) {
     this.store = store
     this.log = log
     this.tls = tls
     this.limit = limit
-    this.surplus = 0
   }
 
   /**
@@ -36,9 +32,9 @@ export class Handshakes {
    * certificate, whatever `tls-auth-clients` says.
    */
   begin(raw: Socket, done: (socket: Socket) => void, mustCertify = false): void {
-    const release = this.admit(raw)
+    const release = this.admit(raw, () => abort())
     if (release === null) return
-    shakeHands(raw, this.tls.current().server, this.terms(mustCertify), {
+    const abort = shakeHands(raw, this.tls.current().server, this.terms(mustCertify), {
       secured(socket) {
         release()
         done(socket)
@@ -59,15 +55,16 @@ export class Handshakes {
 
   /**
    * Takes a place for a handshake, and returns the function that frees it, which must be called once. If
-   * there is none, closes the connection and returns null.
+   * there is none, closes the connection and returns null. `abort` is called if a newcomer takes the place.
    */
-  admit(raw: Socket): (() => void) | null {
+  admit(raw: Socket, abort: () => void): (() => void) | null {
     const fd = descriptorOf(raw)
     if (!this.limit.reached(fd)) return this.limit.reserve()
-    if (this.surplus < SURPLUS_MAX && !this.limit.descriptors.scarce(fd)) {
-      this.surplus++
-      return () => this.surplus--
-    }
+    const release = this.limit.lobby.enter(fd, raw.remoteAddress, () => {
+      this.limit.onRejected()
+      abort()
+    })
+    if (release !== null) return release
     this.limit.onRejected()
     raw.destroy()
     return null

@@ -15,10 +15,10 @@ const handshake = (answer: string) => (socket: Socket) => {
   let said = ''
   socket.on('data', chunk => {
     said += chunk.toString('latin1')
-    if (/\bPING\b/.test(said)) socket.write('+PONG\r\n')
+    if (/\bPING\b/i.test(said)) socket.write('+PONG\r\n')
     if (/version/.test(said)) socket.write('+OK\r\n+OK\r\n-ERR Unrecognized\r\n')
     if (/PSYNC/.test(said)) socket.write(answer, 'latin1')
-    if (/PING|version|PSYNC/.test(said)) said = ''
+    if (/PING|version|PSYNC/i.test(said)) said = ''
   })
 }
 

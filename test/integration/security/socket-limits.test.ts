@@ -7,6 +7,7 @@ import { readdirSync, readlinkSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { LOBBY_PLACES } from '../../../shared/net/lobby.ts'
 import { asArguments, Certificates } from '../../support/certificates.ts'
 import { freePort } from '../../support/free-port.ts'
 import { ioThreads } from '../../support/programs.ts'
@@ -118,7 +119,7 @@ describe.for([
     expect(news).not.toContain('closed during the TLS handshake')
   })
 
-  test('handshakes take places of maxclients, and a few more clients are told so', async () => {
+  test('handshakes take places of maxclients, and then those of the lobby', async () => {
     await settles()
     const first = await plain(port)
     for (let n = 2; n < MAX_CLIENTS; n++) await plain(port)
@@ -127,9 +128,10 @@ describe.for([
       expect(show(await new RawClient(socket, 30_000).next())).toBe(FULL)
     }
     await settles(MAX_CLIENTS - 1)
-    for (let n = 0; n < 30; n++) await plain(port)
+    for (let n = 0; n < LOBBY_PLACES + 22; n++) await plain(port)
     await expect.poll(info).toContain('rejected_connections:24\\r')
-    await settles(MAX_CLIENTS - 1 + 8)
+    await settles(MAX_CLIENTS - 1 + LOBBY_PLACES)
+    expect(show(await new RawClient(secure(port), 30_000).send('aUTH', 'secret'))).toBe('+OK')
     expect(show(await new RawClient(secure(port, 'client', first), 30_000).send('AUTH', 'secret'))).toBe(
       '+OK',
     )

@@ -46,17 +46,23 @@ describe('with few descriptors', () => {
     const server = await startHoldfast({ openFiles: 80, args })
     await expect
       .poll(() => server.output)
-      .toContain('You requested maxclients of 10000 requiring at least 10032 max file descriptors.')
+      .toContain('You requested maxclients of 10000 requiring at least 10044 max file descriptors.')
     await expect
       .poll(() => server.output)
       .toContain(
-        'Current maximum open files is 80. maxclients has been reduced to 48 to compensate for low ulimit.',
+        'Current maximum open files is 80. maxclients has been reduced to 36 to compensate for low ulimit.',
       )
     const { clients, refusal } = await fill(server)
-    expect([clients.length, refusal]).toEqual([48, 'ERR max number of clients reached'])
+    expect([clients.length, refusal]).toEqual([36, 'ERR max number of clients reached'])
     const ask = async (...words: string[]) => String(plain(await clients[0]!.send(...words)))
     const info = async (name: string) => new RegExp(`^${name}:(.*)\r$`, 'm').exec(await ask('INFO'))?.[1]
     expect(await info('rejected_connections')).toBe('1')
+    // More strangers than there are descriptors, and then as many peers as the reserve holds.
+    for (let i = 0; i < 60; i++) clients.push(await server.connect())
+    for (let i = 0; i < 12; i++) {
+      clients.push(await server.connect())
+      expect(plain(await clients.at(-1)!.send('pING'))).toBe('PONG')
+    }
     await ask('SET', 'a', 'b')
     for (const [command, running, ok] of [
       ['BGSAVE', 'rdb_bgsave_in_progress', 'rdb_last_bgsave_status'],
@@ -71,11 +77,11 @@ describe('with few descriptors', () => {
       expect([command, await info(ok)]).toEqual([command, 'ok'])
     }
     expect(await ask('SET', 'a', 'c')).toBe('OK')
-    expect(await ask('CONFIG', 'SET', 'maxclients', '49')).toContain(
-      'The operating system is not able to handle the specified number of clients, try with 48',
+    expect(await ask('CONFIG', 'SET', 'maxclients', '37')).toContain(
+      'The operating system is not able to handle the specified number of clients, try with 36',
     )
     expect(await ask('CONFIG', 'SET', 'maxclients', '10')).toBe('OK')
-    expect(await ask('CONFIG', 'SET', 'maxclients', '48')).toBe('OK')
+    expect(await ask('CONFIG', 'SET', 'maxclients', '36')).toBe('OK')
     for (const client of clients) client.close()
   })
 
@@ -94,7 +100,7 @@ describe('with few descriptors', () => {
     const config = 'sentinel monitor m 127.0.0.1 1 1\n'
     const sentinel = await startSentinel({ openFiles: 60, config })
     const { clients, refusal } = await fill(sentinel)
-    expect([clients.length, refusal]).toEqual([28, 'ERR max number of clients reached'])
+    expect([clients.length, refusal]).toEqual([21, 'ERR max number of clients reached'])
     for (const client of clients) client.close()
   })
 

@@ -14,7 +14,7 @@ export const EPOCH_MS = 1_700_000_000_000
 const US_PER_READING = 2
 const NO_INCLUDES = { read: () => '', glob: () => [] }
 
-export const NO_DESCRIPTOR_LIMIT = { scarce: () => false, exhausted: () => false }
+export const NO_DESCRIPTOR_LIMIT = { forPeers: 0, scarce: () => false, exhausted: () => false }
 
 export const PROCESS: ProcessInfo = {
   pid: 1,

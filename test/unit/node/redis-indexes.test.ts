@@ -75,11 +75,11 @@ test('so does a full sync from Redis, whose stream goes on with its commands', (
     const data = (chunk: Uint8Array, n: number): void => {
       heard += Buffer.from(chunk).latin1Slice(0, n)
       heard = heard.replace(
-        /\*\d+\r\n\$\d+\r\n(PING|REPLCONF(?!\r\n\$3\r\nACK)|PSYNC)\r\n/g,
+        /\*\d+\r\n\$\d+\r\n(pING|REPLCONF(?!\r\n\$3\r\nACK)|PSYNC)\r\n/g,
         (whole, name) => {
           if (name === 'PSYNC')
             send(`+FULLRESYNC ${'a'.repeat(40)} 0\r\n$${payload.length}\r\n${payload}${stream}`)
-          else send(whole === request(['PING']) ? '+PONG\r\n' : '+OK\r\n')
+          else send(whole === request(['pING']) ? '+PONG\r\n' : '+OK\r\n')
           return ''
         },
       )

@@ -52,10 +52,10 @@ const AGREED = ['+PONG', '+OK', '+OK', '+OK']
 describe('a handshake', () => {
   test('with nothing to continue', () => {
     expect(talk({}, ...AGREED, '', '', `+FULLRESYNC ${ID} 0`)).toEqual([
-      '> PING',
+      '> pING',
       '# Master replied to PING, replication can continue...',
       '> REPLCONF listening-port 6380',
-      '> REPLCONF capa eof capa psync2 capa holdfast capa quorum capa chunks',
+      '> REPLCONF capa eof capa psync2 capa holdfast capa quorum capa chunks capa knock',
       '> REPLCONF version 9.0.0',
       '# Partial resynchronization not possible (no cached master)',
       '> PSYNC ? -1',
@@ -67,12 +67,12 @@ describe('a handshake', () => {
     const changes = { user: 'u', password: 'p', announceIp: 'replica.example', replid: ID, offset: 15 }
     const said = ['-NOAUTH first', '+OK', '-ERR what', '-ERR what', '-ERR what', '-ERR what', '+CONTINUE']
     expect(talk(changes, ...said)).toEqual([
-      '> PING',
+      '> pING',
       '# Master replied to PING, replication can continue...',
       '> AUTH u p',
       '> REPLCONF listening-port 6380',
       '> REPLCONF ip-address replica.example',
-      '> REPLCONF capa eof capa psync2 capa holdfast capa quorum capa chunks',
+      '> REPLCONF capa eof capa psync2 capa holdfast capa quorum capa chunks capa knock',
       '> REPLCONF version 9.0.0',
       '# (Non critical) Master does not understand REPLCONF listening-port: -ERR what',
       '# (Non critical) Master does not understand REPLCONF ip-address: -ERR what',

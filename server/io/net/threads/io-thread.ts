@@ -137,14 +137,22 @@ export class IoThread implements Carrier {
     return this.connections[this.hand(Order.adopt, fd, ends)]!
   }
 
-  /** The same for a connection that begins with a TLS handshake. */
-  secure(fd: number, ends: Ends, terms: HandshakeTerms, options: SecureContextOptions, done: Settled): void {
+  /** The same for a connection that begins with a TLS handshake. Returns what aborts it, before `done`. */
+  secure(
+    fd: number,
+    ends: Ends,
+    terms: HandshakeTerms,
+    options: SecureContextOptions,
+    done: Settled,
+  ): () => void {
     this.messages.postMessage({
       terms,
       options: options === this.options ? null : options,
     } satisfies Securing)
     this.options = options
-    this.handshakes.set(this.hand(Order.secure, fd, ends), done)
+    const id = this.hand(Order.secure, fd, ends)
+    this.handshakes.set(id, done)
+    return () => this.order(Order.destroy, id)
   }
 
   private hand(how: number, fd: number, ends: Ends): number {

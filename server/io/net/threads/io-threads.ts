@@ -158,16 +158,22 @@ export class IoThreads implements Pool {
 
   private shakeHands(thread: IoThread, socket: Socket, copy: number): void {
     const { handshakes, sessions, server } = this.parts
-    const release = handshakes.admit(socket)
+    const release = handshakes.admit(socket, () => abort())
     if (release === null) return closeSync(copy)
     const ends = endsOf(socket)
-    thread.secure(detach(socket, copy), ends, handshakes.terms(), this.tlsOptions(), outcome => {
-      release()
-      if (outcome instanceof ThreadConnection) {
-        this.stats.threadedHandshakes++
-        sessions.accept(outcome, null)
-      } else if (outcome !== null) server.logger[outcome.level](outcome.text)
-    })
+    const abort = thread.secure(
+      detach(socket, copy),
+      ends,
+      handshakes.terms(),
+      this.tlsOptions(),
+      outcome => {
+        release()
+        if (outcome instanceof ThreadConnection) {
+          this.stats.threadedHandshakes++
+          sessions.accept(outcome, null)
+        } else if (outcome !== null) server.logger[outcome.level](outcome.text)
+      },
+    )
   }
 
   /** All threads have the same keys for tickets, so that a session can be resumed on any of them. */

@@ -38,6 +38,8 @@ const readBuffer = viewedBuffer(RECORD_MAX)
 
 /** By their numbers. An order may come for one that has closed meanwhile. */
 const sockets: (ServedSocket | null)[] = []
+/** How to abort each handshake that is under way. */
+const handshakes = new Map<number, () => void>()
 /** Those that are not read until the ring of reports has room. */
 const throttled = new Set<ServedSocket>()
 let secureContext: SecureContext
@@ -101,8 +103,9 @@ function adopt(id: number, fd: number): void {
 function secure(id: number, fd: number): void {
   const { terms, options } = receiveMessageOnPort(messages)!.message as Securing
   if (options !== null) secureContext = process.getBuiltinModule('node:tls').createSecureContext(options)
-  shakeHands(open(fd, {}), secureContext, terms, {
+  const abort = shakeHands(open(fd, {}), secureContext, terms, {
     secured(socket) {
+      handshakes.delete(id)
       const served = new ServedSocket(id, socket, -1, report)
       sockets[id] = served
       readInto(socket, readBuffer, (bytes, n) => sockets[id] === served && received(id, bytes, n))
@@ -111,11 +114,13 @@ function secure(id: number, fd: number): void {
       report(Report.secured, id)
     },
     failed(failure) {
+      handshakes.delete(id)
       messages.postMessage(failure)
       report(Report.failed, id)
       report(Report.closed, id)
     },
   })
+  handshakes.set(id, abort)
 }
 
 /** TLS passes on one write per round of the event loop, so this waits for a round without progress. */
@@ -141,6 +146,7 @@ function obey(kind: number, id: number, value: number): void {
       awaitMark(marks, id, value, Number.POSITIVE_INFINITY)
       return
     default:
+      if (kind === Order.destroy) handshakes.get(id)?.()
       sockets[id]?.obey(kind, value)
   }
 }

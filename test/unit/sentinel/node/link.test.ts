@@ -9,7 +9,7 @@ import { Link } from '../../../../sentinel/node/link.ts'
 import { SystemNetwork } from '../../../../shared/io/net/network.ts'
 import { SystemTimers } from '../../../../shared/io/timers.ts'
 
-const NO_LIMIT = { scarce: () => false, exhausted: () => false }
+const NO_LIMIT = { forPeers: 0, scarce: () => false, exhausted: () => false }
 /** The replies to CLIENT SETINFO, which Redis 7.0 does not know, and CLIENT SETNAME. */
 const NAMED = ['-ERR unknown subcommand\r\n', '+OK\r\n']
 const servers: Server[] = []
