@@ -34,7 +34,7 @@ const COMMIT_WAIT_MS = 300
 const SHUTDOWN_WAIT_MS = 2000
 /** Of a full buffer, on a server that does not archive. */
 const KEPT_SHARE = 0.75
-/** The time that the spool has to bring a burst, such as one large value, back within the buffer. */
+/** A burst, such as one large value, may exceed the buffer until it has not shrunk for this long. */
 const BURST_MS = 2000
 
 interface Parts extends Omit<MarkerParts, 'held' | 'identity'> {
@@ -59,7 +59,8 @@ export class Backups implements Member {
   private readonly marker: Marker
   private readonly troubles: Troubles
   private restorableMs = 0
-  private withinBoundAt = 0
+  /** The least that has been held since the buffer was exceeded, and when. */
+  private burst: { readonly bytes: number; readonly at: number } | null = null
   private reported = { text: '', at: 0 }
   /** A shutdown has passed its last upload. */
   private isClosed = false
@@ -277,9 +278,11 @@ export class Backups implements Member {
     const isCrowded = (): boolean => held.bytes > MEMORY_SHARE * bytesMax
     if (isCrowded() && archiver !== null) held.releaseUntil(archiver.uploaded)
     if (isCrowded() && isNeeded) held.spool.spill(isCrowded)
-    if (held.bytes <= bytesMax) this.withinBoundAt = now
+    if (held.bytes <= bytesMax) this.burst = null
+    else if (held.bytes < (this.burst?.bytes ?? Infinity)) this.burst = { bytes: held.bytes, at: now }
     const { isWriting, problem } = held.spool
-    if (held.bytes <= bytesMax || (isWriting && problem === '' && now - this.withinBoundAt < BURST_MS)) return
+    if (this.burst === null || (isWriting && problem === '' && now - this.burst.at < BURST_MS)) return
+    this.burst = null
     const why = problem || 'The spool does not keep up'
     if (isNeeded) logger.warning(`Backup: more than backup-buffer-size waits here, and is given up. ${why}.`)
     if (archiver === null)

@@ -80,6 +80,16 @@ test('a value that is larger than the buffer is archived', async () => {
   await expectWhole()
 })
 
+test('such a value may take the spool many seconds, while the store is down', async () => {
+  const { world, servers, store, ask, expectWhole } = loading('', 1)
+  servers[0].disk.slowestMs = 400
+  store.faultFor = () => 'down'
+  ask(`SET large ${'x'.repeat(3_000_000)}`)
+  world.run(10_000)
+  store.faultFor = () => null
+  await expectWhole()
+})
+
 test.each([1, 2, 3])('a slow store and a slow disk take turns: %d', async n => {
   const { servers, store, load, expectWhole } = loading('backup-spool-size 8mb', 1)
   servers[0].disk.slowestMs = 30 * n
