@@ -21,7 +21,6 @@ import {
   type StoredSnapshot,
   segmentName,
   snapshotName,
-  snapshotsIn,
   UNSHARDED,
 } from './layout.ts'
 import { type Owner, Registration } from './registration.ts'
@@ -129,8 +128,15 @@ export class Archiver {
    * another key, or somebody has emptied the bucket.
    */
   private *find(lane: Lane, timeMs: number): Task<StoredSnapshot | null> {
-    const listed = snapshotsIn(yield* lane.ask('list', `${this.shard}/snapshots/`))
-    const snapshot = listed.find(each => each.timeMs === timeMs)
+    const folder = new StoredFolder(lane, this.shard)
+    const isIt = (each: StoredSnapshot): boolean => each.timeMs === timeMs
+    let snapshot = (yield* folder.snapshots()).find(isIt)
+    if (snapshot === undefined) {
+      // A directory that is not mounted is empty too, so that counts only when the store has our facts.
+      this.registration.forget()
+      yield* this.registration.update()
+      snapshot = (yield* folder.snapshots()).find(isIt)
+    }
     try {
       if (snapshot === undefined) throw new StoreError('The last snapshot is not in the store', true)
       const { databases, renamed } = contentOf(
@@ -142,7 +148,6 @@ export class Archiver {
     } catch (error) {
       if (!(error instanceof StoreError && error.isUnreadable)) throw error
       this.server.logger.warning(`Backup: ${error.message}. Taking a new snapshot.`)
-      this.registration.forget()
       return null
     }
   }

@@ -24,6 +24,7 @@ export class Registration {
   private readonly server: Server
   private readonly owner: Owner
   private readonly folder: StoredFolder
+  /** Null until the store has all that is wanted: one that is away may list nothing. */
   private known: Fact[] | null = null
 
   constructor(server: Server, owner: Owner, folder: StoredFolder) {
@@ -41,7 +42,7 @@ export class Registration {
   *update(): Task {
     const { folder, owner, server } = this
     const { held, identity } = owner
-    const known = (this.known ??= yield* folder.facts())
+    const known = this.known ?? (yield* folder.facts())
     const wanted: [Fact['kind'], string][] = []
     const { origin } = identity
     if (isUnsharded(folder.name) || suffixOf(folder.name) !== '') {
@@ -59,5 +60,6 @@ export class Registration {
       yield* folder.record(fact, kind === 'place' ? identity.placeText : '')
       known.push(fact)
     }
+    this.known = known
   }
 }

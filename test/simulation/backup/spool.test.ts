@@ -74,6 +74,17 @@ test('an archiver that lags is replaced, though it reports in time', async () =>
   await expectWhole()
 })
 
+test.each([1, 3])('a store that seems empty while it is away needs no snapshot: %d servers', async count => {
+  const { world, store, load, expectWhole } = loading('', count)
+  world.run(count === 1 ? 55_000 : 0)
+  store.faultFor = () => 'unmounted'
+  load(1000)
+  world.run(12_000)
+  store.faultFor = () => null
+  await expectWhole()
+  expect(store.names('/snapshots/')).toHaveLength(1)
+})
+
 test('a value that is larger than the buffer is archived', async () => {
   const { ask, expectWhole } = loading('')
   ask(`SET large ${'x'.repeat(3_000_000)}`)

@@ -10,8 +10,8 @@ export class VirtualStore {
   /** The host of each object that was put. */
   readonly writers: string[] = []
   slowestMs = 30
-  /** `unanswered` does the work, and reports a failure. */
-  faultFor: (host: string, verb: Verb) => 'down' | 'unanswered' | 'hanging' | null = () => null
+  /** `unanswered` does the work, and reports a failure. `unmounted` lists nothing, and is down otherwise. */
+  faultFor: (host: string, verb: Verb) => 'down' | 'unanswered' | 'hanging' | 'unmounted' | null = () => null
   private readonly time: VirtualClock
   private readonly random: SeededRandom
 
@@ -23,7 +23,9 @@ export class VirtualStore {
   portOf(life: Life): StorePort {
     return (verb, name, bytes, done) => {
       this.time.after(this.random.between(1, this.slowestMs), () => {
-        const fault = this.faultFor(life.host, verb)
+        let fault = this.faultFor(life.host, verb)
+        if (fault === 'unmounted' && verb === 'list') return void life.in(1, () => done([]))
+        if (fault === 'unmounted') fault = 'down'
         if (fault === 'hanging') return
         if (fault !== 'down' && verb === 'put') this.writers.push(life.host)
         const result = fault === 'down' ? null : this.perform(verb, name, bytes)
