@@ -152,7 +152,7 @@ groups:
           component: "availability"
         annotations:
           summary: "A certificate expires within 30 days: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "Replace the file, which is read within a minute; after init, \"holdfast init --renew\" makes new ones."
+          description: "Replace the file, which is read within a minute. For a deployment from init, \"holdfast init --renew --hosts <all>\" makes new ones."
           runbook_url: "docs/runbook.md#holdfastcertificateexpiring"
       - alert: "HoldfastCertificateExpired"
         expr: "holdfast_condition{code=\"certificate-expired\"} == 1"
@@ -162,7 +162,7 @@ groups:
           component: "availability"
         annotations:
           summary: "A certificate has expired: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "Replace the file, which is read within a minute; after init, \"holdfast init --renew\" makes new ones."
+          description: "Replace the file, which is read within a minute. For a deployment from init, \"holdfast init --renew --hosts <all>\" makes new ones."
           runbook_url: "docs/runbook.md#holdfastcertificateexpired"
   - name: "holdfast-performance"
     rules:

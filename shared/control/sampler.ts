@@ -2,6 +2,7 @@
  * Samples the load of servers and the lag of their replicas over the last quarter of an hour, for the
  * topology pages. While a page is open, a connection to each server provides a point every second.
  */
+import { lacksDirective, MIN_REPLICAS } from '../health/process.ts'
 import type { Conversation } from '../io/net/conversation.ts'
 
 const PERIOD_MS = 1000
@@ -55,6 +56,8 @@ interface Watched {
   refusedAt: number
   /** Why it has last failed to answer. */
   failure: string
+  /** The directives that its conditions are derived from, if it reports none; null if it has refused them. */
+  directives: Fields | null
   channel: Promise<Channel> | null
 }
 
@@ -97,9 +100,11 @@ export class Sampler {
 
   /** Like `info`, with the reason for a lack of it. */
   answer(address: string): Fields | Error {
-    const failure = this.watched.get(address)?.failure ?? NOT_ASKED
+    const { directives, failure = NOT_ASKED } = this.watched.get(address) ?? {}
+    const info = this.info(address)
+    if (info !== null) return { ...info, ...directives }
     const error = new Error(`${address} cannot be asked: ${failure.replace(/\.$/, '')}.`)
-    return this.info(address) ?? (this.isRefused(address) ? Object.assign(error, { isRefusal: true }) : error)
+    return this.isRefused(address) ? Object.assign(error, { isRefusal: true }) : error
   }
 
   isRefused(address: string): boolean {
@@ -149,6 +154,7 @@ export class Sampler {
       overheardAt: 0,
       refusedAt: 0,
       failure: NOT_ASKED,
+      directives: {},
       channel: null,
     }))
   }
@@ -162,6 +168,10 @@ export class Sampler {
       const info = await (await channel).ask('INFO')
       if (info instanceof Error) throw info
       if (typeof info === 'string') this.take(watched, info)
+      if (watched.directives !== null && lacksDirective(watched.info ?? {})) {
+        const pair = await (await channel).ask('CONFIG', 'GET', MIN_REPLICAS)
+        watched.directives = Array.isArray(pair) ? { [MIN_REPLICAS]: String(pair[1]) } : null
+      }
     } catch (error) {
       if (isRefusal(error)) watched.refusedAt = Date.now()
       watched.failure = (error as Error).message

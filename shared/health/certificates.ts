@@ -36,5 +36,5 @@ export function certificateFindings(certificates: Expiries | null | undefined, w
   if (at <= wallMs)
     return [{ code: 'certificate-expired', detail: `${name} has expired and new connections fail` }]
   const left = count(Math.ceil((at - wallMs) / DAY_MS), 'day')
-  return [{ code: 'certificate-expiring', detail: `${name} expires on ${day} (in ${left})` }]
+  return [{ code: 'certificate-expiring', detail: `${name} expires on ${day} (within ${left})` }]
 }

@@ -36,7 +36,8 @@ export function acceptingWith(command: string): string {
 }
 
 const RENEW =
-  'Replace the file, which is read within a minute; after init, "holdfast init --renew" makes new ones.'
+  'Replace the file, which is read within a minute. ' +
+  'For a deployment from init, "holdfast init --renew --hosts <all>" makes new ones.'
 const WAIT = 'It ends by itself.'
 
 /** The order is that of the reasons of a probe: the first that holds is given. */

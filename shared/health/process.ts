@@ -2,6 +2,7 @@
  * The conditions of one process as another reads them: from its INFO, or from the way in which it has failed
  * to answer. Redis, Valkey and earlier releases report none, so theirs are derived from their other fields.
  */
+import { lowerCase } from '../bytes/ascii.ts'
 import { backupFindings } from './backups.ts'
 import { certificateFindings, EXPIRED } from './certificates.ts'
 import { CONDITIONS, type Code, rowOf } from './conditions.ts'
@@ -68,7 +69,13 @@ export function* ofProcess({ where, answer: info }: Heard<Fields>, isPrimary: bo
 
 /** `found`, and why the primary says that it takes no writes, if the observer has seen no reason for that. */
 export function withStops({ where, answer }: Heard<Fields>, found: readonly Problem[]): Problem[] {
-  if (answer instanceof Error || found.some(stopsWrites)) return [...found]
+  if (found.some(stopsWrites)) return [...found]
+  if (found.some(({ code, address }) => code === 'certificate-expired' && address === where))
+    return [
+      ...found,
+      problem('writes-refused', where, `Clients cannot connect to the primary ${where}.`, { remedy: '' }),
+    ]
+  if (answer instanceof Error) return [...found]
   // That is told once for the whole cluster.
   return [
     ...reported(where, answer, true).filter(each => stopsWrites(each) && each.code !== 'cluster-down'),
@@ -100,8 +107,16 @@ export function ofSilence(where: string, failure: Error, isPrimary: boolean): Pr
 }
 
 function told(where: string, { code, detail, isMinor }: Finding, isPrimary: boolean): Problem {
-  const facts = `${CONDITIONS[code].cause} (${where}): ${detail}.`
+  const { cause } = CONDITIONS[code]
+  const facts = `${cause} (${where})${lowerCase(cause) === detail ? '' : `: ${detail}`}.`
   return problem(code, where, facts, { isMinor: severityOf(code, isPrimary, isMinor) === 'warning' })
+}
+
+export const MIN_REPLICAS = 'min-replicas-to-write'
+
+/** Whether an observer should add that directive to these fields: INFO has only what it is compared with. */
+export function lacksDirective(info: Fields): boolean {
+  return info.health_status === undefined && info.min_slaves_good_slaves !== undefined
 }
 
 function* derivedFrom(info: Fields): Generator<Finding, void> {
@@ -133,12 +148,8 @@ function* derivedFrom(info: Fields): Generator<Finding, void> {
   const counted = Number(info.used_memory) - Number(info.mem_not_counted_for_evict ?? 0)
   if (limit > 0 && counted > limit && !mayEvict(info))
     yield { code: 'out-of-memory', detail: `it is above its maxmemory of ${size(limit)}` }
-  if (info.min_slaves_good_slaves !== undefined) {
-    const good = Number(info.min_slaves_good_slaves)
-    // INFO lacks the directive; the tools add it if they may ask for it.
-    if (good < Number(info['min-replicas-to-write'] ?? 1))
-      yield { code: 'too-few-replicas', detail: 'it refuses writes because of min-replicas-to-write' }
-  }
+  if (Number(info.min_slaves_good_slaves) < Number(info[MIN_REPLICAS] ?? 1))
+    yield { code: 'too-few-replicas', detail: `it refuses writes because of ${MIN_REPLICAS}` }
   yield* backupFindings(info, wallMs)
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { answerOf, isSameServer, type Observation, type View } from '../../../shared/health/observation.ts'
+import { lacksDirective, MIN_REPLICAS } from '../../../shared/health/process.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Address, addressText } from '../connect/address.ts'
 import { addressIn, type Fields, listedReplicas, parsePairs, parseRows } from '../connect/fields.ts'
@@ -30,9 +31,7 @@ export async function examine(session: Questioner): Promise<Fields> {
   if (info.health_status !== undefined) return info
   const [tls, least] = await Promise.all([
     attempt(session.info('tls')),
-    info.min_slaves_good_slaves === undefined
-      ? []
-      : attempt(session.ask('CONFIG', 'GET', 'min-replicas-to-write')),
+    lacksDirective(info) ? attempt(session.ask('CONFIG', 'GET', MIN_REPLICAS)) : [],
   ])
   return { ...info, ...(tls instanceof Mistake ? {} : tls), ...parsePairs(least) }
 }

@@ -10,7 +10,7 @@ import type { Server as NetServer } from 'node:net'
 import type { ConnectionOptions, Server, TlsOptions } from 'node:tls'
 import type { Objection, Prepared } from '../../config/change.ts'
 import type { ConfigStore } from '../../config/store.ts'
-import { certificateFindings } from '../../health/certificates.ts'
+import { certificateFindings, firstExpiry } from '../../health/certificates.ts'
 import { CONDITIONS } from '../../health/conditions.ts'
 import type { Log } from '../../ports/log.ts'
 import type { Certificates } from '../../ports/process.ts'
@@ -111,13 +111,15 @@ export class Tls {
     if (isNew) this.remind()
   }
 
-  /** Logs a certificate that expires soon, now and a few times a day. */
+  /** Logs a certificate that expires soon, at once, a few times a day, and when it does. */
   private remind(): void {
     clearTimeout(this.reminder)
     if (this.loaded === null) return
     for (const { code, detail } of certificateFindings(this.certificates, Date.now()))
       this.log.warning(`TLS: ${detail}. ${CONDITIONS[code].remedy}`)
-    this.reminder = setTimeout(() => this.remind(), REMINDER_MS).unref()
+    const leftMs = (firstExpiry(this.certificates)?.at ?? 0) - Date.now()
+    const ms = leftMs > 0 ? Math.min(leftMs + 1000, REMINDER_MS) : REMINDER_MS
+    this.reminder = setTimeout(() => this.remind(), ms).unref()
   }
 
   /** Certificates are usually renewed every few weeks, in the same files. */

@@ -106,3 +106,18 @@ test('a primary that has lost its sync set gets no clients, and its replicas kee
   expect(seen(a)).toMatchObject({ status: 'critical', ready: false, serving: false })
   expect(seen(b)).toMatchObject({ status: 'critical', ready: false, serving: true })
 })
+
+test('members that load are not taken for lost; those that have lost their power are', () => {
+  const it = new Trio()
+  const [a, ...others] = it.servers
+  for (const { node } of others) node.server.setLoading(true)
+  a.kill()
+  a.boot()
+  it.world.run(4000)
+  expect(it.ask(a, 'SET k v')).toMatch(/^-NOREPLICAS .*that loses nothing/)
+  expect(it.world.trace.join()).not.toMatch(/accept-loss/i)
+  for (const server of others) server.losePower()
+  for (const server of others) server.boot()
+  it.world.run(4000)
+  expect(it.ask(a, 'SET k v')).toMatch(/^-NOREPLICAS .*quorum accept-loss"/)
+})

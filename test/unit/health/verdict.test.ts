@@ -68,6 +68,12 @@ test.each([
   expect([problems.map(each => each.code), takesWrites]).toEqual(code ? [[code], false] : [[], true])
 })
 
+test('an expired certificate is the cause, and the primary behind it takes no writes', () => {
+  const verdict = judge({ ...withPrimary(new Error('certificate has expired.')), flags: 's_down,o_down' })
+  expect(verdict).toMatchObject({ title: 'A certificate has expired', takesWrites: false })
+  expect(JSON.stringify(verdict)).not.toMatch(/is down|accept-loss/)
+})
+
 test('a condition of a later release counts with its own severity', () => {
   const reported = {
     health_status: 'critical',

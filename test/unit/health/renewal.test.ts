@@ -1,0 +1,52 @@
+/* `holdfast init --renew`, and which CA counts for the expiry of a certificate. */
+import { X509Certificate } from 'node:crypto'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { newKey, sign } from '../../../cli/certificates.ts'
+import { init } from '../../../cli/init/init.ts'
+import { renew } from '../../../cli/init/renew.ts'
+import { certificateFindings } from '../../../shared/health/certificates.ts'
+import { issuerOf } from '../../../shared/io/tls/tls-files.ts'
+
+const AS_CA = ['basicConstraints=critical,CA:TRUE', 'keyUsage=critical,keyCertSign']
+
+function initialized() {
+  const output = mkdtempSync(join(tmpdir(), 'holdfast-renew-'))
+  onTestFinished(() => rmSync(output, { recursive: true }))
+  const flags = { hosts: ['a,b,c'], output }
+  init({ ...flags, tls: true })
+  const read = (name: string) => readFileSync(join(output, name), 'utf8')
+  const codes = (...cas: string[]) =>
+    certificateFindings({ issuer: issuerOf(read('a/tls/tls.crt'), cas) }, Date.now()).map(({ code }) => code)
+  return { flags, output, read, codes }
+}
+
+test('only the certificates of the hosts change', () => {
+  const { flags, read } = initialized()
+  const files = () => ['a/tls/tls.crt', 'a/tls/tls.key', 'a/tls/ca.crt', 'a/install.sh'].map(read)
+  const before = files()
+  renew(flags)
+  expect(files().map((text, at) => text === before[at])).toEqual([false, true, true, true])
+  expect(() => renew({ ...flags, hosts: ['a,b,d'] })).toThrow(
+    /d\/tls\/tls.key is missing, so nothing was renewed/,
+  )
+})
+
+test('a CA that expires soon is renewed, and old and new files fit each other', () => {
+  const { flags, output, read, codes } = initialized()
+  const oldCa = sign('Holdfast CA', read('secrets/ca.key'), AS_CA, 10)
+  const oldCert = read('a/tls/tls.crt')
+  writeFileSync(join(output, 'ca.crt'), oldCa)
+  expect(codes(oldCa)).toEqual(['certificate-expiring'])
+  expect(renew(flags).join()).toContain('The CA is renewed too')
+  const newCa = read('a/tls/ca.crt')
+  const stranger = sign('Another CA', newKey(), AS_CA, 1)
+  expect(codes(stranger, oldCa, newCa)).toEqual([])
+  for (const [cert, ca] of [
+    [oldCert, newCa],
+    [read('a/tls/tls.crt'), oldCa],
+  ].map(pair => pair.map(pem => new X509Certificate(pem))))
+    expect(cert.checkIssued(ca) && cert.verify(ca.publicKey)).toBe(true)
+})
