@@ -1,20 +1,18 @@
 // Distributes the faults of all systems over appliances that run side by side.
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Outcome } from './experiment.ts'
+import type { ExperimentSettings, Outcome } from './experiment.ts'
 import type { FaultName } from './faults.ts'
 import { Sandbox } from './sandbox.ts'
 import type { SystemName } from './systems.ts'
 
-export interface Plan {
+export interface Plan extends ExperimentSettings {
   /** How many faults each system gets. */
   counts: ReadonlyMap<SystemName, number>
   /** They take turns. */
   kinds: readonly FaultName[]
-  downAfterMs: number
   /** Appliances that run at the same time. */
   jobs: number
-  directory: string
 }
 
 /** An appliance that did not start, or did not become healthy again; its remaining faults go to a new one. */
@@ -31,8 +29,8 @@ const leastShare = 4
 const mostFailedStarts = 3
 
 export async function runCampaign(plan: Plan, onResult: (result: Result) => void): Promise<void> {
-  const { kinds, downAfterMs } = plan
-  const queues = [...plan.counts].map(([system, count]) => ({
+  const { counts, kinds, jobs, ...settings } = plan
+  const queues = [...counts].map(([system, count]) => ({
     system,
     faults: Array.from({ length: count }, (_, at) => kinds[at % kinds.length]!),
     running: 0,
@@ -48,11 +46,7 @@ export async function runCampaign(plan: Plan, onResult: (result: Result) => void
     await using sandbox = new Sandbox()
     let fault: Failure['fault'] = 'start'
     try {
-      await sandbox.call('startExperiment', system, {
-        directory,
-        downAfterMs,
-        directives: ['appendonly yes'],
-      })
+      await sandbox.call('startExperiment', system, { ...settings, directory })
       await sandbox.call('lowerPriorityOfNodeRedis')
       while (faults.length > 0) {
         fault = faults.shift()!
@@ -75,5 +69,5 @@ export async function runCampaign(plan: Plan, onResult: (result: Result) => void
       queue.running--
     }
   }
-  await Promise.all(Array.from({ length: plan.jobs }, work))
+  await Promise.all(Array.from({ length: jobs }, work))
 }

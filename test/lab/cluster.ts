@@ -1,12 +1,15 @@
-// A cluster of three shards on three hosts, each with one node of every shard, and the kill of a primary.
+// A cluster of three shards with three nodes each. As a deployment it is the shard of the lab's list.
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { create } from '../../cli/cluster/grow.ts'
 import { LiveCluster } from '../../cli/cluster/live-cluster.ts'
 import { clusterProblems } from '../../cli/cluster/problems.ts'
 import { readTarget } from '../../cli/tools/connect/target.ts'
+import { SLOT_COUNT, slotOfName } from '../../shared/bytes/key-slot.ts'
 import { Daemon } from './appliance/daemon.ts'
 import { now, until } from './clock.ts'
+import { type Deployment, expectRunning, findPrimary, type Settings } from './deployment.ts'
+import { listKey } from './history.ts'
 import type { Network } from './network.ts'
 import type { System } from './systems.ts'
 
@@ -17,41 +20,79 @@ const patienceMs = 60_000
 
 const addressOf = ({ host, port }: Daemon) => ({ host: host.address, port })
 
-export class LabCluster {
+export class LabCluster implements Deployment {
+  readonly system: System
+  readonly servers: Daemon[]
+  readonly allServers: Daemon[]
+  readonly sentinels = []
+  primary: Daemon
   private readonly shards: Daemon[][]
   private readonly live: LiveCluster
   private kills = 0
 
-  private constructor(shards: Daemon[][]) {
+  private constructor(system: System, shards: Daemon[][]) {
     const seeds = shards.flat().map(({ host, port }) => `${host.address}:${port}`)
+    const slot = slotOfName(listKey)
+    this.system = system
+    this.servers = shards[Math.floor((slot * shards.length) / SLOT_COUNT)]!
+    this.allServers = shards.flat()
+    this.primary = this.servers[0]!
     this.shards = shards
     this.live = new LiveCluster(readTarget(seeds.join(), { timeout: patienceMs / 1000 }, 'server'))
   }
 
-  static async start(system: System, network: Network, directory: string, nodeTimeoutMs: number) {
-    const hosts = [await network.addHost(), await network.addHost(), await network.addHost()]
+  /** @param hostCount with 3, each host has one node of every shard */
+  static async start(system: System, network: Network, settings: Settings, hostCount: 3 | 9) {
+    const { directory, downAfterMs, directives, diskLibrary } = settings
+    const hosts = await Promise.all(Array.from({ length: hostCount }, () => network.addHost()))
     const config = [
       'cluster-enabled yes',
-      `cluster-node-timeout ${nodeTimeoutMs}`,
+      `cluster-node-timeout ${2 * downAfterMs}`,
       'cluster-allow-replica-migration no',
       'repl-diskless-sync-delay 0',
-      'appendonly yes',
       ...system.directives,
+      ...directives,
     ]
     const shards = keys.map((_, shard) =>
-      hosts.map((_, at) => {
+      [0, 1, 2].map(at => {
         const path = join(directory, `node-${shard + 1}-${at + 1}`)
-        return new Daemon(hosts[(shard + at) % hosts.length]!, 7001 + shard, system.server, path, config)
+        const host = hosts[(3 * shard + ((shard + at) % 3)) % hostCount]!
+        return new Daemon(host, 7001 + shard, system.server, path, config, diskLibrary)
       }),
     )
     for (const node of shards.flat()) node.start()
     for (const node of shards.flat()) await untilAnswers(node)
-    const cluster = new LabCluster(shards)
+    const cluster = new LabCluster(system, shards)
     await create(
       cluster.live,
       shards.map(nodes => nodes.map(addressOf)),
     )
     return cluster
+  }
+
+  async defect(): Promise<string | undefined> {
+    expectRunning(this.allServers)
+    const primary = await findPrimary(this)
+    if (typeof primary === 'string') return primary
+    this.primary = primary
+    for (const { connection, host } of this.allServers) {
+      const lines = String(await connection.ask('CLUSTER', 'NODES'))
+        .trim()
+        .split('\n')
+      const wrong = lines.find(line => {
+        const [, address = '', flags = ''] = line.split(' ')
+        const server = this.servers.find(({ host }) => address.startsWith(`${host.address}:`))
+        const role = server === undefined ? 'master|slave' : server === primary ? 'master' : 'slave'
+        return !new RegExp(`^(myself,)?(${role})$`).test(flags)
+      })
+      if (wrong !== undefined) return `${host.address} sees '${wrong}'`
+    }
+    return undefined
+  }
+
+  handOver(): Promise<unknown> {
+    const replicas = this.servers.filter(server => server !== this.primary)
+    return replicas[Math.floor(Math.random() * replicas.length)]!.connection.ask('CLUSTER', 'FAILOVER')
   }
 
   /** Kills the primary of the next shard, and returns the ms until a replica of it acknowledges a write. */

@@ -1,24 +1,54 @@
 /*
- * An appliance under the load of its clients, taken through one fault after another. Each begins and ends
- * with a healthy appliance to whose primary all clients write.
+ * A deployment under the load of its clients, taken through one fault after another. Each begins and ends
+ * with a healthy deployment to whose primary all clients write.
  */
 import { appendFileSync } from 'node:fs'
 import { getPriority, setPriority } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Appliance, type Settings } from './appliance/appliance.ts'
+import { Appliance } from './appliance/appliance.ts'
+import { isErrorReply } from './appliance/connection.ts'
 import { Client, type Library, libraries } from './clients/client.ts'
 import { Probe } from './clients/probe.ts'
 import { now, until } from './clock.ts'
+import { LabCluster } from './cluster.ts'
+import type { Deployment, DeploymentName, Settings } from './deployment.ts'
 import { type Fault, type FaultName, faults, type Scene } from './faults.ts'
-import { Audit, listKey, timeWithTwoPrimaries, type Write } from './history.ts'
+import { Audit, listKey, longestPause, timeWithTwoPrimaries, type Write } from './history.ts'
+import { type Bounds, type Incident, type IncidentName, incidents, isIncident } from './incidents.ts'
+import { defaultCommandMs } from './long-commands.ts'
 import type { Host, Network } from './network.ts'
 import type { System } from './systems.ts'
 
+export interface ExperimentSettings extends Settings {
+  /** Sentinels, unless it is given. */
+  deployment?: DeploymentName
+  /** The CPU time of a long command. */
+  commandMs?: number
+  /** All, unless they are given. */
+  libraries?: readonly Library[]
+}
+
+/** What an incident has done to the clients that wait as long as it takes. */
+export interface Impact {
+  failovers: number
+  errors: number
+  closed: number
+  /** The first error, or the first end of a connection. */
+  example?: string | undefined
+  tookMs?: number | undefined
+  cpuMs?: number | undefined
+  defect?: string | undefined
+  bounds: Bounds
+}
+
 export interface Outcome {
   fault: FaultName
-  /** From the fault to the first acknowledged write of each client on the side of the majority. */
-  outageMs: Record<Library, number>
+  /**
+   * From the fault to the first acknowledged write of each client on the side of the majority; in an
+   * incident, the longest time without one. A cluster has no such clients.
+   */
+  outageMs: Partial<Record<Library, number>>
   /** The same for a write that is sent directly to every server. */
   directOutageMs: number
   acknowledged: number
@@ -28,15 +58,16 @@ export interface Outcome {
   /** Writes that ran more than once, because a client sent them again. */
   duplicated: number
   twoPrimariesMs: number
+  impact?: Impact
 }
 
 /** Faults begin after a random time up to this, so that they do not keep step with the sentinels' timers. */
 const jitterMs = 500
 
 export class Experiment {
-  private readonly appliance: Appliance
+  private readonly deployment: Deployment
   private readonly network: Network
-  private readonly directory: string
+  private readonly settings: ExperimentSettings
   /** In a partition, the near clients are on the side of the old primary, and the far ones on the other. */
   private readonly nearHost: Host
   private readonly farHost: Host
@@ -45,23 +76,34 @@ export class Experiment {
   private readonly probes: Probe[]
   private readonly audit = new Audit()
 
-  private constructor(appliance: Appliance, network: Network, near: Host, far: Host, directory: string) {
+  private constructor(
+    deployment: Deployment,
+    network: Network,
+    near: Host,
+    far: Host,
+    settings: ExperimentSettings,
+  ) {
+    const { directory } = settings
+    const used = deployment.sentinels.length > 0 ? (settings.libraries ?? libraries) : []
     const clientsOn = (side: string, host: Host) =>
-      libraries.map(library => new Client(library, side, host, appliance.sentinels, directory))
-    this.appliance = appliance
+      used.map(library => new Client(library, side, host, deployment.sentinels, directory))
+    this.deployment = deployment
     this.network = network
-    this.directory = directory
+    this.settings = settings
     this.nearHost = near
     this.farHost = far
     this.far = clientsOn('far', far)
     this.clients = [...this.far, ...clientsOn('near', near)]
-    this.probes = appliance.servers.map(server => new Probe(server, directory))
+    this.probes = deployment.servers.map(server => new Probe(server, directory))
   }
 
-  static async start(system: System, network: Network, settings: Settings): Promise<Experiment> {
-    const appliance = await Appliance.start(system, network, settings)
+  static async start(system: System, network: Network, settings: ExperimentSettings): Promise<Experiment> {
+    const deployment =
+      settings.deployment === 'cluster'
+        ? await LabCluster.start(system, network, settings, 9)
+        : await Appliance.start(system, network, settings)
     const [near, far] = await Promise.all([network.addHost(), network.addHost()])
-    const experiment = new Experiment(appliance, network, near, far, settings.directory)
+    const experiment = new Experiment(deployment, network, near, far, settings)
     await experiment.untilHealthy()
     return experiment
   }
@@ -76,13 +118,58 @@ export class Experiment {
     }
   }
 
-  async run(name: FaultName, attemptsLeft = 5): Promise<Outcome> {
-    const fault: Fault = faults[name]
-    await sleep(Math.random() * jitterMs)
+  async run(name: FaultName): Promise<Outcome> {
+    const outcome = await (isIncident(name) ? this.runIncident(name) : this.runFault(name))
+    this.log(JSON.stringify(outcome))
+    return outcome
+  }
+
+  private async runIncident(name: IncidentName): Promise<Outcome> {
+    const incident: Incident = incidents[name]
+    const { downAfterMs, commandMs = defaultCommandMs } = this.settings
+    const scene = await this.begin(name)
+    const promotions = () => this.probes.reduce((sum, probe) => sum + probe.promotions, 0)
+    const [began, promotionsBefore] = [now(), promotions()]
+    for (const probe of this.probes) probe.troubles.length = 0
+    const isReplaced = () =>
+      this.probes.some(
+        probe => probe.server !== scene.victim && (probe.read().at(-1)?.acknowledged ?? 0) > began,
+      )
+    const {
+      troubles = [],
+      writes,
+      ...observed
+    } = await incident.run({ ...scene, downAfterMs, commandMs, isReplaced })
+    this.log('repaired')
     await this.untilHealthy()
-    const scene = this.scene()
+
+    troubles.push(...this.probes.flatMap(probe => probe.troubles))
+    const errors = troubles.filter(isErrorReply).length
+    const pause = (...writers: (Client | Probe)[]) =>
+      longestPause(
+        writers.flatMap(writer => writer.read()),
+        began,
+      )
+    return {
+      fault: name,
+      outageMs: Object.fromEntries(this.far.map(client => [client.library, pause(client)])),
+      directOutageMs: pause(...this.probes),
+      impact: {
+        failovers: promotions() - promotionsBefore,
+        errors,
+        closed: troubles.length - errors,
+        example: troubles[0]?.message,
+        ...observed,
+        bounds: incident.bounds(downAfterMs),
+      },
+      ...(await this.check(writes)),
+    }
+  }
+
+  private async runFault(name: keyof typeof faults, attemptsLeft = 5): Promise<Outcome> {
+    const fault: Fault = faults[name]
+    const scene = await this.begin(name)
     const old = scene.victim.host.address
-    this.log(`${name} of ${old}`)
     const called = now()
     await fault.inject(scene)
     const injected = now()
@@ -92,14 +179,15 @@ export class Experiment {
     const resumed = (writer: Client | Probe) => writer.read().find(endsOutage)?.acknowledged ?? Infinity
     await until(() => {
       const waiting = this.far.find(client => resumed(client) === Infinity)
-      return waiting && `${waiting.name} has not written again`
+      if (waiting !== undefined) return `${waiting.name} has not written again`
+      return this.probes.some(probe => resumed(probe) < Infinity) ? undefined : 'no server takes writes'
     })
     const missed =
-      fault.isolates && !this.appliance.system.quorum && !(await this.acknowledges(scene, injected))
+      fault.isolates && !this.deployment.system.quorum && !(await this.acknowledges(scene, injected))
     this.log('repair')
     await fault.repair?.(scene)
     // On a busy machine the sentinels may have replaced the victim just before the fault.
-    if (missed && attemptsLeft > 1) return this.run(name, attemptsLeft - 1)
+    if (missed && attemptsLeft > 1) return this.runFault(name, attemptsLeft - 1)
     await this.untilHealthy()
 
     const writers = [...this.clients, ...this.probes]
@@ -111,17 +199,18 @@ export class Experiment {
     const outage = (writer: Client | Probe) => resumed(writer) - began
     const outageMs = Object.fromEntries(this.far.map(client => [client.library, outage(client)]))
     const directOutageMs = Math.min(...this.probes.map(outage))
-    const outcome = { fault: name, outageMs, directOutageMs, ...(await this.check()) } as Outcome
-    this.log(JSON.stringify(outcome))
-    return outcome
+    return { fault: name, outageMs, directOutageMs, ...(await this.check()) }
   }
 
-  private scene(): Scene {
-    const { appliance, network } = this
-    const victim = appliance.primary
-    const others = appliance.servers.filter(server => server !== victim).map(server => server.host)
+  private async begin(name: FaultName): Promise<Scene> {
+    await sleep(Math.random() * jitterMs)
+    await this.untilHealthy()
+    const { deployment, network } = this
+    const victim = deployment.primary
+    this.log(`${name} of ${victim.host.address}`)
+    const others = deployment.allServers.filter(server => server !== victim).map(server => server.host)
     return {
-      appliance,
+      deployment,
       network,
       victim,
       minority: [victim.host, this.nearHost],
@@ -132,9 +221,9 @@ export class Experiment {
   private async untilHealthy(): Promise<void> {
     const since = now()
     await until(async () => {
-      const defect = await this.appliance.defect()
+      const defect = await this.deployment.defect()
       if (defect !== undefined) return defect
-      const { primary } = this.appliance
+      const { primary } = this.deployment
       const idle = [...this.clients, ...this.probes.filter(probe => probe.server === primary)].find(
         writer => {
           const last = writer.read().at(-1)
@@ -156,11 +245,14 @@ export class Experiment {
   }
 
   /** Compares the journals with the primary's list. */
-  private async check(): Promise<Omit<Outcome, 'fault' | 'outageMs' | 'directOutageMs'>> {
+  private async check(
+    further: readonly Write[] = [],
+  ): Promise<Omit<Outcome, 'fault' | 'outageMs' | 'directOutageMs'>> {
     const twoPrimariesMs = timeWithTwoPrimaries(this.probes.flatMap(probe => probe.takeSpans()))
-    const writes = [...this.clients, ...this.probes].flatMap(writer => writer.take())
+    const writes = [...this.clients, ...this.probes].flatMap(writer => writer.take()).concat(further)
     const { lost, duplicated } = await this.audit.check(writes, from => this.readList(from))
-    for (const write of lost) appendFileSync(join(this.directory, 'lost.log'), `${JSON.stringify(write)}\n`)
+    for (const write of lost)
+      appendFileSync(join(this.settings.directory, 'lost.log'), `${JSON.stringify(write)}\n`)
     const lostDirect = lost.filter(({ value }) =>
       this.probes.some(({ name }) => value.startsWith(name)),
     ).length
@@ -177,11 +269,11 @@ export class Experiment {
   private async readList(from: number): Promise<string[]> {
     let list: unknown
     await until(async () => {
-      const { connection } = this.appliance.primary
+      const { connection } = this.deployment.primary
       const isPrimary = async () => (await connection.info()).role === 'master'
       list = (await isPrimary()) && (await connection.ask('LRANGE', listKey, from, -1))
       if (Array.isArray(list) && (await isPrimary())) return undefined
-      return (await this.appliance.defect()) ?? `LRANGE gets ${list}`
+      return (await this.deployment.defect()) ?? `LRANGE gets ${list}`
     })
     return list as string[]
   }
@@ -189,7 +281,7 @@ export class Experiment {
   /** Has both clocks: that of the servers' logs, and that of the journals. */
   private log(text: string): void {
     appendFileSync(
-      join(this.directory, 'faults.log'),
+      join(this.settings.directory, 'faults.log'),
       `${new Date().toISOString()} ${now().toFixed(1)} ${text}\n`,
     )
   }

@@ -1,15 +1,17 @@
 // What the lab does to the primary, and how it undoes it.
-import { type Appliance, masterName } from './appliance/appliance.ts'
 import type { Daemon } from './appliance/daemon.ts'
 import { until } from './clock.ts'
+import type { Deployment } from './deployment.ts'
+import { type IncidentName, incidents } from './incidents.ts'
 import type { Direction, Host, Network } from './network.ts'
 
 export interface Scene {
-  appliance: Appliance
+  deployment: Deployment
   network: Network
   victim: Daemon
   /** The victim's host, with its sentinel, and the host of the clients that stay with it in a partition. */
   minority: readonly Host[]
+  /** The other hosts; the last is that of the other clients. */
   majority: readonly Host[]
 }
 
@@ -38,11 +40,10 @@ function partition(directions: (scene: Scene) => Direction[]): Fault {
 }
 
 /** A sentinel may refuse for a while after a failover. */
-async function handOver({ appliance }: Scene): Promise<void> {
-  const { connection } = appliance.sentinels[Math.floor(Math.random() * appliance.sentinels.length)]!
+async function handOver({ deployment }: Scene): Promise<void> {
   await until(async () => {
-    const reply = await connection.ask('SENTINEL', 'FAILOVER', masterName, ...appliance.system.handover)
-    return reply === 'OK' ? undefined : `SENTINEL FAILOVER still gets ${reply}`
+    const reply = await deployment.handOver()
+    return reply === 'OK' ? undefined : `the request for a failover still gets ${reply}`
   })
 }
 
@@ -76,4 +77,6 @@ export const faults = {
   },
 } satisfies Record<string, Fault>
 
-export type FaultName = keyof typeof faults
+export type FaultName = keyof typeof faults | IncidentName
+
+export const faultNames = Object.keys({ ...faults, ...incidents }) as FaultName[]

@@ -40,6 +40,13 @@ export function timeWithTwoPrimaries(spans: readonly Span[]): number {
   return sum
 }
 
+/** The longest time after `since` in which none of the writes was acknowledged, up to the last of them. */
+export function longestPause(writes: readonly Write[], since: number): number {
+  const times = writes.map(write => write.acknowledged).filter(time => time > since)
+  times.sort((a, b) => a - b)
+  return times.reduce((longest, time, at) => Math.max(longest, time - (times[at - 1] ?? since)), 0)
+}
+
 /** The elements of the list from an index to its end. */
 export type ReadList = (from: number) => Promise<string[]>
 

@@ -1,24 +1,34 @@
 /*
  * `make lab`: takes real appliances in network namespaces through faults, then compares their throughput and
  * the failovers of clusters. Exits with 1 if quorum writes lost a write or had two primaries, or if Holdfast
- * did not recover; with 2 if the lab cannot run. docs/contributing.md describes the variables and results.
+ * did not recover or exceeded the bounds of an incident; with 2 if the lab cannot run. docs/contributing.md
+ * describes the variables and results.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { availableParallelism, loadavg, tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { SingleBar } from 'cli-progress'
+import { buildSlowDisk } from '../support/slow-disk.ts'
 import { type Result, runCampaign } from './campaign.ts'
 import { python } from './clients/client.ts'
 import { compareClusterFailover } from './cluster-failover.ts'
+import { incidents, isIncident } from './incidents.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
 import { type Options, parseOptions } from './options.ts'
-import { clusterReport, complaint, faultReport, passed, throughputReport } from './report.ts'
+import { clusterReport, complaint, complaints, faultReport, passed, throughputReport } from './report.ts'
 import { obstacle } from './sandbox.ts'
 import { systems } from './systems.ts'
 import { compareThroughput, contestants } from './throughput.ts'
 
-function missingProgram({ counts }: Options): string | undefined {
+const needsSlowDisk = ({ kinds, counts }: Options) =>
+  kinds.slice(0, Math.max(...counts.values())).some(kind => isIncident(kind) && incidents[kind].needsSlowDisk)
+
+function missingProgram(options: Options): string | undefined {
+  const { counts } = options
+  if (needsSlowDisk(options) && spawnSync('cc', ['--version']).error) {
+    return 'The lab needs a C compiler for slow and hung disks: install the packages gcc and libc6-dev.'
+  }
   if (counts.has('valkey') && !existsSync(systems.valkey.server[0])) {
     return 'Valkey 9.1 is not installed. Run .ci/prepare, or leave it out: SYSTEMS="quorum async".'
   }
@@ -69,8 +79,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => p
 
 const total = [...options.counts.values()].reduce((a, b) => a + b, 0)
 if (total > 0) {
+  const diskLibrary = needsSlowDisk(options) ? buildSlowDisk(directory) : undefined
   await withProgress('faults', total, step =>
-    runCampaign({ ...options, directory }, result => {
+    runCampaign({ ...options, directory, diskLibrary }, result => {
       results.push(result)
       if (result.fault !== 'start') step()
       if (complaint(result) === undefined) return
@@ -78,11 +89,12 @@ if (total > 0) {
       console.error(`\n${complaint(result)} (${result.directory})`)
     }),
   )
-  console.log(
-    `\ndown-after ${options.downAfterMs} ms, up to ${options.jobs} appliances at a time, ${machine()}\n`,
-  )
+  const { deployment, downAfterMs } = options
+  const timeout =
+    deployment === 'cluster' ? `Clusters, node timeout ${2 * downAfterMs} ms` : `down-after ${downAfterMs} ms`
+  console.log(`\n${timeout}, up to ${options.jobs} appliances at a time, ${machine()}\n`)
   console.log(faultReport(results))
-  for (const result of results) if (complaint(result) !== undefined) console.log(`\n${complaint(result)}`)
+  for (const text of complaints(results)) console.log(`\n${text}`)
 }
 
 if (options.rounds > 0) {

@@ -1,8 +1,11 @@
 // The lab's command line, which `make lab` fills from its variables.
 import { parseArgs } from 'node:util'
 import type { Plan } from './campaign.ts'
-import { faults } from './faults.ts'
-import { systems } from './systems.ts'
+import { libraries } from './clients/client.ts'
+import { deployments } from './deployment.ts'
+import { faultNames } from './faults.ts'
+import { defaultCommandMs } from './long-commands.ts'
+import { type SystemName, systems } from './systems.ts'
 
 export interface Options extends Omit<Plan, 'directory'> {
   /** Rounds of the throughput comparison. */
@@ -18,31 +21,53 @@ function integer(variable: string, text: string, least: number, most: number): n
   throw new Error(`${variable} needs a whole number from ${least} to ${most}, not '${text}'.`)
 }
 
-function oneOf<Name extends string>(variable: string, word: string, table: Record<Name, unknown>): Name {
-  if (Object.hasOwn(table, word)) return word as Name
-  throw new Error(`${variable} has no '${word}'. Choose from: ${Object.keys(table).join(' ')}.`)
+function oneOf<Name extends string>(variable: string, word: string, names: readonly Name[]): Name {
+  if (names.includes(word as Name)) return word as Name
+  throw new Error(`${variable} has no '${word}'. Choose from: ${names.join(' ')}.`)
 }
 
-/** All of the table, if the text names none. */
-function words(text: string | undefined, table: object): string[] {
-  return text?.match(/[^\s,]+/g) ?? Object.keys(table)
+/** All names, if the text has none. */
+function words(text: string | undefined, names: readonly string[]): readonly string[] {
+  return text?.match(/[^\s,]+/g) ?? names
 }
+
+const systemNames = Object.keys(systems) as SystemName[]
 
 /** An empty value stands for the default, as make passes a variable that is not set. */
 export function parseOptions(args: string[]): Options {
-  const names = ['systems', 'faults', 'kinds', 'down-after', 'jobs', 'rounds', 'kills', 'logs']
+  const names = [
+    'systems',
+    'faults',
+    'kinds',
+    'deployment',
+    'down-after',
+    'command-ms',
+    'appendfsync',
+    'libraries',
+    'jobs',
+    'rounds',
+    'kills',
+    'logs',
+  ]
   const options = Object.fromEntries(names.map(name => [name, { type: 'string' as const }]))
   const given = parseArgs({ args, options }).values
-  const each = integer('FAULTS', given.faults || '16', 0, 100_000)
-  const counts = words(given.systems, systems).map(word => {
+  const each = integer('FAULTS', given.faults || `${2 * faultNames.length}`, 0, 100_000)
+  const counts = words(given.systems, systemNames).map(word => {
     const [name = '', count] = word.split(/:(.*)/)
     const number = count === undefined ? each : integer(`SYSTEMS (${name})`, count, 0, 100_000)
-    return [oneOf('SYSTEMS', name, systems), number] as const
+    return [oneOf('SYSTEMS', name, systemNames), number] as const
   })
   return {
     counts: new Map(counts),
-    kinds: words(given.kinds, faults).map(word => oneOf('KINDS', word, faults)),
+    kinds: words(given.kinds, faultNames).map(word => oneOf('KINDS', word, faultNames)),
     downAfterMs: integer('DOWN_AFTER', given['down-after'] || '1000', 100, 30_000),
+    deployment: oneOf('DEPLOYMENT', given.deployment || 'sentinels', deployments),
+    commandMs: integer('COMMAND_MS', given['command-ms'] || `${defaultCommandMs}`, 100, 20_000),
+    directives: [
+      'appendonly yes',
+      `appendfsync ${oneOf('APPENDFSYNC', given.appendfsync || 'everysec', ['everysec', 'always'])}`,
+    ],
+    libraries: words(given.libraries, libraries).map(word => oneOf('LIBRARIES', word, libraries)),
     jobs: integer('JOBS', given.jobs || '2', 1, 64),
     rounds: integer('ROUNDS', given.rounds || '5', 0, 1000),
     kills: integer('KILLS', given.kills || '9', 0, 1000),

@@ -7,6 +7,9 @@ import type { Outcome } from './experiment.ts'
 import { systems } from './systems.ts'
 import type { Series } from './throughput.ts'
 
+/** The CPU time of a storm, as a multiple of Valkey's. */
+const mostStormCpu = 1.5
+
 function table(head: readonly string[], rows: readonly string[][]): string {
   const widths = head.map((name, at) => Math.max(name.length, ...rows.map(row => row[at]!.length)))
   const line = (cells: readonly string[]) =>
@@ -15,7 +18,11 @@ function table(head: readonly string[], rows: readonly string[][]): string {
 }
 
 const whole = (number: number) => Math.round(number).toLocaleString('en-US')
-const spread = (times: number[]) => `${whole(median(times))} / ${whole(Math.max(...times))}`
+
+function spread(values: (number | undefined)[]): string {
+  const times = values.filter(value => value !== undefined)
+  return times.length === 0 ? '' : `${whole(median(times))} / ${whole(Math.max(...times))}`
+}
 
 /** One row for each system and kind of fault, after the columns that name them and count the faults. */
 function byFault(
@@ -41,13 +48,15 @@ function byFault(
 }
 
 export function faultReport(results: readonly Result[]): string {
-  const times = (read: (outcome: Outcome) => number) => (group: Outcome[]) => spread(group.map(read))
+  const times = (read: (outcome: Outcome) => number | undefined) => (group: Outcome[]) =>
+    spread(group.map(read))
   const sum = (read: (outcome: Outcome) => number) => (group: Outcome[]) =>
     whole(group.reduce((total, outcome) => total + read(outcome), 0))
-  return [
-    'Outage in ms, median / worst: from the fault to the first acknowledged write.',
+  const incidents = results.filter(result => 'impact' in result)
+  const tables = [
+    'Outage in ms, median / worst: from the fault to the first acknowledged write, or the longest pause.',
     byFault(results, {
-      'first client': times(({ outageMs }) => Math.min(...Object.values(outageMs))),
+      'first client': times(({ outageMs }) => Object.values(outageMs).toSorted((a, b) => a - b)[0]),
       ...Object.fromEntries(libraries.map(library => [library, times(({ outageMs }) => outageMs[library])])),
       direct: times(({ directOutageMs }) => directOutageMs),
     }),
@@ -59,7 +68,22 @@ export function faultReport(results: readonly Result[]): string {
       'ran twice': sum(({ duplicated }) => duplicated),
       'two primaries, ms': sum(({ twoPrimariesMs }) => twoPrimariesMs),
     }),
-  ].join('\n\n')
+  ]
+  if (incidents.length > 0) {
+    tables.push(
+      'Incidents, as clients without a timeout saw them. Times in ms, median / worst; counts in total.',
+      byFault(incidents, {
+        'writes stopped': times(({ directOutageMs }) => directOutageMs),
+        failovers: sum(({ impact }) => impact!.failovers),
+        errors: sum(({ impact }) => impact!.errors),
+        closed: sum(({ impact }) => impact!.closed),
+        lost: sum(({ lost, lostDirect }) => lost + lostDirect),
+        took: times(({ impact }) => impact!.tookMs),
+        CPU: times(({ impact }) => impact!.cpuMs),
+      }),
+    )
+  }
+  return tables.join('\n\n')
 }
 
 export function throughputReport(all: readonly Series[]): string {
@@ -90,18 +114,56 @@ export function clusterReport(all: readonly Kills[]): string {
   return `From kill -9 of a primary to the first write on its slots, in ms.\n\n${table(head, rows)}`
 }
 
+function* excesses({ impact, directOutageMs }: Outcome): Generator<string> {
+  if (impact === undefined) return
+  const { bounds, failovers, errors, closed, example, defect } = impact
+  if (directOutageMs > (bounds.stoppedMs ?? Infinity)) {
+    yield `writes stopped for ${whole(directOutageMs)} ms (at most ${whole(bounds.stoppedMs!)})`
+  }
+  if (failovers > bounds.failovers) yield `${failovers} failovers (at most ${bounds.failovers})`
+  if (bounds.unnoticed && errors + closed > 0) {
+    yield `${errors} errors and ${closed} closed connections, such as '${example}'`
+  }
+  if (defect !== undefined) yield defect
+}
+
 /** What is wrong with a result, or undefined. Only quorum writes promise to lose nothing. */
 export function complaint(result: Result): string | undefined {
-  const where = `${systems[result.system].title}, ${result.fault}`
+  const { title, maker, quorum } = systems[result.system]
+  const where = `${title}, ${result.fault}`
   if ('error' in result) return `${where}: ${result.error}`
+  const wrong = maker === 'holdfast' ? [...excesses(result)] : []
   const lost = result.lost + result.lostDirect
-  if (!systems[result.system].quorum || (lost === 0 && result.twoPrimariesMs === 0)) return undefined
-  return `${where}: ${lost} acknowledged writes lost, ${whole(result.twoPrimariesMs)} ms with two primaries`
+  if (quorum && (lost > 0 || result.twoPrimariesMs > 0)) {
+    wrong.unshift(`${lost} acknowledged writes lost, ${whole(result.twoPrimariesMs)} ms with two primaries`)
+  }
+  return wrong.length === 0 ? undefined : `${where}: ${wrong.join('; ')}`
+}
+
+/** Compares medians, if Valkey has had a storm too. */
+function costlyStorms(results: readonly Result[]): string[] {
+  const cpuMs = (name: string) => {
+    const all = results.flatMap(result =>
+      result.system === name && result.fault === 'storm' && 'impact' in result
+        ? (result.impact!.cpuMs ?? [])
+        : [],
+    )
+    return all.length === 0 ? Number.NaN : median(all)
+  }
+  return Object.entries(systems).flatMap(([name, { title }]) => {
+    const ratio = cpuMs(name) / cpuMs('valkey')
+    return ratio > mostStormCpu
+      ? `${title}, storm: ${ratio.toFixed(1)}x Valkey's CPU time (at most ${mostStormCpu}x)`
+      : []
+  })
+}
+
+export function complaints(results: readonly Result[]): string[] {
+  return [...results.flatMap(result => complaint(result) ?? []), ...costlyStorms(results)]
 }
 
 /** A peer that does not recover is reported, but does not fail the run. */
 export function passed(results: readonly Result[]): boolean {
-  return results.every(
-    result => systems[result.system].maker !== 'holdfast' || complaint(result) === undefined,
-  )
+  const ours = results.filter(({ system }) => systems[system].maker === 'holdfast')
+  return ours.every(result => complaint(result) === undefined) && costlyStorms(results).length === 0
 }

@@ -1,7 +1,8 @@
 // The first process of a sandbox: it runs an appliance or a cluster, and performs the calls of sandbox.ts.
-import { Appliance, type Settings } from './appliance/appliance.ts'
+import { Appliance } from './appliance/appliance.ts'
 import { LabCluster } from './cluster.ts'
-import { Experiment } from './experiment.ts'
+import type { Settings } from './deployment.ts'
+import { Experiment, type ExperimentSettings } from './experiment.ts'
 import type { FaultName } from './faults.ts'
 import { type Load, measureThroughput } from './load.ts'
 import { Network } from './network.ts'
@@ -13,7 +14,7 @@ let appliance: Appliance
 let cluster: LabCluster
 
 const calls = {
-  async startExperiment(system: SystemName, settings: Settings) {
+  async startExperiment(system: SystemName, settings: ExperimentSettings) {
     experiment = await Experiment.start(systems[system], network, settings)
   },
   lowerPriorityOfNodeRedis: async () => experiment.lowerPriorityOfNodeRedis(),
@@ -23,7 +24,8 @@ const calls = {
   },
   measureThroughput: (load: Load) => measureThroughput(appliance, load),
   async startCluster(system: SystemName, directory: string, nodeTimeoutMs: number) {
-    cluster = await LabCluster.start(systems[system], network, directory, nodeTimeoutMs)
+    const settings = { directory, downAfterMs: nodeTimeoutMs / 2, directives: ['appendonly yes'] }
+    cluster = await LabCluster.start(systems[system], network, settings, 3)
   },
   killClusterPrimary: () => cluster.killPrimary(),
 }

@@ -1,12 +1,13 @@
 // A short form of `make lab`, which asserts no durations. It needs what the lab needs to create namespaces.
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, describe, expect, test } from 'vitest'
 import { env, isolation, obstacle, Sandbox } from '../../lab/sandbox.ts'
 import type { SystemName } from '../../lab/systems.ts'
+import { buildSlowDisk, SlowDisk } from '../../support/slow-disk.ts'
 
 /** Long enough for a busy machine not to cause one failover after another. */
 const downAfterMs = 2000
@@ -35,6 +36,20 @@ async function start(sandbox: Sandbox, system: SystemName): Promise<string> {
 }
 
 describe.skipIf(obstacle() !== undefined)('the lab', () => {
+  test('a disk hangs from its next sync until it is repaired', async () => {
+    const disk = new SlowDisk(buildSlowDisk(parent), join(parent, 'disk'))
+    const script = `fs.writeFileSync('before', '')
+      fs.fdatasync(fs.openSync('before'), () => fs.writeFileSync('after', ''))`
+    const written = () => ['before', 'after'].filter(name => existsSync(join(parent, name)))
+    disk.hang()
+    const run = promisify(execFile)(process.execPath, ['-e', script], { cwd: parent, env: disk.env })
+    await expect.poll(() => disk.isHung).toBe(true)
+    const whileHung = written()
+    disk.repair()
+    await run
+    expect([whileHung, written()]).toEqual([['before'], ['before', 'after']])
+  })
+
   test('a partition is silent, and drops only the chosen direction', async () => {
     const program = [process.execPath, join(import.meta.dirname, 'partitions.ts')]
     const { stdout } = await promisify(execFile)('unshare', [...isolation, ...program], { env })

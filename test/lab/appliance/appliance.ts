@@ -1,40 +1,35 @@
 // Three hosts with a server and a sentinel each, and the condition under which they count as healthy.
 import { join } from 'node:path'
 import { until } from '../clock.ts'
+import { type Deployment, expectRunning, findPrimary, type Settings } from '../deployment.ts'
 import type { Host, Network } from '../network.ts'
 import type { System } from '../systems.ts'
 import { fields } from './connection.ts'
 import { Daemon } from './daemon.ts'
 
-export const masterName = 'mymaster'
+const masterName = 'mymaster'
 /** The ports of `holdfast up`, which the examples in docs/applications.md use. */
 const serverPort = 6379
 const firstSentinelPort = 26379
 
-export interface Settings {
-  /** For configuration files, data, logs and journals. */
-  directory: string
-  downAfterMs: number
-  /** Further lines for every server. */
-  directives: readonly string[]
-}
-
-export class Appliance {
+export class Appliance implements Deployment {
   readonly system: System
   readonly servers: Daemon[]
   readonly sentinels: Daemon[]
-  /** The primary when the appliance was last found healthy. */
+  readonly allServers: Daemon[]
   primary: Daemon
 
   private constructor(system: System, hosts: readonly Host[], settings: Settings) {
-    const { directory, downAfterMs, directives } = settings
+    const { directory, downAfterMs, directives, diskLibrary } = settings
     const first = `${hosts[0]!.address} ${serverPort}`
     const config = ['save ""', 'repl-diskless-sync-delay 0', ...system.directives, ...directives]
     this.system = system
     this.servers = hosts.map((host, at) => {
       const lines = at === 0 ? config : [...config, `replicaof ${first}`]
-      return new Daemon(host, serverPort, system.server, join(directory, `server-${at + 1}`), lines)
+      const path = join(directory, `server-${at + 1}`)
+      return new Daemon(host, serverPort, system.server, path, lines, diskLibrary)
     })
+    this.allServers = this.servers
     this.sentinels = hosts.map(
       (host, at) =>
         new Daemon(host, firstSentinelPort + at, system.sentinel, join(directory, `sentinel-${at + 1}`), [
@@ -61,33 +56,17 @@ export class Appliance {
     return appliance
   }
 
-  /** Why the appliance is not healthy, or undefined. */
   async defect(): Promise<string | undefined> {
     expectRunning([...this.servers, ...this.sentinels])
-    return (await this.defectOfServers()) ?? (await this.defectOfSentinels())
+    const primary = await findPrimary(this)
+    if (typeof primary === 'string') return primary
+    this.primary = primary
+    return this.defectOfSentinels()
   }
 
-  private async defectOfServers(): Promise<string | undefined> {
-    const infos = await Promise.all(this.servers.map(server => server.connection.info()))
-    const roles = infos.map(info => info.role ?? 'unknown')
-    if (roles.toSorted().join() !== 'master,slave,slave') return `the servers' roles are ${roles.join(', ')}`
-    this.primary = this.servers[roles.indexOf('master')]!
-    for (const [at, info] of infos.entries()) {
-      const leads = this.servers[at] === this.primary
-      const wanted: Record<string, string> = leads
-        ? { connected_slaves: '2', master_failover_state: 'no-failover' }
-        : { master_host: this.primary.host.address, master_link_status: 'up' }
-      if (this.system.quorum) {
-        Object.assign(wanted, {
-          quorum_state: leads ? 'leader' : 'follower',
-          quorum_members: '3',
-          quorum_intact: '1',
-        })
-      }
-      const wrong = Object.keys(wanted).find(name => info[name] !== wanted[name])
-      if (wrong !== undefined) return `server ${at + 1} has ${wrong}:${info[wrong]}`
-    }
-    return undefined
+  handOver(): Promise<unknown> {
+    const { connection } = this.sentinels[Math.floor(Math.random() * this.sentinels.length)]!
+    return connection.ask('SENTINEL', 'FAILOVER', masterName, ...this.system.handover)
   }
 
   private async defectOfSentinels(): Promise<string | undefined> {
@@ -103,9 +82,4 @@ export class Appliance {
     }
     return undefined
   }
-}
-
-function expectRunning(daemons: readonly Daemon[]): void {
-  const ended = daemons.find(daemon => !daemon.isRunning)
-  if (ended !== undefined) throw new Error(`the process at ${ended.host.address}:${ended.port} has exited`)
 }

@@ -1,36 +1,47 @@
 // The lab's own connections to servers and sentinels. They start in the router, so no partition affects them.
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { type Arg, RawClient } from '../../support/raw-client.ts'
+import { type Arg, encodeRequest, RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
-
-const patienceMs = 10_000
 
 /** A connection that is opened again when it has failed. */
 export class Connection {
   private readonly address: string
   private readonly port: number
+  private readonly patienceMs: number
   private client: RawClient | undefined
 
-  constructor(address: string, port: number) {
+  constructor(address: string, port: number, patienceMs = 10_000) {
     this.address = address
     this.port = port
+    this.patienceMs = patienceMs
   }
 
   /** @returns the reply as plain values; an Error for an error reply, and if there is no reply */
   async ask(...request: Arg[]): Promise<unknown> {
+    return (await this.askAll([request]))[0]
+  }
+
+  /** A pipeline. If the connection fails, the only result is that Error. */
+  async askAll(requests: readonly Arg[][]): Promise<unknown[]> {
     try {
       if (this.client === undefined || this.client.closed) {
         const socket = connect(this.port, this.address)
-        this.client = new RawClient(socket, patienceMs)
-        await once(socket, 'connect', { signal: AbortSignal.timeout(patienceMs) })
+        this.client = new RawClient(socket, this.patienceMs)
+        await once(socket, 'connect', { signal: AbortSignal.timeout(this.patienceMs) })
       }
-      return plain(await this.client.send(...request))
+      const { client } = this
+      client.write(Buffer.concat(requests.map(encodeRequest)))
+      return (await Promise.all(requests.map(() => client.next()))).map(plain)
     } catch (error) {
-      this.client?.close()
-      this.client = undefined
-      return error
+      this.close()
+      return [error]
     }
+  }
+
+  close(): void {
+    this.client?.close()
+    this.client = undefined
   }
 
   /** The fields of INFO; none without a reply. */
@@ -39,6 +50,9 @@ export class Connection {
     return Object.fromEntries([...text.matchAll(/^(\w+):(.*)\r$/gm)].map(([, name, value]) => [name, value]))
   }
 }
+
+/** Tells a server's error, which begins with a code such as NOREPLICAS, from the failure of a connection. */
+export const isErrorReply = ({ message }: Error): boolean => /^[A-Z]+ /.test(message)
 
 /** A flat list of names and values, as sentinels reply. */
 export function fields(reply: unknown): Record<string, string> {

@@ -1,7 +1,9 @@
 // A server or sentinel on a host of the lab, with a configuration file, a data directory and a log.
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import { closeSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { SlowDisk } from '../../support/slow-disk.ts'
 import type { Host } from '../network.ts'
 import { Connection } from './connection.ts'
 
@@ -9,15 +11,25 @@ export class Daemon {
   readonly host: Host
   readonly port: number
   readonly connection: Connection
+  /** Holds its data, configuration and log. */
+  readonly disk: SlowDisk | undefined
   private readonly command: readonly string[]
   private readonly path: string
   private child: ChildProcess | undefined
 
   /** @param path of the data directory; the configuration and the log lie beside it */
-  constructor(host: Host, port: number, command: readonly string[], path: string, config: readonly string[]) {
+  constructor(
+    host: Host,
+    port: number,
+    command: readonly string[],
+    path: string,
+    config: readonly string[],
+    diskLibrary?: string,
+  ) {
     this.host = host
     this.port = port
     this.connection = new Connection(host.address, port)
+    this.disk = diskLibrary === undefined ? undefined : new SlowDisk(diskLibrary, `${path}.disk`)
     this.command = command
     this.path = path
     const common = [`bind ${host.address}`, `port ${port}`, 'protected-mode no', `dir "${path}"`]
@@ -35,7 +47,10 @@ export class Daemon {
   start(): void {
     mkdirSync(this.path, { recursive: true })
     const log = openSync(`${this.path}.log`, 'a')
-    this.child = this.host.spawn([...this.command, `${this.path}.conf`], { stdio: ['ignore', log, log] })
+    this.child = this.host.spawn([...this.command, `${this.path}.conf`], {
+      stdio: ['ignore', log, log],
+      env: { ...process.env, ...this.disk?.env },
+    })
     closeSync(log)
   }
 
@@ -49,8 +64,11 @@ export class Daemon {
     await once(this.child!, 'exit')
   }
 
-  /** Deletes all that it has stored, except its configuration file. */
+  /** Deletes all that it has stored, except its configuration file and its place in a cluster. */
   loseDisk(): void {
-    rmSync(this.path, { recursive: true, maxRetries: 5 })
+    for (const name of readdirSync(this.path)) {
+      if (name !== 'nodes.conf')
+        rmSync(join(this.path, name), { recursive: true, force: true, maxRetries: 5 })
+    }
   }
 }

@@ -13,12 +13,19 @@ import { listKey, type Span, type Write } from '../history.ts'
 const pauseMs = 20
 /** A server that took longer to acknowledge was not writable in between: it was frozen, or had no quorum. */
 const stallMs = 500
+/** It waits for a busy server, so that every connection that ends was ended by the server. */
+const patienceMs = 120_000
 
 export class Probe {
   readonly name: string
   readonly server: Daemon
-  /** When it sent the last write that was refused with READONLY. */
+  /** When it sent the last write that was refused because the server is not the primary. */
   lastReadOnly = 0
+  /** How often the server has begun to take writes. */
+  promotions = 0
+  /** The errors and lost connections from the server's first write until it was gone or a replica. */
+  readonly troubles: Error[] = []
+  private isPrimary = false
   private writes: Write[] = []
   private spans: Span[] = []
   private span: Span | undefined
@@ -45,13 +52,15 @@ export class Probe {
 
   private async run(journal: number): Promise<void> {
     const server = this.server.host.address
-    const connection = new Connection(server, this.server.port)
+    const connection = new Connection(server, this.server.port, patienceMs)
     for (let count = 0; ; count++) {
       const [value, sent] = [`${this.name}:${count}`, now()]
       const reply = await connection.ask('RPUSH', listKey, value)
       const acknowledged = now()
       if (typeof reply !== 'number' || acknowledged - sent > stallMs) this.span = undefined
       if (typeof reply === 'number') {
+        if (!this.isPrimary) this.promotions++
+        this.isPrimary = true
         this.writes.push({ value, sent, acknowledged, server })
         appendFileSync(journal, `${value} ${sent} ${acknowledged} ${server}\n`)
         if (this.span === undefined) {
@@ -59,8 +68,10 @@ export class Probe {
           this.spans.push(this.span)
         }
         this.span.lastSent = sent
-      } else if (String(reply).includes('READONLY')) {
-        this.lastReadOnly = sent
+      } else {
+        if (this.isPrimary) this.troubles.push(reply as Error)
+        if (/READONLY|MOVED|CLUSTERDOWN/.test(String(reply))) this.lastReadOnly = sent
+        if (/READONLY|MOVED|ECONNREFUSED/.test(String(reply))) this.isPrimary = false
       }
       await sleep(pauseMs)
     }

@@ -1,6 +1,6 @@
 // The lab's checks find what they are meant to find, and nothing else.
 import { describe, expect, test } from 'vitest'
-import { Audit, type Span, timeWithTwoPrimaries, type Write } from '../../lab/history.ts'
+import { Audit, longestPause, type Span, timeWithTwoPrimaries, type Write } from '../../lab/history.ts'
 
 const span = (server: string, firstAcknowledged: number, lastSent: number): Span => ({
   server,
@@ -49,4 +49,11 @@ describe('the audit', () => {
     expect(await check(audit, 'def', 'adef')).toEqual(['bc', 0])
     expect(await check(audit, 'g', 'g')).toEqual(['adef', 0])
   })
+})
+
+test('the longest pause counts from its start, over the writes of all servers', () => {
+  const at = (...times: number[]) =>
+    times.map(time => ({ value: '', sent: 0, acknowledged: time, server: '' }))
+  expect(longestPause(at(0, 1010, 1900, 1020, 1400), 1000)).toBe(500)
+  expect(longestPause(at(990, 1700, 1720), 1000)).toBe(700)
 })

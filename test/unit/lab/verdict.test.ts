@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest'
 import type { Result } from '../../lab/campaign.ts'
 import type { Outcome } from '../../lab/experiment.ts'
+import { type IncidentName, incidents } from '../../lab/incidents.ts'
 import { parseOptions } from '../../lab/options.ts'
-import { faultReport, passed } from '../../lab/report.ts'
+import { complaints, faultReport, passed } from '../../lab/report.ts'
 import type { SystemName } from '../../lab/systems.ts'
 
 function result(system: SystemName, changes: Partial<Outcome> = {}): Result {
@@ -36,6 +37,44 @@ test('the tables have medians, worst cases and totals', () => {
   ])
 })
 
+function incident(system: SystemName, fault: IncidentName, directOutageMs: number, changes = {}): Result {
+  const impact = { failovers: 0, errors: 0, closed: 0, bounds: incidents[fault].bounds(1000), ...changes }
+  return result(system, { fault, directOutageMs, impact })
+}
+
+test.each([
+  ['hung-disk', 3000, { failovers: 1, closed: 1 }, undefined],
+  ['hung-disk', 3001, {}, 'writes stopped for 3,001 ms (at most 3,000)'],
+  ['slow-disks-700', 3800, { failovers: 1 }, undefined],
+  [
+    'slow-disks-300',
+    2201,
+    { failovers: 2 },
+    'writes stopped for 2,201 ms (at most 2,200); 2 failovers (at most 1)',
+  ],
+  ['long-script', 20_000, {}, undefined],
+  ['long-keys', 100, { failovers: 1 }, '1 failovers (at most 0)'],
+  [
+    'long-sort',
+    100,
+    { errors: 2, example: 'NOREPLICAS' },
+    "2 errors and 0 closed connections, such as 'NOREPLICAS'",
+  ],
+  ['maxclients', 100, { defect: 'no replicas' }, 'no replicas'],
+] as const)('%s with a pause of %i ms and %o is judged by its bounds', (fault, pauseMs, changes, wrong) => {
+  const results = [incident('async', fault, pauseMs, changes), incident('valkey', fault, pauseMs, changes)]
+  expect(complaints(results)).toEqual(wrong === undefined ? [] : [`Holdfast, async, ${fault}: ${wrong}`])
+  expect(passed(results)).toBe(wrong === undefined)
+})
+
+test("a storm may take one and a half times Valkey's CPU time", () => {
+  const storm = (system: SystemName, cpuMs: number) => incident(system, 'storm', 100, { cpuMs })
+  const script = incident('valkey', 'long-script', 100, { cpuMs: 3000 })
+  expect(passed([storm('quorum', 300), storm('valkey', 200)])).toBe(true)
+  expect(passed([storm('quorum', 301), storm('valkey', 200), script])).toBe(false)
+  expect(passed([storm('quorum', 301)])).toBe(true)
+})
+
 test('a system may have its own number of faults', () => {
   const { counts, downAfterMs } = parseOptions([
     '--systems=quorum:200 valkey',
@@ -50,6 +89,7 @@ test.each([
   ['--systems=redis', "SYSTEMS has no 'redis'. Choose from: quorum async valkey."],
   ['--systems=quorum:many', "SYSTEMS (quorum) needs a whole number from 0 to 100000, not 'many'."],
   ['--kinds=kill,flood', "KINDS has no 'flood'"],
+  ['--deployment=ring', "DEPLOYMENT has no 'ring'. Choose from: sentinels cluster."],
   ['--jobs=0', 'JOBS needs a whole number from 1'],
 ])('%s is refused', (option, message) => {
   expect(() => parseOptions([option])).toThrow(message)

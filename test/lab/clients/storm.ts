@@ -1,0 +1,26 @@
+/*
+ * A process whose clients all connect at once and send INFO: storm.ts <address> <port> <pid> <clients>.
+ * It prints what went wrong, the time until the last reply, and the server's CPU time until then.
+ */
+import { connect } from 'node:net'
+import { cpuUs } from '../../benchmark/process-usage.ts'
+import { now } from '../clock.ts'
+
+const patienceMs = 30_000
+const [address, ...numbers] = process.argv.slice(2)
+const [port, pid, clients] = numbers.map(Number) as [number, number, number]
+
+/** @returns what went wrong. The connection stays open. */
+function ask(): Promise<string | undefined> {
+  return new Promise(resolve => {
+    const socket = connect(port, address!).setTimeout(patienceMs, () => resolve('no reply to INFO'))
+    socket.on('error', error => resolve(error.message)).on('close', () => resolve('the connection ended'))
+    socket.once('data', reply => resolve(reply[0] === 0x2d ? String(reply).slice(1).trim() : undefined))
+    socket.write('*1\r\n$4\r\nINFO\r\n')
+  })
+}
+
+const [began, usedBefore] = [now(), cpuUs(pid)]
+const troubles = (await Promise.all(Array.from({ length: clients }, ask))).filter(Boolean)
+const result = { troubles, tookMs: now() - began, cpuMs: (cpuUs(pid) - usedBefore) / 1000 }
+process.stdout.write(JSON.stringify(result), () => process.exit())
