@@ -87,13 +87,20 @@ export class Timelines {
     return later.filter(({ parent, start }) => this.leadingTo(parent, start) === undefined)
   }
 
-  /** Whether that was written beside a preferred timeline, by another primary. */
+  /** Whether that was written beside a preferred timeline or its ancestor, by another primary. */
   isRivals({ timeline, timeMs, offset }: Pick<StoredSnapshot, 'timeline' | 'timeMs' | 'offset'>): boolean {
     const covers = ([first]: readonly Segment[]): boolean =>
       first !== undefined &&
       first.firstMs + OVERLAP_MS < timeMs &&
       !(first.parent === timeline && offset < first.start)
-    return !this.preferred.includes(timeline) && this.preferred.some(each => covers(this.of(each)))
+    // It ends before that timeline, whose own ancestors are no rivals.
+    const lineage = new Set(this.preferred.includes(timeline) ? [] : this.preferred)
+    for (const each of lineage) {
+      if (covers(this.of(each))) return true
+      const parent = this.of(each)[0]?.parent
+      if (parent !== undefined && parent !== timeline) lineage.add(parent)
+    }
+    return false
   }
 
   /** The periods, in order, and the segments before which one is missing. */

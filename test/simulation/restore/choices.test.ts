@@ -9,6 +9,7 @@ import { LATEST } from '../../../cli/backups/times.ts'
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { deployment } from '../backup/deployment.ts'
+import { KEY, Scene } from '../cluster-quorum/scene.ts'
 import { request, VirtualClient } from '../world/client.ts'
 
 let said = ''
@@ -97,6 +98,36 @@ test('an interrupted undo is not taken for that of a later and larger flush', as
   expect(said).toContain('A later FLUSHALL deleted 1 key')
   send(world, primary, 'MSET a 1 b 2 c 3 d 4', 'FLUSHALL')
   await expect(chosen(world, UNDO, { pin })).rejects.toThrow(/deleted 4 keys.*for the interrupted undo/)
+})
+
+test('a shard that was empty belongs to the flush that is nearest, and alone is no flush', async () => {
+  const { world, a, b } = new Scene(2, ['backup-to s3://bucket'], 2)
+  const emptied = async () => (await chosen(world, UNDO)).scope.slots.size
+  world.run(1000)
+  send(world, a[0], `SET ${KEY} 1`, 'FLUSHALL')
+  send(world, b[0], 'FLUSHALL', 'SET a new')
+  expect(await emptied()).toBe(16_384)
+  world.run(3000)
+  send(world, a[0], `SET ${KEY} 2`, 'FLUSHALL')
+  expect(await emptied()).toBe(8192)
+  send(world, a[0], 'FLUSHALL')
+  expect((await chosen(world, UNDO)).names).toEqual([`0 ${KEY}`])
+})
+
+test("an undo does not take a rival's flush from before the last failover", async () => {
+  const { world, servers, ask, churn, info, history } = deployment('', 3)
+  ask('REPLICAOF NO ONE', servers[1])
+  churn(4)
+  ask('FLUSHDB')
+  churn(2)
+  send(world, servers[1], 'FLUSHALL')
+  for (const server of servers.slice(0, 2)) server.kill()
+  ask('REPLICAOF NO ONE', servers[2])
+  churn(4, servers[2])
+  const shard = await history()
+  expect(await shard.flushes()).toHaveLength(2)
+  await shard.prefer(info(servers[2]).backup_timeline, LATEST)
+  expect(await shard.flushes()).toMatchObject([{ db: 0 }])
 })
 
 test.each([
