@@ -55,6 +55,8 @@ export function writeMoment(
         recipient.rewind()
         continue
       }
+      if (!recipient && rebuilt.isEmpty && !quiet)
+        warn('There were no keys at that moment; "holdfast backups" lists the flushes and the other times.')
       for (const line of rebuilt.warnings) warn(line)
       const sourceMs = (moment.flush ?? rebuilt.points[0]!).timeMs
       const restores = await rebuilt.points[0]!.history.restores()

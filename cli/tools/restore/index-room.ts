@@ -12,6 +12,7 @@ import { latin1 } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import { encodeRequest } from '../../../shared/resp/request.ts'
 import { scratchNode } from '../../backups/scratch-server.ts'
+import { withProgress } from '../progress.ts'
 import { type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
 import type { Destination } from './destination.ts'
 
@@ -21,6 +22,7 @@ export async function indexBytes(
   definitions: readonly Entry[],
   destination: Destination,
   every: number,
+  quiet: boolean,
 ): Promise<number> {
   const { engine, search } = scratchNode({})
   const { keyspace, metadata } = engine.server
@@ -47,6 +49,7 @@ export async function indexBytes(
     run('DEL', key.copy())
     while (keyspace.reclaim());
   }
-  await readRdb(file, () => {}, visit, { db: 0, names: null })
+  const progress = { label: 'Measuring the indexes', total: file.size, quiet }
+  await withProgress(progress, advance => readRdb(file, advance, visit, { db: 0, names: null }))
   return idle + every * (total() - idle)
 }

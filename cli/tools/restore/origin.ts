@@ -57,6 +57,8 @@ export function originOf(first: string | undefined, second: string | undefined, 
     return { targetArgument: second, isWhole: false, isBuilt: true, path, open }
   }
   if ((at ?? beforeFlush ?? from ?? flags.history) !== undefined) {
+    if (kind !== null && second === undefined && /^\d+$/.test(first!))
+      throw new Mistake(`${first} is a file or directory here; for the port, write 127.0.0.1:${first}.`)
     if (kind !== null || second !== undefined)
       throw new Mistake(
         '--at, --before-flush and --from read backups, so name no file; --from names their directory.',

@@ -11,7 +11,7 @@ import { typeOf } from '../../../server/values/type-numbers.ts'
 import { LARGE } from '../../../server/values/value-owner.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
-import { type Fields, isOurs, keyCount, product } from '../connect/fields.ts'
+import { type Fields, isOurs, keyCount, parseInfo, product } from '../connect/fields.ts'
 import { textOf } from '../connect/wire.ts'
 import { size } from '../output.ts'
 import { readRdb, type Visited } from '../rdb-file.ts'
@@ -124,14 +124,14 @@ export async function expectRoom(
   if (definitions.length > 0 && idle + keyBytes <= maxmemory + slack) {
     const { indexBytes } = await import('./index-room.ts')
     const every = Math.ceil(footprint.keys / SAMPLE_KEYS)
-    indexed = await indexBytes(opened.file, definitions, destination, every)
+    indexed = await indexBytes(opened.file, definitions, destination, every, true)
     if (every > 1 && others + keyBytes + SAMPLE_MARGIN * indexed > maxmemory)
-      indexed = await indexBytes(opened.file, definitions, destination, 1)
+      indexed = await indexBytes(opened.file, definitions, destination, 1, flags.quiet === true)
   }
   const bytes = keyBytes + indexed
   if (idle + bytes > maxmemory + slack) others = idle
   else if (others + bytes > maxmemory + slack) {
-    const present = sumOf(info, 'search_used_memory_indexes')
+    const present = sumOf(parseInfo(textOf(await wire.ask('INFO', 'search'))), 'search_used_memory_indexes')
     others -= flags.replace
       ? (await bytesInDbs(destination)) + (dbs!.includes(0) ? present : 0)
       : await bytesInBoth(destination, footprint, Math.min(present, indexed), opened, flags)

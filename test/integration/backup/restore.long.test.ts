@@ -237,7 +237,8 @@ test.each([
     [0.95, 1],
   ]) {
     await ask(server, `CONFIG SET maxmemory ${Math.round(share * used)}`)
-    expect(await holdfast('restore', ...flags, '--dry-run')).toMatchObject({ code })
+    for (const how of isIndexed ? ['--replace', '--merge'] : ['--replace'])
+      expect(await holdfast('restore', ...flags.with(2, how), '--dry-run')).toMatchObject({ code })
   }
 })
 
