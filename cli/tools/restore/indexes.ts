@@ -36,9 +36,19 @@ export function indexesIn(metadata: readonly Entry[]): StoredIndex[] {
 /**
  * Returns how many were created. An index that the target has stays as it is. This comes before the keys,
  * which an index with SKIPINITIALSCAN would otherwise leave out; a refusal does not stop those.
+ * @param wires to each shard that has just been flushed: the others hear of that later, and would then drop
+ * an index that only they have been given
  */
-export async function restoreIndexes(wire: Wire, indexes: readonly StoredIndex[]): Promise<number> {
-  let created = 0
+export async function restoreIndexes(
+  wires: readonly Wire[],
+  indexes: readonly StoredIndex[],
+): Promise<number> {
+  const created = new Set<string>()
+  for (const wire of wires) await define(wire, indexes, created)
+  return created.size
+}
+
+async function define(wire: Wire, indexes: readonly StoredIndex[], created: Set<string>): Promise<void> {
   if (indexes.length > 0) await wire.ask('SELECT', '0')
   for (const { name, requests } of indexes) {
     for (const [at, words] of requests.entries()) {
@@ -48,8 +58,7 @@ export async function restoreIndexes(wire: Wire, indexes: readonly StoredIndex[]
         warn(sentence(`${wire.where} refused ${words[0]} for the index ${readable(name)}: ${why}`))
       if (at > 0) continue
       if (error !== null) break
-      created++
+      created.add(name)
     }
   }
-  return created
 }

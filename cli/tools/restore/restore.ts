@@ -276,8 +276,13 @@ async function transfer(
   flags: RestoreFlags,
 ): Promise<Outcome[]> {
   const { replace, match, onlyDb, quiet = false } = flags
-  if (replace) for (const destination of destinations) await destination.empty()
-  const created = await restoreIndexes(destinations[0]!.wire, indexes)
+  const emptied = destinations.filter(({ dbs }) => replace && dbs?.length !== 0)
+  for (const destination of emptied) await destination.empty()
+  const definers = emptied.length > 0 ? emptied.toReversed() : destinations.slice(0, 1)
+  const created = await restoreIndexes(
+    definers.map(({ wire }) => wire),
+    indexes,
+  )
   const parts = destinations.map(destination => ({
     destination,
     requests: new Requests(destination, keepsExisting(flags)),

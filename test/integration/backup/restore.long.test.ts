@@ -32,6 +32,13 @@ async function archiving(config = '', store = newStore()) {
   return server
 }
 
+async function archivingCluster(store) {
+  const nodes = await Promise.all([0, 1].map(() => ClusterServer.start('holdfast', ['--backup-to', store])))
+  await formCluster(nodes, 2)
+  for (const { process } of nodes) await archived(process)
+  return nodes.map(({ process }) => process)
+}
+
 async function restore(server, ...flags) {
   const result = await holdfast('restore', at(server), ...flags)
   expect(result.code, result.err).toBe(0)
@@ -179,14 +186,8 @@ test('the last state with data may be before a flush; a history without one is a
 
 test('in a cluster only the flushed shard goes back, and a new cluster gets the keys of the lost one', async () => {
   const store = newStore()
-  const form = async () => {
-    const nodes = await Promise.all([0, 1].map(() => ClusterServer.start('holdfast', ['--backup-to', store])))
-    await formCluster(nodes, 2)
-    for (const { process } of nodes) await archived(process)
-    return nodes.map(({ process }) => process)
-  }
   const values = ([low, high]) => Promise.all([ask(low, 'GET b'), ask(high, 'GET a')])
-  const old = await form()
+  const old = await archivingCluster(store)
   await ask(old[1], 'SET a 100')
   await ask(old[0], 'SET b old', 'FLUSHALL', 'SET b new')
   await ask(old[1], 'SET a 5')
@@ -195,9 +196,24 @@ test('in a cluster only the flushed shard goes back, and a new cluster gets the 
   await undo(old[0], said)
   expect(await values(old)).toEqual(['new', '5'])
   for (const server of old) await server.stop()
-  const fresh = await form()
+  const fresh = await archivingCluster(store)
   await restore(fresh[0], '--from', store)
   expect(await values(fresh)).toEqual(['new', '5'])
+
+  await ask(fresh[0], 'DEL b')
+  for (const server of fresh) await ask(server, 'FLUSHALL')
+  await ask(fresh[0], 'SET b newer')
+  await restore(fresh[0], '--before-flush', '--replace')
+  expect(await values(fresh)).toEqual([null, '5'])
+})
+
+test('the indexes of a cluster outlast the second undo of the flush of one shard', async () => {
+  const nodes = await archivingCluster(newStore())
+  await ask(nodes[1], 'FT.CREATE i SCHEMA t TAG', 'HSET a t x', 'FLUSHALL')
+  for (let n = 0; n < 2; n++) await restore(nodes[0], '--before-flush', '--replace')
+  // Its reply waits until the other shard has all changes of this one.
+  await ask(nodes[1], 'FT.CREATE j SCHEMA t TAG')
+  for (const node of nodes) expect(await ask(node, 'FT._LIST')).toContain('i')
 })
 
 test('keys that do not fit change nothing, whatever the policy and the server', async () => {
