@@ -14,6 +14,7 @@ import { textOf, type Wire } from '../connect/wire.ts'
 import { attempt, sentence } from '../failure.ts'
 import { keyText, type Visited } from '../rdb-file.ts'
 import { type Destination, isPaged } from './destination.ts'
+import { keepsExisting, type RestoreFlags } from './flags.ts'
 
 /** How many requests may be unanswered while the next ones are made. */
 const WINDOW = 1024
@@ -25,12 +26,13 @@ export class Requests extends CommandWriter {
   /** How many keys the target had already, with `keepsExisting`. */
   kept = 0
   private readonly keepsExisting: boolean
+  private readonly isUndo: boolean
   private readonly wire: Wire
   private readonly destination: Destination
   /** The key of each request whose reply has not been read. */
   private unanswered: Uint8Array[] = []
   private key: Uint8Array = new Uint8Array(0)
-  /** Those of them that stand for a RENAMENX. */
+  /** Those of them that stand for a RENAME or RENAMENX. */
   private readonly renames = new WeakSet<Uint8Array>()
   private db = -1
   private hasSentChunks = false
@@ -39,11 +41,12 @@ export class Requests extends CommandWriter {
   private pairCount = 0
   private firstPaired: Uint8Array = this.key
 
-  constructor(destination: Destination, keepsExisting: boolean) {
+  constructor(destination: Destination, flags: RestoreFlags) {
     const { wire } = destination
     super((chunk, length) => wire.write(Buffer.from(chunk.subarray(0, length))))
     this.wire = wire
-    this.keepsExisting = keepsExisting
+    this.keepsExisting = keepsExisting(flags)
+    this.isUndo = flags.beforeFlush === true
     this.destination = destination
   }
 
@@ -82,16 +85,16 @@ export class Requests extends CommandWriter {
       this.words('RESTORE', key, String(Math.max(0, expireAtMs)), payload, ...this.replace, 'ABSTTL')
       return
     }
-    // Half a value under its own name would pass for a newer one when an interrupted undo is repeated.
-    const name = this.keepsExisting ? Buffer.from(chunkListOf(keySlot(key, 0, key.length), 'undo')) : key
+    // Half a value under its own name would pass for a newer one if --merge follows an interrupted undo.
+    const name = this.isUndo ? Buffer.from(chunkListOf(keySlot(key, 0, key.length), 'undo')) : key
     this.words('UNLINK', name)
     const image = commandForm(this)(values)
     image.head({ meta, expireAt: expireAtMs, bytes: name, keyAt: 0, keyLength: name.length }, -1, -1)
     image.write(owner)
-    if (!this.keepsExisting) return
+    if (!this.isUndo) return
     this.key = Uint8Array.from(key)
     this.renames.add(this.key)
-    this.words('RENAMENX', name, key)
+    this.words(this.keepsExisting ? 'RENAMENX' : 'RENAME', name, key)
     this.key = key
     this.words('UNLINK', name)
   }
@@ -110,7 +113,7 @@ export class Requests extends CommandWriter {
     const due = this.unanswered.splice(0, this.unanswered.length - (all ? 0 : WINDOW))
     for (const [n, key] of due.entries()) {
       const reply = await this.wire.reply()
-      if (this.keepsExisting && reply.kind !== 'status') {
+      if (this.isUndo && reply.kind !== 'status') {
         const text = textOf(reply)
         const isKept =
           reply.kind === 'null' || text.startsWith('BUSYKEY') || (text === '0' && this.renames.has(key))

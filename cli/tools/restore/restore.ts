@@ -24,7 +24,7 @@ import { Announcement, tellUndo } from './announcement.ts'
 import { Belongings } from './belongings.ts'
 import { Destination, isPaged, type Needs } from './destination.ts'
 import { Destinations } from './destinations.ts'
-import { isSelection, keepsExisting, overwrites, type RestoreFlags } from './flags.ts'
+import { isSelection, overwrites, type RestoreFlags } from './flags.ts'
 import { indexesIn, restoreIndexes, type StoredIndex } from './indexes.ts'
 import { EVERYTHING, keyFilter } from './key-filter.ts'
 import { type Opened, type Origin, originOf } from './origin.ts'
@@ -95,6 +95,8 @@ export async function restore(
   }
   const undoMs = await announcement.begin(all, opened)
   if (overwrites(flags)) await tellUndo(all, undoMs, flags)
+  // Clients may have written since the first try, and no flag has allowed to overwrite that.
+  else if (announcement.isAdmitted && !flags.beforeFlush) await tellUndo(all, 0, flags)
   const outcomes = await write({ opened, libraries, indexes, announcement }, destinations, target, flags)
   if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries ?? [], outcome)))
   await belongings.restore(all)
@@ -285,7 +287,7 @@ async function transfer(
   )
   const parts = destinations.map(destination => ({
     destination,
-    requests: new Requests(destination, keepsExisting(flags)),
+    requests: new Requests(destination, flags),
     keys: { sent: 0, expired: 0 },
     confirmedBytes: 0,
   }))

@@ -76,6 +76,16 @@ test('an undo touches only the flushed databases, and newer keys win a merge', a
   expect([await ask(server, 'GET balance'), await ask(server, 'FCALL f 0')]).toEqual(['5', 'f'])
 })
 
+test('a merge after an interrupted undo does not take half a value for a newer one', async () => {
+  const server = await archiving()
+  const digest = await digestOf(server, lua(40_000, "'RPUSH', 'l', redis.sha1hex(i)"), 'EXPIRE l 9000')
+  await ask(server, 'FLUSHALL', 'ACL SETUSER default -pexpireat -rename')
+  expect((await holdfast('restore', at(server), '--before-flush', '--replace')).err).toContain('incomplete')
+  await ask(server, 'ACL SETUSER default +@all')
+  await restore(server, '--before-flush', '--merge')
+  expect(await digestOf(server)).toBe(digest)
+})
+
 test('FLUSHALL typed twice is undone after two wrong restores, and so is that undo', async () => {
   const server = await archiving()
   await ask(server, 'SET early 1')
