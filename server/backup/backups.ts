@@ -203,7 +203,7 @@ export class Backups implements Member {
     if (this.shard !== undefined) identity.follow(shardOf(this.shard) + suffixOf(note.folder))
     if (cluster !== null) cluster.state.myself.backupSuffix = identity.suffix
     this.troubles.watchForGap(note)
-    if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end)
+    if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end, this.nowMs)
     if (note.archiver !== this.name) this.relieve()
     if (this.archiver === null) this.progress = note.progress
   }
@@ -222,8 +222,8 @@ export class Backups implements Member {
     if (this.archived === null) return
     const next = held.markAfter(this.archived)
     if (next !== undefined)
-      this.restorableMs = Math.max(this.restorableMs, held.markAfter(this.archived - 1)!.timeMs)
-    else this.restorableMs = held.isMarked ? this.nowMs : Math.max(this.restorableMs, held.last!.timeMs)
+      this.restorableMs = Math.max(this.restorableMs, held.markAfter(this.archived - 1)!.localMs)
+    else this.restorableMs = held.isMarked ? this.nowMs : Math.max(this.restorableMs, held.last!.localMs)
   }
 
   /** The offset from which this server could go on archiving without a new snapshot. */

@@ -22,6 +22,8 @@ const EVENTS_KEPT = 64
 export interface HeldMark extends Mark {
   /** After it. */
   readonly offset: number
+  /** Its time, unless this server's clock was behind that when it got the mark. */
+  readonly localMs: number
 }
 
 export interface Cut {
@@ -77,10 +79,10 @@ export class HeldLog {
   }
 
   /** `offset` must still be in the log. */
-  addMark(mark: Mark, offset: number): void {
+  addMark(mark: Mark, offset: number, nowMs: number): void {
     const { progress, timeline } = mark
     assert(offset > (this.last?.offset ?? -1), 'marks follow each other')
-    this.marks.push({ ...mark, offset })
+    this.marks.push({ ...mark, offset, localMs: Math.min(mark.timeMs, nowMs + 1) })
     this.inertAtMark = this.log.inertBytes
     if (progress !== null) this.events = this.events.filter(event => event.offset >= progress.offset)
     for (const event of this.events) event.timeline ||= timeline

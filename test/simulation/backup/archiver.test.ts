@@ -122,6 +122,18 @@ test('the history goes on without a snapshot when the archiver dies, and through
   expect(await periods()).toHaveLength(1)
 })
 
+test('a new primary whose clock is behind does not claim that the store has its writes', () => {
+  const { trio, world, servers, store, status, count } = archiving()
+  servers[0].skewMs = 20_000
+  count(servers[0], 1500)
+  store.faultFor = () => 'down'
+  trio.ask(servers[1], 'REPLICAOF NO ONE')
+  trio.until(servers[1], 'state', 'leader')
+  const [firstMs] = count(servers[1], 2000).values()
+  expect(status(servers[1]).shard.restorableMs).toBeLessThanOrEqual(EPOCH_MS + firstMs)
+  expect(status(servers[1]).shard.ageMs).toBeGreaterThanOrEqual(world.time.now - firstMs - 1)
+})
+
 test('a write that no majority has is not archived', async () => {
   const { trio, world, servers, count, counted } = archiving()
   const times = count(servers[0], 200)
