@@ -7,7 +7,7 @@ import type { Node } from '../../node/create-node.ts'
 import { openHeap } from '../heap.ts'
 import { workers } from '../threads/workers.ts'
 import { discard } from './discard.ts'
-import { mappableBytes } from './mapping-limit.ts'
+import { mappableBytes, recentMappableBytes } from './mapping-limit.ts'
 
 /** Below this, no Map of clients' names reaches V8's 2^24 entries. The share lets one double. */
 const HEAP_MAX = 2.5 * 2 ** 30
@@ -42,7 +42,7 @@ function shareMapping({ server, cron }: Node, mappable: number): void {
   const { arena } = keyspace
   const beside = Math.min(mappable / 2, BESIDE_ARENA_MAX)
   arena.confine(mappable - beside)
-  arena.mappable = mappableBytes
+  arena.mappable = recentMappableBytes
   const follow = (): void => {
     const free = mappableBytes()
     arena.limitMemory(Math.min(mappable - beside, arena.pool.mapped() + free - Math.min(beside, FREE_MIN)))

@@ -7,6 +7,10 @@ const THREAD_BYTES = 256 << 20
 const CODE_MIB = 32
 /** The addresses that it only reserves. */
 const THREAD_ADDRESSES = 512 << 20
+/** Less than it takes to fill a buffer of a size that matters. */
+const RECENT_MS = 1
+
+const recent = { bytes: 0, atMs: Number.NEGATIVE_INFINITY }
 
 /**
  * The bytes that the process may still map; Infinity without a limit, or where the system does not tell.
@@ -23,6 +27,15 @@ export function mappableBytes(reserved = 0): number {
   } catch {
     return Number.POSITIVE_INFINITY
   }
+}
+
+/** For each write that might move a large element: reading /proc takes as long as 20 small writes. */
+export function recentMappableBytes(): number {
+  if (performance.now() - recent.atMs > RECENT_MS) {
+    recent.bytes = mappableBytes()
+    recent.atMs = performance.now()
+  }
+  return recent.bytes
 }
 
 /**

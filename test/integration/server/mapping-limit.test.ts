@@ -35,3 +35,21 @@ test.runIf(process.platform === 'linux')('readers, data and saves leave memory t
   await server.start()
   expect(plain(await (await server.connect()).send('DBSIZE'))).toBe(keys)
 })
+
+test.runIf(process.platform === 'linux')(
+  'small writes beside a large value do not each read /proc',
+  async () => {
+    const server = await startHoldfast()
+    await server.kill9()
+    server.dataKib = 3 * 2 ** 20
+    await server.start()
+    const client = await server.connect()
+    const reads = () => Number(/syscr: (\d+)/.exec(readFileSync(`/proc/${server.pid}/io`, 'latin1'))![1])
+    // Any write to this hash might have to move the large field.
+    await client.send('HSET', 'h', 'large', Buffer.alloc(9 * 2 ** 20))
+    const before = reads()
+    const replies = await client.pipeline(Array.from({ length: 10_000 }, (_, n) => ['HSET', 'h', n, 'v']))
+    expect(plain(replies.at(-1)!)).toBe(1)
+    expect(reads() - before).toBeLessThan(replies.length)
+  },
+)
