@@ -46,22 +46,14 @@ export function seenCall(
 
 export class CallLog {
   /** Newest first. */
-  readonly entries: LoggedCall[]
+  readonly entries: LoggedCall[] = []
   /** The most entries that are kept. */
-  limit: number
+  limit = 128
   /** Calls of at least this value are logged; negative: no call is. */
-  threshold: number
+  threshold = -1
   /** ID of the newest entry, kept across resets; -1 before the first. */
-  lastId: number
-  lastValue: number
-
-  constructor() {
-    this.entries = []
-    this.limit = 128
-    this.threshold = -1
-    this.lastId = -1
-    this.lastValue = 0
-  }
+  lastId = -1
+  lastValue = 0
 
   configure(threshold: number, limit: number): void {
     this.threshold = threshold
@@ -88,15 +80,9 @@ export class CallLog {
 
 /** The three logs of a server, by COMMANDLOG's names for them. */
 export class CallLogs {
-  readonly slow: CallLog
-  readonly largeRequest: CallLog
-  readonly largeReply: CallLog
-
-  constructor() {
-    this.slow = new CallLog()
-    this.largeRequest = new CallLog()
-    this.largeReply = new CallLog()
-  }
+  readonly slow = new CallLog()
+  readonly largeRequest = new CallLog()
+  readonly largeReply = new CallLog()
 }
 
 /** Copies only the text that is kept: a slice of a huge argument's text would keep all of it alive. */

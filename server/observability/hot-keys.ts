@@ -33,13 +33,13 @@ export class HotKeysSession {
   /** Wall-clock ms. */
   readonly startedAt: number
   /** Duration in ms; 0 while the session runs. */
-  lasted: number
-  active: boolean
+  lasted = 0
+  active = true
   /** Totals over all calls with keys, sampled or not. */
-  usec: number
-  netBytes: number
+  usec = 0
+  netBytes = 0
   /** Bytes counted for keys. */
-  countedBytes: number
+  countedBytes = 0
   readonly cpu: SpaceSaving
   readonly net: SpaceSaving
   /** CPU seconds that the process had used before the session. */
@@ -49,11 +49,6 @@ export class HotKeysSession {
   constructor(options: HotKeysOptions, now: number, cpuUser: number, cpuSystem: number) {
     this.options = options
     this.startedAt = now
-    this.lasted = 0
-    this.active = true
-    this.usec = 0
-    this.netBytes = 0
-    this.countedBytes = 0
     this.cpu = new SpaceSaving(COUNTERS_PER_KEY * options.count)
     this.net = new SpaceSaving(COUNTERS_PER_KEY * options.count)
     this.cpuUser = cpuUser
@@ -68,14 +63,12 @@ export class HotKeysSession {
 
 export class HotKeys {
   /** Called when a session begins or ends. */
-  onSwitched: () => void
+  onSwitched: () => void = () => {}
   private readonly random: Random
-  private session: HotKeysSession | null
+  private session: HotKeysSession | null = null
 
   constructor(random: Random) {
-    this.onSwitched = () => {}
     this.random = random
-    this.session = null
   }
 
   get active(): boolean {

@@ -7,14 +7,9 @@ const SAMPLES_MAX = 160
 export type LatencySample = { at: number; ms: number }
 
 export class LatencySeries {
-  readonly samples: LatencySample[]
+  readonly samples: LatencySample[] = []
   /** Since the last reset. */
-  max: number
-
-  constructor() {
-    this.samples = []
-    this.max = 0
-  }
+  max = 0
 
   add(at: number, ms: number): void {
     this.max = Math.max(this.max, ms)
@@ -26,14 +21,9 @@ export class LatencySeries {
 }
 
 export class LatencyMonitor {
-  readonly events: Map<string, LatencySeries>
+  readonly events = new Map<string, LatencySeries>()
   /** Milliseconds; 0 is off. */
-  threshold: number
-
-  constructor() {
-    this.events = new Map()
-    this.threshold = 0
-  }
+  threshold = 0
 
   /** Records that an event took `ms`; `now` is wall-clock ms. */
   add(event: string, ms: number, now: number): void {

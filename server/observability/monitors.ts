@@ -15,12 +15,11 @@ const HIDDEN = flagBit.skip_monitor | flagBit.admin
 export class Monitors {
   private readonly clients: Clients
   private readonly clock: Clock
-  private readonly watching: Set<Client>
+  private readonly watching = new Set<Client>()
 
   constructor(clients: Clients, clock: Clock) {
     this.clients = clients
     this.clock = clock
-    this.watching = new Set()
   }
 
   get size(): number {

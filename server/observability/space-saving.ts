@@ -21,14 +21,12 @@ export class Counter {
 
 export class SpaceSaving {
   private readonly capacity: number
-  private readonly counters: Map<string, Counter>
+  private readonly counters = new Map<string, Counter>()
   /** A binary heap, the smallest count first. */
-  private readonly heap: Counter[]
+  private readonly heap: Counter[] = []
 
   constructor(capacity: number) {
     this.capacity = capacity
-    this.counters = new Map()
-    this.heap = []
   }
 
   /** Adds `amount` to the count of an item. */
