@@ -12,12 +12,11 @@ const LONG_US = 50
 
 export class CommandCalls {
   /** Made for the first command. */
-  private captured: Captured | null
+  private captured: Captured | null = null
   private readonly engine: Engine
   private readonly gates: Gates
 
   constructor(engine: Engine, gates: Gates) {
-    this.captured = null
     this.engine = engine
     this.gates = gates
   }

@@ -17,23 +17,19 @@ const LEVELS = ['debug', 'verbose', 'notice', 'warning'] as const
 export class Runner implements ScriptWorld {
   readonly slow: SlowScript
   /** Called when Lua runs without a job; see `look`. */
-  onLook: () => boolean
+  onLook: () => boolean = () => false
   /** Registers functions while a library is being loaded; see `ScriptWorld`. */
-  onRegister: ScriptWorld['register']
+  onRegister: ScriptWorld['register'] = () => null
   private readonly engine: Engine
   private readonly calls: CommandCalls
   /** The running or suspended job. */
-  private job: Job | null
-  private frame: Frame | null
+  private job: Job | null = null
+  private frame: Frame | null = null
 
   constructor(engine: Engine, gates: Gates, soon: (step: () => void) => void) {
     this.slow = new SlowScript(engine, gates, soon, () => this.finish())
-    this.onLook = () => false
-    this.onRegister = () => null
     this.engine = engine
     this.calls = new CommandCalls(engine, gates)
-    this.job = null
-    this.frame = null
   }
 
   /**

@@ -33,27 +33,21 @@ const RECENT = 64
 
 export class ScriptCache {
   /** How many scripts have been evicted for new ones since the statistics began. */
-  evicted: number
+  evicted = 0
   /** Size of the texts and their overhead outside Lua, in bytes. */
-  bytes: number
-  private readonly scripts: Map<string, Script>
+  bytes = 0
+  private readonly scripts = new Map<string, Script>()
   /** The scripts that came only with EVAL, the least recently used first. */
-  private readonly evaluated: Map<string, Script>
+  private readonly evaluated = new Map<string, Script>()
   /** Indexed by some letters of the digest. */
   private readonly recent: (Script | null)[]
   /** The last script that was found by its text. */
-  private last: Script | null
+  private last: Script | null = null
   /** The most recently used script in `evaluated`. */
-  private latest: Script | null
+  private latest: Script | null = null
 
   constructor() {
-    this.evicted = 0
-    this.bytes = 0
-    this.scripts = new Map()
-    this.evaluated = new Map()
     this.recent = new Array<Script | null>(RECENT).fill(null)
-    this.last = null
-    this.latest = null
   }
 
   get size(): number {

@@ -43,26 +43,23 @@ export interface ScriptingUsage {
 }
 
 export class Scripting {
-  readonly cache: ScriptCache
+  readonly cache = new ScriptCache()
   readonly runner: Runner
   readonly functions: Functions
   readonly sessions: Sessions
   private readonly engine: Engine
   private readonly gates: Gates
   private readonly world: ScriptingWorld
-  private readonly random: ScriptRandom
-  private evaluator: Lua | null
+  private readonly random = new ScriptRandom()
+  private evaluator: Lua | null = null
 
   constructor(engine: Engine, gates: Gates, world: ScriptingWorld) {
-    this.cache = new ScriptCache()
     this.runner = new Runner(engine, gates, world.soon)
     this.functions = new Functions(this.runner, engine.server.parts.clock, () => this.interpreter(true))
     this.sessions = new Sessions(engine, source => new (world.loadLua().DebuggedLua)(this.host(), source))
     this.engine = engine
     this.gates = gates
     this.world = world
-    this.random = new ScriptRandom()
-    this.evaluator = null
     engine.server.onResetStats.push(() => {
       this.cache.evicted = 0
     })

@@ -28,15 +28,13 @@ export class Functions {
   private readonly runner: Runner
   private readonly clock: Clock
   private readonly make: () => Lua
-  private set: LibrarySet
-  private engine: Lua | null
+  private set = new LibrarySet()
+  private engine: Lua | null = null
 
   constructor(runner: Runner, clock: Clock, make: () => Lua) {
     this.runner = runner
     this.clock = clock
     this.make = make
-    this.set = new LibrarySet()
-    this.engine = null
   }
 
   get libraries(): ReadonlyMap<string, Library> {
