@@ -28,17 +28,14 @@ const SAME_AMONG = 10
 
 export class AclLog {
   /** acllog-max-len. */
-  most: number
-  readonly entries: AclLogEntry[]
+  most = 128
+  readonly entries: AclLogEntry[] = []
   /** Number of refusals by reason. */
   readonly counts: Record<DenialReason, number>
-  private nextId: number
+  private nextId = 0
 
   constructor() {
-    this.most = 128
-    this.entries = []
     this.counts = { database: 0, command: 0, key: 0, channel: 0, auth: 0, 'tls-cert': 0 }
-    this.nextId = 0
   }
 
   add(refused: Refused, now: number): void {

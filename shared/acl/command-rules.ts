@@ -16,19 +16,15 @@ export type CommandNames = ReadonlyMap<string, CommandEntry>
 export class CommandRules {
   private readonly names: CommandNames
   /** Whether all commands were allowed initially. */
-  private all: boolean
-  private allowed: Set<CommandEntry>
+  private all = false
+  private allowed = new Set<CommandEntry>()
   /** In order, without the initial `+@all` or `-@all`. */
-  private rules: string[]
+  private rules: string[] = []
   /** Lower-case first arguments with which an otherwise forbidden command may be run. */
-  private firstArguments: Map<CommandEntry, Set<string>>
+  private firstArguments = new Map<CommandEntry, Set<string>>()
 
   constructor(names: CommandNames) {
     this.names = names
-    this.all = false
-    this.allowed = new Set()
-    this.rules = []
-    this.firstArguments = new Map()
   }
 
   copy(): CommandRules {

@@ -40,21 +40,17 @@ const CHANNELS: Readonly<Record<string, { readonly most: number; readonly patter
 
 export class Selector {
   commands: CommandRules
-  private allKeys: boolean
-  private keys: KeyPattern[]
+  private allKeys = false
+  private keys: KeyPattern[] = []
   allChannels: boolean
   /** Patterns in latin1. */
-  channels: string[]
+  channels: string[] = []
   /** Null: all of them. */
-  databases: DatabaseList | null
+  databases: DatabaseList | null = null
 
   constructor(names: CommandNames, allChannels: boolean) {
     this.commands = new CommandRules(names)
-    this.allKeys = false
-    this.keys = []
     this.allChannels = allChannels
-    this.channels = []
-    this.databases = null
   }
 
   copy(names: CommandNames): Selector {

@@ -23,12 +23,12 @@ const REASONS = ['database', 'command', 'key', 'channel']
 
 export class User {
   readonly name: string
-  enabled: boolean
+  enabled = false
   /** Whether any password is accepted. */
-  noPassword: boolean
-  private sanitizes: boolean
+  noPassword = false
+  private sanitizes = true
   /** SHA-256 in hexadecimal. */
-  private passwords: string[]
+  private passwords: string[] = []
   /** The user's own permissions, then those in parentheses. */
   selectors: [Selector, ...Selector[]]
   private readonly defaults: Defaults
@@ -36,10 +36,6 @@ export class User {
   constructor(name: string, defaults: Defaults) {
     this.name = name
     this.defaults = defaults
-    this.enabled = false
-    this.noPassword = false
-    this.sanitizes = true
-    this.passwords = []
     this.selectors = [new Selector(defaults.names, defaults.allChannels())]
   }
 

@@ -91,17 +91,10 @@ const DURATIONS: Record<string, Reader> = {
 
 export class ClientFilter {
   /** The requested IDs in their order; null: any. */
-  ids: number[] | null
-  private readonly notIds: Set<number>
-  private readonly tests: Map<string, Test>
-  private self: Client | null
-
-  constructor() {
-    this.ids = null
-    this.notIds = new Set()
-    this.tests = new Map()
-    this.self = null
-  }
+  ids: number[] | null = null
+  private readonly notIds = new Set<number>()
+  private readonly tests = new Map<string, Test>()
+  private self: Client | null = null
 
   /**
    * Parses the arguments from `from` on; null after an error reply. `killing`: for CLIENT KILL, which by

@@ -71,11 +71,10 @@ export function parseSyntax(text: string): Argument[] {
 
 class SyntaxParser {
   private readonly text: string
-  private at: number
+  private at = 0
 
   constructor(text: string) {
     this.text = text
-    this.at = 0
   }
 
   all(): Argument[] {

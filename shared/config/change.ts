@@ -38,7 +38,7 @@ export class Slot {
   value: Args
   number: number
   /** Whether the file or the command line contained it. */
-  given: boolean
+  given = false
   /** See `ConfigLine.isElsewhere`; of its last line. */
   givenElsewhere = false
   readonly putters: Putter[] = []
@@ -49,7 +49,6 @@ export class Slot {
     this.directive = directive
     this.value = directive.initial
     this.number = directive.kind.number(directive.initial)
-    this.given = false
   }
 
   put(value: Args): void {

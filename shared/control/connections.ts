@@ -36,20 +36,17 @@ export class Connections {
   private readonly most: () => number
   private readonly deadlines: Deadlines
   /** By `endpointsOf`, which a TLS socket shares with its TCP socket. */
-  private readonly open: Map<string, Connection>
-  private timer: NodeJS.Timeout | null
+  private readonly open = new Map<string, Connection>()
+  private timer: NodeJS.Timeout | null = null
   private readonly period: number
   /** In ms, counted by the timer: time in which a slow command blocks the process is not the client's. */
-  private now: number
+  private now = 0
 
   /** @param most how many connections there may be */
   constructor(most: () => number, deadlines: Deadlines = DEADLINES) {
     this.most = most
     this.deadlines = deadlines
-    this.open = new Map()
-    this.timer = null
     this.period = deadlines.request / 10
-    this.now = 0
   }
 
   /**

@@ -225,11 +225,10 @@ function send(response: ServerResponse, { status, type, body, headers = {} }: An
 /** A server that is created at the first request; if that fails, the next request tries again. */
 class LateServer {
   private readonly make: () => Promise<FastifyInstance>
-  private made: Promise<FastifyInstance> | null
+  private made: Promise<FastifyInstance> | null = null
 
   constructor(make: () => Promise<FastifyInstance>) {
     this.make = make
-    this.made = null
   }
 
   get(): Promise<FastifyInstance> {

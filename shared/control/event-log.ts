@@ -18,14 +18,11 @@ export interface LoggedEvent {
 }
 
 export class EventLog {
-  private readonly events: LoggedEvent[]
-  private readonly listeners: Set<(event: LoggedEvent) => void>
-  private last: number
+  private readonly events: LoggedEvent[] = []
+  private readonly listeners = new Set<(event: LoggedEvent) => void>()
+  private last = 0
 
   constructor(log: Pick<ProcessLog, 'onLine'>) {
-    this.events = []
-    this.listeners = new Set()
-    this.last = 0
     log.onLine = (level, text) => this.add(level, text)
   }
 

@@ -14,18 +14,14 @@ type Pattern = { bytes: Uint8Array; subscribers: Set<Client> }
 
 export class PubSub {
   /** Parts of this process that also receive the messages of a channel; they do not count as subscribers. */
-  private readonly listeners: Map<string, (message: Uint8Array) => void>
+  private readonly listeners = new Map<string, (message: Uint8Array) => void>()
   private readonly clients: Clients
-  private readonly channels: Map<string, Set<Client>>
-  private readonly patterns: Map<string, Pattern>
-  private readonly shardChannels: Map<string, Set<Client>>
+  private readonly channels = new Map<string, Set<Client>>()
+  private readonly patterns = new Map<string, Pattern>()
+  private readonly shardChannels = new Map<string, Set<Client>>()
 
   constructor(clients: Clients) {
-    this.listeners = new Map()
     this.clients = clients
-    this.channels = new Map()
-    this.patterns = new Map()
-    this.shardChannels = new Map()
   }
 
   /** Adds a listener, beside any earlier one. */

@@ -26,31 +26,22 @@ const found = new FoundKeys()
 
 export class Tracking {
   /** Called with whether any client needs to know of changes. */
-  onWanted: (any: boolean) => void
+  onWanted: (any: boolean) => void = () => {}
   /** Whether the keys of a request can be remembered. If not, clients hear that all keys have changed. */
-  hasRoom: (args: Args) => boolean
-  private keysMax: number
+  hasRoom: (args: Args) => boolean = () => true
+  private keysMax = 0
   /** IDs of the clients that read each key (latin1); some may be disconnected. */
-  private readonly readers: Map<string, Set<number>>
+  private readonly readers = new Map<string, Set<number>>()
   /** The next keys to give up when there are too many, the first at the end; some may be gone already. */
-  private oldest: string[]
-  private readonly prefixes: Map<string, Set<Client>>
-  private changes: Map<string, Changes>
-  private readonly tracked: Set<Client>
+  private oldest: string[] = []
+  private readonly prefixes = new Map<string, Set<Client>>()
+  private changes = new Map<string, Changes>()
+  private readonly tracked = new Set<Client>()
   /** Open connections that have ever been tracked: keys that they read are known until these change. */
-  private readonly known: Set<Client>
+  private readonly known = new Set<Client>()
   private readonly clients: Clients
 
   constructor(clients: Clients) {
-    this.keysMax = 0
-    this.onWanted = () => {}
-    this.hasRoom = () => true
-    this.readers = new Map()
-    this.oldest = []
-    this.prefixes = new Map()
-    this.changes = new Map()
-    this.tracked = new Set()
-    this.known = new Set()
     this.clients = clients
   }
 
