@@ -12,16 +12,13 @@ const SPARED = clientState.master | clientState.replica | clientState.noEvict
 export class ClientEviction {
   private readonly server: Server
   /** Size of each connection when it was last weighed, in bytes, and their sum. */
-  private weights: Map<Client, number>
-  private total: number
+  private weights = new Map<Client, number>()
+  private total = 0
   /** The configuration has changed, so the weights may be missing or the limit lower. */
-  private stale: boolean
+  private stale = false
 
   constructor(server: Server) {
     this.server = server
-    this.weights = new Map()
-    this.total = 0
-    this.stale = false
     server.store.onCommit(() => {
       this.stale = true
     })

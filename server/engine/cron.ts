@@ -17,15 +17,13 @@ export class Cron {
   readonly defrag: Defrag
   private readonly server: Server
   private readonly engine: Engine
-  private sampledAt: number
-  private clientsAt: number
+  private sampledAt = 0
+  private clientsAt = 0
 
   constructor(server: Server, engine: Engine) {
     this.defrag = new Defrag(server)
     this.server = server
     this.engine = engine
-    this.sampledAt = 0
-    this.clientsAt = 0
   }
 
   /** `now` is the turn's time, wall-clock ms. */

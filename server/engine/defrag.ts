@@ -35,27 +35,20 @@ const SAVED_US = 1_000_000
 
 export class Defrag {
   /** Asks for slices; set by the owner of the timer. */
-  onWork: () => void
+  onWork: () => void = () => {}
   private readonly server: Server
   /** The time that the pass may still take, and when that was last raised; microseconds. */
-  private creditUs: number
-  private creditedUs: number
+  private creditUs = 0
+  private creditedUs = 0
   /** When the pool was last aged, and the last pass ended; wall-clock ms. */
-  private agedAt: number
-  private endedAt: number
+  private agedAt = 0
+  private endedAt = 0
   /** Whether the log has said that maxmemory does not bound the resident memory. */
-  private warned: boolean
-  private working: boolean
+  private warned = false
+  private working = false
 
   constructor(server: Server) {
-    this.onWork = () => {}
     this.server = server
-    this.creditUs = 0
-    this.creditedUs = 0
-    this.agedAt = 0
-    this.endedAt = 0
-    this.warned = false
-    this.working = false
     server.keyspace.arena.onGrowth = () => this.grew()
   }
 

@@ -61,14 +61,12 @@ const ABOUT_DATA: readonly string[] = [
 
 export class Divergence {
   /** The command that the replica could not apply; null while its data is its primary's. */
-  command: string | null
+  command: string | null = null
   /** Set by replication: the data no longer matches its replication ID and offset. */
-  onBegin: () => void
+  onBegin: () => void = () => {}
   private readonly server: Server
 
   constructor(server: Server) {
-    this.command = null
-    this.onBegin = () => {}
     this.server = server
   }
 

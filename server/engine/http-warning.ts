@@ -5,11 +5,7 @@ const AT_MOST_EVERY_MS = 60_000
 
 export class HttpWarning {
   /** When the last warning was logged, wall-clock ms. */
-  private at: number
-
-  constructor() {
-    this.at = 0
-  }
+  private at = 0
 
   warn(log: Log, now: number, address: string): void {
     if (now - this.at < AT_MOST_EVERY_MS) return

@@ -19,14 +19,12 @@ const found = new FoundKeys()
 
 export class MigratingKeys {
   /** As latin1 texts, with their slots. */
-  private readonly keys: Map<string, number>
+  private readonly keys = new Map<string, number>()
   private readonly inCluster: boolean
-  readonly pausedSlots: Set<number>
+  readonly pausedSlots = new Set<number>()
 
   constructor(inCluster: boolean) {
-    this.keys = new Map()
     this.inCluster = inCluster
-    this.pausedSlots = new Set()
   }
 
   get size(): number {

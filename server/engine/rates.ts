@@ -5,19 +5,15 @@
 const SAMPLES = 16
 
 export class Rate {
-  private readonly samples: Float64Array
-  private next: number
-  private lastTotal: number
-  private lastAt: number
+  private readonly samples = new Float64Array(SAMPLES)
+  private next = 0
+  private lastTotal = 0
+  private lastAt = 0
   private readonly factor: number
 
   /** `factor`: how many units of `sample`'s second argument make one unit of the rate. */
   constructor(factor = 1000) {
     this.factor = factor
-    this.samples = new Float64Array(SAMPLES)
-    this.next = 0
-    this.lastTotal = 0
-    this.lastAt = 0
   }
 
   /**

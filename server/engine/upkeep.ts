@@ -27,12 +27,12 @@ export class Upkeep {
   private readonly fieldCycle: FieldExpireCycle
   /** Replaces both cycles on a replica. */
   private readonly ownCycle: OwnExpiryCycle
-  private keysDone: boolean
+  private keysDone = false
   /** Whether an expire cycle is under way, and the microseconds it has taken. */
-  private expiring: boolean
-  private spentUs: number
+  private expiring = false
+  private spentUs = 0
   /** Wall-clock ms. */
-  private trimmedAt: number
+  private trimmedAt = 0
 
   constructor(server: Server) {
     this.server = server
@@ -40,10 +40,6 @@ export class Upkeep {
     this.cycle = new ExpireCycle(server.keyspace, server.random)
     this.fieldCycle = new FieldExpireCycle(server.keyspace)
     this.ownCycle = new OwnExpiryCycle(server.keyspace, this.fieldCycle)
-    this.keysDone = false
-    this.expiring = false
-    this.spentUs = 0
-    this.trimmedAt = 0
     this.configure()
   }
 

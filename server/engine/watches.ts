@@ -40,16 +40,13 @@ const watchesOf = (client: Client): Watch[] | null => client.watched as Watch[] 
 
 export class Watches implements KeyWatch {
   /** Number of watched keys, and of clients that watch any. */
-  size: number
-  clients: number
-  private readonly byHash: Map<number, WatchedKey>
+  size = 0
+  clients = 0
+  private readonly byHash = new Map<number, WatchedKey>()
   private readonly events: KeyEvents
   private readonly lookAt: LookAt
 
   constructor(events: KeyEvents, lookAt: LookAt) {
-    this.size = 0
-    this.clients = 0
-    this.byHash = new Map()
     this.events = events
     this.lookAt = lookAt
     events.watch = this

@@ -39,31 +39,22 @@ export class Background {
   /** Number of requests that have run. */
   private readonly served: () => number
   /** Work that has more to do, in the order of its turns. */
-  private readonly active: Work[]
-  private timer: Timer | null
+  private readonly active: Work[] = []
+  private timer: Timer | null = null
   /** Whether a slice is scheduled. */
-  private scheduled: boolean
-  private load: number
+  private scheduled = false
+  private load = 0
   /** Measurements at the end of the last slice. */
-  private endedUs: number
-  private idleMs: number
-  private requests: number
+  private endedUs = 0
+  private idleMs = 0
+  private requests = 0
   /** When a slice last found new requests, and until when they count as a load. */
-  private askedUs: number
-  private loadedUntilUs: number
+  private askedUs = Number.NEGATIVE_INFINITY
+  private loadedUntilUs = Number.NEGATIVE_INFINITY
 
   constructor(turns: Turns, served: () => number) {
     this.turns = turns
     this.served = served
-    this.active = []
-    this.timer = null
-    this.scheduled = false
-    this.load = 0
-    this.endedUs = 0
-    this.idleMs = 0
-    this.requests = 0
-    this.askedUs = Number.NEGATIVE_INFINITY
-    this.loadedUntilUs = Number.NEGATIVE_INFINITY
   }
 
   /** Registers `work`; returns a function that asks for slices, which `work` gets until it returns false. */

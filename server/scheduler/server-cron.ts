@@ -13,23 +13,20 @@ const HZ_MAX = 500
 
 export class ServerCron {
   /** Called at each tick, in the turn, with wall-clock ms. */
-  readonly listeners: ((now: number) => void)[]
+  readonly listeners: ((now: number) => void)[] = []
   private readonly engine: Engine
   private readonly cron: Cron
   private readonly upkeep: Upkeep
   private readonly turns: Turns
-  private timer: Timer | null
-  private hz: number
+  private timer: Timer | null = null
+  private hz = 0
   private readonly work: () => void
 
   constructor(engine: Engine, upkeep: Upkeep, turns: Turns, background: Background) {
-    this.listeners = []
     this.engine = engine
     this.cron = new Cron(engine.server, engine)
     this.upkeep = upkeep
     this.turns = turns
-    this.timer = null
-    this.hz = 0
     const { keyspace } = engine.server
     this.work = background.add({ slice: budgetUs => upkeep.slice(budgetUs) || keyspace.reclaimable() })
     keyspace.onPending = this.work

@@ -27,31 +27,24 @@ export class Pauses {
    * The pauses combined: when the last one ends (by `steadyNow`, 0 for none), and whether any covers all
    * commands.
    */
-  until: number
-  all: boolean
+  until = 0
+  all = false
   /** Called on every change; set by the gates. */
-  changed: () => void
+  changed: () => void = () => {}
   /**
    * Whether a request with these demands must wait for a handover, paused or not; set by replication. Every
    * request is asked about on a replica, and while `deferring`.
    */
-  postpones: (client: Client, entry: CommandEntry, flags: number) => boolean
+  postpones: (client: Client, entry: CommandEntry, flags: number) => boolean = () => false
   /** True between `defer` and `enforce`. */
-  deferring: boolean
+  deferring = false
   /** The server itself must add nothing to the log, although requests are not paused. */
-  frozen: boolean
+  frozen = false
   private readonly state: Pausable
-  private readonly running: Map<PauseReason, Pause>
+  private readonly running = new Map<PauseReason, Pause>()
 
   constructor(state: Pausable) {
-    this.until = 0
-    this.all = false
-    this.changed = () => {}
-    this.postpones = () => false
-    this.deferring = false
-    this.frozen = false
     this.state = state
-    this.running = new Map()
   }
 
   /**

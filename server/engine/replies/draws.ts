@@ -28,7 +28,7 @@ export abstract class Draws implements Producer {
   private readonly announced: bigint
   private readonly random: Random
   private left: number
-  private urn: Urn | null
+  private urn: Urn | null = null
 
   /** `announced`: how many elements the reply has, which may be several per draw. */
   constructor(count: bigint, announced: bigint, random: Random) {
@@ -36,7 +36,6 @@ export abstract class Draws implements Producer {
     this.announced = announced
     this.random = random
     this.left = this.count
-    this.urn = null
   }
 
   /** Opens the value; returns the number of its elements. */
@@ -112,16 +111,10 @@ export abstract class Draws implements Producer {
 
 /** The replies of all elements of a value, one after the other. */
 class Urn {
-  bytes: Uint8Array
+  bytes: Uint8Array = NOTHING
   /** Where each reply ends; the first `count` entries are in use. */
-  private ends: Float64Array
-  private count: number
-
-  constructor() {
-    this.bytes = NOTHING
-    this.ends = new Float64Array(128)
-    this.count = 0
-  }
+  private ends = new Float64Array(128)
+  private count = 0
 
   add(end: number): void {
     if (this.count === this.ends.length) {
@@ -146,16 +139,13 @@ const NOTHING: Uint8Array = Buffer.alloc(0)
 
 /** Fills one urn at a time. */
 class Filling {
-  urn: Urn
+  urn = new Urn()
   /** Bytes that have left the writer's buffer. */
-  written: number
+  written = 0
   readonly writer: ReplyWriter
-  private pieces: Uint8Array[]
+  private pieces: Uint8Array[] = []
 
   constructor() {
-    this.urn = new Urn()
-    this.written = 0
-    this.pieces = []
     this.writer = new ReplyWriter({
       piece() {},
       flush: (buf, start, end) => {

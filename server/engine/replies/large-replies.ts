@@ -68,45 +68,39 @@ class LargeReply {
   root: Root
   readonly producer: Producer
   /** Whether the reply's first bytes, which the command wrote, may still be in the shared buffer. */
-  fresh: boolean
+  fresh = true
   /** Waits until the kernel has accepted the bytes sent so far. */
-  waiting: boolean
+  waiting = false
   /** Bytes sent, without the first ones that the command wrote. */
-  bytes: number
+  bytes = 0
   /** Called with that number when the reply is complete. */
-  readonly onSent: ((bytes: number) => void)[]
+  readonly onSent: ((bytes: number) => void)[] = []
 
   constructor(client: Client, root: Root, producer: Producer) {
     this.client = client
     this.root = root
     this.producer = producer
-    this.fresh = true
-    this.waiting = false
-    this.bytes = 0
-    this.onSent = []
   }
 }
 
 export class LargeReplies {
   /** Replies with more elements than this are made in pieces. */
-  elements: number
+  elements: number = ELEMENTS
   /** Asks for slices; set by the owner of the timer. */
-  onWork: () => void
+  onWork: () => void = () => {}
   private readonly server: Server
   private readonly resume: (client: Client) => void
   private readonly values: Values
   private readonly writer: ReplyWriter
-  private readonly pending: LargeReply[]
+  private readonly pending: LargeReply[] = []
   /** Index of the reply whose turn is next. */
-  private next: number
+  private next = 0
   /** The reply that is being written. */
-  private current: LargeReply | null
+  private current: LargeReply | null = null
   /** Clients whose reply is complete and whose further requests are still unread. */
-  private freed: Client[]
+  private freed: Client[] = []
 
   constructor(server: Server, resume: (client: Client) => void) {
-    this.elements = ELEMENTS
-    this.onWork = () => {}
     this.server = server
     this.resume = resume
     this.values = new Values(server.keyspace.arena, server.keyspace.limits)
@@ -114,10 +108,6 @@ export class LargeReplies {
       piece() {},
       flush: (buf, start, end) => (start === end ? buf : this.send(buf, start, end)),
     })
-    this.pending = []
-    this.next = 0
-    this.current = null
-    this.freed = []
     server.keyspace.state.onChanging = root => this.settle(root)
   }
 

@@ -12,11 +12,7 @@ export interface HasDeadline {
 }
 
 export class Deadlines<T extends HasDeadline> {
-  private readonly heap: T[]
-
-  constructor() {
-    this.heap = []
-  }
+  private readonly heap: T[] = []
 
   get size(): number {
     return this.heap.length

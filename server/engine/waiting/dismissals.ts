@@ -23,17 +23,15 @@ interface Deadline {
 
 export class Dismissals {
   /** Whether CLIENT KILL dismisses, instead of closing at once. */
-  replaceKills: boolean
+  replaceKills = false
   private readonly server: Server
   /** Ends the client's wait, if it has one, without a reply. */
   private readonly endWait: (client: Client) => void
-  private readonly deadlines: Map<Client, Deadline>
+  private readonly deadlines = new Map<Client, Deadline>()
 
   constructor(server: Server, endWait: (client: Client) => void) {
-    this.replaceKills = false
     this.server = server
     this.endWait = endWait
-    this.deadlines = new Map()
   }
 
   /** Number of dismissed connections that are still open. */

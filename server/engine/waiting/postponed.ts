@@ -16,19 +16,16 @@ export class Postponed {
   private readonly waiting: Waiting
   /** Runs a request, which may be postponed again, and then the requests after it. */
   private readonly retry: (client: Client, args: Args) => void
-  private readonly requests: Map<Client, Args>
+  private readonly requests = new Map<Client, Args>()
   /** The request that is being retried; it is a copy already. */
-  private retried: Args | null
+  private retried: Args | null = null
   /** The clients whose sockets are not read. */
-  private readonly unread: Set<Client>
+  private readonly unread = new Set<Client>()
 
   constructor(server: Server, waiting: Waiting, retry: (client: Client, args: Args) => void) {
     this.server = server
     this.waiting = waiting
     this.retry = retry
-    this.requests = new Map()
-    this.retried = null
-    this.unread = new Set()
   }
 
   /** `throttles`: the client sends faster than it can be served, and its socket is not read meanwhile. */

@@ -25,26 +25,21 @@ function usesKeys({ lastCommand }: Client): boolean {
 
 export class Waiting {
   /** Asks for a turn in `ms`; set by the owner of the timer. */
-  wakeIn: (ms: number) => void
+  wakeIn: (ms: number) => void = () => {}
   /** The clients that got an element from a blocking pop, and have not waited for the next one yet. */
-  readonly consumers: Set<Client>
+  readonly consumers = new Set<Client>()
   readonly dismissals: Dismissals
   private readonly server: Server
   private readonly runner: Runner
-  private readonly byClient: Map<Client, Wait>
-  private readonly deadlines: Deadlines<Wait>
+  private readonly byClient = new Map<Client, Wait>()
+  private readonly deadlines = new Deadlines<Wait>()
   /** Clients whose wait has ended and whose further requests are still unread. */
-  private freed: Client[]
+  private freed: Client[] = []
 
   constructor(server: Server, runner: Runner) {
-    this.wakeIn = () => {}
-    this.consumers = new Set()
     this.dismissals = new Dismissals(server, client => this.abandon(client))
     this.server = server
     this.runner = runner
-    this.byClient = new Map()
-    this.deadlines = new Deadlines()
-    this.freed = []
   }
 
   /** Number of waiting clients that have a deadline. */
