@@ -41,54 +41,39 @@ interface Unfinished {
 
 export class Compaction {
   /** Whether a pass is under way, and whether MEMORY PURGE began it. */
-  running: boolean
-  purging: boolean
+  running = false
+  purging = false
   /** Bytes of the pages that the last pass could not empty. */
-  stuck: number
+  stuck = 0
   /** The share of the thread's time that the pass is given, in percent; 0 between passes. */
-  percent: number
+  percent = 0
   readonly mover: Mover
   /** Moves the blocks that belong to no key, like a `Compactor`. Set by the search indexes. */
   others: ((mover: Mover) => Iterator<void>) | null = null
   private readonly keyspace: Keyspace
   /** Has its own views, like the compactors: a snapshot that is told of a move uses others meanwhile. */
   private readonly records: Records
-  private readonly compactors: (Compactor | undefined)[]
+  private readonly compactors: (Compactor | undefined)[] = []
   /** The next size class whose pages are chosen. */
-  private sizeClass: number
+  private sizeClass = 0
   /** The position: a database, the segment of its table that has `hash`, a bucket's word there, an entry. */
-  private db: number
-  private hash: number
-  private word: number
-  private entry: number
+  private db = 0
+  private hash = 0
+  private word = 0
+  private entry = 0
   /** That segment and the hash at which it ends; if either changes, records have changed their entries. */
-  private segment: number
-  private segmentEnd: number
-  private unfinished: Unfinished | null
+  private segment = 0
+  private segmentEnd = 0
+  private unfinished: Unfinished | null = null
   private otherSteps: Iterator<void> | null = null
   /** Whether a snapshot knows that the found record changes. */
-  private told: boolean
-  private warmed: number
+  private told = false
+  private warmed = 0
 
   constructor(keyspace: Keyspace) {
-    this.running = false
-    this.purging = false
-    this.stuck = 0
-    this.percent = 0
     this.mover = new Mover(keyspace.arena, () => this.tell())
     this.keyspace = keyspace
     this.records = new Records(keyspace.arena)
-    this.compactors = []
-    this.sizeClass = 0
-    this.db = 0
-    this.hash = 0
-    this.word = 0
-    this.entry = 0
-    this.segment = 0
-    this.segmentEnd = 0
-    this.unfinished = null
-    this.told = false
-    this.warmed = 0
   }
 
   /** Begins a pass; one that is under way ends. */

@@ -18,22 +18,17 @@ export class BlockCopies {
   /** Returns whether there is time for more copies; called now and then. */
   private readonly goesOn: () => boolean
   /** The arena that holds the copies. */
-  readonly arena: Arena
+  readonly arena = new Arena()
   /** References of the copies, in the order of `list`. */
-  refs: Int32Array
-  count: number
+  refs = new Int32Array(256)
+  count = 0
   /** Where the next copy goes: a segment of `arena`, from 1 on, and a position there. */
-  private segment: number
-  private at: number
+  private segment = 0
+  private at: number = SEGMENT_BYTES
 
   constructor(source: Arena, goesOn: () => boolean) {
     this.source = source
     this.goesOn = goesOn
-    this.arena = new Arena()
-    this.refs = new Int32Array(256)
-    this.count = 0
-    this.segment = 0
-    this.at = SEGMENT_BYTES
   }
 
   /** Bytes used by copies, including unused space between them. */

@@ -30,53 +30,33 @@ const SLACK_MIN = 512 * 1024
 const SLACK_SHARE = 0.01
 
 export class ChunkPool {
-  /** Returns unused memory to the system. */
-  letGo: (memory: ArrayBuffer) => void
+  /** Returns unused memory to the system now, instead of whenever the garbage collector finds the buffer. */
+  letGo: (memory: ArrayBuffer) => void = memory => memory.transfer(0)
   /** Returns a part of a chunk to the system; its contents are lost, but it can be used again. */
-  returnPages: (bytes: Uint8Array) => void
+  returnPages: (bytes: Uint8Array) => void = () => {}
   /** The first byte of new memory at which a unit of the address space begins. */
-  startOf: (memory: ArrayBuffer) => number
+  startOf: (memory: ArrayBuffer) => number = () => 0
   /** Bytes of the active and of the idle units. */
-  active: number
-  idle: number
+  active = 0
+  idle = 0
   /** Bytes of the slices that have memory of their own. */
-  private aloneBytes: number
+  private aloneBytes = 0
   /** Idle units do not make the resident memory larger than this many bytes. */
-  limit: number
-  private readonly chunks: Map<ArrayBufferLike, Chunk>
-  private readonly empty: Chunk[]
+  limit = Number.POSITIVE_INFINITY
+  private readonly chunks = new Map<ArrayBufferLike, Chunk>()
+  private readonly empty: Chunk[] = []
   /** The chunks that have idle units, in the order in which they return some. */
-  private readonly idlers: Set<Chunk>
+  private readonly idlers = new Set<Chunk>()
   /** The fewest idle bytes since the last call of `age`, and before it: what nobody has needed. */
-  private leastIdle: number
-  private unneeded: number
+  private leastIdle = 0
+  private unneeded = 0
   /** Calls of `rest` since a chunk was allocated or became empty. */
-  private rests: number
+  private rests: number = RESTED
   /** Whether another thread reads the chunks. */
-  private read: boolean
-  private chunkPages: number
+  private read = false
+  private chunkPages: number = CHUNK_PAGES
   /** A larger slice has memory of its own. */
-  private alone: number
-
-  constructor() {
-    // Frees the memory now, instead of whenever the garbage collector finds the buffer.
-    this.letGo = memory => memory.transfer(0)
-    this.returnPages = () => {}
-    this.startOf = () => 0
-    this.active = 0
-    this.idle = 0
-    this.aloneBytes = 0
-    this.limit = Number.POSITIVE_INFINITY
-    this.chunks = new Map()
-    this.empty = []
-    this.idlers = new Set()
-    this.leastIdle = 0
-    this.unneeded = 0
-    this.rests = RESTED
-    this.read = false
-    this.chunkPages = CHUNK_PAGES
-    this.alone = ALONE
-  }
+  private alone: number = ALONE
 
   /** Smaller chunks, for one of many servers in a process. No other thread can read such a pool. */
   setChunkSize(mib: number): void {

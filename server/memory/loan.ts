@@ -14,13 +14,8 @@ const NONE = new Int32Array(0)
 
 export class Loan {
   /** The references that are lent. */
-  refs: Int32Array
-  private borrower: Borrower | null
-
-  constructor() {
-    this.refs = NONE
-    this.borrower = null
-  }
+  refs: Int32Array = NONE
+  private borrower: Borrower | null = null
 
   begin(borrower: Borrower, refs: Int32Array): void {
     this.refs = refs

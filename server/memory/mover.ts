@@ -25,20 +25,16 @@ export interface Compactor {
 export class Mover {
   readonly arena: Arena
   /** Numbers of blocks that were moved, and that were looked at. */
-  moved: number
-  seen: number
+  moved = 0
+  seen = 0
   /** The work of this step so far, and how much a step may do. */
-  work: number
-  stepWork: number
+  work = 0
+  stepWork: number = STEP_WORK
   /** Called before a block moves. */
   private readonly beforeMove: () => void
 
   constructor(arena: Arena, beforeMove: () => void) {
     this.arena = arena
-    this.moved = 0
-    this.seen = 0
-    this.work = 0
-    this.stepWork = STEP_WORK
     this.beforeMove = beforeMove
   }
 

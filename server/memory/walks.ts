@@ -34,22 +34,17 @@ export interface PartWalk extends Walk {
 
 export class Walks {
   /** Number of walks. */
-  size: number
+  size = 0
   /** Bytes that only walks still hold: copies, and parts that are no longer in any structure. */
-  keptBytes: number
+  keptBytes = 0
   /** The node of a list at which compaction goes on, 0 for none; a list that removes it sets the next one. */
-  bookmark: number
+  bookmark = 0
   /** A copy was left out for lack of room: the walks have lost the old state, and may only be dropped. */
-  starved: boolean
-  private readonly byRoot: Map<number, Walk>
+  starved = false
+  private readonly byRoot = new Map<number, Walk>()
   private readonly hasRoom: (bytes: number) => boolean
 
   constructor(hasRoom: (bytes: number) => boolean) {
-    this.size = 0
-    this.keptBytes = 0
-    this.bookmark = 0
-    this.starved = false
-    this.byRoot = new Map()
     this.hasRoom = hasRoom
   }
 

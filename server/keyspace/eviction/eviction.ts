@@ -41,26 +41,21 @@ const RECLAIM_SLICES = 16
 
 export class Eviction {
   /** Memory is still over the limit and more keys can be evicted: call `makeRoom` again in a later turn. */
-  unfinished: boolean
+  unfinished = false
   private readonly keyspace: Keyspace
   private readonly random: Random
   private readonly host: EvictionHost
-  private readonly pool: EvictionPool
+  private readonly pool = new EvictionPool()
   /** The policy that computed the scores in the pool. */
-  private pooledFor: string
-  private nextDb: number
+  private pooledFor = ''
+  private nextDb = 0
   /** Bytes in use at the end of the last unfinished call. */
-  private left: number
+  private left = 0
 
   constructor(keyspace: Keyspace, random: Random, host: EvictionHost) {
-    this.unfinished = false
     this.keyspace = keyspace
     this.random = random
     this.host = host
-    this.pool = new EvictionPool()
-    this.pooledFor = ''
-    this.nextDb = 0
-    this.left = 0
   }
 
   /**

@@ -24,19 +24,15 @@ export class ExpireCycle {
   private readonly keyspace: Keyspace
   private readonly random: Random
   /** Index of the current database, and how many databases this cycle still has to visit. */
-  private at: number
-  private left: number
+  private at = 0
+  private left = 0
   /** How many keys this cycle has sampled, and how many of them had expired. */
-  private drawn: number
-  private stale: number
+  private drawn = 0
+  private stale = 0
 
   constructor(keyspace: Keyspace, random: Random) {
     this.keyspace = keyspace
     this.random = random
-    this.at = 0
-    this.left = 0
-    this.drawn = 0
-    this.stale = 0
   }
 
   /**

@@ -20,14 +20,12 @@ export class FieldExpireCycle {
   private readonly keyspace: Keyspace
   private readonly hashes: Hashes
   /** Index of the current database, and how many databases this cycle still has to visit. */
-  private at: number
-  private left: number
+  private at = 0
+  private left = 0
 
   constructor(keyspace: Keyspace) {
     this.keyspace = keyspace
     this.hashes = keyspace.values.hashes
-    this.at = 0
-    this.left = 0
   }
 
   /**

@@ -20,14 +20,12 @@ export class OwnExpiryCycle {
   private readonly keyspace: Keyspace
   private readonly fieldCycle: FieldExpireCycle
   /** Index of the current database, and how many of its keys this cycle still has to visit. */
-  private at: number
-  private left: number
+  private at = -1
+  private left = 0
 
   constructor(keyspace: Keyspace, fieldCycle: FieldExpireCycle) {
     this.keyspace = keyspace
     this.fieldCycle = fieldCycle
-    this.at = -1
-    this.left = 0
   }
 
   /** Looks at some keys; false when the cycle is complete. */

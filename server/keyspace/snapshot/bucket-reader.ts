@@ -40,10 +40,10 @@ export class BucketReader {
   private readonly arena: Arena
   private readonly records: Records
   private readonly tables: readonly TableMap[]
-  private table: number
-  private segment: number
-  private bucket: number
-  private warmed: number
+  private table = 0
+  private segment = 0
+  private bucket = 0
+  private warmed = 0
 
   /** `arena` shows the main thread's segments; `collections` takes the copies of large collections. */
   constructor(arena: Arena, tables: readonly TableMap[], collections: CollectionCopies) {
@@ -51,10 +51,6 @@ export class BucketReader {
     this.arena = arena
     this.records = new Records(arena)
     this.tables = tables
-    this.table = 0
-    this.segment = 0
-    this.bucket = 0
-    this.warmed = 0
   }
 
   /**

@@ -104,34 +104,34 @@ interface Rooted {
 export class Snapshot {
   /** Number of keys at the start, and how many of them have been written or begun. */
   readonly keys: number
-  written: number
+  written = 0
   /** Extra cost of writing a key; null for none. Paid by the owner. */
-  delay: KeyDelay | null
+  delay: KeyDelay | null = null
   private readonly keyspace: Keyspace
   private readonly main: EntryStream
   /** Collects what must be written while an entry in `main` is incomplete, and the number of its bytes. */
   private readonly aside: EntryStream
-  private readonly asideBytes: ChunkList
+  private readonly asideBytes = new ChunkList()
   private readonly owner: Reading
   /** Flyweights of its own: the keyspace's may be in use by a command that is changing a value. */
   private readonly values: Values
   private readonly tools: WalkTools
-  private readonly parts: Part[]
+  private readonly parts: Part[] = []
   private readonly worker: SnapshotWorker | null
   /** End of the last complete entry in `main`. */
-  private wholeAt: number
+  private wholeAt = 0
   /** What the worker may currently read in the arena. */
-  private read: 'buckets' | 'entries' | null
-  private part: number
-  private cursor: number
+  private read: 'buckets' | 'entries' | null = null
+  private part = 0
+  private cursor = 0
   /** Big values that were visited but not begun: database by record. */
-  private readonly waiting: Map<number, number>
+  private readonly waiting = new Map<number, number>()
   /** The waiting values whose records have since changed or been deleted. */
-  private readonly rooted: Rooted[]
+  private readonly rooted: Rooted[] = []
   /** The entry that is incomplete in `main`: a collection, or the record of a string (0 for none). */
-  private walked: Rooted | null
-  private unfinished: number
-  private running: boolean
+  private walked: Rooted | null = null
+  private unfinished = 0
+  private running = true
 
   /**
    * Begins the snapshot: the image that `form` makes gets the keyspace as it is now. The caller writes what
@@ -142,29 +142,16 @@ export class Snapshot {
   constructor(keyspace: Keyspace, form: ImageForm, policy: string, worker: SnapshotWorker | null = null) {
     assert(!keyspace.snapshotRunning, 'one snapshot at a time')
     keyspace.snapshotRunning = true
-    this.written = 0
-    this.delay = null
     this.keyspace = keyspace
     this.values = new Values(keyspace.arena, keyspace.limits)
     const image = form(this.values)
     const uses = new Uses(keyspace.state, policy)
     this.main = new EntryStream(image, uses)
-    this.asideBytes = new ChunkList()
     const keep = (chunk: Uint8Array, length: number): void => this.asideBytes.append(chunk, length)
     this.aside = new EntryStream(image.sibling(keep), uses)
     this.owner = new Reading(new Records(keyspace.arena))
     this.tools = new WalkTools(this.values, image, worker?.borrows ? worker : null)
-    this.parts = []
     this.worker = worker
-    this.read = null
-    this.wholeAt = 0
-    this.part = 0
-    this.cursor = 0
-    this.waiting = new Map()
-    this.rooted = []
-    this.walked = null
-    this.unfinished = 0
-    this.running = true
     let keys = 0
     for (const { index, table, expires } of keyspace.databases) {
       if (table.count === 0) continue

@@ -32,24 +32,20 @@ export class NodeWalk implements PartWalk {
   /**
    * Nodes of the list that must not be returned themselves (again); may contain nodes that no longer exist.
    */
-  private readonly done: RefSet
+  private readonly done = new RefSet()
   /** The nodes to return before a given node. */
-  private readonly before: Map<number, Chain>
+  private readonly before = new Map<number, Chain>()
   private readonly atEnd: Chain
   /** The last node that `pull` returned if it must be freed, else 0. */
-  private spent: number
-  private readonly loan: Loan
+  private spent = 0
+  private readonly loan = new Loan()
 
   /** Begins a walk over the open list. */
   constructor(quicklist: Quicklist) {
     this.node = new QuicklistNode(quicklist.arena)
     this.walks = quicklist.arena.walks
     this.at = quicklist.head
-    this.done = new RefSet()
-    this.before = new Map()
     this.atEnd = { first: 0, last: 0 }
-    this.spent = 0
-    this.loan = new Loan()
   }
 
   lend(borrower: Borrower): Int32Array {

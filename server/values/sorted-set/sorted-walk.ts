@@ -19,21 +19,17 @@ export class SortedWalk extends EntryWalk {
   private readonly table: MemberTable
   private readonly tree: SortedTree
   private readonly root: number
-  private begun: boolean
-  private ended: boolean
+  private begun = false
+  private ended = false
   /** The last item that was returned or examined. */
-  private score: number
-  private member: Uint8Array
+  private score = 0
+  private member: Uint8Array = NO_MEMBER
 
   constructor(table: MemberTable, tree: SortedTree, root: number, save: (ref: number) => void) {
     super(save)
     this.table = table
     this.tree = tree
     this.root = root
-    this.begun = false
-    this.ended = false
-    this.score = 0
-    this.member = NO_MEMBER
   }
 
   fill(): boolean {

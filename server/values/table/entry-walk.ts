@@ -18,21 +18,16 @@ import type { PartWalk } from '../../memory/walks.ts'
 const NONE = new Int32Array(0)
 
 export abstract class EntryWalk implements PartWalk {
-  protected readonly done: RefSet
+  protected readonly done = new RefSet()
   /** Collected references; those from `next` to `end` have not been returned; 0 for those that were saved. */
-  protected taken: Int32Array
-  protected next: number
-  protected end: number
+  protected taken: Int32Array = NONE
+  protected next = 0
+  protected end = 0
   /** The loan of collected entries. */
-  private readonly loan: Loan
+  private readonly loan = new Loan()
   private readonly save: (ref: number) => void
 
   constructor(save: (ref: number) => void) {
-    this.done = new RefSet()
-    this.taken = NONE
-    this.next = 0
-    this.end = 0
-    this.loan = new Loan()
     this.save = save
   }
 

@@ -13,13 +13,12 @@ export class MemberWalk extends EntryWalk {
   private readonly table: MemberTable
   private readonly root: number
   /** Entries with a hash from here on have not been collected. */
-  private ahead: number
+  private ahead = 0
 
   constructor(table: MemberTable, root: number, save: (ref: number) => void) {
     super(save)
     this.table = table
     this.root = root
-    this.ahead = 0
   }
 
   fill(): boolean {
