@@ -11,11 +11,10 @@ const CREDIT_MAX_US = 1_000_000
 export class KeyDelay {
   private readonly perKeyUs: number
   /** When the delay is over, monotonic us; null before the first key. */
-  private paidAt: number | null
+  private paidAt: number | null = null
 
   constructor(setting: number) {
     this.perKeyUs = perKeyUs(setting)
-    this.paidAt = null
   }
 
   /** Adds the delay of `keys` keys that were processed until `nowUs`. */

@@ -35,19 +35,15 @@ export class PackedCheck {
   /**
    * Whether every entry is encoded as our own code would encode it; if not, the value has to be built anew.
    */
-  canonical: boolean
-  private readonly slice: Slice
-  private readonly before: Slice
+  canonical = true
+  private readonly slice = new Slice()
+  private readonly before = new Slice()
   private readonly encoded: Uint8Array
   /** Positions of many keys by hash; open addressing, -1 for none. */
-  private places: Int32Array
+  private places = new Int32Array(0)
 
   constructor() {
-    this.canonical = true
-    this.slice = new Slice()
-    this.before = new Slice()
     this.encoded = new Uint8Array(INTEGER_TEXT_MAX + LP_OVERHEAD)
-    this.places = new Int32Array(0)
   }
 
   /**

@@ -69,40 +69,29 @@ const NO_CODECS: ReadonlyMap<number, RdbTypeCodec> = new Map()
 
 export class RdbReader {
   /** Whether the end of the stream has been read; later bytes do not belong to it. */
-  done: boolean
+  done = false
   /** The stream's version, 0 before its header has been read. */
-  version: number
-  private failed: boolean
+  version = 0
+  private failed = false
   private readonly handler: RdbHandler
   private readonly codecs: ReadonlyMap<number, RdbTypeCodec>
-  private readonly cursor: RdbCursor
+  private readonly cursor: RdbCursor = new RdbCursor()
   private readonly checksum: StreamChecksum
   private readonly leftOut: LeftOut
-  private readonly key: ByteSlice
-  private readonly value: ByteSlice
-  private expireAtMs: number
-  private idleSeconds: number
-  private freq: number
+  private readonly key = new ByteSlice()
+  private readonly value = new ByteSlice()
+  private expireAtMs = -1
+  private idleSeconds = -1
+  private freq = -1
   /** The metadata of the next entry, or null. */
-  private meta: KeyMetaRun | null
-  private run: RdbValueRun | null
+  private meta: KeyMetaRun | null = null
+  private run: RdbValueRun | null = null
 
   constructor(handler: RdbHandler, options: RdbReaderOptions = {}) {
-    this.done = false
-    this.version = 0
-    this.failed = false
     this.handler = handler
     this.codecs = options.codecs ?? NO_CODECS
-    this.cursor = new RdbCursor()
     this.checksum = new StreamChecksum(this.cursor, options.checksum ?? true)
-    this.key = new ByteSlice()
-    this.value = new ByteSlice()
     this.leftOut = new LeftOut(this.cursor, this.key, options)
-    this.expireAtMs = -1
-    this.idleSeconds = -1
-    this.freq = -1
-    this.meta = null
-    this.run = null
   }
 
   /** Number of bytes parsed so far. */

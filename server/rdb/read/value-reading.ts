@@ -17,15 +17,15 @@ const TIME_MAX = 2 ** 48 - 2
 
 export class Reading {
   readonly builder: ValueBuilder
-  readonly check: PackedCheck
-  readonly ziplist: Ziplist
-  readonly zipmap: Zipmap
-  readonly element: ByteSlice
-  readonly other: ByteSlice
+  readonly check = new PackedCheck()
+  readonly ziplist = new Ziplist()
+  readonly zipmap = new Zipmap()
+  readonly element = new ByteSlice()
+  readonly other = new ByteSlice()
   /** Number of elements still to come, including the current one. */
-  left: number
+  left = 0
   /** The time to which the expiry of the hash's fields is relative. */
-  earliest: number
+  earliest = 0
 
   /** Called for an empty collection, which is skipped; null: it is an error. */
   private readonly onEmpty: ((entry: RdbEntry) => void) | null
@@ -33,13 +33,6 @@ export class Reading {
   constructor(builder: ValueBuilder, onEmpty: ((entry: RdbEntry) => void) | null) {
     this.builder = builder
     this.onEmpty = onEmpty
-    this.check = new PackedCheck()
-    this.ziplist = new Ziplist()
-    this.zipmap = new Zipmap()
-    this.element = new ByteSlice()
-    this.other = new ByteSlice()
-    this.left = 0
-    this.earliest = 0
   }
 
   /** The value has no elements; true when it can be skipped. */
@@ -81,14 +74,13 @@ class ElementsRun implements RdbValueRun {
   private readonly reading: Reading
   private readonly entry: RdbEntry
   private readonly onValue: (entry: RdbEntry) => void
-  private begun: boolean
+  private begun = false
 
   constructor(form: ValueForm, reading: Reading, entry: RdbEntry, onValue: (entry: RdbEntry) => void) {
     this.form = form
     this.reading = reading
     this.entry = entry
     this.onValue = onValue
-    this.begun = false
   }
 
   advance(cursor: RdbCursor): boolean {

@@ -28,24 +28,14 @@ export const AT_END = 0
 export const CORRUPT = -1
 
 export class Ziplist {
-  private bytes: Uint8Array
-  private at: number
-  private pos: number
-  private end: number
+  private bytes: Uint8Array = new Uint8Array(0)
+  private at = 0
+  private pos = 0
+  private end = 0
   /** Position and size of the last entry. */
-  private last: number
-  private size: number
-  private count: number
-
-  constructor() {
-    this.bytes = new Uint8Array(0)
-    this.at = 0
-    this.pos = 0
-    this.end = 0
-    this.last = 0
-    this.size = 0
-    this.count = 0
-  }
+  private last = 0
+  private size = 0
+  private count = 0
 
   /** Begins to read `bytes[off, off + len)`; false when its header is wrong. */
   open(bytes: Uint8Array, off: number, len: number): boolean {

@@ -15,19 +15,11 @@ const END = 255
 const LONG = 254
 
 export class Zipmap {
-  private bytes: Uint8Array
-  private at: number
-  private pos: number
-  private end: number
-  private count: number
-
-  constructor() {
-    this.bytes = new Uint8Array(0)
-    this.at = 0
-    this.pos = 0
-    this.end = 0
-    this.count = 0
-  }
+  private bytes: Uint8Array = new Uint8Array(0)
+  private at = 0
+  private pos = 0
+  private end = 0
+  private count = 0
 
   /** Begins to read `bytes[off, off + len)`; false when it cannot be a zipmap. */
   open(bytes: Uint8Array, off: number, len: number): boolean {

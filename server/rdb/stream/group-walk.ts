@@ -28,20 +28,20 @@ interface Consumer {
 
 export class GroupWalk implements Walk {
   readonly name: Uint8Array
-  readonly delivered: StreamId
+  readonly delivered = new StreamId()
   readonly read: bigint
   private readonly streams: Streams
   private readonly pending: Int32Array
   private readonly released: Int32Array
-  private readonly consumers: Consumer[]
+  private readonly consumers: Consumer[] = []
   /** The positions of copied entries in `words`, by reference. */
-  private readonly copies: Map<number, number>
-  private words: Int32Array
-  private doubles: Float64Array
+  private readonly copies = new Map<number, number>()
+  private words = new Int32Array(0)
+  private doubles = new Float64Array(0)
   /** Entries that were added since the walk began. */
-  private readonly fresh: RefSet
-  private readonly entry: PendingEntry
-  private pieces: Generator<undefined> | null
+  private readonly fresh = new RefSet()
+  private readonly entry = new PendingEntry()
+  private pieces: Generator<undefined> | null = null
 
   /** Begins a walk over the open group. */
   constructor(streams: Streams) {
@@ -49,19 +49,11 @@ export class GroupWalk implements Walk {
     const name = new Slice()
     streams.groupName(name)
     this.name = copyOf(name.bytes, name.off, name.len)
-    this.delivered = new StreamId()
     streams.readDelivered(this.delivered)
     this.read = streams.read
     this.streams = streams
     this.pending = streams.pending.toArray()
     this.released = streams.released.toArray()
-    this.consumers = []
-    this.copies = new Map()
-    this.words = new Int32Array(0)
-    this.doubles = new Float64Array(0)
-    this.fresh = new RefSet()
-    this.entry = new PendingEntry()
-    this.pieces = null
     for (let ref = consumers.first(); ref !== 0; ref = consumers.next()) {
       streams.consumerName(name, ref)
       streams.openOwn(ref)

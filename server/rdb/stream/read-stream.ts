@@ -48,35 +48,26 @@ export class StreamRun implements RdbValueRun {
   private readonly reading: Reading
   private readonly entry: RdbEntry
   private readonly onValue: (entry: RdbEntry) => void
-  private stage: Stage
+  private stage: Stage = 'count'
   /**
    * How many nodes, groups, consumers and producers are still to come, and how many entries or IDs of the
    * current group, consumer or producer.
    */
-  private nodes: number
-  private groups: number
-  private consumers: number
-  private producers: number
-  private pending: number
+  private nodes = 0
+  private groups = 0
+  private consumers = 0
+  private producers = 0
+  private pending = 0
   /** The current group, and its current consumer. */
-  private group: number
-  private consumer: number
-  private readonly id: StreamId
+  private group = 0
+  private consumer = 0
+  private readonly id = new StreamId()
   private readonly later: LaterState
 
   constructor(reading: Reading, entry: RdbEntry, onValue: (entry: RdbEntry) => void) {
     this.reading = reading
     this.entry = entry
     this.onValue = onValue
-    this.stage = 'count'
-    this.nodes = 0
-    this.groups = 0
-    this.consumers = 0
-    this.producers = 0
-    this.pending = 0
-    this.group = 0
-    this.consumer = 0
-    this.id = new StreamId()
     this.later = new LaterState(reading.builder.values.streams)
   }
 

@@ -28,28 +28,22 @@ export function checkStreamNode(id: StreamId, bytes: Uint8Array, off: number, le
 }
 
 class NodeReading {
-  private readonly node: Int32Array
-  private readonly entry: StreamId
-  private readonly last: StreamId
+  private readonly node = new Int32Array(4)
+  private readonly entry = new StreamId()
+  private readonly last = new StreamId()
   private readonly bytes: Uint8Array
   private p: number
-  private live: number
-  private deleted: number
-  private fields: number
+  private live = 0
+  private deleted = 0
+  private fields = 0
 
   constructor(id: StreamId, bytes: Uint8Array, p: number) {
-    this.node = new Int32Array(4)
     id.store(this.node, 0)
-    this.entry = new StreamId()
-    this.last = new StreamId()
     // The first entry may have the same ID as the node.
     this.last.set(id)
     this.last.decrement()
     this.bytes = bytes
     this.p = p
-    this.live = 0
-    this.deleted = 0
-    this.fields = 0
   }
 
   master(): boolean {

@@ -39,18 +39,14 @@ const FIELD_BYTES = 32 * 1024
 export class ExtrasWriter {
   private readonly writer: RdbWriter
   /** Made when it is first needed: it has a large buffer. */
-  private records: RdbWriter | null
+  private records: RdbWriter | null = null
   /** The current field: its pieces, and where it began in `records`. */
-  private pieces: Uint8Array[]
-  private begin: number
-  private readonly fields: Uint8Array[]
+  private pieces: Uint8Array[] = []
+  private begin = 0
+  private readonly fields: Uint8Array[] = []
 
   constructor(writer: RdbWriter) {
     this.writer = writer
-    this.records = null
-    this.pieces = []
-    this.begin = 0
-    this.fields = []
   }
 
   /** Begins a record; the caller writes the rest of it to the returned writer. */

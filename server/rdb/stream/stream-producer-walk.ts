@@ -12,13 +12,12 @@ const PIECE_IDS = 1000
 export class ProducerWalk implements Walk {
   private readonly producers: Producers
   /** The producers that are still to be written, in order, each with its copy if it has changed. */
-  private readonly ahead: Map<number, Producer | null>
+  private readonly ahead = new Map<number, Producer | null>()
   private readonly order: Iterator<[number, Producer | null]>
 
   /** Begins a walk over the producers of the open stream. */
   constructor(producers: Producers) {
     this.producers = producers
-    this.ahead = new Map()
     if (producers.open()) for (const ref of producers.all.toArray()) this.ahead.set(ref, null)
     this.order = this.ahead.entries()
   }

@@ -31,29 +31,29 @@ export class StreamWalk implements ValueWalk, Walk {
   private readonly state: StreamState
   /** The nodes in order, with their references at the start; those before index `at` are written. */
   private readonly nodes: Int32Array
-  private at: number
+  private at = 0
   /**
    * Where the original content of a node is now: in a copy, or in the node itself after the stream has
    * dropped it.
    */
-  private readonly kept: Map<number, number>
-  private readonly lastNode: StreamId
+  private readonly kept = new Map<number, number>()
+  private readonly lastNode = new StreamId()
   /** The groups in order; those before index `groupAt` are written. */
-  private readonly groups: number[]
-  private groupAt: number
-  private readonly groupWalks: Map<number, GroupWalk>
+  private readonly groups: number[] = []
+  private groupAt = 0
+  private readonly groupWalks = new Map<number, GroupWalk>()
   /** Is informed of changes under the reference that the ledger had at the start. */
   private readonly producerWalk: ProducerWalk
   private readonly ledger: number
-  private groupsEnded: boolean
+  private groupsEnded = false
   /** Nodes and groups that were added since the walk began. */
-  private readonly fresh: RefSet
-  private readonly id: StreamId
-  private readonly other: StreamId
-  private out: Image | null
-  private stateWritten: boolean
+  private readonly fresh = new RefSet()
+  private readonly id = new StreamId()
+  private readonly other = new StreamId()
+  private out: Image | null = null
+  private stateWritten = false
   /** The next nodes, while another thread writes them. */
-  private readonly loan: Loan
+  private readonly loan = new Loan()
 
   /** Begins a walk over the stream that `owner` has loaded; `head` must not change. */
   constructor(tools: WalkTools, owner: ValueOwner, head: EntryHead) {
@@ -63,28 +63,15 @@ export class StreamWalk implements ValueWalk, Walk {
     this.parts = this
     this.streams = streams
     this.node = new StreamNode(streams.arena)
-    this.kept = new Map()
-    this.lastNode = new StreamId()
-    this.groupWalks = new Map()
-    this.fresh = new RefSet()
-    this.id = new StreamId()
-    this.other = new StreamId()
-    this.at = 0
-    this.groupAt = 0
-    this.loan = new Loan()
-    this.out = null
-    this.stateWritten = false
     streams.open(owner)
     this.nodes = new Int32Array(streams.nodes.size)
     let n = 0
     for (let ref = streams.nodes.first(); ref !== 0; ref = streams.nodes.next()) this.nodes[n++] = ref
     if (n > 0) this.readId(this.nodes[n - 1]!, this.lastNode)
-    this.groups = []
     for (let ref = streams.groups.first(); ref !== 0; ref = streams.groups.next()) this.groups.push(ref)
     this.state = streamState(streams)
     this.producerWalk = new ProducerWalk(streams.producers)
     this.ledger = streams.ledger
-    this.groupsEnded = false
     if (this.ledger !== 0) streams.arena.walks.open(this.ledger, this.producerWalk)
     this.shape = { head, parts: n, elements: streams.length, earliest: UNTIMED }
   }

@@ -19,13 +19,13 @@ export class StreamWriter implements StreamSink {
   private readonly hasProducers: boolean
   private readonly writer: RdbWriter
   private readonly extras: ExtrasWriter
-  private readonly id: StreamId
-  private readonly bytes: Uint8Array
-  private current: StreamState | null
-  private hasReleased: boolean
+  private readonly id = new StreamId()
+  private readonly bytes = new Uint8Array(ID_BYTES)
+  private current: StreamState | null = null
+  private hasReleased = false
   /** The current group, and whether the extras have named it. */
-  private groupName: Uint8Array
-  private isGroupNamed: boolean
+  private groupName: Uint8Array = NO_NAME
+  private isGroupNamed = false
 
   constructor(writer: RdbWriter) {
     const { streamType } = writer.dialect
@@ -34,12 +34,6 @@ export class StreamWriter implements StreamSink {
     this.hasProducers = streamType >= TYPE_STREAM_LISTPACKS_4
     this.writer = writer
     this.extras = new ExtrasWriter(writer)
-    this.id = new StreamId()
-    this.bytes = new Uint8Array(ID_BYTES)
-    this.current = null
-    this.hasReleased = false
-    this.groupName = NO_NAME
-    this.isGroupNamed = false
   }
 
   node({ words, w, bytes, at, total }: StreamNode): void {

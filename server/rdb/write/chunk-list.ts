@@ -8,14 +8,9 @@ const BLOCK_MIN = 256
 const BLOCK_MAX = 64 * 1024
 
 export class ChunkList {
-  private readonly blocks: Uint8Array[]
+  private readonly blocks: Uint8Array[] = []
   /** Bytes used in the last block. */
-  private used: number
-
-  constructor() {
-    this.blocks = []
-    this.used = 0
-  }
+  private used = 0
 
   get isEmpty(): boolean {
     return this.blocks.length === 0

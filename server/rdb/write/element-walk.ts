@@ -25,10 +25,10 @@ export class ElementWalk implements ValueWalk {
   private readonly tools: WalkTools
   private readonly shape: Shape
   /** Elements that changed before their turn, and their number. */
-  private readonly saved: ChunkList
-  private savedElements: number
+  private readonly saved = new ChunkList()
+  private savedElements = 0
   /** Where the value is written once its turn has come; null before. */
-  private out: Image | null
+  private out: Image | null = null
 
   /**
    * Begins a walk over the LARGE value that `owner` has loaded, in its current state; `shape` must not
@@ -38,9 +38,6 @@ export class ElementWalk implements ValueWalk {
     this.root = readRoot(records.valueBytes, records.valueAt)
     this.tools = tools
     this.shape = shape
-    this.saved = new ChunkList()
-    this.savedElements = 0
-    this.out = null
     this.parts = walkParts(this.root, ref => this.save(ref))
   }
 
