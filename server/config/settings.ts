@@ -49,17 +49,13 @@ export class Settings {
   replicaLimit: OutputBufferLimit = UNLIMITED
   pubsubLimit: OutputBufferLimit = UNLIMITED
   timeoutSeconds = 0
-  tcpKeepaliveSeconds = 0
-  protectedMode = false
   // Freeing
   lazyfreeLazyEviction = false
   lazyfreeLazyExpire = false
   lazyfreeLazyServerDel = false
   lazyfreeLazyUserDel = false
-  lazyfreeLazyUserFlush = false
   activeExpireEffort = 0
   hz = 0
-  dynamicHz = false
   // Replication
   replicaServeStaleData = false
   replicaReadOnly = false
@@ -77,7 +73,6 @@ export class Settings {
   quorumLeaseMillis = 0
   // Persistence
   savePoints: readonly SavePoint[] = []
-  stopWritesOnBgsaveError = false
   appendfsync = ''
   aofTimestampEnabled = false
   // Small collections
@@ -162,8 +157,6 @@ export class Settings {
     this.limitClients(this.#possibleBytes)
     this.pubsubLimit = limitAt(limits, 2)
     this.timeoutSeconds = store.number('timeout')
-    this.tcpKeepaliveSeconds = store.number('tcp-keepalive')
-    this.protectedMode = store.bool('protected-mode')
   }
 
   #freeing(store: ConfigStore): void {
@@ -171,10 +164,8 @@ export class Settings {
     this.lazyfreeLazyExpire = store.bool('lazyfree-lazy-expire')
     this.lazyfreeLazyServerDel = store.bool('lazyfree-lazy-server-del')
     this.lazyfreeLazyUserDel = store.bool('lazyfree-lazy-user-del')
-    this.lazyfreeLazyUserFlush = store.bool('lazyfree-lazy-user-flush')
     this.activeExpireEffort = store.number('active-expire-effort')
     this.hz = store.number('hz')
-    this.dynamicHz = store.bool('dynamic-hz')
   }
 
   #replication(store: ConfigStore): void {
@@ -196,7 +187,6 @@ export class Settings {
 
   #persistence(store: ConfigStore): void {
     this.savePoints = savePointsOf(store.list('save'))
-    this.stopWritesOnBgsaveError = store.bool('stop-writes-on-bgsave-error')
     this.appendfsync = store.text('appendfsync')
     this.aofTimestampEnabled = store.bool('aof-timestamp-enabled')
   }

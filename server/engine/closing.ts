@@ -39,8 +39,7 @@ export class Closing {
 
   /** Replies with the parser's error; the connection closes after it. */
   protocolError(client: Client): void {
-    const { stats, logger, reply } = this.engine.server
-    stats.protocolErrors++
+    const { logger, reply } = this.engine.server
     logger.verbose(`Protocol error (${client.parser.error}) from client: id=${client.id} addr=${client.addr}`)
     if (!client.has(WITHOUT_REPLY)) reply.error(`ERR ${client.parser.error}`)
     client.set(clientState.closeAfterReply)

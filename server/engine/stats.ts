@@ -43,7 +43,6 @@ export class Stats {
   syncFull = 0
   syncPartialOk = 0
   syncPartialErr = 0
-  protocolErrors = 0
   outputBufferDrops = 0
   queryBufferDrops = 0
   evictedClients = 0
