@@ -1,15 +1,21 @@
-/** Writes the reply of FT.SEARCH: a flat array in RESP2, a map in RESP3. */
+/** Writes the reply of FT.SEARCH, whose frame FT.AGGREGATE has too. */
 import { formatDouble17g } from '../../shared/bytes/double.ts'
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import type { SearchRequest } from './request.ts'
 import type { Hit, SearchResult } from './results.ts'
 
-export function writeSearch(reply: ReplyWriter, request: SearchRequest, { total, hits }: SearchResult): void {
-  const parts = 1 + Number(request.withScores) + Number(request.withSortKeys) + Number(request.hasContent)
+/** A flat array in RESP2, a map in RESP3. `write` makes `parts` values of a result, with labels in RESP3. */
+export function writeResults<Result>(
+  reply: ReplyWriter,
+  total: number,
+  results: readonly Result[],
+  parts: number,
+  write: (result: Result) => void,
+): void {
   if (!reply.resp3) {
-    reply.array(1 + parts * hits.length)
+    reply.array(1 + parts * results.length)
     reply.integer(total)
-    for (const hit of hits) writeHit(reply, request, hit)
+    for (const result of results) write(result)
     return
   }
   reply.map(5)
@@ -18,10 +24,10 @@ export function writeSearch(reply: ReplyWriter, request: SearchRequest, { total,
   reply.status('format')
   reply.status('STRING')
   reply.status('results')
-  reply.array(hits.length)
-  for (const hit of hits) {
+  reply.array(results.length)
+  for (const result of results) {
     reply.map(parts + 1)
-    writeHit(reply, request, hit)
+    write(result)
     reply.status('values')
     reply.array(0)
   }
@@ -29,6 +35,11 @@ export function writeSearch(reply: ReplyWriter, request: SearchRequest, { total,
   reply.integer(total)
   reply.status('warning')
   reply.array(0)
+}
+
+export function writeSearch(reply: ReplyWriter, request: SearchRequest, { total, hits }: SearchResult): void {
+  const parts = 1 + Number(request.withScores) + Number(request.withSortKeys) + Number(request.hasContent)
+  writeResults(reply, total, hits, parts, hit => writeHit(reply, request, hit))
 }
 
 function writeHit(reply: ReplyWriter, request: SearchRequest, { key, score, sortKey, fields }: Hit): void {

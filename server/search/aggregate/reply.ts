@@ -1,5 +1,6 @@
-/** Writes the rows of FT.AGGREGATE and FT.CURSOR READ: a flat array in RESP2, a map in RESP3. */
+/** Writes the rows of FT.AGGREGATE and FT.CURSOR READ. */
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
+import { writeResults } from '../reply.ts'
 import type { Pipeline } from './pipeline.ts'
 import { formatNumber, isList, type Row, type Value } from './value.ts'
 
@@ -9,30 +10,7 @@ export function bytesOfNames({ outputs }: Pipeline, rows: number): number {
 }
 
 export function writeRows(reply: ReplyWriter, pipeline: Pipeline, rows: readonly Row[], total: number): void {
-  if (!reply.resp3) {
-    reply.array(1 + rows.length)
-    reply.integer(total)
-    for (const row of rows) writeRow(reply, pipeline, row)
-    return
-  }
-  reply.map(5)
-  reply.status('attributes')
-  reply.array(0)
-  reply.status('format')
-  reply.status('STRING')
-  reply.status('results')
-  reply.array(rows.length)
-  for (const row of rows) {
-    reply.map(2)
-    reply.status('extra_attributes')
-    writeRow(reply, pipeline, row)
-    reply.status('values')
-    reply.array(0)
-  }
-  reply.status('total_results')
-  reply.integer(total)
-  reply.status('warning')
-  reply.array(0)
+  writeResults(reply, total, rows, 1, row => writeRow(reply, pipeline, row))
 }
 
 function writeRow(reply: ReplyWriter, { outputs, allColumn }: Pipeline, row: Row): void {
@@ -40,6 +18,7 @@ function writeRow(reply: ReplyWriter, { outputs, allColumn }: Pipeline, row: Row
   for (const [name, column] of outputs) if (row[column] !== undefined) pairs.push([name, row[column]])
   if (allColumn >= 0)
     for (const pair of row[allColumn] as [string, string][]) if (!outputs.has(pair[0])) pairs.push(pair)
+  if (reply.resp3) reply.status('extra_attributes')
   reply.map(pairs.length)
   for (const [name, value] of pairs) {
     reply.bulkText(name)
