@@ -63,9 +63,8 @@ export class CommandCalls {
 
   private refusal(job: Job, entry: CommandEntry | null, args: Args): string | null {
     if (entry === null) return 'Unknown Redis command called from script'
-    const { arity } = entry
-    const right = arity > 0 ? args.argc === arity : args.argc >= -arity
-    if (!right || entry.run === null) return 'Wrong number of args calling Redis command from script'
+    if (!entry.takes(args.argc) || entry.run === null)
+      return 'Wrong number of args calling Redis command from script'
     return job.debugging?.sandbox?.refusal(entry) ?? this.gates.scripts.call(job.client, entry, args, job)
   }
 

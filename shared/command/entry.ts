@@ -106,4 +106,9 @@ export class CommandEntry {
     this.failed = 0
     this.latency = null
   }
+
+  /** Whether its arity allows a request of so many words. */
+  takes(argc: number): boolean {
+    return this.arity > 0 ? argc === this.arity : argc >= -this.arity
+  }
 }

@@ -26,7 +26,6 @@ export function isHttp(args: Args): boolean {
 }
 
 /** The error for a request with the wrong number of arguments, or without its subcommand; else null. */
-export function arityError({ arity, name, run }: CommandEntry, args: Args): string | null {
-  const fits = arity > 0 ? args.argc === arity : args.argc >= -arity
-  return fits && run !== null ? null : wrongArity(name)
+export function arityError(entry: CommandEntry, args: Args): string | null {
+  return entry.takes(args.argc) && entry.run !== null ? null : wrongArity(entry.name)
 }

@@ -126,8 +126,7 @@ export class Shards {
 
 function runChange(ctx: ServerContext, args: Args): void {
   const entry = ctx.commands.find(args)
-  const fits = entry !== null && (entry.arity > 0 ? args.argc === entry.arity : args.argc >= -entry.arity)
-  if (!fits || !changesDefinitions(entry.definition))
+  if (!entry?.takes(args.argc) || !changesDefinitions(entry.definition))
     throw new SearchError('ERR This is no change of an index')
   entry.definition.run!(ctx, args)
 }

@@ -17,8 +17,7 @@ export function keysOfRequest({ commands, reply }: CommandContext, request: Args
     reply.error('ERR The command has no key arguments')
     return null
   }
-  const { arity } = entry
-  if (arity > 0 ? request.argc !== arity : request.argc < -arity) {
+  if (!entry.takes(request.argc)) {
     reply.error('ERR Invalid number of arguments specified for command')
     return null
   }

@@ -25,8 +25,7 @@ export const aclDryrun = command<CommandContext>({
     let entry = commands.find(request) ?? undefined
     if (entry?.subcommands && request.argc > 1) entry = entry.subcommands.get(lowerCase(request.text(1)))
     if (entry === undefined) return reply.error(`ERR Command '${args.text(3)}' not found`)
-    const { arity } = entry
-    if (arity > 0 ? request.argc !== arity : request.argc < -arity) return reply.error(wrongArity(entry.name))
+    if (!entry.takes(request.argc)) return reply.error(wrongArity(entry.name))
     const denied = user.check(entry, request, client.db)
     if (denied === null) reply.ok()
     else reply.bulkText(`User ${name} has no permissions to ${what(denied, entry, request)}`)
