@@ -10,13 +10,42 @@
  * Further departures: a slow target is not given up as long as bytes move; inside MULTI, where a client
  * cannot block, MIGRATE of an existing key is an error.
  */
-import type { Dial } from '../../shared/ports/dial.ts'
+import { type Dial, REFUSED } from '../../shared/ports/dial.ts'
+import { type ClientLimits, RespClient } from '../../shared/resp/client.ts'
 import { errors } from '../../shared/resp/errors.ts'
+import { isError, type Reply } from '../../shared/resp/reply.ts'
+import type { Words } from '../../shared/resp/request.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
-import { Migration, type MigrationKeeper, type MigrationRequest, type Parcel } from './migration.ts'
-import { Target } from './target.ts'
+import type { OutcomeWait } from '../engine/waiting/outcome-wait.ts'
+
+/** A key with everything that the target needs. */
+export type Parcel = {
+  key: Uint8Array
+  /** In DUMP's format. */
+  payload: Uint8Array
+  /** Wall-clock ms, or -1. */
+  expireAt: number
+}
+
+type MigrationRequest = {
+  /** The wait that blocks the client. */
+  outcome: OutcomeWait
+  host: string
+  port: number
+  /** Database of the keys here, and in the target. */
+  db: number
+  targetDb: number
+  timeoutMs: number
+  copy: boolean
+  replace: boolean
+  /** In a cluster the target takes the keys of a slot that it imports only by RESTORE-ASKING. */
+  asking: boolean
+  /** Arguments of the AUTH to begin with, or null. */
+  auth: Uint8Array[] | null
+  parcels: Parcel[]
+}
 
 /** What migrations need from the outside world; each callback runs in a turn. */
 export interface MigrationWorld extends Dial {
@@ -28,26 +57,21 @@ export interface MigrationWorld extends Dial {
 const KEPT_MS = 10_000
 const KEPT_MOST = 64
 
-export class Migrations implements MigrationKeeper {
+export class Migrations {
   private readonly server: Server
   private readonly engine: Engine
   private readonly gates: Gates
   private readonly world: MigrationWorld
   /** Unused connections, the one unused for longest first. */
-  private readonly kept: Target[]
+  private readonly kept: Target[] = []
   /** Number of connections in use. */
-  private busy: number
-  /** `KeyspaceState.primariesFollowed` at the start of each migration. */
-  private readonly followed: WeakMap<Migration, number>
+  private busy = 0
 
   constructor(server: Server, engine: Engine, gates: Gates, world: MigrationWorld) {
     this.server = server
     this.engine = engine
     this.gates = gates
     this.world = world
-    this.kept = []
-    this.busy = 0
-    this.followed = new WeakMap()
   }
 
   /** Number of open connections, used and unused (INFO's migrate_cached_sockets). */
@@ -60,11 +84,10 @@ export class Migrations implements MigrationKeeper {
     // COPY leaves the keys here, so writes to them need not wait.
     if (!request.copy) for (const { key } of request.parcels) this.server.migratingKeys.add(key)
     this.gates.refresh()
-    const migration = new Migration(request, this)
-    this.followed.set(migration, this.server.keyspace.state.primariesFollowed)
-    migration.start()
+    new Migration(request, this, this.server.keyspace.state.primariesFollowed).start()
   }
 
+  /** The turn's time, wall-clock ms. */
   now(): number {
     return this.server.keyspace.state.now
   }
@@ -86,6 +109,7 @@ export class Migrations implements MigrationKeeper {
     }
   }
 
+  /** An existing connection to the target or a new one; `fresh`: always a new one. */
   connect(migration: Migration, fresh: boolean): Target {
     const { host, port } = migration.request
     const at = fresh ? -1 : this.kept.findIndex(({ name }) => name === `${host}:${port}`)
@@ -101,6 +125,7 @@ export class Migrations implements MigrationKeeper {
     if (at >= 0) this.kept.splice(at, 1)
   }
 
+  /** The target has `arrived`. `error` is the reply, or null for OK; `keep`: the connection can be reused. */
   ended(migration: Migration, arrived: Parcel[], error: string | null, keep: boolean): void {
     const { request, target } = migration
     const { migratingKeys, keyspace } = this.server
@@ -110,7 +135,7 @@ export class Migrations implements MigrationKeeper {
     if (!request.copy) for (const { key } of request.parcels) migratingKeys.drop(key)
     this.gates.refresh()
     const { outcome, copy } = request
-    if (!copy && keyspace.state.primariesFollowed !== this.followed.get(migration)) error ??= errors.readOnly
+    if (!copy && keyspace.state.primariesFollowed !== migration.followed) error ??= errors.readOnly
     else if (!copy) this.remove(request.db, arrived)
     const { waiting } = this.engine
     if (error === null) waiting.finish(outcome, '+OK\r\n')
@@ -143,5 +168,136 @@ export class Migrations implements MigrationKeeper {
   cron(now: number): void {
     while (this.kept.length > 0 && now - this.kept[0]!.idleSince > KEPT_MS)
       this.kept.shift()!.client.destroy()
+  }
+}
+
+const CONNECTING = 'IOERR error or timeout connecting to the client'
+const WRITING = 'IOERR error or timeout writing to target instance'
+const READING = 'IOERR error or timeout reading to target instance'
+
+/** One running MIGRATE: what was sent, what the target replied, and how it ends. */
+class Migration {
+  readonly request: MigrationRequest
+  /** `KeyspaceState.primariesFollowed` at its start. */
+  readonly followed: number
+  target!: Target
+  private readonly keeper: Migrations
+  private readonly arrived: Parcel[] = []
+  /** The target's first error reply. */
+  private refusal: string | null = null
+  private preludeFailed = false
+  /**
+   * A reused connection may have been closed by the target in the meantime: then one more attempt is allowed.
+   */
+  private mayRetry = false
+  private sent = false
+  /** Bytes that the kernel had not accepted at the last check for progress. */
+  private unsent = 0
+  private callOff: () => void = () => {}
+
+  constructor(request: MigrationRequest, keeper: Migrations, followed: number) {
+    this.request = request
+    this.followed = followed
+    this.keeper = keeper
+  }
+
+  start(): void {
+    this.target = this.keeper.connect(this, false)
+    this.mayRetry = this.target.client.isOpen
+    this.watch()
+    if (this.target.client.isOpen) this.opened()
+  }
+
+  /** Gives up if there was no progress within the request's timeout. */
+  private watch(): void {
+    this.callOff()
+    this.callOff = this.keeper.after(this.request.timeoutMs, () => {
+      const pending = this.target.client.unsentBytes
+      if (this.sent && pending < this.unsent) {
+        this.unsent = pending
+        this.watch()
+      } else if (!this.target.client.isOpen) this.end(CONNECTING, false)
+      else this.end(pending > 0 ? WRITING : READING, false)
+    })
+  }
+
+  opened(): void {
+    const { asking, auth, replace, targetDb, parcels } = this.request
+    const { target } = this
+    if (auth !== null) this.ask(null, ['AUTH', ...auth])
+    if (target.db !== targetDb) this.ask(null, ['SELECT', String(targetDb)])
+    target.db = targetDb
+    const now = this.keeper.now()
+    for (const parcel of parcels) {
+      const { key, payload, expireAt } = parcel
+      const ttl = expireAt < 0 ? 0 : Math.max(1, expireAt - now)
+      const words = [asking ? 'RESTORE-ASKING' : 'RESTORE', key, String(ttl), payload]
+      this.ask(parcel, replace ? [...words, 'REPLACE'] : words)
+    }
+    this.sent = true
+    this.unsent = target.client.unsentBytes
+    this.watch()
+  }
+
+  /** `parcel` is null for AUTH and SELECT. */
+  private ask(parcel: Parcel | null, words: Words): void {
+    this.target.client.ask(words, reply => this.replied(parcel, reply))
+  }
+
+  private replied(parcel: Parcel | null, reply: Reply): void {
+    const failed = isError(reply)
+    if (failed) this.refusal ??= reply.error
+    if (parcel === null) this.preludeFailed ||= failed
+    else if (!failed && !this.preludeFailed) this.arrived.push(parcel)
+    if (this.target.client.pending > 0) this.watch()
+    else this.finish()
+  }
+
+  private finish(): void {
+    // After an error it is unknown which database is selected.
+    if (this.refusal !== null) this.target.db = -1
+    this.end(this.refusal === null ? null : `ERR Target instance replied with error: ${this.refusal}`, true)
+  }
+
+  /** `refused`: nothing listens on the port. */
+  lost(refused: boolean): void {
+    if (this.mayRetry && this.arrived.length === 0 && this.refusal === null) {
+      this.mayRetry = false
+      this.sent = false
+      this.target = this.keeper.connect(this, true)
+      this.watch()
+      return
+    }
+    this.end(this.sent ? READING : refused ? WRITING : CONNECTING, false)
+  }
+
+  private end(error: string | null, keep: boolean): void {
+    this.callOff()
+    this.keeper.ended(this, this.arrived, error, keep)
+  }
+}
+
+/** A migration sends a request for each key at once, so the arguments of MIGRATE limit their number. */
+const LIMITS: ClientLimits = { replyBytes: 64 * 1024, requests: Number.POSITIVE_INFINITY }
+
+/** A connection that serves one migration at a time, and is kept for reuse. */
+class Target {
+  /** `host:port`. */
+  readonly name: string
+  readonly client: RespClient
+  /** The database selected at the target; -1 when unknown. */
+  db = -1
+  user: Migration | null
+  /** When the last migration ended, wall-clock ms. */
+  idleSince = 0
+
+  /** `onLost` is called when the connection is closed while unused. */
+  constructor(dial: Dial, host: string, port: number, user: Migration, onLost: (target: Target) => void) {
+    this.name = `${host}:${port}`
+    this.user = user
+    this.client = new RespClient(dial, host, port, LIMITS, {
+      opened: () => this.user?.opened(),
+      closed: reason => (this.user === null ? onLost(this) : this.user.lost(reason === REFUSED)),
+    })
   }
 }
