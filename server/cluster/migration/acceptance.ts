@@ -71,10 +71,4 @@ export class SlotAcceptance extends Job {
     const mayBeAsked = this.foreign().length > 0 && this.silentMs <= PATIENCE_MS
     return !mayBeAsked && !isContested(cluster.state, move)
   }
-
-  protected pass(): void {}
-
-  protected release(): boolean {
-    return true
-  }
 }

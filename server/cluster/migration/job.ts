@@ -53,8 +53,6 @@ export abstract class Job {
   readonly targetId: string
   state = 'connecting'
   message = ''
-  /** Whether it has its outcome. Keys may still have to be deleted. */
-  isOver = false
   outcome: Outcome | null = null
   /** Wall-clock ms. */
   readonly createdAt: number
@@ -89,6 +87,11 @@ export abstract class Job {
     this.createdAt = this.updatedAt = this.heardAt = keyspace.state.now
     this.tickedAt = keyspace.state.steadyNow
     this.table = keyspace.slots
+  }
+
+  /** Whether it has its outcome. Keys may still have to be deleted. */
+  get isOver(): boolean {
+    return this.outcome !== null
   }
 
   has(slot: number): boolean {
@@ -167,10 +170,15 @@ export abstract class Job {
   abstract step(): boolean
 
   /** Time has passed. */
-  protected abstract pass(elapsedMs: number): void
+  protected pass(_elapsedMs: number): void {}
 
-  /** Gives up what the job holds; returns whether the slots are to be cleaned up. */
-  protected abstract release(): boolean
+  /**
+   * Gives up what the job holds; returns whether the slots are to be cleaned up. A target's are, also if the
+   * outcome came before the marker: they were hidden from the start.
+   */
+  protected release(): boolean {
+    return true
+  }
 
   /** The slot commit has its outcome. Ends the job as soon as no successor could have missed that. */
   protected finish(otherwise: string): void {
@@ -193,7 +201,6 @@ export abstract class Job {
     if (this.isOver) return
     const { engine, leftovers } = this.parts
     const { logger } = engine.server
-    this.isOver = true
     this.outcome = outcome
     this.message = message
     const other = this.operation === 'EXPORT' ? `to ${this.targetId}` : `from ${this.sourceId}`

@@ -93,14 +93,14 @@ export class SlotOffer extends Job {
     link.ask(answered, 'CLUSTER', 'SYNCSLOTS', 'COMMIT', ...words)
   }
 
-  protected pass(elapsedMs: number): void {
+  protected override pass(elapsedMs: number): void {
     const { link, answer } = this
     this.isDue = true
     if (answer !== null) answer.ageMs += elapsedMs
     if (link !== null && link.pending > 0 && (link.waitedMs += elapsedMs) > PATIENCE_MS) link.destroy()
   }
 
-  protected release(): boolean {
+  protected override release(): boolean {
     this.link?.destroy()
     return true
   }

@@ -36,11 +36,4 @@ export class SlotRefusal extends Job {
     this.end('failed', 'This node does not have the keys')
     return false
   }
-
-  protected pass(): void {}
-
-  /** Also if the outcome came before the marker: the slots were hidden from the start. */
-  protected release(): boolean {
-    return true
-  }
 }

@@ -1,4 +1,5 @@
 /** The atomic slot migrations of a node, running and ended; docs/internals/slots.md has the design. */
+import { assert } from '../../../shared/bytes/assert.ts'
 import type { Client } from '../../../shared/client/client.ts'
 import { Digest } from '../bus/packet.ts'
 import type { ClusterNode } from '../cluster-node.ts'
@@ -13,7 +14,6 @@ import {
 import { SlotAcceptance } from './acceptance.ts'
 import { SlotExport } from './export.ts'
 import { SlotImport } from './import.ts'
-import { checkInvariants } from './invariants.ts'
 import type { Job, MigrationParts } from './job.ts'
 import { Leftovers } from './leftovers.ts'
 import { listMarkers, readMarker } from './marker.ts'
@@ -100,7 +100,7 @@ export class SlotMigrations {
   }
 
   get isOffering(): boolean {
-    return !this.isRecovered || this.running.some(isOffer)
+    return !this.isRecovered || this.running.some(job => job instanceof SlotOffer && isCommitting(job))
   }
 
   get isTaking(): boolean {
@@ -329,12 +329,23 @@ export class SlotMigrations {
   }
 }
 
-function isCommitting({ isCommitted, isOver }: Job): boolean {
-  return isCommitted && !isOver
+/** What holds after every slice. A node that finds otherwise stops. */
+function checkInvariants(jobs: readonly Job[], pausedSlots: ReadonlySet<number>): void {
+  const running = jobs.filter(({ isOver }) => !isOver)
+  for (const slot of pausedSlots) {
+    assert(
+      running.some(job => job.has(slot)),
+      'requests wait only for a migration that is running',
+    )
+  }
+  for (const { isCommitted, outcome } of jobs) {
+    assert(isCommitted || outcome !== 'success', 'slots move only by a slot commit')
+    assert(!isCommitted || outcome !== 'cancelled', 'one end alone does not call a slot commit off')
+  }
 }
 
-function isOffer(job: Job): boolean {
-  return job instanceof SlotOffer && isCommitting(job)
+function isCommitting({ isCommitted, isOver }: Job): boolean {
+  return isCommitted && !isOver
 }
 
 /** Ends a slice whose clock stands still. */
