@@ -5,18 +5,12 @@
  * low.
  */
 
-export class Counter {
+export interface Counter {
   /** latin1. */
   item: string
   count: number
   /** Index in the heap. */
   place: number
-
-  constructor(item: string, count: number, place: number) {
-    this.item = item
-    this.count = count
-    this.place = place
-  }
 }
 
 export class SpaceSaving {
@@ -33,7 +27,7 @@ export class SpaceSaving {
   add(item: string, amount: number): void {
     let counter = this.counters.get(item)
     if (counter === undefined && this.heap.length < this.capacity) {
-      counter = new Counter(item, 0, this.heap.length)
+      counter = { item, count: 0, place: this.heap.length }
       this.heap.push(counter)
       this.counters.set(item, counter)
       this.rise(counter)
