@@ -9,7 +9,7 @@ import type { Frame } from '../engine/nested.ts'
 import { TO_ALL } from '../engine/propagation.ts'
 import { CommandCalls } from './command-calls.ts'
 import { type Job, killCommand } from './job.ts'
-import type { CommandReply, Registration, ScriptWorld } from './lua/redis/host.ts'
+import type { CommandReply, ScriptWorld } from './lua/redis/host.ts'
 import { SlowScript } from './slow-script.ts'
 
 const LEVELS = ['debug', 'verbose', 'notice', 'warning'] as const
@@ -19,7 +19,7 @@ export class Runner implements ScriptWorld {
   /** Called when Lua runs without a job; see `look`. */
   onLook: () => boolean = () => false
   /** Registers functions while a library is being loaded; see `ScriptWorld`. */
-  onRegister: ScriptWorld['register'] = () => null
+  register: ScriptWorld['register'] = () => null
   private readonly engine: Engine
   private readonly calls: CommandCalls
   /** The running or suspended job. */
@@ -102,9 +102,5 @@ export class Runner implements ScriptWorld {
 
   setReplication(flags: number): void {
     this.engine.propagation.targets = flags
-  }
-
-  register(what: Registration): string | null {
-    return this.onRegister(what)
   }
 }

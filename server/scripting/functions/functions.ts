@@ -25,11 +25,12 @@ export type Policy = 'append' | 'replace' | 'flush'
 const NOT_LOADING = 'redis.register_function can only be called on FUNCTION LOAD command'
 
 export class Functions {
+  /** Null until the first library. */
+  interpreter: Lua | null = null
   private readonly runner: Runner
   private readonly clock: Clock
   private readonly make: () => Lua
   private set = new LibrarySet()
-  private engine: Lua | null = null
 
   constructor(runner: Runner, clock: Clock, make: () => Lua) {
     this.runner = runner
@@ -48,11 +49,6 @@ export class Functions {
   /** Memory of the libraries in bytes, without their interpreter. */
   get bytes(): number {
     return this.set.bytes
-  }
-
-  /** Their interpreter, if there is one. */
-  get interpreter(): Lua | null {
-    return this.engine
   }
 
   /** The code of each library, for files and full syncs. */
@@ -92,7 +88,7 @@ export class Functions {
   /** Removes all libraries and their interpreter. */
   flush(): void {
     this.set = new LibrarySet()
-    this.engine = null
+    this.interpreter = null
   }
 
   /** FUNCTION DUMP. */
@@ -151,11 +147,11 @@ export class Functions {
   /** Replaces the libraries by those of `other`; null: none. */
   adopt(other: Functions | null): void {
     this.set = other?.set ?? new LibrarySet()
-    this.engine = other?.engine ?? null
+    this.interpreter = other?.interpreter ?? null
   }
 
   private release(library: Library): void {
-    for (const { code } of library.functions.values()) this.engine!.forget(code)
+    for (const { code } of library.functions.values()) this.interpreter!.forget(code)
   }
 
   /**
@@ -166,9 +162,9 @@ export class Functions {
     if ('error' in metadata) return metadata
     const { name, from } = metadata
     if (among?.libraries.has(name)) return { error: `Library '${name}' already exists` }
-    this.engine ??= this.make()
+    this.interpreter ??= this.make()
     const library: Library = { name, code, functions: new Map() }
-    const error = this.execute(this.engine, library, code.subarray(from))
+    const error = this.execute(this.interpreter, library, code.subarray(from))
     if (error === null && library.functions.size > 0) return library
     this.release(library)
     return { error: error ?? 'No functions registered' }
@@ -185,9 +181,9 @@ export class Functions {
       start ??= now
       return now - start >= LOAD_MAX_US
     }
-    runner.onRegister = what => register(library, what)
+    runner.register = what => register(library, what)
     const error = lua.load(main)
-    runner.onRegister = () => NOT_LOADING
+    runner.register = () => NOT_LOADING
     if (error === null) return null
     // Valkey's reply, since Redis blames the name of the library.
     return error === `ERR ${BAD_FUNCTION_NAME}` ? BAD_FUNCTION_NAME : `Error registering functions: ${error}`
