@@ -1,6 +1,6 @@
 /** Receives the replies to the commands that a script calls. */
 import type { Viewed } from '../../shared/bytes/view.ts'
-import { type ReplySink, replyBuffer } from '../../shared/resp/reply-writer.ts'
+import { type ReplySink, type ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
 import type { CommandReply } from './lua/redis/host.ts'
 
 /** The rest of a longer reply is dropped, and the script gets an error. */
@@ -14,6 +14,17 @@ export class Captured implements ReplySink, CommandReply {
   tookLong = false
   private pieces: Uint8Array[] = []
   private flushed = 0
+
+  /** Takes what `work` writes to `reply`. */
+  take(reply: ReplyWriter, resp3: boolean, work: () => void): this {
+    reply.capture(this, this.buffer, resp3)
+    try {
+      work()
+    } finally {
+      this.end(reply.endCapture())
+    }
+    return this
+  }
 
   /** See ReplySink. The reply belongs to a single client. */
   piece(): void {}

@@ -111,10 +111,7 @@ export class Runner {
   private answer(job: Job, answer: Answer): void {
     const { server, waiting } = this.engine
     const captured = (this.captured ??= new Captured())
-    server.reply.capture(captured, captured.buffer, job.client.resp3)
-    answer(server.reply)
-    captured.end(server.reply.endCapture())
-    const { bytes, length } = captured
+    const { bytes, length } = captured.take(server.reply, job.client.resp3, () => answer(server.reply))
     captured.end(0)
     if (length >= 0 && length <= REPLY_BYTES_MAX) waiting.finish(job, latin1(bytes, 0, length))
     else waiting.fail(job, `ERR The reply would have more than ${REPLY_BYTES_MAX} bytes`)

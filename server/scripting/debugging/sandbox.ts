@@ -101,11 +101,7 @@ export class Sandbox {
   }
 
   private run(engine: Engine, client: Client, args: Args, protocol = 2): Captured {
-    const { captured } = this
-    const { reply } = engine.server
-    reply.capture(captured, captured.buffer, protocol === 3)
-    engine.call(client, engine.find(args)!, args)
-    captured.end(reply.endCapture())
-    return captured
+    const call = (): void => engine.call(client, engine.find(args)!, args)
+    return this.captured.take(engine.server.reply, protocol === 3, call)
   }
 }

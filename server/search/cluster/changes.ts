@@ -118,13 +118,7 @@ export class Changes {
   }
 
   private errorOf({ reply }: ServerContext, plain: () => void): string | null {
-    const captured = (this.captured ??= new Captured())
-    reply.capture(captured, captured.buffer, false)
-    try {
-      plain()
-    } finally {
-      captured.end(reply.endCapture())
-    }
+    const captured = (this.captured ??= new Captured()).take(reply, false, plain)
     const line = latin1(captured.bytes, 0, captured.length - 2)
     return line.startsWith('-') ? line.slice(1) : null
   }
