@@ -8,11 +8,11 @@ import { addItem, hasItem, type Item } from '../../values/cuckoo/cuckoo.ts'
 import { cuckooType } from '../../values/cuckoo/cuckoo-type.ts'
 import {
   addLayer,
+  type FilterHeader,
   LAYERS_MAX,
   layerBytes,
   layerCountOf,
   planShape,
-  type Shape,
   shapeOf,
 } from '../../values/cuckoo/layers.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
@@ -95,7 +95,7 @@ function addItems(ctx: ServerContext, args: Args, first: number, isUnique: boole
 function defaultShape(
   { cfBucketSize, cfMaxIterations, cfExpansionFactor }: Settings,
   capacity: number,
-): Shape {
+): FilterHeader {
   if (capacity < 2 * cfBucketSize) throw new Refusal(CAPACITY_RANGE)
   return planShape(capacity, cfBucketSize, cfMaxIterations, cfExpansionFactor)
 }

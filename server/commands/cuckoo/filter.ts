@@ -4,7 +4,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { hasItem, Item } from '../../values/cuckoo/cuckoo.ts'
 import { cuckooType } from '../../values/cuckoo/cuckoo-type.ts'
-import { addLayer, beginFilter, layerBytes, type Shape } from '../../values/cuckoo/layers.ts'
+import { addLayer, beginFilter, type FilterHeader, layerBytes } from '../../values/cuckoo/layers.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
 import { bytesIn } from '../sketch/chunks.ts'
 import { checkRoom } from '../sketch/room.ts'
@@ -42,7 +42,7 @@ export function replyPresence(ctx: ServerContext, args: Args): void {
 }
 
 /** Creates a filter with empty layers under the key looked up last, a missing one. */
-export function createFilter(ctx: ServerContext, args: Args, shape: Shape): void {
+export function createFilter(ctx: ServerContext, args: Args, shape: FilterHeader): void {
   const layers = Array.from({ length: shape.layerCount }, (_, n) => ({ bytes: layerBytes(shape, n) }))
   checkRoom(ctx, bytesIn(layers))
   const blocks = createValue(ctx, cuckooType)
@@ -52,7 +52,7 @@ export function createFilter(ctx: ServerContext, args: Args, shape: Shape): void
 }
 
 /** `createFilter` for a new filter. The log names all its settings, since a replica's may differ. */
-export function reserveFilter(ctx: ServerContext, args: Args, capacity: number, shape: Shape): void {
+export function reserveFilter(ctx: ServerContext, args: Args, capacity: number, shape: FilterHeader): void {
   createFilter(ctx, args, shape)
   const log = ctx.logAs('CF.RESERVE')?.arg(args, 1).number(capacity)
   log?.text('BUCKETSIZE').number(shape.bucketSize).text('MAXITERATIONS').number(shape.kicks)

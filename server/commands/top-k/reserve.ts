@@ -4,7 +4,7 @@ import {
   addBuckets,
   addHeap,
   bucketBytes,
-  type Shape,
+  type SketchParameters,
   STORED_ENTRY_BYTES,
 } from '../../values/top-k/layout.ts'
 import { topKType } from '../../values/top-k/top-k-type.ts'
@@ -37,7 +37,7 @@ export const topkReserve = topKCommand({
   },
 })
 
-function readShape(args: Args): Shape {
+function readShape(args: Args): SketchParameters {
   const k = integerWithin(args, 2, 1, SIZE_MAX, 'TopK: invalid k')
   if (args.argc === 3) return { k, width: 8, depth: 7, decay: 0.9 }
   const width = integerWithin(args, 3, 1, SIZE_MAX, 'TopK: invalid width')

@@ -3,11 +3,11 @@
  *
  *   items 8 | buckets 8 | deletions 8 | layers 8 | bucket size 2 | kicks 2 | growth 2
  */
-import type { Shape } from './layers.ts'
+import type { FilterHeader } from './layers.ts'
 
 const HEADER_BYTES = 38
 
-export function encodeHeader(shape: Shape): Uint8Array {
+export function encodeHeader(shape: FilterHeader): Uint8Array {
   const { items, buckets, deletions, layerCount, bucketSize, kicks, growth } = shape
   const out = Buffer.alloc(HEADER_BYTES)
   let at = 0
@@ -17,7 +17,7 @@ export function encodeHeader(shape: Shape): Uint8Array {
 }
 
 /** Null for one of a wrong length. The shape may be invalid. */
-export function decodeHeader(header: Uint8Array): Shape | null {
+export function decodeHeader(header: Uint8Array): FilterHeader | null {
   if (header.length !== HEADER_BYTES) return null
   const view = new DataView(header.buffer, header.byteOffset, header.length)
   const long = (at: number): number => Number(view.getBigUint64(at, true))

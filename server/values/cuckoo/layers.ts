@@ -24,7 +24,7 @@ export const GROWTH_MAX = 32_768
 export const LAYERS_MAX = 65_535
 
 /** All of a filter except its fingerprints. */
-export interface Shape {
+export interface FilterHeader {
   readonly layerCount: number
   /** Of the first layer. */
   readonly buckets: number
@@ -38,12 +38,12 @@ export interface Shape {
   readonly growth: number
 }
 
-export function planShape(capacity: number, bucketSize: number, kicks: number, growth: number): Shape {
+export function planShape(capacity: number, bucketSize: number, kicks: number, growth: number): FilterHeader {
   const buckets = powerOfTwoFrom(Math.floor(capacity / bucketSize))
   return { layerCount: 1, buckets, items: 0, deletions: 0, bucketSize, kicks, growth: powerOfTwoFrom(growth) }
 }
 
-export function shapeOf(blocks: Blocks): Shape {
+export function shapeOf(blocks: Blocks): FilterHeader {
   return {
     layerCount: layerCountOf(blocks),
     buckets: field(blocks, FIRST_LAYER + BUCKETS),
@@ -55,7 +55,7 @@ export function shapeOf(blocks: Blocks): Shape {
   }
 }
 
-export function isValidShape(shape: Shape): boolean {
+export function isValidShape(shape: FilterHeader): boolean {
   const { layerCount, buckets, items, deletions, bucketSize, kicks, growth } = shape
   const isWithin = (n: number, most: number): boolean => n >= 1 && n <= most
   return (
@@ -70,12 +70,15 @@ export function isValidShape(shape: Shape): boolean {
 }
 
 /** The size of layer n, counted from 0. */
-export function layerBytes({ buckets, bucketSize, growth }: Shape, n: number): number {
+export function layerBytes({ buckets, bucketSize, growth }: FilterHeader, n: number): number {
   return buckets * growth ** n * bucketSize
 }
 
 /** Begins a filter in a value without blocks. It needs its layers. */
-export function beginFilter(blocks: Blocks, { bucketSize, kicks, growth, items, deletions }: Shape): void {
+export function beginFilter(
+  blocks: Blocks,
+  { bucketSize, kicks, growth, items, deletions }: FilterHeader,
+): void {
   addFields(blocks, [bucketSize, kicks, growth, items, deletions])
 }
 

@@ -25,25 +25,25 @@ const BUCKET_BYTES = 8
 export const STORED_ENTRY_BYTES = 24
 const ENTRY_BYTES = 12
 
-export interface Shape {
+export interface SketchParameters {
   readonly k: number
   readonly width: number
   readonly depth: number
   readonly decay: number
 }
 
-export function bucketBytes({ width, depth }: Shape): number {
+export function bucketBytes({ width, depth }: SketchParameters): number {
   return BUCKET_BYTES * width * depth
 }
 
 /** Begins a sketch in a value without blocks. It needs its heap. */
-export function addBuckets(blocks: Blocks, shape: Shape): void {
+export function addBuckets(blocks: Blocks, shape: SketchParameters): void {
   addShape(blocks, shape)
   addArray(blocks, bucketBytes(shape))
 }
 
 /** `addBuckets` without the buckets, which must be the next array. */
-export function addShape(blocks: Blocks, { k, width, depth, decay }: Shape): void {
+export function addShape(blocks: Blocks, { k, width, depth, decay }: SketchParameters): void {
   addFields(blocks, [k, width, depth, decay, 0, 0])
 }
 
@@ -51,7 +51,7 @@ export function addHeap(blocks: Blocks, k: number): void {
   setField(blocks, HEAP, addArray(blocks, ENTRY_BYTES * k))
 }
 
-export function shapeOf(blocks: Blocks): Shape {
+export function shapeOf(blocks: Blocks): SketchParameters {
   const [k, width, depth] = [field(blocks, K), field(blocks, WIDTH), field(blocks, DEPTH)]
   return { k, width, depth, decay: field(blocks, DECAY) }
 }

@@ -2,7 +2,7 @@
  * How a vector set stores a vector: divided by its length, and then as floats, as bytes, or as signs. Each
  * step rounds to a float where Redis's does, so that both store the same bytes.
  */
-import { type Shape, vectorBytes } from '../vectors/space.ts'
+import { type VectorFormat, vectorBytes } from '../vectors/space.ts'
 
 const { fround } = Math
 const BYTE_MAX = 127
@@ -21,7 +21,7 @@ export interface Quantization {
   /** In VADD, and in replies. */
   readonly option: string
   readonly name: string
-  readonly shape: Omit<Shape, 'dimensions'>
+  readonly shape: Omit<VectorFormat, 'dimensions'>
   encode(vector: Float32Array): Quantized
   decode(quantized: Quantized, dimensions: number): Float32Array
   /** The scale of a point. */

@@ -22,7 +22,7 @@ import {
  */
 export type Metric = 'L2' | 'IP' | 'COSINE' | 'UNIT'
 
-export interface Shape {
+export interface VectorFormat {
   readonly component: Component
   readonly dimensions: number
   readonly metric: Metric
@@ -58,7 +58,7 @@ export class Space {
   private readonly workspace: Workspace
   private readonly kernel: Kernel
 
-  constructor({ component, dimensions, metric }: Shape) {
+  constructor({ component, dimensions, metric }: VectorFormat) {
     this.vectorBytes = vectorBytes(component, dimensions)
     this.pointBytes = SCALE_BYTES + 8 * Math.ceil(this.vectorBytes / 8)
     this.component = component

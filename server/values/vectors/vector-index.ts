@@ -8,7 +8,7 @@ import { Column } from './column.ts'
 import { Graph } from './graph.ts'
 import { Heap, type Neighbor } from './heap.ts'
 import { Points } from './points.ts'
-import { type Shape, Space } from './space.ts'
+import { Space, type VectorFormat } from './space.ts'
 
 interface GraphOptions {
   readonly m: number
@@ -47,7 +47,7 @@ export class VectorIndex {
   private readonly nodes: Column
 
   /** Adds its blocks to `blocks`, which must stay open on the same root. */
-  constructor(blocks: Blocks, shape: Shape, options: GraphOptions | null) {
+  constructor(blocks: Blocks, shape: VectorFormat, options: GraphOptions | null) {
     this.space = new Space(shape)
     this.points = new Points(blocks, Column.create(blocks), this.space)
     this.graph = options === null ? null : new Graph(blocks, Graph.create(blocks), this.points, options.m)
