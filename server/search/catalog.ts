@@ -11,7 +11,7 @@ import type { Index } from './index/index.ts'
 import type { Indexes } from './indexes.ts'
 import { parseDefinition } from './schema/parse-definition.ts'
 import { isReplayed, type Parts, partsOf, store, storedForm } from './stored.ts'
-import { type KeyTest, Viewer } from './viewer.ts'
+import { type KeyTest, Visibility } from './visibility.ts'
 
 const INDEXES_MAX = 10_000
 const NAME_BYTES_MAX = 1024
@@ -76,9 +76,9 @@ export class Catalog {
 
   /** `mayDelete` null allows every key. */
   keysToDelete(nameOrAlias: string, mayDelete: KeyTest | null): string[] {
-    const viewer = new Viewer(this.server.keyspace, null)
+    const visibility = new Visibility(this.server.keyspace, null)
     const all = this.keysOf(this.indexes.get(nameOrAlias, 'Unknown Index name'))
-    const keys = all.filter(key => viewer.sees(key))
+    const keys = all.filter(key => visibility.includes(key))
     if (mayDelete === null || keys.every(key => mayDelete(latin1Bytes(key)))) return keys
     throw new SearchError('NOPERM No permissions to access a key')
   }

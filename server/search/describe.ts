@@ -6,7 +6,7 @@ import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import type { Index } from './index/index.ts'
 import { type Definition, FIELD_FLAGS, type Field } from './schema/definition.ts'
 import { Pace, type Steps } from './steps.ts'
-import type { Viewer } from './viewer.ts'
+import type { Visibility } from './visibility.ts'
 
 /** A number is an integer. `flags` follow the pairs in RESP2, and are one more entry in RESP3. */
 type Described =
@@ -31,14 +31,14 @@ function zeros(names: string, zero: Described): Record<string, Described> {
 }
 
 /** A count that is too low makes LangChain overwrite documents, so it waits for an index that is rebuilt. */
-export function* describeIndex(index: Index, viewer: Viewer): Steps<Description> {
+export function* describeIndex(index: Index, visibility: Visibility): Steps<Description> {
   yield* index.catchUp(index.isRebuilding ? 0 : -1)
-  const count = yield* countSeen(index, viewer)
+  const count = yield* countSeen(index, visibility)
   const { definition, failures, lastFailure, store } = index
   const { blocks, documents, terms } = store
   const records = terms.postings.size
   const failure =
-    lastFailure !== null && viewer.sees(lastFailure.key) ? lastFailure : { key: 'N/A', error: 'N/A' }
+    lastFailure !== null && visibility.includes(lastFailure.key) ? lastFailure : { key: 'N/A', error: 'N/A' }
   return pairs({
     index_name: index.name,
     index_options: definition.hints,
@@ -86,13 +86,13 @@ export function* describeIndex(index: Index, viewer: Viewer): Steps<Description>
   })
 }
 
-function* countSeen(index: Index, viewer: Viewer): Steps<number> {
+function* countSeen(index: Index, visibility: Visibility): Steps<number> {
   const { documents } = index.store
-  if (viewer.seesAll) return documents.size
+  if (visibility.includesAll) return documents.size
   const pace = new Pace()
   let count = 0
   for (let id = 0; id < documents.blocks.count; id++) {
-    if (documents.has(id) && viewer.sees(documents.nameOf(id))) count++
+    if (documents.has(id) && visibility.includes(documents.nameOf(id))) count++
     if (pace.isDue()) yield* index.pause()
   }
   return count

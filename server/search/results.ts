@@ -3,7 +3,6 @@
  */
 import { formatDoubleG } from '../../shared/bytes/double.ts'
 import { partOf } from './aggregate/value.ts'
-import { Best } from './best.ts'
 import type { Index } from './index/index.ts'
 import { BYTES_PER_FIELD, checkContent, type Source } from './index/source.ts'
 import { Match, Run } from './query/matches.ts'
@@ -11,7 +10,8 @@ import type { SearchRequest, Window } from './request.ts'
 import type { Steps } from './steps.ts'
 import { type Entry, numberAt } from './storage/entry.ts'
 import { folded } from './text/unicode.ts'
-import type { Viewer } from './viewer.ts'
+import { TopCollector } from './top-collector.ts'
+import type { Visibility } from './visibility.ts'
 import { numberOf } from './words.ts'
 
 /** Texts are sorted by this many bytes. */
@@ -57,19 +57,25 @@ export function orderOf({ sortBy }: SearchRequest): (a: Rank, b: Rank) => number
 export function* searchLocally(
   index: Index,
   request: SearchRequest,
-  viewer: Viewer,
+  visibility: Visibility,
   { offset, count }: Window = request,
   tally: ((key: string, change: 1 | -1) => void) | null = null,
 ): Steps<SearchResult> {
   const { query } = request
   using budget = index.newBudget()
   budget.take(request.bytes)
-  const run = yield* Run.begin(index, query, viewer, budget)
+  const run = yield* Run.begin(index, query, visibility, budget)
   const { plan } = run
-  if (count === 0 && query.root.is === 'all' && query.nearest === null && viewer.seesAll && tally === null) {
+  if (
+    count === 0 &&
+    query.root.is === 'all' &&
+    query.nearest === null &&
+    visibility.includesAll &&
+    tally === null
+  ) {
     return { total: index.store.documents.size, hits: [] }
   }
-  const best = new Best<Rank & { match?: Match }>(count === 0 ? 0 : offset + count, orderOf(request))
+  const top = new TopCollector<Rank & { match?: Match }>(count === 0 ? 0 : offset + count, orderOf(request))
   const isScored = request.withScores || request.sortBy === null
   const rank: Rank = { score: 0, distance: 0, sortKey: null, serial: 0 }
   let total = 0
@@ -81,14 +87,14 @@ export function* searchLocally(
     rank.distance = query.nearest === null ? 0 : plan.distances[query.nearest.slot]!
     rank.sortKey = sortKeyOf(run, request, entry)
     rank.serial = entry.serial
-    if (!best.wants(rank)) return
+    if (!top.wants(rank)) return
     const kept = { ...rank, match: new Match(run, entry, rank.score) }
-    const displaced = best.add(kept)
+    const displaced = top.add(kept)
     budget.take(bytesOfKept(kept) - (displaced === undefined ? 0 : bytesOfKept(displaced)))
   })
   const hits: Hit[] = []
-  while (best.size > offset) {
-    const { match, ...ranked } = best.pop()
+  while (top.size > offset) {
+    const { match, ...ranked } = top.pop()
     const source = match!.open()
     if (source === null) {
       total--

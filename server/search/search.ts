@@ -14,7 +14,7 @@ import { Runner } from './runner.ts'
 import type { Answer, Task } from './steps.ts'
 import { isReplayed, store } from './stored.ts'
 import type { Languages } from './text/language.ts'
-import { allowedKeys, Viewer } from './viewer.ts'
+import { allowedKeys, Visibility } from './visibility.ts'
 
 /** Loads code, once for each process. */
 export interface SearchPort {
@@ -86,8 +86,8 @@ export class Search {
     this.running?.cron()
   }
 
-  viewer(ctx: ServerContext, args: Args): Viewer {
-    return new Viewer(this.server.keyspace, allowedKeys(ctx, args, 'read'))
+  visibility(ctx: ServerContext, args: Args): Visibility {
+    return new Visibility(this.server.keyspace, allowedKeys(ctx, args, 'read'))
   }
 
   /** Runs `work`, and replies if it throws a SearchError. */

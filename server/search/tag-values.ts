@@ -5,12 +5,12 @@ import type { Field } from './schema/definition.ts'
 import { Pace, type Steps } from './steps.ts'
 import { batchesOf } from './storage/rows.ts'
 import { NO_TERM, tagSpace } from './storage/terms.ts'
-import type { Viewer } from './viewer.ts'
+import type { Visibility } from './visibility.ts'
 
 /** In units of `Pace`. */
 const BYTES_PER_UNIT = 256
 
-export function* tagValues(index: Index, { number }: Field, viewer: Viewer): Steps<string[]> {
+export function* tagValues(index: Index, { number }: Field, visibility: Visibility): Steps<string[]> {
   yield* index.catchUp(number + 1)
   using budget = index.newBudget()
   const pace = new Pace()
@@ -18,7 +18,8 @@ export function* tagValues(index: Index, { number }: Field, viewer: Viewer): Ste
   for (const batch of index.store.terms.walk(tagSpace(number), '')) {
     for (const [, tag] of batch) {
       pace.spend(tag.length / BYTES_PER_UNIT)
-      if (!viewer.seesAll && !(yield* isSeen(index, tagSpace(number), tag, viewer, pace))) continue
+      if (!visibility.includesAll && !(yield* isSeen(index, tagSpace(number), tag, visibility, pace)))
+        continue
       budget.take(bytesOf(tag))
       tags.push(tag)
     }
@@ -27,8 +28,14 @@ export function* tagValues(index: Index, { number }: Field, viewer: Viewer): Ste
   return tags
 }
 
-/** Whether the viewer sees a document with this tag. */
-function* isSeen(index: Index, space: string, tag: string, viewer: Viewer, pace: Pace): Steps<boolean> {
+/** Whether a document with this tag is visible. */
+function* isSeen(
+  index: Index,
+  space: string,
+  tag: string,
+  visibility: Visibility,
+  pace: Pace,
+): Steps<boolean> {
   const { documents, terms } = index.store
   if (pace.isDue()) yield* index.pause()
   const term = terms.find(space, tag)
@@ -36,7 +43,7 @@ function* isSeen(index: Index, space: string, tag: string, viewer: Viewer, pace:
   for (const ids of batchesOf(terms.members(term))) {
     if (terms.find(space, tag) !== term) return false
     pace.spend(ids.length)
-    if (ids.some(id => viewer.sees(documents.nameOf(id)))) return true
+    if (ids.some(id => visibility.includes(documents.nameOf(id)))) return true
     if (pace.isDue()) yield* index.pause()
   }
   return false

@@ -17,7 +17,7 @@ export const ftAggregate = searchCommand({
   run(ctx, args, search) {
     const index = search.indexes.get(args.text(1))
     const request = search.code.parseAggregate(args, index.definition, search.defaultDialect)
-    const steps = search.aggregations.locally(index, request, search.viewer(ctx, args), ctx.client.user)
+    const steps = search.aggregations.locally(index, request, search.visibility(ctx, args), ctx.client.user)
     search.run(ctx, steps, request.query.options.timeoutMs)
   },
 })

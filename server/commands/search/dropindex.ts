@@ -1,6 +1,6 @@
 import type { Args } from '../../../shared/resp/args.ts'
 import { quoted, SearchError } from '../../search/error.ts'
-import { allowedKeys } from '../../search/viewer.ts'
+import { allowedKeys } from '../../search/visibility.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { searchCommand } from './search-command.ts'
 

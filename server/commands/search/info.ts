@@ -11,7 +11,7 @@ export const ftInfo = searchCommand({
   run(ctx, args, search) {
     const { describeIndex, writeDescription } = search.code
     const index = search.indexes.get(args.text(1), 'Unknown index name')
-    const steps = describeIndex(index, search.viewer(ctx, args))
+    const steps = describeIndex(index, search.visibility(ctx, args))
     const cursors = search.aggregations.statistics(index)
     search.run(
       ctx,

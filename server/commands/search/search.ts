@@ -18,7 +18,7 @@ export const ftSearch = searchCommand({
     const { parseSearch, searchLocally, writeSearch } = search.code
     const index = search.indexes.get(args.text(1))
     const request = parseSearch(args, index.definition, search.defaultDialect)
-    const steps = searchLocally(index, request, search.viewer(ctx, args))
+    const steps = searchLocally(index, request, search.visibility(ctx, args))
     search.run(
       ctx,
       answering(steps, (reply, result) => writeSearch(reply, request, result)),

@@ -17,7 +17,7 @@ export const ftTagvals = searchCommand({
     const field = fieldNamed(index.definition, args.text(2))
     if (field?.type !== 'TAG')
       throw new SearchError(field === undefined ? 'No such field' : 'Not a tag field')
-    search.run(ctx, answering(tagValues(index, field, search.viewer(ctx, args)), writeTags))
+    search.run(ctx, answering(tagValues(index, field, search.visibility(ctx, args)), writeTags))
   },
 })
 

@@ -6,7 +6,7 @@ import type { Server } from '../../engine/server.ts'
 import { SearchError } from '../error.ts'
 import type { Index } from '../index/index.ts'
 import type { Answer, Steps, Task } from '../steps.ts'
-import type { Viewer } from '../viewer.ts'
+import type { Visibility } from '../visibility.ts'
 import { Budget, type HeldMemory, SMALL_BYTES } from './budget.ts'
 import { bytesOfNames, writeRows } from './reply.ts'
 import type { Aggregation } from './request.ts'
@@ -49,12 +49,12 @@ export class Aggregations {
   }
 
   /** On the documents of this node. */
-  locally(index: Index, request: Aggregation, viewer: Viewer, user: string): Task<Answer> {
+  locally(index: Index, request: Aggregation, visibility: Visibility, user: string): Task<Answer> {
     // biome-ignore lint/correctness/useYield: nothing is read before the first row is asked for.
     return this.answer(index, request, user, function* (run) {
       return through(
         request.stages,
-        nearestFirst(request, documentRows(index, request, viewer, run), run),
+        nearestFirst(request, documentRows(index, request, visibility, run), run),
         run,
       )
     })

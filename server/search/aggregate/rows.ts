@@ -2,7 +2,7 @@
 import type { Index } from '../index/index.ts'
 import { isPause, matchesOf } from '../query/matches.ts'
 import { Pace, type Steps, UNTIMED } from '../steps.ts'
-import type { Viewer } from '../viewer.ts'
+import type { Visibility } from '../visibility.ts'
 import type { Pipeline } from './pipeline.ts'
 import { type Flow, type Run, STEP_BYTES, through } from './stages.ts'
 import { bytesOf, type Row } from './value.ts'
@@ -11,8 +11,8 @@ import { bytesOf, type Row } from './value.ts'
 const STEP_WORK = 32
 
 /** A row for each match, in no certain order. */
-export function* documentRows(index: Index, pipeline: Pipeline, viewer: Viewer, run: Run): Flow {
-  for (const match of matchesOf(index, pipeline.query, viewer, pipeline.isScored, run.budget)) {
+export function* documentRows(index: Index, pipeline: Pipeline, visibility: Visibility, run: Run): Flow {
+  for (const match of matchesOf(index, pipeline.query, visibility, pipeline.isScored, run.budget)) {
     const document = isPause(match) ? null : match.open()
     if (match === UNTIMED) run.isUntimed = true
     if (isPause(match) || document === null) {

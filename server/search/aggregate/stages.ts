@@ -3,7 +3,7 @@
  * each step that has made no row, so whoever pulls can stop after any small amount of work and go on later:
  * in the next slice, or with the next FT.CURSOR READ.
  */
-import { Best } from '../best.ts'
+import { TopCollector } from '../top-collector.ts'
 import type { Expression } from './expression.ts'
 import type { Accumulator, Means, Reducer } from './reducers.ts'
 import { bytesOf, identity, isList, isTrue, type Row, sortOrder, type Value } from './value.ts'
@@ -99,7 +99,7 @@ function* limit(rows: Flow, { offset, count }: Arrange, countsAll: boolean, run:
 
 function* sort(rows: Flow, { keys, offset, count }: Arrange, run: Run): Flow {
   /** Equal rows keep the order in which they came. */
-  const best = new Best<{ row: Row; arrival: number }>(Infinity, (a, b) => {
+  const top = new TopCollector<{ row: Row; arrival: number }>(Infinity, (a, b) => {
     for (const { column, sign } of keys) {
       const order = sortOrder(a.row[column], b.row[column], sign)
       if (order !== 0) return order
@@ -110,13 +110,13 @@ function* sort(rows: Flow, { keys, offset, count }: Arrange, run: Run): Flow {
   for (const row of rows) {
     yield
     if (row === undefined) continue
-    best.add({ row, arrival: seen++ })
-    run.budget.take(bytesOf(row) - (best.size > offset + count ? bytesOf(best.pop().row) : 0))
+    top.add({ row, arrival: seen++ })
+    run.budget.take(bytesOf(row) - (top.size > offset + count ? bytesOf(top.pop().row) : 0))
   }
   run.total = seen
   const lastFirst: Row[] = []
-  while (best.size > offset) {
-    lastFirst.push(best.pop().row)
+  while (top.size > offset) {
+    lastFirst.push(top.pop().row)
     yield
   }
   for (let row = lastFirst.pop(); row !== undefined; row = lastFirst.pop()) {

@@ -18,7 +18,7 @@ import { Pace, type Steps, type Task } from '../steps.ts'
 import { type SlotMap, slotsIn } from './coverage.ts'
 import type { Parts } from './parts.ts'
 import type { Ask, Item, Page, Part, Verb } from './protocol.ts'
-import type { Found, Question } from './question.ts'
+import type { Found, ShardQuery } from './shard-query.ts'
 
 /** For how long slots are asked for again; it covers a slot's commit and a fast failover. */
 const PATIENCE_MS = 2000
@@ -53,7 +53,7 @@ interface Errand {
 export class Gathering {
   private readonly around: Surroundings
   private readonly query: Query
-  private readonly question: Question
+  private readonly shardQuery: ShardQuery
   private readonly run: Run
   private readonly open = new Map<number, Open>()
   private readonly found: Part[] = []
@@ -62,10 +62,10 @@ export class Gathering {
   private wake: (() => void) | null = null
   private isOver = false
 
-  constructor(around: Surroundings, query: Query, question: Question, run: Run) {
+  constructor(around: Surroundings, query: Query, shardQuery: ShardQuery, run: Run) {
     this.around = around
     this.query = query
-    this.question = question
+    this.shardQuery = shardQuery
     this.run = run
   }
 
@@ -123,7 +123,7 @@ export class Gathering {
     const own = errands.find(({ node }) => node === this.around.map.topology.myself)
     for (const errand of errands) if (errand !== own) this.send(errand)
     try {
-      if (own !== undefined) own.outcome = yield* this.around.parts.find(own.ask, this.question, this.run)
+      if (own !== undefined) own.outcome = yield* this.around.parts.find(own.ask, this.shardQuery, this.run)
     } catch (error) {
       if (!(error instanceof SearchError)) throw error
       own!.outcome = error.message
@@ -145,7 +145,7 @@ export class Gathering {
       return
     }
     const pages: Page[] = []
-    const timeoutMs = this.question.timeoutMs ?? local.server.store.number('search-timeout')
+    const timeoutMs = this.shardQuery.timeoutMs ?? local.server.store.number('search-timeout')
     const answered = (answer: Answer<Page>): boolean => {
       if (this.isOver) return false
       errand.outcome = 'error' in answer ? answer.error : this.keep(pages, answer.value)

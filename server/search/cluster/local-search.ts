@@ -6,14 +6,14 @@ import type { Aggregations } from '../aggregate/aggregations.ts'
 import type { Catalog } from '../catalog.ts'
 import type { Indexes } from '../indexes.ts'
 import type { Answer, Task } from '../steps.ts'
-import type { Viewer } from '../viewer.ts'
+import type { Visibility } from '../visibility.ts'
 
 export interface LocalSearch {
   readonly indexes: Indexes
   readonly catalog: Catalog
   readonly aggregations: Aggregations
   readonly defaultDialect: number
-  viewer(ctx: ServerContext, args: Args): Viewer
+  visibility(ctx: ServerContext, args: Args): Visibility
   run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number | null): void
 }
 

@@ -6,14 +6,14 @@ import type { Budget } from '../aggregate/budget.ts'
 import type { Run } from '../aggregate/stages.ts'
 import { SearchError } from '../error.ts'
 import type { Answer, Steps } from '../steps.ts'
-import { Viewer } from '../viewer.ts'
+import { Visibility } from '../visibility.ts'
 import { Coverage, type SlotMap } from './coverage.ts'
 import { keyTestOf } from './key-rules.ts'
 import type { LocalSearch } from './local-search.ts'
 import { type Ask, encode, type Part } from './protocol.ts'
-import type { Question } from './question.ts'
-import { readQuestion } from './questions.ts'
 import type { Register } from './register.ts'
+import { parseShardQuery } from './shard-queries.ts'
+import type { ShardQuery } from './shard-query.ts'
 
 /** Encoding and parsing one takes about a millisecond. */
 const PAGE_BYTES = 128 * 1024
@@ -38,10 +38,10 @@ export class Parts {
   }
 
   /** The asking node has read the same request, so what is wrong with it here is a definition on its way. */
-  read({ words, dialect, origin }: Ask): Question {
+  read({ words, dialect, origin }: Ask): ShardQuery {
     try {
-      const { index, question } = readQuestion(this.search, Args.ofList(words), dialect)
-      if (this.register.originOf(index.name) === origin) return question
+      const { index, shardQuery } = parseShardQuery(this.search, Args.ofList(words), dialect)
+      if (this.register.originOf(index.name) === origin) return shardQuery
     } catch (error) {
       if (!(error instanceof SearchError)) throw error
     }
@@ -49,31 +49,34 @@ export class Parts {
   }
 
   /** The part is counted in the budget of `run`. */
-  *find(ask: Ask, question: Question, run: Run): Steps<Part> {
+  *find(ask: Ask, shardQuery: ShardQuery, run: Run): Steps<Part> {
     const { map, server } = this
     const allows = keyTestOf(server, ask.keys, 'read')
     this.expectToServe()
     if (ask.isFirst && map.restsWith(ask.fresh)) {
       const { bytes } = run.budget
-      const found = yield* question.find(new Viewer(server.keyspace, allows), run, null)
+      const found = yield* shardQuery.find(new Visibility(server.keyspace, allows), run, null)
       this.expectToServe()
       if (map.restsWith(ask.fresh)) return { ...found, claims: null, keys: [] }
       run.budget.take(bytes - run.budget.bytes)
     }
     const coverage = new Coverage(map, ask, run.budget)
-    const viewer = new Viewer(server.keyspace, key => coverage.includes(key) && (allows?.(key) ?? true))
-    const { items } = yield* question.find(viewer, run, (key, change) => coverage.count(key, change))
+    const visibility = new Visibility(
+      server.keyspace,
+      key => coverage.includes(key) && (allows?.(key) ?? true),
+    )
+    const { items } = yield* shardQuery.find(visibility, run, (key, change) => coverage.count(key, change))
     this.expectToServe()
     return { ...coverage.finish(), items }
   }
 
   /** ASK. */
-  *answer(client: Client, ask: Ask, question: Question): Steps<Answer> {
+  *answer(client: Client, ask: Ask, shardQuery: ShardQuery): Steps<Answer> {
     this.forget(client)
     using cleanup = new DisposableStack()
     const run = this.search.aggregations.newRun()
     cleanup.use(run.budget)
-    const part = yield* this.find(ask, question, run)
+    const part = yield* this.find(ask, shardQuery, run)
     part.items.reverse()
     this.unsent.set(client, { part, budget: run.budget })
     cleanup.move()

@@ -20,8 +20,8 @@ import { keyRulesOf } from './key-rules.ts'
 import { changesDefinitions, type LocalSearch } from './local-search.ts'
 import { Parts } from './parts.ts'
 import { type Ask, type Change, decode, encode, type Purge, SEARCH_PROTOCOL, type Verb } from './protocol.ts'
-import { readQuestion } from './questions.ts'
 import { Register } from './register.ts'
+import { parseShardQuery } from './shard-queries.ts'
 
 /** The bus notices a node that is down much sooner. This is for one that hears it, and does not answer us. */
 const SILENCE_MS = 30_000
@@ -84,14 +84,14 @@ export class Shards {
     }
     const dialect = search.defaultDialect
     const words = [name, ...textsOf(args, 1)]
-    const { index, question } = readQuestion(search, Args.ofList(words), dialect)
+    const { index, shardQuery } = parseShardQuery(search, Args.ofList(words), dialect)
     if (!this.cluster.topology.isUp && !ctx.server.store.bool('cluster-allow-reads-when-down'))
       throw new SearchError('CLUSTERDOWN The cluster is down')
     const origin = register.originOf(index.name)
     const query = { words: words.with(1, index.name), dialect, origin, keys: keyRulesOf(ctx, args) }
-    const gather = (run: Run) => new Gathering(this, query, question, run).gather()
-    const caller = { user: ctx.client.user, viewer: search.viewer(ctx, args) }
-    search.run(ctx, question.answer(gather, caller), question.timeoutMs)
+    const gather = (run: Run) => new Gathering(this, query, shardQuery, run).gather()
+    const caller = { user: ctx.client.user, visibility: search.visibility(ctx, args) }
+    search.run(ctx, shardQuery.answer(gather, caller), shardQuery.timeoutMs)
   }
 
   /** Another node's request, whose rights have been checked. @throws SearchError */
@@ -102,8 +102,8 @@ export class Shards {
     if (body === null) throw new SearchError(`ERR REPLCONF SEARCH-${verb}: not a request of a node`)
     switch (verb) {
       case 'ASK': {
-        const question = parts.read(body as Ask)
-        return search.run(ctx, parts.answer(client, body as Ask, question), question.timeoutMs)
+        const shardQuery = parts.read(body as Ask)
+        return search.run(ctx, parts.answer(client, body as Ask, shardQuery), shardQuery.timeoutMs)
       }
       case 'MORE':
         return reply.bulkText(parts.nextPage(client))

@@ -12,7 +12,7 @@ import type { Definition, Field } from '../schema/definition.ts'
 import { Entry, GAP, numberAt, type Section, sectionOfNumbers } from '../storage/entry.ts'
 import { NamedBlocks } from '../storage/named-blocks.ts'
 import { NumberRows } from '../storage/number-rows.ts'
-import { NO_TERM, SOUNDS, STEMS, Terms, tagSpace, WORDS } from '../storage/terms.ts'
+import { NO_TERM, SOUNDS, STEMS, TermDictionary, tagSpace, WORDS } from '../storage/terms.ts'
 import type { Linguist } from '../text/language.ts'
 import { tagsOf, tokensOf } from '../text/tokens.ts'
 import { type Content, notVector, type Value } from './content.ts'
@@ -33,7 +33,7 @@ export class Store {
   /** The words in the TEXT fields of all documents. */
   tokens = 0
   readonly documents: NamedBlocks
-  readonly terms: Terms
+  readonly terms: TermDictionary
   /** The documents that expire, or have an indexed field that does, by that time. */
   readonly dues: NumberRows
   readonly linguist: Linguist
@@ -49,7 +49,7 @@ export class Store {
     this.linguist = linguist
     this.blocks = { documents, terms, leaves, vectors: create() }
     this.documents = new NamedBlocks(documents, leaves)
-    this.terms = new Terms(terms, leaves)
+    this.terms = new TermDictionary(terms, leaves)
     this.dues = new NumberRows(leaves)
     this.entry = new Entry(this.documents)
   }

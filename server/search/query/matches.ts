@@ -9,7 +9,7 @@ import { type Pause, type Steps, UNTIMED } from '../steps.ts'
 import { Entry } from '../storage/entry.ts'
 import { IdSet } from '../storage/id-set.ts'
 import { batchesOf } from '../storage/rows.ts'
-import type { Viewer } from '../viewer.ts'
+import type { Visibility } from '../visibility.ts'
 import { nearestOf } from './nearest.ts'
 import { Plan } from './plan.ts'
 import type { Query } from './tree.ts'
@@ -64,27 +64,27 @@ export class Match {
 export class Run {
   readonly index: Index
   readonly plan: Plan
-  private readonly viewer: Viewer
+  private readonly visibility: Visibility
   private readonly entry: Entry
 
-  private constructor(index: Index, plan: Plan, viewer: Viewer) {
+  private constructor(index: Index, plan: Plan, visibility: Visibility) {
     this.index = index
     this.plan = plan
-    this.viewer = viewer
+    this.visibility = visibility
     this.entry = new Entry(index.store.documents)
   }
 
-  static *begin(index: Index, query: Query, viewer: Viewer, budget: Budget): Steps<Run> {
-    return new Run(index, yield* Plan.of(index, query, budget), viewer)
+  static *begin(index: Index, query: Query, visibility: Visibility, budget: Budget): Steps<Run> {
+    return new Run(index, yield* Plan.of(index, query, budget), visibility)
   }
 
   /** Calls `visit` for each match, in no certain order, while the plan has its score and distances. */
   *each(visit: (entry: Entry) => void): Steps<void> {
-    const { entry, index, plan, viewer } = this
+    const { entry, index, plan, visibility } = this
     const { root, nearest } = plan.query
     if (nearest === null) return yield* this.eachAdmitted(visit)
     const admitted = {
-      areAll: root.is === 'all' && viewer.seesAll,
+      areAll: root.is === 'all' && visibility.includesAll,
       has: this.admits,
       list: () => this.listAdmitted(),
     }
@@ -135,9 +135,9 @@ export class Run {
 
   /** Opens the entry. A document that is newer than the query may have been found under another number. */
   private readonly admits = (id: number): boolean => {
-    const { entry, plan, viewer } = this
+    const { entry, plan, visibility } = this
     if (!this.index.store.documents.has(id) || entry.open(id).serial > plan.since) return false
-    return plan.test(entry) && (viewer.seesAll || viewer.sees(entry.key))
+    return plan.test(entry) && (visibility.includesAll || visibility.includes(entry.key))
   }
 }
 
@@ -149,11 +149,11 @@ export function isPause(step: Match | Pause): step is Pause {
 export function* matchesOf(
   index: Index,
   query: Query,
-  viewer: Viewer,
+  visibility: Visibility,
   isScored: boolean,
   budget: Budget,
 ): Generator<Match | Pause> {
-  const run = yield* Run.begin(index, query, viewer, budget)
+  const run = yield* Run.begin(index, query, visibility, budget)
   using _ = run.plan
   const found: Match[] = []
   for (const pause of run.each(entry =>

@@ -32,7 +32,7 @@ export function tagSpace(field: number): string {
   return space(3 + field)
 }
 
-export class Terms {
+export class TermDictionary {
   /** The number of terms in the space of words. */
   words = 0
   readonly postings: Rows

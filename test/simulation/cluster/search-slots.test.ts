@@ -1,17 +1,17 @@
 /* The index of each node while slots move. */
 import { expect, test } from 'vitest'
-import { Viewer } from '../../../server/search/viewer.ts'
+import { Visibility } from '../../../server/search/visibility.ts'
 import type { Machine } from '../world/machine.ts'
 import { Scene, times } from './migration-scene.ts'
 
 /** The documents of a node's own index, and how many of them its clients may see. */
 function counts({ node }: Machine): [number, number] {
   const { documents } = node.search.indexes.get('i').store
-  const viewer = new Viewer(node.server.keyspace, null)
+  const visibility = new Visibility(node.server.keyspace, null)
   const keys = times(documents.blocks.count, id => id)
     .filter(id => documents.has(id))
     .map(id => documents.nameOf(id))
-  return [keys.length, keys.filter(key => viewer.sees(key)).length]
+  return [keys.length, keys.filter(key => visibility.includes(key)).length]
 }
 
 test('keys that are being imported are indexed, also by a scan, and seen when the slots are', () => {

@@ -6,7 +6,7 @@ import type { Index } from '../../../server/search/index/index.ts'
 import { parseSearch } from '../../../server/search/request.ts'
 import { searchLocally } from '../../../server/search/results.ts'
 import { fieldNamed } from '../../../server/search/schema/definition.ts'
-import { Viewer } from '../../../server/search/viewer.ts'
+import { Visibility } from '../../../server/search/visibility.ts'
 import { hasPassed } from '../../../server/values/has-passed.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { Args } from '../../../shared/resp/args.ts'
@@ -57,10 +57,10 @@ function documentsAt(node: Node): Map<string, Fields | null> {
 }
 
 /** The keys, and the total of a query that reads none of them. */
-function resultOf(index: Index, query: Query, viewer: Viewer): string {
+function resultOf(index: Index, query: Query, visibility: Visibility): string {
   const request = parseSearch(Args.ofList(queryLine(index.name, query).split(' ')), index.definition, 2)
   const search = (count: number) => {
-    const steps = searchLocally(index, request, viewer, { offset: 0, count })
+    const steps = searchLocally(index, request, visibility, { offset: 0, count })
     for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value
   }
   const keys = search(request.count).hits.map(({ key }) => key)
@@ -70,14 +70,16 @@ function resultOf(index: Index, query: Query, viewer: Viewer): string {
 /** `isLast`: also those that are being built, which this completes. */
 export function checkIndexes({ host, node }: Machine, isLast: boolean): void {
   const indexes = node.search.list().filter(({ isBuilding }) => isLast || !isBuilding)
-  const viewer = new Viewer(node.server.keyspace, null)
-  const documents = [...documentsAt(node)].filter(([key, fields]) => fields !== null && viewer.sees(key))
+  const visibility = new Visibility(node.server.keyspace, null)
+  const documents = [...documentsAt(node)].filter(
+    ([key, fields]) => fields !== null && visibility.includes(key),
+  )
   for (const index of indexes) {
     const own = documents.filter(([key]) => kindOf(key) === INDEXES[index.name])
     for (const query of fieldNamed(index.definition, 'text') ? [...QUERIES, TEXT_QUERY] : QUERIES) {
       const keys = own.filter(([, fields]) => query.matches(fields!)).map(([key]) => key)
       const wanted = `${keys.length}: ${keys.sort()}`
-      const found = resultOf(index, query, viewer)
+      const found = resultOf(index, query, visibility)
       const text = () => `${query.text} in ${index.name} at ${host} finds ${found}, and a scan ${wanted}`
       demand(found === wanted, 'index', text)
     }

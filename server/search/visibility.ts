@@ -8,7 +8,7 @@ import type { Keyspace } from '../keyspace/keyspace.ts'
 
 export type KeyTest = (key: Uint8Array) => boolean
 
-export class Viewer {
+export class Visibility {
   private readonly keyspace: Keyspace
   /** Null: every key. */
   private readonly allows: KeyTest | null
@@ -18,13 +18,13 @@ export class Viewer {
     this.allows = allows
   }
 
-  /** Whether `sees` is true for every key, until the next pause. */
-  get seesAll(): boolean {
+  /** Whether `includes` is true for every key, until the next pause. */
+  get includesAll(): boolean {
     return this.allows === null && !this.hasHiddenSlots
   }
 
-  sees(key: string): boolean {
-    if (this.seesAll) return true
+  includes(key: string): boolean {
+    if (this.includesAll) return true
     const bytes = latin1Bytes(key)
     if (this.hasHiddenSlots && this.keyspace.slots.hidden.has(keySlot(bytes, 0, bytes.length))) return false
     return this.allows?.(bytes) ?? true

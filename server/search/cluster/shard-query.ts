@@ -3,7 +3,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { Run } from '../aggregate/stages.ts'
 import type { Index } from '../index/index.ts'
 import type { Answer, Steps, Task } from '../steps.ts'
-import type { Viewer } from '../viewer.ts'
+import type { Visibility } from '../visibility.ts'
 import type { LocalSearch } from './local-search.ts'
 import type { Item } from './protocol.ts'
 
@@ -25,15 +25,15 @@ export type Gather = (run: Run) => Task<Found>
 export interface Caller {
   readonly user: string
   /** For what the answering node says by itself. */
-  readonly viewer: Viewer
+  readonly visibility: Visibility
 }
 
-export interface Question {
+export interface ShardQuery {
   /** Null: `search-timeout`. */
   readonly timeoutMs: number | null
-  find(viewer: Viewer, run: Run, count: Count): Steps<Found>
+  find(visibility: Visibility, run: Run, count: Count): Steps<Found>
   answer(gather: Gather, caller: Caller): Task<Answer>
 }
 
 /** @throws SearchError */
-export type ReadQuestion = (search: LocalSearch, index: Index, args: Args, dialect: number) => Question
+export type ParseQuery = (search: LocalSearch, index: Index, args: Args, dialect: number) => ShardQuery

@@ -1,5 +1,5 @@
 /** Keeps the first few of many items in an order, in a heap whose root is the last of them. */
-export class Best<Item> {
+export class TopCollector<Item> {
   private readonly most: number
   private readonly order: (a: Item, b: Item) => number
   private readonly heap: Item[] = []

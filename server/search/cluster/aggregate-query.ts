@@ -9,7 +9,7 @@ import { documentRows, nearestFirst, pull } from '../aggregate/rows.ts'
 import { type Flow, type Run, type Stage, through } from '../aggregate/stages.ts'
 import { bytesOf } from '../aggregate/value.ts'
 import type { Item } from './protocol.ts'
-import type { Found, ReadQuestion } from './question.ts'
+import type { Found, ParseQuery } from './shard-query.ts'
 
 /** Takes them out of the list and out of the budget. */
 function* rowsOf(items: Item[], run: Run): Flow {
@@ -25,7 +25,7 @@ function* chained(first: Flow, second: Flow): Flow {
   yield* second
 }
 
-export const aggregateQuestion: ReadQuestion = (search, index, args, dialect) => {
+export const aggregateQuery: ParseQuery = (search, index, args, dialect) => {
   const request = parseAggregate(args, index.definition, dialect)
   const { stages, query, width } = request
   const boundary = stages.findIndex(({ does }) => does === 'group' || does === 'arrange')
@@ -53,7 +53,7 @@ export const aggregateQuestion: ReadQuestion = (search, index, args, dialect) =>
   return {
     timeoutMs: query.options.timeoutMs,
 
-    *find(viewer, run, count) {
+    *find(visibility, run, count) {
       let total = 0
       const counting: Stage = {
         does: 'filter',
@@ -69,7 +69,7 @@ export const aggregateQuestion: ReadQuestion = (search, index, args, dialect) =>
         own.push({ ...split, offset: 0, count: split.count && split.offset + split.count })
       const inputs = [...request.inputs, { column: width, read: ({ key }: { key: string }) => key }]
       const { rows } = yield* pull(
-        through(own, documentRows(index, { ...request, inputs }, viewer, run), run),
+        through(own, documentRows(index, { ...request, inputs }, visibility, run), run),
         run,
       )
       return { total, items: rows.map((row): Item => [isGrouped ? null : (row.pop() as string), row]) }

@@ -1,7 +1,6 @@
 /** FT.SEARCH, FT.INFO and FT.TAGVALS across shards, and the table of all such commands. */
 import type { Args } from '../../../shared/resp/args.ts'
 import { bytesOf, type Row } from '../aggregate/value.ts'
-import { Best } from '../best.ts'
 import { describeIndex, writeDescription } from '../describe.ts'
 import { SearchError } from '../error.ts'
 import type { Index } from '../index/index.ts'
@@ -11,10 +10,11 @@ import { type Hit, orderOf, searchLocally } from '../results.ts'
 import { fieldNamed } from '../schema/definition.ts'
 import { Pace, type Steps, type Task } from '../steps.ts'
 import { tagValues } from '../tag-values.ts'
-import { aggregateQuestion } from './aggregate-question.ts'
+import { TopCollector } from '../top-collector.ts'
+import { aggregateQuery } from './aggregate-query.ts'
 import type { LocalSearch } from './local-search.ts'
 import type { Item } from './protocol.ts'
-import type { Found, Gather, Question, ReadQuestion } from './question.ts'
+import type { Found, Gather, ParseQuery, ShardQuery } from './shard-query.ts'
 
 /** Of a step of a heap, in units of `Pace`. */
 const HEAP_WORK = 4
@@ -32,14 +32,14 @@ function* firstOf<Each>(
   order: (a: Each, b: Each) => number,
 ): Steps<Each[]> {
   const pace = new Pace()
-  const best = new Best(count, order)
+  const top = new TopCollector(count, order)
   for (const each of all) {
-    if (best.wants(each)) best.add(each)
+    if (top.wants(each)) top.add(each)
     if (pace.isDue(HEAP_WORK)) yield
   }
   const lastFirst: Each[] = []
-  while (best.size > 0) {
-    lastFirst.push(best.pop())
+  while (top.size > 0) {
+    lastFirst.push(top.pop())
     if (pace.isDue(HEAP_WORK)) yield
   }
   return lastFirst.reverse()
@@ -57,7 +57,7 @@ function hitOf([key, [score, distance, sortKey, serial, fields]]: Item): Hit {
   return { key, score, distance, sortKey, serial, fields } as Hit
 }
 
-const searchQuestion: ReadQuestion = (search, index, args, dialect) => {
+const searchQuery: ParseQuery = (search, index, args, dialect) => {
   const request = parseSearch(args, index.definition, dialect)
   const { query, offset } = request
   const end = request.count === 0 ? 0 : offset + request.count
@@ -65,12 +65,12 @@ const searchQuestion: ReadQuestion = (search, index, args, dialect) => {
   return {
     timeoutMs: query.options.timeoutMs,
 
-    *find(viewer, { budget }, count) {
+    *find(visibility, { budget }, count) {
       const window = { offset: 0, count: query.nearest?.count ?? end }
       const { total, hits } = yield* searchLocally(
         index,
         request,
-        viewer,
+        visibility,
         window,
         query.nearest === null ? count : null,
       )
@@ -96,19 +96,19 @@ const searchQuestion: ReadQuestion = (search, index, args, dialect) => {
 }
 
 /** The number of documents and the progress are those of the cluster; all else is the answering node's. */
-const infoQuestion: ReadQuestion = (search, index) => ({
+const infoQuery: ParseQuery = (search, index) => ({
   timeoutMs: null,
 
-  *find(viewer, _, count) {
+  *find(visibility, _, count) {
     yield* index.catchUp(index.isRebuilding ? 0 : -1)
     const { documents } = index.store
     const items: Item[] = [[null, [index.progress]]]
-    if (viewer.seesAll) return { total: documents.size, items }
+    if (visibility.includesAll) return { total: documents.size, items }
     const pace = new Pace()
     let total = 0
     for (let id = 0; id < documents.blocks.count; id++) {
       const key = documents.has(id) ? documents.nameOf(id) : null
-      if (key !== null && viewer.sees(key)) {
+      if (key !== null && visibility.includes(key)) {
         total++
         count?.(key)
       }
@@ -117,11 +117,11 @@ const infoQuestion: ReadQuestion = (search, index) => ({
     return { total, items }
   },
 
-  *answer(gather, { viewer }) {
+  *answer(gather, { visibility }) {
     const { total, items } = yield* gathered(search, gather)
     const progress = Math.min(...items.map(([, [each]]) => each as number))
     index.checkAlive()
-    const description = (yield* describeIndex(index, viewer))
+    const description = (yield* describeIndex(index, visibility))
       .set('num_docs', total)
       .set('indexing', Number(progress < 1))
       .set('percent_indexed', { double: progress })
@@ -130,14 +130,14 @@ const infoQuestion: ReadQuestion = (search, index) => ({
   },
 })
 
-const tagsQuestion: ReadQuestion = (search, index, args) => {
+const tagsQuery: ParseQuery = (search, index, args) => {
   const field = fieldNamed(index.definition, args.text(2))
   if (field?.type !== 'TAG') throw new SearchError(field === undefined ? 'No such field' : 'Not a tag field')
   return {
     timeoutMs: null,
 
-    *find(viewer, { budget }) {
-      const tags = yield* tagValues(index, field, viewer)
+    *find(visibility, { budget }) {
+      const tags = yield* tagValues(index, field, visibility)
       budget.take(2 * bytesOf(tags))
       return { total: 0, items: tags.map((tag): Item => [null, [tag]]) }
     },
@@ -155,22 +155,22 @@ const tagsQuestion: ReadQuestion = (search, index, args) => {
 }
 
 /** With the arguments that it needs at least, and its error for a missing index, if not the usual one. */
-const QUESTIONS = new Map<string, { read: ReadQuestion; argc: number; missing?: string }>([
-  ['FT.SEARCH', { read: searchQuestion, argc: 3 }],
-  ['FT.AGGREGATE', { read: aggregateQuestion, argc: 3 }],
-  ['FT.INFO', { read: infoQuestion, argc: 2, missing: 'Unknown index name' }],
-  ['FT.TAGVALS', { read: tagsQuestion, argc: 3, missing: 'Unknown Index name' }],
+const QUERIES = new Map<string, { read: ParseQuery; argc: number; missing?: string }>([
+  ['FT.SEARCH', { read: searchQuery, argc: 3 }],
+  ['FT.AGGREGATE', { read: aggregateQuery, argc: 3 }],
+  ['FT.INFO', { read: infoQuery, argc: 2, missing: 'Unknown index name' }],
+  ['FT.TAGVALS', { read: tagsQuery, argc: 3, missing: 'Unknown Index name' }],
 ])
 
 /** `args` begin with the command's standard name. @throws SearchError */
-export function readQuestion(
+export function parseShardQuery(
   search: LocalSearch,
   args: Args,
   dialect: number,
-): { index: Index; question: Question } {
-  const row = QUESTIONS.get(args.text(0))
+): { index: Index; shardQuery: ShardQuery } {
+  const row = QUERIES.get(args.text(0))
   if (row === undefined || args.argc < row.argc)
     throw new SearchError('ERR This is no query that shards answer')
   const index = search.indexes.get(args.text(1), row.missing)
-  return { index, question: row.read(search, index, args, dialect) }
+  return { index, shardQuery: row.read(search, index, args, dialect) }
 }
