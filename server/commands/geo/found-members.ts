@@ -16,31 +16,22 @@ function room(bytes: number): Viewed {
 
 export class FoundMembers {
   /** Number of members. */
-  count: number
+  count = 0
   /** For each member by its number: position in `bytes`, score, distance in metres. */
   bytes: Viewed
-  readonly off: number[]
-  readonly len: number[]
-  readonly score: number[]
-  readonly distance: number[]
+  readonly off: number[] = []
+  readonly len: number[] = []
+  readonly score: number[] = []
+  readonly distance: number[] = []
   /** Numbers in the order of the result. */
-  order: number[]
+  order: number[] = []
   /** Called with the number of members whenever it has doubled; may throw. */
-  onDoubled: (count: number) => void
-  private used: number
-  private readonly position: Position
+  onDoubled: (count: number) => void = () => {}
+  private used = 0
+  private readonly position = new Position()
 
   constructor() {
-    this.count = 0
     this.bytes = room(1024)
-    this.off = []
-    this.len = []
-    this.score = []
-    this.distance = []
-    this.order = []
-    this.onDoubled = () => {}
-    this.used = 0
-    this.position = new Position()
   }
 
   /** Forgets the members; the next search reuses their memory, unless it is large. */

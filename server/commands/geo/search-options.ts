@@ -59,23 +59,18 @@ class SearchReader {
   private readonly kind: SearchKind
   private readonly found: boolean
   private readonly search: Search
-  private hasMiddle: 'no' | 'member' | 'position'
-  private by: 'nothing' | 'radius' | 'box' | 'polygon'
+  private hasMiddle: 'no' | 'member' | 'position' = 'no'
+  private by: 'nothing' | 'radius' | 'box' | 'polygon' = 'nothing'
   /** In metres: a radius, or a width and a height. */
-  private width: number
-  private height: number
-  private polygon: Polygon | null
+  private width = 0
+  private height = 0
+  private polygon: Polygon | null = null
 
   constructor(ctx: ServerContext, args: Args, kind: SearchKind, found: boolean) {
     this.ctx = ctx
     this.args = args
     this.kind = kind
     this.found = found
-    this.hasMiddle = 'no'
-    this.by = 'nothing'
-    this.width = 0
-    this.height = 0
-    this.polygon = null
     this.search = {
       shape: null,
       metres: 1,

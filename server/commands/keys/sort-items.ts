@@ -12,13 +12,12 @@ class Texts {
   readonly off: Float64Array
   /** Length in bytes; -1 for a missing text. */
   readonly len: Int32Array
-  private end: number
+  private end = 0
 
   constructor(count: number) {
     this.bytes = Buffer.allocUnsafe(Math.max(64, count * 16))
     this.off = new Float64Array(count)
     this.len = new Int32Array(count).fill(-1)
-    this.end = 0
   }
 
   set(i: number, bytes: Uint8Array, off: number, len: number): void {
@@ -55,17 +54,15 @@ class Texts {
 }
 
 export class SortItems {
-  count: number
+  count = 0
   readonly elements: Texts
   private readonly capacity: number
-  private weights: Float64Array
+  private weights: Float64Array = NO_WEIGHTS
   private texts: Texts
 
   constructor(capacity: number) {
     this.capacity = capacity
-    this.count = 0
     this.elements = new Texts(capacity)
-    this.weights = NO_WEIGHTS
     this.texts = this.elements
   }
 

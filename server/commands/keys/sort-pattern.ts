@@ -19,9 +19,9 @@ const CLOSE = 0x7d
 
 export class SortPattern {
   /** The result of `find`. */
-  bytes: Uint8Array
-  off: number
-  len: number
+  bytes: Uint8Array = NOTHING
+  off = 0
+  len = 0
   readonly hasStar: boolean
   private readonly isElement: boolean
   private readonly before: Uint8Array
@@ -42,9 +42,6 @@ export class SortPattern {
     this.field = arrow < 0 ? NOTHING : pattern.subarray(arrow + 2)
     this.key = new Args(1)
     this.key.argc = 1
-    this.bytes = NOTHING
-    this.off = 0
-    this.len = 0
   }
 
   /** Whether every key that it makes is in this slot: a hash tag must be complete before the star. */

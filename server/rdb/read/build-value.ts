@@ -31,13 +31,12 @@ export class ValueBuilder {
   readonly values: Values
   readonly limits: Limits
   /** The methods of the value under construction; null for none. */
-  private collection: Collection | null
+  private collection: Collection | null = null
 
   constructor(bench: Workbench, values: Values, limits: Limits) {
     this.bench = bench
     this.values = values
     this.limits = limits
-    this.collection = null
   }
 
   get isBuilding(): boolean {
