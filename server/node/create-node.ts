@@ -83,7 +83,7 @@ export function createNode(
     links: {
       passOn: () => replication.primary.feedAhead(),
       pause: paused => links.pause(paused),
-      broadcast: (sharded, channel, message) => clusterMode!.broadcast(sharded, channel, message),
+      broadcast: (sharded, channel, message) => clusterMode?.broadcast(sharded, channel, message),
     },
   })
   const routing = store.bool('cluster-enabled') ? new clusterCode!.Routing(server) : null
