@@ -10,7 +10,7 @@ import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Clients } from '../../shared/client/clients.ts'
 
 export class ClientBuffers {
-  /** The part of `total` that waits for slow replicas, as of the last `weighAll`. */
+  /** The part of `total` that waits for slow replicas, as of the last `weighAll` or `refresh`. */
   replicas: number
   private readonly clients: Clients
   /** The other connections that have a backlog, with its size when they were last weighed; and the sum. */
@@ -50,15 +50,34 @@ export class ClientBuffers {
     for (const client of this.backlogs.keys()) this.weigh(client)
   }
 
+  /** The connections that may have a backlog. */
+  holders(): Iterable<Client> {
+    const { byId, tally, areMany } = this.clients
+    return areMany ? [...this.backlogs.keys(), ...tally.replicas] : byId.values()
+  }
+
+  /** For a report. Among many connections, only the timer looks for empty buffers. */
+  refresh(): void {
+    if (!this.clients.areMany) return this.weighAll()
+    for (const client of this.backlogs.keys()) this.weigh(client)
+    this.weighReplicas()
+  }
+
+  private weighReplicas(): void {
+    this.replicas = 0
+    for (const client of this.clients.tally.replicas) {
+      if (!client.has(clientState.closed)) this.replicas += backlogOf(client)
+    }
+  }
+
   /** Weighs every connection, and frees the buffers of messages that are empty. */
   weighAll(): void {
-    this.replicas = 0
+    this.weighReplicas()
     this.spare = 0
     for (const client of this.clients.byId.values()) {
       client.shrink()
       this.weigh(client)
       if (client.has(clientState.closed)) continue
-      if (client.has(clientState.replica)) this.replicas += backlogOf(client)
       if (client.parser.heldBytes() === 0) this.spare += client.parser.heldCapacity()
     }
   }

@@ -18,6 +18,7 @@
  * it with maxmemory. So mem_fragmentation_* compare `active` with `used`, while rss, rss_overhead_* (rss
  * divided by allocator_resident) and `mem_runtime` describe the whole process.
  */
+import type { ProcessInfo } from '../../shared/ports/process.ts'
 import { type Server, STARTUP_MEMORY } from '../engine/server.ts'
 import type { Persistence } from '../persistence/persistence.ts'
 
@@ -45,10 +46,14 @@ export type MemoryUse = {
   databases: { index: number; keys: number; main: number; expires: number }[]
 }
 
-export function measureMemory(server: Server, persistence: Persistence): MemoryUse {
+export function measureMemory(
+  server: Server,
+  persistence: Persistence,
+  process: ProcessInfo = server.parts.world.process(),
+): MemoryUse {
   const { keyspace, stats } = server
-  const { rss, totalMemory, heapUsed } = server.parts.world.process()
-  server.buffers.weighAll()
+  const { rss, totalMemory, heapUsed } = process
+  server.buffers.refresh()
   const replicationLog = measureLog(server, persistence.aof.waiting)
   const { tables, databases } = measureTables(server)
   const used = server.totalMemory()

@@ -40,7 +40,7 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   }),
   field(
     'quorum_trouble',
-    ofQuorum(quorum => troubleOf(quorum.status()) ?? quorum.founding.refusedReplica),
+    ofQuorum((quorum, s) => troubleOf(s.quorumStatus) ?? quorum.founding.refusedReplica),
   ),
   field(
     'quorum_absent_servers',
@@ -101,11 +101,11 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_members_online',
-    ofQuorum(quorum => (quorum.leader === null ? null : quorum.status().members.filter(isUp).length)),
+    ofQuorum((quorum, s) => (quorum.leader === null ? null : s.quorumStatus.members.filter(isUp).length)),
     gauge('holdfast_quorum_members_online', 'On the leader: members that answer and confirm its writes.'),
   ),
   rows<Subject, MemberInfo>({
-    read: s => (s.context.node.quorum.governs ? s.context.node.quorum.status().members : []),
+    read: s => (s.context.node.quorum.governs ? s.quorumStatus.members : []),
     line: ({ id, host, port, state, offset }, index) =>
       `quorum_member${index}:id=${id},ip=${host},port=${port},state=${state},offset=${offset}`,
     labels: ({ id }) => ({ id }),
@@ -118,7 +118,7 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_lease_ms',
-    ofQuorum(quorum => quorum.status().leading?.leaseMs ?? 0),
+    ofQuorum((_, s) => s.quorumStatus.leading?.leaseMs ?? 0),
     gauge(
       'holdfast_quorum_lease_seconds',
       'What is left of the lease; 0 unless it leads.',

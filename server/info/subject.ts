@@ -1,5 +1,4 @@
 /** The source of all INFO fields: one look at the server, which makes expensive measurements only once. */
-import { clientState, WAITING } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import { backupFindings } from '../../shared/health/backups.ts'
 import { parseInfo } from '../../shared/health/fields.ts'
@@ -8,6 +7,7 @@ import { infoLines } from '../../shared/info/info.ts'
 import type { ProcessInfo } from '../../shared/ports/process.ts'
 import type { Server } from '../engine/server.ts'
 import type { Persistence } from '../persistence/persistence.ts'
+import type { QuorumStatus } from '../quorum/status.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { ScriptingUsage } from '../scripting/scripting.ts'
 import type { NodeContext } from '../subsystems.ts'
@@ -37,6 +37,7 @@ export class Subject {
   private measured: MemoryUse | null
   private looked: ProcessInfo | null
   private counted: ClientCounts | null
+  private status: QuorumStatus | null
   private scripted: ScriptingUsage | null
   private called: CommandEntry[] | null
   private reported: ReadonlyMap<string, string> | null
@@ -52,6 +53,7 @@ export class Subject {
     this.measured = null
     this.looked = null
     this.counted = null
+    this.status = null
     this.scripted = null
     this.called = null
     this.reported = null
@@ -69,15 +71,19 @@ export class Subject {
   }
 
   get memory(): MemoryUse {
-    return (this.measured ??= measureMemory(this.server, this.context.node.persistence))
+    return (this.measured ??= measureMemory(this.server, this.persistence, this.process))
   }
 
   get process(): ProcessInfo {
-    return (this.looked ??= this.server.parts.world.process())
+    return (this.looked ??= lookAtProcess(this.server, this.wallMs))
   }
 
   get clients(): ClientCounts {
     return (this.counted ??= countClients(this.server))
+  }
+
+  get quorumStatus(): QuorumStatus {
+    return (this.status ??= this.context.node.quorum.status())
   }
 
   get scripts(): ScriptingUsage {
@@ -106,16 +112,27 @@ export class Subject {
   }
 }
 
+/** The system takes long to tell memory and CPU time. Among many clients a reading holds for this long, ms. */
+const READING_MS = 10
+const readings = new WeakMap<Server, { readonly atMs: number; readonly process: ProcessInfo }>()
+
+function lookAtProcess(server: Server, atMs: number): ProcessInfo {
+  const last = server.clients.areMany ? readings.get(server) : undefined
+  if (last !== undefined && Math.abs(atMs - last.atMs) < READING_MS) return last.process
+  const process = server.parts.world.process()
+  readings.set(server, { atMs, process })
+  return process
+}
+
 function fieldsOf(text: string): Map<string, string> {
   return new Map(text.matchAll(/^(.+):(.+)\r$/gm).map(([, name, value]) => [name!, value!]))
 }
 
-function countClients({ clients }: Server): ClientCounts {
-  const counts = { connected: 0, blocked: 0, subscribed: 0, inputMax: 0, outputMax: 0 }
-  for (const client of clients.byId.values()) {
-    if (client.class() !== 'replica') counts.connected++
-    if (client.has(WAITING)) counts.blocked++
-    if (client.has(clientState.subscribed)) counts.subscribed++
+function countClients({ clients, buffers }: Server): ClientCounts {
+  const { waiting, subscribed, replicas } = clients.tally
+  const counts = { connected: clients.byId.size, blocked: waiting, subscribed, inputMax: 0, outputMax: 0 }
+  for (const client of replicas) if (client.class() === 'replica') counts.connected--
+  for (const client of buffers.holders()) {
     counts.inputMax = Math.max(counts.inputMax, client.parser.heldBytes())
     counts.outputMax = Math.max(counts.outputMax, client.outputBytes())
   }

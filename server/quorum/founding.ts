@@ -7,7 +7,6 @@
  * an empty set beside the data. Sentinels outlive such a loss, and report how many servers they know.
  */
 import { latin1 } from '../../shared/bytes/text.ts'
-import { isSentinel } from '../../shared/client/peers.ts'
 import { HELLO_CHANNEL, KNOWN_SERVERS, SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
@@ -74,8 +73,8 @@ export class Founding {
   /** What is wrong with one of the sentinels that watch this server, or null. */
   foreignSentinel(): string | null {
     const { server } = this.replication
-    for (const client of server.clients.byId.values()) {
-      if (isSentinel(client) && client.libName !== SENTINEL_LIBRARY && mayChangeRole(server, client))
+    for (const client of server.clients.tally.sentinels) {
+      if (client.libName !== SENTINEL_LIBRARY && mayChangeRole(server, client))
         return `the sentinel at ${client.addr} ${FOREIGN}`
     }
     return null

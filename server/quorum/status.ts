@@ -122,10 +122,7 @@ export function statusOf({
     saveFailure: failure,
     electionObstacle: election?.obstacle ?? null,
     foundingObstacle: founds ? founding.obstacle(directive) : null,
-    // This walks all connections, so only those who read it pay.
-    get foreignSentinel() {
-      return leader && founding.foreignSentinel()
-    },
+    foreignSentinel: leader && founding.foreignSentinel(),
     refusedReplica: founding.refusedReplica,
     refusal: link === undefined ? null : { address: link.address, error: link.failure!.slice(1) },
     rival: core.rivals.other,

@@ -66,6 +66,14 @@ export const SLOW_STATE = ~(
   clientState.importSource
 )
 
+/** The bits whose changes a `StateWatcher` hears of. */
+const WATCHED = WAITING | clientState.subscribed | clientState.replica
+
+export interface StateWatcher {
+  changed(client: Client, before: number, after: number): void
+  renamed(client: Client): void
+}
+
 /** The most output that may wait for a client that has never authenticated, in bytes. */
 const UNAUTHENTICATED_OUTPUT_MAX = 1024
 
@@ -90,8 +98,10 @@ export class Client {
   lastInteraction: number
   resp3: boolean
   db: number
+  /** Changed only by `set` and `clear`. */
   state: number
-  name: string
+  watcher: StateWatcher | null
+  private ownName: string
   libName: string
   libVersion: string
   user: string
@@ -147,7 +157,8 @@ export class Client {
     this.resp3 = false
     this.db = 0
     this.state = 0
-    this.name = ''
+    this.watcher = null
+    this.ownName = ''
     this.libName = ''
     this.libVersion = ''
     this.user = 'default'
@@ -173,15 +184,26 @@ export class Client {
     this.hasMessages = false
   }
 
+  get name(): string {
+    return this.ownName
+  }
+
+  set name(name: string) {
+    this.ownName = name
+    this.watcher?.renamed(this)
+  }
+
   has(bits: number): boolean {
     return (this.state & bits) !== 0
   }
 
   set(bits: number): void {
+    if ((bits & WATCHED) !== 0) this.watcher?.changed(this, this.state, this.state | bits)
     this.state |= bits
   }
 
   clear(bits: number): void {
+    if ((bits & WATCHED) !== 0) this.watcher?.changed(this, this.state, this.state & ~bits)
     this.state &= ~bits
   }
 

@@ -5,6 +5,7 @@
 import type { Transport } from '../ports/transport.ts'
 import type { ReplyWriter } from '../resp/reply-writer.ts'
 import { Client, clientState } from './client.ts'
+import { Tally } from './tally.ts'
 
 /** Queueing a message costs as much as this many bytes of a reply. */
 const MESSAGE_WORK = 1024
@@ -14,6 +15,7 @@ type Deferred = { readonly bytes: Uint8Array; readonly last: boolean }
 
 export class Clients {
   readonly byId: Map<number, Client>
+  readonly tally: Tally
   /** The client whose request is running, and the writer of its reply. */
   current: Client | null
   /** Messages that the current client has caused for itself; `settle` writes them after the reply. */
@@ -30,6 +32,7 @@ export class Clients {
 
   constructor(writer: ReplyWriter) {
     this.byId = new Map()
+    this.tally = new Tally()
     this.current = null
     this.own = []
     this.suspended = null
@@ -40,15 +43,22 @@ export class Clients {
     this.waiting = []
   }
 
+  /** Whether they are so many that INFO must not look at each, and may be asked for by all at once. */
+  get areMany(): boolean {
+    return this.byId.size > 100
+  }
+
   add(transport: Transport, addr: string, laddr: string, unixSocket: boolean, now: number): Client {
     const client = new Client(this.nextId++, transport, addr, laddr, unixSocket, now)
     this.byId.set(client.id, client)
+    this.tally.add(client)
     return client
   }
 
   remove(client: Client): void {
     client.set(clientState.closed)
     this.byId.delete(client.id)
+    this.tally.remove(client)
   }
 
   /**

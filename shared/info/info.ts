@@ -27,19 +27,44 @@ export function infoText<Subject>(
   const all = asked.has('all') || asked.has('everything')
   const usual = asked.size === 0 || asked.has('default')
   const parts: string[] = []
-  for (const { title, usual: isUsual, fields } of sections) {
+  for (const section of sections) {
+    const { title, usual: isUsual } = section
     const shown = isUsual === 'byName' ? false : all || (usual && isUsual)
     if (!shown && (asked.size === 0 || !asked.has(lowerCase(title)))) continue
-    const lines = infoLines(fields, subject)
-    parts.push(lines.length === 0 ? `# ${title}\r\n` : `# ${title}\r\n${lines.join('\r\n')}\r\n`)
+    parts.push(sectionText(section, subject))
   }
   return parts.join('\r\n')
 }
 
-/** The `field:value` lines of some INFO fields. Clients choose some values, so line ends become spaces. */
+/** What each section was made of the last time. Most lines stay the same, and so do most sections. */
+const lastMade = new WeakMap<object, { readonly lines: readonly string[]; readonly text: string }>()
+
+function sectionText<Subject>(section: Section<Subject>, subject: Subject): string {
+  const last = lastMade.get(section)
+  const before = last?.lines ?? []
+  const lines = [before[0] ?? `# ${section.title}`]
+  for (const { tell } of section.fields) tell(subject, lines)
+  lines.push('')
+  let isSame = lines.length === before.length
+  for (let i = 1; i < lines.length; i++) {
+    if (lines[i] === before[i]) continue
+    isSame = false
+    lines[i] = oneLine(lines[i]!)
+  }
+  if (isSame) return last!.text
+  const text = lines.join('\r\n')
+  lastMade.set(section, { lines, text })
+  return text
+}
+
+/** Clients choose some values, so line ends become spaces. */
+function oneLine(line: string): string {
+  return line.includes('\r') || line.includes('\n') ? line.replace(/[\r\n]/g, ' ') : line
+}
+
+/** The `field:value` lines of some INFO fields. */
 export function infoLines<Subject>(fields: readonly InfoField<Subject>[], subject: Subject): string[] {
   const lines: string[] = []
   for (const { tell } of fields) tell(subject, lines)
-  const all = lines.join('')
-  return all.includes('\r') || all.includes('\n') ? lines.map(line => line.replace(/[\r\n]/g, ' ')) : lines
+  return lines.map(oneLine)
 }

@@ -27,6 +27,7 @@ import { scraping } from './scraping.ts'
 import { search } from './search.ts'
 import { slicing } from './slicing.ts'
 import { stall } from './stall.ts'
+import { storm } from './storm.ts'
 import { markdown, type Row } from './table.ts'
 import { throughput } from './throughput.ts'
 import { valueSizes } from './value-sizes.ts'
@@ -45,6 +46,7 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   saving,
   backups,
   scraping,
+  storm,
   search,
   'open-load': openLoad,
   'first-minute': firstMinute,

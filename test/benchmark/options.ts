@@ -25,6 +25,7 @@ export const parts = [
   'saving',
   'backups',
   'scraping',
+  'storm',
   'search',
   'open-load',
   'first-minute',

@@ -152,7 +152,7 @@ describe('handover on SIGTERM', () => {
     client.ask('CONFIG SET masterauth caf\xe9')
     client.ask('PUBLISH __sentinel__:hello s,26379,id,0,group,a,6379,0')
     terminate(world, a)
-    expect(heard).toBe('*2\r\n$4\r\nAUTH\r\n$4\r\ncaf\xe9\r\n')
+    expect(heard).toBe('*2\r\n$4\r\naUTH\r\n$4\r\ncaf\xe9\r\n')
     expect(a.log).toContain(`Sentinel s:26379 does not take us over: ${reason}`)
     expect(a.exitCode).toBe(0)
   })
