@@ -102,8 +102,8 @@ const CASES: [what: string, rule: string, plan: Plan, sabotage: Sabotage][] = [
     'refused',
     planWith([], ['save', 0]),
     ({ node: { server } }, { world }) => {
-      const send = server.send.bind(server)
-      server.send = (client, buf, start, end) => {
+      const send = server.outbox.send.bind(server.outbox)
+      server.outbox.send = (client, buf, start, end) => {
         if (world.time.now > 1000) return send(client, buf, start, end)
         const lie = latin1Bytes(
           latin1(buf, start, end - start).replace(/QUEUED\r\n\*.*/s, 'QUEUED\r\n-ERR no\r\n'),
