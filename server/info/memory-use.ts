@@ -49,10 +49,10 @@ export type MemoryUse = {
 export function measureMemory(
   server: Server,
   persistence: Persistence,
-  process: ProcessInfo = server.parts.world.process(),
+  system: ProcessInfo = server.parts.world.process(),
 ): MemoryUse {
   const { keyspace, stats } = server
-  const { rss, totalMemory, heapUsed } = process
+  const { rss, totalMemory, heapUsed } = system
   server.buffers.refresh()
   const replicationLog = measureLog(server, persistence.aof.waiting)
   const { tables, databases } = measureTables(server)

@@ -112,16 +112,16 @@ export class Subject {
   }
 }
 
-/** The system takes long to tell memory and CPU time. Among many clients a reading holds for this long, ms. */
+/** The system is slow to tell memory and CPU time. Among many clients a reading holds for this long. */
 const READING_MS = 10
-const readings = new WeakMap<Server, { readonly atMs: number; readonly process: ProcessInfo }>()
+const readings = new WeakMap<Server, { readonly atMs: number; readonly info: ProcessInfo }>()
 
 function lookAtProcess(server: Server, atMs: number): ProcessInfo {
   const last = server.clients.areMany ? readings.get(server) : undefined
-  if (last !== undefined && Math.abs(atMs - last.atMs) < READING_MS) return last.process
-  const process = server.parts.world.process()
-  readings.set(server, { atMs, process })
-  return process
+  if (last !== undefined && Math.abs(atMs - last.atMs) < READING_MS) return last.info
+  const info = server.parts.world.process()
+  readings.set(server, { atMs, info })
+  return info
 }
 
 function fieldsOf(text: string): Map<string, string> {
