@@ -10,14 +10,14 @@ test.each([
   ['alone', SMALL, 1],
   ['with quorum writes', `${SMALL}\nquorum-writes receipt`, 3],
 ])('the state before a flush outlasts the window, whose shortness is told: %s', async (_, config, count) => {
-  const { world, ask, churn, precious, bytes, problems, history } = deployment(config, count)
-  expect(problems()).toEqual([])
+  const { world, primary, ask, churn, precious, bytes, problems, history } = deployment(config, count)
+  expect(problems(primary)).toEqual([])
   ask('FLUSHALL')
   const flushMs = world.time.now
   churn(40)
   expect(await precious(LATEST, { beforeFlush: true })).toBe('yes')
   expect(bytes()).toBeLessThan(200_000)
-  expect(problems()).toEqual(['backup-window-short'])
+  expect(problems(primary)).toEqual(['backup-window-short'])
   expect(await (await history()).survey()).toMatchObject({ periods: { length: 2 }, damage: [] })
   expect(await (await history()).hasGapAfter(EPOCH_MS + flushMs)).toBe(false)
   await expect(precious(flushMs + 14_000)).rejects.toThrow('is outside the history')
@@ -161,7 +161,7 @@ test('a store that refuses to delete is a failure on the primary, and no reason 
 })
 
 test('a gap is counted once on every server, and what led to a flush in it is kept', async () => {
-  const { world, servers, store, ask, info, churn, precious, problems } = deployment(
+  const { world, primary, servers, store, ask, info, churn, precious, problems } = deployment(
     `${SMALL}\nbackup-buffer-size 1mb\nbackup-spool-size 1mb`,
     3,
   )
@@ -170,11 +170,11 @@ test('a gap is counted once on every server, and what led to a flush in it is ke
   store.faultFor = () => 'hanging'
   ask('FLUSHALL')
   for (let n = 0; n < 10; n++, world.run(300)) ask(`SET churn ${'x'.repeat(300_000)}`)
-  expect(problems()).toEqual(['backup-failing', 'backup-gap'])
+  expect(problems(primary)).toEqual(['backup-failing', 'backup-gap'])
   store.faultFor = () => null
   churn(40)
   expect(servers.map(server => info(server).backup_gaps)).toEqual(['1', '1', '1'])
-  expect(problems()).toEqual(['backup-gap', 'backup-window-short'])
+  expect(problems(primary)).toEqual(['backup-gap', 'backup-window-short'])
   await expect(precious(LATEST, { beforeFlush: true })).rejects.toThrow(/with the flush at \S+ is missing/)
   expect(await precious(beforeMs)).toBe('yes')
 })
