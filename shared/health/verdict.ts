@@ -54,10 +54,14 @@ export function problem(code: Code, address: string | null, facts: string, given
   return { severity: severityOf(code, true, given.isMinor), code, address, message }
 }
 
+/** What stops writes comes first, and before it an expired certificate, which looks like many other faults. */
+function rankOf(each: Problem): number {
+  if (each.severity === 'warning') return 3
+  return each.code === 'certificate-expired' ? 0 : stopsWrites(each) ? 1 : 2
+}
+
 export function verdictOf(found: Iterable<Problem>): Verdict {
-  const problems = [...found].sort(
-    (a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'),
-  )
+  const problems = [...found].sort((a, b) => rankOf(a) - rankOf(b))
   const [worst] = problems
   return {
     status: worst?.severity ?? 'healthy',
