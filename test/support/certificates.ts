@@ -48,7 +48,7 @@ export class Certificates {
       '-noenc',
       '-utf8',
       '-days',
-      '2',
+      '90',
       '-subj',
       subject,
       ...key,

@@ -2,6 +2,9 @@
  * The topology page in a real browser, with a live appliance: what an operator sees and does during a planned
  * failover and a real one. Screenshots are stored in screenshots/.
  */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Browser, openBrowser } from '../../support/browser.ts'
@@ -9,6 +12,7 @@ import { freePort } from '../../support/free-port.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
 
 const token = 's3cret'
+const backups = mkdtempSync(join(tmpdir(), 'holdfast-page-'))
 let browser: Browser
 let page: Page
 let servers: ServerProcess[]
@@ -21,8 +25,9 @@ const shoot = (name: string) => page.screenshot({ path: `screenshots/${name}.png
 const untilShown = (selector: string, text: string) => expect.poll(() => shown(selector)).toContain(text)
 
 beforeAll(async () => {
-  const first = await startHoldfast({ config: 'repl-diskless-sync-delay 0\nbackup-to backups\n' })
-  const follow = { config: `repl-diskless-sync-delay 0\nreplicaof 127.0.0.1 ${first.port}\n` }
+  const common = `repl-diskless-sync-delay 0\nbackup-to ${backups}\n`
+  const first = await startHoldfast({ config: common })
+  const follow = { config: `${common}replicaof 127.0.0.1 ${first.port}\n` }
   servers = [first, await startHoldfast(follow)]
   const port = await freePort()
   const config = [
@@ -40,7 +45,11 @@ beforeAll(async () => {
   await page.goto(`http://127.0.0.1:${port}/`)
 })
 
-afterAll(() => browser?.close())
+afterAll(async () => {
+  await browser?.close()
+  await Promise.all(servers.map(server => server.kill9()))
+  rmSync(backups, { recursive: true, force: true })
+})
 
 test('says in one sentence that all is well, and who is who', async () => {
   expect(page.url()).toMatch(/\/ui\/$/)
@@ -51,6 +60,15 @@ test('says in one sentence that all is well, and who is who', async () => {
   await expect.poll(() => shown('.primary dl')).toMatch(/commands\/s\s+\d.*backup age\s+\d+ s/s)
   expect(await page.locator('.plot canvas').count()).toBe(2)
   expect(await page.locator('.plot > div').first().getAttribute('aria-label')).toMatch(/^Throughput, now: /)
+})
+
+test('a primary that answers OOM is not shown as taking writes', async () => {
+  const client = await servers[0]!.connect()
+  await client.send('CONFIG', 'SET', 'maxmemory', '1')
+  await untilShown('h1', 'The memory is full')
+  await untilShown('.primary', 'takes no writes')
+  await client.send('CONFIG', 'SET', 'maxmemory', '0').finally(() => client.close())
+  await untilShown('.primary', 'takes writes')
 })
 
 test('fits a phone, and follows the system into the dark', async () => {
