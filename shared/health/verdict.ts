@@ -54,7 +54,7 @@ export function problem(code: Code, address: string | null, facts: string, given
   return { severity: severityOf(code, true, given.isMinor), code, address, message }
 }
 
-/** What stops writes comes first, and before it an expired certificate, which looks like many other faults. */
+/** What stops writes comes first, after an expired certificate, which looks like many other faults. */
 function rankOf(each: Problem): number {
   if (each.severity === 'warning') return 3
   return each.code === 'certificate-expired' ? 0 : stopsWrites(each) ? 1 : 2
