@@ -17,7 +17,10 @@ export function createSharing(
   const peers = new Peers(replication.wiring, SHARED_PROTOCOL)
   const drift = new Drift(replication, parts.cluster, peers)
   const sharing = server.store.bool('shared-config') ? new Sharing(parts, peers) : null
-  if (sharing !== null) configFile.onRewrite = () => sharing.rewrites()
+  if (sharing !== null) {
+    configFile.onRewrite = () => sharing.rewrites()
+    configFile.file.follows = sharing.state.file
+  }
   cron.listeners.push(() => {
     peers.tick(SILENCE_MS + server.settings.quorumTimeoutMillis)
     drift.cron()

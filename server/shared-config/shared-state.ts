@@ -35,12 +35,12 @@ const PROMOTED = '(promoted)'
 
 export class SharedState {
   readonly ledger = new Ledger()
+  readonly file: StateFile
   /** Each user before its last change, which shows that a command has had its effect already. */
   readonly formerUsers = new Map<string, User | undefined>()
   private readonly server: Server
   private readonly local: Local
   private readonly scripting: Scripting
-  private readonly file: StateFile
   private readonly own: OwnFiles
   /** Edits of this server's files. They count only here, until it is a primary. */
   private readonly edits = new Ledger()
@@ -61,7 +61,11 @@ export class SharedState {
     this.server = server
     this.local = local
     this.scripting = scripting
-    this.file = new StateFile(server, files)
+    this.file = new StateFile(server, files, () => ({
+      entries: this.ledger.all().filter(({ kind }) => kind !== 'script'),
+      edits: this.edits.all().filter(edit => this.pendingEdit(edit)),
+      ...this.own.saved(),
+    }))
     this.own = new OwnFiles(server)
     for (const kind of SHARED_KINDS)
       server.metadata.listen(kind, (names, isWhole) => this.heard(kind, names, isWhole))
@@ -96,7 +100,7 @@ export class SharedState {
   /** The data is loaded. */
   start(): void {
     this.isLoaded = true
-    this.save()
+    this.saveNow()
   }
 
   cron(): void {
@@ -107,7 +111,7 @@ export class SharedState {
       const replacing = this.edits.all().filter(edit => this.ledger.get(edit) !== undefined)
       this.merge(replacing.map(edit => this.latest(edit)!))
     }
-    if (this.isUnsaved) this.save()
+    if ((this.isUnsaved || this.file.hasFailed) && !this.file.isSaving) this.save()
   }
 
   /** A command has changed these, on a primary. */
@@ -275,11 +279,13 @@ export class SharedState {
     })
   }
 
+  saveNow(): void {
+    this.isUnsaved = false
+    this.file.saved(this.file.saveNow())
+  }
+
   private save(): void {
-    this.isUnsaved = !this.file.save({
-      entries: this.ledger.all().filter(({ kind }) => kind !== 'script'),
-      edits: this.edits.all().filter(edit => this.pendingEdit(edit)),
-      ...this.own.saved(),
-    })
+    this.isUnsaved = false
+    this.file.save(this.file.saved)
   }
 }

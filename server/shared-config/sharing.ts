@@ -122,6 +122,7 @@ export class Sharing implements SharedUsers {
 
   saveUsers(file: UserFile): boolean {
     const written = this.state.expectFile(['user'])
+    if (this.state.file.isSaving) this.state.saveNow()
     const isSaved = file.save()
     if (isSaved) written()
     return isSaved

@@ -4,8 +4,8 @@
  */
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { plainText } from '../../shared/config/edited-text.ts'
-import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orMissing } from '../../shared/disk/attempt.ts'
+import { SavedFile } from '../../shared/disk/saved-file.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
 import { listOf, pairsOf, parsed, record, text } from '../peers/schema.ts'
@@ -30,18 +30,19 @@ export function parseState(content: string): SavedState | null {
   return parsed<SavedState>(plainText(content), STATE)
 }
 
-export class StateFile {
+export class StateFile extends SavedFile {
   private readonly server: Server
-  private readonly files: Files
-  private hasFailed = false
+  private readonly read: () => Uint8Array
+  /** Whether the last save has failed. */
+  hasFailed = false
 
-  constructor(server: Server, files: Files) {
+  constructor(server: Server, files: Files, state: () => SavedState) {
+    super(files, () => {
+      const path = files.resolve(pathOf(server))
+      return { path, temporary: `${path}.tmp`, bytes: latin1Bytes(`${JSON.stringify(state())}\n`) }
+    })
     this.server = server
-    this.files = files
-  }
-
-  private get path(): string {
-    return this.server.store.path('shared-config-state-file')
+    this.read = () => files.readNow(pathOf(server))
   }
 
   /**
@@ -49,22 +50,24 @@ export class StateFile {
    * @throws FileError
    */
   load(): SavedState | null | string {
-    const bytes = orMissing(() => this.files.readNow(this.path), null)
+    const bytes = orMissing(this.read, null)
     if (bytes === null) return null
     return (
       parseState(latin1(bytes)) ??
-      `The state file ${this.path} is damaged. Remove it, and this server takes the shared users and ` +
+      `The state file ${pathOf(this.server)} is damaged. Remove it, and this server takes the shared users and ` +
         'settings from its data or its primary.'
     )
   }
 
-  /** Returns whether it is on disk. */
-  save(state: SavedState): boolean {
-    const { path } = this
-    const failure = replaceFile(this.files, `${path}.tmp`, path, latin1Bytes(`${JSON.stringify(state)}\n`))
+  /** Takes the outcome of a save. */
+  readonly saved = (failure: string | null): void => {
+    const { server } = this
     if (failure !== null && !this.hasFailed)
-      this.server.logger.warning(`Shared config: can't write ${path}: ${failure}. Trying again.`)
+      server.logger.warning(`Shared config: can't write ${pathOf(server)}: ${failure}. Trying again.`)
     this.hasFailed = failure !== null
-    return !this.hasFailed
   }
+}
+
+function pathOf({ store }: Server): string {
+  return store.path('shared-config-state-file')
 }

@@ -70,25 +70,12 @@ export class AtomicFile {
 
   /** The second half. */
   publish(): void {
-    this.rename()
-    this.error ??= failureOf(() => this.files.syncDirectoryNow(directoryOf(this.place.name)))
-  }
-
-  /** The first step of a commit that does not block: the system's threads make the bytes durable. */
-  sync(done: () => void): void {
-    this.file!.sync('all', error => {
-      this.error = error?.message ?? null
-      done()
-    })
-  }
-
-  /** The second step. The name is durable once the directory is synced. */
-  rename(): void {
     this.error ??= failureOf(() => {
       this.close()
       this.files.renameNow(this.place.temporary, this.place.name)
     })
     if (this.error !== null) this.abandon()
+    this.error ??= failureOf(() => this.files.syncDirectoryNow(directoryOf(this.place.name)))
   }
 
   abandon(): void {

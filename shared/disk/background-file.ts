@@ -1,7 +1,7 @@
 /** The steps of `AtomicFile` for a thread that must not wait for the disk. One call at a time. */
 import type { Done, FileError, Files, OpenFile } from '../ports/files.ts'
 import type { Replacement } from './atomic-file.ts'
-import { attempt, directoryOf } from './attempt.ts'
+import { directoryOf } from './attempt.ts'
 
 type Step = (done: Done) => void
 
@@ -66,6 +66,8 @@ export interface ReplaceOptions {
   readonly bits?: number
   /** Gets the new file when it has all its bytes. */
   written?(file: OpenFile): void
+  /** See `BackgroundFile.commit`. */
+  goesOn?(): boolean
 }
 
 /** `replaceFile` in the background. */
@@ -75,20 +77,17 @@ export function replaceFileLater(
   name: string,
   bytes: Uint8Array,
   done: Done,
-  { bits, written }: ReplaceOptions = {},
+  { bits, written, goesOn = () => true }: ReplaceOptions = {},
 ): void {
   const draft = new BackgroundFile(files, { temporary, name, permissions: { like: name, bits } })
   const end: Done = error => {
-    if (error === null) return done(null)
-    draft.close(() => {
-      attempt(() => files.removeNow(temporary))
-      done(error)
-    })
+    if (error === null && goesOn()) done(null)
+    else draft.close(() => files.remove(temporary, () => done(error)))
   }
   const commit: Done = error => {
     if (error !== null) return end(error)
     written?.(draft.file!)
-    draft.commit(end)
+    draft.commit(end, goesOn)
   }
   draft.open(error => (error === null ? draft.write(bytes, commit) : end(error)))
 }

@@ -12,6 +12,7 @@
  * directory, or one that is newer than what the server started from. Redis removes its files when the new one
  * is complete; here they stay, with their manifest under another name next to them.
  */
+import { latin1 } from '../../../shared/bytes/text.ts'
 import { utf8 } from '../../../shared/config/split-args.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Disk } from '../disk.ts'
@@ -129,7 +130,9 @@ export class AofFiles {
     if (typeof manifest === 'string' || manifest === EMPTY_MANIFEST) return () => {}
     const text = printManifest(manifest)
     return () => {
-      const refusal = this.appendDisk.writeNow(directory.file(directory.outdatedName), text)
+      const name = directory.file(directory.outdatedName)
+      if (this.appendDisk.textNow(name) === latin1(text)) return
+      const refusal = this.appendDisk.writeNow(name, text)
       if (refusal !== null) this.server.logger.warning(`Can't write ${directory.outdatedName}: ${refusal}`)
     }
   }
@@ -259,12 +262,12 @@ export class AofFiles {
   }
 
   /**
-   * If there is no manifest: writes down what the first one will contain, before there is a base. Returns
-   * null, or why that is impossible.
+   * If there is no manifest: writes down what the first one will contain, before there is a base. Calls
+   * `done` with null, or with why that is impossible; at once if there is a manifest.
    */
-  plan(incremental: AofPart | null): string | null {
+  plan(incremental: AofPart | null, done: (error: string | null) => void): void {
     const { directory, manifest } = this
-    if (manifest.base !== null || manifest.incremental.length > 0) return null
+    if (manifest.base !== null || manifest.incremental.length > 0) return done(null)
     const { base } = withBase(manifest, directory.stem, 'rdb', false)
     // What a failed attempt left behind does not belong to it.
     const { planned } = this
@@ -272,7 +275,11 @@ export class AofFiles {
     const parts = incremental === null ? [] : [incremental]
     const plan = { ...manifest, base, incremental: parts, history: failed }
     this.planned = plan
-    return this.appendDisk.writeNow(directory.file(directory.planName), printManifest(plan))
+    this.saving = true
+    this.appendDisk.write(directory.file(directory.planName), printManifest(plan), error => {
+      this.saving = false
+      done(error)
+    })
   }
 
   private removePlan(): void {

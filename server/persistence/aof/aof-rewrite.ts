@@ -117,8 +117,11 @@ export class AofRewrite {
   }
 
   private prepared(): void {
-    this.ready = true
-    this.parts.wake()
+    this.parts.files.plan(this.manifest.incremental.at(-1) ?? null, error => {
+      if (error !== null) this.fail(`Error trying to write the AOF manifest: ${error}`)
+      this.ready = true
+      this.parts.wake()
+    })
   }
 
   /** Called when the writer reaches the new file: the manifest must name it now. */
@@ -141,13 +144,6 @@ export class AofRewrite {
   slice(budgetUs = SLICE_US): boolean {
     if (!this.ready || this.over) return false
     if (this.base === null && !this.parts.mayWalk()) return false
-    if (this.base === null) {
-      const refusal = this.parts.files.plan(this.manifest.incremental.at(-1) ?? null)
-      if (refusal !== null) {
-        this.fail(`Error trying to write the AOF manifest: ${refusal}`)
-        return false
-      }
-    }
     this.base ??= this.begin()
     return this.base.slice(budgetUs)
   }

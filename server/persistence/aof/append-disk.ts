@@ -48,7 +48,8 @@ export type Opened = (file: AppendFile | null, error: string | null) => void
 export interface AppendDisk {
   /**
    * Claims all files in a directory whose names begin with `stem` for this process, until it claims others or
-   * ends; creates the directory if necessary. Returns null, or why not: another server has them.
+   * ends; creates the directory if necessary, durably with the first `write`. Returns null, or why not:
+   * another server has them.
    */
   claim(directory: string, stem: string): string | null
   /** Releases the claimed files. */
@@ -66,7 +67,9 @@ export interface AppendDisk {
   namesNow(directory: string): readonly string[] | Refused
   /** The content of a file as latin1; null when it does not exist. */
   textNow(name: string): string | null | Refused
-  /** Replaces a small file completely and durably; returns null, or why that failed. */
+  /** Replaces a small file completely and durably, and makes the name of its directory durable too. */
+  write(name: string, bytes: Uint8Array, done: (error: string | null) => void): void
+  /** `write` in a directory that is not new; returns null, or why that failed. */
   writeNow(name: string, bytes: Uint8Array): string | null
   /** Removes a file, if it exists. */
   remove(name: string, done: () => void): void

@@ -5,7 +5,8 @@
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { replaceFile } from '../../../shared/disk/atomic-file.ts'
 import { attempt, directoryOf, failureOf, orMissing } from '../../../shared/disk/attempt.ts'
-import { FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
+import { replaceFileLater } from '../../../shared/disk/background-file.ts'
+import { type Done, FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import { type AppendDisk, type AppendFile, type Opened, Refused } from '../aof/append-disk.ts'
 
@@ -41,8 +42,7 @@ export class AppendFiles implements AppendDisk {
     const { files } = this
     const path = files.resolve(`${directory}/.${stem}.lock`)
     const lock = attempt(() => {
-      const made = files.makeDirectoryNow(directory)
-      if (made !== null) files.syncDirectoryNow(directoryOf(made))
+      files.makeDirectoryNow(directory)
       return files.lockNow(path)
     })
     if (lock instanceof FileError) return lock.message
@@ -95,6 +95,18 @@ export class AppendFiles implements AppendDisk {
 
   textNow(name: string): string | null | Refused {
     return orRefused(() => orMissing(() => latin1(this.files.readNow(name)), null))
+  }
+
+  write(name: string, bytes: Uint8Array, done: (error: string | null) => void): void {
+    const { files } = this
+    const path = files.resolve(name)
+    const end: Done = error => {
+      this.turns.begin()
+      done(error?.message ?? null)
+    }
+    replaceFileLater(files, `${path}.${this.pid}`, path, bytes, error =>
+      error === null ? files.syncDirectory(directoryOf(directoryOf(path)), end) : end(error),
+    )
   }
 
   writeNow(name: string, bytes: Uint8Array): string | null {

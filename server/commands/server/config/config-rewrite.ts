@@ -1,5 +1,6 @@
 /** CONFIG REWRITE: writes the current configuration back to its file. */
 
+import { isSentinel } from '../../../../shared/client/peers.ts'
 import { command } from '../../../../shared/command/command.ts'
 import type { Log } from '../../../../shared/ports/log.ts'
 import type { NodeContext } from '../../../subsystems.ts'
@@ -17,6 +18,12 @@ export const configRewrite = command<NodeContext>({
     const { reply, server, node, engine } = ctx
     if (server.parts.world.process().configFile === '') {
       return reply.error('ERR The server is running without a config file')
+    }
+    // A sentinel asks for this in a failover. On a slow disk its PINGs would wait behind it, and in a
+    // transaction so would all clients.
+    if (isSentinel(ctx.client) && !server.shuttingDown) {
+      node.configFile.rewrite(failure => logged(server.logger, failure))
+      return reply.ok()
     }
     if (!ctx.mayWait() || server.shuttingDown) {
       const error = logged(server.logger, node.configFile.rewriteNow(false))

@@ -154,6 +154,10 @@ export class ModelDisk implements Disk, AppendDisk {
     return null
   }
 
+  write(name: string, bytes: Uint8Array, done: (error: string | null) => void): void {
+    this.ask(() => done(this.writeNow(name, bytes)))
+  }
+
   put(name: string, content: Buffer): void {
     const stored = new Stored()
     stored.content = content
