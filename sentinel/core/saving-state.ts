@@ -11,6 +11,8 @@ export interface Saving {
   settled: number
   /** Since when the oldest pending Persist has been waiting. */
   askedAt: number
+  /** How long the last write took that succeeded. */
+  tookMs: number
   /** The disk has not responded for too long: further Persists are given up at once. */
   hangs: boolean
   /** Number of consecutive failed writes. */
@@ -36,6 +38,7 @@ export function createSaving(now: number): Saving {
     asked: 0,
     settled: 0,
     askedAt: now,
+    tookMs: 0,
     hangs: false,
     failures: 0,
     retryAt: 0,

@@ -42,10 +42,16 @@ export function mayHaveVoted(step: Step, epoch: number): boolean {
   return abstains(step) || epoch <= step.state.saving.abstainedEpoch
 }
 
+/** How long a save takes here, and so probably at our peers; ms. */
+export function saveMs({ now, settled, state: { periods, saving } }: Step): number {
+  return Math.min(Math.max(saving.tookMs, settled ? 0 : now - saving.askedAt), periods.electionTimeout)
+}
+
 /** All up to that token is on disk. */
 export function saved(step: Step, token: number): void {
   const { saving } = step.state
   saving.known = true
+  saving.tookMs = step.now - saving.askedAt
   saving.failures = 0
   saving.retryAt = 0
   answered(step, token)

@@ -124,6 +124,7 @@ export function createInstance(
     guardsAgainst: '',
     quorum: null,
     failedPromotions: 0,
+    diskPeakMs: 0,
     reconf: 'none',
     reconfSentTime: 0,
     lastRepairTime: 0,

@@ -15,6 +15,11 @@ const UNLED_MIN_MS = 1000
 const CLAIM_MS = 3000
 /** After a handover, the hello of the sentinel that led it has this long to arrive, ms. */
 const HELLO_MS = 250
+/** An election of the members waits for at most this many syncs in a row. */
+const ELECTION_SYNCS = 4
+const ELECTION_MAX_MS = 60_000
+/** A member whose disk has taken this long is promoted only after those whose disks take half as long. */
+const SLOW_DISK_MS = 1000
 const UNLED_STATES = ['isolated', 'candidate', 'follower']
 
 /** The `quorum_` fields of an INFO, without that prefix; null if the server replicates asynchronously. */
@@ -114,7 +119,7 @@ export function hasLostTheLead(state: SentinelState, master: Master, now: number
   if (quorum.unledSince === 0) return quorum.state === 'outsider'
   const since =
     quorum.state === 'isolated' ? Math.max(quorum.unledSince, primary.slowUntil) : quorum.unledSince
-  return infoRefresh - since >= Math.max(UNLED_MIN_MS, master.downAfter)
+  return infoRefresh - since >= Math.max(UNLED_MIN_MS, master.downAfter) + electionMs(master)
 }
 
 /**
@@ -132,6 +137,19 @@ function hasLostItsSet(state: SentinelState, master: Master): boolean {
   return false
 }
 
+/** How much longer the members' election takes because all their disks are slow. One that hangs adds nothing. */
+export function electionMs(master: Master): number {
+  const waits = serversOf(master)
+    .filter(server => server !== master.primary && !server.sdown && isMember(master, server))
+    .map(({ diskPeakMs }) => diskPeakMs)
+  return waits.length === 0 ? 0 : Math.min(ELECTION_SYNCS * Math.min(...waits), ELECTION_MAX_MS)
+}
+
+/** 0 below `SLOW_DISK_MS`, and one more for each doubling. */
+function diskClass({ diskPeakMs }: Instance): number {
+  return Math.floor(Math.log2(Math.max(1, (2 * diskPeakMs) / SLOW_DISK_MS)))
+}
+
 /** Whether a server may have the role of primary and still not serve: it has a sync set, but no lease. */
 export function lacksLease({ quorum }: Instance): boolean {
   return quorum !== null && quorum.state !== 'leader' && quorum.state !== 'forming'
@@ -146,6 +164,7 @@ export function compareMembers(a: Instance, b: Instance): number {
   const [first, second] = [a.quorum!, b.quorum!]
   return (
     a.failedPromotions - b.failedPromotions ||
+    diskClass(a) - diskClass(b) ||
     Number(second.intact) - Number(first.intact) ||
     second.dataEpoch - first.dataEpoch
   )

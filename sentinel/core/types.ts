@@ -121,6 +121,8 @@ export interface Instance {
   quorum: QuorumReport | null
   /** How often our promotion of it has timed out in this outage. */
   failedPromotions: number
+  /** The longest that it has lately waited for its disk, ms; 0 if it does not say. */
+  diskPeakMs: number
   reconf: 'none' | 'sent' | 'inprog' | 'done'
   reconfSentTime: number
   /** When it was last told to follow a primary. */

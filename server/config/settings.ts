@@ -56,6 +56,7 @@ export class Settings {
   lazyfreeLazyUserDel = false
   activeExpireEffort = 0
   hz = 0
+  diskStallTimeoutMillis = 0
   // Replication
   replicaServeStaleData = false
   replicaReadOnly = false
@@ -166,6 +167,7 @@ export class Settings {
     this.lazyfreeLazyUserDel = store.bool('lazyfree-lazy-user-del')
     this.activeExpireEffort = store.number('active-expire-effort')
     this.hz = store.number('hz')
+    this.diskStallTimeoutMillis = store.number('disk-stall-timeout')
   }
 
   #replication(store: ConfigStore): void {

@@ -34,8 +34,8 @@ interface Parts {
 }
 
 export class Health {
+  readonly progress: Progress
   private readonly parts: Parts
-  private readonly progress: Progress
 
   constructor(parts: Parts) {
     this.parts = parts

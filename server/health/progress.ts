@@ -7,6 +7,8 @@ import type { Aof } from '../persistence/aof/aof.ts'
 
 /** A longer time between two ticks was a stall of this process, in which nothing could be heard. */
 const TICK_MAX_MS = 1000
+/** The longest wait for the disk is remembered for between one and two such periods. */
+const PEAK_PERIOD_MS = 10_000
 const MARK_EVERY_MS = 100
 const MARKS_MAX = 600
 
@@ -17,6 +19,11 @@ interface Mark {
 }
 
 export class Progress {
+  /** Grows with the time that the disk is waited for, up to `disk-stall-timeout`; else falls half as fast. */
+  diskDebtMs = 0
+  private peakMs = 0
+  private earlierPeakMs = 0
+  private peakEndsAt = 0
   /** For how long a write and a sync of the append only file have been under way, ms. */
   private writingMs = 0
   private syncingMs = 0
@@ -39,6 +46,11 @@ export class Progress {
     return Math.max(this.writingMs, this.syncingMs)
   }
 
+  /** The greatest `diskWaitMs` lately. */
+  get diskPeakMs(): number {
+    return Math.max(this.peakMs, this.earlierPeakMs)
+  }
+
   /** The age of the oldest write that waits for a majority, ms. */
   get unconfirmedMs(): number {
     const { offset } = this.server.confirmation.commit
@@ -50,7 +62,8 @@ export class Progress {
     const elapsedMs = Math.min(steadyNow - (this.tickedAt ?? steadyNow), TICK_MAX_MS)
     this.tickedAt = steadyNow
     this.now += elapsedMs
-    this.watchDisk(elapsedMs)
+    // In a tick that is late, the disk may have answered long before we could hear it.
+    this.watchDisk(Math.min(elapsedMs, 1000 / Math.max(1, this.server.settings.hz)))
     if (leads) this.watchMajority()
     else this.marks.length = 0
   }
@@ -65,6 +78,14 @@ export class Progress {
     this.syncingMs = syncs ? this.syncingMs + elapsedMs : 0
     this.written = isWatched && file.waiting > 0 ? file.written : -1
     this.durable = isWatched && file.syncsNow ? file.durable : -1
+    const debtMs = this.diskDebtMs + (writes || syncs ? elapsedMs : -elapsedMs / 2)
+    this.diskDebtMs = Math.max(0, Math.min(debtMs, this.server.settings.diskStallTimeoutMillis))
+    if (this.now >= this.peakEndsAt) {
+      this.peakEndsAt = this.now + PEAK_PERIOD_MS
+      this.earlierPeakMs = this.peakMs
+      this.peakMs = 0
+    }
+    this.peakMs = Math.max(this.peakMs, this.diskWaitMs)
   }
 
   private watchMajority(): void {

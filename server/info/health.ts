@@ -1,6 +1,6 @@
 /** INFO health, and the metrics that follow from the server's conditions. */
 import { SERVER_CODES } from '../../shared/health/conditions.ts'
-import { gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
+import { field, gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
 import { healthFields } from '../../shared/info/health.ts'
 import type { Subject } from './subject.ts'
 
@@ -12,6 +12,15 @@ function refusesWrites({ checkup, context }: Subject): boolean {
 
 export const HEALTH: readonly InfoField<Subject>[] = [
   ...healthFields<Subject>(SERVER_CODES),
+  field(
+    'health_disk_wait_ms',
+    s => Math.ceil(s.context.node.health.progress.diskPeakMs),
+    gauge(
+      'holdfast_disk_wait_seconds',
+      'The longest that the append only file has waited for the disk in the last 10 to 20 seconds.',
+      (ms: number) => ms / 1000,
+    ),
+  ),
   metricOnly(
     refusesWrites,
     gauge('holdfast_writes_refused', '1 while a client that writes is answered with an error.'),

@@ -16,7 +16,7 @@
 
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Client } from '../../shared/client/client.ts'
-import { MEMBER_NAME } from '../../shared/client/peers.ts'
+import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
 import type { SendBatch } from '../../shared/net/send-batch.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Keeper, ReplyBarrier } from '../../shared/ports/transport.ts'
@@ -231,7 +231,7 @@ export class Confirmation {
    * Nobody knows when the disk will accept these writes: their clients lose the connection, and learn the
    * reason when they ask again.
    */
-  private giveUp(): void {
+  giveUp(): void {
     const lost = new Set<Keeper>()
     for (const { keeper, logged } of this.held.splice(0)) {
       if (logged <= this.confirmed) keeper.release()
@@ -257,13 +257,17 @@ class ClientBarrier implements ReplyBarrier, CommitWaiter {
 
   holds(): boolean {
     const { client, confirmation } = this
-    if (!confirmation.commit.isEnforced) return confirmation.holds(client.logged)
+    if (!confirmation.commit.isEnforced) return confirmation.holds(client.logged) && !this.isExempt
     const due = confirmation.commit.due(client)
-    // The answer to a heartbeat shows no data, and must not wait for the disk.
-    if (due === NOTHING && client.name === MEMBER_NAME && client.logged === 0) return false
-    if (due === NOTHING && !confirmation.holds(client.logged)) return false
+    if (due === NOTHING && (!confirmation.holds(client.logged) || this.isExempt)) return false
     this.due = due
     return true
+  }
+
+  /** Members and sentinels are shown no data, and would take a slow disk for a server that is down. */
+  private get isExempt(): boolean {
+    const { client } = this
+    return client.name !== '' && client.logged === 0 && (client.name === MEMBER_NAME || isSentinel(client))
   }
 
   keep(keeper: Keeper): void {

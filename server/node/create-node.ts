@@ -17,6 +17,7 @@ import { Migrations } from '../migration/migrations.ts'
 import type { Local } from '../peers/local.ts'
 import { watchDirectives } from '../quorum/directives.ts'
 import { Quorum } from '../quorum/quorum.ts'
+import { watchSentinels } from '../replication/known-sentinels.ts'
 import { Replication } from '../replication/replication.ts'
 import { alarm } from '../scheduler/alarm.ts'
 import { Background } from '../scheduler/background.ts'
@@ -33,13 +34,14 @@ import type { NodeConfig } from './config.ts'
 import { ConfigFile } from './config-file.ts'
 import { createPersistence, type Disks } from './create-persistence.ts'
 import { createSharing } from './create-sharing.ts'
+import { DiskRelief } from './disk-relief.ts'
 import { reportLink } from './link-status.ts'
 import { Links } from './links.ts'
 import { applyConfig } from './live-config.ts'
 import type { NodePorts } from './ports.ts'
 import { Sessions } from './sessions.ts'
 import { awaitRewrites } from './shutdown/await-rewrites.ts'
-import { finalFailover } from './shutdown/final-failover.ts'
+import { finalFailover, handOverBySentinels } from './shutdown/final-failover.ts'
 import { finalSave } from './shutdown/final-save.ts'
 import { awaitFirstBase, flushAof } from './shutdown/flush-aof.ts'
 import { Shutdown } from './shutdown/shutdown.ts'
@@ -111,7 +113,8 @@ export function createNode(
   const { persistence, disks } = createPersistence({ engine, gates, turns, background, replication }, ports)
   const { aof } = persistence
   const after = (ms: number, work: () => void): void => void turns.after(ms, work)
-  const quorum = new Quorum(replication, { files, bootId: ports.process.bootId, after })
+  const outsideScript = (work: () => void): void => turns.outsideScript(work)
+  const quorum = new Quorum(replication, { files, bootId: ports.process.bootId, after, outsideScript })
   watchDirectives(quorum)
   const local: Local = {
     server,
@@ -151,11 +154,17 @@ export function createNode(
     ? new backupCode!.Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
     : null
   const health = new Health({ server, gates, replication, persistence, quorum, cluster })
-  cron.listeners.push(() => health.tick())
+  const sentinels = clusterMode === null ? watchSentinels(server.pubsub, () => turns.nowMs()) : () => []
+  const handOver = clusterMode?.handOver ?? handOverBySentinels(replication, turns, network, sentinels)
+  const relief = new DiskRelief(quorum, health.progress, turns, log, handOver)
+  cron.listeners.push(
+    () => health.tick(),
+    () => relief.tick(),
+  )
   const listeners = network.listeners(sessions, replication, clusterMode)
   const configFile = new ConfigFile(server, turns, ports)
   const shutdown = new Shutdown(server, listeners, turns, ports, [
-    clusterMode?.shutdownStep ?? finalFailover(replication, turns, listeners, network),
+    clusterMode?.shutdownStep ?? finalFailover(replication, turns, listeners, network, sentinels),
     ...(backups === null ? [] : [backups.shutdownStep]),
     waitForReplicas(replication, turns),
     awaitRewrites(configFile, turns),

@@ -107,6 +107,12 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     if (this.leased) this.leaselessMs = 0
   }
 
+  /** This server has just become the leader: requests wait for its first lease, however long it had none. */
+  elected(): void {
+    this.leaselessMs = 0
+    this.commit.stalledMs = 0
+  }
+
   /** `elapsedMs` since the last call; the time of a stall does not count, since nothing could be heard. */
   tick(elapsedMs: number): void {
     const { logger } = this.server

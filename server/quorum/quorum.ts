@@ -16,7 +16,7 @@ import type { Replication } from '../replication/replication.ts'
 import { QuorumAdmission } from './admission.ts'
 import type { Action, Ask, Event, QuorumState } from './core/events.ts'
 import type { Leader } from './core/leader.ts'
-import { firstState } from './core/member-state.ts'
+import { firstState, type MemberState } from './core/member-state.ts'
 import { Core, step } from './core/step.ts'
 import { DisplacedData } from './displaced-data.ts'
 import { factsOf } from './facts.ts'
@@ -37,6 +37,8 @@ interface QuorumWorld {
   readonly bootId: string
   /** Runs `work` in a turn in `ms`. */
   after(ms: number, work: () => void): void
+  /** Runs `work` in a turn: now, or after the script that is suspended. */
+  outsideScript(work: () => void): void
 }
 
 const UNCONFIRMED = 'the members have not confirmed the last writes'
@@ -59,6 +61,8 @@ export class Quorum {
   set: SyncSet | null = null
   /** Of the last QUORUM ACCEPT-LOSS, Unix ms; 0: none since the start. */
   lossAcceptedAt = 0
+  /** Whether a call to the disk takes unusually long. */
+  isDiskWaiting = false
   private readonly protocol: Core
   private readonly world: QuorumWorld
   private readonly stream: QuorumStream
@@ -67,7 +71,9 @@ export class Quorum {
   /** Events that actions have caused. */
   private readonly events: Event[] = []
   private isStepping = false
-  private lastAnswer: Receipt | null = null
+  /** By connection: what takes the answer to its request. */
+  private readonly askers = new Map<number, (answer: Receipt) => void>()
+  private isClosed = false
   /** The last replication ID that had an epoch. */
   private usedReplid = ''
   private started = false
@@ -193,19 +199,28 @@ export class Quorum {
     if (this.state !== 'off') this.act()
   }
 
-  /** Answers another member. Saves end at once, so the answer is there when the event is handled. */
-  answer(sent: Request, client: Client): Receipt {
+  /** The process ends, and its other files are complete. Nothing may be logged any more, so this blocks. */
+  close(): void {
+    this.isClosed = true
+    this.handle({ type: 'closed' })
+    if (this.set !== null) this.file.writeNow(this.protocol.ctx.state)
+  }
+
+  /** Answers another member: at once, or after a save. A connection has one request at a time. */
+  answer(sent: Request, client: Client, answered: (answer: Receipt) => void): void {
+    const { isDiskWaiting } = this
     const seen = hostOf(client)
     const request = { ...sent, from: { ...sent.from, host: sent.from.host || seen } }
     assert(!this.isStepping, 'no action runs a command')
     client.name = MEMBER_NAME
-    this.handle({ type: 'request', asked: { request, connection: client.id, seen } })
-    return this.lastAnswer!
+    this.askers.set(client.id, answered)
+    this.handle({ type: 'request', asked: { request, connection: client.id, seen }, isDiskWaiting })
   }
 
   disconnected(client: Client): void {
     const hungUp = !client.has(clientState.closed | clientState.closeAfterReply)
-    if (this.set !== null) this.handle({ type: 'disconnected', connection: client.id, hungUp })
+    const hasAsked = this.askers.delete(client.id)
+    if (hasAsked || this.set !== null) this.handle({ type: 'disconnected', connection: client.id, hungUp })
   }
 
   /** After CONFIG SET quorum-writes. */
@@ -299,10 +314,10 @@ export class Quorum {
       case 'ask':
         return this.ask(action)
       case 'answer':
-        this.lastAnswer = action.answer
-        return
+        this.askers.get(action.connection)?.(action.answer)
+        return void this.askers.delete(action.connection)
       case 'save':
-        return this.handle({ type: 'saved', failure: this.file.write(action.state) })
+        return this.save(action.state)
       case 'next':
         return this.handle(action.event)
       case 'after':
@@ -347,6 +362,16 @@ export class Quorum {
     }
   }
 
+  private save(state: MemberState): void {
+    if (this.isClosed) return
+    this.file.write(state, failure =>
+      this.world.outsideScript(() => {
+        this.handle({ type: 'saved', failure })
+        this.work()
+      }),
+    )
+  }
+
   private handleLater(ms: number, event: Event): void {
     this.after(ms, () => this.handle(event))
   }
@@ -371,7 +396,7 @@ export class Quorum {
     // replication ID that names this epoch. So the history begins here.
     if (!replication.backlogActive()) server.replicationLog.beginHistory()
     server.replicationLog.mode({ backlog: true })
-    server.confirmation.commit.stalledMs = 0
+    this.admission.elected()
     this.usedReplid = replication.history.id
     this.handle({ type: 'promoted', shard })
   }

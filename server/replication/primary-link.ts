@@ -34,6 +34,8 @@ interface LinkSurroundings {
 }
 
 export class PrimaryLink {
+  /** The longest that this server has lately waited for its disk, ms. */
+  diskPeakMs = 0
   phase: LinkPhase
   host: string
   port: number
@@ -377,7 +379,11 @@ export class PrimaryLink {
     const { confirmation, replicationLog } = this.wiring.server
     const safe = confirmation.synced < 0 ? [] : ['FACK', String(confirmation.synced)]
     const quorum = this.wiring.consensus.confirmation()
-    this.send(encodeRequest(['REPLCONF', 'ACK', String(replicationLog.end), ...safe, ...quorum]))
+    const words = ['REPLCONF', 'ACK', String(replicationLog.end), ...safe, ...quorum]
+    // Earlier releases look for RECEIVED right after the offsets, and for QUORUM at the end.
+    if (this.diskPeakMs > 0)
+      words.splice(quorum.length > 2 ? -6 : words.length, 0, 'DISK', String(Math.ceil(this.diskPeakMs)))
+    this.send(encodeRequest(words))
   }
 
   // Time ----------------------------------------------------------------------------------------------------

@@ -3,6 +3,8 @@
  * same, because tools and people search for them; `fields` repeat the facts for the json format.
  */
 export interface Log {
+  /** Set while a disk stalls: no call may wait for a file then. */
+  avoidsDisk?: boolean
   debug(text: string, fields?: Record<string, unknown>): void
   verbose(text: string, fields?: Record<string, unknown>): void
   notice(text: string, fields?: Record<string, unknown>): void

@@ -167,7 +167,7 @@ keepFinds([
         { atMs: 45, kind: 'kill', ms: 3000, dice: 3541 },
         { atMs: 87, kind: 'empty disk', ms: 800, dice: 5246 },
         { atMs: 905, kind: 'kill', ms: 800, dice: 5056 },
-        { atMs: 2090, kind: 'power loss', ms: 50, dice: 2124 },
+        { atMs: 2190, kind: 'power loss', ms: 50, dice: 2124 },
       ],
     },
   ],

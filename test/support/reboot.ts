@@ -4,5 +4,5 @@ import { join } from 'node:path'
 
 export function fakeReboot(directory: string): void {
   const path = join(directory, 'quorum.state')
-  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), bootId: 'earlier' }))
+  writeFileSync(path, readFileSync(path, 'utf8').replaceAll(/"bootId":"[^"]*"/g, '"bootId":"earlier"'))
 }

@@ -10,14 +10,15 @@
  * limited time, which is longer while that leader's hellos arrive; and an elected leader at work replies with
  * its own name instead of a new vote.
  *
- * Some disks need seconds to save a vote. So after two lost elections, each candidacy may last twice as long
- * as the previous one, and so may the pause after it.
+ * Some disks need seconds to save a vote. So the waits grow by what our own saves take; and after two lost
+ * elections, each candidacy may last twice as long as the previous one, and so may the pause after it.
  */
 import type { Step } from '../context.ts'
 import { ask, question } from '../monitoring/detection.ts'
 import { randomBelow } from '../random.ts'
-import { abstains, mayHaveVoted } from '../saving.ts'
+import { abstains, mayHaveVoted, saveMs } from '../saving.ts'
 import { votesNeeded } from '../state.ts'
+import { electionMs } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
 
 /** The time that a sentinel has to stand, before the next in the order does. */
@@ -73,7 +74,7 @@ function makeRoomFor(step: Step, master: Master): void {
 function postpone(step: Step, master: Master): void {
   const latest = master.foreignVoteSince + Math.min(master.failoverTimeout, FOREIGN_MAX_MS)
   const until = Math.min(step.now + Math.min(master.failoverTimeout, LEADER_GRACE_MS), latest)
-  master.failoverNotBefore = Math.max(master.failoverNotBefore, until)
+  master.failoverNotBefore = Math.max(master.failoverNotBefore, until + saveMs(step) + electionMs(master))
 }
 
 /** The leader we voted for is alive and may still be at work. */
@@ -119,7 +120,7 @@ export function announceIntent(step: Step, master: Master): void {
 export function noteIntent(step: Step, master: Master, epoch: number): void {
   if (epoch !== step.state.currentEpoch + 1 || epoch === master.intendedEpoch) return
   master.intendedEpoch = epoch
-  master.failoverNotBefore = Math.max(master.failoverNotBefore, step.now + SAVING_MS)
+  master.failoverNotBefore = Math.max(master.failoverNotBefore, step.now + SAVING_MS + saveMs(step))
 }
 
 /** Whether our own vote is still for ourselves: we may have voted for another candidate in a later epoch. */
@@ -145,7 +146,8 @@ export function electionResult(step: Step, master: Master): ElectionResult {
     state.periods.electionTimeout,
     master.failoverTimeout,
   )
-  const late = now - master.failoverStartTime > patience
+  // Our vote is saved first and then the peers', which may have to finish another save before.
+  const late = now - master.failoverStartTime > patience + 3 * saveMs(step)
   const epoch = master.failoverEpoch
   if (!isCandidate(step, master)) return 'lost'
   if (!step.settled) return late ? 'lost' : 'open'

@@ -17,7 +17,7 @@ import { looksDown } from '../monitoring/detection.ts'
 import { openLinks } from '../monitoring/links.ts'
 import { queueReconfScript } from '../scripts.ts'
 import { hasCurrentInfo, sameAddress, serversOf } from '../state.ts'
-import { isMember, leads, rivalLeader } from '../sync-set.ts'
+import { electionMs, isMember, leads, rivalLeader } from '../sync-set.ts'
 import type { FailoverState, Instance, Master } from '../types.ts'
 import { announceIntent, askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
 import { askToHandOver, endPause, refusalOf, rewriteConfig, settleHandover } from './planned-failover.ts'
@@ -170,7 +170,7 @@ function reinstate(step: Step, master: Master): void {
 }
 
 export function promotionPatience(master: Master): number {
-  return Math.min(PROMOTION_MAX_MS, master.failoverTimeout)
+  return Math.min(PROMOTION_MAX_MS, master.failoverTimeout) + electionMs(master)
 }
 
 function promote(step: Step, master: Master): void {

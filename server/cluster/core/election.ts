@@ -48,9 +48,14 @@ export function standForElection(state: ClusterState): void {
   state.election ??= { dueAt: now + DELAY_MS + state.random.below(DELAY_MS), attempt: 0, round: null }
   const { election } = state
   const { round } = election
+  // The voters save their votes while we save the epoch, and may have to finish another save first.
+  if (round !== null && state.saving.settled < round.change && !facts.syncSet.governs)
+    round.savingMs = now - round.askedAt
   if (round === null) {
     if (mayAsk(state, election, cause)) ask(state, election, cause)
-  } else if (now - round.askedAt > patience(state, election)) {
+  } else if (now - round.askedAt > patience(state, election) + 2 * round.savingMs) {
+    // The sync set needs no votes from the bus, which slow disks may hold up.
+    if (facts.syncSet.governs && cause === 'failed' && !facts.isLinked()) return nominate(state)
     state.log.notice(`Failover attempt expired, with ${round.votes.size} of ${state.quorum()} needed votes.`)
     const pause = state.isAllOurs()
       ? state.random.below(QUICK_RETRY_MS) + turnOfShard(state) * patience(state, election)
@@ -137,14 +142,15 @@ function mayAsk(state: ClusterState, { dueAt, attempt }: Election, cause: Cause)
 
 function ask(state: ClusterState, election: Election, cause: Cause): void {
   const primary = state.myself.primary!
+  // Our request must not overtake the FAIL of another node. With the new epoch, this packet would begin a save
+  // behind which the vote had to wait.
+  if (cause === 'failed' && state.now - primary.failedAt < DELAY_MS) announceFailure(state, primary)
   const epoch = ++state.currentEpoch
   changed(state)
-  election.round = { epoch, askedAt: state.now, votes: new Set() }
+  election.round = { epoch, askedAt: state.now, change: state.saving.latest, savingMs: 0, votes: new Set() }
   if (cause === 'lost-data')
     state.log.warning(`My master ${primary.title} has restarted without data that I have.`)
   state.log.notice(`Starting a failover election for epoch ${epoch}.`)
-  // Our request must not overtake the FAIL of another node.
-  if (cause === 'failed' && state.now - primary.failedAt < DELAY_MS) announceFailure(state, primary)
   const packet = {
     type: 'auth-req',
     header: header(state, cause === 'failed' ? 0 : MessageFlag.forceAck),

@@ -197,7 +197,14 @@ export interface Election {
   readonly dueAt: number
   readonly attempt: number
   /** Null until we have asked. */
-  round: { readonly epoch: bigint; readonly askedAt: number; readonly votes: Set<Member> } | null
+  round: {
+    readonly epoch: bigint
+    readonly askedAt: number
+    /** The change of nodes.conf that has the epoch, and for how long it has been unsaved. */
+    readonly change: number
+    savingMs: number
+    readonly votes: Set<Member>
+  } | null
 }
 
 /** A manual failover, on the primary or on the replica. */

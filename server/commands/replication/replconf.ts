@@ -6,6 +6,7 @@ import { clientState } from '../../../shared/client/client.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import type { Wait } from '../../engine/waiting/wait.ts'
 import type { Level } from '../../quorum/core/member-state.ts'
 import { messageMax, readRequest } from '../../quorum/messages.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
@@ -59,7 +60,8 @@ export const replconf = command<NodeContext>({
 })
 
 /** `QUORUM request`: see server/quorum/messages.ts. */
-function answerMember({ client, node, reply, server }: NodeContext, args: Args): void {
+function answerMember(ctx: NodeContext, args: Args): void {
+  const { client, engine, node, reply, server } = ctx
   if (!maySpeakAsMember(server, client)) {
     // ERR tells a replica that its primary takes writes without a quorum, so that it goes on serving reads.
     const code = node.quorum.enforced || node.replication.isReplica() ? 'NOPERM' : 'ERR'
@@ -67,11 +69,18 @@ function answerMember({ client, node, reply, server }: NodeContext, args: Args):
   }
   if (server.busy !== null) return reply.error(server.busy)
   const request = args.len[2]! > messageMax(server) ? null : readRequest(args.text(2))
-  if (request === null) return reply.error('ERR REPLCONF QUORUM: not a request of a member')
-  reply.status(JSON.stringify(node.quorum.answer(request, client)))
+  if (request === null || !ctx.mayWait()) return reply.error('ERR REPLCONF QUORUM: not a request of a member')
+  let isAnswered = false
+  let wait: Wait | null = null
+  node.quorum.answer(request, client, answer => {
+    isAnswered = true
+    if (wait === null) reply.status(JSON.stringify(answer))
+    else engine.waiting.report(wait, null, JSON.stringify(answer))
+  })
+  if (!isAnswered) wait = ctx.waitForOutcome()
 }
 
-/** `ACK offset [FACK offset] [RECEIVED offset] [QUORUM id epoch offset level waiting]`: has no reply. */
+/** `ACK offset [FACK offset] [RECEIVED offset] [DISK ms] [QUORUM id epoch offset level waiting]`; no reply. */
 function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: number): void {
   if (!ctx.client.has(clientState.replica)) return
   const offset = args.integer(i + 1)
@@ -80,6 +89,8 @@ function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: 
   peer.hasFile = i + 3 < args.argc && args.is(i + 2, 'FACK')
   const next = i + (peer.hasFile ? 4 : 2)
   const received = next + 1 < args.argc && args.is(next, 'RECEIVED') ? args.integer(next + 1) : -1
+  const disk = next + (received >= 0 ? 2 : 0)
+  peer.diskPeakMs = (disk + 1 < args.argc && args.is(disk, 'DISK') && args.integer(disk + 1)) || 0
   const synced = (peer.hasFile && args.integer(i + 3)) || 0
   replication.primary.acknowledge(peer, offset, synced, received >= 0 ? received : -1)
   const { quorum } = ctx.node

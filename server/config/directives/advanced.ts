@@ -192,6 +192,13 @@ export const holdfast = [
     about: 'milliseconds for which requests wait for a quorum before they are refused',
   }),
   directive({
+    name: 'disk-stall-timeout',
+    kind: integer(0, 3_600_000),
+    default: '1500',
+    about:
+      'milliseconds for which a primary waits for its disk before it hands over to a faster one; 0: never',
+  }),
+  directive({
     name: 'quorum-state-file',
     kind: baseName('quorum-state-file', 'filename'),
     default: 'quorum.state',

@@ -15,6 +15,7 @@ import type { Server } from '../../engine/server.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import type { Turns } from '../../scheduler/turns.ts'
+import type { HandOver } from '../disk-relief.ts'
 import type { BusPort, NodePorts } from '../ports.ts'
 import { busPasswords, hasTlsOrSecret } from './bus-passwords.ts'
 import { ClusterConfigFile } from './config-file.ts'
@@ -22,7 +23,7 @@ import { hideMovingSlots } from './hidden-slots.ts'
 import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf } from './options.ts'
 import { Role } from './role.ts'
 import { ShardQuorum } from './shard-quorum.ts'
-import { leaveCluster } from './shutdown.ts'
+import { handOverInCluster, leaveCluster } from './shutdown.ts'
 import { createSlotMigrations, type SlotMigrationParts } from './slot-migrations.ts'
 
 export class ClusterMode implements BusPort {
@@ -30,6 +31,7 @@ export class ClusterMode implements BusPort {
   readonly migrations: SlotMigrations
   readonly port: number
   readonly shutdownStep: ShutdownStep
+  readonly handOver: HandOver
   private readonly server: Server
   private readonly turns: Turns
   private readonly ports: NodePorts
@@ -57,6 +59,7 @@ export class ClusterMode implements BusPort {
     this.migrations = createSlotMigrations(parts, cluster, this.shard)
     this.role.migrations = this.migrations
     hideMovingSlots(server, cluster.topology, replication)
+    this.handOver = handOverInCluster(cluster, replication, turns)
     const leave = leaveCluster(cluster, replication, turns)
     this.shutdownStep = (options, abandoned) => {
       turns.outsideScript(() => this.migrations.cancel('The server is shutting down'))

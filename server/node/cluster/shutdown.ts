@@ -5,15 +5,48 @@
 
 import type { Cluster } from '../../cluster/cluster.ts'
 import { successors } from '../../cluster/core/manual-failover.ts'
+import type { Member } from '../../cluster/core/state.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
 import type { Turns } from '../../scheduler/turns.ts'
+import type { HandOver } from '../disk-relief.ts'
 
 /** How long a replica has to begin, before the next one is asked. */
 const ASK_NEXT_MS = 500
 /** After the handover, clients are redirected for this long; otherwise they would only see a closed port. */
 const REDIRECT_MS = 200
+
+function* askInTurn(
+  cluster: Cluster,
+  turns: Turns,
+  fit: () => Member[],
+  isOver: () => boolean,
+  timeoutMs: number,
+): Task {
+  const deadline = turns.nowMs() + timeoutMs
+  for (let asked = 0; !isOver() && turns.nowMs() < deadline; ) {
+    const replicas = fit()
+    if (replicas.length === 0) break
+    if (cluster.state.manual === null) cluster.request('handOver', replicas[asked++ % replicas.length]!)
+    yield* turns.until(isOver, Math.min(deadline, turns.nowMs() + ASK_NEXT_MS))
+  }
+}
+
+/** The same without a shutdown. If the bus knows the replicas by other addresses, any of them may take over. */
+export function handOverInCluster(cluster: Cluster, replication: Replication, turns: Turns): HandOver {
+  return (replicas, timeoutMs) => {
+    const isMeant = (node: Member): boolean =>
+      replicas.some(({ ip, port }) => ip === node.ip && (port === node.tcpPort || port === node.tlsPort))
+    const fit = (): Member[] => {
+      const all = successors(cluster.state)
+      return all.some(isMeant) ? all.filter(isMeant) : all
+    }
+    return fit().length === 0
+      ? null
+      : askInTurn(cluster, turns, fit, () => replication.isReplica(), timeoutMs)
+  }
+}
 
 export function leaveCluster(cluster: Cluster, replication: Replication, turns: Turns): ShutdownStep {
   const { state } = cluster
@@ -21,15 +54,9 @@ export function leaveCluster(cluster: Cluster, replication: Replication, turns: 
 
   function* handOverSlots(abandoned: () => boolean): Task {
     const startedAt = turns.nowMs()
-    const deadline = startedAt + store.number('shutdown-timeout') * 1000
-    const isOver = (): boolean => abandoned() || replication.isReplica()
     logger.notice('Handing over to a replica before shutting down.')
-    for (let asked = 0; !isOver() && turns.nowMs() < deadline; ) {
-      const replicas = successors(state)
-      if (replicas.length === 0) break
-      if (state.manual === null) cluster.request('handOver', replicas[asked++ % replicas.length]!)
-      yield* turns.until(isOver, Math.min(deadline, turns.nowMs() + ASK_NEXT_MS))
-    }
+    const isOver = (): boolean => abandoned() || replication.isReplica()
+    yield* askInTurn(cluster, turns, () => successors(state), isOver, store.number('shutdown-timeout') * 1000)
     if (!replication.isReplica()) return logger.warning('Nobody took over before the timeout.')
     const { host, port } = replication.link
     logger.notice(`Handed over to ${host}:${port} in ${Math.round(turns.nowMs() - startedAt)} ms.`)

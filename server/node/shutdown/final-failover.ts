@@ -16,12 +16,13 @@
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Network } from '../../../shared/ports/network.ts'
-import { type KnownSentinel, watchSentinels } from '../../replication/known-sentinels.ts'
+import type { KnownSentinel } from '../../replication/known-sentinels.ts'
 import type { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
 import type { Turns } from '../../scheduler/turns.ts'
+import type { HandOver } from '../disk-relief.ts'
 import type { Listeners } from '../ports.ts'
 import { type Answer, SentinelError, SentinelLink } from './sentinel-link.ts'
 import { PAUSE_MARGIN_MS } from './wait-for-replicas.ts'
@@ -37,10 +38,10 @@ export function finalFailover(
   turns: Turns,
   listeners: Listeners,
   network: Network,
+  sentinels: () => KnownSentinel[],
 ): ShutdownStep {
   const { server } = replication
   const { dismissals } = replication.wiring.engine.waiting
-  const sentinels = watchSentinels(server.pubsub, () => turns.nowMs())
   return function* ({ failover }, abandoned) {
     // It may have been the primary a moment ago.
     if (failover && replication.isReplica()) {
@@ -50,7 +51,11 @@ export function finalFailover(
     if (!failover || replication.isReplica() || onlineReplicas(replication).length === 0) return true
     const startedAt = turns.nowMs()
     server.logger.notice('Handing over to a replica before shutting down.')
-    const attempt = new Attempt(replication, turns, network, abandoned)
+    const attempt = new Attempt(replication, turns, network, {
+      abandoned,
+      timeoutMs: server.store.number('shutdown-timeout') * 1000,
+      successor: server.store.text('shutdown-successor'),
+    })
     const known = sentinels()
     yield* known.length === 0 ? attempt.alone() : attempt.withAny(known)
     yield* turns.scriptEnded()
@@ -74,6 +79,29 @@ export function finalFailover(
   }
 }
 
+/** The same without a shutdown. Among replicas that are all fit, the sentinels choose. */
+export function handOverBySentinels(
+  replication: Replication,
+  turns: Turns,
+  network: Network,
+  sentinels: () => KnownSentinel[],
+): HandOver {
+  const { server } = replication
+  const abandoned = (): boolean => server.shuttingDown
+  function* run(successor: string, timeoutMs: number): Task {
+    yield* new Attempt(replication, turns, network, { abandoned, timeoutMs, successor }).withAny(sentinels())
+    yield* turns.scriptEnded()
+    if (abandoned()) return
+    if (!replication.isReplica() && !replication.failover.running) replication.draining.end()
+    server.pauses.end('shutdown')
+  }
+  return (replicas, timeoutMs) => {
+    const { ip, port } = replicas[0]!
+    const successor = replicas.length < onlineReplicas(replication).length ? `${ip}:${port}` : ''
+    return sentinels().length === 0 ? null : run(successor, timeoutMs)
+  }
+}
+
 function onlineReplicas({ primary }: Replication): ReplicaPeer[] {
   return [...primary.peers].filter(peer => peer.state === 'online' && !peer.isReader)
 }
@@ -93,6 +121,12 @@ function sentinelLogins(store: ConfigStore): [user: string, password: string][] 
   ]
 }
 
+interface Terms {
+  readonly abandoned: () => boolean
+  readonly timeoutMs: number
+  readonly successor: string
+}
+
 /** Different ways to make a replica take over. Each ends when one has, or when it is too late. */
 class Attempt {
   private readonly replication: Replication
@@ -104,14 +138,13 @@ class Attempt {
   /** `host:port`; '' for none, and after a failover to it was begun. */
   private successor: string
 
-  constructor(replication: Replication, turns: Turns, network: Network, abandoned: () => boolean) {
-    const { store } = replication.server
+  constructor(replication: Replication, turns: Turns, network: Network, terms: Terms) {
     this.replication = replication
     this.turns = turns
     this.network = network
-    this.abandoned = abandoned
-    this.deadline = turns.nowMs() + store.number('shutdown-timeout') * 1000
-    this.successor = store.text('shutdown-successor')
+    this.abandoned = terms.abandoned
+    this.deadline = turns.nowMs() + terms.timeoutMs
+    this.successor = terms.successor
   }
 
   private get isOver(): boolean {

@@ -45,7 +45,7 @@ export function flushAof(
     }
     if (error === null) {
       aof.close(replication.place())
-      quorum.handle({ type: 'closed' })
+      quorum.close()
       return true
     }
     log.warning(`Fail to fsync the AOF file: ${error}.`)

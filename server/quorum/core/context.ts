@@ -37,6 +37,9 @@ export class Context<Facts = unknown> {
   /** Why the last save has failed, or null. */
   failure: string | null = null
   private saving: MemberState | null = null
+  /** When that save began, and how long all earlier ones took. */
+  private savingSince = 0
+  private savedForMs = 0
   /** These wait for the save that is under way, and for the one after it. */
   private awaiting: Sequel[] = []
   private awaitingNext: Sequel[] = []
@@ -71,6 +74,14 @@ export class Context<Facts = unknown> {
     return this.saving !== null
   }
 
+  /**
+   * A clock that stands still during a save, for timeouts on which no safety depends. Requests wait for our
+   * disk then, and those that we wait for are likely to wait for theirs.
+   */
+  get patientNow(): number {
+    return (this.saving === null ? this.now : this.savingSince) - this.savedForMs
+  }
+
   save(changes: Partial<MemberState>): void {
     const before = this.state
     const state = { ...before, ...changes }
@@ -86,11 +97,20 @@ export class Context<Facts = unknown> {
     else this.awaitingNext.push(event)
   }
 
+  /** A disk may hang for days, in which others give up their requests and repeat them. */
+  dropAnswers(connection: number): void {
+    const isWanted = (event: Sequel): boolean =>
+      event.type !== 'answer' || event.asked.connection !== connection
+    this.awaiting = this.awaiting.filter(isWanted)
+    this.awaitingNext = this.awaitingNext.filter(isWanted)
+  }
+
   endSave(failure: string | null): void {
     const { awaiting, saving } = this
     assert(saving !== null, 'only a save that has begun ends')
     if (failure === null) this.saved = saving
     this.failure = failure
+    this.savedForMs += this.now - this.savingSince
     this.saving = null
     this.awaiting = this.awaitingNext
     this.awaitingNext = []
@@ -101,6 +121,7 @@ export class Context<Facts = unknown> {
   /** A server without a set has no file. */
   private beginSave(): void {
     this.saving = this.state
+    this.savingSince = this.now
     if (this.state.set === null) this.endSave(null)
     else this.emit({ type: 'save', state: this.state })
   }

@@ -40,6 +40,8 @@ interface Answer {
 
 /** A candidate that has met another waits at random for up to this share of the lease time. */
 const BACK_OFF = 0.25
+/** For so many lease times it shows that it is at work although its own promise is not saved. */
+const PROMISE_LEASES = 4
 
 export class Election {
   /** Somebody has chosen this server. Otherwise it stands only while no member knows another. */
@@ -51,6 +53,7 @@ export class Election {
   /** 0 during the PreVote. */
   epoch = 0
   private notBefore = 0
+  private promiseDueAt = 0
   private over = false
   /** Answers to requests of an earlier round are ignored. */
   private answers = new Map<string, Answer>()
@@ -88,7 +91,9 @@ export class Election {
     const now = ctx.now
     const stale = (answer: Answer): boolean => answer.link !== null && now - answer.at > 2 * this.set.leaseMs
     if (donor !== null && stale(this.answers.get(donor.report.id)!)) this.restart()
-    if (now < this.notBefore) return
+    // If our disk hangs, the voters must not wait for us for ever.
+    const hangs = this.isCandidate && !this.answers.has(ctx.state.id) && now > this.promiseDueAt
+    if (now < this.notBefore || hangs) return
     if (this.isCandidate) this.follower.back(ctx.state.id)
     else for (const [id, answer] of this.answers) if (stale(answer)) this.answers.delete(id)
     for (const link of this.links()) if (ctx.isIdle(link)) this.ask(link)
@@ -205,6 +210,7 @@ export class Election {
     // The others save their promises while we save ours.
     for (const link of this.links()) this.ask(link)
     this.follower.promise(this.epoch, ctx.state.id)
+    this.promiseDueAt = ctx.now + PROMISE_LEASES * this.set.leaseMs
     ctx.whenSaved({ type: 'voted', round: this.answers })
   }
 

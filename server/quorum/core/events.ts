@@ -87,7 +87,7 @@ export type Event =
   | { type: 'retrySave' | 'review' | 'tick' }
   /** Between commands, when the log has grown; and when more of it is in our file. */
   | { type: 'settle' | 'progress' }
-  | { type: 'request'; asked: Asked }
+  | { type: 'request'; asked: Asked; isDiskWaiting?: boolean }
   | { type: 'receipt'; ask: Ask; receipt: Receipt | null }
   | { type: 'report'; ask: Ask; report: Report | null }
   /** A link that worked has ended; so has a connection to us, by its other end if `hungUp`. */

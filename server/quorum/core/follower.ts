@@ -24,7 +24,7 @@ export interface FollowerFacts {
 export class Follower {
   /** The stream that we take, and where it comes from; null while no leader of our epoch is known. */
   term: (Term & { readonly leader: Address }) | null = null
-  /** The leader or candidate that we last heard from, and until when that counts. */
+  /** The leader or candidate that we last heard from, and until when that counts, by `patientNow`. */
   private backed = { id: '', until: 0 }
   /** Who has our promise for the current epoch; '' if we do not remember. */
   private promisedTo = ''
@@ -54,7 +54,7 @@ export class Follower {
   }
 
   get backs(): string {
-    return this.ctx.now < this.backed.until ? this.backed.id : ''
+    return this.ctx.patientNow < this.backed.until ? this.backed.id : ''
   }
 
   /** The leader, if it was heard within the lease time. */
@@ -148,7 +148,7 @@ export class Follower {
   }
 
   back(id: string): void {
-    this.backed = { id, until: this.ctx.now + this.ctx.state.set!.leaseMs }
+    this.backed = { id, until: this.ctx.patientNow + this.ctx.state.set!.leaseMs }
   }
 
   // The leader ----------------------------------------------------------------------------------------------

@@ -43,7 +43,7 @@ export class Leader {
   /** Monotonic ms. */
   leaseUntil = 0
   hadLease = false
-  /** The version in effect. A later one takes effect when saving it has ended; so does the first. */
+  /** The version in effect. A later one takes effect when saving it has ended. */
   set: SyncSet
   private isAnnounced = false
   private readonly ctx: Context<LeaderFacts>
@@ -377,8 +377,8 @@ export class Leader {
   /** Whether a majority has saved that version. */
   private isSaved(version = this.set.version): boolean {
     const { set } = this
-    const { failure, state } = this.ctx
-    const isOurs = failure === null && set.version >= version
+    const { failure, saved, state } = this.ctx
+    const isOurs = failure === null && saved.set?.epoch === set.epoch && set.version >= version
     return mostMembers(set, id => (id === state.id ? isOurs : this.contact(id).version >= version))
   }
 

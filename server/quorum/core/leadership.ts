@@ -23,8 +23,9 @@ export class Leadership {
   election: Election | null = null
   /** The set that we will lead, from `promote` until `promoted`. Meanwhile other fields disagree. */
   takingOver: SyncSet | null = null
-  /** When a replica gives up its candidacy, and when a primary may stand by itself; monotonic ms. */
+  /** When a replica gives up its candidacy, by `patientNow`. */
   private candidacyEnds = 0
+  /** When a primary may stand by itself; monotonic ms. */
   private quietUntil = 0
   private readonly ctx: Context<LeadershipFacts>
   private readonly durability: Durability
@@ -45,8 +46,8 @@ export class Leadership {
       else this.withdraw()
     } else if (election !== null) {
       if (!facts.isReplica() || (election.donor !== null && facts.isCopying()))
-        this.candidacyEnds = ctx.now + CANDIDACY_MS
-      if (ctx.now < this.candidacyEnds) return election.tick()
+        this.candidacyEnds = ctx.patientNow + CANDIDACY_MS
+      if (ctx.patientNow < this.candidacyEnds) return election.tick()
       ctx.log('warning', `not elected, this server stays a replica: ${election.obstacle}.`)
       this.withdraw()
     } else if (governs(ctx.state.set) && !facts.isReplica()) {
@@ -57,7 +58,7 @@ export class Leadership {
   /** `ordered`: see `Election`. Its epoch will be later than `after`. */
   stand(ordered: boolean, after = 0): void {
     const { ctx } = this
-    this.candidacyEnds = ctx.now + CANDIDACY_MS
+    this.candidacyEnds = ctx.patientNow + CANDIDACY_MS
     if (
       this.leader !== null ||
       this.takingOver !== null ||
@@ -163,6 +164,9 @@ export class Leadership {
     this.takingOver = null
     ctx.emit({ type: 'elected' })
     if (!set.founding) ctx.log('notice', `elected as the leader of epoch ${set.epoch}.`)
-    ctx.whenSaved({ type: 'announce', round: this.leader })
+    // Our promise of the epoch is saved, so the others can save the set while we do. A new set must be first.
+    const event = { type: 'announce', round: this.leader } as const
+    if (ctx.saved.set?.id === set.id && ctx.saved.epoch === set.epoch) ctx.emit({ type: 'next', event })
+    else ctx.whenSaved(event)
   }
 }

@@ -113,7 +113,7 @@ function dispatch(core: Core, event: Event): void {
     case 'stalling':
       return leader?.tellAll()
     case 'request':
-      return ctx.whenSaved({ type: 'answer', asked: event.asked, agreed: consider(core, event.asked) })
+      return requested(core, event.asked, event.isDiskWaiting)
     case 'receipt':
       if (event.receipt !== null && event.ask.round === leader) leader!.answered(event.ask, event.receipt)
       return
@@ -122,6 +122,7 @@ function dispatch(core: Core, event: Event): void {
     case 'linkLost':
       return leader?.lost(event.link)
     case 'disconnected':
+      ctx.dropAnswers(event.connection)
       return follower.disconnected(event.connection, event.hungUp)
     case 'saved':
       return ctx.endSave(event.failure)
@@ -221,6 +222,28 @@ function reported(core: Core, ask: Ask, report: Report | null): void {
   else if (ask.purpose === 'join') discovery.joinAnswered(ask, report)
   else if (ask.purpose === 'chain' && report !== null) discovery.chainAnswered(ask, report)
   else if (ask.purpose === 'rival') learn(core, report?.set ?? null)
+}
+
+function requested(core: Core, asked: Asked, isDiskWaiting = false): void {
+  const { ctx } = core
+  const { request, connection, seen } = asked
+  const event = { type: 'answer', asked, agreed: consider(core, asked) } as const
+  const { saved, state } = ctx
+  const hasLed = state.set?.leader === state.id
+  if (request.kind === 'heartbeat' && saved.set === state.set && saved.epoch === state.epoch) {
+    // A receipt vouches only for the set and the epoch, so the lease does not wait for other saves.
+    ctx.emit({ type: 'next', event })
+  } else if (
+    request.kind === 'fence' &&
+    event.agreed &&
+    hasLed &&
+    isDiskWaiting &&
+    saved.epoch < request.epoch
+  ) {
+    // Our vote may never be saved, but the candidate need not wait for the end of our lease. It asks again.
+    const answer = { ...core.follower.report(false, seen), set: saved.set, epoch: saved.epoch }
+    ctx.emit({ type: 'answer', connection, answer })
+  } else ctx.whenSaved(event)
 }
 
 /** Acts on a request, and returns whether we agree to it, provided that what we have noted can be saved. */

@@ -112,6 +112,10 @@ export class ProcessLog implements Log {
     this.#pino.level = pinoLevel(level)
   }
 
+  set avoidsDisk(avoids: boolean) {
+    this.#sink.avoidsDisk = avoids
+  }
+
   /** Applies the directives that may change while the process runs. */
   configure(store: ConfigStore): void {
     const { format, timestamps, level } = logOptions(store)

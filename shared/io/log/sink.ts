@@ -6,10 +6,11 @@
  * Departs from Redis: when the reader of a pipe, socket or terminal stalls, Redis blocks; here lines wait in
  * a bounded queue and the server goes on. Lines that do not fit are counted, and their number is logged when
  * the reader is back. The descriptor is polled before each write: O_NONBLOCK would be shared with the other
- * processes that have it, and any of them may clear it.
+ * processes that have it, and any of them may clear it. While a disk stalls, lines for a file take the same
+ * queue, and another thread writes them.
  */
 
-import { closeSync, fstatSync, openSync, statSync, writeSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, statSync, write, writeSync } from 'node:fs'
 import { systemReason } from '../disk/config-files.ts'
 import { PIPE_BUF, wouldBlock } from '../libc.ts'
 
@@ -19,6 +20,7 @@ const RETRY_MS = 20
 const FLUSH_ATTEMPTS_MAX = 50
 
 export class LogSink {
+  avoidsDisk = false
   readonly #path: string
   readonly #onLost: (lines: number) => void
   #fd: number
@@ -29,6 +31,7 @@ export class LogSink {
   #queue: Buffer[] = []
   #queuedBytes = 0
   #lostLines = 0
+  #isWriting = false
   #timer: NodeJS.Timeout | undefined
 
   /**
@@ -45,7 +48,7 @@ export class LogSink {
   }
 
   write(line: string): void {
-    if (this.#path !== '') this.#followRename()
+    if (this.#path !== '' && !this.avoidsDisk && !this.#isWriting) this.#followRename()
     const bytes = Buffer.from(line)
     if (this.#queuedBytes + bytes.length > QUEUE_BYTES_MAX && this.#queue.length > 0) {
       this.#lostLines++
@@ -53,7 +56,19 @@ export class LogSink {
     }
     this.#queue.push(bytes)
     this.#queuedBytes += bytes.length
-    if (this.#timer === undefined) this.#drain()
+    this.#goOn()
+  }
+
+  #goOn(): void {
+    if (this.#isWriting || this.#timer !== undefined) return
+    if (!this.avoidsDisk || this.#hasReader || this.#queue.length === 0) return void this.#drain()
+    const bytes = Buffer.concat(this.#queue.splice(0))
+    this.#queuedBytes = 0
+    this.#isWriting = true
+    write(this.#fd, bytes, () => {
+      this.#isWriting = false
+      this.#goOn()
+    })
   }
 
   /** Writes the lines that wait for a stalled reader, for at most about a second. */

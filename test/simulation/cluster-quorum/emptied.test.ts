@@ -24,6 +24,7 @@ test('a primary stays in its shard when the last slot that it knows has gone to 
   const [emptied] = it.a
   it.empty(emptied, true)
   const leader = it.successorOf(emptied)
+  it.until(() => clusterOf(it.b[0]).topology.owner(SLOT)?.id === idOf(leader))
   it.migrate(leader, it.b[0])
   it.until(() => it.owner(KEY) === it.b[0] && it.job(leader)!.isOver)
   it.cut([emptied], it.b)

@@ -306,3 +306,15 @@ test.skipIf(process.platform !== 'linux')(
     expect(lines().length).toBe(4)
   },
 )
+
+test('while a disk stalls another thread writes the lines, in their order', async () => {
+  const log = open()
+  const texts = () => readFileSync(path, 'utf8').match(/line \d/g) ?? []
+  log.avoidsDisk = true
+  log.notice('line 1')
+  log.notice('line 2')
+  log.avoidsDisk = false
+  log.notice('line 3')
+  expect(texts()).not.toContain('line 2')
+  await expect.poll(texts).toEqual(['line 1', 'line 2', 'line 3'])
+})
