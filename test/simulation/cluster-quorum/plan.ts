@@ -1,13 +1,14 @@
 /* What a seed stands for in a cluster with quorum writes. Slots move in every run. */
 
 import type { ClusterSetup } from '../cluster/shards.ts'
+import type { DiskPlan } from '../disks/plan.ts'
 import type { DocumentPlan } from '../documents/workload.ts'
 import type { Fault } from '../scenarios/plan.ts'
 import { QUORUM_STRAINS, type Strain, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 import { SHARD_FAULTS, type ShardFaultKind } from './faults.ts'
 
-export interface ShardPlan extends DocumentPlan {
+export interface ShardPlan extends DocumentPlan, DiskPlan {
   readonly seed: number
   readonly setup: ClusterSetup
   /** Kept apart from the other directives, which shrinking may leave out. */

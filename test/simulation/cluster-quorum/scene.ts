@@ -13,9 +13,14 @@ export class Scene extends QuorumShards {
   readonly a = this.nodesOf(0)
   readonly b = this.nodesOf(1)
 
-  constructor(shards = 2, directives = ['quorum-writes receipt'], servers = 3 * shards) {
+  constructor(
+    shards = 2,
+    directives = ['quorum-writes receipt'],
+    servers = 3 * shards,
+    nodeTimeoutMs = 1000,
+  ) {
     const usual = ['appendonly yes', 'save ""', 'quorum-lease 400', 'quorum-timeout 800']
-    super(1, { shards, servers, nodeTimeoutMs: 1000, directives: [...usual, ...directives] })
+    super(1, { shards, servers, nodeTimeoutMs, directives: [...usual, ...directives] })
     this.form()
     if (directives.includes('quorum-writes receipt') && servers === 3 * shards) this.heal()
   }

@@ -13,6 +13,9 @@ import { commandsWith } from '../cluster/commands.ts'
 import { migrationsAt, movementAmong, OUTCOMES } from '../cluster/observer.ts'
 import { type Grounds, Operator, PATIENCE_MS } from '../cluster/operator.ts'
 import { idOf, slotOf } from '../cluster/shards.ts'
+import { TRIAL_SYNC_MS } from '../disks/plan.ts'
+import { shardSite } from '../disks/sites.ts'
+import { holdTrial } from '../disks/trial.ts'
 import { clusterSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
 import { shelvedKeys } from '../documents/scan.ts'
 import { Workload } from '../documents/workload.ts'
@@ -162,6 +165,10 @@ export class ShardRun {
     await this.until(() => this.unrest() ?? this.silenceSince(end))
     this.healedAfterMs = world.time.now - end
     const loss = this.losses.loss(world.time.now)
+    if (plan.trial) {
+      holdTrial(shardSite(shards, lists[0]!), plan.trial, TRIAL_SYNC_MS)
+      await this.until(() => this.unrest())
+    }
     await this.migrateInPeace()
     for (const client of this.clients) client.stop()
     documents?.stop()

@@ -1,4 +1,5 @@
 /* What a seed stands for in the family of quorum runs. They are short and dense, because many have to run. */
+import type { DiskPlan } from '../disks/plan.ts'
 import type { DocumentPlan } from '../documents/workload.ts'
 import { FAULTS } from '../scenarios/faults.ts'
 import type { Fault, Setup } from '../scenarios/plan.ts'
@@ -7,7 +8,7 @@ import { SeededRandom } from '../world/random.ts'
 import type { QuorumSetup } from './deployment.ts'
 import { QUORUM_FAULTS, type QuorumFaultKind } from './faults.ts'
 
-export interface QuorumPlan extends DocumentPlan {
+export interface QuorumPlan extends DocumentPlan, DiskPlan {
   readonly seed: number
   readonly setup: Setup
   readonly quorum: QuorumSetup

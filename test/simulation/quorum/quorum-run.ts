@@ -12,6 +12,9 @@ import { Losses } from '../checkers/losses.ts'
 import { bySentinels, VerdictChecker } from '../checkers/verdict.ts'
 import { demand, type Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
+import { TRIAL_SYNC_MS } from '../disks/plan.ts'
+import { sentinelSite } from '../disks/sites.ts'
+import { holdTrial } from '../disks/trial.ts'
 import { applianceSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
 import { Workload } from '../documents/workload.ts'
 import { type Hooks, Run } from '../scenarios/run.ts'
@@ -93,6 +96,10 @@ export class QuorumRun extends Run {
     deployment.onElection.clear()
     world.note('*', 'the faults have ended')
     const loss = this.heal(clients)
+    if (plan.trial) {
+      const site = sentinelSite(deployment, () => this.step())
+      holdTrial(site, plan.trial, TRIAL_SYNC_MS)
+    }
     for (const client of clients) client.stop()
     documents?.stop()
     this.await(() => this.illness() ?? difference(deployment) ?? documents?.unrest() ?? null)

@@ -4,6 +4,7 @@ import { ClusterRun } from '../cluster/cluster-run.ts'
 import { type ClusterPlan, clusterPlanOf } from '../cluster/plan.ts'
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
 import { ShardRun } from '../cluster-quorum/shard-run.ts'
+import { withDisks } from '../disks/plan.ts'
 import { slowDown, withDocuments } from '../documents/workload.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
@@ -16,9 +17,9 @@ export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['async', seed => withDocuments(planOf(seed))],
-  ['quorum', seed => withDocuments(quorumPlanOf(seed))],
+  ['quorum', seed => withDisks(withDocuments(quorumPlanOf(seed)))],
   ['cluster', seed => withDocuments(clusterPlanOf(seed))],
-  ['cluster-quorum', seed => withDocuments(shardPlanOf(seed))],
+  ['cluster-quorum', seed => withDisks(withDocuments(shardPlanOf(seed)))],
   ['backup', backupPlanOf],
 ])
 

@@ -99,6 +99,22 @@ const STRAINS = {
     manners.sizes.push(dice.between(20_000, 70_000), dice.between(70_000, 300_000))
     return `${bytesPerMs} bytes a ms from ${hosts.join(' ') || 'nobody'}`
   },
+  'hung disk'({ servers, world }, dice, ms) {
+    const primaries = servers.filter(({ isReady, node }) => isReady && !node.replication.isReplica())
+    const { disk, host } = dice.pick(dice.chance(0.7) && primaries.length > 0 ? primaries : servers)
+    disk.hangs = dice.pick(['at a sync', 'at a sync', 'yes'])
+    world.time.after(ms, () => disk.repair())
+    return `${host}, ${disk.hangs === 'yes' ? 'at once' : 'at the next sync'}`
+  },
+  'slow syncs'({ servers, world }, dice, ms) {
+    const syncMs = dice.pick([30, 100, 300])
+    const some = dice.chance(0.5) ? servers : servers.filter(() => dice.chance(0.4))
+    for (const { disk } of some) {
+      disk.syncMs = syncMs
+      world.time.after(ms, () => disk.repair())
+    }
+    return `${syncMs} ms at ${some.map(({ host }) => host).join(' ') || 'nobody'}`
+  },
 } satisfies Record<string, (subject: Subject, dice: SeededRandom, ms: number) => string>
 
 export type Strain = keyof typeof STRAINS

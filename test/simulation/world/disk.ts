@@ -2,7 +2,7 @@
  * A disk in memory, and the `Files` of a process on it. What a process has written outlives the process. A
  * loss of power keeps what was synced: of the bytes after that a random number, and of a directory's names
  * either those of its last sync or the current ones. As on Linux, the bytes of a sync that failed stay
- * readable, but no later sync writes them.
+ * readable, but no later sync writes them. A call that blocks on a slow or hung disk stops its process.
  */
 import { posix } from 'node:path'
 import { attempt } from '../../../shared/disk/attempt.ts'
@@ -61,11 +61,19 @@ class Directory {
   synced = new Map<string, Inode | Directory>()
 }
 
+type CallKind = 'read' | 'write' | 'sync'
+
 export class VirtualDisk {
   /** The number of bytes that may still be written. */
   room = Number.POSITIVE_INFINITY
   /** The longest time that a call takes, if it does not block. */
   slowestMs = 2
+  /** Each sync takes this much longer, also one that blocks. */
+  syncMs = 0
+  /** `at a sync`: the next one hangs, and from then on so does each call that changes anything. */
+  hangs: 'no' | 'at a sync' | 'yes' = 'no'
+  /** How many syncs have blocked their process. */
+  blockingSyncs = 0
   /** Whether syncs of files fail. */
   failsSyncs = false
   /** How often it was made full, slow or failing; how often it has lost power. */
@@ -76,6 +84,7 @@ export class VirtualDisk {
   readonly root = new Directory()
   readonly random: Random
   readonly wallMs: () => number
+  private readonly hanging: (() => void)[] = []
 
   constructor(random: Random, wallMs: () => number) {
     this.random = random
@@ -102,7 +111,24 @@ export class VirtualDisk {
   }
 
   get isSound(): boolean {
-    return this.room === Number.POSITIVE_INFINITY && this.slowestMs <= 2 && !this.failsSyncs
+    const isFast = this.slowestMs <= 2 && this.syncMs === 0 && this.hangs === 'no'
+    return this.room === Number.POSITIVE_INFINITY && isFast && !this.failsSyncs
+  }
+
+  /** Whether a call of that kind hangs. */
+  stops(kind: CallKind): boolean {
+    if (kind === 'sync' && this.hangs === 'at a sync') this.hangs = 'yes'
+    return kind !== 'read' && this.hangs === 'yes'
+  }
+
+  whenRepaired(goOn: () => void): void {
+    this.hanging.push(goOn)
+  }
+
+  repair(): void {
+    this.syncMs = 0
+    this.hangs = 'no'
+    for (const goOn of this.hanging.splice(0)) goOn()
   }
 
   losePower(): void {
@@ -142,6 +168,7 @@ export class VirtualFiles implements Files {
   readonly disk: VirtualDisk
   private readonly life: Life
   private cwd = '/'
+  private isInBackground = false
 
   constructor(disk: VirtualDisk, life: Life) {
     this.disk = disk
@@ -154,12 +181,26 @@ export class VirtualFiles implements Files {
   }
 
   /** The call takes effect at a random time before it reports. */
-  later<T>(call: () => T, done: Result<T>): void {
-    const delayMs = (): number => (this.disk.slowestMs * this.disk.random.below(500)) / 1000
-    this.life.in(delayMs(), () => {
+  later<T>(call: () => T, done: Result<T>, kind: CallKind = 'write'): void {
+    const { disk, life } = this
+    const delayMs = (): number => (disk.slowestMs * disk.random.below(500)) / 1000
+    const make = (): void => {
+      if (disk.stops(kind)) return disk.whenRepaired(() => life.soon(make))
+      this.isInBackground = true
       const result = attempt(call)
-      this.life.in(delayMs(), () => done(result instanceof FileError ? result : null, result as T))
-    })
+      this.isInBackground = false
+      life.in(delayMs(), () => done(result instanceof FileError ? result : null, result as T))
+    }
+    life.in(delayMs() + (kind === 'sync' ? disk.syncMs : 0), make)
+  }
+
+  /** A call begins. Unless `later` makes it, the process waits for the disk. */
+  enter(kind: CallKind): void {
+    const { disk } = this
+    if (this.isInBackground) return
+    if (kind === 'sync') disk.blockingSyncs++
+    const ms = kind === 'sync' ? disk.syncMs : 0
+    if (disk.stops(kind) || ms > 0) this.life.block(ms, () => disk.hangs === 'yes')
   }
 
   private find(path: string): Inode | Directory | undefined {
@@ -186,6 +227,7 @@ export class VirtualFiles implements Files {
   private link(path: string, entry: Inode | Directory | null): void {
     const { dir, base } = posix.parse(this.resolve(path))
     const { names } = this.directoryAt(dir)
+    this.enter('write')
     const old = names.get(base)
     if (old instanceof Directory) fail('EISDIR')
     if (old !== undefined) old.links--
@@ -251,6 +293,7 @@ export class VirtualFiles implements Files {
 
   syncDirectoryNow(path: string): void {
     const directory = this.directoryAt(path)
+    this.enter('sync')
     directory.synced = new Map(directory.names)
   }
 
@@ -281,7 +324,7 @@ export class VirtualFiles implements Files {
   }
 
   syncDirectory(path: string, done: Done): void {
-    this.later(() => this.syncDirectoryNow(path), done)
+    this.later(() => this.syncDirectoryNow(path), done, 'sync')
   }
 
   rename(from: string, to: string, done: Done): void {
@@ -293,7 +336,7 @@ export class VirtualFiles implements Files {
   }
 
   freeBytes(_path: string, done: Result<number>): void {
-    this.later(() => this.disk.room, done)
+    this.later(() => this.disk.room, done, 'read')
   }
 
   close(): void {
@@ -319,6 +362,7 @@ class VirtualFile implements OpenFile {
 
   private change(content: Buffer): void {
     this.files.checkAlive()
+    this.files.enter('write')
     this.inode.content = content
     this.inode.modifiedMs = this.files.disk.wallMs()
   }
@@ -345,6 +389,7 @@ class VirtualFile implements OpenFile {
 
   syncNow(): void {
     this.files.checkAlive()
+    this.files.enter('sync')
     const { inode } = this
     if (this.files.disk.failsSyncs) {
       this.files.disk.refusals++
@@ -368,7 +413,7 @@ class VirtualFile implements OpenFile {
   closeNow(): void {}
 
   read(bytes: Uint8Array, position: number, done: Result<number>): void {
-    this.files.later(() => this.inode.content.subarray(position).copy(bytes), done)
+    this.files.later(() => this.inode.content.subarray(position).copy(bytes), done, 'read')
   }
 
   write(bytes: Uint8Array, start: number, end: number, done: Result<number>): void {
@@ -376,7 +421,7 @@ class VirtualFile implements OpenFile {
   }
 
   sync(_scope: unknown, done: Done): void {
-    this.files.later(() => this.syncNow(), done)
+    this.files.later(() => this.syncNow(), done, 'sync')
   }
 
   truncate(length: number, done: Done): void {
@@ -384,6 +429,6 @@ class VirtualFile implements OpenFile {
   }
 
   close(done: Done = () => {}): void {
-    this.files.later(() => {}, done)
+    this.files.later(() => {}, done, 'read')
   }
 }

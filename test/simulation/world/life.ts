@@ -4,6 +4,7 @@ import type { VirtualClock } from './clock.ts'
 
 /** How long a round of the event loop takes. Not zero, so that time passes while a process is busy. */
 const ROUND_MS = 0.01
+const BLOCKED_POLL_MS = 10
 
 export class Life implements Timers {
   readonly host: string
@@ -14,6 +15,7 @@ export class Life implements Timers {
   /** While the process is stopped: the events that wait for it. */
   private inbox: (() => void)[] | null = null
   private pausedUntil = 0
+  private blockedUntil = 0
 
   constructor(time: VirtualClock, host: string) {
     this.time = time
@@ -44,6 +46,21 @@ export class Life implements Timers {
       this.inbox = null
       for (const run of inbox ?? []) this.now(run)
     })
+  }
+
+  /**
+   * A system call takes `ms`, and then for as long as it `hangs`. The code on the stack cannot wait, so it runs
+   * to its end; but nothing that the process has sent arrives, and nothing else happens in it.
+   */
+  block(ms: number, hangs: () => boolean): void {
+    const { time } = this
+    this.blockedUntil = Math.max(this.blockedUntil, time.now) + (hangs() ? BLOCKED_POLL_MS : ms)
+    time.after(this.blockedMs, () => this.alive && this.blockedMs === 0 && hangs() && this.block(0, hangs))
+    this.pause(this.blockedMs)
+  }
+
+  get blockedMs(): number {
+    return this.alive ? Math.max(0, Math.ceil(this.blockedUntil - this.time.now - ROUND_MS)) : 0
   }
 
   after(ms: number, run: () => void): Timer {

@@ -86,11 +86,18 @@ export class Machine extends Host {
   private ports(life: Life): NodePorts {
     const { time, network } = this.world
     const common = this.commonPorts(life)
+    const files = new VirtualFiles(this.disk, life)
+    // The log is a file on the same disk.
+    const { notice } = common.log
+    common.log.notice = common.log.warning = text => {
+      if (!common.log.avoidsDisk) files.enter('write')
+      notice(text)
+    }
     const offline = offlinePorts({ ...common, lua, loadRe2, search, processInfo: () => PROCESS })
     return {
       ...offline,
       ...common,
-      files: new VirtualFiles(this.disk, life),
+      files,
       network: {
         ...offline.network,
         dial: ({ host, port }, events) => network.dial(life, host, port, events),

@@ -272,6 +272,8 @@ class Socket extends HoldingConnection implements Accepted {
 
   private readonly arrive = (): void => {
     const peer = this.peer!
+    if (this.life.blockedMs > 0)
+      return this.network.time.after(Math.min(this.life.blockedMs, 50), this.arrive)
     this.carrying = false
     if (this.vanished) return
     if (peer.vanished) {

@@ -18,6 +18,8 @@ export class SentinelMachine extends Host {
   state!: SentinelState
   /** The longest time that a save takes. */
   slowestDiskMs = 4
+  /** A save has two syncs, each of which takes this much longer. */
+  syncMs = 0
   /** Those that differ from Redis's. */
   periods: Partial<Periods> = { tiltPeriod: TILT_PERIOD_MS }
   /** Its disk never refuses; the simulation of the core has those that do. */
@@ -81,9 +83,9 @@ export class SentinelMachine extends Host {
       stateFile: {
         save: (change, done) => {
           const text = change(this.file)
-          life.in(delayMs(), () => {
+          life.in(delayMs() + this.syncMs, () => {
             this.file = text
-            life.in(delayMs(), () => done(null))
+            life.in(delayMs() + this.syncMs, () => done(null))
           })
         },
       },

@@ -1,0 +1,132 @@
+/* Slow and hung disks, with the settings of `holdfast up`. */
+import { describe, expect, test } from 'vitest'
+import { Scene } from '../cluster-quorum/scene.ts'
+import { Trio } from '../quorum/trio.ts'
+import { Appliance } from '../scenarios/appliance.ts'
+import { sentinelSite, shardSite } from './sites.ts'
+import { holdTrial, TRIALS } from './trial.ts'
+
+const HANGS = "the primary's disk hangs"
+const SLOW = 'all disks are slow'
+const DIES = 'the primary dies, and all disks are slow'
+
+function appliance(directives: string[], downAfterMs = 1000, servers = 3) {
+  const it = new Appliance(1, {
+    servers,
+    sentinels: 3,
+    downAfterMs,
+    failoverTimeoutMs: 10 * downAfterMs,
+    directives: ['appendonly yes', 'save ""', ...directives],
+    lastNeverPromoted: false,
+  })
+  for (const host of it.hosts) it.bootIn(host, it.servers.includes(host) ? 0 : 200)
+  it.world.run(3000)
+  return it
+}
+
+const SITES = {
+  sentinels: directives => sentinelSite(appliance(directives)),
+  'a cluster'(directives) {
+    const scene = new Scene(3, [...directives, 'quorum-lease 1000', 'quorum-timeout 2000'], 9, 2000)
+    return shardSite(scene, 'b')
+  },
+}
+
+describe.each(Object.keys(SITES))('with %s', kind => {
+  const passes = (directives, trial, syncMs = 700, extraMs = 0) =>
+    expect(() => holdTrial(SITES[kind](directives), trial, syncMs, extraMs)).not.toThrow()
+
+  test.each(Object.keys(TRIALS))('%s', trial => passes(['quorum-writes receipt'], trial))
+  test.each([HANGS, SLOW, DIES])('%s, in the mode fsync', trial =>
+    passes(['quorum-writes fsync'], trial, 300),
+  )
+  test.each([HANGS, SLOW, DIES])('%s, without quorum writes', trial => passes([], trial))
+  test.each([HANGS, SLOW])('%s, with appendfsync always', trial =>
+    passes(['quorum-writes receipt', 'appendfsync always'], trial),
+  )
+  test.each([SLOW, DIES])('%s: 3 s for a sync', trial => passes(['quorum-writes receipt'], trial, 3000))
+})
+
+test('with the timeouts of holdfast init, a hung disk costs no more', () => {
+  expect(holdTrial(sentinelSite(appliance(['quorum-writes receipt'], 5000)), HANGS, 0)).toBeLessThan(3000)
+})
+
+test('sentinels with slow disks need one election', () => {
+  const it = appliance(['quorum-writes receipt'])
+  for (const sentinel of it.sentinels) {
+    sentinel.syncMs = 700
+    it.command(sentinel, 'SENTINEL FLUSHCONFIG')
+  }
+  it.world.run(2000)
+  holdTrial(sentinelSite(it), DIES, 700, 4 * 700)
+  expect(it.sentinels.map(({ state }) => state.currentEpoch)).toEqual([1, 1, 1])
+})
+
+test('of five servers, one whose disk hangs is not promoted', () => {
+  const it = appliance(['quorum-writes receipt'], 1000, 5)
+  const [, preferred] = it.servers
+  it.command(preferred, 'CONFIG SET replica-priority 1')
+  preferred.disk.hangs = 'at a sync'
+  it.world.run(3000)
+  expect(holdTrial(sentinelSite(it), DIES, 0)).toBeLessThan(1000)
+})
+
+test.each([
+  ['all disks hang', [], 3],
+  ['no majority has a better disk', [], 2],
+  ['disk-stall-timeout is 0', ['disk-stall-timeout 0'], 1],
+])('the primary stays if %s', (_, directives, hung) => {
+  const it = appliance(['quorum-writes receipt', ...directives])
+  for (const { disk } of it.servers.slice(0, hung)) disk.hangs = 'at a sync'
+  it.world.run(8000)
+  expect(it.servers.map(({ node }) => node.quorum.state)).toEqual(['leader', 'follower', 'follower'])
+  expect(it.world.trace.join()).not.toMatch(/Handing over|try-failover/)
+})
+
+describe('the state file', () => {
+  /** Returns when `b` has begun to save a promise. */
+  function promising() {
+    const it = new Trio()
+    const [, b, c] = it.servers
+    b.disk.syncMs = 500
+    it.ask(c, 'REPLICAOF NO ONE')
+    it.world.run(50)
+    return { it, b }
+  }
+
+  test('is not brought back by a save that QUORUM LEAVE overtakes', () => {
+    const { it, b } = promising()
+    expect([it.ask(b, 'QUORUM LEAVE'), b.disk.text('quorum.state')]).toEqual(['+OK', null])
+    it.world.run(3000)
+    expect(b.disk.text('quorum.state')).toBe(null)
+  })
+
+  test('has one line after a shutdown during a save, and the member is intact', () => {
+    const { it, b } = promising()
+    b.signal('SIGTERM')
+    it.world.runUntil(() => b.exitCode === 0)
+    expect(JSON.parse(b.disk.text('quorum.state')!)).toMatchObject({ epoch: 2, intact: true })
+    expect(JSON.parse(b.disk.text('quorum.state')!).closedAt).toBe(b.node.server.replicationLog.end)
+  })
+
+  test.each(['{"format":1,"id', '\0\0\0}\n'])('is read without a torn last line: %j', torn => {
+    const it = new Trio()
+    const [, b] = it.servers
+    const id = it.info(b, 'member_id')
+    b.kill()
+    b.disk.install('/quorum.state', b.disk.text('quorum.state') + torn)
+    b.boot()
+    it.until(b, 'state', 'follower')
+    expect([id?.length, it.info(b, 'member_id')]).toEqual([40, id])
+  })
+})
+
+test('no sync blocks a server that shares a user, rewrites its configuration and begins an append only file', () => {
+  const it = new Trio('shared-config yes\nappendonly no')
+  const [a] = it.servers
+  const { blockingSyncs } = a.disk
+  const lines = ['ACL SETUSER app on >secret', 'CONFIG REWRITE', 'CONFIG SET appendonly yes']
+  expect(lines.map(line => it.ask(a, line))).toEqual(['+OK', '+OK', '+OK'])
+  it.world.run(500)
+  expect([a.node.persistence.aof.state, a.disk.blockingSyncs]).toEqual(['on', blockingSyncs])
+})

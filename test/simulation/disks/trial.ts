@@ -1,0 +1,170 @@
+/*
+ * The rule `liveness`. One thing happens to the disks of a sound deployment, while a client writes that never
+ * gives up on a request. Its writes may stop only for the time that docs/guarantees.md states, and there may
+ * be only the change of primary that the fault calls for.
+ */
+import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
+import { demand } from '../checkers/violation.ts'
+import { SERVER_PORT } from '../scenarios/appliance.ts'
+import { Caller } from '../world/caller.ts'
+import { Life } from '../world/life.ts'
+import type { Machine } from '../world/machine.ts'
+import type { Site } from './sites.ts'
+
+interface Scene {
+  readonly site: Site
+  readonly primary: Machine
+  readonly replica: Machine
+  readonly syncMs: number
+  /** `disk-stall-timeout`. */
+  readonly stallMs: number
+  pass(ms: number): void
+}
+
+interface Allowed {
+  /** The longest time between two acknowledged writes. */
+  readonly gapMs: number
+  readonly changes: 0 | 1
+}
+
+const PAUSE_MS = 20
+const PATIENCE_MS = 60_000
+/** Everything syncs once in this time, if it ever does. */
+const SYNC_PERIOD_MS = 1200
+const HANDOVER_MS = 1500
+const USUAL_GAP_MS = 250
+const FAR_SLOWER_MS = 700
+
+function slowDown({ site, syncMs }: Scene): void {
+  for (const { disk } of site.servers) disk.syncMs = syncMs
+}
+
+/** Without syncs, a disk is never found to be slow. */
+function isSynced({ node: { quorum, server } }: Machine): boolean {
+  const { appendfsync } = server.settings
+  return server.store.bool('appendonly') && (appendfsync !== 'no' || quorum.set?.mode === 'fsync')
+}
+
+/** A primary has a successor if all others are sound and one of them may be promoted. */
+function mayHandOver({ primary, site }: Scene): boolean {
+  const others = site.group.filter(server => server !== primary)
+  const isEligible = ({ node }: Machine): boolean => node.server.store.number('replica-priority') > 0
+  return isSynced(primary) && others.some(isEligible)
+}
+
+/** Each returns null if it does not apply. */
+export const TRIALS = {
+  "the primary's disk hangs"(scene) {
+    if (!mayHandOver(scene)) return null
+    scene.primary.disk.hangs = 'at a sync'
+    return { gapMs: scene.stallMs + HANDOVER_MS, changes: 1 }
+  },
+  "the primary's disk is far slower"(scene) {
+    if (!mayHandOver(scene)) return null
+    scene.primary.disk.syncMs = FAR_SLOWER_MS
+    scene.pass(4 * SYNC_PERIOD_MS)
+    return { gapMs: scene.stallMs + HANDOVER_MS, changes: 1 }
+  },
+  "a replica's disk hangs"({ replica }) {
+    replica.disk.hangs = 'at a sync'
+    return { gapMs: USUAL_GAP_MS, changes: 0 }
+  },
+  'all disks are slow'(scene) {
+    slowDown(scene)
+    return { gapMs: USUAL_GAP_MS + 2 * scene.syncMs, changes: 0 }
+  },
+  'the primary dies, and all disks are slow'(scene) {
+    slowDown(scene)
+    scene.pass(SYNC_PERIOD_MS)
+    scene.primary.kill()
+    return { gapMs: 1000 + 4 * scene.syncMs, changes: 1 }
+  },
+} satisfies Record<string, (scene: Scene) => Allowed | null>
+
+export type Trial = keyof typeof TRIALS
+
+class Writer {
+  longestGapMs = 0
+  /** The servers that have acknowledged, without repeats in a row. */
+  readonly hosts: string[] = []
+  readonly life: Life
+  private lastAt = 0
+  private readonly site: Site
+
+  constructor(site: Site) {
+    this.site = site
+    this.life = new Life(site.world.time, 'trial')
+    runTask(this.run())
+  }
+
+  /** Including the present one. */
+  get gapMs(): number {
+    return Math.max(this.longestGapMs, this.site.world.time.now - this.lastAt)
+  }
+
+  private *run(): Task {
+    const { life, site } = this
+    const pause = (): Task => waitFor(resume => life.in(PAUSE_MS, resume))
+    // It leaves no key behind.
+    const lines = ['MULTI', `RPUSH ${site.key} x`, `DEL ${site.key}`, 'EXEC']
+    for (let error = ''; ; yield* pause()) {
+      const host = yield* site.find(life, error)
+      if (host === undefined) continue
+      const caller = new Caller(site.world.network, life, host, SERVER_PORT)
+      for (; ; yield* pause()) {
+        const replies = yield* caller.ask(lines, PATIENCE_MS)
+        error = replies.find(reply => reply.startsWith('-')) ?? ''
+        if (!replies[lines.length - 1]?.startsWith('*2')) break
+        this.longestGapMs = this.gapMs
+        this.lastAt = site.world.time.now
+        if (this.hosts.at(-1) !== host) this.hosts.push(host)
+      }
+      caller.close()
+    }
+  }
+}
+
+/** Leaves the disks repaired and all servers running. Returns the longest time without a write, ms. */
+export function holdTrial(site: Site, trial: Trial, syncMs: number, extraMs = 0): number {
+  const { group, world } = site
+  const pass = (ms: number): void => {
+    for (const end = world.time.now + ms; world.time.now < end; ) site.step()
+  }
+  const writer = new Writer(site)
+  // An operator's command that the network has held up may still cause an election.
+  for (let calmMs = 0, ms = 0; calmMs < SYNC_PERIOD_MS; ms += 100) {
+    const wrong = site.illness() ?? (writer.gapMs > USUAL_GAP_MS ? 'no write is acknowledged' : null)
+    demand(ms < PATIENCE_MS, 'healing', () => `before the trial: ${wrong}`)
+    calmMs = wrong === null ? calmMs + 100 : 0
+    writer.longestGapMs = 0
+    pass(100)
+  }
+  const primary = group.find(({ host }) => host === writer.hosts.at(-1))!
+  const replica = world.random.pick(group.filter(server => server !== primary))
+  const stallMs = primary.node.server.store.number('disk-stall-timeout')
+  const epochOf = ({ node }: Machine): number => node.quorum.core.ctx.state.epoch
+  const blockingSyncs = (): number => site.servers.reduce((sum, { disk }) => sum + disk.blockingSyncs, 0)
+  const before = { epoch: epochOf(primary), hosts: writer.hosts.length, blockingSyncs: blockingSyncs() }
+  world.note('*', `TRIAL ${trial}`)
+  const allowed = TRIALS[trial]({ site, primary, replica, syncMs, stallMs, pass })
+  if (allowed !== null) {
+    const gapMs = allowed.gapMs + extraMs
+    pass(gapMs + 2 * SYNC_PERIOD_MS)
+    const changes = writer.hosts.length - before.hosts
+    const epochs = Math.max(...group.map(epochOf)) - before.epoch
+    const fails = (what: string) => () => `${trial}: ${what}`
+    demand(
+      writer.gapMs <= gapMs,
+      'liveness',
+      fails(`no write for ${Math.round(writer.gapMs)} ms, of ${gapMs}`),
+    )
+    demand(changes === allowed.changes, 'liveness', fails(`${changes} changes of the primary`))
+    demand(changes > 0 || epochs === 0, 'liveness', fails('an election'))
+    demand(blockingSyncs() === before.blockingSyncs, 'liveness', fails('a sync on the serving thread'))
+  }
+  const { gapMs } = writer
+  writer.life.close()
+  for (const { disk } of site.servers) disk.repair()
+  if (!primary.isRunning) primary.boot()
+  return gapMs
+}
