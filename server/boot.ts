@@ -42,6 +42,7 @@ import { limitYoungHeap } from './io/process/young-heap.ts'
 import { loadRe2 } from './io/re2-module.ts'
 import { searchModules } from './io/search-modules.ts'
 import { systemThreads } from './io/threads/system-threads.ts'
+import { SystemWatchdog } from './io/threads/watchdog-port.ts'
 import { workers } from './io/threads/workers.ts'
 import { renameWarnings } from './log/renamed-commands.ts'
 import { defaultConfig } from './node/config.ts'
@@ -135,6 +136,7 @@ async function run(given: Given, build: Build): Promise<void> {
     loadRe2,
     search: searchModules,
     threads: systemThreads,
+    watchdog: new SystemWatchdog(tls, log),
     backupStore,
   })
   const { engine, turns, replication } = node

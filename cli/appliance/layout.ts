@@ -139,6 +139,8 @@ function serverConfig(port: number, mode: string, more: readonly string[]): stri
     `quorum-writes ${mode}`,
     '# Both replicas ask at once when the appliance starts, so there is nobody to wait for.',
     'repl-diskless-sync-delay 0',
+    '# Clients wait for a long script, as for any long command; after this they get BUSY, and can kill it.',
+    'busy-reply-threshold 25000',
     ...more,
   ]
   return `${lines.join('\n')}\n`

@@ -39,6 +39,8 @@ function serverLines(plan: Plan, service: Service, secret: Secrets): string[] {
     '# With receipt a write is acknowledged when most servers have it; no is asynchronous, as in Redis.',
     `quorum-writes ${plan.quorumWrites}`,
     'repl-diskless-sync-delay 0',
+    '# Clients wait for a long script, as for any long command; after this they get BUSY, and can kill it.',
+    'busy-reply-threshold 25000',
     '# A primary that is stopped hands over first.',
     'shutdown-on-sigterm failover',
     ...(plan.shards > 0 ? clusterLines(plan, service, secret) : replicaLines(plan, service)),

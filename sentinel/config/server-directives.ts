@@ -54,7 +54,7 @@ cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled
 cluster-fast-failover cluster-secret cluster-compatibility-sample-ratio active-expire-effort activerehashing
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up io-uring
 cluster-bus-auth rdb-dialect repl-dialect skip-unsupported-keys
-quorum-writes quorum-min-servers quorum-lease quorum-timeout quorum-state-file disk-stall-timeout
+quorum-writes quorum-min-servers quorum-lease quorum-timeout quorum-state-file disk-stall-timeout busy-limit
 `
 
 const serving = `

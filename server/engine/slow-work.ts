@@ -1,7 +1,7 @@
 /**
- * A request of hundreds of megabytes is copied a few times in one step, here and then on the replicas, which
- * can take longer than down-after. So that sentinels do not take this for a frozen host, they are told
- * beforehand how long it may take. A process that ends is noticed at once all the same.
+ * Tells the sentinels, on the channel of hellos, of waits that the watchdog cannot report
+ * (docs/internals/busy.md): the leader waits for members that are busy or have much to store. Sentinels of
+ * 0.3.0 ignore the watchdog, so a very large request is announced too.
  */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { PubSub } from '../../shared/pubsub/pubsub.ts'
@@ -31,6 +31,15 @@ export class SlowWork {
     const now = this.state.steadyNow
     if (ms < NOTICE_MS || now + ms < this.until + NOTICE_MS) return
     this.until = now + ms
+    this.publish(ms)
+  }
+
+  /** The wait has lasted until now, and nobody knows its end. */
+  goesOn(): void {
+    if (this.state.steadyNow >= this.until) this.publish(1)
+  }
+
+  private publish(ms: number): void {
     this.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(`${SLOW_WORK}${Math.ceil(ms)}`))
   }
 }

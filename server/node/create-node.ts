@@ -30,6 +30,7 @@ import { Search } from '../search/search.ts'
 import type { Subsystems } from '../subsystems.ts'
 import { Expressions } from '../values/array/expressions.ts'
 import { Patterns } from '../values/json/pattern.ts'
+import { keepWatchdog } from './busy/watchers.ts'
 import type { NodeConfig } from './config.ts'
 import { ConfigFile } from './config-file.ts'
 import { createPersistence, type Disks } from './create-persistence.ts'
@@ -160,6 +161,7 @@ export function createNode(
   cron.listeners.push(
     () => health.tick(),
     () => relief.tick(),
+    keepWatchdog({ server, quorum, cluster, sentinels }, ports),
   )
   const listeners = network.listeners(sessions, replication, clusterMode)
   const configFile = new ConfigFile(server, turns, ports)

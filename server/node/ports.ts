@@ -22,6 +22,7 @@ import type { Scripting } from '../scripting/scripting.ts'
 import type { SearchPort } from '../search/search.ts'
 import type { Serving } from '../subsystems.ts'
 import type { LoadRe2 } from '../values/load-re2.ts'
+import type { WatchdogPort } from './busy/watchdog.ts'
 import type { Sessions } from './sessions.ts'
 
 export interface NodePorts {
@@ -38,6 +39,8 @@ export interface NodePorts {
   readonly search: SearchPort
   /** Null: the main thread does all work, with the same results. */
   readonly threads: Threads | null
+  /** Without it, nobody learns that this server is busy. */
+  readonly watchdog?: WatchdogPort
   /** Where `backup-to` leads; without it there are no backups. */
   readonly backupStore?: StorePort | undefined
 }

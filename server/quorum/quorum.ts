@@ -121,6 +121,10 @@ export class Quorum {
     return this.protocol.leadership.leader
   }
 
+  get memberId(): string {
+    return this.protocol.ctx.state.id
+  }
+
   get shard(): Shard | null {
     return this.founding.shard
   }
@@ -263,6 +267,7 @@ export class Quorum {
       this.handle({ type: 'retrySave' })
       this.handle({ type: 'review' })
       if (this.leader !== null) slowWork.announce(confirmation.commit.graceMs)
+      if (this.state === 'isolated' && this.now() < this.protocol.busyUntil) slowWork.goesOn()
       if (this.enforced || this.isJoining) this.admission.tick(ms)
       this.remedy.tick(this, ms)
       if (this.state !== 'off') this.act()

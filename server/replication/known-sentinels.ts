@@ -6,7 +6,9 @@
  *     ip,port,runid,current_epoch,master_name,master_ip,master_port,master_config_epoch
  */
 
+import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
+import type { ConfigStore } from '../../shared/config/store.ts'
 import type { PubSub } from '../../shared/pubsub/pubsub.ts'
 import { HELLO_CHANNEL } from '../../shared/replication/hello.ts'
 
@@ -56,4 +58,19 @@ export function watchSentinels(pubsub: PubSub, now: () => number): () => KnownSe
   const sentinels = new KnownSentinels()
   pubsub.listen(HELLO_CHANNEL, message => sentinels.hear(message, now()))
   return () => sentinels.list(now())
+}
+
+/** A sentinel has the same password as its servers, or none. It need not know the nodes' user. */
+export function sentinelLogins(store: ConfigStore): [user: string, password: string][] {
+  const [user, own, ofClients] = [
+    store.text('masteruser'),
+    store.text('masterauth'),
+    store.text('requirepass'),
+  ]
+  if (user !== NODE_USER) return [[user, own || ofClients]]
+  return [
+    ['', ofClients || own],
+    ['', own],
+    [user, own],
+  ]
 }

@@ -13,7 +13,13 @@ export const SHUTTING_DOWN = 'shutting-down'
 /** Published there, with a time in ms, by a server that may not answer for so long (a very large value). */
 export const SLOW_WORK = 'slow-work '
 
-/** Published there, with a number, by a sentinel on a primary that is about to found a sync set. */
+/**
+ * With the run ID of a server that is working on a long command. That server publishes it on the sentinels'
+ * own ports, and its replicas on their channels.
+ */
+export const IS_BUSY = 'busy '
+
+/** Published on the channel, with a number, by a sentinel on a primary that is about to found a sync set. */
 export const KNOWN_SERVERS = 'known-servers '
 
 /** The library name of a sentinel's connections that knows quorum writes; others rule the mode out. */

@@ -15,7 +15,7 @@ const UNITS: readonly [names: RegExp, ...units: Unit[]][] = [
   [/^((repl-|shutdown-|tls-session-cache-)?timeout|tcp-keepalive|tls-auto-reload-interval)$/, 'seconds'],
   [/-(seconds|ttl|max-lag|period|sync-delay|idmp-duration)$/, 'seconds'],
   [
-    /^((cluster-.*|quorum|search)-timeout|quorum-lease|(busy-reply|latency-monitor)-threshold)$/,
+    /^((cluster-.*|quorum|search)-timeout|quorum-lease|busy-limit|(busy-reply|latency-monitor)-threshold)$/,
     'milliseconds',
   ],
   [/^ts-(retention-policy|ignore-max-time-diff)$/, 'milliseconds'],

@@ -53,6 +53,7 @@ data:
     {{- include "holdfast.backupDirectives" . | trim | nindent 4 }}
     {{- end }}
     repl-diskless-sync-delay 0
+    busy-reply-threshold 25000
     shutdown-timeout {{ .Values.server.handoverSeconds }}
     shutdown-on-sigterm failover
     {{- if not (include "holdfast.isCluster" .) }}

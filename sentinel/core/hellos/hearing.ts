@@ -8,12 +8,18 @@
  *
  * Departs from Redis, which believes every hello.
  */
-import { KNOWN_SERVERS, ROLE_CHANGED, SHUTTING_DOWN, SLOW_WORK } from '../../../shared/replication/hello.ts'
+import {
+  IS_BUSY,
+  KNOWN_SERVERS,
+  ROLE_CHANGED,
+  SHUTTING_DOWN,
+  SLOW_WORK,
+} from '../../../shared/replication/hello.ts'
 import type { Step } from '../context.ts'
 import type { LinkId } from '../events.ts'
 import { leaderGreeted } from '../failover/election.ts'
 import { noteShutdown } from '../monitoring/crash.ts'
-import { noteSlowWork } from '../monitoring/detection.ts'
+import { noteBusy, noteSlowWork, speaksForItself } from '../monitoring/detection.ts'
 import { roleChanged } from '../monitoring/info.ts'
 import { addressKey } from '../state.ts'
 import type { Instance, Master } from '../types.ts'
@@ -30,6 +36,7 @@ const UNPROVEN_MS = 10_000
 
 /** A client's PUBLISH to us. anonymous: the client has shown no password. */
 export function hearOnPort(step: Step, text: string, anonymous: boolean): void {
+  if (text.startsWith(IS_BUSY)) return noteBusy(step, text.slice(IS_BUSY.length))
   const hello = readHello(step, text)
   const master = hello === null ? undefined : step.state.masters.get(hello.masterName)
   if (hello === null || master === undefined) return
@@ -54,7 +61,9 @@ export function hearOnServer(step: Step, link: LinkId, text: string): void {
   if (text === ROLE_CHANGED) roleChanged(step, master, instance)
   else if (text === SHUTTING_DOWN) noteShutdown(step, instance)
   else if (text.startsWith(SLOW_WORK)) noteSlowWork(step, instance, Number(text.slice(SLOW_WORK.length)))
-  else if (text.startsWith(CHALLENGE)) answerChallenge(step, master, instance, text)
+  else if (text.startsWith(IS_BUSY)) {
+    if (speaksForItself(instance)) noteBusy(step, text.slice(IS_BUSY.length))
+  } else if (text.startsWith(CHALLENGE)) answerChallenge(step, master, instance, text)
   else if (text.startsWith(PROOF)) {
     const hello = provenHello(step, master, text)
     if (hello !== null && isUsable(step, hello)) believe(step, master, hello)

@@ -10,6 +10,7 @@
 import { isError, type Reply } from '../../../shared/resp/reply.ts'
 import type { Step } from '../context.ts'
 import { commandName } from '../context.ts'
+import { serversOf } from '../state.ts'
 import { hasLostTheLead } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
 import { hasCrashed } from './crash.ts'
@@ -48,9 +49,22 @@ export function receivePong(step: Step, master: Master, inst: Instance, reply: R
   }
 }
 
-/** A server is about to work on a very large value. Only a Holdfast server says so itself. */
+/** Whether applications cannot publish on that server's channel of hellos. */
+export function speaksForItself(inst: Instance): boolean {
+  return inst.info.includes('holdfast_version:')
+}
+
+/** A server is about to work on a very large value, or waits for members that are busy. */
 export function noteSlowWork({ now }: Step, inst: Instance, ms: number): void {
-  if (ms > 0 && inst.info.includes('holdfast_version:')) inst.slowUntil = now + Math.min(ms, SLOW_WORK_MAX_MS)
+  if (ms > 0 && speaksForItself(inst)) inst.slowUntil = now + Math.min(ms, SLOW_WORK_MAX_MS)
+}
+
+/** The watchdog of that process says that it works on a long command: its silence so far does not count. */
+export function noteBusy({ now, state }: Step, runId: string): void {
+  for (const master of state.masters.values()) {
+    for (const inst of serversOf(master))
+      if (runId !== '' && inst.runId === runId) inst.slowUntil = Math.max(inst.slowUntil, now)
+  }
 }
 
 /** How long the peer has not given an acceptable reply, ms. */

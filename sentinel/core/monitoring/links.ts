@@ -140,12 +140,12 @@ export function checkSilence(step: Step, master: Master, inst: Instance): void {
     Math.max(SILENT_LINK_MIN_MS, master.downAfter),
   )
   if (command.connected && now - command.since > patience && inst.actPingTime !== 0) {
-    const silent = now - Math.max(inst.actPingTime, inst.lastPongTime)
+    const silent = now - Math.max(inst.actPingTime, inst.lastPongTime, inst.slowUntil)
     if (silent > Math.max(SILENT_LINK_MIN_MS, master.downAfter / 2)) {
       close(step, { master, instance: inst, kind: 'command' }, command.id!)
     }
   }
-  const quiet = now - Math.max(pubsub.lastActivity, pubsub.since)
+  const quiet = now - Math.max(pubsub.lastActivity, pubsub.since, inst.slowUntil)
   if (pubsub.connected && quiet > state.periods.publish * 3) {
     close(step, { master, instance: inst, kind: 'pubsub' }, pubsub.id!)
   }

@@ -58,6 +58,12 @@ export function answered(state: ClusterState, node: Member): void {
   node.flags &= ~NodeFlag.pfail
 }
 
+/** That node works on a long command: its silence so far does not count. This binds us to no lease. */
+export function noteBusy(state: ClusterState, id: string): void {
+  const node = state.members.get(id)
+  if (node !== undefined) node.dataReceived = state.now
+}
+
 /** After each event. */
 export function detectFailures(state: ClusterState): void {
   const quorum = state.quorum()

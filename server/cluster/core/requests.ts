@@ -1,5 +1,6 @@
 /** Everything that commands, migrations and the sync set may ask of the core. */
 import * as admin from './admin.ts'
+import { noteBusy } from './detection.ts'
 import { accountForKeys } from './load.ts'
 import { failOver, handOver } from './manual-failover.ts'
 import { follow } from './members.ts'
@@ -25,6 +26,7 @@ const REQUESTS = {
   failOver,
   follow,
   handOver,
+  noteBusy,
   openLostSlots,
   publishMove,
   recallEntries,

@@ -13,6 +13,7 @@ import { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { maySpeakAsMember, maySpeakAsReplica, notMember, warnOnce } from '../../replication/rights.ts'
 import type { NodeContext } from '../../subsystems.ts'
+import { answerBusy } from './replconf-busy.ts'
 import { answerRestore } from './replconf-restore.ts'
 import { answerSearch } from './replconf-search.ts'
 import { answerShared } from './replconf-shared.ts'
@@ -38,6 +39,7 @@ export const replconf = command<NodeContext>({
       return
     }
     if (args.argc === 3 && args.is(1, 'QUORUM')) return answerMember(ctx, args)
+    if (args.argc === 3 && args.is(1, 'BUSY')) return answerBusy(ctx, args)
     for (let i = 1; i < args.argc; i += 2) {
       if (args.is(i, 'ACK')) {
         acknowledge(replication, ctx, args, i)

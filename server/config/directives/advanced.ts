@@ -166,6 +166,12 @@ export const holdfast = [
     about: 'how long a replica keeps its data if its primary restarts without any; 0: as in Redis',
   }),
   directive({
+    name: 'busy-limit',
+    kind: integer(0, 3_600_000),
+    default: '30000',
+    about: 'milliseconds for which a server that works on one long command is not replaced; 0: as in Redis',
+  }),
+  directive({
     name: 'quorum-writes',
     kind: oneOf([...QUORUM_MODES]),
     default: 'no',

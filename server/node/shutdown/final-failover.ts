@@ -13,10 +13,8 @@
  *
  * `shutdown-successor host:port` names the replica that the sentinels should promote, if they can.
  */
-import { NODE_USER } from '../../../shared/acl/node-user.ts'
-import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Network } from '../../../shared/ports/network.ts'
-import type { KnownSentinel } from '../../replication/known-sentinels.ts'
+import { type KnownSentinel, sentinelLogins } from '../../replication/known-sentinels.ts'
 import type { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
@@ -104,21 +102,6 @@ export function handOverBySentinels(
 
 function onlineReplicas({ primary }: Replication): ReplicaPeer[] {
   return [...primary.peers].filter(peer => peer.state === 'online' && !peer.isReader)
-}
-
-/** A sentinel has the same password as its servers, or none. It need not know the nodes' user. */
-function sentinelLogins(store: ConfigStore): [user: string, password: string][] {
-  const [user, own, ofClients] = [
-    store.text('masteruser'),
-    store.text('masterauth'),
-    store.text('requirepass'),
-  ]
-  if (user !== NODE_USER) return [[user, own || ofClients]]
-  return [
-    ['', ofClients || own],
-    ['', own],
-    [user, own],
-  ]
 }
 
 interface Terms {

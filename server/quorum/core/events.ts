@@ -99,6 +99,8 @@ export type Event =
   | { type: 'promoted'; shard: ShardRecord | undefined }
   /** A command may take long, so all members should know the commit offset. */
   | { type: 'stalling' }
+  /** Another member works on a long command. That delays suspicion and timeouts, and grants nothing. */
+  | { type: 'busy'; id: string }
   | { type: 'directive'; mode: QuorumMode }
   | { type: 'found' | 'acceptLoss' }
   | { type: 'stand'; ordered: boolean }

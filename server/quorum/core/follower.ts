@@ -173,6 +173,13 @@ export class Follower {
     return true
   }
 
+  /** That server is busy. Returns whether it is our leader, which we then go on backing, without a lease. */
+  waitsFor(id: string): boolean {
+    if (this.term === null || id !== this.backed.id) return false
+    this.back(id)
+    return true
+  }
+
   /** The heartbeat's set is saved. A candidate that got our promise meanwhile must hear of every lease. */
   grantLease({ from, set }: Heartbeat, connection: number): boolean {
     if (!this.isIn(set, set.epoch)) return false

@@ -205,6 +205,14 @@ export class Leader {
     this.reconfigure()
   }
 
+  /** That server is busy, and so not gone. Returns whether it completes a majority that is not. */
+  waitsFor(id: string): boolean {
+    const { ctx, set } = this
+    if (!set.members.some(member => member.id === id)) return false
+    this.contact(id).heardAt = ctx.now
+    return mostMembers(set, each => each === ctx.state.id || this.isHeard(this.contact(each)))
+  }
+
   isOnline(contact: Contact): boolean {
     return this.isHeard(contact) && contact.link!.failure === null
   }

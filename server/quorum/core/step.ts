@@ -30,6 +30,8 @@ export class Core {
   readonly discovery: Discovery
   readonly rivals: Rivals
   state: QuorumState = 'off'
+  /** Until when a busy member explains that nothing advances. */
+  busyUntil = 0
 
   constructor(facts: Facts, state: MemberState) {
     const ctx = new Context<Facts>(facts, state, () => this.changed())
@@ -112,6 +114,9 @@ function dispatch(core: Core, event: Event): void {
       return leader?.advance()
     case 'stalling':
       return leader?.tellAll()
+    case 'busy':
+      if ((leader ?? follower).waitsFor(event.id)) core.busyUntil = ctx.now + ctx.state.set!.leaseMs
+      return
     case 'request':
       return requested(core, event.asked, event.isDiskWaiting)
     case 'receipt':
@@ -131,6 +136,7 @@ function dispatch(core: Core, event: Event): void {
       return
     case 'review':
       ctx.changed()
+      if (ctx.now < core.busyUntil) ctx.emit({ type: 'progressed' })
       return leadership.leader?.watchProgress()
     case 'tick':
       if (ctx.facts.isReplica() && leadership.election === null) discovery.tick()

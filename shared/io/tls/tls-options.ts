@@ -26,8 +26,9 @@ export interface TlsPaths {
 
 /** Certificates, keys and other settings, read and validated once and used for every connection. */
 export interface Material {
-  /** What `server` was made of. */
+  /** What `server` and `client` were made of. */
   readonly options: SecureContextOptions
+  readonly clientOptions: SecureContextOptions
   readonly server: SecureContext
   readonly client: SecureContext
   readonly certificates: Certificates
@@ -101,6 +102,7 @@ export function readMaterial(store: ConfigStore, paths: TlsPaths, starting: bool
     const ca = [...common.ca, ...paths.caDirectories.flatMap(path => files.caDirectory(path))]
     return explained('Failed to configure TLS', () => ({
       options: { ...options, ca },
+      clientOptions: { ...asClient, ca },
       server: tls().createSecureContext({ ...options, ca }),
       client: tls().createSecureContext({ ...asClient, ca }),
       certificates: {

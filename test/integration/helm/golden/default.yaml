@@ -324,6 +324,7 @@
       appendonly yes
       appendfsync everysec
       repl-diskless-sync-delay 0
+    busy-reply-threshold 25000
       shutdown-timeout 10
       shutdown-on-sigterm failover
       shutdown-successor holdfast-0.holdfast-data.default.svc.cluster.local:6379

@@ -1,0 +1,69 @@
+/** Starts the watchdog's thread (`watchdog-thread.ts`), and passes it the pulse and the orders. */
+import type { SecureContextOptions } from 'node:tls'
+import type { Worker } from 'node:worker_threads'
+import type { Tls } from '../../../shared/io/tls/tls.ts'
+import { startWorker } from '../../../shared/io/typescript-modules.ts'
+import type { Log } from '../../../shared/ports/log.ts'
+import type { Orders, WatchdogPort } from '../../node/busy/watchdog.ts'
+
+export interface Instruction {
+  readonly orders: Orders
+  /** Null without TLS. */
+  readonly certificates: SecureContextOptions | null
+}
+
+const OPTIONS = { name: 'watchdog', env: {}, resourceLimits: { maxYoungGenerationSizeMb: 1 } }
+const RETRY_MS = 60_000
+
+export class SystemWatchdog implements WatchdogPort {
+  private readonly tls: Tls
+  private readonly log: Log
+  /** The time of the last pulse, by `process.hrtime`, which all threads share. */
+  private readonly pulsedAt = new BigInt64Array(new SharedArrayBuffer(8))
+  private thread: Worker | null = null
+  /** What the thread has been told. */
+  private orders = ''
+  private certificates: SecureContextOptions | null = null
+  /** By `performance.now`. */
+  private retryAt = 0
+
+  constructor(tls: Tls, log: Log) {
+    this.tls = tls
+    this.log = log
+  }
+
+  pulse(): void {
+    Atomics.store(this.pulsedAt, 0, process.hrtime.bigint())
+  }
+
+  instruct(orders: Orders): void {
+    if (this.thread === null && performance.now() >= this.retryAt) this.start()
+    const text = JSON.stringify(orders)
+    const certificates = this.tls.peers() && this.tls.current().clientOptions
+    if (this.thread === null || (text === this.orders && certificates === this.certificates)) return
+    this.orders = text
+    this.certificates = certificates
+    this.thread.postMessage({ orders, certificates } satisfies Instruction)
+  }
+
+  private start(): void {
+    const workerData = this.pulsedAt
+    this.orders = ''
+    try {
+      this.thread = startWorker(new URL('./watchdog-thread.ts', import.meta.url), { ...OPTIONS, workerData })
+      this.thread.on('message', (text: string) => this.log.warning(text))
+      this.thread.on('error', this.failed).unref()
+    } catch (error) {
+      this.failed(error as Error)
+    }
+  }
+
+  private readonly failed = ({ message }: Error): void => {
+    this.thread = null
+    this.retryAt = performance.now() + RETRY_MS
+    this.log.warning(
+      `The watchdog's thread failed (${message}). For ${RETRY_MS / 1000} seconds, a long command may start ` +
+        'a failover.',
+    )
+  }
+}

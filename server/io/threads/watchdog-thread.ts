@@ -1,0 +1,55 @@
+/** The program of the thread that `watchdog-port.ts` starts. */
+import { readFileSync } from 'node:fs'
+import type { ConnectionOptions } from 'node:tls'
+import { parentPort, workerData } from 'node:worker_threads'
+import { Dialled } from '../../../shared/io/net/dialled.ts'
+import { SystemTimers } from '../../../shared/io/timers.ts'
+import type { Network } from '../../../shared/ports/network.ts'
+import { type ServingThread, Watchdog } from '../../node/busy/watchdog.ts'
+import type { Instruction } from './watchdog-port.ts'
+
+/** The unit in which Linux reports a thread's processor time, us. */
+const TICK_US = 10_000
+
+const pulsedAt: BigInt64Array = workerData
+let secure: ConnectionOptions | null = null
+let watchdog: Watchdog | null = null
+/** What the last call of `isWorking` has seen. */
+let last = { pulse: 0n, ticks: 0 }
+
+/** The serving thread's state and processor time. Without /proc, the time of all threads but this one. */
+function usage(): { isRunnable: boolean; ticks: number } {
+  try {
+    const stat = readFileSync(`/proc/self/task/${process.pid}/stat`, 'latin1')
+    // The fields after the name, which may contain anything: state, ..., utime, stime.
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+    return { isRunnable: fields[0] === 'R', ticks: Number(fields[11]) + Number(fields[12]) }
+  } catch {
+    const [all, own] = [process.cpuUsage(), process.threadCpuUsage()]
+    return { isRunnable: false, ticks: (all.user + all.system - own.user - own.system) / TICK_US }
+  }
+}
+
+const serving: ServingThread = {
+  sincePulseMs: () => Number(process.hrtime.bigint() - Atomics.load(pulsedAt, 0)) / 1e6,
+  isWorking() {
+    const { isRunnable, ticks } = usage()
+    const pulse = Atomics.load(pulsedAt, 0)
+    const hasRun = pulse === last.pulse && ticks - last.ticks >= 1
+    last = { pulse, ticks }
+    return isRunnable || hasRun
+  },
+  warn: text => parentPort!.postMessage(text),
+}
+
+const network: Pick<Network, 'dial'> = { dial: (to, events) => new Dialled(to, secure, events) }
+
+parentPort!.on('message', ({ orders, certificates }: Instruction) => {
+  secure = certificates && {
+    rejectUnauthorized: true,
+    checkServerIdentity: () => undefined,
+    secureContext: process.getBuiltinModule('node:tls').createSecureContext(certificates),
+  }
+  watchdog ??= new Watchdog(orders, serving, network, new SystemTimers())
+  watchdog.orders = orders
+})

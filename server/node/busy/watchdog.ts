@@ -1,0 +1,124 @@
+/**
+ * What a second thread does while the serving thread works on a long command: it tells those who watch this
+ * server, ten times a second, so that they do not take its silence for a failure (docs/internals/busy.md).
+ * A process that is frozen, cut off or dead tells nobody, and neither does one that waits for its disk.
+ */
+import type { Network } from '../../../shared/ports/network.ts'
+import type { Timers } from '../../../shared/ports/timers.ts'
+import { type ClientLimits, RespClient } from '../../../shared/resp/client.ts'
+import { isError } from '../../../shared/resp/reply.ts'
+import type { Words } from '../../../shared/resp/request.ts'
+import { type Address, nameOf } from '../../peers/address.ts'
+
+/** The period of the serving thread's pulse, and of the signal. */
+export const PULSE_MS = 100
+/** So long after its last pulse, the serving thread is not answering. */
+export const LATE_MS: number = 2 * PULSE_MS
+const LIMITS: ClientLimits = { replyBytes: 16 * 1024, requests: 1 }
+
+/** Processes that get the same signal. */
+export interface Watchers {
+  readonly addresses: readonly Address[]
+  /** AUTH requests, tried in turn. */
+  readonly logins: readonly Words[]
+  readonly signal: Words
+  /** They are told from so long after the last pulse. */
+  readonly afterMs: number
+}
+
+export interface Orders {
+  readonly watchers: readonly Watchers[]
+  /** `busy-limit` and `bind-source-addr`. */
+  readonly limitMs: number
+  readonly source: string
+}
+
+/** The second thread, as the serving thread sees it. */
+export interface WatchdogPort {
+  /** The first call starts the thread. */
+  instruct(orders: Orders): void
+  pulse(): void
+}
+
+/** The serving thread, as the second thread sees it. */
+export interface ServingThread {
+  sincePulseMs(): number
+  /** Whether it has had a processor since the last call, or waits for one. */
+  isWorking(): boolean
+  /** Has it log a warning. */
+  warn(text: string): void
+}
+
+/** A connection to one watcher, for the time of one long command. */
+interface Call {
+  readonly client: RespClient
+  hasRefused: boolean
+}
+
+export class Watchdog {
+  orders: Orders
+  private readonly serving: ServingThread
+  private readonly network: Pick<Network, 'dial'>
+  private readonly timers: Timers
+  private readonly calls = new Map<string, Call>()
+  /** The watchers whose refusal is in the log. */
+  private readonly reported = new Set<string>()
+
+  constructor(orders: Orders, serving: ServingThread, network: Pick<Network, 'dial'>, timers: Timers) {
+    this.orders = orders
+    this.serving = serving
+    this.network = network
+    this.timers = timers
+    this.look()
+  }
+
+  private readonly look = (): void => {
+    const { limitMs, watchers } = this.orders
+    const silentMs = this.serving.sincePulseMs()
+    const isLate = silentMs >= LATE_MS
+    this.timers.after(isLate ? PULSE_MS : LATE_MS - silentMs, this.look)
+    if (!isLate || silentMs > limitMs) return this.hangUp()
+    if (!this.serving.isWorking()) return
+    for (const group of watchers)
+      if (silentMs >= group.afterMs) for (const address of group.addresses) this.tell(address, group)
+  }
+
+  private hangUp(): void {
+    for (const { client } of this.calls.values()) client.destroy()
+    this.calls.clear()
+  }
+
+  /** One signal at a time: a watcher that is busy itself must not find a heap of old ones. */
+  private tell(address: Address, { logins, signal }: Watchers): void {
+    const name = nameOf(address)
+    const isNew = !this.calls.has(name)
+    const call = this.calls.getOrInsertComputed(name, () => this.open(address))
+    if (call.hasRefused || call.client.pending > 0) return
+    const send = ([login, ...others]: readonly Words[]): void =>
+      call.client.ask(login ?? signal, reply => {
+        if (login !== undefined) send(isError(reply) ? others : [])
+        else if (isError(reply)) this.refused(name, call, reply.error)
+      })
+    send(isNew ? logins : [])
+  }
+
+  private open(address: Address): Call {
+    const { source } = this.orders
+    const client = new RespClient(
+      { connect: (host, port, on) => this.network.dial({ host, port, source, tls: 'tls-replication' }, on) },
+      address.host,
+      address.port,
+      LIMITS,
+      { closed: () => this.calls.delete(nameOf(address)) },
+    )
+    return { client, hasRefused: false }
+  }
+
+  private refused(name: string, call: Call, error: string): void {
+    call.hasRefused = true
+    if (this.reported.has(name)) return
+    this.reported.add(name)
+    const reason = JSON.stringify(error.slice(0, 200))
+    this.serving.warn(`${name} has refused the signal that this server is busy: ${reason}.`)
+  }
+}
