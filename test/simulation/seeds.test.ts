@@ -11,6 +11,7 @@ const SEEDS = {
   cluster: seedsOfSuite(24, 30),
   'cluster-quorum': seedsOfSuite(4, 6),
   backup: seedsOfSuite(3, 6),
+  busy: seedsOfSuite(4, 12),
 }
 
 describe.each(Object.entries(SEEDS))('the %s runs keep all rules', (mode, seeds) => {

@@ -21,10 +21,12 @@ import { shelvedKeys } from '../documents/scan.ts'
 import { Workload } from '../documents/workload.ts'
 import { Damage } from '../quorum/damage.ts'
 import { elementsOf } from '../quorum/list-client.ts'
+import { checkCalm } from '../scenarios/long-commands.ts'
 import type { Hooks, Outcome } from '../scenarios/run.ts'
 import { isStrain } from '../scenarios/strains.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
+import { longKeysAt } from '../world/work.ts'
 import { AMBUSH_MAX_MS, SHARD_FAULTS } from './faults.ts'
 import type { ShardPlan } from './plan.ts'
 import { QuorumShards } from './quorum-shards.ts'
@@ -179,7 +181,11 @@ export class ShardRun {
     count(this.tally, 'accepted loss', costOf(journal.operations, loss))
     const [{ operations }, final] = [journal, new Map(this.allLists.map(list => [list, this.read(list)]))]
     this.hooks.ended?.({ world, servers: shards.servers, operations, lists: final, hasLoss: loss !== null })
-    return [...checkLists(operations, final, loss), ...writers]
+    return [
+      ...checkLists(operations, final, loss),
+      ...writers,
+      ...checkCalm(plan.faults, world.trace, shards.servers),
+    ]
   }
 
   /** Without faults a migration succeeds, whatever earlier ones have left. */
@@ -237,7 +243,8 @@ export class ShardRun {
         const owner = shards.owner(list)!
         return shards.shardOf(owner) === shards.shardOf(server) && listAt(owner.node, list).length > 0
       })
-      const keys = server.node.server.keyspace.keys() - shelvedKeys(server.node).length
+      const keys =
+        server.node.server.keyspace.keys() - shelvedKeys(server.node).length - longKeysAt(server.node)
       if (keys !== own.length) return `${server.host} has ${keys} keys, and its shard ${own.length} lists`
     }
     return null

@@ -17,6 +17,7 @@ import { sentinelSite } from '../disks/sites.ts'
 import { holdTrial } from '../disks/trial.ts'
 import { applianceSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
 import { Workload } from '../documents/workload.ts'
+import { checkCalm } from '../scenarios/long-commands.ts'
 import { type Hooks, Run } from '../scenarios/run.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
@@ -107,7 +108,11 @@ export class QuorumRun extends Run {
     count(this.tally, 'accepted loss', costOf(history.operations, loss))
     const [{ operations }, lists] = [history, this.finalLists()]
     this.hooks.ended?.({ world, servers: deployment.servers, operations, lists, hasLoss: loss !== null })
-    return [...checkLists(operations, lists, loss), ...checkWriters(operations)]
+    return [
+      ...checkLists(operations, lists, loss),
+      ...checkWriters(operations),
+      ...checkCalm(plan.faults, world.trace, deployment.servers),
+    ]
   }
 
   protected acknowledged(): number {

@@ -9,6 +9,7 @@ import { slowDown, withDocuments } from '../documents/workload.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
 import { AsyncRun } from './async-run.ts'
+import { busyPlanOf, withLongCommands } from './long-commands.ts'
 import { type Plan, planOf } from './plan.ts'
 import type { Hooks, Outcome } from './run.ts'
 
@@ -17,10 +18,11 @@ export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['async', seed => withDocuments(planOf(seed))],
-  ['quorum', seed => withDisks(withDocuments(quorumPlanOf(seed)))],
+  ['quorum', seed => withDisks(withDocuments(withLongCommands(quorumPlanOf(seed))))],
   ['cluster', seed => withDocuments(clusterPlanOf(seed))],
-  ['cluster-quorum', seed => withDisks(withDocuments(shardPlanOf(seed)))],
+  ['cluster-quorum', seed => withDisks(withDocuments(withLongCommands(shardPlanOf(seed))))],
   ['backup', backupPlanOf],
+  ['busy', busyPlanOf],
 ])
 
 export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome> {

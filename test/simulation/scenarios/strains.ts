@@ -3,8 +3,10 @@
  * clients with other manners. Strains are drawn apart from the faults, so the faults of a seed do not depend on
  * them.
  */
+import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
+import { longKey } from '../world/work.ts'
 import type { World } from '../world/world.ts'
 import type { Fault } from './plan.ts'
 
@@ -12,6 +14,7 @@ import type { Fault } from './plan.ts'
 const CHANCE = 0.15
 const DURATIONS_MS = [50, 300, 900]
 const LIFT_EVERY_MS = 100
+const TAGS = [...'abcdefgh']
 /** A large value is an ID and these. */
 const PADDING = '~'
 
@@ -80,6 +83,13 @@ function limit(subject: Subject, dice: SeededRandom, ms: number, policy: string)
   return `${policy} at ${some.map(({ host }) => host).join(' ') || 'nobody'}`
 }
 
+/** In a cluster, the tag of keys in a slot that the server has. */
+function tagAt({ node: { cluster } }: Machine): string {
+  const isOurs = (tag: string): boolean =>
+    cluster?.topology.owner(keySlot(Buffer.from(tag), 0, tag.length)) === cluster?.topology.myself
+  return TAGS.find(isOurs) ?? TAGS[0]!
+}
+
 const STRAINS = {
   'memory limit': (subject, dice, ms) => limit(subject, dice, ms, dice.pick(['noeviction', 'volatile-lru'])),
   eviction: (subject, dice, ms) => limit(subject, dice, ms, dice.pick(['allkeys-lru', 'allkeys-random'])),
@@ -114,6 +124,21 @@ const STRAINS = {
       world.time.after(ms, () => disk.repair())
     }
     return `${syncMs} ms at ${some.map(({ host }) => host).join(' ') || 'nobody'}`
+  },
+  'long commands'(subject, dice, ms) {
+    const some = subject.servers.filter(({ isReady }) => isReady && dice.chance(0.6))
+    const lines = some.map(server => {
+      const key = longKey(tagAt(server), ms)
+      const line = dice.pick(
+        server.node.replication.isReplica()
+          ? [`LLEN ${key}`, 'SAVE']
+          : [`LPUSH ${key} x`, `LPUSH ${key} x`, `LLEN ${key}`, 'SAVE'],
+      )
+      if (line === 'SAVE') server.saveMs = ms
+      subject.command(server, line)
+      return `${server.host} ${line}`
+    })
+    return lines.join(', ') || 'none'
   },
 } satisfies Record<string, (subject: Subject, dice: SeededRandom, ms: number) => string>
 

@@ -105,8 +105,12 @@ export abstract class Host {
     return this.life
   }
 
+  private get clockMs(): number {
+    return this.life?.alive ? this.life.clockMs : this.world.time.now
+  }
+
   protected wallUs(): number {
-    return Math.floor((EPOCH_MS + this.skewMs) * 1000 + this.world.time.now * 1000)
+    return Math.floor((EPOCH_MS + this.skewMs) * 1000 + this.clockMs * 1000)
   }
 
   protected configLines(text: string): Iterable<ConfigLine> {
@@ -126,7 +130,7 @@ export abstract class Host {
         wallMs: () => Math.floor(this.wallUs() / 1000),
         wallUs: () => this.wallUs(),
         monotonicUs: () => {
-          const us = Math.max((uptimeMs + world.time.now) * 1000, lastUs + US_PER_READING)
+          const us = Math.max((uptimeMs + life.clockMs) * 1000, lastUs + US_PER_READING)
           if (!this.isClockHeld) lastUs = us
           return us
         },

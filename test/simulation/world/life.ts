@@ -16,6 +16,9 @@ export class Life implements Timers {
   private inbox: (() => void)[] | null = null
   private pausedUntil = 0
   private blockedUntil = 0
+  /** When the work ends that blocks the serving thread. */
+  private worksUntil = 0
+  private readonly threads: Life[] = []
 
   constructor(time: VirtualClock, host: string) {
     this.time = time
@@ -37,7 +40,40 @@ export class Life implements Timers {
     return this.inbox !== null
   }
 
+  /** SIGSTOP, for all threads. */
   pause(ms: number): void {
+    for (const thread of this.threads) thread.pause(ms)
+    this.holdEvents(ms)
+  }
+
+  /**
+   * The running event takes so much longer. Its code goes on at once, but reads the clock of the end, and what
+   * it sends from here on leaves only then.
+   */
+  work(ms: number): void {
+    const leftMs = this.clockMs - this.time.now + ms
+    this.worksUntil = this.time.now + leftMs
+    this.holdEvents(leftMs)
+  }
+
+  get isWorking(): boolean {
+    return this.time.now < this.worksUntil
+  }
+
+  /** The virtual time, as the code of this thread sees it. */
+  get clockMs(): number {
+    return Math.max(this.time.now, this.worksUntil)
+  }
+
+  /** Another thread of this process. */
+  startThread(): Life {
+    const thread = new Life(this.time, this.host)
+    this.threads.push(thread)
+    this.atEnd.add(() => thread.close())
+    return thread
+  }
+
+  private holdEvents(ms: number): void {
     this.inbox ??= []
     this.pausedUntil = Math.max(this.pausedUntil, this.time.now + ms)
     this.time.after(ms, () => {
@@ -82,7 +118,7 @@ export class Life implements Timers {
     this.in(ROUND_MS, run)
   }
 
-  /** Work takes no virtual time. */
+  /** Background work takes no virtual time. */
   idleMs(): number {
     return this.time.now
   }

@@ -14,6 +14,7 @@ import type { ShutdownSignal } from '../../../shared/ports/process.ts'
 import { VirtualDisk, VirtualFiles } from './disk.ts'
 import { Host, PROCESS, type Surroundings } from './host.ts'
 import type { Life } from './life.ts'
+import { takingTime, watchdogOf } from './work.ts'
 
 const { lua, loadRe2, search } = offlineParts()
 
@@ -24,6 +25,8 @@ export class Machine extends Host {
   isReady = false
   /** Those that the next process knows. Its start takes less time with fewer. */
   commands = allCommands
+  /** How long a SAVE takes. */
+  saveMs = 0
   /** Changes with each loss of power. */
   bootId = `${this.host}-0`
   /** Null while it runs, and if it was killed. */
@@ -58,7 +61,8 @@ export class Machine extends Host {
     this.exitCode = null
     this.onSignal = null
     const ports = this.ports(life)
-    const config = { ...defaultConfig(this.commands), chunkMib: 1, backupCode: { Backups }, clusterCode }
+    const commands = takingTime(this.commands, life, () => this.saveMs)
+    const config = { ...defaultConfig(commands), chunkMib: 1, backupCode: { Backups }, clusterCode }
     loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
     const backupStore = config.store.text('backup-to') === '' ? undefined : this.world.store.portOf(life)
     this.node = createNode(config, { ...ports, backupStore })
@@ -98,6 +102,7 @@ export class Machine extends Host {
       ...offline,
       ...common,
       files,
+      watchdog: watchdogOf(this.world, life, common.log),
       network: {
         ...offline.network,
         dial: ({ host, port }, events) => network.dial(life, host, port, events),

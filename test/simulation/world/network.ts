@@ -142,6 +142,8 @@ class Socket extends HoldingConnection implements Accepted {
   private paused = false
   /** Sent and not read yet, as Latin-1. The first `WINDOW` bytes are the system's, and outlive the process. */
   private underWay = ''
+  /** Sent by a thread that is still working (`Life.work`), so that it is not under way yet. */
+  private unsent = ''
   private carrying = false
   /** Whether the end of the stream follows `underWay`. */
   private ended = false
@@ -184,11 +186,23 @@ class Socket extends HoldingConnection implements Accepted {
 
   write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
     if (this.ended) return true
-    this.underWay += latin1(buf, start, end - start)
+    const text = latin1(buf, start, end - start)
+    if (this.life.isWorking || this.unsent !== '') {
+      if (this.unsent === '') this.life.now(this.endWork)
+      this.unsent += text
+      return true
+    }
+    this.underWay += text
     this.transmit()
     if (taken === undefined || this.underWay.length <= WINDOW) return true
     this.onDrained.push(taken)
     return false
+  }
+
+  private readonly endWork = (): void => {
+    this.underWay += this.unsent
+    this.unsent = ''
+    this.transmit()
   }
 
   pending(): number {
@@ -281,7 +295,7 @@ class Socket extends HoldingConnection implements Accepted {
     }
     if (peer.isClosed || peer.paused || peer.events === null) return
     if (peer.life.isPaused) return peer.life.now(this.transmit)
-    if (this.underWay.length === 0) return peer.destroy()
+    if (this.underWay.length === 0) return this.unsent !== '' && this.life.alive ? undefined : peer.destroy()
     const { random, splitsPackets } = this.network
     const most = Math.min(this.underWay.length, WINDOW)
     const n = splitsPackets && random.below(4) === 0 ? 1 + random.below(most) : most

@@ -1,0 +1,186 @@
+/* A server that works on a long command is waited for; one that is frozen, cut off or busy for too long is not. */
+import { describe, expect, test } from 'vitest'
+import { formed } from './cluster/formed.ts'
+import { Scene } from './cluster-quorum/scene.ts'
+import { Deployment } from './quorum/deployment.ts'
+import { busyPlanOf, disturbance } from './scenarios/long-commands.ts'
+import { type AnyPlan, runPlan } from './scenarios/run-plan.ts'
+import { VirtualClient } from './world/client.ts'
+import type { Machine } from './world/machine.ts'
+import { SENTINEL_PORT } from './world/sentinel-machine.ts'
+import { longKey } from './world/work.ts'
+import type { World } from './world/world.ts'
+
+const TIMEOUT_MS = 1000
+const LIMIT_MS = 8000
+const LONG_MS = 6000
+const LIMIT = `busy-limit ${LIMIT_MS}`
+
+interface Stage {
+  readonly world: World
+  readonly hosts: string[]
+  readonly servers: Machine[]
+  readonly primary: Machine
+  readonly replicas: Machine[]
+  /** Of keys that the primary has. */
+  readonly tag: string
+}
+
+function withSentinels(mode: 'no' | 'receipt', ...directives: string[]): Stage {
+  const setup = {
+    servers: 3,
+    sentinels: 3,
+    downAfterMs: TIMEOUT_MS,
+    directives: [LIMIT, ...directives],
+    lastNeverPromoted: false,
+  }
+  const deployment = new Deployment(1, setup, {
+    mode,
+    late: false,
+    leaseMs: 1000,
+    timeoutMs: 2000,
+    priorities: [],
+  })
+  const { servers, world } = deployment
+  for (const host of deployment.hosts) deployment.bootIn(host, 0)
+  world.run(3000)
+  const hosts = deployment.hosts.map(({ host }) => host)
+  return { world, hosts, servers, primary: servers[0]!, replicas: servers.slice(1), tag: 'a' }
+}
+
+function inCluster(mode: 'no' | 'receipt'): Stage {
+  const directives = ['quorum-writes receipt', LIMIT]
+  const { world, servers, keys } =
+    mode === 'no'
+      ? formed({ nodeTimeoutMs: TIMEOUT_MS, directives: [LIMIT] }).shards
+      : new Scene(3, directives)
+  world.run(1000)
+  const replicas = servers.filter((_, i) => i > 0 && i % 3 === 0)
+  return {
+    world,
+    hosts: servers.map(({ host }) => host),
+    servers,
+    primary: servers[0]!,
+    replicas,
+    tag: keys[0]!,
+  }
+}
+
+function send({ world }: Stage, { host }: Machine, ...lines: string[]): VirtualClient {
+  const client = new VirtualClient(world, host)
+  for (const line of lines) client.send(line)
+  return client
+}
+
+function msUntilReplaced({ world, replicas }: Stage): number {
+  const start = world.time.now
+  world.runUntil(() => replicas.some(({ node }) => !node.replication.isReplica()), 30_000)
+  return world.time.now - start
+}
+
+describe.each<[string, () => Stage]>([
+  ['sentinels', () => withSentinels('no')],
+  ['sentinels and quorum writes', () => withSentinels('receipt')],
+  ['a cluster', () => inCluster('no')],
+  ['a cluster with quorum writes', () => inCluster('receipt')],
+])('with %s', (_, begin) => {
+  test('a long write, read and SAVE are answered, and so is everybody who has waited', () => {
+    const stage = begin()
+    const { world, primary, replicas, servers, tag } = stage
+    const start = world.trace.length
+    const key = longKey(tag, LONG_MS)
+    primary.saveMs = LONG_MS / 2
+    for (const [line, reply] of [
+      [`LPUSH ${key} x`, ':1'],
+      [`LLEN ${key}`, ':1'],
+      ['SAVE', '+OK'],
+    ] as const) {
+      const long = send(stage, primary, line)
+      const others: VirtualClient[] = []
+      for (let ms = 0; ms < 2 * LONG_MS; ms += 1500) {
+        world.run(1500)
+        others.push(send(stage, primary, `RPUSH {${tag}}other x`))
+        if (primary.node.cluster === null) others.push(send(stage, replicas[0]!, `EXISTS ${key}`))
+      }
+      world.run(1000)
+      expect(long.replies).toEqual([reply])
+      expect(others.map(({ replies }) => replies[0]?.[0]).filter(type => type !== ':')).toEqual([])
+    }
+    expect(disturbance(world.trace.slice(start), servers)).toBe(null)
+  })
+
+  test.each<[string, (stage: Stage) => void]>([
+    ['freezes', ({ primary }) => primary.pause(60_000)],
+    ['loses its power', ({ primary }) => primary.losePower()],
+    [
+      'is cut off',
+      ({ hosts, primary, world }) => {
+        for (const host of hosts) world.network.cut(primary.host, host)
+      },
+    ],
+  ])('a primary that %s in a long command is replaced as soon as an idle one', (_, strike) => {
+    const [idle, busy] = [begin(), begin()]
+    send(busy, busy.primary, `LLEN ${longKey(busy.tag, LONG_MS)}`)
+    busy.world.run(3 * TIMEOUT_MS)
+    strike(idle)
+    strike(busy)
+    const usualMs = msUntilReplaced(idle)
+    const ms = msUntilReplaced(busy)
+    expect(ms).toBeGreaterThan(TIMEOUT_MS / 2)
+    // A tick of the bus.
+    expect(ms).toBeLessThan(usualMs + 100)
+  })
+
+  test('a primary that stays busy past the limit is replaced', () => {
+    const stage = begin()
+    send(stage, stage.primary, `LLEN ${longKey(stage.tag, 60_000)}`)
+    const ms = msUntilReplaced(stage)
+    expect(ms).toBeGreaterThan(LIMIT_MS)
+    expect(ms).toBeLessThan(LIMIT_MS + 3 * TIMEOUT_MS)
+  })
+})
+
+test('busy members do not keep a leader that is cut off from them', () => {
+  const stage = withSentinels('receipt')
+  const { primary, replicas, world } = stage
+  for (const { host } of replicas) world.network.cut(host, primary.host)
+  send(stage, replicas[0]!, `LLEN ${longKey('a', LONG_MS)}`)
+  const writer = send(stage, primary, 'RPUSH k x')
+  world.run(2500)
+  expect(writer.isClosed).toBe(true)
+})
+
+test.each(['no', 'receipt'] as const)(
+  'sentinels that do not let it in hear it from its replicas: %s',
+  mode => {
+    const stage = withSentinels(mode)
+    const { primary, servers, world } = stage
+    for (const host of stage.hosts.slice(servers.length)) {
+      const operator = new VirtualClient(world, host, SENTINEL_PORT)
+      operator.send('SENTINEL CONFIG SET sentinel-pass other')
+      operator.send('ACL SETUSER default >other')
+    }
+    world.run(500)
+    const start = world.trace.length
+    const long = send(stage, primary, `LLEN ${longKey('a', LONG_MS)}`)
+    world.run(LONG_MS + 500)
+    expect(long.replies).toEqual([':0'])
+    expect(disturbance(world.trace.slice(start), servers)).toBe(null)
+    expect(primary.log.filter(line => /has refused the signal .*NOAUTH/.test(line))).toHaveLength(3)
+  },
+)
+
+test('only a member may say that it is busy', () => {
+  const stage = withSentinels('receipt', 'user backup on >secret +replconf +sync')
+  const { primary, replicas, world } = stage
+  const client = send(stage, primary, 'AUTH backup secret', `REPLCONF BUSY ${replicas[0]!.node.server.runId}`)
+  world.run(10)
+  expect(client.replies).toEqual(['+OK', expect.stringMatching(/^-NOPERM REPLCONF BUSY is only for/)])
+})
+
+test.each([1, 4])('without the signal, a plan like that of seed %i breaks the rule calm', async seed => {
+  const plan = busyPlanOf(seed)
+  const setup = { ...plan.setup, nodeTimeoutMs: 500, directives: [...plan.setup.directives, 'busy-limit 0'] }
+  const faults = [{ atMs: 100, kind: 'long commands', ms: 1500, dice: 1 }]
+  expect((await runPlan({ ...plan, setup, faults } as AnyPlan)).broken).toEqual(['calm'])
+})
