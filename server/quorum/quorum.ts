@@ -146,7 +146,8 @@ export class Quorum {
   get isStopped(): boolean {
     const { core, state } = this
     if (core.rivals.other !== null) return true
-    if (this.server.loading || !this.enforced || state === 'leader') return false
+    if (this.server.loading || !this.enforced || state === 'leader' || this.now() < core.busyUntil)
+      return false
     return state !== 'follower' || core.follower.leader === null
   }
 

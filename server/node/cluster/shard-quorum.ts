@@ -48,6 +48,9 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   private isAnnounced = false
   /** When we last led, or backed a leader or a candidate; monotonic ms. */
   private backedAt: number | null = null
+  /** When `standIfLeaderless` last ran, and when it last did after a stall of this process. */
+  private lookedAt: number | null = null
+  private wokeAt = Number.NEGATIVE_INFINITY
   private awaiting: { readonly offset: number; done(): void }[] = []
 
   constructor(engine: Engine, quorum: Quorum, turns: Turns) {
@@ -344,8 +347,12 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     const { ctx, follower, leadership } = core
     const { options } = this.state
     const { now } = ctx
+    // After a long command of our own, the leader's heartbeats may be waiting to be read.
+    if (now - (this.lookedAt ?? now) > set!.leaseMs / 2) this.wokeAt = now
+    this.lookedAt = now
+    const isAwake = now - this.wokeAt > set!.leaseMs / 2
     if (this.backedAt === null || follower.backs !== '' || !replication.isReplica()) this.backedAt = now
-    else if (leadership.election === null && !options.noFailover && !server.loading) {
+    else if (isAwake && leadership.election === null && !options.noFailover && !server.loading) {
       const isGone = options.fastFailover && follower.isHolderGone
       if (isGone || now - this.backedAt + set!.leaseMs > options.nodeTimeout)
         this.quorum.handle({ type: 'stand', ordered: false })

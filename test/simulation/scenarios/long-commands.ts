@@ -10,7 +10,7 @@ import { strained } from './strains.ts'
 const KIND = 'long commands'
 /** What servers and sentinels log when they suspect, elect, or give up on a request. */
 const DISTURBANCE =
-  /\+sdown|\+try-failover|voting for|elected as|not elected|Quorum: closed|failing|state changed: fail/
+  /\+sdown|\+try-failover|state candidate|writes have stopped|voting for|elected as|not elected|Quorum: closed|failing|state changed: fail/
 
 /** Drawn apart from the other strains, which stay as they are. */
 export function withLongCommands<P extends QuorumPlan | ShardPlan>(plan: P): P {
