@@ -137,7 +137,7 @@ function hasLostItsSet(state: SentinelState, master: Master): boolean {
   return false
 }
 
-/** How much longer the members' election takes because all their disks are slow. One that hangs adds nothing. */
+/** How much longer an election takes because all members' disks are slow. One that hangs adds nothing. */
 export function electionMs(master: Master): number {
   const waits = serversOf(master)
     .filter(server => server !== master.primary && !server.sdown && isMember(master, server))

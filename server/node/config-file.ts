@@ -34,11 +34,11 @@ export class ConfigFile implements ConfigRewriter {
   }
 
   private draft(all: boolean): Draft {
-    const { files, process } = this.ports
-    const path = process.info().configFile
+    const { ports } = this
+    const path = ports.process.info().configFile
     const replaced = this.onRewrite()
-    const old = orNull(() => files.readNow(path))
+    const old = orNull(() => ports.files.readNow(path))
     const bytes = latin1Bytes(this.server.store.rewrite(old === null ? '' : latin1(old), all))
-    return { path, temporary: `${path}.${process.pid}.tmp`, bytes, replaced }
+    return { path, temporary: `${path}.${ports.process.pid}.tmp`, bytes, replaced }
   }
 }

@@ -21,7 +21,7 @@ export type HandOver = (replicas: readonly ReplicaPeer[], timeoutMs: number) => 
 
 /** A disk is far slower than another if it takes this many times as long. */
 const FACTOR = 4
-/** The share of `disk-stall-timeout` after which the entry is logged. A replica may sync it a second later. */
+/** The share of `disk-stall-timeout` after which the entry is logged. Its sync may take a second more. */
 const PROBE_AT = 1 / 8
 /** The limit of an attempt, and the pause after one that has failed. */
 const ATTEMPT_MS = 10_000

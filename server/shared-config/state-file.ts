@@ -54,8 +54,8 @@ export class StateFile extends SavedFile {
     if (bytes === null) return null
     return (
       parseState(latin1(bytes)) ??
-      `The state file ${pathOf(this.server)} is damaged. Remove it, and this server takes the shared users and ` +
-        'settings from its data or its primary.'
+      `The state file ${pathOf(this.server)} is damaged. Remove it, and this server takes the shared ` +
+        'users and settings from its data or its primary.'
     )
   }
 

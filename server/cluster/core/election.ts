@@ -142,8 +142,8 @@ function mayAsk(state: ClusterState, { dueAt, attempt }: Election, cause: Cause)
 
 function ask(state: ClusterState, election: Election, cause: Cause): void {
   const primary = state.myself.primary!
-  // Our request must not overtake the FAIL of another node. With the new epoch, this packet would begin a save
-  // behind which the vote had to wait.
+  // Our request must not overtake the FAIL of another node. With the new epoch, this packet would begin a
+  // save behind which the vote had to wait.
   if (cause === 'failed' && state.now - primary.failedAt < DELAY_MS) announceFailure(state, primary)
   const epoch = ++state.currentEpoch
   changed(state)

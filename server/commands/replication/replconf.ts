@@ -82,7 +82,10 @@ function answerMember(ctx: NodeContext, args: Args): void {
   if (!isAnswered) wait = ctx.waitForOutcome()
 }
 
-/** `ACK offset [FACK offset] [RECEIVED offset] [DISK ms] [QUORUM id epoch offset level waiting]`; no reply. */
+/**
+ * `ACK offset [FACK offset] [RECEIVED offset] [DISK ms] [QUORUM id epoch offset level waiting]`.
+ * It has no reply.
+ */
 function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: number): void {
   if (!ctx.client.has(clientState.replica)) return
   const offset = args.integer(i + 1)

@@ -33,7 +33,7 @@ function* askInTurn(
   }
 }
 
-/** The same without a shutdown. If the bus knows the replicas by other addresses, any of them may take over. */
+/** The same without a shutdown. If the bus knows the replicas by other addresses, any may take over. */
 export function handOverInCluster(cluster: Cluster, replication: Replication, turns: Turns): HandOver {
   return (replicas, timeoutMs) => {
     const isMeant = (node: Member): boolean =>
