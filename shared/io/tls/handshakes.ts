@@ -11,8 +11,11 @@ import { descriptorOf } from '../net/socket-handle.ts'
 import { type HandshakeTerms, shakeHands } from './handshake.ts'
 import type { Tls } from './tls.ts'
 
-/** The longest time from the connection to the end of its handshake, unless `timeout` is shorter. */
-const DEADLINE_S = 10
+/**
+ * The longest time from the connection to the end of its handshake, unless `timeout` is shorter. A busy
+ * process that opens thousands of connections at once is late with all of them, by tens of seconds.
+ */
+const DEADLINE_S = 60
 
 export class Handshakes {
   private readonly store: ConfigStore
