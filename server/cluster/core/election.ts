@@ -14,7 +14,7 @@ import { correct } from './ownership/claims.ts'
 import { replacePrimary } from './ownership/leaders.ts'
 import { primaryOfShard } from './ownership/registers.ts'
 import { header, lacksRegisters, sendHeartbeat, tell } from './packets.ts'
-import { changed, send } from './saving.ts'
+import { changed, saveMs, send } from './saving.ts'
 import type { ClusterState, Election, Link, Member } from './state.ts'
 
 /** The time for FAIL and the replicas' offsets to spread; a random time up to the same is added. */
@@ -25,6 +25,8 @@ const RANK_DELAY_MS = 1000
 const QUICK_RETRY_MS = 200
 /** The time that a winner has to make itself known, before another replica of its shard gets a vote. */
 const WINNER_MS = 2000
+/** Both waits grow by this many saves: the vote and the claim, each of which may have to wait for another. */
+const SAVES = 4
 /** After this long without a byte, nothing more of a failed primary's stream is expected. */
 const STREAM_ENDED_MS = 100
 
@@ -48,12 +50,11 @@ export function standForElection(state: ClusterState): void {
   state.election ??= { dueAt: now + DELAY_MS + state.random.below(DELAY_MS), attempt: 0, round: null }
   const { election } = state
   const { round } = election
-  // The voters save their votes while we save the epoch, and may have to finish another save first.
-  if (round !== null && state.saving.settled < round.change && !facts.syncSet.governs)
-    round.savingMs = now - round.askedAt
+  // The voters save their votes, and may have to finish another save first.
+  const savingMs = facts.syncSet.governs ? 0 : SAVES * saveMs(state)
   if (round === null) {
     if (mayAsk(state, election, cause)) ask(state, election, cause)
-  } else if (now - round.askedAt > patience(state, election) + 2 * round.savingMs) {
+  } else if (now - round.askedAt > patience(state, election) + savingMs) {
     // The sync set needs no votes from the bus, which slow disks may hold up.
     if (facts.syncSet.governs && cause === 'failed' && !facts.isLinked()) return nominate(state)
     state.log.notice(`Failover attempt expired, with ${round.votes.size} of ${state.quorum()} needed votes.`)
@@ -147,7 +148,7 @@ function ask(state: ClusterState, election: Election, cause: Cause): void {
   if (cause === 'failed' && state.now - primary.failedAt < DELAY_MS) announceFailure(state, primary)
   const epoch = ++state.currentEpoch
   changed(state)
-  election.round = { epoch, askedAt: state.now, change: state.saving.latest, savingMs: 0, votes: new Set() }
+  election.round = { epoch, askedAt: state.now, votes: new Set() }
   if (cause === 'lost-data')
     state.log.warning(`My master ${primary.title} has restarted without data that I have.`)
   state.log.notice(`Starting a failover election for epoch ${epoch}.`)
@@ -189,7 +190,9 @@ function denialOf(state: ClusterState, link: Link, candidate: Member, request: H
   if (primary.hasSyncSet && ((request.holdfastFlags ?? 0) & HoldfastFlag.member) === 0)
     return 'it is not in the sync set of its shard'
   const { vote } = primary
-  if (vote !== null && vote.replica !== candidate && state.now - vote.at < WINNER_MS) {
+  // The winner takes writes while its claim is being saved, and a second winner would lose them.
+  const winnerMs = WINNER_MS + SAVES * saveMs(state)
+  if (vote !== null && vote.replica !== candidate && state.now - vote.at < winnerMs) {
     return `I have just voted for ${vote.replica.id}, of the same master`
   }
   if (!state.usesRegisters) return correct(state, link, request) ? 'one of its slots has a newer owner' : null

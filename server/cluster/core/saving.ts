@@ -23,6 +23,11 @@ export function claimed(state: ClusterState): void {
   state.hasNews = true
 }
 
+/** How long a save takes here, and so probably on the other nodes; ms. */
+export function saveMs({ now, saving }: ClusterState): number {
+  return Math.max(saving.tookMs, saving.writing === null ? 0 : now - saving.beganAt)
+}
+
 /** Does nothing without an open link. */
 export function send(state: ClusterState, link: Link | null, packet: Packet): void {
   if (link === null || !link.isOpen) return
@@ -38,6 +43,7 @@ export function saveIfNeeded(state: ClusterState): void {
   const isDue = saving.latest > saving.settled || (saving.retryAt !== null && state.now >= saving.retryAt)
   if (!isDue || saving.writing !== null) return
   saving.writing = saving.latest
+  saving.beganAt = state.now
   state.actions.push({ kind: 'save', file: nodesFile(state) })
 }
 
@@ -53,6 +59,7 @@ export function saved(state: ClusterState, failure: string | null): void {
     log.notice('The cluster config file is saved again.')
   saving.settled = saving.writing!
   saving.writing = null
+  saving.tookMs = state.now - saving.beganAt
   saving.retryAt = failure === null ? null : state.now + RETRY_MS
   for (const { change, link, packet } of saving.held) {
     const isUnsavedVote = failure !== null && packet.type === 'auth-ack'

@@ -197,14 +197,7 @@ export interface Election {
   readonly dueAt: number
   readonly attempt: number
   /** Null until we have asked. */
-  round: {
-    readonly epoch: bigint
-    readonly askedAt: number
-    /** The change of nodes.conf that has the epoch, and for how long it has been unsaved. */
-    readonly change: number
-    savingMs: number
-    readonly votes: Set<Member>
-  } | null
+  round: { readonly epoch: bigint; readonly askedAt: number; readonly votes: Set<Member> } | null
 }
 
 /** A manual failover, on the primary or on the replica. */
@@ -217,6 +210,9 @@ class Saving {
   latest = 0
   /** The change up to which the save under way goes; null if there is none. */
   writing: number | null = null
+  /** When that save began, and how long the last one took. */
+  beganAt = 0
+  tookMs = 0
   /** The change up to which a save has ended, well or not. */
   settled = 0
   /** The last change that has made us claim more. */

@@ -130,3 +130,15 @@ test('no sync blocks a server that shares a user, rewrites its configuration and
   it.world.run(500)
   expect([a.node.persistence.aof.state, a.disk.blockingSyncs]).toEqual(['on', blockingSyncs])
 })
+
+test('on slow disks, no second replica wins on the bus while the first is saving its claim', () => {
+  const it = new Scene(3, [], 9, 2000)
+  const [primary, ...replicas] = it.a
+  it.world.run(1500)
+  for (const { disk } of it.servers) disk.syncMs = 1500
+  primary.kill()
+  it.world.run(20)
+  replicas.find(({ log }) => !log.join().includes('Starting a failover'))!.pause(2600)
+  it.world.run(16_000)
+  expect(it.world.trace.filter(line => line.includes('election won'))).toHaveLength(1)
+})
