@@ -243,6 +243,10 @@ export class Confirmation {
   }
 }
 
+function hasSynced({ aofOffset }: ReplicaProgress): boolean {
+  return aofOffset > 0
+}
+
 class ClientBarrier implements ReplyBarrier, CommitWaiter {
   uncommitted = 0
   /** What `holds` has just found that the next piece waits for (`Commit.due`); null if it was not asked. */
@@ -264,10 +268,15 @@ class ClientBarrier implements ReplyBarrier, CommitWaiter {
     return true
   }
 
-  /** Members and sentinels are shown no data, and would take a slow disk for a server that is down. */
+  /**
+   * Members and sentinels are shown no data, and would take a slow disk for a server that is down. But if no
+   * replica has a file we never hand over, and only the sentinels can replace us.
+   */
   private get isExempt(): boolean {
-    const { client } = this
-    return client.name !== '' && client.logged === 0 && (client.name === MEMBER_NAME || isSentinel(client))
+    const { client, confirmation } = this
+    if (client.name === '' || client.logged !== 0) return false
+    if (client.name === MEMBER_NAME) return true
+    return isSentinel(client) && confirmation.replicas.values().some(hasSynced)
   }
 
   keep(keeper: Keeper): void {

@@ -102,7 +102,6 @@ export class DiskRelief {
   private isBetter(peer: ReplicaPeer): boolean {
     if (peer.state !== 'online' || peer.isReader || FACTOR * peer.diskPeakMs > this.progress.diskPeakMs)
       return false
-    const hasProbe = (peer.hasFile ? peer.aofOffset : peer.ackOffset) >= this.probe
-    return hasProbe && this.quorum.replication.wiring.consensus.maySucceed(peer)
+    return peer.aofOffset >= this.probe && this.quorum.replication.wiring.consensus.maySucceed(peer)
   }
 }

@@ -142,3 +142,25 @@ test('on slow disks, no second replica wins on the bus while the first is saving
   it.world.run(16_000)
   expect(it.world.trace.filter(line => line.includes('election won'))).toHaveLength(1)
 })
+
+test('a primary does not hand over to replicas whose first base is still being written', () => {
+  const it = appliance([])
+  const [primary, ...replicas] = it.servers
+  for (const replica of replicas) it.commands(replica, ['CONFIG SET appendonly no'], 1000, () => {})
+  it.world.run(100)
+  for (const { disk } of it.servers) disk.syncMs = 2500
+  for (const replica of replicas) it.command(replica, 'CONFIG SET appendonly yes')
+  it.world.run(6000)
+  expect(it.primaries.map(({ host }) => host)).toEqual([primary.host])
+})
+
+test('with appendfsync always and no file on the replicas, the sentinels replace a primary whose disk hangs', () => {
+  const it = appliance(['appendonly no', 'appendfsync always'])
+  const [primary] = it.servers
+  it.command(primary, 'CONFIG SET appendonly yes')
+  it.world.run(500)
+  primary.disk.hangs = 'at a sync'
+  it.command(primary, 'SET a 1')
+  it.world.run(3000)
+  expect(it.primaries.map(({ host }) => host === primary.host)).toEqual([false])
+})
