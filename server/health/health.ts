@@ -6,6 +6,7 @@ import { certificateFindings } from '../../shared/health/certificates.ts'
 import { SERVER_CODES } from '../../shared/health/conditions.ts'
 import type { Checkup, Finding } from '../../shared/health/verdict.ts'
 import { size } from '../../shared/health/words.ts'
+import type { ClientLimit } from '../../shared/net/client-limit.ts'
 import type { Certificates } from '../../shared/ports/process.ts'
 import { errors } from '../../shared/resp/errors.ts'
 import type { Cluster } from '../cluster/cluster.ts'
@@ -27,6 +28,7 @@ type Findings = Generator<Finding, void>
 interface Parts {
   readonly server: Server
   readonly gates: Gates
+  readonly limit: ClientLimit
   readonly replication: Replication
   readonly persistence: Persistence
   readonly quorum: Quorum
@@ -71,15 +73,14 @@ export class Health {
   }
 
   private *ofProcess(): Findings {
-    const { cluster, server } = this.parts
+    const { cluster, limit, server } = this.parts
     const { maxclients } = server.settings
     if (server.shuttingDown) yield { code: 'shutting-down', detail: 'shutting down' }
     if (server.loading) yield { code: 'loading', detail: 'loading the dataset in memory' }
     if (server.pauses.all) yield { code: 'paused', detail: 'all commands are paused' }
     if (server.busy !== null) yield { code: 'busy', detail: 'requests get BUSY', refusal: server.busy }
     if (cluster?.topology.isUp === false) yield { code: 'cluster-down', detail: 'the cluster is down' }
-    if (server.clients.byId.size >= maxclients)
-      yield { code: 'max-clients', detail: `all ${maxclients} of maxclients are in use` }
+    if (limit.isFull) yield { code: 'max-clients', detail: `all ${maxclients} of maxclients are in use` }
   }
 
   private *ofDisk(): Findings {
@@ -96,6 +97,7 @@ export class Health {
         code: 'save-failed',
         detail: refusal ? 'writes get MISCONF' : 'its log has the reason',
         refusal,
+        sparesWrites: refusal === null,
       }
     }
     if (diskWaitMs >= STALLED_MS)

@@ -154,7 +154,8 @@ export function createNode(
   const backups = ports.backupStore
     ? new backupCode!.Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
     : null
-  const health = new Health({ server, gates, replication, persistence, quorum, cluster })
+  const { limit } = sessions.policy
+  const health = new Health({ server, gates, limit, replication, persistence, quorum, cluster })
   const sentinels = clusterMode === null ? watchSentinels(server.pubsub, () => turns.nowMs()) : () => []
   const handOver = clusterMode?.handOver ?? handOverBySentinels(replication, turns, network, sentinels)
   const relief = new DiskRelief(quorum, health.progress, turns, log, handOver)

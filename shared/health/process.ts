@@ -84,9 +84,10 @@ export function withStops({ where, answer }: Heard<Fields>, found: readonly Prob
 }
 
 function* reported(where: string, info: Fields, isPrimary: boolean): Problems {
-  for (const { code = '', severity, detail = '' } of reportedIn(info)) {
+  for (const { code = '', severity, detail = '', writes } of reportedIn(info)) {
     const isMinor = severity !== 'critical'
-    if (rowOf(code) !== undefined) yield told(where, { code: code as Code, detail, isMinor }, isPrimary)
+    if (rowOf(code) !== undefined)
+      yield told(where, { code: code as Code, detail, isMinor, sparesWrites: writes === 'ok' }, isPrimary)
     else
       yield {
         severity: isMinor ? 'warning' : 'critical',
@@ -106,10 +107,13 @@ export function ofSilence(where: string, failure: Error, isPrimary: boolean): Pr
   return problem(code, where, failure.message, { isMinor, remedy })
 }
 
-function told(where: string, { code, detail, isMinor }: Finding, isPrimary: boolean): Problem {
+function told(where: string, { code, detail, isMinor, sparesWrites }: Finding, isPrimary: boolean): Problem {
   const { cause } = CONDITIONS[code]
   const facts = `${cause} (${where})${lowerCase(cause) === detail ? '' : `: ${detail}`}.`
-  return problem(code, where, facts, { isMinor: severityOf(code, isPrimary, isMinor) === 'warning' })
+  return problem(code, where, facts, {
+    isMinor: severityOf(code, isPrimary, isMinor) === 'warning',
+    sparesWrites,
+  })
 }
 
 export const MIN_REPLICAS = 'min-replicas-to-write'
@@ -130,11 +134,10 @@ function* derivedFrom(info: Fields): Generator<Finding, void> {
   if (info.loading === '1') yield { code: 'loading', detail: 'requests get LOADING' }
   if (info.shutdown_in_milliseconds !== undefined)
     yield { code: 'shutting-down', detail: 'it waits for its replicas' }
+  // That is the first to expire of a bundle, which may vouch for nobody. If it did, the handshake has failed.
+  const issuer = Number(info.tls_ca_cert_expires_in_seconds) > 0 ? expiry('ca') : null
   if (wallMs > 0)
-    yield* certificateFindings(
-      { server: expiry('server'), client: expiry('client'), issuer: expiry('ca') },
-      wallMs,
-    )
+    yield* certificateFindings({ server: expiry('server'), client: expiry('client'), issuer }, wallMs)
   if (fails('rdb_last_bgsave_status')) yield { code: 'save-failed', detail: 'its log has the reason' }
   if (fails('aof_last_write_status')) yield { code: 'aof-failed', detail: 'its log has the reason' }
   if (fails('aof_last_bgrewrite_status'))

@@ -10,6 +10,8 @@ export interface Finding {
   readonly refusal?: string | null
   /** It is only a warning here, whatever its row says. */
   readonly isMinor?: boolean
+  /** Writes go on here, whatever its row says. */
+  readonly sparesWrites?: boolean
 }
 
 /** A condition as an operator reads it. */
@@ -19,6 +21,8 @@ export interface Problem {
   readonly address: string | null
   /** The facts, and then the remedy. */
   readonly message: string
+  /** See `Finding`. */
+  readonly sparesWrites?: true
 }
 
 export type Problems = Generator<Problem, void>
@@ -46,12 +50,14 @@ interface Particulars {
   /** In place of the row's, where the facts allow a more exact one. */
   readonly remedy?: string | undefined
   readonly isMinor?: boolean
+  readonly sparesWrites?: boolean | undefined
 }
 
 /** @param facts whole sentences */
 export function problem(code: Code, address: string | null, facts: string, given: Particulars = {}): Problem {
   const message = [facts, given.remedy ?? remedyOf(code, address)].filter(Boolean).join(' ')
-  return { severity: severityOf(code, true, given.isMinor), code, address, message }
+  const found = { severity: severityOf(code, true, given.isMinor), code, address, message }
+  return given.sparesWrites ? { ...found, sparesWrites: true } : found
 }
 
 /** What stops writes comes first, after an expired certificate, which looks like many other faults. */
@@ -71,8 +77,8 @@ export function verdictOf(found: Iterable<Problem>): Verdict {
   }
 }
 
-export function stopsWrites({ severity, code }: Pick<Problem, 'severity' | 'code'>): boolean {
-  return severity === 'critical' && rowOf(code)?.writes !== undefined
+export function stopsWrites({ severity, code, sparesWrites }: Omit<Problem, 'address' | 'message'>): boolean {
+  return severity === 'critical' && !sparesWrites && rowOf(code)?.writes !== undefined
 }
 
 /** All that a process finds in itself. */
@@ -101,7 +107,7 @@ export function ownSeverity({ role }: Checkup, { code, isMinor }: Finding): Seve
 export function ownVerdict(checkup: Checkup): Verdict {
   return verdictOf(
     checkup.findings.map(finding => ({
-      ...problem(finding.code, null, `${CONDITIONS[finding.code].cause}: ${finding.detail}.`),
+      ...problem(finding.code, null, `${CONDITIONS[finding.code].cause}: ${finding.detail}.`, finding),
       severity: ownSeverity(checkup, finding),
     })),
   )

@@ -34,8 +34,9 @@ export function healthFields<Subject extends Examined>(codes: readonly Code[]): 
     rows<Subject, Finding & { severity: string }>({
       read: ({ checkup }) =>
         checkup.findings.map(each => ({ ...each, severity: ownSeverity(checkup, each) })),
-      line: ({ code, severity, detail }, index) =>
-        `health_condition${index}:code=${code},severity=${severity},detail=${plain(detail)}`,
+      line: ({ code, severity, detail, sparesWrites }, index) =>
+        `health_condition${index}:code=${code},severity=${severity},detail=${plain(detail)}` +
+        (sparesWrites ? ',writes=ok' : ''),
       labels: ({ code }) => ({ code }),
       metrics: [],
     }),

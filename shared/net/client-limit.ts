@@ -31,11 +31,16 @@ export class ClientLimit {
     this.reserved = new Set()
   }
 
+  /** Whether all places of `maxclients` are taken. */
+  get isFull(): boolean {
+    const taken = this.clients.byId.size - this.beyond + this.reserved.size + this.others()
+    return taken >= this.store.number('maxclients')
+  }
+
   /** Whether there is no place for the connection that was just accepted with this descriptor. */
   reached(fd: number): boolean {
     const { descriptors } = this
-    const taken = this.clients.byId.size - this.beyond + this.reserved.size + this.others()
-    return taken >= this.store.number('maxclients') || descriptors.scarce(fd + descriptors.forPeers)
+    return this.isFull || descriptors.scarce(fd + descriptors.forPeers)
   }
 
   /** Takes a place until the returned function is first called. */

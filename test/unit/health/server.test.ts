@@ -79,6 +79,33 @@ test('a disk that is slow, and a process that was stopped, are no condition', ()
   }
 })
 
+test('peers beyond maxclients leave its places free', () => {
+  const it = new Trio('')
+  const [a] = it.servers
+  const client = it.connect(a)
+  client.ask('PING')
+  const taken = a.node.server.clients.byId.size
+  client.ask(`CONFIG SET maxclients ${taken}`)
+  const tool = it.connect(a)
+  expect(tool.ask('pING')).toBe('+PONG')
+  expect(seen(a)).toEqual(stopped('max-clients'))
+  tool.ask(`CONFIG SET maxclients ${taken + 1}`)
+  expect(seen(a)).toEqual(WELL)
+  expect(it.connect(a).ask('PING')).toBe('+PONG')
+})
+
+test('a failed save stops writes only if the server says so', () => {
+  const it = new Trio('appendonly no\nsave 3600 1')
+  const [a] = it.servers
+  a.disk.room = 0
+  it.ask(a, 'BGSAVE')
+  it.world.run(500)
+  expect(seen(a)).toEqual(stopped('save-failed'))
+  it.ask(a, 'CONFIG SET stop-writes-on-bgsave-error no')
+  expect(it.ask(a, 'SET k v')).toBe('+OK')
+  expect(seen(a)).toEqual({ ...stopped('save-failed'), takesWrites: true, ready: true })
+})
+
 test('a full disk', () => {
   const it = new Trio('')
   const [a] = it.servers

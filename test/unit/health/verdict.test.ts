@@ -56,6 +56,7 @@ test.each([
   ['out-of-memory', { ...OVER, maxmemory_policy: 'noeviction' }],
   ['out-of-memory', { ...OVER, maxmemory_policy: 'volatile-lru' }],
   [undefined, { ...OVER, maxmemory_policy: 'allkeys-lru' }],
+  [undefined, { tls_ca_cert_serial: '01', tls_ca_cert_expires_in_seconds: '0' }],
   ['save-failed', { rdb_last_bgsave_status: 'err' }],
   ['aof-failed', { aof_last_write_status: 'err' }],
   ['loading', { loading: '1' }],
