@@ -65,6 +65,8 @@ export function parseOptions(args: string[]): Options {
     commandMs: integer('COMMAND_MS', given['command-ms'] || `${defaultCommandMs}`, 100, 20_000),
     directives: [
       'appendonly yes',
+      // As in `holdfast up`.
+      'busy-reply-threshold 25000',
       `appendfsync ${oneOf('APPENDFSYNC', given.appendfsync || 'everysec', ['everysec', 'always'])}`,
     ],
     libraries: words(given.libraries, libraries).map(word => oneOf('LIBRARIES', word, libraries)),
