@@ -21,11 +21,11 @@ export class Probe {
   readonly server: Daemon
   /** When it sent the last write that was refused because the server is not the primary. */
   lastReadOnly = 0
-  /** How often the server has begun to take writes. */
+  /** How often the server has taken writes after being a replica. A restart does not count. */
   promotions = 0
   /** The errors and lost connections from the server's first write until it was gone or a replica. */
   readonly troubles: Error[] = []
-  private isPrimary = false
+  private role: 'primary' | 'replica' | undefined
   private writes: Write[] = []
   private spans: Span[] = []
   private span: Span | undefined
@@ -59,8 +59,8 @@ export class Probe {
       const acknowledged = now()
       if (typeof reply !== 'number' || acknowledged - sent > stallMs) this.span = undefined
       if (typeof reply === 'number') {
-        if (!this.isPrimary) this.promotions++
-        this.isPrimary = true
+        if (this.role === 'replica') this.promotions++
+        this.role = 'primary'
         this.writes.push({ value, sent, acknowledged, server })
         appendFileSync(journal, `${value} ${sent} ${acknowledged} ${server}\n`)
         if (this.span === undefined) {
@@ -69,9 +69,10 @@ export class Probe {
         }
         this.span.lastSent = sent
       } else {
-        if (this.isPrimary) this.troubles.push(reply as Error)
+        if (this.role === 'primary') this.troubles.push(reply as Error)
         if (/READONLY|MOVED|CLUSTERDOWN/.test(String(reply))) this.lastReadOnly = sent
-        if (/READONLY|MOVED|ECONNREFUSED/.test(String(reply))) this.isPrimary = false
+        if (/READONLY|MOVED/.test(String(reply))) this.role = 'replica'
+        else if (/ECONNREFUSED/.test(String(reply))) this.role = undefined
       }
       await sleep(pauseMs)
     }
