@@ -50,6 +50,9 @@ const TOLERATED = [
   'certificate-expiring',
   'max-clients',
   'writes-paused',
+  'backup-failing',
+  'backup-gap',
+  'backup-window-short',
 ]
 
 /** A node gives a manual failover up after five seconds. */
