@@ -10,6 +10,7 @@ import type { Worker } from 'node:worker_threads'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
 import { StoreError, type StorePort } from '../../backup/store.ts'
+import { withinLimit } from '../process/mapping-limit.ts'
 import type { StoreOptions } from './object-store.ts'
 import { Patience, type Watch } from './patience.ts'
 import { readKeys } from './secret-files.ts'
@@ -102,10 +103,11 @@ export class ThreadedStore {
   }
 
   private start(): Thread {
-    const worker = startWorker(new URL('./store-thread.ts', import.meta.url), {
+    const options = withinLimit({
       workerData: { options: this.options, keys: this.keys },
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MIB },
     })
+    const worker = startWorker(new URL('./store-thread.ts', import.meta.url), options)
     const idle = setTimeout(
       () => thread.isReady && thread.jobs.size === 0 && this.end(thread),
       IDLE_MS,

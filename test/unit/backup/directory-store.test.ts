@@ -64,3 +64,12 @@ test('a call that hangs holds up no other, and fails', async () => {
     fs.closeSync(fs.openSync(join(root, 'pipe'), 'r+'))
   }
 })
+
+test('a request fails where a ulimit leaves no memory for the thread', async () => {
+  const { port } = new ThreadedStore({ ...usualOptions, location: root, endpoint: '' }, [])
+  vi.spyOn(fs, 'readFileSync').mockReturnValue('Max data size 1048576\n')
+  syncBuiltinESMExports()
+  expect(await new Promise(done => port('list', '', null, done))).toMatchObject({
+    message: `Cannot use ${root}: its thread does not start: ulimit -v or ulimit -d leaves no memory for a thread`,
+  })
+})
