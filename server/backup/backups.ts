@@ -21,7 +21,7 @@ import { isShardFolder, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { Marker, type MarkerParts, type Member } from './marker.ts'
 import type { Peer } from './registration.ts'
 import { claimant } from './slot-claim.ts'
-import { SnapshotFile } from './snapshot-file.ts'
+import { removeScratchFiles, SnapshotFile } from './snapshot-file.ts'
 import { MEMORY_SHARE, Spool } from './spool.ts'
 import { type BackupStatus, NO_UPKEEP } from './status.ts'
 import type { StorePort } from './store.ts'
@@ -71,6 +71,7 @@ export class Backups implements Member {
     const { server } = engine
     const to = server.store.path('backup-to')
     const disk = new FileDisk(turns, files, threads, () => server.store.bool('rdb-save-incremental-fsync'))
+    removeScratchFiles(server, files)
     this.server = server
     this.held = new HeldLog(server.replicationLog, new Spool(server, files, new Lane(store, turns)))
     this.parts = {

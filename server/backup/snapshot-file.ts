@@ -13,9 +13,15 @@ import type { Task } from '../scheduler/task.ts'
 import type { Lane } from './lane.ts'
 import { StoreError } from './store.ts'
 
-/** Servers may share a directory; and the next start replaces what a crash has left. */
+/** Servers may share a directory. */
 export function scratchName({ store }: Server, files: Files): string {
   return files.resolve(`temp-backup-${store.number('port') || store.number('tls-port')}`)
+}
+
+/** What a crash has left may be as large as the data, and this server may never archive again. */
+export function removeScratchFiles(server: Server, files: Files): void {
+  const name = scratchName(server, files)
+  for (const ending of ['', '.part', '.spool']) attempt(() => files.removeNow(name + ending))
 }
 
 export class SnapshotFile {

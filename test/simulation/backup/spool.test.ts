@@ -119,3 +119,15 @@ test('a disk that hangs does not let the memory grow', () => {
   load(3500)
   expect(statuses()).toMatchObject([{ gaps: 1, heldBytes: expect.toSatisfy(bytes => bytes < 2 ** 20) }])
 })
+
+test('a start removes the scratch files of a crash, but not those of another port', () => {
+  const { primary } = deployment()
+  const own = `temp-backup-${primary.node.server.store.number('port')}`
+  primary.kill()
+  for (const name of [own, `${own}.part`, `${own}.spool`, 'temp-backup-1.part'])
+    primary.disk.install(`/${name}`, 'left')
+  primary.boot()
+  expect([...primary.disk.root.names.keys()].filter(name => name.startsWith('temp-backup'))).toEqual([
+    'temp-backup-1.part',
+  ])
+})
