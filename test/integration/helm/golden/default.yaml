@@ -262,7 +262,7 @@
       helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: e17dc1df52ad62a7d561185049720aa06aad0d6194c129108df1e166944d997b
+    servers: c063168dfdc56e4d72cac2d5c601d8df2dc141d2be1b6c4fc3fd099100bf7bbe
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -324,7 +324,7 @@
       appendonly yes
       appendfsync everysec
       repl-diskless-sync-delay 0
-    busy-reply-threshold 25000
+      busy-reply-threshold 25000
       shutdown-timeout 10
       shutdown-on-sigterm failover
       shutdown-successor holdfast-0.holdfast-data.default.svc.cluster.local:6379
@@ -781,7 +781,7 @@
           app.kubernetes.io/version: 0.4.0
           app.kubernetes.io/component: server
         annotations:
-          checksum/config: 460fe15d58cedd1f5e87c634b8c1a55e122f0edf6cc1f849af3f0b1d642dd35c
+          checksum/config: ce1a22c2728e96571d7eb50b9ae8f16e25a8129494d555da937d5719a8379ce9
       spec:
         serviceAccountName: holdfast
         automountServiceAccountToken: false
@@ -1022,7 +1022,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: e17dc1df52ad62a7d561185049720aa06aad0d6194c129108df1e166944d997b
+            value: c063168dfdc56e4d72cac2d5c601d8df2dc141d2be1b6c4fc3fd099100bf7bbe
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
