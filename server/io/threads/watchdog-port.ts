@@ -5,6 +5,7 @@ import type { Tls } from '../../../shared/io/tls/tls.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
 import type { Log } from '../../../shared/ports/log.ts'
 import type { Orders, WatchdogPort } from '../../node/busy/watchdog.ts'
+import { withinLimit } from '../process/mapping-limit.ts'
 
 export interface Instruction {
   readonly orders: Orders
@@ -47,10 +48,10 @@ export class SystemWatchdog implements WatchdogPort {
   }
 
   private start(): void {
-    const workerData = this.pulsedAt
     this.orders = ''
     try {
-      this.thread = startWorker(new URL('./watchdog-thread.ts', import.meta.url), { ...OPTIONS, workerData })
+      const options = withinLimit({ ...OPTIONS, workerData: this.pulsedAt })
+      this.thread = startWorker(new URL('./watchdog-thread.ts', import.meta.url), options)
       this.thread.on('message', (text: string) => this.log.warning(text))
       this.thread.on('error', this.failed).unref()
     } catch (error) {
