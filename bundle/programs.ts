@@ -193,6 +193,8 @@ const lateBuiltins: Plugin = {
  */
 const USED: Record<string, Record<string, string>> = {
   'prom-client': { Registry: 'registry', Counter: 'counter', Gauge: 'gauge', Histogram: 'histogram' },
+  // For pino's transports, which the log does not use.
+  'thread-stream': {},
 }
 
 const usedParts: Plugin = {

@@ -120,7 +120,13 @@ async function run(given: Given, build: Build): Promise<void> {
   }
   const backupStore = await openBackupStore(store, log)
   const backupCode = backupStore && (await import('./backup/backups.ts'))
-  const configured = { ...config, backupCode, ...(cluster && { clusterCode: cluster.clusterCode }) }
+  const sharingCode = store.bool('shared-config') ? await import('./shared-config/sharing.ts') : undefined
+  const configured = {
+    ...config,
+    backupCode,
+    sharingCode,
+    ...(cluster && { clusterCode: cluster.clusterCode }),
+  }
   const network = new SystemServerNetwork(store, tls, descriptors)
   const info = (): ProcessInfo => ({ ...processInfo(build, configFile), certificates: tls.certificates })
   const node = createNode(configured, {

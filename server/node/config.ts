@@ -12,6 +12,7 @@ import type { Backups } from '../backup/backups.ts'
 import { allCommands } from '../commands/all.ts'
 import { createServerConfig } from '../config/server-config.ts'
 import type { Settings } from '../config/settings.ts'
+import type { Sharing } from '../shared-config/sharing.ts'
 import type { NodeContext } from '../subsystems.ts'
 import type { ClusterCode } from './cluster/cluster-code.ts'
 
@@ -28,6 +29,8 @@ export interface NodeConfig {
   readonly clusterCode?: ClusterCode
   /** The same for `backup-to`. */
   readonly backupCode?: { readonly Backups: typeof Backups } | undefined
+  /** And for `shared-config`. */
+  readonly sharingCode?: { readonly Sharing: typeof Sharing } | undefined
 }
 
 /** The defaults. */

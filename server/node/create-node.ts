@@ -66,7 +66,7 @@ export interface Node extends Subsystems {
 
 /** Until `start`, the node is an empty primary that serves only the clients that are added to it directly. */
 export function createNode(
-  { store, settings, commands, users, chunkMib, backupCode, clusterCode }: NodeConfig,
+  { store, settings, commands, users, chunkMib, backupCode, clusterCode, sharingCode }: NodeConfig,
   ports: NodePorts,
 ): Node {
   const { clock, timers, random, log, observe, files, network } = ports
@@ -186,7 +186,7 @@ export function createNode(
     search,
     clusterSearch,
     expressions: new Expressions(ports.loadRe2),
-    ...createSharing({ local, scripting, cluster, files }, cron, configFile),
+    ...createSharing({ local, scripting, cluster, files }, cron, configFile, sharingCode),
     migrations,
     routing,
     cluster,

@@ -4,19 +4,21 @@ import { Peers } from '../peers/peers.ts'
 import type { ServerCron } from '../scheduler/server-cron.ts'
 import { Drift } from '../shared-config/drift.ts'
 import { SHARED_PROTOCOL, SILENCE_MS } from '../shared-config/protocol.ts'
-import { Sharing, type SharingParts } from '../shared-config/sharing.ts'
+import type { SharingParts } from '../shared-config/sharing.ts'
 import type { Subsystems } from '../subsystems.ts'
+import type { NodeConfig } from './config.ts'
 import type { ConfigFile } from './config-file.ts'
 
 export function createSharing(
   parts: SharingParts,
   cron: ServerCron,
   configFile: ConfigFile,
+  code: NodeConfig['sharingCode'],
 ): Pick<Subsystems, 'sharing' | 'drift'> {
   const { replication, server } = parts.local
   const peers = new Peers(replication.wiring, SHARED_PROTOCOL)
   const drift = new Drift(replication, parts.cluster, peers)
-  const sharing = server.store.bool('shared-config') ? new Sharing(parts, peers) : null
+  const sharing = server.store.bool('shared-config') ? new code!.Sharing(parts, peers) : null
   if (sharing !== null) {
     configFile.onRewrite = () => sharing.rewrites()
     configFile.file.follows = sharing.state.file

@@ -9,6 +9,7 @@ import { createNode, type Node } from '../../../server/node/create-node.ts'
 import { offlinePorts } from '../../../server/node/offline-node.ts'
 import type { BusPort, Listeners, NodePorts } from '../../../server/node/ports.ts'
 import type { Sessions } from '../../../server/node/sessions.ts'
+import { Sharing } from '../../../server/shared-config/sharing.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import type { ShutdownSignal } from '../../../shared/ports/process.ts'
 import { VirtualDisk, VirtualFiles } from './disk.ts'
@@ -62,7 +63,13 @@ export class Machine extends Host {
     this.onSignal = null
     const ports = this.ports(life)
     const commands = takingTime(this.commands, life, () => this.saveMs)
-    const config = { ...defaultConfig(commands), chunkMib: 1, backupCode: { Backups }, clusterCode }
+    const config = {
+      ...defaultConfig(commands),
+      chunkMib: 1,
+      backupCode: { Backups },
+      sharingCode: { Sharing },
+      clusterCode,
+    }
     loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
     const backupStore = config.store.text('backup-to') === '' ? undefined : this.world.store.portOf(life)
     this.node = createNode(config, { ...ports, backupStore })
