@@ -40,7 +40,7 @@ export function handOverInCluster(cluster: Cluster, replication: Replication, tu
       replicas.some(({ ip, port }) => ip === node.ip && (port === node.tcpPort || port === node.tlsPort))
     const fit = (): Member[] => {
       const all = successors(cluster.state)
-      return all.some(isMeant) ? all.filter(isMeant) : all
+      return cluster.state.myself.replicas.some(isMeant) ? all.filter(isMeant) : all
     }
     return fit().length === 0
       ? null

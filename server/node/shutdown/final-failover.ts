@@ -52,7 +52,8 @@ export function finalFailover(
     const attempt = new Attempt(replication, turns, network, {
       abandoned,
       timeoutMs: server.store.number('shutdown-timeout') * 1000,
-      successor: server.store.text('shutdown-successor'),
+      successors: [server.store.text('shutdown-successor')],
+      takesAny: true,
     })
     const known = sentinels()
     yield* known.length === 0 ? attempt.alone() : attempt.withAny(known)
@@ -77,7 +78,10 @@ export function finalFailover(
   }
 }
 
-/** The same without a shutdown. Among replicas that are all fit, the sentinels choose. */
+/**
+ * The same without a shutdown. Among replicas that are all fit, the sentinels choose. Otherwise they may not:
+ * a replica whose disk is as slow as ours would hand back.
+ */
 export function handOverBySentinels(
   replication: Replication,
   turns: Turns,
@@ -86,17 +90,17 @@ export function handOverBySentinels(
 ): HandOver {
   const { server } = replication
   const abandoned = (): boolean => server.shuttingDown
-  function* run(successor: string, timeoutMs: number): Task {
-    yield* new Attempt(replication, turns, network, { abandoned, timeoutMs, successor }).withAny(sentinels())
+  function* run(terms: Terms): Task {
+    yield* new Attempt(replication, turns, network, terms).withAny(sentinels())
     yield* turns.scriptEnded()
     if (abandoned()) return
     if (!replication.isReplica() && !replication.failover.running) replication.draining.end()
     server.pauses.end('shutdown')
   }
   return (replicas, timeoutMs) => {
-    const { ip, port } = replicas[0]!
-    const successor = replicas.length < onlineReplicas(replication).length ? `${ip}:${port}` : ''
-    return sentinels().length === 0 ? null : run(successor, timeoutMs)
+    const takesAny = replicas.length === onlineReplicas(replication).length
+    const successors = takesAny ? [] : replicas.map(({ ip, port }) => `${ip}:${port}`)
+    return sentinels().length === 0 ? null : run({ abandoned, timeoutMs, successors, takesAny })
   }
 }
 
@@ -107,7 +111,10 @@ function onlineReplicas({ primary }: Replication): ReplicaPeer[] {
 interface Terms {
   readonly abandoned: () => boolean
   readonly timeoutMs: number
-  readonly successor: string
+  /** Each as `host:port`. */
+  readonly successors: readonly string[]
+  /** Whether another replica will do if the sentinels refuse these. */
+  readonly takesAny: boolean
 }
 
 /** Different ways to make a replica take over. Each ends when one has, or when it is too late. */
@@ -118,8 +125,9 @@ class Attempt {
   private readonly abandoned: () => boolean
   /** By `Turns.nowMs`. */
   private readonly deadline: number
-  /** `host:port`; '' for none, and after a failover to it was begun. */
-  private successor: string
+  private readonly takesAny: boolean
+  /** If any replica will do, none after a failover to one of them was begun. */
+  private successors: readonly string[]
 
   constructor(replication: Replication, turns: Turns, network: Network, terms: Terms) {
     this.replication = replication
@@ -127,7 +135,8 @@ class Attempt {
     this.network = network
     this.abandoned = terms.abandoned
     this.deadline = turns.nowMs() + terms.timeoutMs
-    this.successor = terms.successor
+    this.takesAny = terms.takesAny
+    this.successors = terms.successors
   }
 
   private get isOver(): boolean {
@@ -188,14 +197,18 @@ class Attempt {
     }
   }
 
-  /** Asks for a failover to the successor; if that is not possible, to any replica. */
+  /** Asks for a failover to a successor; if that is not possible, to any replica, where that will do. */
   private *askForFailover(link: SentinelLink, masterName: string): Task<Answer> {
     const ask = (...words: string[]) => link.ask('SENTINEL', 'FAILOVER', masterName, ...words)
-    const peer = onlineReplicas(this.replication).find(({ ip, port }) => `${ip}:${port}` === this.successor)
-    const begun = peer !== undefined && (yield* ask('TO', peer.ip, String(peer.port))) === 'OK'
-    if (!begun) return yield* ask('COORDINATED')
-    this.successor = ''
-    return 'OK'
+    let answer: Answer = new SentinelError('NOGOODSLAVE No successor is online')
+    for (const { ip, port } of onlineReplicas(this.replication)) {
+      if (this.successors.includes(`${ip}:${port}`)) answer = yield* ask('TO', ip, String(port))
+      if (answer !== 'OK') continue
+      if (this.takesAny) this.successors = []
+      return answer
+    }
+    const isRefused = answer instanceof SentinelError && answer.message.startsWith('NOGOODSLAVE')
+    return isRefused && !this.takesAny ? answer : yield* ask('COORDINATED')
   }
 
   /** Waits for the sentinel to make this server hand over; the sentinel also closes the clients. */

@@ -1,8 +1,11 @@
 /* Slow and hung disks, with the settings of `holdfast up`. */
 import { describe, expect, test } from 'vitest'
+import { runTask } from '../../../server/scheduler/task.ts'
 import { Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
-import { Appliance } from '../scenarios/appliance.ts'
+import { Appliance, SERVER_PORT } from '../scenarios/appliance.ts'
+import { Caller } from '../world/caller.ts'
+import { Life } from '../world/life.ts'
 import { sentinelSite, shardSite } from './sites.ts'
 import { holdTrial, TRIALS } from './trial.ts'
 
@@ -45,6 +48,22 @@ describe.each(Object.keys(SITES))('with %s', kind => {
     passes(['quorum-writes receipt', 'appendfsync always'], trial),
   )
   test.each([SLOW, DIES])('%s: 3 s for a sync', trial => passes(['quorum-writes receipt'], trial, 3000))
+
+  test('the primary stays if only a replica that is never promoted has a faster disk', () => {
+    const { group, key, world } = SITES[kind]([])
+    const [fast, slow] = group.filter(({ node }) => node.replication.isReplica())
+    const primary = group.find(server => server !== fast && server !== slow)!
+    const never = kind === 'sentinels' ? 'replica-priority 0' : 'cluster-replica-no-failover yes'
+    const send = ({ host }, line) =>
+      runTask(new Caller(world.network, new Life(world.time, line), host, SERVER_PORT).ask([line], 1000))
+    send(fast, `CONFIG SET ${never}`)
+    world.run(11_000) // The sentinels ask for INFO every 10 s.
+    for (const { disk } of [primary, slow]) disk.syncMs = 2500
+    send(primary, `SET ${key} 1`)
+    world.run(5000)
+    expect(primary.node.replication.isReplica()).toBe(false)
+    expect(world.trace.filter(line => /try-failover|Manual failover/.test(line))).toEqual([])
+  })
 })
 
 test('with the timeouts of holdfast init, a hung disk costs no more', () => {
@@ -70,6 +89,22 @@ test('of five servers, one whose disk hangs is not promoted', () => {
   it.world.run(3000)
   expect(holdTrial(sentinelSite(it), DIES, 0)).toBeLessThan(1000)
 })
+
+test.each(['a slow disk', 'shutdown-successor'])(
+  '%s makes the sentinels pass over their favourite',
+  cause => {
+    const it = appliance([])
+    const [primary, favourite, other] = it.servers
+    it.command(favourite, 'CONFIG SET replica-priority 1')
+    it.command(primary, `CONFIG SET shutdown-successor ${other.host}:${SERVER_PORT}`)
+    it.world.run(11_000)
+    if (cause === 'a slow disk') for (const { disk } of [primary, favourite]) disk.syncMs = 2500
+    it.command(primary, cause === 'a slow disk' ? 'SET a 1' : 'SHUTDOWN FAILOVER')
+    it.world.run(5000)
+    expect(it.primaries.map(({ host }) => host)).toEqual([other.host])
+    expect(it.world.trace.filter(line => line.includes('+try-failover'))).toHaveLength(1)
+  },
+)
 
 test.each([
   ['all disks hang', [], 3],
