@@ -69,13 +69,14 @@ export class Gathering {
     this.run = run
   }
 
-  *gather(): Task<Found> {
+  *gather(index: { checkAlive(): void }): Task<Found> {
     const { local } = this.around
     try {
       yield* this.round(this.firstErrands())
       if (this.open.size === 0) return this.joined()
       const deadline = local.now() + PATIENCE_MS
       while (this.open.size > 0) {
+        index.checkAlive()
         if (this.open.values().every(({ target }) => target === null)) {
           if (local.now() >= deadline) throw new SearchError(`TRYAGAIN ${this.trouble}`)
           yield wake => local.after(PAUSE_MS, wake)

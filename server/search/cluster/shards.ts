@@ -89,7 +89,7 @@ export class Shards {
       throw new SearchError('CLUSTERDOWN The cluster is down')
     const origin = register.originOf(index.name)
     const query = { words: words.with(1, index.name), dialect, origin, keys: keyRulesOf(ctx, args) }
-    const gather = (run: Run) => new Gathering(this, query, shardQuery, run).gather()
+    const gather = (run: Run) => new Gathering(this, query, shardQuery, run).gather(index)
     const caller = { user: ctx.client.user, visibility: search.visibility(ctx, args) }
     search.run(ctx, shardQuery.answer(gather, caller), shardQuery.timeoutMs)
   }
