@@ -91,6 +91,8 @@ export class Confirmation {
   readonly commit: Commit
   /** Whether they need every write synced, whatever `appendfsync` says. */
   quorumSyncs: boolean
+  /** False if handovers from a stalled disk are off, or one is overdue. */
+  mayHandOver = true
   /** Called after progress of the file; set while they are on. */
   onProgress: (() => void) | null
   /** Since when the disk fails; infinite while it does not. */
@@ -269,14 +271,14 @@ class ClientBarrier implements ReplyBarrier, CommitWaiter {
   }
 
   /**
-   * Members and sentinels are shown no data, and would take a slow disk for a server that is down. But if no
-   * replica has a file we never hand over, and only the sentinels can replace us.
+   * Members and sentinels are shown no data, and would take a slow disk for a server that is down. But where
+   * we do not hand over, only the sentinels can replace us.
    */
   private get isExempt(): boolean {
     const { client, confirmation } = this
     if (client.name === '' || client.logged !== 0) return false
     if (client.name === MEMBER_NAME) return true
-    return isSentinel(client) && confirmation.replicas.values().some(hasSynced)
+    return confirmation.mayHandOver && isSentinel(client) && confirmation.replicas.values().some(hasSynced)
   }
 
   keep(keeper: Keeper): void {

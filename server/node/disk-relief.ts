@@ -50,6 +50,7 @@ export class DiskRelief {
     const { replication, server } = quorum
     const { diskWaitMs, diskDebtMs, diskPeakMs } = progress
     const timeoutMs = server.settings.diskStallTimeoutMillis
+    server.confirmation.mayHandOver = diskWaitMs < 2 * timeoutMs
     this.log.avoidsDisk = diskWaitMs > 0
     quorum.isDiskWaiting = diskWaitMs > 0
     replication.link.diskPeakMs = diskPeakMs

@@ -90,17 +90,13 @@ export function handOverBySentinels(
 ): HandOver {
   const { server } = replication
   const abandoned = (): boolean => server.shuttingDown
-  function* run(terms: Terms): Task {
-    yield* new Attempt(replication, turns, network, terms).withAny(sentinels())
-    yield* turns.scriptEnded()
-    if (abandoned()) return
-    if (!replication.isReplica() && !replication.failover.running) replication.draining.end()
-    server.pauses.end('shutdown')
-  }
   return (replicas, timeoutMs) => {
     const takesAny = replicas.length === onlineReplicas(replication).length
     const successors = takesAny ? [] : replicas.map(({ ip, port }) => `${ip}:${port}`)
-    return sentinels().length === 0 ? null : run({ abandoned, timeoutMs, successors, takesAny })
+    const terms = { abandoned, timeoutMs, successors, takesAny, staysUp: true }
+    return sentinels().length === 0
+      ? null
+      : new Attempt(replication, turns, network, terms).withAny(sentinels())
   }
 }
 
@@ -115,6 +111,8 @@ interface Terms {
   readonly successors: readonly string[]
   /** Whether another replica will do if the sentinels refuse these. */
   readonly takesAny: boolean
+  /** The server would take writes again, which a late failover that it has no part in would lose. */
+  readonly staysUp?: boolean
 }
 
 /** Different ways to make a replica take over. Each ends when one has, or when it is too late. */
@@ -123,6 +121,7 @@ class Attempt {
   private readonly turns: Turns
   private readonly network: Network
   private readonly abandoned: () => boolean
+  private readonly staysUp: boolean
   /** By `Turns.nowMs`. */
   private readonly deadline: number
   private readonly takesAny: boolean
@@ -134,6 +133,7 @@ class Attempt {
     this.turns = turns
     this.network = network
     this.abandoned = terms.abandoned
+    this.staysUp = terms.staysUp ?? false
     this.deadline = turns.nowMs() + terms.timeoutMs
     this.takesAny = terms.takesAny
     this.successors = terms.successors
@@ -185,7 +185,7 @@ class Attempt {
       yield* link.logIn(sentinelLogins(store))
       const answer = yield* this.askForFailover(link, masterName)
       if (!(answer instanceof SentinelError) || answer.message.startsWith('INPROG')) yield* this.takenOver()
-      else if (answer.message.startsWith('NOGOODSLAVE')) throw answer
+      else if (this.staysUp || answer.message.startsWith('NOGOODSLAVE')) throw answer
       else yield* this.replacedBy(link, masterName)
       return null
     } catch (error) {

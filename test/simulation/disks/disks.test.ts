@@ -199,3 +199,16 @@ test('with appendfsync always and no file on the replicas, the sentinels replace
   it.world.run(3000)
   expect(it.primaries.map(({ host }) => host === primary.host)).toEqual([false])
 })
+
+test.each(['disk-stall-timeout 0', 'appendfsync no'])('and also where no handover comes: %s', line => {
+  const it = appliance(['appendfsync always'])
+  const [primary] = it.servers
+  for (const server of it.servers) it.command(server, `CONFIG SET ${line}`)
+  it.world.run(100)
+  it.command(primary, 'CONFIG SET appendfsync always')
+  it.world.run(100)
+  primary.disk.hangs = 'at a sync'
+  it.command(primary, 'SET a 1')
+  it.world.run(5000)
+  expect(it.primaries.map(({ host }) => host === primary.host)).toEqual([false])
+})
