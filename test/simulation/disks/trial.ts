@@ -45,11 +45,20 @@ function isSynced({ node: { quorum, server } }: Machine): boolean {
   return server.store.bool('appendonly') && (appendfsync !== 'no' || quorum.set?.mode === 'fsync')
 }
 
+/** Whether a majority works without one more member. The set may still count servers that are gone. */
+function hasSpare({ primary, site }: Scene): boolean {
+  const { governs, set } = primary.node.quorum
+  if (!governs) return true
+  const ids = site.group.map(({ node }) => node.quorum.core.ctx.state.id)
+  return 2 * (set!.members.filter(({ id }) => ids.includes(id)).length - 1) > set!.members.length
+}
+
 /** A primary has a successor if all others are sound and one of them may be promoted. */
-function mayHandOver({ primary, site }: Scene): boolean {
+function mayHandOver(scene: Scene): boolean {
+  const { primary, site } = scene
   const others = site.group.filter(server => server !== primary)
   const isEligible = ({ node }: Machine): boolean => node.server.store.number('replica-priority') > 0
-  return isSynced(primary) && others.some(isEligible)
+  return isSynced(primary) && others.some(isEligible) && hasSpare(scene)
 }
 
 /** Each returns null if it does not apply. */
@@ -65,8 +74,9 @@ export const TRIALS = {
     scene.pass(4 * SYNC_PERIOD_MS)
     return { gapMs: scene.stallMs + HANDOVER_MS, changes: 1 }
   },
-  "a replica's disk hangs"({ replica }) {
-    replica.disk.hangs = 'at a sync'
+  "a replica's disk hangs"(scene) {
+    if (!hasSpare(scene)) return null
+    scene.replica.disk.hangs = 'at a sync'
     return { gapMs: USUAL_GAP_MS, changes: 0 }
   },
   'all disks are slow'(scene) {
@@ -74,6 +84,7 @@ export const TRIALS = {
     return { gapMs: USUAL_GAP_MS + 2 * scene.syncMs, changes: 0 }
   },
   'the primary dies, and all disks are slow'(scene) {
+    if (!hasSpare(scene)) return null
     slowDown(scene)
     scene.pass(SYNC_PERIOD_MS)
     scene.primary.kill()
