@@ -2,6 +2,7 @@
  * Continuous backups as a part of a node (docs/internals/backups.md). A primary puts marks into its log and
  * appoints an archiver; every server holds the log that is not archived yet; the appointed one uploads it.
  */
+
 import type { Files } from '../../shared/ports/files.ts'
 import type { Process } from '../../shared/ports/process.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
@@ -9,6 +10,7 @@ import { encodeRequest } from '../../shared/resp/request.ts'
 import type { Server } from '../engine/server.ts'
 import type { Note, Progress, Restore } from '../log/backup-notes.ts'
 import { FileDisk, type FileThreads } from '../persistence/files/file-disk.ts'
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Background } from '../scheduler/background.ts'
 import type { ShutdownStep } from '../scheduler/shutdown-step.ts'
 import type { Task } from '../scheduler/task.ts'
@@ -89,8 +91,6 @@ export class Backups implements Member {
     this.location = to.startsWith('s3://') ? to : files.resolve(to)
     server.replicationLog.mode({ exports: server.replicationLog.exports + 1 })
     server.replicationLog.onReset.push(() => this.forget())
-    replication.wiring.onNote = (note, end) => this.take(note, end)
-    replication.wiring.onReport = (peer, text) => this.marker.appointment.hear(peer, text, turns.nowMs())
     replication.onRole.push(() => this.marker.endTenure())
     timers.every(MARK_MS, () => turns.outsideScript(this.tick))
   }
@@ -121,6 +121,11 @@ export class Backups implements Member {
       spooledBytes: this.held.spool.diskBytes,
       shard: leads ? shard : null,
     }
+  }
+
+  /** A replica has reported on its archiving. */
+  hear(peer: ReplicaPeer, text: string): void {
+    this.marker.appointment.hear(peer, text, this.parts.turns.nowMs())
   }
 
   noteFlush(db: number, keys: number): void {

@@ -24,9 +24,11 @@ import { Background } from '../scheduler/background.ts'
 import { ServerCron } from '../scheduler/server-cron.ts'
 import { runTask } from '../scheduler/task.ts'
 import { Turns } from '../scheduler/turns.ts'
+import { demandsOfRequest } from '../scripting/demands.ts'
 import { Scripting } from '../scripting/scripting.ts'
 import { ClusterSearch } from '../search/cluster/attachment.ts'
 import { Search } from '../search/search.ts'
+import { demandsOfChange } from '../shared-config/demands.ts'
 import type { Subsystems } from '../subsystems.ts'
 import { Expressions } from '../values/array/expressions.ts'
 import { Patterns } from '../values/json/pattern.ts'
@@ -116,6 +118,7 @@ export function createNode(
   const after = (ms: number, work: () => void): void => void turns.after(ms, work)
   const outsideScript = (work: () => void): void => turns.outsideScript(work)
   const quorum = new Quorum(replication, { files, bootId: ports.process.bootId, after, outsideScript })
+  replication.wiring.consensus = quorum.stream
   watchDirectives(quorum)
   const local: Local = {
     server,
@@ -154,6 +157,10 @@ export function createNode(
   const backups = ports.backupStore
     ? new backupCode!.Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
     : null
+  if (backups !== null) {
+    replication.wiring.onNote = (note, end) => backups.take(note, end)
+    replication.wiring.onReport = (peer, text) => backups.hear(peer, text)
+  }
   const { limit } = sessions.policy
   const health = new Health({ server, gates, limit, replication, persistence, quorum, cluster })
   const sentinels = clusterMode === null ? watchSentinels(server.pubsub, () => turns.nowMs()) : () => []
@@ -196,6 +203,11 @@ export function createNode(
     shutdown,
   }
   engine.ctx.node = subsystems
+  const isSharing = subsystems.sharing !== null
+  gates.ownDemands = (entry, args) =>
+    (isSharing ? demandsOfChange(server, entry, args) : undefined) ??
+    clusterSearch?.demandsOf(entry, args) ??
+    demandsOfRequest(entry, args, scripting.cache, scripting.functions)
   applyConfig({ engine, gates, upkeep, cron, files })
 
   const parts = { ...subsystems, server, engine, gates, turns, background, cron, sessions, disks }

@@ -20,6 +20,7 @@ export function createSharing(
   const drift = new Drift(replication, parts.cluster, peers)
   const sharing = server.store.bool('shared-config') ? new code!.Sharing(parts, peers) : null
   if (sharing !== null) {
+    server.host.sharedUsers = sharing
     configFile.onRewrite = () => sharing.rewrites()
     configFile.file.follows = sharing.state.file
   }

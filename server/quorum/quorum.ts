@@ -65,7 +65,7 @@ export class Quorum {
   isDiskWaiting = false
   private readonly protocol: Core
   private readonly world: QuorumWorld
-  private readonly stream: QuorumStream
+  readonly stream: QuorumStream
   private readonly retention: Retention
   private readonly remedy: Remedy
   /** Events that actions have caused. */
@@ -105,7 +105,6 @@ export class Quorum {
       tellCommit: () => this.leader?.hasNews && this.handle(STALLING),
       trouble: () => this.remedy.explain(this) ?? UNCONFIRMED,
     })
-    wiring.consensus = this.stream
     wiring.engine.propagation.onGrown.push(() => this.state !== 'off' && this.work())
   }
 

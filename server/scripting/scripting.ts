@@ -10,7 +10,6 @@ import type { ScriptClaims } from '../engine/admission/script-checks.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Engine } from '../engine/engine.ts'
 import { Sessions } from './debugging/sessions.ts'
-import { demandsOfRequest } from './demands.ts'
 import { COMPATIBLE, flagOf, scriptFlag } from './flags.ts'
 import { Functions } from './functions/functions.ts'
 import type { ScriptFunction } from './functions/library.ts'
@@ -63,7 +62,6 @@ export class Scripting {
     engine.server.onResetStats.push(() => {
       this.cache.evicted = 0
     })
-    gates.ownDemands = (entry, args) => demandsOfRequest(entry, args, this.cache, this.functions)
   }
 
   private host(): LuaHost {

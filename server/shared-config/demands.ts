@@ -3,19 +3,17 @@ import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { isShared } from '../config/shared-directives.ts'
-import type { Gates } from '../engine/admission/gates.ts'
 import type { Server } from '../engine/server.ts'
 
 const NAME_MAX = 64
 
-export function demandLikeWrites({ clients, keyspace, pauses }: Server, gates: Gates): void {
-  const usual = gates.ownDemands
-  gates.ownDemands = (entry, args) => {
-    if ((entry.flags & flagBit.noscript) === 0 || !isChange(entry, args)) return usual(entry, args)
-    // After CLIENT QUORUM OFF an operator can change what keeps a quorum from forming.
-    const waits = !keyspace.state.isReplica && (clients.current?.quorumWrites !== false || pauses.until !== 0)
-    return (entry.flags & ~(flagBit.loading | flagBit.allow_busy)) | (waits ? flagBit.may_replicate : 0)
-  }
+/** Undefined for other requests. */
+export function demandsOfChange(server: Server, entry: CommandEntry, args: Args): number | undefined {
+  if ((entry.flags & flagBit.noscript) === 0 || !isChange(entry, args)) return undefined
+  const { clients, keyspace, pauses } = server
+  // After CLIENT QUORUM OFF an operator can change what keeps a quorum from forming.
+  const waits = !keyspace.state.isReplica && (clients.current?.quorumWrites !== false || pauses.until !== 0)
+  return (entry.flags & ~(flagBit.loading | flagBit.allow_busy)) | (waits ? flagBit.may_replicate : 0)
 }
 
 function isChange({ name }: CommandEntry, args: Args): boolean {

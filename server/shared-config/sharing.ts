@@ -22,7 +22,6 @@ import { isRefusal, type Peers, UNKNOWN_VERB } from '../peers/peers.ts'
 import type { Script } from '../scripting/script-cache.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import { type Change, type Pairs, resolve, valueIn } from './change.ts'
-import { demandLikeWrites } from './demands.ts'
 import { type Entry, type Fact, FLUSH } from './entry.ts'
 import { enforceUsers, valueOfUser } from './in-force.ts'
 import { admitsAsNode, lockOut, provideNodeUser } from './node-login.ts'
@@ -53,8 +52,6 @@ export class Sharing implements SharedUsers {
     this.ctx = replication.wiring.engine.ctx
     this.state = new SharedState(local, scripting, files)
     this.shards = new AntiEntropy(local, cluster, codecOf(this.state, peers))
-    server.host.sharedUsers = this
-    demandLikeWrites(server, replication.wiring.gates)
     server.store.onChange(['masteruser', 'masterauth'], () => provideNodeUser(server))
   }
 

@@ -51,9 +51,6 @@ export class ClusterSearch {
           for (const name of names) this.unstamped.set(`${kind} ${name}`, server.parts.clock.wallMs())
       })
     }
-    const { gates } = replication.wiring
-    const usual = gates.ownDemands
-    gates.ownDemands = (entry, args) => this.demandsOf(entry, args) ?? usual(entry, args)
   }
 
   get shards(): Shards {
@@ -64,7 +61,7 @@ export class ClusterSearch {
     if (this.hasEntries || this.loaded !== null) this.shards.cron()
   }
 
-  private demandsOf({ name, definition, flags }: CommandEntry, args: Args): number | undefined {
+  demandsOf({ name, definition, flags }: CommandEntry, args: Args): number | undefined {
     const verb = name === 'replconf' ? verbOf(args) : undefined
     if (verb !== undefined) return (flags & ~(flagBit.loading | flagBit.allow_busy)) | VERBS[verb]
     // A replica passes it on.
