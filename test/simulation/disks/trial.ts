@@ -1,6 +1,6 @@
 /*
- * The rule `liveness`. One thing happens to the disks of a sound deployment, while a client writes that never
- * gives up on a request. Its writes may stop only for the time that docs/guarantees.md states, and there may
+ * The rule `liveness`. One thing happens to the disks of a sound deployment, while a client writes that gives
+ * up only on a frozen process. Its writes may stop only for the time that docs/guarantees.md states, and there may
  * be only the change of primary that the fault calls for.
  */
 import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
@@ -34,6 +34,8 @@ const SYNC_PERIOD_MS = 1200
 const HANDOVER_MS = 1500
 const USUAL_GAP_MS = 250
 const FAR_SLOWER_MS = 700
+/** To begin the next append only file: the last one, the new one, the manifest and its directory. */
+const REWRITE_SYNCS = 4
 
 function slowDown({ site, syncMs }: Scene): void {
   for (const { disk } of site.servers) disk.syncMs = syncMs
@@ -81,7 +83,8 @@ export const TRIALS = {
   },
   'all disks are slow'(scene) {
     slowDown(scene)
-    return { gapMs: USUAL_GAP_MS + 2 * scene.syncMs, changes: 0 }
+    const rewrites = scene.primary.node.server.store.number('auto-aof-rewrite-min-size') < 2 ** 20
+    return { gapMs: USUAL_GAP_MS + (rewrites ? 2 + REWRITE_SYNCS : 2) * scene.syncMs, changes: 0 }
   },
   'the primary dies, and all disks are slow'(scene) {
     if (!hasSpare(scene)) return null
@@ -100,6 +103,7 @@ class Writer {
   readonly hosts: string[] = []
   readonly life: Life
   private lastAt = 0
+  private connection: { readonly host: string; readonly caller: Caller } | null = null
   private readonly site: Site
 
   constructor(site: Site) {
@@ -113,6 +117,12 @@ class Writer {
     return Math.max(this.longestGapMs, this.site.world.time.now - this.lastAt)
   }
 
+  /** A process that blocks on its disk can close no connection, so its clients need a timeout. */
+  leaveFrozen(): void {
+    const server = this.site.servers.find(({ host }) => host === this.connection?.host)
+    if (server?.isPaused && server.disk.hangs === 'yes') this.connection!.caller.close()
+  }
+
   private *run(): Task {
     const { life, site } = this
     const pause = (): Task => waitFor(resume => life.in(PAUSE_MS, resume))
@@ -122,6 +132,7 @@ class Writer {
       const host = yield* site.find(life, error)
       if (host === undefined) continue
       const caller = new Caller(site.world.network, life, host, SERVER_PORT)
+      this.connection = { host, caller }
       for (; ; yield* pause()) {
         const replies = yield* caller.ask(lines, PATIENCE_MS)
         error = replies.find(reply => reply.startsWith('-')) ?? ''
@@ -138,10 +149,10 @@ class Writer {
 /** Leaves the disks repaired and all servers running. Returns the longest time without a write, ms. */
 export function holdTrial(site: Site, trial: Trial, syncMs: number, extraMs = 0): number {
   const { group, world } = site
-  const pass = (ms: number): void => {
-    for (const end = world.time.now + ms; world.time.now < end; ) site.step()
-  }
   const writer = new Writer(site)
+  const pass = (ms: number): void => {
+    for (const end = world.time.now + ms; world.time.now < end; writer.leaveFrozen()) site.step()
+  }
   // An operator's command that the network has held up may still cause an election.
   for (let calmMs = 0, ms = 0; calmMs < SYNC_PERIOD_MS; ms += 100) {
     const wrong = site.illness() ?? (writer.gapMs > USUAL_GAP_MS ? 'no write is acknowledged' : null)
