@@ -22,6 +22,8 @@ import { Progress } from './progress.ts'
 
 /** A disk or a majority that takes this long is a condition. */
 const STALLED_MS = 2000
+/** So is a disk that takes this long again and again, while replies wait for it. */
+const SLOW_MS = 500
 
 type Findings = Generator<Finding, void>
 
@@ -87,7 +89,7 @@ export class Health {
     const { persistence } = this.parts
     const { aof, saver } = persistence
     const { misconf } = aof
-    const { diskWaitMs } = this.progress
+    const { diskLatencyMs, diskWaitMs } = this.progress
     if (misconf !== null) yield { code: 'aof-failed', detail: misconf, refusal: misconf }
     else if (!aof.rewriter.history.lastOk)
       yield { code: 'aof-failed', detail: 'its last rewrite failed', isMinor: true }
@@ -105,6 +107,15 @@ export class Health {
         code: 'disk-stalled',
         detail: `the append only file has waited ${seconds(diskWaitMs)} for the disk`,
       }
+    else if (this.isDiskSlow())
+      yield { code: 'disk-slow', detail: `a sync takes ${Math.round(diskLatencyMs)} ms` }
+  }
+
+  private isDiskSlow(): boolean {
+    const { confirmation, settings } = this.parts.server
+    const { diskDebtMs, diskLatencyMs } = this.progress
+    const isAwaited = confirmation.quorumSyncs || settings.appendfsync === 'always'
+    return isAwaited && diskLatencyMs >= SLOW_MS && diskDebtMs >= settings.diskStallTimeoutMillis / 2
   }
 
   private *ofPrimary(): Findings {

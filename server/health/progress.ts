@@ -7,8 +7,6 @@ import type { Aof } from '../persistence/aof/aof.ts'
 
 /** A longer time between two ticks was a stall of this process, in which nothing could be heard. */
 const TICK_MAX_MS = 1000
-/** The longest wait for the disk is remembered for between one and two such periods. */
-const PEAK_PERIOD_MS = 10_000
 const MARK_EVERY_MS = 100
 const MARKS_MAX = 600
 
@@ -18,12 +16,34 @@ interface Mark {
   readonly at: number
 }
 
+/** The greatest of the values, each of which is remembered for between one and two periods. */
+class Peak {
+  private latest = 0
+  private earlier = 0
+  private endsAt = 0
+  private readonly periodMs: number
+
+  constructor(periodMs: number) {
+    this.periodMs = periodMs
+  }
+
+  get value(): number {
+    return Math.max(this.latest, this.earlier)
+  }
+
+  add(value: number, now: number): void {
+    if (now >= this.endsAt) [this.earlier, this.latest, this.endsAt] = [this.latest, 0, now + this.periodMs]
+    this.latest = Math.max(this.latest, value)
+  }
+}
+
 export class Progress {
   /** Grows with the time that the disk is waited for, up to `disk-stall-timeout`; else falls half as fast. */
   diskDebtMs = 0
-  private peakMs = 0
-  private earlierPeakMs = 0
-  private peakEndsAt = 0
+  private readonly longPeak = new Peak(10_000)
+  private readonly shortPeak = new Peak(1000)
+  /** How long the last sync took, and up to where the file was durable after it. */
+  private lastSync = { ms: 0, durable: -1 }
   /** For how long a write and a sync of the append only file have been under way, ms. */
   private writingMs = 0
   private syncingMs = 0
@@ -48,7 +68,12 @@ export class Progress {
 
   /** The greatest `diskWaitMs` lately. */
   get diskPeakMs(): number {
-    return Math.max(this.peakMs, this.earlierPeakMs)
+    return this.longPeak.value
+  }
+
+  /** How slow the disk is now. One that has recovered is fast after two seconds. */
+  get diskLatencyMs(): number {
+    return Math.max(this.shortPeak.value, this.lastSync.ms)
   }
 
   /** The age of the oldest write that waits for a majority, ms. */
@@ -74,18 +99,16 @@ export class Progress {
     const isWatched = file !== null && file.error === null
     const writes = isWatched && file.waiting > 0 && file.written === this.written
     const syncs = isWatched && file.syncsNow && file.durable === this.durable
+    const durable = isWatched ? file.durable : -1
+    if (durable !== this.lastSync.durable) this.lastSync = { ms: this.syncingMs, durable }
     this.writingMs = writes ? this.writingMs + elapsedMs : 0
     this.syncingMs = syncs ? this.syncingMs + elapsedMs : 0
     this.written = isWatched && file.waiting > 0 ? file.written : -1
     this.durable = isWatched && file.syncsNow ? file.durable : -1
     const debtMs = this.diskDebtMs + (writes || syncs ? elapsedMs : -elapsedMs / 2)
     this.diskDebtMs = Math.max(0, Math.min(debtMs, this.server.settings.diskStallTimeoutMillis))
-    if (this.now >= this.peakEndsAt) {
-      this.peakEndsAt = this.now + PEAK_PERIOD_MS
-      this.earlierPeakMs = this.peakMs
-      this.peakMs = 0
-    }
-    this.peakMs = Math.max(this.peakMs, this.diskWaitMs)
+    this.longPeak.add(this.diskWaitMs, this.now)
+    this.shortPeak.add(this.diskWaitMs, this.now)
   }
 
   private watchMajority(): void {

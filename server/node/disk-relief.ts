@@ -48,12 +48,12 @@ export class DiskRelief {
   tick(): void {
     const { progress, quorum } = this
     const { replication, server } = quorum
-    const { diskWaitMs, diskDebtMs, diskPeakMs } = progress
+    const { diskWaitMs, diskDebtMs, diskLatencyMs } = progress
     const timeoutMs = server.settings.diskStallTimeoutMillis
     server.confirmation.mayHandOver = diskWaitMs < 2 * timeoutMs
     this.log.avoidsDisk = diskWaitMs > 0
     quorum.isDiskWaiting = diskWaitMs > 0
-    replication.link.diskPeakMs = diskPeakMs
+    replication.link.diskLatencyMs = diskLatencyMs
     if (diskDebtMs === 0 || replication.isReplica()) this.probe = -1
     if (timeoutMs === 0 || diskWaitMs === 0 || server.shuttingDown) return
     if (replication.isReplica()) {
@@ -62,7 +62,7 @@ export class DiskRelief {
       return
     }
     if (this.probe < 0 && diskDebtMs >= PROBE_AT * timeoutMs) this.logProbe()
-    const isDue = diskDebtMs >= timeoutMs && diskPeakMs >= timeoutMs / FACTOR
+    const isDue = diskDebtMs >= timeoutMs && diskLatencyMs >= timeoutMs / FACTOR
     if (isDue && this.probe >= 0 && this.turns.nowMs() >= this.notBefore) this.begin()
   }
 
@@ -86,7 +86,7 @@ export class DiskRelief {
     if (task === null) return
     const names = better.map(({ ip, port }) => nameOf({ host: ip, port })).join(', ')
     log.warning(
-      `Handing over, because the disk has taken ${Math.round(progress.diskPeakMs)} ms. Faster: ${names}.`,
+      `Handing over, because the disk has taken ${Math.round(progress.diskLatencyMs)} ms. Faster: ${names}.`,
     )
     const end = (): void => {
       this.notBefore = turns.nowMs() + ATTEMPT_MS
@@ -101,7 +101,7 @@ export class DiskRelief {
   }
 
   private isBetter(peer: ReplicaPeer): boolean {
-    if (peer.state !== 'online' || peer.isReader || FACTOR * peer.diskPeakMs > this.progress.diskPeakMs)
+    if (peer.state !== 'online' || peer.isReader || FACTOR * peer.diskLatencyMs > this.progress.diskLatencyMs)
       return false
     return peer.aofOffset >= this.probe && this.quorum.replication.wiring.consensus.maySucceed(peer)
   }

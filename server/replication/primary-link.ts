@@ -35,7 +35,7 @@ interface LinkSurroundings {
 
 export class PrimaryLink {
   /** The longest that this server has lately waited for its disk, ms. */
-  diskPeakMs = 0
+  diskLatencyMs = 0
   phase: LinkPhase
   host: string
   port: number
@@ -381,8 +381,8 @@ export class PrimaryLink {
     const quorum = this.wiring.consensus.confirmation()
     const words = ['REPLCONF', 'ACK', String(replicationLog.end), ...safe, ...quorum]
     // Earlier releases look for RECEIVED right after the offsets, and for QUORUM at the end.
-    if (this.diskPeakMs > 0)
-      words.splice(quorum.length > 2 ? -6 : words.length, 0, 'DISK', String(Math.ceil(this.diskPeakMs)))
+    if (this.diskLatencyMs > 0)
+      words.splice(quorum.length > 2 ? -6 : words.length, 0, 'DISK', String(Math.ceil(this.diskLatencyMs)))
     this.send(encodeRequest(words))
   }
 

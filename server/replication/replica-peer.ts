@@ -74,7 +74,7 @@ export class ReplicaPeer implements LogReader {
   /** Whether its last acknowledgement had one. */
   hasFile: boolean
   /** The longest that it has lately waited for its disk, ms; 0 if it does not say. */
-  diskPeakMs: number
+  diskLatencyMs: number
   /** The end of the log when another connection announced its address, or -1. */
   doubtedAt: number
   /** By `Wiring.now`, as below. */
@@ -123,7 +123,7 @@ export class ReplicaPeer implements LogReader {
     this.ackOffset = 0
     this.aofOffset = 0
     this.hasFile = false
-    this.diskPeakMs = 0
+    this.diskLatencyMs = 0
     this.doubtedAt = -1
     this.ackAt = 0
     this.progressAt = 0

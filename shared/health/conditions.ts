@@ -136,6 +136,11 @@ const OF_A_PROCESS = {
     unready: true,
     alert: 'HoldfastDiskStalled',
   },
+  'disk-slow': {
+    severity: 'warning',
+    cause: 'Writes wait for a slow disk',
+    remedy: 'Look for other load on the disk, or move the data to a faster one.',
+  },
   'replica-diverged': {
     severity: 'critical',
     cause: "A replica's data differs",

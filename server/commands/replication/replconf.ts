@@ -95,7 +95,7 @@ function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: 
   const next = i + (peer.hasFile ? 4 : 2)
   const received = next + 1 < args.argc && args.is(next, 'RECEIVED') ? args.integer(next + 1) : -1
   const disk = next + (received >= 0 ? 2 : 0)
-  peer.diskPeakMs = (disk + 1 < args.argc && args.is(disk, 'DISK') && args.integer(disk + 1)) || 0
+  peer.diskLatencyMs = (disk + 1 < args.argc && args.is(disk, 'DISK') && args.integer(disk + 1)) || 0
   const synced = (peer.hasFile && args.integer(i + 3)) || 0
   replication.primary.acknowledge(peer, offset, synced, received >= 0 ? received : -1)
   const { quorum } = ctx.node

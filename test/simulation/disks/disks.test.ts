@@ -70,6 +70,16 @@ test('with the timeouts of holdfast init, a hung disk costs no more', () => {
   expect(holdTrial(sentinelSite(appliance(['quorum-writes receipt'], 5000)), HANGS, 0)).toBeLessThan(3000)
 })
 
+test('a replica whose disk has recovered takes over from one that hangs', () => {
+  const it = appliance(['quorum-writes receipt'])
+  const [primary, ...replicas] = it.servers
+  for (const { disk } of replicas) disk.hangs = 'at a sync'
+  it.command(primary, 'SET k 1')
+  it.world.run(4000)
+  for (const { disk } of replicas) disk.repair()
+  expect(holdTrial(sentinelSite(it), HANGS, 0)).toBeLessThan(3000)
+})
+
 test('sentinels with slow disks need one election', () => {
   const it = appliance(['quorum-writes receipt'])
   for (const sentinel of it.sentinels) {

@@ -50,6 +50,8 @@ function isSynced({ node: { quorum, server } }: Machine): boolean {
 /** Whether a majority works without one more member. The set may still count servers that are gone. */
 function hasSpare({ primary, site }: Scene): boolean {
   const { governs, set } = primary.node.quorum
+  // After three failed rewrites, the next one waits a minute, and until then the member confirms nothing.
+  if (site.group.some(({ node }) => node.persistence.aof.state === 'starting')) return false
   if (!governs) return true
   const ids = site.group.map(({ node }) => node.quorum.core.ctx.state.id)
   return 2 * (set!.members.filter(({ id }) => ids.includes(id)).length - 1) > set!.members.length
@@ -90,8 +92,11 @@ export const TRIALS = {
     if (!hasSpare(scene)) return null
     slowDown(scene)
     scene.pass(SYNC_PERIOD_MS)
+    const { inCluster, store } = scene.primary.node.server
+    const noticeMs =
+      inCluster && !store.bool('cluster-fast-failover') ? store.number('cluster-node-timeout') : 0
     scene.primary.kill()
-    return { gapMs: 1000 + 4 * scene.syncMs, changes: 1 }
+    return { gapMs: noticeMs + 1000 + 4 * scene.syncMs, changes: 1 }
   },
 } satisfies Record<string, (scene: Scene) => Allowed | null>
 

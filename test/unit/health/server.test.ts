@@ -66,6 +66,24 @@ test.each(['always', 'everysec'])('a disk that hangs, with appendfsync %s', poli
     expect(seen(b)).toEqual({ ...stopped('disk-stalled'), status: 'warning', takesWrites: true })
 })
 
+test('a disk for which each write waits long is a warning, until it recovers', () => {
+  const it = new Trio('appendfsync always')
+  const [a] = it.servers
+  const client = it.connect(a)
+  const write = () => {
+    for (let i = 0; i < 20; i++) {
+      client.send('INCR n')
+      it.world.run(150)
+    }
+  }
+  for (const { disk } of it.servers) disk.syncMs = 700
+  write()
+  expect(seen(a)).toEqual({ ...WELL, status: 'warning', codes: ['disk-slow'] })
+  for (const { disk } of it.servers) disk.repair()
+  write()
+  expect(seen(a)).toEqual(WELL)
+})
+
 test('a disk that is slow, and a process that was stopped, are no condition', () => {
   const it = new Trio('appendfsync always')
   const [a] = it.servers
