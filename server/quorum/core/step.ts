@@ -156,6 +156,8 @@ function dispatch(core: Core, event: Event): void {
     case 'dataReplaced':
       return durability.replaced()
     case 'foreignStream':
+      // With a term we would count as intact again before the link's next attempt, which waits for this save.
+      follower.term = null
       if (ctx.state.intact) ctx.save({ intact: false })
       return
     case 'directive':
