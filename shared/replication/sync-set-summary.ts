@@ -58,10 +58,35 @@ export function shareSyncSet(one: Info, other: Info): boolean {
 
 /** The servers that have a sync set, the one with the latest data first. Equal ones keep their order. */
 export function byLatestData<Server extends ServerInfo>(servers: readonly Server[]): Server[] {
-  const keys = ['quorum_generation', 'quorum_data_epoch', 'master_repl_offset', 'quorum_intact']
-  return servers
-    .filter(server => numberIn(server, 'quorum_generation') > 0)
-    .sort((a, b) => keys.reduce((order, key) => order || numberIn(b, key) - numberIn(a, key), 0))
+  const holders = servers.filter(server => numberIn(server, 'quorum_generation') > 0)
+  // A candidate copies a member's data before it is elected, and keeps its earlier data epoch until then.
+  const epochOf = (server: Server): number =>
+    Math.max(
+      ...holders
+        .filter(other => other === server || hasAllOf(server, other))
+        .map(other => numberIn(other, 'quorum_data_epoch')),
+    )
+  const by = (a: Server, b: Server, key: string): number => numberIn(b, key) - numberIn(a, key)
+  return holders.toSorted(
+    (a, b) =>
+      by(a, b, 'quorum_generation') ||
+      epochOf(b) - epochOf(a) ||
+      by(a, b, 'master_repl_offset') ||
+      by(a, b, 'quorum_intact'),
+  )
+}
+
+/** Whether the other's log is the beginning of this server's, which has more. */
+function hasAllOf(server: ServerInfo, other: ServerInfo): boolean {
+  const offset = numberIn(other, 'master_repl_offset')
+  const stream =
+    other.info![offset < numberIn(other, 'second_repl_offset') ? 'master_replid2' : 'master_replid']
+  return (
+    stream !== undefined &&
+    stream === server.info!.master_replid &&
+    numberIn(server, 'master_repl_offset') > offset &&
+    numberIn(server, 'quorum_generation') === numberIn(other, 'quorum_generation')
+  )
 }
 
 /**
