@@ -237,7 +237,9 @@ async function meet(
   others: readonly (NodeView & { readonly ip: string })[],
 ): Promise<void> {
   for (const other of others) {
-    if (node.answer.lines.some(known => known.id === other.id)) continue
+    // One that was killed in an earlier meeting may have forgotten it.
+    const knows = (one: NodeView, id: string) => heardFrom(one)?.lines.some(line => line.id === id)
+    if (knows(node, other.id) && knows(other, node.id)) continue
     // A node with a password lets one that cannot prove it on the bus join only by its own invitation.
     const isInvited = checksBus(other) && !checksBus(node)
     if (isInvited && isLoopback(node.ip) && !isLoopback(other.ip)) throw unreachable(other, node)
