@@ -91,8 +91,8 @@ export class Confirmation {
   readonly commit: Commit
   /** Whether they need every write synced, whatever `appendfsync` says. */
   quorumSyncs: boolean
-  /** False if handovers from a stalled disk are off, or one is overdue. */
-  mayHandOver = true
+  /** False if handovers from a stalled disk are off, or the disk has stalled and none is to be expected. */
+  sparesSentinels = true
   /** Called after progress of the file; set while they are on. */
   onProgress: (() => void) | null
   /** Since when the disk fails; infinite while it does not. */
@@ -245,10 +245,6 @@ export class Confirmation {
   }
 }
 
-function hasSynced({ aofOffset }: ReplicaProgress): boolean {
-  return aofOffset > 0
-}
-
 class ClientBarrier implements ReplyBarrier, CommitWaiter {
   uncommitted = 0
   /** What `holds` has just found that the next piece waits for (`Commit.due`); null if it was not asked. */
@@ -278,7 +274,7 @@ class ClientBarrier implements ReplyBarrier, CommitWaiter {
     const { client, confirmation } = this
     if (client.name === '' || client.logged !== 0) return false
     if (client.name === MEMBER_NAME) return true
-    return confirmation.mayHandOver && isSentinel(client) && confirmation.replicas.values().some(hasSynced)
+    return confirmation.sparesSentinels && isSentinel(client)
   }
 
   keep(keeper: Keeper): void {

@@ -50,7 +50,8 @@ export class DiskRelief {
     const { replication, server } = quorum
     const { diskWaitMs, diskDebtMs, diskLatencyMs } = progress
     const timeoutMs = server.settings.diskStallTimeoutMillis
-    server.confirmation.mayHandOver = diskWaitMs < 2 * timeoutMs
+    const mayHandOver = server.confirmation.replicas.values().some(({ aofOffset }) => aofOffset > 0)
+    server.confirmation.sparesSentinels = diskWaitMs < (mayHandOver ? 2 : 1) * timeoutMs
     this.log.avoidsDisk = diskWaitMs > 0
     quorum.isDiskWaiting = diskWaitMs > 0
     replication.link.diskLatencyMs = diskLatencyMs
