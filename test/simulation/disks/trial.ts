@@ -65,6 +65,14 @@ function mayHandOver(scene: Scene): boolean {
   return isSynced(primary) && others.some(isEligible) && hasSpare(scene)
 }
 
+/** A cluster waits for its timeouts without fast failover, and without a majority of other primaries. */
+function noticeMsOf({ node: { cluster, server } }: Machine): number {
+  if (cluster === null) return 0
+  const primaries = [...cluster.state.members.values()].filter(({ slotCount }) => slotCount > 0).length
+  if (server.store.bool('cluster-fast-failover') && primaries > 2) return 0
+  return server.store.number('cluster-node-timeout') + server.store.number('quorum-lease')
+}
+
 /** Each returns null if it does not apply. */
 export const TRIALS = {
   "the primary's disk hangs"(scene) {
@@ -92,9 +100,7 @@ export const TRIALS = {
     if (!hasSpare(scene)) return null
     slowDown(scene)
     scene.pass(SYNC_PERIOD_MS)
-    const { inCluster, store } = scene.primary.node.server
-    const noticeMs =
-      inCluster && !store.bool('cluster-fast-failover') ? store.number('cluster-node-timeout') : 0
+    const noticeMs = noticeMsOf(scene.primary)
     scene.primary.kill()
     return { gapMs: noticeMs + 1000 + 4 * scene.syncMs, changes: 1 }
   },

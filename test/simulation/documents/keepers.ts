@@ -103,7 +103,7 @@ export function listKeeper(
   return {
     ...site,
     witness(tag, { host }) {
-      const [list, element] = [witnessKeyOf(tag), `d${count++}`]
+      const [list, element] = [witnessKeyOf(tag), `w${count++}`]
       const append = {
         client: 'documents',
         server: host,

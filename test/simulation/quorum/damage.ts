@@ -45,7 +45,9 @@ export class Damage {
     this.losses.note(server)
     const hasFile = server.node.persistence.aof.state === 'on' && !this.unproven.has(server.disk)
     // A server tries a failed disk again only once a second.
-    const awaitsRetry = server.disk.refusals > 0 && server.node.gates.admission.diskError() !== null
+    const { gates, persistence } = server.node
+    const awaitsRetry =
+      server.disk.refusals > 0 && (gates.admission.diskError() !== null || persistence.aof.suspect)
     const lags = this.mayLag(server.disk) || awaitsRetry
     if (!hasFile || (lags && !this.confirmsOnlySynced())) this.strike(server.disk)
   }

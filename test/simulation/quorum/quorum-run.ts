@@ -100,6 +100,8 @@ export class QuorumRun extends Run {
     if (plan.trial) {
       const site = sentinelSite(deployment, () => this.step())
       holdTrial(site, plan.trial, TRIAL_SYNC_MS)
+      const repairedAt = world.time.now
+      this.await(() => this.illness() ?? this.silenceSince(repairedAt))
     }
     for (const client of clients) client.stop()
     documents?.stop()
