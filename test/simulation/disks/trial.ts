@@ -57,12 +57,12 @@ function hasSpare({ primary, site }: Scene): boolean {
   return 2 * (set!.members.filter(({ id }) => ids.includes(id)).length - 1) > set!.members.length
 }
 
-/** A primary has a successor if all others are sound and one of them may be promoted. */
+/** A primary has a successor if all are sound and sync a file, and one of them may be promoted. */
 function mayHandOver(scene: Scene): boolean {
   const { primary, site } = scene
   const others = site.group.filter(server => server !== primary)
   const isEligible = ({ node }: Machine): boolean => node.server.store.number('replica-priority') > 0
-  return isSynced(primary) && others.some(isEligible) && hasSpare(scene)
+  return site.group.every(isSynced) && others.some(isEligible) && hasSpare(scene)
 }
 
 /** A cluster waits for its timeouts without fast failover, and without a majority of other primaries. */
