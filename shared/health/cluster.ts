@@ -6,8 +6,8 @@ import { summarizeSyncSet } from '../replication/sync-set-summary.ts'
 import { ofReplica } from './deployment.ts'
 import type { Fields } from './fields.ts'
 import { answerOf, type Heard, infosOf, type LagLimits } from './observation.ts'
-import { ofProcess, ofSilence, withStops } from './process.ts'
-import type { ReplicaRow, ServerRow } from './report.ts'
+import { ofLongCommand, ofProcess, ofSilence, withStops } from './process.ts'
+import { isUnseen, type ReplicaRow, type ServerRow } from './report.ts'
 import { ofQuorumWrites } from './sync-set.ts'
 import { type Problems, problem } from './verdict.ts'
 
@@ -70,13 +70,15 @@ function* ofShard(shard: SeenShard, limits: LagLimits): Problems {
   const { where, answer } = primary!
   const hasSlots = shard.slotCount > 0
   yield* ofProcess(primary!, hasSlots)
-  if (answer instanceof Error && shard.primary.state === 'unknown') yield ofSilence(where, answer, hasSlots)
+  if (shard.primary.state === 'busy') yield ofLongCommand(where, hasSlots)
+  else if (answer instanceof Error && shard.primary.state === 'unknown')
+    yield ofSilence(where, answer, hasSlots)
   else if (answer instanceof Error && hasSlots) {
     const facts = `The primary ${where} is down. ${answer.message}`
     yield problem('primary-down', where, facts, { remedy: remedyOf(shard) })
   }
   if (hasSlots) {
-    if (!rows.some(({ promotable, state }) => promotable || state === 'unknown')) {
+    if (!rows.some(row => row.promotable || isUnseen(row))) {
       const why = replicas.length === 0 ? 'has no replica' : 'has no replica that can be promoted'
       const remedy =
         replicas.length === 0 ? '"holdfast cluster add-replica" gives it one.' : 'Start its replicas.'
@@ -84,7 +86,12 @@ function* ofShard(shard: SeenShard, limits: LagLimits): Problems {
         remedy,
       })
     }
-    for (const each of ofQuorumWrites(shard, summarizeSyncSet(infosOf(shard)), shard.givingUp))
+    const isBusy = [shard.primary, ...rows].some(({ state }) => state === 'busy')
+    for (const each of ofQuorumWrites(
+      shard,
+      isBusy ? null : summarizeSyncSet(infosOf(shard)),
+      shard.givingUp,
+    ))
       yield { ...each, address: each.address ?? where }
   }
   for (const [at, replica] of replicas.entries()) {

@@ -336,6 +336,12 @@ const OF_A_DEPLOYMENT = {
   'sentinels-disagree': critical('The sentinels name different primaries', NETWORK),
   'slots-unassigned': stop('Slots have no owner', 'Bring their owner back.'),
   'too-few-shards': critical('No automatic failover is possible', 'Add shards, or switch quorum writes on.'),
+  'long-command': {
+    severity: 'by role',
+    cause: 'A server works on a long command',
+    remedy: 'Its clients wait; past busy-limit it counts as down. Afterwards SLOWLOG GET names the command.',
+    writes: 'delayed',
+  },
   failover: warning('Failing over', WAIT),
   'primary-suspected': warning('Sentinels do not reach the primary', NETWORK),
   'replica-down': warning('A replica is missing', 'Start it.'),

@@ -11,7 +11,7 @@ import {
   unknownPrimary,
   whereIn,
 } from './observation.ts'
-import { ofProcess, ofSilence, withStops } from './process.ts'
+import { ofLongCommand, ofProcess, ofSilence, withStops } from './process.ts'
 import { isDown, type ReplicaRow, type Report, reportOf, rowAt } from './report.ts'
 import { ofQuorumWrites } from './sync-set.ts'
 import { type Problems, problem, type Verdict, verdictOf } from './verdict.ts'
@@ -56,7 +56,8 @@ function* ofPrimary(seen: Observation, report: Report): Problems {
   const { where, answer } = servers[0]!
   const views = sentinels.map(answerOf).filter(view => view !== null)
   const seeing = (flag: string) => views.filter(view => hasFlag(view.primary, flag)).length
-  if (answer instanceof Error && primary.state === 'down') {
+  if (primary.state === 'busy') yield ofLongCommand(where, true)
+  else if (answer instanceof Error && primary.state === 'down') {
     yield problem('primary-down', where, `The primary is down. ${answer.message}`, { remedy })
   } else if (answer instanceof Error) {
     const silence = ofSilence(where, answer, true)
@@ -92,7 +93,8 @@ export function* ofReplica(
 ): Problems {
   const replica = `The replica ${where}`
   const ofPrimary = answerOf(primary)
-  if (info instanceof Error) {
+  if (row.state === 'busy') yield ofLongCommand(where, false)
+  else if (info instanceof Error) {
     if (row.state === 'down') yield problem('replica-down', where, `${replica} is down. ${info.message}`)
     else yield ofSilence(where, info, false)
     if (row.link === 'down') yield problem('link-down', where, `${replica} has no link to its primary.`)

@@ -107,6 +107,10 @@ export function ofSilence(where: string, failure: Error, isPrimary: boolean): Pr
   return problem(code, where, failure.message, { isMinor, remedy })
 }
 
+export function ofLongCommand(where: string, isPrimary: boolean): Problem {
+  return told(where, { code: 'long-command', detail: 'it answers nobody meanwhile' }, isPrimary)
+}
+
 function told(where: string, { code, detail, isMinor, sparesWrites }: Finding, isPrimary: boolean): Problem {
   const { cause } = CONDITIONS[code]
   const facts = `${cause} (${where})${lowerCase(cause) === detail ? '' : `: ${detail}`}.`

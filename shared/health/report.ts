@@ -9,7 +9,7 @@ export interface ServerRow {
   readonly address: string
   readonly role: 'primary' | 'replica' | null
   /** `unknown`: it has refused us, or is silent to us while the sentinels or the other nodes see it up. */
-  readonly state: 'up' | 'loading' | 'down' | 'unknown'
+  readonly state: 'up' | 'loading' | 'busy' | 'down' | 'unknown'
   readonly version: string | null
   readonly keys: number | null
   readonly offset: number | null
@@ -59,7 +59,12 @@ export interface Report {
  */
 export function isModeKnown(set: SyncSetSummary | null, rows: readonly ServerRow[]): boolean {
   if (set === null ? rows[0]!.role !== null : set.state === 'serving') return true
-  return rows.some(({ role }) => role !== null) && rows.every(({ state }) => state !== 'unknown')
+  return rows.some(({ role }) => role !== null) && !rows.some(isUnseen)
+}
+
+/** Whether it runs, but could not be asked. */
+export function isUnseen({ state }: ServerRow): boolean {
+  return state === 'unknown' || state === 'busy'
 }
 
 export function reportOf(survey: Observation): Report {
@@ -105,12 +110,14 @@ function numberOf(text: string | undefined): number | null {
 /** What those who watch a server say about it. */
 export interface Seen {
   readonly isDown: boolean
+  /** It has just signalled that it works on a long command. */
+  readonly isBusy?: boolean
   /** Whether a replica has a link to its primary; null if they do not know. */
   readonly isLinked: boolean | null
 }
 
 function seenIn(row: Fields): Seen {
-  return { isDown: isDown(row), isLinked: row['master-link-status'] === 'ok' }
+  return { isDown: isDown(row), isBusy: 'busy' in row, isLinked: row['master-link-status'] === 'ok' }
 }
 
 export function serverRow(
@@ -118,7 +125,8 @@ export function serverRow(
   seen: Seen | undefined,
 ): ServerRow {
   if (info instanceof Error) {
-    const state = !runsUnseen(info) && (seen === undefined || seen.isDown) ? 'down' : 'unknown'
+    const silent = seen?.isBusy ? 'busy' : seen === undefined || seen.isDown ? 'down' : 'unknown'
+    const state = runsUnseen(info) ? 'unknown' : silent
     return { address, role: null, state, version: null, keys: null, offset: null }
   }
   return {
