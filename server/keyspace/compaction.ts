@@ -6,9 +6,10 @@
  * To a snapshot, a move is a change like any other: the record's entry is claimed first. Values that a large
  * reply is written from do not move, nor do long strings that a snapshot has yet to write.
  */
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
+import type { Arena } from '../memory/arena.ts'
 import { BUCKET_ENTRIES, BUCKET_WORDS, REFS } from '../memory/buckets.ts'
 import { type Compactor, Mover } from '../memory/mover.ts'
+import { segmentIndex, wordIndex } from '../memory/reference.ts'
 import { CLASS_COUNT } from '../memory/size-classes.ts'
 import { collectionType } from '../rdb/types/all.ts'
 import type { Limits } from '../values/limits.ts'
@@ -152,8 +153,8 @@ export class Compaction {
   /** Visits the records of a segment from the position on; false when the step ends before the segment. */
   private visitRecords(db: Database, segment: number): boolean {
     const { mover } = this
-    const words = mover.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = mover.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     db.table.foundWords = words
     for (; this.word < db.table.segmentWords; this.word += BUCKET_WORDS) {
       if (mover.tired || !this.visitBucket(db, words, base + this.word)) return false

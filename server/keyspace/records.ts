@@ -17,8 +17,8 @@
  */
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import type { Arena } from '../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../memory/arena.ts'
 import type { Mover } from '../memory/mover.ts'
+import { byteIndex, segmentIndex, wordIndex } from '../memory/reference.ts'
 import { blockSize, SMALL_MAX } from '../memory/size-classes.ts'
 import { collectionType } from '../rdb/types/all.ts'
 import { TYPE_BITS, TYPE_SHIFT, type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
@@ -92,9 +92,9 @@ export class Records {
 
   /** Loads the record's fields into the properties. */
   load(ref: number): void {
-    const segment = ref >>> SEGMENT_SHIFT
+    const segment = segmentIndex(ref)
     const words = this.arena.words[segment]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const w = wordIndex(ref)
     const meta = words[w]!
     const lengths = words[w + 1]!
     let at = w + 2
@@ -118,8 +118,8 @@ export class Records {
       return
     }
     const blob = this.blobWord(bytes, keyAt + keyLength)
-    this.valueBytes = this.arena.bytes[blob >>> SEGMENT_SHIFT]!
-    this.valueAt = (blob & SEGMENT_MASK) << 3
+    this.valueBytes = this.arena.bytes[segmentIndex(blob)]!
+    this.valueAt = byteIndex(blob)
     this.valueLength = this.blobWord(bytes, keyAt + keyLength + 4)
   }
 
@@ -128,11 +128,11 @@ export class Records {
   }
 
   word0(ref: number): number {
-    return this.arena.words[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) << 1]!
+    return this.arena.words[segmentIndex(ref)]![wordIndex(ref)]!
   }
 
   setWord0(ref: number, word: number): void {
-    this.arena.words[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) << 1] = word
+    this.arena.words[segmentIndex(ref)]![wordIndex(ref)] = word
   }
 
   clock(ref: number): number {
@@ -144,8 +144,8 @@ export class Records {
   }
 
   expiry(ref: number): number {
-    const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(ref)]!
+    const w = wordIndex(ref)
     const meta = words[w]!
     if ((meta & EXPIRES) === 0) return -1
     const at = w + ((meta & LONG_KEY) === 0 ? 2 : 3)
@@ -154,23 +154,23 @@ export class Records {
 
   /** Position in the expiry index; only for a record that expires. */
   expirySlot(ref: number): number {
-    return this.arena.words[ref >>> SEGMENT_SHIFT]![this.expiryWord(ref) + 2]!
+    return this.arena.words[segmentIndex(ref)]![this.expiryWord(ref) + 2]!
   }
 
   setExpirySlot(ref: number, slot: number): void {
-    this.arena.words[ref >>> SEGMENT_SHIFT]![this.expiryWord(ref) + 2] = slot
+    this.arena.words[segmentIndex(ref)]![this.expiryWord(ref) + 2] = slot
   }
 
   /** Changes the expiry of a record that has one, ms since 1970. */
   setExpiry(ref: number, at: number): void {
-    const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
+    const words = this.arena.words[segmentIndex(ref)]!
     const w = this.expiryWord(ref)
     words[w] = (at % TWO32) | 0
     words[w + 1] = Math.floor(at / TWO32)
   }
 
   private expiryWord(ref: number): number {
-    return ((ref & SEGMENT_MASK) << 1) + ((this.word0(ref) & LONG_KEY) === 0 ? 2 : 3)
+    return wordIndex(ref) + ((this.word0(ref) & LONG_KEY) === 0 ? 2 : 3)
   }
 
   /**
@@ -192,9 +192,9 @@ export class Records {
     const expires = expireAt >= 0
     const size = 8 + (long ? 4 : 0) + (expires ? 12 : 0) + keyLength + tail
     const ref = arena.alloc(size)
-    const segment = ref >>> SEGMENT_SHIFT
+    const segment = segmentIndex(ref)
     const words = arena.words[segment]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const w = wordIndex(ref)
     let word0 = meta & ~(EXPIRES | LONG_KEY | BLOB)
     let at = w + 2
     if (long) {
@@ -240,8 +240,8 @@ export class Records {
 
   /** Frees the record's block and its blob, but not the structure of a LARGE value. */
   dispose(ref: number): void {
-    const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(ref)]!
+    const w = wordIndex(ref)
     const meta = words[w]!
     if ((meta & BLOB) !== 0) this.freeBlob(ref)
     this.arena.free(ref, this.sizeOf(meta, words, w))
@@ -255,21 +255,21 @@ export class Records {
 
   /** The root of a LARGE value. */
   root(ref: number): number {
-    return readRoot(this.arena.bytes[ref >>> SEGMENT_SHIFT]!, this.tailOf(ref))
+    return readRoot(this.arena.bytes[segmentIndex(ref)]!, this.tailOf(ref))
   }
 
   setRoot(ref: number, root: number): void {
-    writeRoot(this.arena.bytes[ref >>> SEGMENT_SHIFT]!, this.tailOf(ref), root)
+    writeRoot(this.arena.bytes[segmentIndex(ref)]!, this.tailOf(ref), root)
   }
 
   /** Size in bytes of the record's own block, as it was requested. */
   size(ref: number): number {
-    return this.sizeOf(this.word0(ref), this.arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1)
+    return this.sizeOf(this.word0(ref), this.arena.words[segmentIndex(ref)]!, wordIndex(ref))
   }
 
   /** Moves the blob of a record that has one, if it should move. */
   moveBlob(ref: number, mover: Mover): void {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
     const at = this.tailOf(ref)
     const blob = this.blobWord(bytes, at)
     if (mover.takes(blob)) this.setBlobWord(bytes, at, mover.move(blob, this.blobWord(bytes, at + 8)))
@@ -288,28 +288,28 @@ export class Records {
 
   /** Finds that slot: in the value's first four bytes, or after the root. */
   private findFieldSlot(ref: number): void {
-    const segment = ref >>> SEGMENT_SHIFT
+    const segment = segmentIndex(ref)
     const words = this.arena.words[segment]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const w = wordIndex(ref)
     const meta = words[w]!
     this.slotBytes = this.arena.bytes[segment]!
     this.slotAt = this.tailAt(meta, words, w)
     if ((meta & BLOB) !== 0) {
       const blob = this.blobWord(this.slotBytes, this.slotAt)
-      this.slotBytes = this.arena.bytes[blob >>> SEGMENT_SHIFT]!
-      this.slotAt = (blob & SEGMENT_MASK) << 3
+      this.slotBytes = this.arena.bytes[segmentIndex(blob)]!
+      this.slotAt = byteIndex(blob)
     } else if ((meta & LARGE) !== 0) this.slotAt += 4
   }
 
   /** Size in bytes of the record and everything it owns, in whole blocks, for MEMORY USAGE and eviction. */
   footprint(ref: number, values: Values): number {
-    const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(ref)]!
+    const w = wordIndex(ref)
     const meta = words[w]!
     const own = this.arena.goodSize(this.sizeOf(meta, words, w))
     if (this.isLarge(ref)) return own + collectionType(typeOf(meta)).footprint(values, this.root(ref))
     if ((meta & BLOB) === 0) return own
-    return own + this.blobWord(this.arena.bytes[ref >>> SEGMENT_SHIFT]!, this.tailAt(meta, words, w) + 8)
+    return own + this.blobWord(this.arena.bytes[segmentIndex(ref)]!, this.tailAt(meta, words, w) + 8)
   }
 
   /**
@@ -347,9 +347,9 @@ export class Records {
       return true
     }
     if (length > INLINE_MAX) return false
-    const segment = this.ref >>> SEGMENT_SHIFT
+    const segment = segmentIndex(this.ref)
     const words = this.arena.words[segment]!
-    const w = (this.ref & SEGMENT_MASK) << 1
+    const w = wordIndex(this.ref)
     const size = this.sizeOf(this.meta, words, w)
     const wanted = size - this.valueLength + length
     if (wanted > SMALL_MAX || size > SMALL_MAX || blockSize(wanted) !== blockSize(size)) return false
@@ -367,8 +367,8 @@ export class Records {
     const arena = this.arena
     const { ref, meta, bytes } = this
     const from = this.keyAt + this.keyLength
-    const words = arena.words[ref >>> SEGMENT_SHIFT]!
-    const tail = words[((ref & SEGMENT_MASK) << 1) + 1]! >>> 16
+    const words = arena.words[segmentIndex(ref)]!
+    const tail = words[wordIndex(ref) + 1]! >>> 16
     const blob = meta & BLOB
     this.create(meta, key, keyOff, keyLen, blob === 0 ? tail : BLOB_BYTES, expireAt)
     copyBytes(bytes, from, this.bytes, this.keyAt + this.keyLength, tail)
@@ -410,13 +410,13 @@ export class Records {
     this.setBlobWord(this.bytes, at, blob)
     this.setBlobWord(this.bytes, at + 4, length)
     this.setBlobWord(this.bytes, at + 8, capacity)
-    this.valueBytes = this.arena.bytes[blob >>> SEGMENT_SHIFT]!
-    this.valueAt = (blob & SEGMENT_MASK) << 3
+    this.valueBytes = this.arena.bytes[segmentIndex(blob)]!
+    this.valueAt = byteIndex(blob)
     this.valueLength = length
   }
 
   private freeBlob(ref: number): void {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
     const at = this.tailOf(ref)
     this.arena.free(this.blobWord(bytes, at), this.blobWord(bytes, at + 8))
   }
@@ -431,7 +431,7 @@ export class Records {
 
   /** Position of what follows a record's key. */
   private tailOf(ref: number): number {
-    return this.tailAt(this.word0(ref), this.arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1)
+    return this.tailAt(this.word0(ref), this.arena.words[segmentIndex(ref)]!, wordIndex(ref))
   }
 
   private tailAt(meta: number, words: Int32Array, w: number): number {

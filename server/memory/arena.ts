@@ -11,8 +11,9 @@
 
 import { assert } from '../../shared/bytes/assert.ts'
 import type { ArenaMap } from './arena-map.ts'
+import { advanced, pageIndex, segmentIndex, unitIndex, unitReference, wordIndex } from './reference.ts'
 import { leaves } from './reserve.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT, SEGMENTS_MAX, Segments, UNIT_SHIFT } from './segments.ts'
+import { SEGMENTS_MAX, Segments } from './segments.ts'
 import {
   blockSize,
   CLASS_COUNT,
@@ -29,11 +30,8 @@ import {
 import { Walks } from './walks.ts'
 import { widened } from './widened.ts'
 
-export { SEGMENT_MASK, SEGMENT_SHIFT }
-
 /** The largest arena that references can address, in bytes. */
 export const ARENA_BYTES_MAX: number = SEGMENTS_MAX * SEGMENT_BYTES
-const PAGE_SHIFT = 13
 /** The class of a page that has been freed. */
 const NO_CLASS = 0xff
 
@@ -97,8 +95,11 @@ export class Arena extends Segments {
     this.used += classSize[c]!
     this.holes[c]!--
     let ref = this.pageFree[page]!
-    if (ref !== 0) this.pageFree[page] = this.words[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) << 1]!
-    else ref = (page << PAGE_SHIFT) + (classBlocks[c]! - this.pageFresh[page]!--) * (classSize[c]! >>> 3)
+    if (ref !== 0) this.pageFree[page] = this.words[segmentIndex(ref)]![wordIndex(ref)]!
+    else {
+      const before = classBlocks[c]! - this.pageFresh[page]!--
+      ref = advanced(unitReference(page * PAGE_UNITS), before * classSize[c]!)
+    }
     if (++this.pageUsed[page]! === classBlocks[c]) this.unlink(page, c)
     return ref
   }
@@ -109,12 +110,12 @@ export class Arena extends Segments {
       this.freeLarge(ref, largeSize(size))
       return
     }
-    const page = ref >>> PAGE_SHIFT
+    const page = pageIndex(ref)
     const c = classOf(size)
     assert(this.pageClass[page] === c, 'a block is freed with its own size')
     this.used -= classSize[c]!
     this.holes[c]!++
-    this.words[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) << 1] = this.pageFree[page]!
+    this.words[segmentIndex(ref)]![wordIndex(ref)] = this.pageFree[page]!
     this.pageFree[page] = ref
     const used = this.pageUsed[page]!--
     if (used === classBlocks[c]) this.link(page, c)
@@ -217,19 +218,19 @@ export class Arena extends Segments {
 
   /** Whether a block, of any size, lies in a page that is being evacuated. */
   isEvacuated(ref: number): boolean {
-    const page = ref >>> PAGE_SHIFT
+    const page = pageIndex(ref)
     // A large block may begin after the last unit of a short page.
-    return this.pageLeft[page] === 1 && (ref >>> UNIT_SHIFT) % PAGE_UNITS < classUnits[this.pageClass[page]!]!
+    return this.pageLeft[page] === 1 && unitIndex(ref) % PAGE_UNITS < classUnits[this.pageClass[page]!]!
   }
 
   /** Notes that a record owns other blocks: compaction saves the cache misses of reading the others. */
   markOwner(ref: number): void {
-    this.pageOwns[ref >>> PAGE_SHIFT] = 1
+    this.pageOwns[pageIndex(ref)] = 1
   }
 
   /** A hint: false for a record in whose page none owns other blocks. */
   mayOwn(ref: number): boolean {
-    return this.pageOwns[ref >>> PAGE_SHIFT] !== 0
+    return this.pageOwns[pageIndex(ref)] !== 0
   }
 
   /** The pages that still hold blocks serve allocations again. */
@@ -259,7 +260,7 @@ export class Arena extends Segments {
     // Writes have taken the free blocks that the evacuation counted on.
     if (this.crowded && this.evacuating > 0 && !this.fits(leaves.begun, 0)) this.endEvacuation()
     if (this.heads[c]! >= 0) return this.heads[c]!
-    const page = this.takePage(classUnits[c]!) >>> PAGE_SHIFT
+    const page = pageIndex(this.takePage(classUnits[c]!))
     this.widen(page + 1)
     this.pageClass[page] = c
     this.pageUsed[page] = 0
@@ -286,7 +287,7 @@ export class Arena extends Segments {
     this.pageClass[page] = NO_CLASS
     this.holes[c]! -= classBlocks[c]!
     this.laidOut -= classBlocks[c]! * classSize[c]!
-    this.giveRun(page << PAGE_SHIFT, classUnits[c]!)
+    this.giveRun(unitReference(page * PAGE_UNITS), classUnits[c]!)
   }
 
   private link(page: number, c: number): void {
@@ -308,7 +309,7 @@ export class Arena extends Segments {
 
   private allocLarge(size: number): number {
     const ref = this.takeLarge(size)
-    this.widen((ref >>> PAGE_SHIFT) + 1)
+    this.widen(pageIndex(ref) + 1)
     this.used += size
     this.laidOut += size
     return ref

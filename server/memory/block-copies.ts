@@ -5,8 +5,9 @@
  * always ends. Whether the copies are consistent is checked later.
  */
 import { copyBytes } from '../../shared/bytes/copy.ts'
-import { Arena, SEGMENT_MASK, SEGMENT_SHIFT } from './arena.ts'
-import { SEGMENT_BYTES } from './size-classes.ts'
+import { Arena } from './arena.ts'
+import { advanced, byteIndex, segmentIndex, unitReference, wordIndex } from './reference.ts'
+import { SEGMENT_BYTES, SEGMENT_UNITS } from './size-classes.ts'
 
 /** The most segments that all copies together may use. */
 const SEGMENTS_MAX = 16
@@ -50,7 +51,7 @@ export class BlockCopies {
 
   /** The word `at` of a block of the other thread; 0 where no memory is known. */
   word(ref: number, at: number): number {
-    return this.source.words[ref >>> SEGMENT_SHIFT]?.[((ref & SEGMENT_MASK) << 1) + at] ?? 0
+    return this.source.words[segmentIndex(ref)]?.[wordIndex(ref) + at] ?? 0
   }
 
   /**
@@ -58,14 +59,14 @@ export class BlockCopies {
    * possible.
    */
   copy(ref: number, from: number, size: number): number {
-    const bytes = this.source.bytes[ref >>> SEGMENT_SHIFT]
-    const start = ((ref & SEGMENT_MASK) << 3) + from
+    const bytes = this.source.bytes[segmentIndex(ref)]
+    const start = byteIndex(ref) + from
     if (bytes === undefined || !(from >= 0 && size > 0 && start + size <= bytes.length)) return 0
     if (this.at + size > SEGMENT_BYTES && !this.nextSegment()) return 0
     const { arena, at, segment } = this
     copyBytes(bytes, start, arena.bytes[segment]!, at, size)
     this.at = (at + size + GRANULE - 1) & -GRANULE
-    return (segment << SEGMENT_SHIFT) + at / GRANULE
+    return advanced(unitReference(segment * SEGMENT_UNITS), at)
   }
 
   private nextSegment(): boolean {

@@ -7,6 +7,8 @@
  *
  * Seven tag bits rule out 99% of mismatches without following a reference.
  */
+import { advanced } from './reference.ts'
+
 export const BUCKET_ENTRIES = 12
 export const BUCKET_WORDS = 16
 export const BUCKET_BYTES = 64
@@ -15,6 +17,11 @@ export const REFS = 4
 /** A segment has up to 2^MAX_BITS buckets; this many low bits of a key's hash select its home bucket. */
 export const MAX_BITS = 8
 const HIGH_BITS = 0x80808080 | 0
+
+/** The reference of a hash's home bucket in a segment of 2^bits buckets. */
+export function homeBucket(segment: number, bits: number, hash: number): number {
+  return advanced(segment, ((hash & 0xff) >>> (MAX_BITS - bits)) * BUCKET_BYTES)
+}
 
 /** The tag of a hash, repeated in each byte of a word. */
 export function tagsOf(hash: number): number {

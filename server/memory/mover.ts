@@ -3,7 +3,8 @@
  * so the owner asks `takes` for each of its blocks, calls `move`, and replaces every reference.
  */
 import { copyBytes } from '../../shared/bytes/copy.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from './arena.ts'
+import type { Arena } from './arena.ts'
+import { byteIndex, segmentIndex } from './reference.ts'
 
 /** The work of one step, in blocks that are looked at: some tens of microseconds. */
 const STEP_WORK = 2048
@@ -62,8 +63,8 @@ export class Mover {
     const { arena } = this
     const { bytes } = arena
     const to = arena.alloc(size)
-    const from = bytes[ref >>> SEGMENT_SHIFT]!
-    copyBytes(from, (ref & SEGMENT_MASK) << 3, bytes[to >>> SEGMENT_SHIFT]!, (to & SEGMENT_MASK) << 3, size)
+    const from = bytes[segmentIndex(ref)]!
+    copyBytes(from, byteIndex(ref), bytes[segmentIndex(to)]!, byteIndex(to), size)
     arena.free(ref, size)
     this.moved++
     this.work += MOVE_WORK + Math.floor(size / BYTES_PER_WORK)

@@ -1,22 +1,19 @@
 /**
- * The arena's address space. A reference is an int32, the number of an 8-byte granule (32 GiB in all);
- * segment = ref >>> SEGMENT_SHIFT. A segment of 1 MiB is divided into runs of 4 KiB units (`runs.ts`). Blocks
- * over 128 KiB lie in longer segments (`slabs.ts`), so all blocks are accessed in the same way.
+ * The arena's address space (`reference.ts`). A segment of 1 MiB is divided into runs of 4 KiB units
+ * (`runs.ts`). Blocks over 128 KiB lie in longer segments (`slabs.ts`), so all blocks are accessed in the
+ * same way.
  */
 
 import { type Viewed, withView } from '../../shared/bytes/view.ts'
 import { ChunkPool } from './chunk-pool.ts'
+import { segmentIndex, unitIndex, unitReference } from './reference.ts'
 import { ARENA_FULL, leaves, NoRoom } from './reserve.ts'
 import { Runs } from './runs.ts'
 import { PAGE_BYTES, RUN_MAX, SEGMENT_BYTES, SEGMENT_UNITS, UNIT_BYTES } from './size-classes.ts'
 import { Slabs, slabBytes } from './slabs.ts'
 
-export const SEGMENT_SHIFT = 17
-export const SEGMENT_MASK = (1 << SEGMENT_SHIFT) - 1
-/** The number of a unit is a reference shifted by this. */
-export const UNIT_SHIFT = 9
 /** One less than possible: the reference -1 is reserved to mean an error. */
-export const SEGMENTS_MAX: number = (1 << (32 - SEGMENT_SHIFT)) - 1
+export const SEGMENTS_MAX: number = segmentIndex(-1)
 /** Empty segments that are kept in reserve before further ones go back to the pool. */
 const SPARE_SEGMENTS = 2
 /** The reserve is this share of the segments, 256 MiB, but enough for a page of each class several times. */
@@ -31,13 +28,13 @@ const NO_WORDS = new Int32Array(0)
 const NO_DOUBLES = new Float64Array(0)
 
 export class Segments {
-  /** The bytes of each segment; index with `ref >>> SEGMENT_SHIFT`. */
+  /** The bytes of each segment; index with `segmentIndex(ref)`. */
   readonly bytes: Viewed[]
   /** The DataViews of these bytes. */
   readonly views: DataView[]
   /** The same memory as int32 words. */
   readonly words: Int32Array[]
-  /** The same memory as doubles, one per granule. */
+  /** The same memory as doubles. */
   readonly doubles: Float64Array[]
   /** Bytes of the segments in use, resident or not. */
   reserved: number
@@ -192,8 +189,8 @@ export class Segments {
       this.giveRun(ref, size / UNIT_BYTES)
       return
     }
-    const segment = ref >>> SEGMENT_SHIFT
-    const first = ref >>> UNIT_SHIFT
+    const segment = segmentIndex(ref)
+    const first = unitIndex(ref)
     const isEmpty = this.slabs.give(first, size / UNIT_BYTES)
     this.pool.vacate(this.bytes[segment]!, first % SEGMENT_UNITS, size / UNIT_BYTES)
     if (isEmpty) this.uninstall(segment)
@@ -205,9 +202,9 @@ export class Segments {
   }
 
   protected giveRun(ref: number, units: number): void {
-    const first = ref >>> UNIT_SHIFT
+    const first = unitIndex(ref)
     this.runs.give(first, units)
-    this.pool.vacate(this.bytes[ref >>> SEGMENT_SHIFT]!, first % SEGMENT_UNITS, units)
+    this.pool.vacate(this.bytes[segmentIndex(ref)]!, first % SEGMENT_UNITS, units)
     this.keepEmpty(SPARE_SEGMENTS)
   }
 
@@ -224,8 +221,8 @@ export class Segments {
 
   /** Returns the reference of the first unit. */
   private occupy(first: number, units: number): number {
-    const ref = first << UNIT_SHIFT
-    this.pool.occupy(this.bytes[ref >>> SEGMENT_SHIFT]!, first % SEGMENT_UNITS, units)
+    const ref = unitReference(first)
+    this.pool.occupy(this.bytes[segmentIndex(ref)]!, first % SEGMENT_UNITS, units)
     if (this.pool.active > this.growthMark) this.onGrowth()
     return ref
   }

@@ -2,7 +2,8 @@
  * Blocks of the arena that are due at some time, as a binary min-heap. Each block stores its own slot, so it
  * can be removed or moved without a search.
  */
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from './arena.ts'
+import type { Arena } from './arena.ts'
+import { segmentIndex, wordIndex } from './reference.ts'
 
 const PAGE_SHIFT = 12
 const PAGE_SLOTS = 1 << PAGE_SHIFT
@@ -39,8 +40,8 @@ export abstract class TimeHeap {
 
   private seek(slot: number): void {
     const page = this.pages[slot >>> PAGE_SHIFT]!
-    this.words = this.arena.words[page >>> SEGMENT_SHIFT]!
-    this.at = ((page & SEGMENT_MASK) << 1) + (slot & (PAGE_SLOTS - 1)) * SLOT_WORDS
+    this.words = this.arena.words[segmentIndex(page)]!
+    this.at = wordIndex(page) + (slot & (PAGE_SLOTS - 1)) * SLOT_WORDS
   }
 
   /** The block in a slot; slot 0 is the next one to look at. */

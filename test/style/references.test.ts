@@ -5,13 +5,13 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { misusedReferences } from './references.ts'
 
-test('references are used as neither signed nor unsigned numbers', () => {
+test('references are not used as numbers', () => {
   expect(misusedReferences(join(import.meta.dirname, '../..'), 'server')).toEqual([])
 })
 
 const table = `
-  const SEGMENT_SHIFT = 17
-  export function load(where: number) { return where >>> SEGMENT_SHIFT }
+  declare function segmentIndex(ref: number): number
+  export function load(where: number) { return segmentIndex(where) }
   export class Table {
     last = 0
     find() { const hit = [1][0]!; load(hit); this.last = hit; return hit }
@@ -24,6 +24,9 @@ test('the rule follows references through calls, properties and files, and leave
     'const { last: renamed } = table; renamed >> 9',
     'new Set().add(found >>> 0)',
     'Math.max(found, 0)',
+    'found >>> 17',
+    'found & 0x1ffff',
+    'load(found + 8)',
     'load(view.getUint32(0))',
     'load(Math.floor(size / 64))',
   ]

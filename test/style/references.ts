@@ -1,9 +1,10 @@
 /*
  * A reference into the arena is an int32, and negative from 16 GiB on (docs/memory.md). So it has no order and
- * no sign, and its unsigned form equals no reference. TypeScript lets any two numbers be compared, also branded
- * ones, so this rule infers which numbers are references, whatever they are called:
+ * no sign, and its unsigned form equals no reference. It counts granules, whose size only
+ * `server/memory/reference.ts` knows, so nothing else computes with it. TypeScript allows all that for any
+ * number, also a branded one, so this rule infers which numbers are references, whatever they are called:
  *
- * - what is shifted by SEGMENT_SHIFT or masked with SEGMENT_MASK, and whatever flows there;
+ * - what is passed to `segmentIndex`, `wordIndex` and the like, and whatever flows there;
  * - whatever one of these flows to.
  *
  * Values flow through assignments, arguments, results, properties and destructuring. They are not followed
@@ -15,7 +16,10 @@ import * as is from 'typescript/unstable/ast/is'
 import { API, type Checker, type Symbol as Named, SymbolFlags } from 'typescript/unstable/sync'
 import type { Violation } from './source.ts'
 
-const locating = /^SEGMENT_(SHIFT|MASK)$/
+const locating = /^(segment|byte|word|double|page|unit)Index$/
+const computing = /^(<<|>>>|[-+&])=?$/
+/** These know what the bits of a reference mean, or treat all bits alike. */
+const mayCompute = /\/(reference|ref-set|value-owner)\.ts$/
 const signedOperator = /^([<>]=?|(>>|[*/%])=?)$/
 const choosing = /^(\|\||&&|\?\?)$/
 const assigning = /^(\|\||&&|\?\?)?=$/
@@ -35,7 +39,7 @@ export function misusedReferences(root: string, folder: string): Violation[] {
     return flows.misuses().map(node => {
       const { fileName, text } = node.getSourceFile()
       const where = `${relative(root, fileName)}:${text.slice(0, node.end).split('\n').length}`
-      return { where, what: `${node.getText()} is wrong for a negative reference` }
+      return { where, what: `${node.getText()} depends on the sign or the granule of a reference` }
     })
   } finally {
     api.close()
@@ -49,7 +53,7 @@ class Flows {
   private readonly moves: [from: Node, to: Node][] = []
   private readonly arguments: [from: Node, callee: Node, index: number][] = []
   private readonly located: Node[] = []
-  private readonly signed: [operand: Node, use: Node][] = []
+  private readonly forbidden: [operand: Node, use: Node][] = []
   private readonly places = new Map<Node, Node[]>()
 
   constructor(checker: Checker, folder: string) {
@@ -72,7 +76,7 @@ class Flows {
   }
 
   misuses(): Node[] {
-    this.resolve([this.moves, this.arguments, this.located, this.signed].flat(2).filter(isName))
+    this.resolve([this.moves, this.arguments, this.located, this.forbidden].flat(2).filter(isName))
     const placesOf = (node: Node): Node[] => this.places.get(node) ?? [node]
     const passed = this.arguments.flatMap(([from, callee, index]) =>
       placesOf(callee).flatMap(place =>
@@ -89,7 +93,7 @@ class Flows {
       edges.map(edge => edge.toReversed()),
     )
     const references = reach(sources, edges)
-    const wrong = this.signed.filter(([operand]) => placesOf(operand).some(place => references.has(place)))
+    const wrong = this.forbidden.filter(([operand]) => placesOf(operand).some(place => references.has(place)))
     return [...new Set(wrong.map(([, use]) => use))]
   }
 
@@ -105,19 +109,21 @@ class Flows {
 
   private operate(node: Node, left: Node, operator: string, right: Node): void {
     if (assigning.test(operator)) for (const to of origins(left)) this.move(right, to)
-    if (is.isIdentifier(right) && locating.test(right.text)) this.located.push(...origins(left))
-    if (signedOperator.test(operator)) this.needSign([left, right], node)
-    if (operator === '>>>' && right.getText() === '0') this.needSign(isPacked(node) ? [] : [left, node], node)
+    if (signedOperator.test(operator)) this.forbid([left, right], node)
+    if (operator === '>>>' && right.getText() === '0') this.forbid(isPacked(node) ? [] : [left, node], node)
+    else if (computing.test(operator) && !mayCompute.test(node.getSourceFile().fileName))
+      this.forbid([left, right], node)
   }
 
   private call(node: Node, callee: Node, values: Node[]): void {
-    if (isName(callee) && signedCall.test(callee.text)) this.needSign([...values, node], node)
+    if (isName(callee) && locating.test(callee.text)) this.located.push(...values.flatMap(origins))
+    if (isName(callee) && signedCall.test(callee.text)) this.forbid([...values, node], node)
     for (const [index, value] of values.entries())
       for (const from of origins(value)) this.arguments.push([from, callee, index])
   }
 
-  private needSign(operands: Node[], use: Node): void {
-    for (const operand of operands.flatMap(origins)) this.signed.push([operand, use])
+  private forbid(operands: Node[], use: Node): void {
+    for (const operand of operands.flatMap(origins)) this.forbidden.push([operand, use])
   }
 
   /** One request for all names: each costs a round trip to the compiler. */

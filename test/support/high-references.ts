@@ -1,9 +1,10 @@
 // Every arena behaves as if its first 16 GiB were taken, so that all its references are negative.
 import assert from 'node:assert'
 import { Arena } from '../../server/memory/arena.ts'
-import { SEGMENT_SHIFT, Segments } from '../../server/memory/segments.ts'
+import { segmentIndex } from '../../server/memory/reference.ts'
+import { Segments } from '../../server/memory/segments.ts'
 
-const FIRST_NEGATIVE = 2 ** (31 - SEGMENT_SHIFT)
+const FIRST_NEGATIVE = segmentIndex(1 << 31)
 /** So many numbers are handed out downwards, because each higher one would copy the arena's long tables. */
 const DESCENDING = 64
 

@@ -3,7 +3,7 @@
  * whatever a block leaves behind is overwritten at once. So a reference that was not replaced shows.
  */
 import type { Keyspace } from '../../server/keyspace/keyspace.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../server/memory/arena.ts'
+import { byteIndex, segmentIndex } from '../../server/memory/reference.ts'
 import { SMALL_MAX } from '../../server/memory/size-classes.ts'
 import { SeededRandom } from '../simulation/world/random.ts'
 
@@ -30,8 +30,8 @@ export class Shaker {
       return ref
     }
     arena.free = (ref, size) => {
-      const at = (ref & SEGMENT_MASK) << 3
-      if (moving) arena.bytes[ref >>> SEGMENT_SHIFT].fill(RUBBISH, at, at + size)
+      const at = byteIndex(ref)
+      if (moving) arena.bytes[segmentIndex(ref)].fill(RUBBISH, at, at + size)
       free(ref, size)
     }
     mover.move = (ref, size) => {

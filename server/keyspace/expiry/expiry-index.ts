@@ -5,7 +5,7 @@
  * key.
  */
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Records } from '../records.ts'
 
 const PAGE_SHIFT = 12
@@ -33,9 +33,7 @@ export class ExpiryIndex {
 
   at(slot: number): number {
     const page = this.pages[slot >>> PAGE_SHIFT]!
-    return this.arena.words[page >>> SEGMENT_SHIFT]![
-      ((page & SEGMENT_MASK) << 1) + (slot & (PAGE_SLOTS - 1))
-    ]!
+    return this.arena.words[segmentIndex(page)]![wordIndex(page) + (slot & (PAGE_SLOTS - 1))]!
   }
 
   add(ref: number): void {
@@ -67,7 +65,7 @@ export class ExpiryIndex {
 
   private put(slot: number, ref: number): void {
     const page = this.pages[slot >>> PAGE_SHIFT]!
-    this.arena.words[page >>> SEGMENT_SHIFT]![((page & SEGMENT_MASK) << 1) + (slot & (PAGE_SLOTS - 1))] = ref
+    this.arena.words[segmentIndex(page)]![wordIndex(page) + (slot & (PAGE_SLOTS - 1))] = ref
     this.records.setExpirySlot(ref, slot)
   }
 }

@@ -9,8 +9,8 @@
  * collections.
  */
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import { BUCKET_ENTRIES, BUCKET_WORDS, REFS } from '../../memory/buckets.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { writeRoot } from '../../values/value-owner.ts'
 import { Records } from '../records.ts'
 import { claim, unclaimed } from '../table/bucket-claim.ts'
@@ -73,8 +73,8 @@ export class BucketReader {
         this.segment++
         continue
       }
-      const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-      this.visit(words, ((segment & SEGMENT_MASK) << 1) + this.bucket * BUCKET_WORDS, table, copies)
+      const words = this.arena.words[segmentIndex(segment)]!
+      this.visit(words, wordIndex(segment) + this.bucket * BUCKET_WORDS, table, copies)
       if (++this.bucket < table.buckets) continue
       this.bucket = 0
       this.segment++
@@ -98,14 +98,14 @@ export class BucketReader {
     // Independent loads, whose cache misses overlap.
     for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
       const ref = words[w + entry]!
-      const segment = arena.words[ref >>> SEGMENT_SHIFT]
-      const at = (ref & SEGMENT_MASK) << 1
+      const segment = arena.words[segmentIndex(ref)]
+      const at = wordIndex(ref)
       if (segment !== undefined) this.warmed ^= (segment[at] ?? 0) ^ (segment[at + LINE_WORDS] ?? 0)
     }
     for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
       const ref = words[w + entry]!
       if (ref === 0 || (entries & (1 << (entry - REFS))) === 0) continue
-      if (arena.words[ref >>> SEGMENT_SHIFT] === undefined) return false
+      if (arena.words[segmentIndex(ref)] === undefined) return false
       records.load(ref)
       if (!isWhole(records)) return false
       if (isCopied(records)) copies.add(db, records)

@@ -63,10 +63,10 @@ export class CollectionCopies {
     for (let i = 0; i < blocks.count; i++) image.part(shape, values, blocks.refs[i]!)
   }
 
-  /** Writes the value at index `at`; its entry's head has been written. */
-  write(image: Image, head: EntryHead, at: number): void {
+  /** Writes the value at index `place`; its entry's head has been written. */
+  write(image: Image, head: EntryHead, place: number): void {
     const { blocks, values } = this
-    const refs = blocks.refs.subarray(at + 1, at + 1 + blocks.refs[at]!)
+    const refs = blocks.refs.subarray(place + 1, place + 1 + blocks.refs[place]!)
     const shape =
       storedType(head.meta).parts!.shapeOf?.(values, head, refs) ?? shapeOfElements(head, refs.length)
     image.open(shape)

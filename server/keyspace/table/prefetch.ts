@@ -7,8 +7,9 @@
  */
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
 import { candidate } from '../../memory/buckets.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Table } from './table.ts'
 
 /** A table with fewer entries is expected to be in the processor's cache. */
@@ -49,7 +50,7 @@ export function prefetchKeys(table: Table, args: Args, from: number, step: numbe
 export function toCandidates({ words }: Arena, refs: Int32Array, hashes: Int32Array, count: number): void {
   for (let i = 0; i < count; i++) {
     const ref = refs[i]!
-    if (ref !== 0) refs[i] = candidate(words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1, hashes[i]!)
+    if (ref !== 0) refs[i] = candidate(words[segmentIndex(ref)]!, wordIndex(ref), hashes[i]!)
   }
 }
 
@@ -58,8 +59,8 @@ export function touch({ words }: Arena, refs: Int32Array, count: number, further
   let sum = 0
   for (let i = 0; i < count; i++) {
     const ref = refs[i]!
-    const segment = words[ref >>> SEGMENT_SHIFT]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const segment = words[segmentIndex(ref)]!
+    const w = wordIndex(ref)
     sum ^= segment[w]! ^ segment[w + further]!
   }
   read[0] = sum

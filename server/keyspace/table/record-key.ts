@@ -2,15 +2,15 @@
 import { sameBytes } from '../../../shared/bytes/copy.ts'
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import { BUCKET_WORDS, REFS } from '../../memory/buckets.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { EXPIRES, LONG_KEY } from '../records.ts'
 
 /** The hash of a record's key. */
 export function hashOfKey(arena: Arena, ref: number): number {
-  const segment = ref >>> SEGMENT_SHIFT
+  const segment = segmentIndex(ref)
   const words = arena.words[segment]!
-  const w = (ref & SEGMENT_MASK) << 1
+  const w = wordIndex(ref)
   const meta = words[w]!
   let at = w + 2
   let length = words[w + 1]! & 0xffff
@@ -21,9 +21,9 @@ export function hashOfKey(arena: Arena, ref: number): number {
 
 /** Whether the key of record `ref` is `buf[off, off + len)`. */
 export function sameKey(arena: Arena, ref: number, buf: Uint8Array, off: number, len: number): boolean {
-  const segment = ref >>> SEGMENT_SHIFT
+  const segment = segmentIndex(ref)
   const words = arena.words[segment]!
-  const w = (ref & SEGMENT_MASK) << 1
+  const w = wordIndex(ref)
   const meta = words[w]!
   let at = w + 2
   let length = words[w + 1]! & 0xffff
@@ -41,7 +41,7 @@ export function touchRecords(arena: Arena, words: Int32Array, w: number): number
   let sum = 0
   for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
     const ref = words[w + entry]!
-    if (ref !== 0) sum ^= arena.words[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) << 1]!
+    if (ref !== 0) sum ^= arena.words[segmentIndex(ref)]![wordIndex(ref)]!
   }
   return sum
 }

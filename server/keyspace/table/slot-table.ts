@@ -3,7 +3,7 @@
  * without a look at any other key.
  *
  * An object per slot would cost some 800 bytes, which is 13 per key at a million keys, and several cache
- * misses per request. So this is a flyweight: a slot is a segment and its size in one word, and `open`
+ * misses per request. So this is a flyweight: a slot is a segment and its size in two arrays, and `open`
  * loads them into the fields of `Table`, whose code then runs unchanged. Only a slot that outgrows one
  * segment (2,688 keys) has a directory, and an empty slot has no memory. `count`, the found record and the
  * state of a snapshot belong to the table as a whole.
@@ -13,8 +13,9 @@
  */
 import { assert } from '../../../shared/bytes/assert.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
-import { BUCKET_BYTES, BUCKET_ENTRIES, MAX_BITS } from '../../memory/buckets.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { BUCKET_BYTES, BUCKET_ENTRIES, homeBucket, MAX_BITS } from '../../memory/buckets.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { Records } from '../records.ts'
 import type { TableMap } from '../snapshot/bucket-reader.ts'
 import { Directory } from './directory.ts'
@@ -23,11 +24,8 @@ import { MIN_BITS, Table } from './table.ts'
 import { countFill, eachRecord, eraseClaim, sampleRecord } from './table-segments.ts'
 
 const TWO32 = 4294967296
-/** A segment is aligned to 128 bytes, so these bits of its reference are free for its `bits`. */
-const SIZE_BITS = 15
-/** Heads of a slot that has a directory, and of one without keys. */
-const SPLIT = 0
-const EMPTY = MIN_BITS
+/** In place of the `bits` of a slot that has a directory. */
+const SPLIT = 0xff
 /** `dismantle` frees slots until it has freed this many keys. */
 const DISMANTLE_KEYS = 2048
 
@@ -51,8 +49,9 @@ export class SlotTable extends Table {
    * A key that is found there needs no CRC; for any other the slot is computed.
    */
   expected: number
-  /** For each slot its only segment with that segment's `bits`, or `SPLIT`, or `EMPTY`. */
+  /** For each slot its only segment, 0 without keys; and that segment's `bits`, or `SPLIT`. */
   private readonly heads: Int32Array
+  private readonly headBits: Uint8Array
   private readonly directories: (Directory | undefined)[]
   /** The directory of the open slot, if that has none of its own. */
   private single: Directory
@@ -75,7 +74,8 @@ export class SlotTable extends Table {
     this.counts = new SlotCounts()
     this.expiring = new Int32Array(SLOT_COUNT)
     this.expected = -1
-    this.heads = new Int32Array(SLOT_COUNT).fill(EMPTY)
+    this.heads = new Int32Array(SLOT_COUNT)
+    this.headBits = new Uint8Array(SLOT_COUNT).fill(MIN_BITS)
     this.directories = new Array(SLOT_COUNT)
     this.single = this.directory
     this.opened = 0
@@ -91,14 +91,13 @@ export class SlotTable extends Table {
 
   /** Makes the fields of `Table` describe a slot. */
   private open(slot: number): void {
-    const head = this.heads[slot]!
-    let bits = head & SIZE_BITS
-    if (head === SPLIT) {
+    let bits = this.headBits[slot]!
+    if (bits === SPLIT) {
       bits = MAX_BITS
       this.directory = this.directories[slot]!
     } else {
       if (this.directory !== this.single) this.directory = this.single
-      this.single.segments[0] = head & ~SIZE_BITS
+      this.single.segments[0] = this.heads[slot]!
     }
     this.opened = slot
     this.bits = bits
@@ -121,11 +120,11 @@ export class SlotTable extends Table {
     }
     if (directory.depth === 0) {
       if (directory !== this.single) this.directories[opened] = undefined
-      assert((directory.segments[0]! & SIZE_BITS) === 0, 'a segment is aligned')
-      this.heads[opened] = directory.segments[0]! | this.bits
+      this.heads[opened] = directory.segments[0]!
+      this.headBits[opened] = this.bits
     } else if (directory === this.single) {
       this.directories[opened] = directory
-      this.heads[opened] = SPLIT
+      this.headBits[opened] = SPLIT
       this.single = new Directory()
     }
   }
@@ -139,15 +138,15 @@ export class SlotTable extends Table {
       this.bytes -= BUCKET_BYTES << this.bits
     }
     this.directories[opened] = undefined
-    this.heads[opened] = EMPTY
+    this.heads[opened] = 0
+    this.headBits[opened] = MIN_BITS
   }
 
   override homeOf(hash: number, buf: Uint8Array, off: number, len: number): number {
     const slot = keySlot(buf, off, len)
     const head = this.heads[slot]!
-    if (head === EMPTY) return 0
-    if (head !== SPLIT)
-      return (head & ~SIZE_BITS) + (((hash & 0xff) >>> (MAX_BITS - (head & SIZE_BITS))) << 3)
+    const bits = this.headBits[slot]!
+    if (bits !== SPLIT) return head === 0 ? 0 : homeBucket(head, bits, hash)
     this.open(slot)
     return super.homeOf(hash, buf, off, len)
   }
@@ -199,9 +198,9 @@ export class SlotTable extends Table {
   override removeFound(hash: number): void {
     this.openToChange(this.foundSlot)
     const segment = super.segmentOf(hash)
-    const word = this.foundBucket - ((segment & SEGMENT_MASK) << 1)
+    const word = this.foundBucket - wordIndex(segment)
     const inSegment = word >= 0 && word < this.segmentWords
-    assert(inSegment && this.foundWords === this.arena.words[segment >>> SEGMENT_SHIFT], 'found in its slot')
+    assert(inSegment && this.foundWords === this.arena.words[segmentIndex(segment)], 'found in its slot')
     super.removeFound(hash)
     this.store(-1)
     if (this.counts.of(this.opened) === 0) this.release()
@@ -283,11 +282,11 @@ export class SlotTable extends Table {
 
   /** Calls `visit` for every segment, with the log2 of its number of buckets. */
   private eachSegment(visit: (segment: number, bits: number) => void): void {
-    const { heads, directories } = this
+    const { heads, headBits, directories } = this
     for (let slot = 0; slot < SLOT_COUNT; slot++) {
-      const head = heads[slot]!
-      if (head === SPLIT) for (const segment of directories[slot]!.distinct()) visit(segment, MAX_BITS)
-      else if (head !== EMPTY) visit(head & ~SIZE_BITS, head & SIZE_BITS)
+      const bits = headBits[slot]!
+      if (bits === SPLIT) for (const segment of directories[slot]!.distinct()) visit(segment, MAX_BITS)
+      else if (heads[slot] !== 0) visit(heads[slot]!, bits)
     }
   }
 

@@ -1,14 +1,15 @@
 /** Passes over the segments of a table (`table.ts`) that move no record. A segment has 2^`bits` buckets. */
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
 import { BUCKET_ENTRIES, BUCKET_WORDS, MAX_BITS, REFS } from '../../memory/buckets.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { OVERFLOW_MASK } from './bucket-claim.ts'
 import type { Directory } from './directory.ts'
 import { hashOfKey } from './record-key.ts'
 
 /** Calls `visit` for every record of a segment. */
 export function eachRecord(arena: Arena, segment: number, bits: number, visit: (ref: number) => void): void {
-  const words = arena.words[segment >>> SEGMENT_SHIFT]!
-  const base = (segment & SEGMENT_MASK) << 1
+  const words = arena.words[segmentIndex(segment)]!
+  const base = wordIndex(segment)
   for (let w = base, end = base + (BUCKET_WORDS << bits); w < end; w += BUCKET_WORDS) {
     for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
       const ref = words[w + entry]!
@@ -25,8 +26,8 @@ export function emitHome(
   home: number,
   emit: (ref: number) => void,
 ): void {
-  const words = arena.words[segment >>> SEGMENT_SHIFT]!
-  const base = (segment & SEGMENT_MASK) << 1
+  const words = arena.words[segmentIndex(segment)]!
+  const base = wordIndex(segment)
   const mask = (1 << bits) - 1
   let bucket = home
   for (let probes = 0; probes <= mask; probes++) {
@@ -42,8 +43,8 @@ export function emitHome(
 
 /** Counts each bucket of a segment in `counts`, whose index is the number of the bucket's records. */
 export function countFill(arena: Arena, segment: number, bits: number, counts: Int32Array): void {
-  const words = arena.words[segment >>> SEGMENT_SHIFT]!
-  const base = (segment & SEGMENT_MASK) << 1
+  const words = arena.words[segmentIndex(segment)]!
+  const base = wordIndex(segment)
   for (let w = base, end = base + (BUCKET_WORDS << bits); w < end; w += BUCKET_WORDS) {
     let n = 0
     for (let entry = REFS; entry < BUCKET_WORDS; entry++) if (words[w + entry] !== 0) n++
@@ -65,8 +66,8 @@ export function eraseClaims(arena: Arena, segments: Int32Array, bucket: number):
 
 /** `eraseClaims` for one segment. */
 export function eraseClaim(arena: Arena, segment: number, bucket: number): void {
-  const w = ((segment & SEGMENT_MASK) << 1) + bucket * BUCKET_WORDS
-  arena.words[segment >>> SEGMENT_SHIFT]![w + 3]! &= OVERFLOW_MASK
+  const w = wordIndex(segment) + bucket * BUCKET_WORDS
+  arena.words[segmentIndex(segment)]![w + 3]! &= OVERFLOW_MASK
 }
 
 /** `Table.sample` for a table that has records. */
@@ -76,8 +77,8 @@ export function sampleRecord(arena: Arena, directory: Directory, bits: number, a
   let at = b % (BUCKET_ENTRIES << bits)
   for (let steps = 0; ; steps++) {
     const segment = directory.segments[i]!
-    const words = arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     const end = BUCKET_ENTRIES << bits
     for (; at < end; at++) {
       const ref = words[base + (((at / BUCKET_ENTRIES) | 0) << 4) + REFS + (at % BUCKET_ENTRIES)]!

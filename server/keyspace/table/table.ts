@@ -11,12 +11,12 @@
 import { assert } from '../../../shared/bytes/assert.ts'
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import {
   BUCKET_BYTES,
   BUCKET_ENTRIES,
   BUCKET_WORDS,
   emptyEntry,
+  homeBucket,
   lowestEntry,
   MAX_BITS,
   matchTags,
@@ -25,6 +25,7 @@ import {
   tagsOf,
   vacate,
 } from '../../memory/buckets.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { TableMap } from '../snapshot/bucket-reader.ts'
 import type { BucketVisitor } from '../snapshot/bucket-visitor.ts'
 import { ALL_ENTRIES, claimOpen, OVERFLOW_MASK, unclaimed, VERSION_MASK, withClaim } from './bucket-claim.ts'
@@ -79,15 +80,15 @@ export class Table {
   /** The bucket in which the search for a key begins, as a reference; 0 when there is none. */
   homeOf(hash: number, _buf: Uint8Array, _off: number, _len: number): number {
     const segment = this.directory.segments[this.directory.index(hash)]!
-    return segment === 0 ? 0 : segment + (((hash & 0xff) >>> (MAX_BITS - this.bits)) << 3)
+    return segment === 0 ? 0 : homeBucket(segment, this.bits, hash)
   }
 
   /** The record whose key is `buf[off, off + len)`, or 0. */
   find(hash: number, buf: Uint8Array, off: number, len: number): number {
     const segment = this.directory.segments[this.directory.index(hash)]!
     if (segment === 0) return 0
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     const tags = tagsOf(hash)
     const mask = this.mask
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
@@ -163,7 +164,7 @@ export class Table {
     const w = this.foundBucket
     vacate(words, w, this.foundEntry)
     const i = this.directory.index(hash)
-    const base = (this.directory.segments[i]! & SEGMENT_MASK) << 1
+    const base = wordIndex(this.directory.segments[i]!)
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
     for (let at = base + (bucket << 4); at !== w; at = base + (bucket << 4)) {
       this.countOverflow(words, at, -1)
@@ -277,8 +278,8 @@ export class Table {
     let bucket = (cursor % 256) >>> (MAX_BITS - this.bits)
     const segment = this.directory.segments[i]!
     if (segment !== 0) {
-      const base = (segment & SEGMENT_MASK) << 1
-      const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
+      const base = wordIndex(segment)
+      const words = this.arena.words[segmentIndex(segment)]!
       while (bucket < this.mask && unclaimed(words[base + (bucket << 4) + 3]!, this.version) === 0) bucket++
       this.visitEntries(words, base + (bucket << 4), ALL_ENTRIES)
     }
@@ -289,8 +290,8 @@ export class Table {
   }
 
   private visitAll(segment: number): void {
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     for (let bucket = 0; bucket <= this.mask; bucket++)
       this.visitEntries(words, base + (bucket << 4), ALL_ENTRIES)
   }
@@ -373,8 +374,8 @@ export class Table {
   private newSegment(): number {
     const ref = this.arena.alloc(BUCKET_BYTES << this.bits)
     this.bytes += BUCKET_BYTES << this.bits
-    const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
-    const base = (ref & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(ref)]!
+    const base = wordIndex(ref)
     words.fill(0, base, base + (BUCKET_WORDS << this.bits))
     const state = withClaim(0, this.version, this.visitor === null ? 0 : ALL_ENTRIES)
     for (let bucket = 0; bucket <= this.mask; bucket++) words[base + (bucket << 4) + 3] = state
@@ -382,8 +383,8 @@ export class Table {
   }
 
   private place(segment: number, hash: number, ref: number): void {
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
     for (;;) {
       const w = base + (bucket << 4)
@@ -445,8 +446,8 @@ export class Table {
    * latter. Frees `old`.
    */
   private move(old: number, oldBits: number, low: number, high: number, bit: number): number {
-    const words = this.arena.words[old >>> SEGMENT_SHIFT]!
-    const base = (old & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(old)]!
+    const base = wordIndex(old)
     // The found record's bucket may be in memory that is freed here.
     this.foundWords = NO_WORDS
     let moved = 0

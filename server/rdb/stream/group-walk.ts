@@ -5,8 +5,8 @@
  */
 
 import { copyOf } from '../../../shared/bytes/text.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import { RefSet } from '../../memory/ref-set.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Walk } from '../../memory/walks.ts'
 import { Slice } from '../../values/slice.ts'
 import { PENDING_BYTES, PendingEntry } from '../../values/stream/pending-entry.ts'
@@ -111,8 +111,8 @@ export class GroupWalk implements Walk {
     const copy = this.copies.get(ref)
     if (copy !== undefined) entry.load(this.words, this.doubles, copy)
     else {
-      const segment = ref >>> SEGMENT_SHIFT
-      entry.load(arena.words[segment]!, arena.doubles[segment]!, (ref & SEGMENT_MASK) << 1)
+      const segment = segmentIndex(ref)
+      entry.load(arena.words[segment]!, arena.doubles[segment]!, wordIndex(ref))
     }
     return entry
   }
@@ -130,8 +130,8 @@ export class GroupWalk implements Walk {
       this.words = words
       this.doubles = new Float64Array(words.buffer)
     }
-    const w = (ref & SEGMENT_MASK) << 1
-    this.words.set(this.streams.arena.words[ref >>> SEGMENT_SHIFT]!.subarray(w, w + ENTRY_WORDS), at)
+    const w = wordIndex(ref)
+    this.words.set(this.streams.arena.words[segmentIndex(ref)]!.subarray(w, w + ENTRY_WORDS), at)
     copies.set(ref, at)
   }
 

@@ -3,9 +3,10 @@
  * state, its groups, its producers. A node that changes before its turn is copied first, and a removed one is
  * kept; each group has a walk of its own, which begins with its turn or before its first change.
  */
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+
 import { Loan } from '../../memory/loan.ts'
 import { RefSet } from '../../memory/ref-set.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Walk } from '../../memory/walks.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
@@ -222,7 +223,7 @@ export class StreamWalk implements ValueWalk, Walk {
   }
 
   private readId(ref: number, id: StreamId): void {
-    id.load(this.streams.arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1)
+    id.load(this.streams.arena.words[segmentIndex(ref)]!, wordIndex(ref))
   }
 
   private free(ref: number): void {

@@ -5,7 +5,7 @@
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import { latin1, latin1Bytes, writeLatin1 } from '../../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
 import { Rows } from './rows.ts'
 
@@ -45,9 +45,9 @@ export class NamedBlocks {
     for (let n = from; n < end; n++) {
       if (!this.has(ids[n]!)) continue
       const ref = blocks.ref(ids[n]!)
-      const at = (ref & SEGMENT_MASK) << 1
+      const at = wordIndex(ref)
       const last = at + Math.min(PREFETCHED_BYTES, blocks.size(ids[n]!) - 1) / 4
-      this.warmed ^= words[ref >>> SEGMENT_SHIFT]![at]! ^ words[ref >>> SEGMENT_SHIFT]![last | 0]!
+      this.warmed ^= words[segmentIndex(ref)]![at]! ^ words[segmentIndex(ref)]![last | 0]!
     }
   }
 

@@ -1,6 +1,7 @@
 /** Compacts a large hash: its table, and the heap of its expiring fields. */
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+
 import type { Mover } from '../../memory/mover.ts'
+import { byteIndex, segmentIndex } from '../../memory/reference.ts'
 import { MemberCompactor } from '../table/compact-members.ts'
 import { EXPIRING } from '../table/member-entry.ts'
 import { HASH_KIND } from '../table/member-table.ts'
@@ -22,7 +23,7 @@ export class HashCompactor extends MemberCompactor {
 
   protected override moveEntry(ref: number): number {
     const to = super.moveEntry(ref)
-    if (this.arena.bytes[to >>> SEGMENT_SHIFT]![(to & SEGMENT_MASK) << 3]! >= EXPIRING) {
+    if (this.arena.bytes[segmentIndex(to)]![byteIndex(to)]! >= EXPIRING) {
       this.heap.open()
       this.heap.moved(to)
     }

@@ -5,8 +5,8 @@
  * entries.
  */
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import type { Mover } from '../../memory/mover.ts'
+import { byteIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { hasPassed } from '../has-passed.ts'
 import { word } from '../packed/listpack-entry.ts'
 import { expiryAt } from '../table/member-entry.ts'
@@ -43,8 +43,8 @@ export class FieldHeap {
     const { rootWords, rootAt } = this.table
     this.count = rootWords[rootAt + COUNT]!
     const ref = rootWords[rootAt + REF]!
-    this.words = this.arena.words[ref >>> SEGMENT_SHIFT]!
-    this.at = (ref & SEGMENT_MASK) << 1
+    this.words = this.arena.words[segmentIndex(ref)]!
+    this.at = wordIndex(ref)
   }
 
   /** The entry that expires first; there must be one. */
@@ -54,27 +54,27 @@ export class FieldHeap {
 
   /** The expiry of an EXPIRING entry, ms since 1970. */
   time(ref: number): number {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const at = expiryAt(bytes, (ref & SEGMENT_MASK) << 3)
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = expiryAt(bytes, byteIndex(ref))
     return (word(bytes, at) >>> 0) + word(bytes, at + 4) * TWO32
   }
 
   private setTime(ref: number, time: number): void {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const at = expiryAt(bytes, (ref & SEGMENT_MASK) << 3)
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = expiryAt(bytes, byteIndex(ref))
     writeRoot(bytes, at, (time % TWO32) | 0)
     writeRoot(bytes, at + 4, Math.floor(time / TWO32))
   }
 
   private slot(ref: number): number {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    return word(bytes, expiryAt(bytes, (ref & SEGMENT_MASK) << 3) + 8)
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    return word(bytes, expiryAt(bytes, byteIndex(ref)) + 8)
   }
 
   private put(slot: number, ref: number): void {
     this.words[this.at + slot] = ref
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    writeRoot(bytes, expiryAt(bytes, (ref & SEGMENT_MASK) << 3) + 8, slot)
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    writeRoot(bytes, expiryAt(bytes, byteIndex(ref)) + 8, slot)
   }
 
   /** Adds an EXPIRING entry. */
@@ -192,8 +192,8 @@ export class FieldHeap {
     let ref = 0
     if (capacity > 0) {
       ref = arena.alloc(capacity * 4)
-      this.words = arena.words[ref >>> SEGMENT_SHIFT]!
-      this.at = (ref & SEGMENT_MASK) << 1
+      this.words = arena.words[segmentIndex(ref)]!
+      this.at = wordIndex(ref)
       this.words.set(words.subarray(at, at + this.count), this.at)
       table.addBytes(arena.goodSize(capacity * 4))
     }

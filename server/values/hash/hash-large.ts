@@ -6,7 +6,7 @@
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { byteIndex, segmentIndex } from '../../memory/reference.ts'
 import { hasPassed } from '../has-passed.ts'
 import type { Slice } from '../slice.ts'
 import { EXPIRING, lengthBytes, writeLength } from '../table/member-entry.ts'
@@ -137,7 +137,7 @@ export class LargeHash {
       writeValue(keyBytes, keyAt + keyLength, value, off, len)
       return
     }
-    const flag = keyBytes[(found & SEGMENT_MASK) << 3]! & EXPIRING
+    const flag = keyBytes[byteIndex(found)]! & EXPIRING
     const ref = table.newEntry(keyBytes, keyAt, keyLength, rest, flag)
     writeValue(table.keyBytes, table.keyAt + keyLength, value, off, len)
     if (flag !== 0) this.heap.replace(found, ref)
@@ -176,7 +176,7 @@ export class LargeHash {
   /** Removes the found field. */
   remove(): void {
     const { found, table } = this
-    if (this.timed && isExpiring(this.arena.bytes[found >>> SEGMENT_SHIFT]!, found)) this.heap.remove(found)
+    if (this.timed && isExpiring(this.arena.bytes[segmentIndex(found)]!, found)) this.heap.remove(found)
     table.remove()
     this.found = 0
   }
@@ -224,7 +224,7 @@ export class LargeHash {
 }
 
 function isExpiring(bytes: Uint8Array, ref: number): boolean {
-  return bytes[(ref & SEGMENT_MASK) << 3]! >= EXPIRING
+  return bytes[byteIndex(ref)]! >= EXPIRING
 }
 
 function writeValue(target: Uint8Array, at: number, value: Uint8Array, off: number, len: number): void {

@@ -1,6 +1,7 @@
 /** Copies the nodes of a quicklist that another thread may be changing. */
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+
 import type { BlockCopies } from '../../memory/block-copies.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { HEAD } from './quicklist-chain.ts'
 import { BODY, CAPACITY, END, NEXT, NODE_BYTES, STAMP, START } from './quicklist-node.ts'
 
@@ -19,8 +20,8 @@ export function copyNodes(copies: BlockCopies, root: number): boolean {
 export function copyNode(copies: BlockCopies, ref: number): boolean {
   const node = copies.copy(ref, 0, NODE_BYTES)
   if (node === 0) return false
-  const words = copies.arena.words[node >>> SEGMENT_SHIFT]!
-  const w = (node & SEGMENT_MASK) << 1
+  const words = copies.arena.words[segmentIndex(node)]!
+  const w = wordIndex(node)
   // A compressed body begins at its start; the two words describe its uncompressed entries instead.
   const start = words[w + START]!
   const length = words[w + STAMP] === 0 ? words[w + END]! - start : words[w + CAPACITY]!

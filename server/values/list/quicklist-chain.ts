@@ -12,7 +12,7 @@
  *                                                      word 7      fill
  */
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Walks } from '../../memory/walks.ts'
 import { nodeBytes, storedFill } from './list-limits.ts'
 import { NEXT, PREV, QuicklistNode } from './quicklist-node.ts'
@@ -63,14 +63,14 @@ export class QuicklistChain {
     words.fill(0, w, w + (ROOT_BYTES >>> 2))
     words[w + DEPTH] = Math.min(depth, DEPTH_MAX)
     words[w + FILL] = storedFill(fill)
-    this.arena.doubles[root >>> SEGMENT_SHIFT]![(root & SEGMENT_MASK) + 2] = ROOT_BYTES
+    this.arena.doubles[segmentIndex(root)]![doubleIndex(root) + 2] = ROOT_BYTES
     return root
   }
 
   open(root: number): void {
     this.root = root
-    this.words = this.arena.words[root >>> SEGMENT_SHIFT]!
-    this.w = (root & SEGMENT_MASK) << 1
+    this.words = this.arena.words[segmentIndex(root)]!
+    this.w = wordIndex(root)
   }
 
   get head(): number {
@@ -101,13 +101,13 @@ export class QuicklistChain {
 
   /** Size in bytes of all blocks of a list. */
   footprint(root: number): number {
-    return this.arena.doubles[root >>> SEGMENT_SHIFT]![(root & SEGMENT_MASK) + 2]!
+    return this.arena.doubles[segmentIndex(root)]![doubleIndex(root) + 2]!
   }
 
   /** Adds the growth of the node's blocks to the list's total. */
   protected settle(node: QuicklistNode): void {
     if (node.grown === 0) return
-    this.arena.doubles[this.root >>> SEGMENT_SHIFT]![(this.root & SEGMENT_MASK) + 2]! += node.grown
+    this.arena.doubles[segmentIndex(this.root)]![doubleIndex(this.root) + 2]! += node.grown
     node.grown = 0
   }
 
@@ -176,11 +176,11 @@ export class QuicklistChain {
   }
 
   protected link(ref: number, which: number): number {
-    return this.arena.words[ref >>> SEGMENT_SHIFT]![((ref & SEGMENT_MASK) << 1) + which]!
+    return this.arena.words[segmentIndex(ref)]![wordIndex(ref) + which]!
   }
 
   protected setLink(ref: number, which: number, to: number): void {
-    this.arena.words[ref >>> SEGMENT_SHIFT]![((ref & SEGMENT_MASK) << 1) + which] = to
+    this.arena.words[segmentIndex(ref)]![wordIndex(ref) + which] = to
   }
 
   // Compression

@@ -18,7 +18,7 @@ import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { lzfCompress, lzfDecompress } from '../../../shared/bytes/lzf.ts'
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { byteIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { LP_EMPTY, LP_END, LP_HEADER, lpSetHeader, moveBytes } from '../packed/listpack.ts'
 
 export const NODE_BYTES = 32
@@ -89,14 +89,14 @@ export class QuicklistNode {
   /** Loads only a node's own words, so its contents cannot be read. */
   skim(ref: number): void {
     this.ref = ref
-    this.words = this.arena.words[ref >>> SEGMENT_SHIFT]!
-    this.w = (ref & SEGMENT_MASK) << 1
+    this.words = this.arena.words[segmentIndex(ref)]!
+    this.w = wordIndex(ref)
   }
 
   /** Loads a node; a compressed one can only be read. */
   load(ref: number): void {
-    const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(ref)]!
+    const w = wordIndex(ref)
     this.ref = ref
     this.words = words
     this.w = w
@@ -105,8 +105,8 @@ export class QuicklistNode {
       return
     }
     const body = words[w + BODY]!
-    this.bytes = this.arena.bytes[body >>> SEGMENT_SHIFT]!
-    this.base = (body & SEGMENT_MASK) << 3
+    this.bytes = this.arena.bytes[segmentIndex(body)]!
+    this.base = byteIndex(body)
   }
 
   get count(): number {
@@ -160,8 +160,8 @@ export class QuicklistNode {
     const ref = arena.alloc(NODE_BYTES)
     const capacity = arena.goodSize(Math.max(room, Math.min(BODY_MIN, limit)))
     const body = arena.alloc(capacity)
-    const words = arena.words[ref >>> SEGMENT_SHIFT]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const words = arena.words[segmentIndex(ref)]!
+    const w = wordIndex(ref)
     words[w + PREV] = 0
     words[w + NEXT] = 0
     words[w + BODY] = body
@@ -179,8 +179,8 @@ export class QuicklistNode {
   copied(): number {
     const { arena, words, w } = this
     const ref = arena.alloc(NODE_BYTES)
-    const copy = arena.words[ref >>> SEGMENT_SHIFT]!
-    const at = (ref & SEGMENT_MASK) << 1
+    const copy = arena.words[segmentIndex(ref)]!
+    const at = wordIndex(ref)
     const capacity = this.packedLength > 0 ? this.packedLength : arena.goodSize(this.used)
     const body = arena.alloc(capacity)
     this.grown += NODE_BYTES + arena.goodSize(capacity)
@@ -194,7 +194,7 @@ export class QuicklistNode {
     this.exposeBody()
     const from = this.base + words[w + START]!
     const length = this.packedLength > 0 ? this.packedLength : this.used
-    copyBytes(this.bytes, from, arena.bytes[body >>> SEGMENT_SHIFT]!, (body & SEGMENT_MASK) << 3, length)
+    copyBytes(this.bytes, from, arena.bytes[segmentIndex(body)]!, byteIndex(body), length)
     return ref
   }
 
@@ -299,8 +299,8 @@ export class QuicklistNode {
   /** Makes the raw body available from `base` on; that of a compressed node has `packedLength` bytes. */
   exposeBody(): void {
     const body = this.words[this.w + BODY]!
-    this.bytes = this.arena.bytes[body >>> SEGMENT_SHIFT]!
-    this.base = (body & SEGMENT_MASK) << 3
+    this.bytes = this.arena.bytes[segmentIndex(body)]!
+    this.base = byteIndex(body)
   }
 
   /** Expands the compressed node into a copy, unless the last copy is still the right one. */
@@ -333,10 +333,7 @@ export class QuicklistNode {
     const length = lzfCompress(this.copy, 0, size, packed, size)
     if (length === 0 || length + PACK_GAIN >= size) return
     this.changeBody(length, size - LP_EMPTY)
-    arena.bytes[words[w + BODY]! >>> SEGMENT_SHIFT]!.set(
-      packed.subarray(0, length),
-      (words[w + BODY]! & SEGMENT_MASK) << 3,
-    )
+    arena.bytes[segmentIndex(words[w + BODY]!)]!.set(packed.subarray(0, length), byteIndex(words[w + BODY]!))
     stamps = (stamps % STAMP_MAX) + 1
     words[w + STAMP] = stamps
     // The buffer already contains the listpack that was just compressed.

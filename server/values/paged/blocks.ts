@@ -10,8 +10,9 @@
  * goes on with a copy. So a change costs a block, and blocks should be of a few KiB to about 64 KiB.
  */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
 import type { Compactor, Mover } from '../../memory/mover.ts'
+import { byteIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { LARGE, readRoot, type ValueOwner, writeRoot } from '../value-owner.ts'
 
 const KIND = 0
@@ -49,11 +50,11 @@ export class Blocks {
 
   open(root: number): this {
     this.root = root
-    this.head = this.arena.words[root >>> SEGMENT_SHIFT]!
-    this.headAt = (root & SEGMENT_MASK) << 1
+    this.head = this.arena.words[segmentIndex(root)]!
+    this.headAt = wordIndex(root)
     const directory = this.head[this.headAt + DIRECTORY]!
-    this.entries = this.arena.words[directory >>> SEGMENT_SHIFT]!
-    this.entriesAt = (directory & SEGMENT_MASK) << 1
+    this.entries = this.arena.words[segmentIndex(directory)]!
+    this.entriesAt = wordIndex(directory)
     return this
   }
 
@@ -67,7 +68,7 @@ export class Blocks {
     const { arena } = this
     const root = arena.alloc(ROOT_BYTES)
     const head = [kind, 0, arena.alloc(FIRST_CAPACITY * ENTRY_BYTES), FIRST_CAPACITY, NONE, 0]
-    arena.words[root >>> SEGMENT_SHIFT]!.set(head, (root & SEGMENT_MASK) << 1)
+    arena.words[segmentIndex(root)]!.set(head, wordIndex(root))
     return this.open(root)
   }
 
@@ -134,8 +135,8 @@ export class Blocks {
   /** Finds a block that will not be changed. */
   read(n: number): number {
     const ref = this.ref(n)
-    this.segment = ref >>> SEGMENT_SHIFT
-    return (ref & SEGMENT_MASK) << 3
+    this.segment = segmentIndex(ref)
+    return byteIndex(ref)
   }
 
   /** Finds a block in order to change it. It may move: what `read` returned for it is no longer valid. */
@@ -288,14 +289,8 @@ export class Blocks {
 
   private copyBlock(from: number, to: number, size: number): void {
     const { bytes } = this.arena
-    const source = bytes[from >>> SEGMENT_SHIFT]!
-    copyBytes(
-      source,
-      (from & SEGMENT_MASK) << 3,
-      bytes[to >>> SEGMENT_SHIFT]!,
-      (to & SEGMENT_MASK) << 3,
-      size,
-    )
+    const source = bytes[segmentIndex(from)]!
+    copyBytes(source, byteIndex(from), bytes[segmentIndex(to)]!, byteIndex(to), size)
   }
 
   private takeNumber(): number {

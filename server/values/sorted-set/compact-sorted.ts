@@ -2,8 +2,9 @@
  * Compacts a large sorted set: its table, then the nodes of its tree. Walks keep their position as a score
  * and a member, so nodes may move at any time.
  */
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+
 import type { Mover } from '../../memory/mover.ts'
+import { doubleIndex, segmentIndex } from '../../memory/reference.ts'
 import { MemberCompactor } from '../table/compact-members.ts'
 import { ZSET_KIND } from '../table/member-table.ts'
 import { CHILDREN, INNER_BYTES, NEXT, PREVIOUS } from './sorted-nodes.ts'
@@ -17,7 +18,7 @@ const DESCENT_WORK = 16
 class MovingTree extends SortedTree {
   /** Descends to an entry, for `replaceHere`. */
   toEntry(ref: number): void {
-    this.seekEntry(this.arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK]!, ref)
+    this.seekEntry(this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref)]!, ref)
   }
 
   /** The entry that the last descent led to has moved. */

@@ -15,7 +15,7 @@
 
 import { compareBytes } from '../../../shared/bytes/text.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { byteIndex, doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { contentAt, readLength } from '../table/member-entry.ts'
 
 /**
@@ -72,8 +72,8 @@ export class SortedNodes {
   }
 
   protected openLeaf(ref: number): void {
-    const segment = ref >>> SEGMENT_SHIFT
-    const d = ref & SEGMENT_MASK
+    const segment = segmentIndex(ref)
+    const d = doubleIndex(ref)
     const w = d << 1
     const words = this.arena.words[segment]!
     const shape = words[w + SHAPE]!
@@ -93,8 +93,8 @@ export class SortedNodes {
   protected newLeaf(capacity: number): number {
     const size = HEADER_BYTES + capacity * ITEM_BYTES
     const ref = this.arena.alloc(size)
-    const words = this.arena.words[ref >>> SEGMENT_SHIFT]!
-    const w = (ref & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(ref)]!
+    const w = wordIndex(ref)
     words[w] = 0
     words[w + PREVIOUS] = 0
     words[w + NEXT] = 0
@@ -126,11 +126,11 @@ export class SortedNodes {
   }
 
   protected word(ref: number, offset: number): number {
-    return this.arena.words[ref >>> SEGMENT_SHIFT]![((ref & SEGMENT_MASK) << 1) + offset]!
+    return this.arena.words[segmentIndex(ref)]![wordIndex(ref) + offset]!
   }
 
   protected setWord(ref: number, offset: number, value: number): void {
-    this.arena.words[ref >>> SEGMENT_SHIFT]![((ref & SEGMENT_MASK) << 1) + offset] = value
+    this.arena.words[segmentIndex(ref)]![wordIndex(ref) + offset] = value
   }
 
   // Items of leaves
@@ -272,19 +272,19 @@ export class SortedNodes {
 
   protected setSeparator(node: number, index: number, score: number, ref: number): void {
     this.setWord(node, SEPARATORS + index, ref)
-    this.arena.doubles[node >>> SEGMENT_SHIFT]![(node & SEGMENT_MASK) + SCORES + index] = score
+    this.arena.doubles[segmentIndex(node)]![doubleIndex(node) + SCORES + index] = score
   }
 
   protected separatorScore(node: number, index: number): number {
-    return this.arena.doubles[node >>> SEGMENT_SHIFT]![(node & SEGMENT_MASK) + SCORES + index]!
+    return this.arena.doubles[segmentIndex(node)]![doubleIndex(node) + SCORES + index]!
   }
 
   private shiftChildren(node: number, from: number, to: number, n: number): void {
     if (n <= 0) return
-    const words = this.arena.words[node >>> SEGMENT_SHIFT]!
-    const w = (node & SEGMENT_MASK) << 1
-    const scores = this.arena.doubles[node >>> SEGMENT_SHIFT]!
-    const s = (node & SEGMENT_MASK) + SCORES
+    const words = this.arena.words[segmentIndex(node)]!
+    const w = wordIndex(node)
+    const scores = this.arena.doubles[segmentIndex(node)]!
+    const s = doubleIndex(node) + SCORES
     scores.copyWithin(s + to, s + from, s + from + n)
     words.copyWithin(w + SEPARATORS + to, w + SEPARATORS + from, w + SEPARATORS + from + n)
     words.copyWithin(w + CHILDREN + to, w + CHILDREN + from, w + CHILDREN + from + n)
@@ -326,8 +326,8 @@ export class SortedNodes {
    * the shorter comes first.
    */
   protected compareMember(ref: number, buf: Uint8Array, off: number, len: number): number {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const at = ((ref & SEGMENT_MASK) << 3) + 8
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = byteIndex(ref) + 8
     return compareBytes(bytes, contentAt(bytes, at), readLength(bytes, at), buf, off, len)
   }
 }

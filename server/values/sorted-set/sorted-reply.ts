@@ -6,7 +6,8 @@ import { digits, writeInteger } from '../../../shared/bytes/integer.ts'
 import { viewOf } from '../../../shared/bytes/view.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { LINE_END, SHORT_BULK, writeShortBulk } from '../../../shared/resp/short-bulk.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { byteIndex, segmentIndex } from '../../memory/reference.ts'
 import { contentAt, readLength } from '../table/member-entry.ts'
 
 /** The most bytes of a short member and a score with their framing. */
@@ -44,8 +45,8 @@ export function replyRun(
     // between.
     for (; at !== end && to <= last; at += step, scoreAt += step) {
       const ref = words[at]!
-      const view = views[ref >>> SEGMENT_SHIFT]!
-      const start = ((ref & SEGMENT_MASK) << 3) + 8
+      const view = views[segmentIndex(ref)]!
+      const start = byteIndex(ref) + 8
       const length = view.getUint8(start)
       if (length >= SHORT_BULK) break
       if (scores === null) {
@@ -59,8 +60,8 @@ export function replyRun(
     reply.pos = to
     if (at === end) return
     const ref = words[at]!
-    const bytes = arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const start = ((ref & SEGMENT_MASK) << 3) + 8
+    const bytes = arena.bytes[segmentIndex(ref)]!
+    const start = byteIndex(ref) + 8
     reply.bulk(bytes, contentAt(bytes, start), readLength(bytes, start))
     if (scores !== null) reply.double(scores[scoreAt]!)
     at += step
@@ -84,7 +85,7 @@ function touch(arena: Arena, words: Int32Array, at: number, n: number, step: num
   let sum = 0
   for (const end = at + n * step; at !== end; at += step) {
     const ref = words[at]!
-    sum ^= views[ref >>> SEGMENT_SHIFT]!.getUint8(((ref & SEGMENT_MASK) << 3) + 8)
+    sum ^= views[segmentIndex(ref)]!.getUint8(byteIndex(ref) + 8)
   }
   touched ^= sum
 }

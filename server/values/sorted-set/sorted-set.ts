@@ -8,7 +8,7 @@
  */
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { byteIndex, doubleIndex, segmentIndex } from '../../memory/reference.ts'
 import type { Limits } from '../limits.ts'
 import { LP_EMPTY, lpInit } from '../packed/listpack.ts'
 import { Slice } from '../slice.ts'
@@ -112,7 +112,7 @@ export class SortedSets {
     const ref = this.table.find(buf, off, len)
     if (ref === 0) return false
     this.found = ref
-    this.score = this.arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK]!
+    this.score = this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref)]!
     return true
   }
 
@@ -144,7 +144,7 @@ export class SortedSets {
 
   private insertLarge(score: number, buf: Uint8Array, off: number, len: number): void {
     const ref = this.table.insert(buf, off, len, 0)
-    this.arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK] = score
+    this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref)] = score
     this.tree.insert(score, ref)
     this.account()
   }
@@ -163,7 +163,7 @@ export class SortedSets {
     const ref = this.found
     this.table.touch(ref)
     this.tree.move(this.score, score, ref)
-    this.arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK] = score
+    this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref)] = score
     this.account()
   }
 
@@ -287,12 +287,12 @@ export class SortedSets {
   /** Loads an entry that `scan` emitted. */
   loadEntry(ref: number): void {
     const { element } = this
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const at = ((ref & SEGMENT_MASK) << 3) + SCORE_BYTES
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = byteIndex(ref) + SCORE_BYTES
     element.bytes = bytes
     element.off = contentAt(bytes, at)
     element.len = readLength(bytes, at)
-    this.score = this.arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK]!
+    this.score = this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref)]!
   }
 
   /**
@@ -383,7 +383,7 @@ export class SortedSets {
         const { bytes, off, len } = packed.element
         table.find(bytes, off, len)
         const ref = table.insert(bytes, off, len, 0)
-        arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK] = packed.score
+        arena.doubles[segmentIndex(ref)]![doubleIndex(ref)] = packed.score
         tree.insert(packed.score, ref)
       } while (packed.next())
     }

@@ -9,7 +9,7 @@
  */
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { byteIndex, doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { contentAt, readLength } from '../table/member-entry.ts'
 import { CHILDREN, COUNTS, LEAF_MAX, NEXT, PREVIOUS, SCORES, SEPARATORS } from './sorted-nodes.ts'
 import { replyRun } from './sorted-reply.ts'
@@ -102,8 +102,8 @@ export class SortedTree extends SortedShape {
 
   /** Descends to an entry with a score: to the entry itself, or to its position if it is to be inserted. */
   protected seekEntry(score: number, ref: number): void {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const at = ((ref & SEGMENT_MASK) << 3) + 8
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = byteIndex(ref) + 8
     this.seek(score, bytes, contentAt(bytes, at), readLength(bytes, at))
   }
 
@@ -112,10 +112,10 @@ export class SortedTree extends SortedShape {
     const { arena, pathNode, pathSlot, height } = this
     let node = this.node
     for (let level = 0; level < height; level++) {
-      const words = arena.words[node >>> SEGMENT_SHIFT]!
-      const scores = arena.doubles[node >>> SEGMENT_SHIFT]!
-      const w = (node & SEGMENT_MASK) << 1
-      const s = (node & SEGMENT_MASK) + SCORES
+      const words = arena.words[segmentIndex(node)]!
+      const scores = arena.doubles[segmentIndex(node)]!
+      const w = wordIndex(node)
+      const s = doubleIndex(node) + SCORES
       // Finds the last child that begins at or before the item.
       let low = 1
       let high = words[w]!
@@ -164,8 +164,8 @@ export class SortedTree extends SortedShape {
     const { arena, pathNode, pathSlot, height } = this
     let node = this.node
     for (let level = 0; level < height; level++) {
-      const scores = arena.doubles[node >>> SEGMENT_SHIFT]!
-      const s = (node & SEGMENT_MASK) + SCORES
+      const scores = arena.doubles[segmentIndex(node)]!
+      const s = doubleIndex(node) + SCORES
       let low = 1
       let high = this.word(node, 0)
       while (low < high) {
@@ -229,8 +229,8 @@ export class SortedTree extends SortedShape {
     let node = this.node
     let total = this.count
     for (let level = 0; level < height; level++) {
-      const words = arena.words[node >>> SEGMENT_SHIFT]!
-      const w = (node & SEGMENT_MASK) << 1
+      const words = arena.words[segmentIndex(node)]!
+      const w = wordIndex(node)
       const counts = w + COUNTS
       let slot = 0
       if (rank < total >>> 1) {
@@ -262,8 +262,8 @@ export class SortedTree extends SortedShape {
     let rank = this.index
     for (let level = 0; level < height; level++) {
       const node = pathNode[level]!
-      const words = arena.words[node >>> SEGMENT_SHIFT]!
-      const counts = ((node & SEGMENT_MASK) << 1) + COUNTS
+      const words = arena.words[segmentIndex(node)]!
+      const counts = wordIndex(node) + COUNTS
       for (let i = pathSlot[level]! - 1; i >= 0; i--) rank += words[counts + i]!
     }
     return rank

@@ -4,7 +4,7 @@
  * that item.
  */
 import { compareBytes, copyOf } from '../../../shared/bytes/text.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import { doubleIndex, segmentIndex } from '../../memory/reference.ts'
 import { EntryWalk } from '../table/entry-walk.ts'
 import type { MemberTable } from '../table/member-table.ts'
 import { TREE_WORD } from './sorted-set.ts'
@@ -77,7 +77,7 @@ export class SortedWalk extends EntryWalk {
   }
 
   private scoreOf(ref: number): number {
-    return this.table.arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK]!
+    return this.table.arena.doubles[segmentIndex(ref)]![doubleIndex(ref)]!
   }
 
   protected isAhead(ref: number): boolean {

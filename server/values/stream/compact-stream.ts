@@ -5,6 +5,7 @@
  */
 import { copyOf } from '../../../shared/bytes/text.ts'
 import type { Compactor, Mover } from '../../memory/mover.ts'
+import { wordIndex } from '../../memory/reference.ts'
 import type { Limits } from '../limits.ts'
 import { Slice } from '../slice.ts'
 import type { NameIndex } from './indexes.ts'
@@ -19,7 +20,6 @@ import {
   PRODUCER_LEDGER,
   PRODUCER_NAME,
   Producers,
-  wordAt,
 } from './producers.ts'
 import {
   C_PENDING,
@@ -94,7 +94,7 @@ export class StreamCompactor extends StreamPending implements Compactor {
     const to = producers.count > OWN_MAX ? ledger : this.moveUnwalked(ledger, LEDGER_BYTES)
     producers.attach(to)
     if (to === ledger) return
-    for (let p = all.first(); p !== 0; p = all.next()) this.wordsOf(p)[wordAt(p) + PRODUCER_LEDGER] = to
+    for (let p = all.first(); p !== 0; p = all.next()) this.wordsOf(p)[wordIndex(p) + PRODUCER_LEDGER] = to
     this.mover.work += all.size
   }
 
@@ -127,7 +127,7 @@ export class StreamCompactor extends StreamPending implements Compactor {
       const block = owner()
       if (block === 0) return
       const words = this.wordsOf(block)
-      const w = wordAt(block) + head
+      const w = wordIndex(block) + head
       n = Math.min(n, words[w + LEAVES]!) - 1
       if (n >= 0) this.moveLeaf(words, w, n, move)
       mover.work += SEARCH_WORK
@@ -144,14 +144,14 @@ export class StreamCompactor extends StreamPending implements Compactor {
     if (head[w + LEAVES]! > 1) {
       const directory = (head[place] = this.moveUnwalked(head[place]!, head[w + ROOM]! * 4))
       holder = this.wordsOf(directory)
-      place = wordAt(directory) + n
+      place = wordIndex(directory) + n
     }
     const old = holder[place]!
-    const places = this.wordsOf(old)[wordAt(old) + PLACES]!
+    const places = this.wordsOf(old)[wordIndex(old) + PLACES]!
     const leaf = (holder[place] = this.moveUnwalked(old, (LEAF_HEAD + places) * 4))
     const words = this.wordsOf(leaf)
-    const first = wordAt(leaf) + LEAF_HEAD + words[wordAt(leaf) + START]!
-    const end = first + words[wordAt(leaf) + COUNT]!
+    const first = wordIndex(leaf) + LEAF_HEAD + words[wordIndex(leaf) + START]!
+    const end = first + words[wordIndex(leaf) + COUNT]!
     for (let at = first; at < end; at++) {
       const to = move(words[at]!)
       if (to !== words[at]) words[at] = to
@@ -177,7 +177,7 @@ export class StreamCompactor extends StreamPending implements Compactor {
     const to = this.moveUnwalked(ref, this.namedBytes(ref, CONSUMER_NAME))
     if (to === ref) return ref
     this.openOwn(to)
-    for (let p = own.first(); p !== 0; p = own.next()) this.wordsOf(p)[wordAt(p) + P_CONSUMER] = to
+    for (let p = own.first(); p !== 0; p = own.next()) this.wordsOf(p)[wordIndex(p) + P_CONSUMER] = to
     this.mover.work += own.size
     return to
   }

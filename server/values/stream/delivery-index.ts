@@ -3,7 +3,8 @@
  * need this index, so it is empty until it is first used; a word after its head says whether it is
  * maintained.
  */
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { HEAD_WORDS, OrderedRefs } from './ordered-refs.ts'
 import { P_TIME } from './pending-entry.ts'
 import { StreamId } from './stream-id.ts'
@@ -62,17 +63,17 @@ export class DeliveryIndex extends OrderedRefs {
   protected order(ref: number): number {
     const difference = this.ms - this.deliveredAt(ref)
     if (difference !== 0) return difference
-    return this.id.compareAt(this.arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1)
+    return this.id.compareAt(this.arena.words[segmentIndex(ref)]!, wordIndex(ref))
   }
 
   /** Finds an entry, and returns true; or its position, if it is not there. */
   find(ref: number): boolean {
-    this.id.load(this.arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1)
+    this.id.load(this.arena.words[segmentIndex(ref)]!, wordIndex(ref))
     this.ms = this.deliveredAt(ref)
     return this.seek()
   }
 
   private deliveredAt(ref: number): number {
-    return this.arena.doubles[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) + (P_TIME >>> 1)]!
+    return this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref) + (P_TIME >>> 1)]!
   }
 }

@@ -1,6 +1,7 @@
 /** Kinds of ordered sets in a stream: by ID (nodes, pending entries), by name, and by arrival. */
 import { compareBytes } from '../../../shared/bytes/text.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { OrderedRefs } from './ordered-refs.ts'
 import { StreamId } from './stream-id.ts'
 
@@ -14,12 +15,12 @@ export class IdIndex extends OrderedRefs {
   }
 
   protected order(ref: number): number {
-    return this.key.compareAt(this.arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1)
+    return this.key.compareAt(this.arena.words[segmentIndex(ref)]!, wordIndex(ref))
   }
 
   /** Negative when `id` is less than the ID of the block. */
   compare(id: StreamId, ref: number): number {
-    return id.compareAt(this.arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1)
+    return id.compareAt(this.arena.words[segmentIndex(ref)]!, wordIndex(ref))
   }
 
   /** Moves to the first reference with an ID >= `id`; true when it is equal. */
@@ -60,8 +61,8 @@ export class NameIndex extends OrderedRefs {
   }
 
   protected order(ref: number): number {
-    const segment = ref >>> SEGMENT_SHIFT
-    const at = ref & SEGMENT_MASK
+    const segment = segmentIndex(ref)
+    const at = doubleIndex(ref)
     const length = this.arena.words[segment]![at << 1]!
     const bytes = this.arena.bytes[segment]!
     return compareBytes(this.buf, this.off, this.len, bytes, (at << 3) + this.nameAt, length)
@@ -95,14 +96,14 @@ export class Queue extends OrderedRefs {
   }
 
   private rankOf(ref: number): number {
-    return this.arena.doubles[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) + this.rankAt]!
+    return this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref) + this.rankAt]!
   }
 
   /** Adds a block after all others. */
   push(ref: number): void {
     const last = this.last()
     const rank = last === 0 ? 0 : this.rankOf(last) + 1
-    this.arena.doubles[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) + this.rankAt] = rank
+    this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref) + this.rankAt] = rank
     this.append(ref)
   }
 

@@ -10,7 +10,8 @@
  * One object serves every set of a kind, opened on one head after the other. What grows at its end, shrinks
  * at its beginning, as streams do, moves nothing.
  */
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { shift } from './shift.ts'
 
 /** Words of a head. */
@@ -75,8 +76,8 @@ export abstract class OrderedRefs {
   get current(): number {
     if (this.leaf >= this.words[this.w + LEAVES]!) return 0
     const leaf = this.leafAt(this.leaf)
-    const words = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-    const at = (leaf & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(leaf)]!
+    const at = wordIndex(leaf)
     return words[at + LEAF_HEAD + words[at + START]! + this.slot]!
   }
 
@@ -136,8 +137,8 @@ export abstract class OrderedRefs {
   }
 
   private seekIn(leaf: number): boolean {
-    const words = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-    const at = (leaf & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(leaf)]!
+    const at = wordIndex(leaf)
     const base = at + LEAF_HEAD + words[at + START]!
     let low = 0
     let high = words[at + COUNT]! - 1
@@ -159,19 +160,19 @@ export abstract class OrderedRefs {
     const { words, w } = this
     const directory = words[w + DIRECTORY]!
     if (words[w + LEAVES] === 1) return directory
-    return this.arena.words[directory >>> SEGMENT_SHIFT]![((directory & SEGMENT_MASK) << 1) + n]!
+    return this.arena.words[segmentIndex(directory)]![wordIndex(directory) + n]!
   }
 
   private countOf(n: number): number {
     if (n >= this.words[this.w + LEAVES]!) return 0
     const leaf = this.leafAt(n)
-    return this.arena.words[leaf >>> SEGMENT_SHIFT]![((leaf & SEGMENT_MASK) << 1) + COUNT]!
+    return this.arena.words[segmentIndex(leaf)]![wordIndex(leaf) + COUNT]!
   }
 
   private lastOf(n: number): number {
     const leaf = this.leafAt(n)
-    const words = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-    const at = (leaf & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(leaf)]!
+    const at = wordIndex(leaf)
     return words[at + LEAF_HEAD + words[at + START]! + words[at + COUNT]! - 1]!
   }
 
@@ -188,8 +189,8 @@ export abstract class OrderedRefs {
   /** Replaces the reference at the position by another with the same key. */
   replace(ref: number): void {
     const leaf = this.leafAt(this.leaf)
-    const words = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-    const at = (leaf & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(leaf)]!
+    const at = wordIndex(leaf)
     words[at + LEAF_HEAD + words[at + START]! + this.slot] = ref
   }
 
@@ -212,8 +213,8 @@ export abstract class OrderedRefs {
   /** Makes room for one more reference in the current leaf, or moves the position to another leaf. */
   private makeRoom(): void {
     const leaf = this.leafAt(this.leaf)
-    const words = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-    const at = (leaf & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(leaf)]!
+    const at = wordIndex(leaf)
     const count = words[at + COUNT]!
     if (count < words[at + PLACES]!) return
     if (count < LEAF_MAX) {
@@ -223,8 +224,8 @@ export abstract class OrderedRefs {
     const atEnd = this.slot === count && this.leaf === this.words[this.w + LEAVES]! - 1
     const moved = atEnd ? 0 : count >>> 1
     const other = this.newLeaf(LEAF_MAX)
-    const otherWords = this.arena.words[other >>> SEGMENT_SHIFT]!
-    const otherAt = (other & SEGMENT_MASK) << 1
+    const otherWords = this.arena.words[segmentIndex(other)]!
+    const otherAt = wordIndex(other)
     const from = at + LEAF_HEAD + words[at + START]! + count - moved
     otherWords.set(words.subarray(from, from + moved), otherAt + LEAF_HEAD)
     otherWords[otherAt + COUNT] = moved
@@ -236,8 +237,8 @@ export abstract class OrderedRefs {
   }
 
   private putIn(leaf: number, slot: number, ref: number): void {
-    const words = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-    const at = (leaf & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(leaf)]!
+    const at = wordIndex(leaf)
     const start = words[at + START]!
     const count = words[at + COUNT]!
     const base = at + LEAF_HEAD
@@ -256,8 +257,8 @@ export abstract class OrderedRefs {
   /** Removes the reference at the position, which then refers to the next one. */
   remove(): void {
     const leaf = this.leafAt(this.leaf)
-    const words = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-    const at = (leaf & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(leaf)]!
+    const at = wordIndex(leaf)
     const { slot } = this
     const start = words[at + START]!
     const count = words[at + COUNT]! - 1
@@ -288,10 +289,10 @@ export abstract class OrderedRefs {
     if (leftCount + rightCount > MERGED_MAX) return
     const merged = this.resized(this.leafAt(left), LEAF_MAX)
     const right = this.leafAt(left + 1)
-    const from = this.arena.words[right >>> SEGMENT_SHIFT]!
-    const fromAt = (right & SEGMENT_MASK) << 1
-    const words = this.arena.words[merged >>> SEGMENT_SHIFT]!
-    const at = (merged & SEGMENT_MASK) << 1
+    const from = this.arena.words[segmentIndex(right)]!
+    const fromAt = wordIndex(right)
+    const words = this.arena.words[segmentIndex(merged)]!
+    const at = wordIndex(merged)
     const first = fromAt + LEAF_HEAD + from[fromAt + START]!
     words.set(from.subarray(first, first + rightCount), at + LEAF_HEAD + leftCount)
     words[at + COUNT] = leftCount + rightCount
@@ -318,8 +319,8 @@ export abstract class OrderedRefs {
     const leaves = this.words[this.w + LEAVES]!
     for (let n = 0, length = 0; n < leaves; n++) {
       const leaf = this.leafAt(n)
-      const words = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-      const at = (leaf & SEGMENT_MASK) << 1
+      const words = this.arena.words[segmentIndex(leaf)]!
+      const at = wordIndex(leaf)
       const from = at + LEAF_HEAD + words[at + START]!
       refs.set(words.subarray(from, from + words[at + COUNT]!), length)
       length += words[at + COUNT]!
@@ -340,8 +341,8 @@ export abstract class OrderedRefs {
     let places = 0
     for (let n = 0; n < leaves; n++) {
       const leaf = this.leafAt(n)
-      const words = arena.words[leaf >>> SEGMENT_SHIFT]!
-      const at = (leaf & SEGMENT_MASK) << 1
+      const words = arena.words[segmentIndex(leaf)]!
+      const at = wordIndex(leaf)
       const from = at + LEAF_HEAD + words[at + START]!
       const end = from + words[at + COUNT]!
       for (let i = from; i < end; i++) {
@@ -353,8 +354,8 @@ export abstract class OrderedRefs {
         if (count === places) {
           if (places > 0) to[toAt + COUNT] = count
           const next = this.leafAt(filled++)
-          to = arena.words[next >>> SEGMENT_SHIFT]!
-          toAt = (next & SEGMENT_MASK) << 1
+          to = arena.words[segmentIndex(next)]!
+          toAt = wordIndex(next)
           places = to[toAt + PLACES]!
           to[toAt + START] = 0
           count = 0
@@ -383,7 +384,7 @@ export abstract class OrderedRefs {
     let bytes = leaves > 1 ? arena.goodSize(words[w + ROOM]! * 4) : 0
     for (let n = 0; n < leaves; n++) {
       const leaf = this.leafAt(n)
-      const places = arena.words[leaf >>> SEGMENT_SHIFT]![((leaf & SEGMENT_MASK) << 1) + PLACES]!
+      const places = arena.words[segmentIndex(leaf)]![wordIndex(leaf) + PLACES]!
       bytes += arena.goodSize((LEAF_HEAD + places) * 4)
     }
     return bytes
@@ -400,8 +401,8 @@ export abstract class OrderedRefs {
 
   private newLeaf(places: number): number {
     const leaf = this.alloc(LEAF_HEAD + places)
-    const words = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-    const at = (leaf & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(leaf)]!
+    const at = wordIndex(leaf)
     words[at + START] = 0
     words[at + COUNT] = 0
     words[at + PLACES] = places
@@ -411,10 +412,10 @@ export abstract class OrderedRefs {
   /** Copies a leaf to one with `places` places, with the references in the first ones; frees the old one. */
   private resized(leaf: number, places: number): number {
     const next = this.newLeaf(places)
-    const from = this.arena.words[leaf >>> SEGMENT_SHIFT]!
-    const fromAt = (leaf & SEGMENT_MASK) << 1
-    const words = this.arena.words[next >>> SEGMENT_SHIFT]!
-    const at = (next & SEGMENT_MASK) << 1
+    const from = this.arena.words[segmentIndex(leaf)]!
+    const fromAt = wordIndex(leaf)
+    const words = this.arena.words[segmentIndex(next)]!
+    const at = wordIndex(next)
     const first = fromAt + LEAF_HEAD + from[fromAt + START]!
     const count = from[fromAt + COUNT]!
     words.set(from.subarray(first, first + count), at + LEAF_HEAD)
@@ -427,7 +428,7 @@ export abstract class OrderedRefs {
     const { words, w } = this
     const directory = words[w + DIRECTORY]!
     if (words[w + LEAVES] === 1) words[w + DIRECTORY] = leaf
-    else this.arena.words[directory >>> SEGMENT_SHIFT]![((directory & SEGMENT_MASK) << 1) + n] = leaf
+    else this.arena.words[segmentIndex(directory)]![wordIndex(directory) + n] = leaf
   }
 
   private addLeaf(n: number, leaf: number): void {
@@ -440,8 +441,8 @@ export abstract class OrderedRefs {
     }
     if (leaves === 1 || leaves === words[w + ROOM]) this.growDirectory(leaves)
     const directory = words[w + DIRECTORY]!
-    const target = this.arena.words[directory >>> SEGMENT_SHIFT]!
-    const at = (directory & SEGMENT_MASK) << 1
+    const target = this.arena.words[segmentIndex(directory)]!
+    const at = wordIndex(directory)
     shift(target, at + n, at + leaves, 1)
     target[at + n] = leaf
     words[w + LEAVES] = leaves + 1
@@ -452,12 +453,12 @@ export abstract class OrderedRefs {
     const old = words[w + DIRECTORY]!
     const room = leaves === 1 ? 4 : leaves * 2
     const directory = this.alloc(room)
-    const target = this.arena.words[directory >>> SEGMENT_SHIFT]!
-    const at = (directory & SEGMENT_MASK) << 1
+    const target = this.arena.words[segmentIndex(directory)]!
+    const at = wordIndex(directory)
     if (leaves === 1) target[at] = old
     else {
-      const from = (old & SEGMENT_MASK) << 1
-      target.set(this.arena.words[old >>> SEGMENT_SHIFT]!.subarray(from, from + leaves), at)
+      const from = wordIndex(old)
+      target.set(this.arena.words[segmentIndex(old)]!.subarray(from, from + leaves), at)
       this.free(old, words[w + ROOM]!)
     }
     words[w + DIRECTORY] = directory
@@ -469,14 +470,14 @@ export abstract class OrderedRefs {
     const { words, w } = this
     const leaf = this.leafAt(n)
     const leaves = words[w + LEAVES]! - 1
-    const places = this.arena.words[leaf >>> SEGMENT_SHIFT]![((leaf & SEGMENT_MASK) << 1) + PLACES]!
+    const places = this.arena.words[segmentIndex(leaf)]![wordIndex(leaf) + PLACES]!
     this.free(leaf, LEAF_HEAD + places)
     if (this.leaf === n) this.slot = 0
     if (leaves === 0) words[w + DIRECTORY] = 0
     else {
       const directory = words[w + DIRECTORY]!
-      const target = this.arena.words[directory >>> SEGMENT_SHIFT]!
-      const at = (directory & SEGMENT_MASK) << 1
+      const target = this.arena.words[segmentIndex(directory)]!
+      const at = wordIndex(directory)
       shift(target, at + n + 1, at + leaves + 1, -1)
       if (leaves === 1) {
         words[w + DIRECTORY] = target[at]!

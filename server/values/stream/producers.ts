@@ -11,7 +11,8 @@
  */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { copyOf } from '../../../shared/bytes/text.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { Slice } from '../slice.ts'
 import { NameIndex, Queue } from './indexes.ts'
 import { StreamId } from './stream-id.ts'
@@ -71,7 +72,7 @@ export class Producers {
   /** Opens the stream's ledger; false when it has none. */
   open(): boolean {
     const { ledger } = this.stream
-    if (ledger !== 0) this.all.open(this.wordsOf(ledger), wordAt(ledger) + L_PRODUCERS)
+    if (ledger !== 0) this.all.open(this.wordsOf(ledger), wordIndex(ledger) + L_PRODUCERS)
     return ledger !== 0
   }
 
@@ -80,7 +81,7 @@ export class Producers {
     if (this.open()) return
     const { arena, stream } = this
     const ledger = arena.alloc(LEDGER_BYTES)
-    this.wordsOf(ledger).fill(0, wordAt(ledger), wordAt(ledger) + (LEDGER_BYTES >>> 2))
+    this.wordsOf(ledger).fill(0, wordIndex(ledger), wordIndex(ledger) + (LEDGER_BYTES >>> 2))
     stream.registry.ledgers++
     this.attach(ledger)
     this.addBytes(arena.goodSize(LEDGER_BYTES))
@@ -89,7 +90,7 @@ export class Producers {
   /** Makes a ledger that of the open stream, and opens it. */
   attach(ledger: number): void {
     this.stream.ledger = ledger
-    this.wordsOf(ledger)[wordAt(ledger) + L_ROOT] = this.stream.root
+    this.wordsOf(ledger)[wordIndex(ledger) + L_ROOT] = this.stream.root
     this.open()
   }
 
@@ -123,12 +124,12 @@ export class Producers {
 
   private number(at: number): number {
     const { ledger } = this.stream
-    return ledger === 0 ? 0 : this.arena.doubles[ledger >>> SEGMENT_SHIFT]![(wordAt(ledger) + at) >>> 1]!
+    return ledger === 0 ? 0 : this.arena.doubles[segmentIndex(ledger)]![(wordIndex(ledger) + at) >>> 1]!
   }
 
   private setNumber(at: number, n: number): void {
     const { ledger } = this.stream
-    this.arena.doubles[ledger >>> SEGMENT_SHIFT]![(wordAt(ledger) + at) >>> 1] = Math.min(
+    this.arena.doubles[segmentIndex(ledger)]![(wordIndex(ledger) + at) >>> 1] = Math.min(
       n,
       Number.MAX_SAFE_INTEGER,
     )
@@ -146,8 +147,8 @@ export class Producers {
 
   private openProducer(producer: number): void {
     const words = this.wordsOf(producer)
-    this.byName.open(words, wordAt(producer) + PRODUCER_BY_NAME)
-    this.byAge.open(words, wordAt(producer) + PRODUCER_BY_AGE)
+    this.byName.open(words, wordIndex(producer) + PRODUCER_BY_NAME)
+    this.byAge.open(words, wordIndex(producer) + PRODUCER_BY_AGE)
   }
 
   /** Copies the ID of the entry that is remembered under these names to `id`; false when there is none. */
@@ -175,7 +176,7 @@ export class Producers {
       byName.get(iid.bytes, iid.off, iid.len)
     }
     const ref = this.named(ID_NAME, iid)
-    id.store(this.wordsOf(ref), wordAt(ref) + ID_ENTRY)
+    id.store(this.wordsOf(ref), wordIndex(ref) + ID_ENTRY)
     byName.insert(ref)
     byAge.push(ref)
     this.setNumber(L_TRACKED, this.tracked + 1)
@@ -188,8 +189,8 @@ export class Producers {
     const { stream } = this
     const producer = this.named(PRODUCER_NAME, pid)
     const words = this.wordsOf(producer)
-    words[wordAt(producer) + PRODUCER_LEDGER] = stream.ledger
-    words[wordAt(producer) + PRODUCER_SLOT] = -1
+    words[wordIndex(producer) + PRODUCER_LEDGER] = stream.ledger
+    words[wordIndex(producer) + PRODUCER_SLOT] = -1
     this.all.insert(producer)
     stream.registry.due.update(producer, dueAt)
     this.openProducer(producer)
@@ -224,8 +225,8 @@ export class Producers {
   /** The same for one producer; returns the rest of the budget. */
   private forgetOf(producer: number, now: number, budget: number): number {
     const { all, byAge, id, stream } = this
-    const ledger = this.wordsOf(producer)[wordAt(producer) + PRODUCER_LEDGER]!
-    stream.openRoot(this.wordsOf(ledger)[wordAt(ledger) + L_ROOT]!)
+    const ledger = this.wordsOf(producer)[wordIndex(producer) + PRODUCER_LEDGER]!
+    stream.openRoot(this.wordsOf(ledger)[wordIndex(ledger) + L_ROOT]!)
     this.open()
     this.openProducer(producer)
     this.changing(producer)
@@ -308,13 +309,13 @@ export class Producers {
   }
 
   private readId(ref: number, id: StreamId): void {
-    id.load(this.wordsOf(ref), wordAt(ref) + ID_ENTRY)
+    id.load(this.wordsOf(ref), wordIndex(ref) + ID_ENTRY)
   }
 
   /** The name of a block that has `head` bytes before it; valid until the next call. */
   private nameOf(ref: number, head: number): Slice {
-    const w = wordAt(ref)
-    this.name.set(this.arena.bytes[ref >>> SEGMENT_SHIFT]!, (w << 2) + head, this.wordsOf(ref)[w]!)
+    const w = wordIndex(ref)
+    this.name.set(this.arena.bytes[segmentIndex(ref)]!, (w << 2) + head, this.wordsOf(ref)[w]!)
     return this.name
   }
 
@@ -332,17 +333,17 @@ export class Producers {
   private named(head: number, { bytes, off, len }: Slice): number {
     const { arena } = this
     const ref = arena.alloc(head + len)
-    const w = wordAt(ref)
+    const w = wordIndex(ref)
     const words = this.wordsOf(ref)
     words[w] = len
     for (let i = 1; i < head >>> 2; i++) words[w + i] = 0
-    copyBytes(bytes, off, arena.bytes[ref >>> SEGMENT_SHIFT]!, (w << 2) + head, len)
+    copyBytes(bytes, off, arena.bytes[segmentIndex(ref)]!, (w << 2) + head, len)
     this.addBytes(arena.goodSize(head + len))
     return ref
   }
 
   private free(ref: number, head: number): void {
-    const bytes = head + this.wordsOf(ref)[wordAt(ref)]!
+    const bytes = head + this.wordsOf(ref)[wordIndex(ref)]!
     this.arena.free(ref, bytes)
     this.addBytes(-this.arena.goodSize(bytes))
   }
@@ -357,11 +358,6 @@ export class Producers {
   }
 
   private wordsOf(ref: number): Int32Array {
-    return this.arena.words[ref >>> SEGMENT_SHIFT]!
+    return this.arena.words[segmentIndex(ref)]!
   }
-}
-
-/** The index of a block's first word. */
-export function wordAt(ref: number): number {
-  return (ref & SEGMENT_MASK) << 1
 }

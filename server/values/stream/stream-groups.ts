@@ -10,7 +10,8 @@
  *             | 6 pending entries (a head) | 10 the name
  */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Limits } from '../limits.ts'
 import type { Slice } from '../slice.ts'
 import { DeliveryIndex } from './delivery-index.ts'
@@ -61,7 +62,7 @@ export class StreamGroups extends StreamEntries {
   }
 
   protected wordsOf(ref: number): Int32Array {
-    return this.arena.words[ref >>> SEGMENT_SHIFT]!
+    return this.arena.words[segmentIndex(ref)]!
   }
 
   // Groups
@@ -76,7 +77,7 @@ export class StreamGroups extends StreamEntries {
 
   openGroup(ref: number): void {
     const words = this.wordsOf(ref)
-    const w = (ref & SEGMENT_MASK) << 1
+    const w = wordIndex(ref)
     this.group = ref
     this.pending.open(words, w + G_PENDING)
     this.consumers.open(words, w + G_CONSUMERS)
@@ -108,27 +109,27 @@ export class StreamGroups extends StreamEntries {
   }
 
   readDelivered(id: StreamId): void {
-    id.load(this.wordsOf(this.group), ((this.group & SEGMENT_MASK) << 1) + G_LAST)
+    id.load(this.wordsOf(this.group), wordIndex(this.group) + G_LAST)
   }
 
   setDelivered(id: StreamId): void {
-    id.store(this.wordsOf(this.group), ((this.group & SEGMENT_MASK) << 1) + G_LAST)
+    id.store(this.wordsOf(this.group), wordIndex(this.group) + G_LAST)
   }
 
   /** Negative when `id` is less than the last delivered ID. */
   compareDelivered(id: StreamId): number {
-    return id.compareAt(this.wordsOf(this.group), ((this.group & SEGMENT_MASK) << 1) + G_LAST)
+    return id.compareAt(this.wordsOf(this.group), wordIndex(this.group) + G_LAST)
   }
 
   /** Number of entries that the group has read, or UNKNOWN_READ. */
   get read(): bigint {
-    return readInt64(this.wordsOf(this.group), ((this.group & SEGMENT_MASK) << 1) + G_READ)
+    return readInt64(this.wordsOf(this.group), wordIndex(this.group) + G_READ)
   }
 
   /** Adds one to the number of entries read, which must be known. */
   countRead(): void {
     const words = this.wordsOf(this.group)
-    const at = ((this.group & SEGMENT_MASK) << 1) + G_READ
+    const at = wordIndex(this.group) + G_READ
     words[at] = (words[at]! + 1) | 0
     if (words[at] === 0) words[at + 1] = (words[at + 1]! + 1) | 0
   }
@@ -136,12 +137,12 @@ export class StreamGroups extends StreamEntries {
   /** Whether `read` is known. */
   get knowsRead(): boolean {
     const words = this.wordsOf(this.group)
-    const at = ((this.group & SEGMENT_MASK) << 1) + G_READ
+    const at = wordIndex(this.group) + G_READ
     return (words[at]! & words[at + 1]!) !== -1
   }
 
   setRead(read: bigint): void {
-    writeInt64(this.wordsOf(this.group), ((this.group & SEGMENT_MASK) << 1) + G_READ, read)
+    writeInt64(this.wordsOf(this.group), wordIndex(this.group) + G_READ, read)
   }
 
   // Consumers
@@ -175,7 +176,7 @@ export class StreamGroups extends StreamEntries {
 
   /** Opens the pending entries of a consumer. */
   openOwn(ref: number): void {
-    this.own.open(this.wordsOf(ref), ((ref & SEGMENT_MASK) << 1) + C_PENDING)
+    this.own.open(this.wordsOf(ref), wordIndex(ref) + C_PENDING)
   }
 
   /** The name is empty for 0, the consumer of a released entry. */
@@ -203,11 +204,11 @@ export class StreamGroups extends StreamEntries {
   }
 
   protected time(ref: number, at: number): number {
-    return this.arena.doubles[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) + (at >>> 1)]!
+    return this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref) + (at >>> 1)]!
   }
 
   protected setTime(ref: number, at: number, ms: number): void {
-    this.arena.doubles[ref >>> SEGMENT_SHIFT]![(ref & SEGMENT_MASK) + (at >>> 1)] = ms
+    this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref) + (at >>> 1)] = ms
   }
 
   // Blocks
@@ -216,21 +217,21 @@ export class StreamGroups extends StreamEntries {
   protected named(head: number, buf: Uint8Array, off: number, len: number): number {
     const { arena } = this
     const ref = arena.alloc(head + len)
-    const w = (ref & SEGMENT_MASK) << 1
+    const w = wordIndex(ref)
     this.wordsOf(ref).fill(0, w, w + (head >>> 2))
     this.wordsOf(ref)[w] = len
-    copyBytes(buf, off, arena.bytes[ref >>> SEGMENT_SHIFT]!, (w << 2) + head, len)
+    copyBytes(buf, off, arena.bytes[segmentIndex(ref)]!, (w << 2) + head, len)
     return ref
   }
 
   private readName(name: Slice, ref: number, head: number): void {
-    const segment = ref >>> SEGMENT_SHIFT
-    const w = (ref & SEGMENT_MASK) << 1
+    const segment = segmentIndex(ref)
+    const w = wordIndex(ref)
     name.set(this.arena.bytes[segment]!, (w << 2) + head, this.arena.words[segment]![w]!)
   }
 
   protected namedBytes(ref: number, head: number): number {
-    return head + this.wordsOf(ref)[(ref & SEGMENT_MASK) << 1]!
+    return head + this.wordsOf(ref)[wordIndex(ref)]!
   }
 
   protected freeBlock(ref: number, bytes: number): void {
@@ -260,7 +261,7 @@ export class StreamGroups extends StreamEntries {
   /** Adds to the size of the open group, and so of the stream. */
   protected addGroupBytes(bytes: number): void {
     const { group } = this
-    this.arena.doubles[group >>> SEGMENT_SHIFT]![(group & SEGMENT_MASK) + (G_BYTES >>> 1)]! += bytes
+    this.arena.doubles[segmentIndex(group)]![doubleIndex(group) + (G_BYTES >>> 1)]! += bytes
     this.addBytes(bytes)
   }
 }

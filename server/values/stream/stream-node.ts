@@ -10,7 +10,8 @@
  * once, and a node gets a new one when existing entries move: so a remembered position can be checked.
  */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import {
   LP_END,
   LP_HEADER,
@@ -73,10 +74,10 @@ export class StreamNode {
   }
 
   load(ref: number): void {
-    const segment = ref >>> SEGMENT_SHIFT
+    const segment = segmentIndex(ref)
     this.ref = ref
     this.words = this.arena.words[segment]!
-    this.w = (ref & SEGMENT_MASK) << 1
+    this.w = wordIndex(ref)
     this.bytes = this.arena.bytes[segment]!
     this.at = (this.w << 2) + NODE_HEAD
   }

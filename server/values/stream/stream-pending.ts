@@ -3,7 +3,7 @@
  * and its consumer's. One that XNACK has released has no consumer, and waits in the group's queue instead.
  */
 import { latin1 } from '../../../shared/bytes/text.ts'
-import { SEGMENT_MASK } from '../../memory/arena.ts'
+import { wordIndex } from '../../memory/reference.ts'
 import { Slice } from '../slice.ts'
 import {
   P_CONSUMER,
@@ -60,7 +60,7 @@ export class StreamPending extends StreamGroups {
   private newPending(id: StreamId, consumer: number, ms: number): number {
     const ref = this.arena.alloc(PENDING_BYTES)
     const words = this.wordsOf(ref)
-    const w = (ref & SEGMENT_MASK) << 1
+    const w = wordIndex(ref)
     id.store(words, w)
     this.setTime(ref, P_TIME, ms)
     words[w + P_COUNT] = 1
@@ -90,7 +90,7 @@ export class StreamPending extends StreamGroups {
     const ref = this.pending.get(id)
     if (ref === 0) return 'unknown'
     if (this.consumerOf(ref) !== 0) return 'taken'
-    this.wordsOf(ref)[((ref & SEGMENT_MASK) << 1) + P_CONSUMER] = consumer
+    this.wordsOf(ref)[wordIndex(ref) + P_CONSUMER] = consumer
     this.own.find(id)
     this.own.insert(ref)
     this.countBytes()
@@ -160,7 +160,7 @@ export class StreamPending extends StreamGroups {
     this.released.push(ref)
     this.registry.released++
     this.noteNack()
-    writeInt64(this.wordsOf(ref), ((ref & SEGMENT_MASK) << 1) + P_COUNT, count)
+    writeInt64(this.wordsOf(ref), wordIndex(ref) + P_COUNT, count)
     this.countBytes()
   }
 
@@ -173,13 +173,13 @@ export class StreamPending extends StreamGroups {
 
   private setOwner(ref: number, consumer: number): void {
     const words = this.wordsOf(ref)
-    const w = (ref & SEGMENT_MASK) << 1
+    const w = wordIndex(ref)
     words[w + P_CONSUMER] = consumer
     words[w + P_RELEASED] = consumer === 0 ? 1 : 0
   }
 
   isReleased(ref: number): boolean {
-    return this.wordsOf(ref)[((ref & SEGMENT_MASK) << 1) + P_RELEASED] !== 0
+    return this.wordsOf(ref)[wordIndex(ref) + P_RELEASED] !== 0
   }
 
   /** Whether a pending entry may be claimed by someone who asks for this idle time. */
@@ -215,12 +215,12 @@ export class StreamPending extends StreamGroups {
   }
 
   consumerOf(ref: number): number {
-    return this.wordsOf(ref)[((ref & SEGMENT_MASK) << 1) + P_CONSUMER]!
+    return this.wordsOf(ref)[wordIndex(ref) + P_CONSUMER]!
   }
 
   /** The ID of a pending entry; valid until the next call. */
   pendingId(ref: number): StreamId {
-    this.pendingAt.load(this.wordsOf(ref), (ref & SEGMENT_MASK) << 1)
+    this.pendingAt.load(this.wordsOf(ref), wordIndex(ref))
     return this.pendingAt
   }
 
@@ -230,7 +230,7 @@ export class StreamPending extends StreamGroups {
   }
 
   deliveries(ref: number): bigint {
-    return readInt64(this.wordsOf(ref), ((ref & SEGMENT_MASK) << 1) + P_COUNT)
+    return readInt64(this.wordsOf(ref), wordIndex(ref) + P_COUNT)
   }
 
   /** The number after one more delivery. It stays at its maximum, which marks an entry as XNACK FATAL. */
@@ -245,7 +245,7 @@ export class StreamPending extends StreamGroups {
     this.byDelivery.leave(ref)
     this.setTime(ref, P_TIME, ms)
     this.byDelivery.enter(ref)
-    writeInt64(this.wordsOf(ref), ((ref & SEGMENT_MASK) << 1) + P_COUNT, count)
+    writeInt64(this.wordsOf(ref), wordIndex(ref) + P_COUNT, count)
   }
 
   /** Must be called before a pending entry of the open group changes or is removed. */

@@ -1,5 +1,6 @@
 /** What must be known of all streams in an arena without a visit to any key. */
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { TimeHeap } from '../../memory/time-heap.ts'
 
 /** The word of a producer's block that holds its slot. */
@@ -8,11 +9,11 @@ export const PRODUCER_SLOT = 2
 /** Producers, by a time that is not later than when their oldest ID is to be forgotten. */
 class DueProducers extends TimeHeap {
   protected slotOf(ref: number): number {
-    return this.arena.words[ref >>> SEGMENT_SHIFT]![((ref & SEGMENT_MASK) << 1) + PRODUCER_SLOT]!
+    return this.arena.words[segmentIndex(ref)]![wordIndex(ref) + PRODUCER_SLOT]!
   }
 
   protected setSlot(ref: number, slot: number): void {
-    this.arena.words[ref >>> SEGMENT_SHIFT]![((ref & SEGMENT_MASK) << 1) + PRODUCER_SLOT] = slot
+    this.arena.words[segmentIndex(ref)]![wordIndex(ref) + PRODUCER_SLOT] = slot
   }
 
   override remove(ref: number): void {

@@ -3,7 +3,7 @@
  * everything. A removed part becomes a separate stream without a record, which the keyspace discards like any
  * large value.
  */
-import { SEGMENT_MASK } from '../../memory/arena.ts'
+import { wordIndex } from '../../memory/reference.ts'
 import { PENDING_BYTES } from './pending-entry.ts'
 import { Producers } from './producers.ts'
 import { CONSUMER_NAME, G_ORIGIN, G_PENDING, NO_NAME } from './stream-groups.ts'
@@ -58,7 +58,7 @@ export class StreamRemoval extends StreamPending {
     }
     this.countBytes()
     const heir = this.named(GROUP_NAME, NO_NAME, 0, 0)
-    const at = (heir & SEGMENT_MASK) << 1
+    const at = wordIndex(heir)
     this.wordsOf(heir)[at + G_ORIGIN] = group
     own.moveTo(this.wordsOf(heir), at + G_PENDING)
     this.removeConsumer(consumer)
@@ -95,7 +95,7 @@ export class StreamRemoval extends StreamPending {
   protected freeGroup(budget: number): number {
     const { arena, pending, consumers, own, group } = this
     const { walks } = arena
-    const origin = this.wordsOf(group)[((group & SEGMENT_MASK) << 1) + G_ORIGIN]!
+    const origin = this.wordsOf(group)[wordIndex(group) + G_ORIGIN]!
     this.registry.released -= this.released.size
     budget -= this.byDelivery.clear() + this.released.clear()
     for (let ref = pending.takeLast(); ref !== 0; ref = pending.takeLast()) {

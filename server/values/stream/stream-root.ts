@@ -8,7 +8,8 @@
  *   (a double) | 26 IDMP-DURATION (17 bits), IDMP-MAXSIZE (14 bits), whether XNACK was used
  *   | 27 the ledger of idempotent producers (`producers.ts`), or 0
  */
-import { type Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+import type { Arena } from '../../memory/arena.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Limits } from '../limits.ts'
 import { LARGE, readRoot, type ValueOwner, writeRoot } from '../value-owner.ts'
 import { IdIndex, NameIndex } from './indexes.ts'
@@ -66,11 +67,11 @@ export class StreamRoot {
   }
 
   openRoot(root: number): void {
-    const segment = root >>> SEGMENT_SHIFT
+    const segment = segmentIndex(root)
     this.root = root
     this.words = this.arena.words[segment]!
     this.doubles = this.arena.doubles[segment]!
-    this.w = (root & SEGMENT_MASK) << 1
+    this.w = wordIndex(root)
     this.nodes.open(this.words, this.w + NODES)
     this.groups.open(this.words, this.w + GROUPS)
   }
@@ -86,8 +87,8 @@ export class StreamRoot {
   /** Creates and opens an empty stream without a record. */
   protected createRoot(): number {
     const root = this.arena.alloc(ROOT_BYTES)
-    const w = (root & SEGMENT_MASK) << 1
-    this.arena.words[root >>> SEGMENT_SHIFT]!.fill(0, w, w + (ROOT_BYTES >>> 2))
+    const w = wordIndex(root)
+    this.arena.words[segmentIndex(root)]!.fill(0, w, w + (ROOT_BYTES >>> 2))
     this.openRoot(root)
     this.setIdmp(this.limits.streamIdmpDuration, this.limits.streamIdmpMaxsize)
     this.addBytes(this.arena.goodSize(ROOT_BYTES))

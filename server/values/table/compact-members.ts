@@ -2,9 +2,10 @@
  * Compacts a member table, one segment after the other in order of hash, which splits and merges do not
  * disturb. Walks find segments and the directory anew at each step, so these may move at any time.
  */
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+
 import { BUCKET_BYTES, BUCKET_WORDS, REFS } from '../../memory/buckets.ts'
 import type { Compactor, Mover } from '../../memory/mover.ts'
+import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { DIRECTORY, ROOT_BYTES } from './member-segments.ts'
 import { HASHES, MemberTable } from './member-table.ts'
 
@@ -44,8 +45,8 @@ export class MemberCompactor extends MemberTable implements Compactor {
   private moveEntries(segment: number): boolean {
     if (segment === 0) return true
     const { mover } = this
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     for (let w = base, end = base + (BUCKET_WORDS << this.bits); w < end; w += BUCKET_WORDS) {
       for (let at = w + REFS; at < w + BUCKET_WORDS; at++) {
         const ref = words[at]!

@@ -1,7 +1,8 @@
 /** Copies the entries of a member table that another thread may be changing. */
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
+
 import type { BlockCopies } from '../../memory/block-copies.ts'
 import { BUCKET_WORDS, MAX_BITS, REFS } from '../../memory/buckets.ts'
+import { byteIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { entryBytes } from './member-entry.ts'
 import { DEPTH_SHIFT, DIRECTORY, SHAPE } from './member-segments.ts'
 import { HASH_KIND, ZSET_KIND } from './member-table.ts'
@@ -27,8 +28,8 @@ export function copyMembers(copies: BlockCopies, root: number, kind: number): bo
 
 function copySegment(copies: BlockCopies, segment: number, bits: number, kind: number): boolean {
   if (segment === 0) return true
-  const words = copies.source.words[segment >>> SEGMENT_SHIFT]
-  const from = (segment & SEGMENT_MASK) << 1
+  const words = copies.source.words[segmentIndex(segment)]
+  const from = wordIndex(segment)
   const end = from + (BUCKET_WORDS << bits)
   if (words === undefined || end > words.length) return false
   for (let w = from; w < end; w += BUCKET_WORDS) {
@@ -42,9 +43,9 @@ function copySegment(copies: BlockCopies, segment: number, bits: number, kind: n
 
 /** Adds a copy of one entry to the list of copies; false when that is impossible. */
 export function copyEntry(copies: BlockCopies, ref: number, kind: number): boolean {
-  const bytes = copies.source.bytes[ref >>> SEGMENT_SHIFT]
+  const bytes = copies.source.bytes[segmentIndex(ref)]
   if (bytes === undefined) return false
-  const start = (ref & SEGMENT_MASK) << 3
+  const start = byteIndex(ref)
   const size = entryBytes(bytes, start, kind === ZSET_KIND ? 8 : 0, kind === HASH_KIND)
   const copy = copies.copy(ref, 0, size)
   if (copy === 0) return false

@@ -12,17 +12,18 @@
  */
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import {
   BUCKET_BYTES,
   BUCKET_ENTRIES,
   BUCKET_WORDS,
   emptyEntry,
+  homeBucket,
   MAX_BITS,
   occupy,
   REFS,
   vacate,
 } from '../../memory/buckets.ts'
+import { byteIndex, doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { contentAt, readLength } from './member-entry.ts'
 
 /** Size of the root block without the owner's part. */
@@ -83,8 +84,8 @@ export class MemberSegments {
   create(extra: number, expected = 0): number {
     const size = ROOT_BYTES + extra
     const root = this.arena.alloc(size)
-    const words = this.arena.words[root >>> SEGMENT_SHIFT]!
-    const at = (root & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(root)]!
+    const at = wordIndex(root)
     words.fill(0, at, at + ((size + 3) >>> 2))
     let bits = 0
     while (bits < MAX_BITS && expected > limitOf(bits)) bits++
@@ -96,8 +97,8 @@ export class MemberSegments {
 
   /** Opens the table with this root. */
   open(root: number): void {
-    const words = this.arena.words[root >>> SEGMENT_SHIFT]!
-    const at = (root & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(root)]!
+    const at = wordIndex(root)
     this.root = root
     this.rootWords = words
     this.rootAt = at
@@ -110,23 +111,23 @@ export class MemberSegments {
 
   private openDirectory(): void {
     const ref = this.rootWords[this.rootAt + DIRECTORY]!
-    this.dirWords = this.arena.words[ref >>> SEGMENT_SHIFT]!
-    this.dirAt = (ref & SEGMENT_MASK) << 1
+    this.dirWords = this.arena.words[segmentIndex(ref)]!
+    this.dirAt = wordIndex(ref)
   }
 
   /** Size of the table and its entries in bytes, in whole blocks. */
   bytes(): number {
-    return this.arena.doubles[this.root >>> SEGMENT_SHIFT]![(this.root & SEGMENT_MASK) + BYTES]!
+    return this.arena.doubles[segmentIndex(this.root)]![doubleIndex(this.root) + BYTES]!
   }
 
   /** Adds to the size of the value what the owner has allocated for it, such as the tree of a sorted set. */
   addBytes(bytes: number): void {
-    this.arena.doubles[this.root >>> SEGMENT_SHIFT]![(this.root & SEGMENT_MASK) + BYTES]! += bytes
+    this.arena.doubles[segmentIndex(this.root)]![doubleIndex(this.root) + BYTES]! += bytes
   }
 
   hashOf(ref: number): number {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const at = ((ref & SEGMENT_MASK) << 3) + this.prefix
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = byteIndex(ref) + this.prefix
     return hashBytes(bytes, contentAt(bytes, at), readLength(bytes, at))
   }
 
@@ -175,7 +176,7 @@ export class MemberSegments {
   /** The bucket in which the search for a hash begins, as a reference; 0 when there is none. */
   homeOf(hash: number): number {
     const segment = this.segmentOf(hash)
-    return segment === 0 ? 0 : segment + (((hash & 0xff) >>> (MAX_BITS - this.bits)) << 3)
+    return segment === 0 ? 0 : homeBucket(segment, this.bits, hash)
   }
 
   // Entries come and go
@@ -198,7 +199,7 @@ export class MemberSegments {
     const words = this.foundWords
     const w = this.foundBucket
     vacate(words, w, this.foundEntry)
-    const base = (this.segmentOf(this.hash) & SEGMENT_MASK) << 1
+    const base = wordIndex(this.segmentOf(this.hash))
     const mask = (1 << this.bits) - 1
     let bucket = (this.hash & 0xff) >>> (MAX_BITS - this.bits)
     for (let at = base + (bucket << 4); at !== w; at = base + (bucket << 4)) {
@@ -234,8 +235,8 @@ export class MemberSegments {
   }
 
   private place(segment: number, hash: number, ref: number): void {
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     const mask = (1 << this.bits) - 1
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
     for (;;) {
@@ -258,8 +259,8 @@ export class MemberSegments {
 
   private newSegment(): number {
     const ref = this.arena.alloc(BUCKET_BYTES << this.bits)
-    const base = (ref & SEGMENT_MASK) << 1
-    this.arena.words[ref >>> SEGMENT_SHIFT]!.fill(0, base, base + (BUCKET_WORDS << this.bits))
+    const base = wordIndex(ref)
+    this.arena.words[segmentIndex(ref)]!.fill(0, base, base + (BUCKET_WORDS << this.bits))
     this.addBytes(this.arena.goodSize(BUCKET_BYTES << this.bits))
     return ref
   }
@@ -380,8 +381,8 @@ export class MemberSegments {
    * latter. Frees `old`.
    */
   private move(old: number, oldBits: number, low: number, high: number, bit: number): number {
-    const words = this.arena.words[old >>> SEGMENT_SHIFT]!
-    const base = (old & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(old)]!
+    const base = wordIndex(old)
     let moved = 0
     for (let w = base, end = base + (BUCKET_WORDS << oldBits); w < end; w += BUCKET_WORDS) {
       for (let entry = REFS; entry < BUCKET_WORDS; entry++) {

@@ -16,7 +16,6 @@ import { copyBytes, sameBytes } from '../../../shared/bytes/copy.ts'
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Arena } from '../../memory/arena.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../memory/arena.ts'
 import {
   BUCKET_ENTRIES,
   BUCKET_WORDS,
@@ -26,6 +25,7 @@ import {
   REFS,
   tagsOf,
 } from '../../memory/buckets.ts'
+import { byteIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Walks } from '../../memory/walks.ts'
 import { contentAt, EXPIRY_BYTES, entryBytes, lengthBytes, readLength, writeLength } from './member-entry.ts'
 import { DIRECTORY, MemberSegments, PROGRESS, ROOT_BYTES } from './member-segments.ts'
@@ -72,8 +72,8 @@ export class MemberTable extends MemberSegments {
     this.hash = hash
     const segment = this.segmentOf(hash)
     if (segment === 0) return 0
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     const tags = tagsOf(hash)
     const mask = (1 << this.bits) - 1
     let bucket = (hash & 0xff) >>> (MAX_BITS - this.bits)
@@ -100,8 +100,8 @@ export class MemberTable extends MemberSegments {
   }
 
   private hasKey(ref: number, buf: Uint8Array, off: number, len: number): boolean {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const at = ((ref & SEGMENT_MASK) << 3) + this.prefix
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = byteIndex(ref) + this.prefix
     if (readLength(bytes, at) !== len) return false
     return sameBytes(bytes, contentAt(bytes, at), buf, off, len)
   }
@@ -110,8 +110,8 @@ export class MemberTable extends MemberSegments {
   findRef(ref: number): void {
     this.hash = this.hashOf(ref)
     const segment = this.segmentOf(this.hash)
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     const mask = (1 << this.bits) - 1
     let bucket = (this.hash & 0xff) >>> (MAX_BITS - this.bits)
     for (let probes = 0; probes <= mask; probes++) {
@@ -130,8 +130,8 @@ export class MemberTable extends MemberSegments {
 
   /** Loads the key and value of an entry into the properties. */
   load(ref: number): void {
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const at = ((ref & SEGMENT_MASK) << 3) + this.prefix
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = byteIndex(ref) + this.prefix
     const keyAt = contentAt(bytes, at)
     const length = readLength(bytes, at)
     this.keyBytes = bytes
@@ -145,8 +145,8 @@ export class MemberTable extends MemberSegments {
 
   /** Size of an entry as it was requested, in bytes. */
   entrySize(ref: number): number {
-    const start = (ref & SEGMENT_MASK) << 3
-    return entryBytes(this.arena.bytes[ref >>> SEGMENT_SHIFT]!, start, this.prefix, this.isHash)
+    const start = byteIndex(ref)
+    return entryBytes(this.arena.bytes[segmentIndex(ref)]!, start, this.prefix, this.isHash)
   }
 
   // Changing
@@ -169,8 +169,8 @@ export class MemberTable extends MemberSegments {
   newEntry(buf: Uint8Array, off: number, len: number, rest: number, flag = 0): number {
     const head = this.headBytes(len, flag)
     const ref = this.arena.alloc(head + len + rest)
-    const bytes = this.arena.bytes[ref >>> SEGMENT_SHIFT]!
-    const at = (ref & SEGMENT_MASK) << 3
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = byteIndex(ref)
     writeLength(bytes, at + this.prefix, len)
     bytes[at + this.prefix]! |= flag
     const keyAt = at + head
@@ -242,8 +242,8 @@ export class MemberTable extends MemberSegments {
     const segment = this.segmentAt(i)
     if (segment === 0) return 0
     const bucket = (entry / BUCKET_ENTRIES) | 0
-    const w = ((segment & SEGMENT_MASK) << 1) + (bucket << 4)
-    return this.arena.words[segment >>> SEGMENT_SHIFT]![w + REFS + entry - bucket * BUCKET_ENTRIES]!
+    const w = wordIndex(segment) + (bucket << 4)
+    return this.arena.words[segmentIndex(segment)]![w + REFS + entry - bucket * BUCKET_ENTRIES]!
   }
 
   /**
@@ -258,8 +258,8 @@ export class MemberTable extends MemberSegments {
     while (i < length) {
       const segment = this.segmentAt(i)
       if (segment !== 0) {
-        const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-        const base = (segment & SEGMENT_MASK) << 1
+        const words = this.arena.words[segmentIndex(segment)]!
+        const base = wordIndex(segment)
         for (; entry < entries; entry++) {
           const bucket = (entry / BUCKET_ENTRIES) | 0
           const ref = words[base + (bucket << 4) + REFS + entry - bucket * BUCKET_ENTRIES]!
@@ -284,8 +284,8 @@ export class MemberTable extends MemberSegments {
     const i = this.prefixOf(from)
     const segment = this.segmentAt(i)
     if (segment === 0) return 0
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     const whole = this.hashAt(this.first(i)) === from
     let count = 0
     for (let w = base, end = base + (BUCKET_WORDS << this.bits); w < end; w += BUCKET_WORDS) {
@@ -325,8 +325,8 @@ export class MemberTable extends MemberSegments {
   }
 
   private emitHome(segment: number, home: number, emit: (ref: number) => void): void {
-    const words = this.arena.words[segment >>> SEGMENT_SHIFT]!
-    const base = (segment & SEGMENT_MASK) << 1
+    const words = this.arena.words[segmentIndex(segment)]!
+    const base = wordIndex(segment)
     const mask = (1 << this.bits) - 1
     let bucket = home
     for (let probes = 0; probes <= mask; probes++) {

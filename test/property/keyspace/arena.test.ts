@@ -1,22 +1,23 @@
 // The arena alone: blocks never overlap, keep their contents, and are counted to the byte.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../../server/memory/arena.ts'
+import { Arena } from '../../../server/memory/arena.ts'
+import { byteIndex, segmentIndex } from '../../../server/memory/reference.ts'
 import { Dice } from './world.ts'
 
 type Block = { ref: number; size: number; stamp: number }
 
 /** Writes a block's stamp into its first and last words, and into all of them if it is small. */
 function fill(arena: Arena, { ref, size, stamp }: Block): void {
-  const bytes = arena.bytes[ref >>> SEGMENT_SHIFT]!
-  const at = (ref & SEGMENT_MASK) << 3
+  const bytes = arena.bytes[segmentIndex(ref)]!
+  const at = byteIndex(ref)
   if (size <= 2048) bytes.fill(stamp, at, at + size)
   else for (const from of [at, at + (size >>> 1), at + size - 64]) bytes.fill(stamp, from, from + 64)
 }
 
 function intact(arena: Arena, { ref, size, stamp }: Block): boolean {
-  const bytes = arena.bytes[ref >>> SEGMENT_SHIFT]!
-  const at = (ref & SEGMENT_MASK) << 3
+  const bytes = arena.bytes[segmentIndex(ref)]!
+  const at = byteIndex(ref)
   const parts =
     size <= 2048
       ? [[at, at + size]]

@@ -3,7 +3,8 @@
 // the arena is empty again.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { Arena, SEGMENT_MASK, SEGMENT_SHIFT } from '../../../server/memory/arena.ts'
+import { Arena } from '../../../server/memory/arena.ts'
+import { doubleIndex, segmentIndex } from '../../../server/memory/reference.ts'
 import {
   CHILDREN,
   COUNTS,
@@ -76,7 +77,7 @@ class Probe extends SortedTree {
 }
 
 function scoreOf(arena: Arena, ref: number): number {
-  return arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK]!
+  return arena.doubles[segmentIndex(ref)]![doubleIndex(ref)]!
 }
 
 /** The tree and its model. */
@@ -126,7 +127,7 @@ class World {
   }
 
   private setScore(ref: number, score: number): void {
-    this.arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK] = score
+    this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref)] = score
   }
 
   compare(): void {
@@ -246,7 +247,7 @@ describe('sorted tree', () => {
     for (let i = 0; i < n; i++) {
       const bytes = Buffer.from(String(i).padStart(6, '0'))
       const ref = world.table.newEntry(bytes, 0, bytes.length, 0)
-      world.arena.doubles[ref >>> SEGMENT_SHIFT]![ref & SEGMENT_MASK] = score(i)
+      world.arena.doubles[segmentIndex(ref)]![doubleIndex(ref)] = score(i)
       world.tree.insert(score(i), ref)
       world.items.push({ score: score(i), member: bytes.latin1Slice(), ref })
     }

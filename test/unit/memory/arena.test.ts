@@ -1,6 +1,7 @@
 // Rules of the arena that random operations would rarely test.
 import { describe, expect, it } from 'vitest'
-import { Arena, SEGMENT_SHIFT } from '../../../server/memory/arena.ts'
+import { Arena } from '../../../server/memory/arena.ts'
+import { segmentIndex } from '../../../server/memory/reference.ts'
 import { blockSize, SMALL_MAX } from '../../../server/memory/size-classes.ts'
 
 const MIB = 1 << 20
@@ -21,7 +22,7 @@ describe('the arena', () => {
   it('never gives the null reference', () => {
     const arena = new Arena()
     expect(arena.alloc(1)).not.toBe(0)
-    expect(arena.alloc(1) >>> SEGMENT_SHIFT).not.toBe(0)
+    expect(segmentIndex(arena.alloc(1))).not.toBe(0)
   })
 
   it('tells the pages in use from those at hand', () => {
@@ -56,7 +57,7 @@ describe('the arena', () => {
     'fills its addresses with blocks of %i bytes',
     size => {
       const arena = new Arena()
-      const segments = new Set(Array.from({ length: 24 }, () => arena.alloc(size) >>> SEGMENT_SHIFT))
+      const segments = new Set(Array.from({ length: 24 }, () => segmentIndex(arena.alloc(size))))
       expect(segments.size * MIB).toBeLessThanOrEqual(arena.used)
     },
   )

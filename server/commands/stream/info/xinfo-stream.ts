@@ -7,7 +7,7 @@ import { subcommandSyntax } from '../../../../shared/command/help.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../../engine/context.ts'
-import { SEGMENT_MASK, SEGMENT_SHIFT } from '../../../memory/arena.ts'
+import { segmentIndex, wordIndex } from '../../../memory/reference.ts'
 import { defaultLimits } from '../../../values/limits.ts'
 import { replyId } from '../../../values/stream/reply-id.ts'
 import type { Streams } from '../../../values/stream/stream.ts'
@@ -83,7 +83,7 @@ function readShown({ reply }: ServerContext, args: Args): number | null {
 function replyState({ reply }: ServerContext, streams: Streams): void {
   const { nodes, arena } = streams
   const nodeId = (ref: number): StreamId => {
-    id.load(arena.words[ref >>> SEGMENT_SHIFT]!, (ref & SEGMENT_MASK) << 1)
+    id.load(arena.words[segmentIndex(ref)]!, wordIndex(ref))
     return id
   }
   reply.bulkText('length')
