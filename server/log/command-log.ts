@@ -7,6 +7,8 @@
 import { assert } from '../../shared/bytes/assert.ts'
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
+import { Ancestry } from './ancestry.ts'
+import { DiskBacklog } from './disk-backlog.ts'
 
 const BLOCK = 256 * 1024
 /** Dropped blocks that `release` leaves for reuse. As garbage, every 10 MB caused a full collection. */
@@ -70,6 +72,8 @@ export class CommandLog {
   keep: number
   /** The database selected in the stream; -1 makes the next write log a SELECT. */
   selected: number
+  readonly ancestry: Ancestry = new Ancestry()
+  readonly onDisk: DiskBacklog = new DiskBacklog()
   private readonly blocks: Uint8Array[]
   /** Offset of the first byte of blocks[0]. */
   private base: number
@@ -117,6 +121,11 @@ export class CommandLog {
     return this.openAt < 0 ? this.end : this.openAt
   }
 
+  /** Offset of the first byte that a replica can get, from memory or from the files. */
+  get earliest(): number {
+    return this.onDisk.end < this.start ? this.start : Math.min(this.start, this.onDisk.start)
+  }
+
   /** Number of retained bytes. */
   length(): number {
     return this.end - this.start
@@ -140,11 +149,13 @@ export class CommandLog {
     this.foreign = is.foreign ?? this.foreign
     this.exports = is.exports ?? this.exports
     this.active = (this.backlog || this.recorded || this.exports > 0) && !this.foreign
+    if (is.recorded === false) this.onDisk.clear()
   }
 
   /** The history for replicas begins here; existing readers continue. */
   beginHistory(): void {
     this.start = this.end
+    this.onDisk.clear()
     this.selected = -1
     this.trim()
   }
@@ -158,6 +169,7 @@ export class CommandLog {
     this.end = offset
     this.openAt = -1
     this.selected = -1
+    this.onDisk.clear()
     for (const tell of this.onReset) tell()
   }
 

@@ -48,7 +48,7 @@ export function createPersistence(
     disk: disks.bases,
     manifests: disks.manifests,
     appendDisk: disks.appends,
-    streamDb: () => (replication.isReplica() ? replication.streamDb() : server.replicationLog.selected),
+    streamDb: () => replication.selectedDb(),
     origin: () => replication.origin,
     wake: background.add({ slice: us => aof.rewriter.slice(us) }),
     progressed: () => replication.wake(),

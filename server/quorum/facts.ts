@@ -1,4 +1,5 @@
 /** The server as the core reads it. */
+import { printBranches } from '../log/ancestry.ts'
 import { PING } from '../replication/keepalives.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
@@ -17,6 +18,7 @@ export function factsOf(replication: Replication, links: MemberLinks, founding: 
     primary: link,
     random: server.random,
     entryBytes: PING.length,
+    branches: () => printBranches(server.replicationLog.ancestry.branches),
     ownAddress: () => ({ host: store.text('replica-announce-ip'), port: wiring.ownPort() }),
     link: (address): MemberLink => links.to(address),
     isReplica: () => replication.isReplica(),

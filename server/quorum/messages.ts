@@ -99,6 +99,8 @@ export interface Report extends Receipt {
   readonly leaseHolder: string
   readonly leaseLeftMs: number
   readonly holderGone: boolean
+  /** The branches of a leader whose first entry is committed (`leading-history.ts`). */
+  readonly history?: string
 }
 
 export type Position = Pick<Report, 'dataEpoch' | 'offset'>
@@ -178,6 +180,7 @@ const REPORT = record({
   leaseHolder: id,
   leaseLeftMs: count,
   holderGone: flag,
+  history: optional(value => typeof value === 'string'),
 })
 
 /** In bytes. The record of a shard may list every slot, and as open too. */

@@ -13,6 +13,8 @@ import type { Log } from '../../shared/ports/log.ts'
 import { type Lineage, lineageOf } from '../../shared/replication/lineage.ts'
 import { knock } from '../../shared/resp/knock.ts'
 import { authRequest, encodeRequest } from '../../shared/resp/request.ts'
+import type { Branch } from '../log/ancestry.ts'
+import type { Comparison } from './comparison.ts'
 
 /**
  * Valkey chooses the format of a full sync by this version: it cannot send hashes with expiring fields to
@@ -27,10 +29,11 @@ export interface HandshakeOptions {
   /** The address that we announce; '' and 0 for none. */
   announceIp: string
   port: number
-  /** The history to continue, as PSYNC's two arguments; `?` and -1 for none. */
+  /** The history to continue, as PSYNC's two arguments; `?` for none. */
   replid: string
   /** The first byte is 1. */
   offset: number
+  comparison?: Comparison | undefined
   /** See `metadata-repair.ts`; null without a history to continue. */
   metadataDigest: string | null
   /** Whether the primary is handing over to us: PSYNC ... FAILOVER. */
@@ -54,7 +57,16 @@ export type Verdict =
   /** Try again: `soon` if the primary may change its reply, `loading` if it is still loading its data. */
   | { is: 'failed'; reason: string; soon: boolean; loading?: true }
 
-type Expected = 'pong' | 'auth' | 'listening-port' | 'ip-address' | 'capa' | 'version' | 'info' | 'psync'
+type Expected =
+  | 'pong'
+  | 'auth'
+  | 'listening-port'
+  | 'ip-address'
+  | 'capa'
+  | 'version'
+  | 'history'
+  | 'info'
+  | 'psync'
 
 /** The longest INFO reply that is accepted, bytes. */
 const INFO_MAX = 1024 * 1024
@@ -65,6 +77,9 @@ export class Handshake {
   private expected: Expected[]
   /** The primary's description; null when it was not asked or did not give one. */
   described: Lineage | null
+  /** The ID that PSYNC names; and the primary's branches, if our log is the beginning of its own. */
+  asked: string
+  branches: readonly Branch[] = []
   private bulkLeft: number
   private info: string
   /** The primary has answered PING without a login. */
@@ -75,6 +90,7 @@ export class Handshake {
     this.logger = logger
     this.expected = ['pong']
     this.described = null
+    this.asked = options.replid
     this.bulkLeft = 0
     this.info = ''
   }
@@ -117,11 +133,27 @@ export class Handshake {
     if (step === 'info') return this.infoHeader(text)
     if (text[0] !== '-' && text[0] !== '+')
       return failed(`Unexpected reply to ${step} from master: ${shown(text)}`)
+    if (step === 'history') return this.compare(text)
     // An appliance without a password can follow a server that has none, and does not know the nodes' user.
     if (step === 'auth' && this.isOpen && this.options.user === NODE_USER) return this.next()
     if (step === 'auth' && text[0] === '-') return failed(`Unable to AUTH to MASTER: ${shown(text)}`)
     if (text[0] === '-' && step !== 'version') {
       this.logger.notice(`(Non critical) Master does not understand REPLCONF ${step}: ${shown(text)}`)
+    }
+    return this.next()
+  }
+
+  private compare(text: string): Verdict {
+    const compared = this.options.comparison!.judge(text)
+    if (compared === 'differs') {
+      this.logger.warning(
+        "Our log ends with other bytes than the master's has there: a data file was edited, or written by " +
+          'another program.',
+      )
+      this.asked = '?'
+    } else if (compared !== 'unknown') {
+      this.branches = compared.branches
+      this.asked = compared.branches[0]!.id
     }
     return this.next()
   }
@@ -166,12 +198,15 @@ export class Handshake {
     if (options.metadataDigest !== null) capabilities.push(`metadata-${options.metadataDigest}`)
     words.push(['capa', ['REPLCONF', ...capabilities.flatMap(each => ['capa', each])]])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])
+    if (options.comparison) words.push(['history', ['REPLCONF', 'history', options.comparison.range]])
     if (options.accepts !== null) words.push(['info', ['INFO']])
     return words
   }
 
   private askPsync(): Uint8Array {
-    const { replid, offset, failover } = this.options
+    const { failover } = this.options
+    const replid = this.asked
+    const offset = replid === '?' ? -1 : this.options.offset
     if (replid === '?') this.logger.notice('Partial resynchronization not possible (no cached master)')
     else this.logger.notice(`Trying a partial resynchronization (request ${replid}:${offset}).`)
     return encodeRequest(['PSYNC', replid, String(offset), ...(failover ? ['FAILOVER'] : [])])

@@ -5,6 +5,7 @@
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { Random } from '../../shared/ports/random.ts'
+import { Ancestry } from '../log/ancestry.ts'
 
 export const NO_ID = '0'.repeat(40)
 
@@ -17,13 +18,16 @@ export class History {
   /** Whether our data matches `id` and the log's end, so that a primary may continue from there. */
   known: boolean
   private readonly random: Random
+  private readonly ancestry: Ancestry
 
-  constructor(random: Random) {
+  constructor(random: Random, ancestry: Ancestry = new Ancestry()) {
+    this.ancestry = ancestry
     this.random = random
     this.id = random.hex(40)
     this.secondId = NO_ID
     this.secondOffset = -1
     this.known = true
+    ancestry.begin(this.id)
   }
 
   /** Begins a new history, which no other server shares. */
@@ -37,6 +41,7 @@ export class History {
     this.secondId = NO_ID
     this.secondOffset = -1
     this.known = true
+    this.ancestry.begin(id)
   }
 
   /** Our history is a new one that branched off from history `id` at `offset`. */
@@ -49,6 +54,8 @@ export class History {
   branch(offset: number, id = this.random.hex(40)): void {
     this.continueFrom(this.id, offset)
     this.id = id
+    this.known = true
+    this.ancestry.branch(id, offset)
   }
 
   /**

@@ -8,6 +8,7 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { mayAppend } from '../engine/admission/may-append.ts'
+import { CatchUp } from './catch-up.ts'
 import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
 import { MetadataRepair } from './metadata-repair.ts'
@@ -76,7 +77,7 @@ export class Primary {
       return false
     }
     const exists = replicationLog.backlog || this.around.isReplica()
-    if (!exists || !replicationLog.covers(wanted - 1)) {
+    if (!exists || wanted - 1 < replicationLog.earliest || wanted - 1 > replicationLog.end) {
       logger.notice(
         `Unable to partial resync with replica ${peer.name} for lack of backlog ` +
           `(Replica request was: ${wanted}).`,
@@ -94,7 +95,8 @@ export class Primary {
     peer.offset = wanted - 1
     // Until its first acknowledgement says otherwise.
     if (peer.knowsQuorum && this.wiring.consensus.governs) peer.window.received = peer.offset
-    replicationLog.addReader(peer)
+    if (replicationLog.covers(peer.offset)) replicationLog.addReader(peer)
+    else peer.catchUp = new CatchUp(replicationLog.onDisk, () => this.wiring.wake())
     server.reply.status(peer.psync2 ? `CONTINUE ${history.id}` : 'CONTINUE')
     this.repair.continued(peer)
     stats.syncPartialOk++
@@ -208,7 +210,8 @@ export class Primary {
       if (peer.client.has(clientState.closed)) continue
       if (peer.state === 'send_bulk') this.feedBulk(peer)
       if (peer.state === 'online') this.feedLog(peer)
-      if (peer.state !== 'wait_bgsave') this.checkOutput(peer)
+      if (peer.catchUp !== null) this.checkCatchUp(peer)
+      else if (peer.state !== 'wait_bgsave') this.checkOutput(peer)
     }
   }
 
@@ -272,8 +275,13 @@ export class Primary {
     const end = Math.min(this.shownTo(peer), window.limit(now))
     // Only the last piece may wait in the socket: the log reuses the blocks before it (`CommandLog.read`).
     while (peer.offset < end && transport.pending() === 0) {
-      const bytes = replicationLog.read(peer.offset, Math.min(FEED_MAX, end - peer.offset))
+      const bytes = (peer.catchUp ?? replicationLog).read(peer.offset, Math.min(FEED_MAX, end - peer.offset))
+      if (bytes.length === 0) break
       peer.offset += bytes.length
+      if (peer.catchUp !== null && replicationLog.covers(peer.offset)) {
+        peer.catchUp = null
+        replicationLog.addReader(peer)
+      }
       this.send(peer, bytes)
     }
     if (peer.offset === offset) return
@@ -295,6 +303,12 @@ export class Primary {
     stats.netReplOut += bytes.length
     peer.client.bytesOut += bytes.length
     this.wiring.world.send(peer.client.transport, bytes)
+  }
+
+  private checkCatchUp(peer: ReplicaPeer): void {
+    if (!peer.catchUp!.hasFailed) return
+    this.wiring.server.logger.warning(`The append only file no longer has what replica ${peer.name} lacks.`)
+    this.drop(peer)
   }
 
   /**

@@ -5,6 +5,7 @@
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Client } from '../../shared/client/client.ts'
 import type { LogReader } from '../log/command-log.ts'
+import type { CatchUp } from './catch-up.ts'
 import { SendWindow } from './send-window.ts'
 
 /** With INFO's names; `none` before PSYNC. */
@@ -36,6 +37,8 @@ export class ReplicaPeer implements LogReader {
   state: PeerState
   /** Offset of the next byte of the log to send. */
   offset: number
+  /** While that byte is only in the files. It is no reader of the log meanwhile. */
+  catchUp: CatchUp | null = null
   /** From REPLCONF: the address where it listens, '' and 0 when not announced, and its capabilities. */
   announcedIp: string
   port: number

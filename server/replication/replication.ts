@@ -21,6 +21,7 @@ import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
+import type { Branch, LoadedEnd } from '../log/ancestry.ts'
 import type { CommandLog } from '../log/command-log.ts'
 import type { StreamPlace } from '../persistence/rdb-start.ts'
 import { Draining } from './draining.ts'
@@ -77,6 +78,7 @@ export class Replication {
     this.secondAt = 0
     server.divergence.onBegin = () => {
       this.history.known = false
+      this.replicationLog.ancestry.begin(null)
       this.primary.dropAll()
     }
   }
@@ -126,6 +128,18 @@ export class Replication {
     }
   }
 
+  /**
+   * The append only file names the histories of the loaded data, and the database of the stream. They count
+   * when another server has the same last bytes (`comparison.ts`).
+   */
+  restoreAncestry(branches: readonly Branch[], end: LoadedEnd, db: number): void {
+    this.replicationLog.ancestry.restore(branches, end)
+    this.link.streamDb = db
+    // The files may have values in chunks anywhere.
+    this.server.keyspace.chunks.loggedAt = end.offset - 1
+    if (!this.isReplica()) this.replicationLog.mode({ backlog: true })
+  }
+
   /** The loaded data comes from the primary at that address; null: from none that has a claim on it. */
   comesFrom(address: string | null): void {
     if (!this.isReplica()) return
@@ -156,8 +170,17 @@ export class Replication {
 
   /** Database selected in the stream. */
   streamDb(): number {
-    if (!this.isReplica()) return Math.max(0, this.replicationLog.selected)
-    return this.link.client?.db ?? this.link.streamDb
+    return Math.max(0, this.selectedDb())
+  }
+
+  /**
+   * The same, or -1 where a new file needs no SELECT. A primary that has selected none may yet become a
+   * replica, and get more of the stream that it had.
+   */
+  selectedDb(): number {
+    const { link, replicationLog } = this
+    if (this.isReplica()) return link.client?.db ?? link.streamDb
+    return replicationLog.selected >= 0 ? replicationLog.selected : link.streamDb || -1
   }
 
   // Facts ---------------------------------------------------------------------------------------------------
@@ -191,7 +214,7 @@ export class Replication {
 
   /** Becomes a replica of another primary; tries to continue from our own history. */
   follow(host: string, port: number): void {
-    const { draining, replicationLog, server } = this
+    const { draining, server } = this
     // Replies wait for writes that no majority has yet, and the new primary may lack those. Its commit offset
     // would later pass theirs with other data, so they are given up.
     if (!this.isReplica()) server.confirmation.commit.giveUp()
@@ -200,7 +223,7 @@ export class Replication {
     draining.demoted()
     this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => draining.spares(client))
     if (!this.isReplica()) {
-      this.link.streamDb = Math.max(0, replicationLog.selected)
+      this.link.streamDb = this.streamDb()
       server.logger.notice(
         'Before turning into a replica, using my own master parameters to synthesize a cached master: I ' +
           'may be able to synchronize with the new master with just a partial transfer.',
@@ -226,7 +249,7 @@ export class Replication {
   promote(): void {
     const { history, replicationLog, server } = this
     if (!this.isReplica()) return
-    const hasLog = history.known
+    const hasLog = this.wiring.hasPlace
     this.link.leave()
     server.divergence.end()
     this.draining.end()

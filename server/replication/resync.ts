@@ -3,6 +3,7 @@
  * resynchronization, or a full one with its payload.
  */
 import type { Lineage } from '../../shared/replication/lineage.ts'
+import { Comparison } from './comparison.ts'
 import { Handshake, shown, type Verdict } from './handshake.ts'
 import { IncomingSync } from './incoming-sync.ts'
 import { LineReader } from './line-reader.ts'
@@ -52,14 +53,16 @@ export class Resync {
     this.link = link
     this.events = events
     const accepts = (primary: Lineage): boolean => !guard.objects(address, primary)
+    const compares = replicationLog.end > 0 || replicationLog.ancestry.loadedAt(0) !== null
     const options = {
       user: store.text('masteruser'),
       password: store.text('masterauth'),
       announceIp: store.text('replica-announce-ip'),
       port: wiring.ownPort(),
       replid: history.known ? history.id : '?',
-      offset: history.known ? replicationLog.end + 1 : -1,
-      metadataDigest: history.known ? server.metadata.digest() : null,
+      offset: replicationLog.end + 1,
+      comparison: wiring.hasPlace && compares && !failover ? new Comparison(replicationLog) : undefined,
+      metadataDigest: wiring.hasPlace ? server.metadata.digest() : null,
       failover,
       accepts: !failover && guard.watches(address) ? accepts : null,
     }
@@ -125,13 +128,15 @@ export class Resync {
   private continueStream(replid: string): void {
     const { history, server } = this.wiring
     const { replicationLog, logger } = server
-    if (!history.known) return this.events.failed('Master continued a history we did not ask for', RETRY.max)
+    const { asked, branches } = this.handshake
+    if (asked === '?') return this.events.failed('Master continued a history we did not ask for', RETRY.max)
     logger.notice('Successful partial resynchronization with master.')
     if (replid !== '' && replid !== history.id) {
       history.branch(replicationLog.end, replid)
       logger.notice(`Master replication ID changed to ${replid}`)
       this.events.historyChanged()
     }
+    if (branches[0]?.id === history.id) replicationLog.ancestry.inherit(branches)
     logger.notice('MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.')
     this.events.continued()
   }

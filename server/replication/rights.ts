@@ -40,6 +40,11 @@ export function mayChangeRole(server: Server, client: Client): boolean {
   return userIs(server, client, hasSentinelRights)
 }
 
+/** Whether it may learn anything about the bytes of the log. */
+export function mayReadLog(server: Server, client: Client): boolean {
+  return userIs(server, client, user => user.mayRun('psync'))
+}
+
 /** Whether it may announce an address, to which sentinels and FAILOVER then log in, and counts for WAIT. */
 export function maySpeakAsReplica(server: Server, client: Client): boolean {
   return userIs(server, client, user => user.mayRun('psync') || hasSentinelRights(user))

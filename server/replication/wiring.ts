@@ -77,7 +77,7 @@ export class Wiring {
 
   constructor(server: Server) {
     this.server = server
-    this.history = new History(server.random)
+    this.history = new History(server.random, server.replicationLog.ancestry)
   }
 
   /** The turn's time, ms; see `KeyspaceState.steadyNow`. All times of replication are by this clock. */
@@ -88,6 +88,12 @@ export class Wiring {
   /** The time of leases, ms: it never jumps, and is read anew each time. */
   monotonicMs(): number {
     return this.server.parts.clock.monotonicUs() / 1000
+  }
+
+  /** Whether the data has a place in a history: one that is known, or one that its files have named. */
+  get hasPlace(): boolean {
+    const { ancestry, end } = this.server.replicationLog
+    return this.history.known || ancestry.loadedAt(end) !== null
   }
 
   mayConnect(): boolean {

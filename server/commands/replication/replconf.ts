@@ -9,9 +9,16 @@ import { errors } from '../../../shared/resp/errors.ts'
 import type { Wait } from '../../engine/waiting/wait.ts'
 import type { Level } from '../../quorum/core/member-state.ts'
 import { messageMax, readRequest } from '../../quorum/messages.ts'
+import { describeLog } from '../../replication/comparison.ts'
 import { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
-import { maySpeakAsMember, maySpeakAsReplica, notMember, warnOnce } from '../../replication/rights.ts'
+import {
+  mayReadLog,
+  maySpeakAsMember,
+  maySpeakAsReplica,
+  notMember,
+  warnOnce,
+} from '../../replication/rights.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { answerBusy } from './replconf-busy.ts'
 import { answerRestore } from './replconf-restore.ts'
@@ -40,6 +47,7 @@ export const replconf = command<NodeContext>({
     }
     if (args.argc === 3 && args.is(1, 'QUORUM')) return answerMember(ctx, args)
     if (args.argc === 3 && args.is(1, 'BUSY')) return answerBusy(ctx, args)
+    if (args.argc === 3 && args.is(1, 'HISTORY')) return answerComparison(ctx, args)
     for (let i = 1; i < args.argc; i += 2) {
       if (args.is(i, 'ACK')) {
         acknowledge(replication, ctx, args, i)
@@ -63,7 +71,7 @@ export const replconf = command<NodeContext>({
 
 /** `QUORUM request`: see server/quorum/messages.ts. */
 function answerMember(ctx: NodeContext, args: Args): void {
-  const { client, engine, node, reply, server } = ctx
+  const { client, node, reply, server } = ctx
   if (!maySpeakAsMember(server, client)) {
     // ERR tells a replica that its primary takes writes without a quorum, so that it goes on serving reads.
     const code = node.quorum.enforced || node.replication.isReplica() ? 'NOPERM' : 'ERR'
@@ -72,12 +80,27 @@ function answerMember(ctx: NodeContext, args: Args): void {
   if (server.busy !== null) return reply.error(server.busy)
   const request = args.len[2]! > messageMax(server) ? null : readRequest(args.text(2))
   if (request === null || !ctx.mayWait()) return reply.error('ERR REPLCONF QUORUM: not a request of a member')
+  answerWhenKnown(ctx, answered =>
+    node.quorum.answer(request, client, each => answered(JSON.stringify(each))),
+  )
+}
+
+/** `HISTORY range`: see server/replication/comparison.ts. */
+function answerComparison(ctx: NodeContext, args: Args): void {
+  const { client, reply, server } = ctx
+  if (!mayReadLog(server, client) || !ctx.mayWait())
+    return reply.error('ERR REPLCONF HISTORY is only for connections that may send PSYNC')
+  answerWhenKnown(ctx, answered => describeLog(server.replicationLog, args.text(2, 64), answered))
+}
+
+/** Replies with the status that `find` gives, at once or later. */
+function answerWhenKnown(ctx: NodeContext, find: (answered: (status: string) => void) => void): void {
   let isAnswered = false
   let wait: Wait | null = null
-  node.quorum.answer(request, client, answer => {
+  find(status => {
     isAnswered = true
-    if (wait === null) reply.status(JSON.stringify(answer))
-    else engine.waiting.report(wait, null, JSON.stringify(answer))
+    if (wait === null) ctx.reply.status(status)
+    else ctx.engine.waiting.report(wait, null, status)
   })
   if (!isAnswered) wait = ctx.waitForOutcome()
 }

@@ -31,7 +31,7 @@ export function openToRead({ files }: LoadContext, path: string): Task<OpenFile 
 }
 
 /**
- * Passes the file to `taker` in slices, each in a turn, and closes it.
+ * Passes the file to `taker` in slices, each in a turn, and closes it. `beforePiece` may delay that.
  * @throws FileError, or what `taker` throws
  */
 export function* feedFile(
@@ -39,16 +39,20 @@ export function* feedFile(
   file: OpenFile,
   taker: FileTaker,
   progress: LoadProgress,
+  beforePiece?: (bytesAfter: number) => Task,
 ): Task {
   const { server, turns, threads } = context
   const { size } = file.infoNow()
   const pieces = threads?.readAhead(file, size) ?? new PlainPieces(file, size)
   const sum = new Crc64()
+  let left = size
   let owedUs = 0
   let until = turns.nowMs() + SLICE_MS
   try {
     for (let piece = yield* pieces.next(); piece !== null && !taker.done; piece = yield* pieces.next()) {
       const { bytes, length, sums } = piece
+      left -= length
+      if (beforePiece !== undefined) yield* beforePiece(left)
       for (let from = 0, to = 0; from < length && !taker.done; from = to) {
         const delayed = server.store.number('key-load-delay') !== 0
         to = Math.min(length, from + (delayed ? DELAYED_STEP : STEP))

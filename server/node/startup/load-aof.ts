@@ -7,11 +7,15 @@ import { FileError } from '../../../shared/ports/files.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
 import { AofError } from '../../persistence/aof/aof-error.ts'
 import { type AofEnd, AofLoader } from '../../persistence/aof/aof-loader.ts'
+import { LoadedLog } from '../../persistence/aof/loaded-log.ts'
 import { type AofPart, EMPTY_MANIFEST, type Manifest } from '../../persistence/aof/manifest.ts'
 import { cutOff } from '../../persistence/files/cut-off.ts'
+import { ReadingFile } from '../../persistence/files/reading-file.ts'
 import { reportAof } from '../../persistence/load-report.ts'
 import type { LoadProgress } from '../../persistence/persistence.ts'
 import type { StreamPlace } from '../../persistence/rdb-start.ts'
+import { askLeader } from '../../quorum/leading-history.ts'
+import { TAIL_MAX } from '../../replication/comparison.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
 import { feedFile, openToRead } from './feed-file.ts'
 import { FindAof } from './find-aof.ts'
@@ -37,6 +41,9 @@ export class AofLoad {
   private offset: number
   /** Whether a part has something that was not loaded. */
   private hasSkipped: boolean
+  private readonly log = new LoadedLog()
+  /** The leader is asked when fewer bytes than this are left to load. */
+  private askBelow = Number.POSITIVE_INFINITY
 
   constructor(context: LoadContext) {
     this.context = context
@@ -67,8 +74,30 @@ export class AofLoad {
       server.replicationLog.reset(this.offset)
       if (this.origin !== null) replication.comesFrom(this.origin)
     }
+    if (this.diverged === null && !this.hasSkipped) yield* this.restoreLog()
     yield* this.open(manifest, total)
     persistence.load = null
+  }
+
+  /** Makes the files the backlog, and their history ours, if they name one. */
+  private *restoreLog(): Task {
+    const { replication, server } = this.context
+    const { end, onDisk } = server.replicationLog
+    const { branches, db, extents, namedAt } = this.log
+    if (branches.length === 0 || end !== this.offset || db >= server.keyspace.databases.length) return
+    for (const { part, position, offset, length } of extents) onDisk.add(part, position, offset, length)
+    const tail = Buffer.alloc(Math.min(TAIL_MAX, end - namedAt))
+    if (!(yield* waitFor<boolean>(resume => onDisk.read(end - tail.length, tail, resume)))) return
+    const isUnproven = tail.length > 0 && this.place?.id !== branches[0]!.id
+    replication.restoreAncestry(branches, { offset: end, tail, isUnproven }, this.place?.db ?? db)
+  }
+
+  /** A leader may be elected during the load, so it is looked for again as the end comes nearer. */
+  private *findCut(bytesAfter: number): Task {
+    if (bytesAfter >= this.askBelow) return
+    const leading = yield* askLeader(this.context.quorum, this.context.turns)
+    this.askBelow = leading === null ? bytesAfter / 16 : 0
+    if (leading !== null) this.log.follow(leading)
   }
 
   /**
@@ -128,9 +157,13 @@ export class AofLoad {
     if (file instanceof FileError) {
       throw new Fatal(`Can't open the append-only file ${name} for reading: ${file.message}`)
     }
-    const loader = new AofLoader(this.context.engine)
+    const { engine, files, turns } = this.context
+    const path = files.resolve(this.finder.pathOf(part))
+    const loader = new AofLoader(engine, undefined, this.log)
+    const mayBeCut = mayBeTorn && !WRITTEN_WHOLE.test(name)
+    this.log.enter({ reader: () => new ReadingFile(turns, files, path) })
     try {
-      yield* feedFile(this.context, file, loader, load)
+      yield* feedFile(this.context, file, loader, load, mayBeCut ? left => this.findCut(left) : undefined)
       this.context.turns.begin()
       const end = loader.finish()
       this.place = end.place
@@ -139,6 +172,7 @@ export class AofLoad {
       this.offset = end.offset ?? this.offset
       if (end.origin !== undefined) this.origin = end.origin
       if (loader.image !== null) this.context.persistence.loaded(loader.image)
+      if (loader.done) return this.cutUncommitted(part, size, end.valid)
       return end.torn ? this.cutTornEnd(part, size, end, mayBeTorn) : size
     } catch (error) {
       if (!(error instanceof AofError)) throw error
@@ -159,6 +193,17 @@ export class AofLoad {
       `Put back a copy of the file. Or, to give up what follows byte ${valid}${gap}, run: ` +
       `holdfast check-aof --fix ${path}`
     )
+  }
+
+  /** Returns the size of the part afterwards. */
+  private cutUncommitted(part: AofPart, size: number, valid: number): number {
+    const kept = cutOff(this.context.files, this.finder.pathOf(part), valid)
+    if (kept instanceof FileError) throw new Fatal(kept.message)
+    this.context.server.logger.warning(
+      `Quorum: the last ${size - valid} bytes of ${part.name} were never committed, and the leader goes on ` +
+        `without them. They are not loaded, and kept in ${kept}`,
+    )
+    return valid
   }
 
   /** Returns the size of the part afterwards. */

@@ -4,6 +4,7 @@ import type { Gates } from '../../engine/admission/gates.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Persistence } from '../../persistence/persistence.ts'
+import type { Quorum } from '../../quorum/quorum.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import type { Threads } from '../ports.ts'
@@ -14,6 +15,7 @@ export interface LoadContext {
   readonly gates: Gates
   readonly persistence: Persistence
   readonly replication: Replication
+  readonly quorum: Quorum
   readonly turns: Turns
   readonly files: Files
   readonly threads: Threads | null

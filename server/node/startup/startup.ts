@@ -5,7 +5,6 @@
 
 import { loadUsers } from '../../../shared/acl/load-users.ts'
 import { FileError } from '../../../shared/ports/files.ts'
-import type { Quorum } from '../../quorum/quorum.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
 import type { Sharing } from '../../shared-config/sharing.ts'
 import type { ClusterMode } from '../cluster/cluster-mode.ts'
@@ -28,7 +27,6 @@ export interface StartHooks {
 }
 
 interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
-  readonly quorum: Quorum
   readonly sharing: Sharing | null
   readonly sessions: Sessions
   readonly listeners: Listeners

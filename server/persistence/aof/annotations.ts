@@ -1,13 +1,14 @@
 /**
  * Lines in the append only file that the log does not contain: timestamps (`aof-timestamp-enabled`), a line
  * `#TS:` and seconds since 1970 before the first command of each second; the primary that the data comes
- * from, and the replication offset (`place-line.ts`). Each belongs to a log offset and is kept as long as the
+ * from, its history and offset (`place-line.ts`). Each belongs to a log offset and is kept as long as the
  * log's bytes there may have to be written again. Commands that a script meant only for the file, or only
  * for replicas, are handled in the same way; a line with the offset follows them.
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { offsetLine, originLine } from './place-line.ts'
+import type { Branch } from '../../log/ancestry.ts'
+import { historyLine, offsetLine, originLine } from './place-line.ts'
 
 interface Annotation {
   /** Log offset of the command that follows it. */
@@ -40,6 +41,7 @@ export class Annotations {
   /** The primary named by the last such line. */
   private origin: string | null
   private hasOffset: boolean
+  private branches: readonly Branch[] | null = null
 
   constructor() {
     this.list = []
@@ -65,6 +67,13 @@ export class Annotations {
     if (address === this.origin) return
     this.origin = address
     this.list.push({ at, line: originLine(address) })
+  }
+
+  /** The log from offset `at` on belongs to these histories; null: to none that another server has. */
+  belongsTo(at: number, branches: readonly Branch[] | null): void {
+    if (branches === this.branches) return
+    this.branches = branches
+    this.list.push({ at, line: historyLine(at, branches ?? []) })
   }
 
   /** The log is replicated from offset `at` on: adds a line with that offset, once. */

@@ -3,6 +3,7 @@
  * annotations in between. It can go back to what was synced. The writer decides when they are written.
  */
 import type { Server } from '../../engine/server.ts'
+import type { LogPart } from '../../log/disk-backlog.ts'
 import { Annotations } from './annotations.ts'
 import type { Segment } from './segment.ts'
 
@@ -23,12 +24,14 @@ export class AofCursor {
   private readonly annotations = new Annotations()
   /** The end of the log when it was last examined, between two commands. */
   private seen: number
+  private file: LogPart
   private header: Uint8Array
   /** Must be written before the log's next byte: a header, an annotation. */
   private lead: Uint8Array
 
   /** @param origin the address of the primary that the log comes from, or null */
-  constructor(server: Server, origin: () => string | null, { at, size, header }: Segment) {
+  constructor(server: Server, origin: () => string | null, { at, file, size, header }: Segment) {
+    this.file = file
     this.written = at
     this.size = size
     this.server = server
@@ -50,6 +53,7 @@ export class AofCursor {
     const { keyspace, replicationLog, settings } = this.server
     const end = replicationLog.committed
     if (end === seen) return
+    annotations.belongsTo(seen, replicationLog.replicated ? replicationLog.ancestry.branches : null)
     if (settings.aofTimestampEnabled) annotations.add(seen, keyspace.state.now)
     annotations.comesFrom(seen, this.origin())
     if (replicationLog.replicated) annotations.replicated(seen)
@@ -80,13 +84,18 @@ export class AofCursor {
 
   /** That many bytes of the last `peek` are in the file. */
   advance(bytes: number): void {
-    this.size += bytes
+    const { onDisk, recorded, replicated } = this.server.replicationLog
     if (this.hasLead) this.lead = this.lead.subarray(bytes)
-    else this.written += bytes
+    else {
+      if (replicated && recorded) onDisk.add(this.file, this.size, this.written, bytes)
+      this.written += bytes
+    }
+    this.size += bytes
   }
 
   /** Goes on in another file. */
-  enter({ size, header }: Segment): void {
+  enter({ file, size, header }: Segment): void {
+    this.file = file
     this.size = size
     this.header = header
     this.lead = header

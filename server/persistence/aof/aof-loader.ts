@@ -27,6 +27,7 @@ import type { StreamPlace } from '../rdb-start.ts'
 import { writtenAt } from './annotations.ts'
 import { AofError, badFormat } from './aof-error.ts'
 import { AofReader, type EntryTaker } from './aof-reader.ts'
+import type { LoadedLog } from './loaded-log.ts'
 import { readDiverged, readOffset, readOrigin, readPlace } from './place-line.ts'
 
 /** The state of a file at its end. */
@@ -61,7 +62,7 @@ const nowhere: Transport = {
 }
 
 export class AofLoader implements EntryTaker {
-  /** See `FileTaker`. True when the rest was written after `until`; otherwise the file is read to its end. */
+  /** See `FileTaker`. True when the rest was written after `until`, or is to be cut (`LoadedLog.cutAt`). */
   done: boolean
   /** The loader of the RDB image, if the file begins with one. */
   image: RdbLoader | null
@@ -79,6 +80,7 @@ export class AofLoader implements EntryTaker {
   valid: number
   /** Seconds since 1970. */
   private readonly until: number
+  private readonly log: LoadedLog | null
   private queue: Queued[] | null
   /** The changes of the metadata that wait for the end of their transaction. */
   private readonly changes: Change[]
@@ -91,8 +93,9 @@ export class AofLoader implements EntryTaker {
   private offset: number
   private validOffset: number
 
-  constructor(engine: Engine, until = Number.POSITIVE_INFINITY) {
+  constructor(engine: Engine, until = Number.POSITIVE_INFINITY, log: LoadedLog | null = null) {
     const { server } = engine
+    this.log = log
     this.done = false
     this.until = until
     this.image = null
@@ -154,6 +157,7 @@ export class AofLoader implements EntryTaker {
     const { image } = this
     if (image !== null && !image.done) this.guard(() => image.finish())
     this.reader.finish()
+    this.log?.reach(this.valid, this.validOffset)
     const torn = this.valid < this.reader.size
     const { diverged, origin, place, queue, valid } = this
     const offset = Number.isNaN(this.validOffset) ? null : this.validOffset
@@ -231,6 +235,8 @@ export class AofLoader implements EntryTaker {
   }
 
   takeCommand(args: Args, end: number): void {
+    this.done = this.offset === this.log?.cutAt && this.queue === null
+    if (this.done) return
     if (controlKind(args) === 'metadata') this.changes.push(readRequest(args) ?? this.refuse(MALFORMED))
     else this.take(unwrapOptional(args))
     if (this.changes.length > 0 && this.queue === null)
@@ -247,6 +253,7 @@ export class AofLoader implements EntryTaker {
     this.firstTimestamp ||= time
     this.done = time > this.until
     if (this.done) return
+    this.log?.annotation(line, this.reader.at, end, this.offset, this.queue !== null)
     this.place = readPlace(line)
     this.diverged = readDiverged(line) ?? this.diverged
     this.offset = readOffset(line) ?? this.offset
@@ -325,6 +332,7 @@ export class AofLoader implements EntryTaker {
     } finally {
       reply.unmute()
     }
+    if (this.log !== null) this.log.db = client.db
     if (reply.errors === before) return
     // The following commands would go to the wrong database.
     if (entry.name === 'select') this.refuse(reply.lastError, () => tooManyDatabases(databases.length))

@@ -161,7 +161,7 @@ export class AofRewrite {
     )
     if (this.file !== null) {
       const header = headerOf(replicationLog, streamDb())
-      const unsynced = writeFirstLines(this.file, replicationLog, origin())
+      const unsynced = writeFirstLines(this.file, replicationLog, origin(), streamDb())
       const { file, enter } = this
       this.events.began({ file, at: replicationLog.end, header, size: unsynced.length, unsynced, enter })
     }

@@ -181,7 +181,8 @@ export class AofWriter implements LogReader {
 
   /** Must be called a few times a second. */
   tick(): void {
-    const { now } = this.server.keyspace.state
+    const { now, steadyNow } = this.server.keyspace.state
+    this.replicationLog.onDisk.tick(steadyNow, this.error !== null || this.file.shortage() !== null)
     const due = this.server.settings.appendfsync === 'everysec' && this.durable < this.written
     // Only a sync that succeeds ends the error of one that failed, also with `no`.
     if ((due || (this.failures.sync !== null && !this.always)) && !this.rewinding) {
@@ -420,6 +421,7 @@ export class AofWriter implements LogReader {
 
   /** After a failed sync: writes again what the log still has of the affected bytes. */
   private unsynced(): void {
+    this.replicationLog.onDisk.clear()
     this.rewinding = !this.writing && this.offset <= this.durable
     this.suspect ||= !this.rewinding
     if (!this.rewinding) return

@@ -9,16 +9,17 @@
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { type Branch, parseBranches, printBranches } from '../../log/ancestry.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 
 export const PLACE = '#PLACE:'
+const HISTORY = '#HISTORY:'
 const ORIGIN = '#ORIGIN:'
 const DIVERGED = '#DIVERGED:'
 
 /**
  * The replication offset of the next command. A server that was killed adds the size of the commands after
- * the last such line, and so reports how recent its data is, by which sentinels choose among replicas. The
- * line names no history, so no partial resynchronisation relies on it.
+ * the last such line, and so reports how recent its data is, by which sentinels choose among replicas.
  */
 export function offsetLine(offset: number): Uint8Array {
   return latin1Bytes(`#OFFSET:${offset}\r\n`)
@@ -26,8 +27,23 @@ export function offsetLine(offset: number): Uint8Array {
 
 /** The offset in a line that begins with `#`; null when it is another line. */
 export function readOffset(line: Args): number | null {
-  const digits = /^#OFFSET:(\d{1,15})$/.exec(line.text(0))?.[1]
+  const digits = /^#(?:OFFSET|HISTORY):(\d{1,15})$/.exec(line.text(0))?.[1]
   return digits === undefined ? null : Number(digits)
+}
+
+/**
+ * The same, with the histories that the log belongs to, `-` for none. At the beginning of a file it also has
+ * the database of the stream.
+ */
+export function historyLine(offset: number, branches: readonly Branch[], db = -1): Uint8Array {
+  return latin1Bytes(`${HISTORY}${offset} ${printBranches(branches) || '-'}${db < 0 ? '' : ` ${db}`}\r\n`)
+}
+
+/** Null when it is another line. */
+export function readHistory(line: Args): { branches: Branch[]; db: number | null } | null {
+  if (line.argc < 2 || !line.text(0).startsWith(HISTORY) || readOffset(line) === null) return null
+  const db = line.argc > 2 ? line.integer(2) : NaN
+  return { branches: parseBranches(line.text(1)), db: db >= 0 ? db : null }
 }
 
 /**

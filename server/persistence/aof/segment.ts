@@ -2,7 +2,7 @@
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { CommandLog } from '../../log/command-log.ts'
 import type { AppendFile } from './append-disk.ts'
-import { offsetLine, originLine } from './place-line.ts'
+import { historyLine, offsetLine, originLine } from './place-line.ts'
 
 const NOTHING = new Uint8Array(0)
 
@@ -34,12 +34,17 @@ export function headerOf(log: CommandLog, db: number): Uint8Array {
 }
 
 /**
- * Writes the origin and offset of replicated data into a new file at once, since no command may follow.
+ * Writes the origin, offset and history of replicated data into a new file at once, since no command may follow.
  * Returns what was written.
  */
-export function writeFirstLines(file: AppendFile, log: CommandLog, origin: string | null): Uint8Array {
+export function writeFirstLines(
+  file: AppendFile,
+  log: CommandLog,
+  origin: string | null,
+  db: number,
+): Uint8Array {
   const lines = origin === null ? [] : [originLine(origin)]
-  if (log.replicated) lines.push(offsetLine(log.end))
+  if (log.replicated) lines.push(offsetLine(log.end), historyLine(log.end, log.ancestry.proven(log.end), db))
   const bytes = Buffer.concat(lines)
   return bytes.length > 0 && file.writeWholeNow(bytes) ? bytes : NOTHING
 }

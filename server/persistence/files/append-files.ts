@@ -7,8 +7,10 @@ import { replaceFile } from '../../../shared/disk/atomic-file.ts'
 import { attempt, directoryOf, failureOf, orMissing } from '../../../shared/disk/attempt.ts'
 import { replaceFileLater } from '../../../shared/disk/background-file.ts'
 import { type Done, FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
+import type { ReadableFile } from '../../log/disk-backlog.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import { type AppendDisk, type AppendFile, type Opened, Refused } from '../aof/append-disk.ts'
+import { ReadingFile } from './reading-file.ts'
 
 /**
  * Disk space that a file has beyond its end, and how much may be left of it before more is reserved. Thus
@@ -129,7 +131,7 @@ export class AppendFiles implements AppendDisk {
   }
 
   private appending(path: string, file: OpenFile): AppendFile {
-    return new Appending(file, this.turns, (start, end) => this.files.writeAgainNow(path, start, end))
+    return new Appending(file, this.turns, this.files, path)
   }
 }
 
@@ -147,7 +149,8 @@ class Appending implements AppendFile {
   /** Number of calls under way. */
   private busy: number
   private closed: boolean
-  private readonly writeAgain: (start: number, end: number) => void
+  private readonly files: Files
+  private readonly path: string
   /** The size up to which the file is durable, and whether a sync of more has failed. */
   private synced: number
   private dropped = false
@@ -155,9 +158,10 @@ class Appending implements AppendFile {
   private truncating = false
   private truncations = 0
 
-  constructor(file: OpenFile, turns: Turns, writeAgain: (start: number, end: number) => void) {
+  constructor(file: OpenFile, turns: Turns, files: Files, path: string) {
     this.file = file
-    this.writeAgain = writeAgain
+    this.files = files
+    this.path = path
     this.synced = file.infoNow().size
     this.turns = turns
     this.reserved = 0
@@ -196,6 +200,10 @@ class Appending implements AppendFile {
     })
   }
 
+  reader(): ReadableFile {
+    return new ReadingFile(this.turns, this.files, this.path)
+  }
+
   isRemoved(): boolean {
     return this.file.infoNow().links === 0
   }
@@ -215,7 +223,7 @@ class Appending implements AppendFile {
     const { synced, truncating, truncations } = this
     const { size } = this.file.infoNow()
     if (this.dropped && !truncating && size - synced <= AGAIN_MAX)
-      attempt(() => this.writeAgain(synced, size))
+      attempt(() => this.files.writeAgainNow(this.path, synced, size))
     this.busy++
     this.file.sync('data', error => {
       if (error !== null) this.dropped = true

@@ -20,6 +20,8 @@ export interface LeaderFacts {
   readonly commit: Readonly<Record<'offset' | 'recentOffset' | 'target' | 'stalledMs', number>>
   /** The length of what `appendEntry` logs. */
   readonly entryBytes: number
+  /** The ancestry of the log, as text. */
+  branches(): string
   /** Our replicas that could be members. */
   replicas(): Address[]
   isConnected(feed: Feed | null): boolean

@@ -281,6 +281,7 @@ function answer(core: Core, { request, connection, seen }: Asked, agreed: boolea
     ...follower.report(agreed && request.kind === 'fence' && follower.hasVotedFor(request), seen),
     leading: core.leadership.leader !== null,
     asynchronous: !ctx.facts.isReplica() && (state === 'off' || state === 'pending'),
+    ...(core.leadership.leader?.isRecorded && { history: ctx.facts.branches() }),
   }
   ctx.emit({ type: 'answer', connection, answer: report })
 }

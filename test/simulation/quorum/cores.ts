@@ -64,6 +64,7 @@ class Process {
       commit: this.commit,
       random,
       entryBytes: 1,
+      branches: () => '',
       ownAddress: () => this.server.address,
       link: ({ host, port }) =>
         this.links.getOrInsert(port, { address: { host, port }, idle: true, failure: null, refused: false }),

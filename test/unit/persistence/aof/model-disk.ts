@@ -236,6 +236,12 @@ class ModelFile implements AppendFile {
     return this.disk.shortage
   }
 
+  reader() {
+    const read = (bytes: Uint8Array, position: number, done: (ok: boolean) => void) =>
+      this.disk.ask(() => done(this.file.content.copy(bytes, 0, position) === bytes.length))
+    return { read, isRemoved: () => false, close() {} }
+  }
+
   isRemoved(): boolean {
     return false
   }

@@ -1,0 +1,105 @@
+/**
+ * The incremental files of the append only file as a long backlog: where in them the bytes of the log are.
+ * The files are held open, so one that a rewrite has removed can still be read for a while.
+ */
+
+export interface ReadableFile {
+  /** Fills `bytes`, and tells later, in a turn and outside scripts, whether it could. */
+  read(bytes: Uint8Array, position: number, done: (ok: boolean) => void): void
+  isRemoved(): boolean
+  close(): void
+}
+
+/** A file with bytes of the log. */
+export interface LogPart {
+  reader(): ReadableFile
+}
+
+/** Bytes of the log with no annotation between them. */
+export interface Extent {
+  readonly part: LogPart
+  readonly position: number
+  readonly offset: number
+  length: number
+}
+
+interface Held {
+  readonly file: ReadableFile
+  /** When it was last seen with a name, and last read; ms. */
+  namedAt: number
+  readAt: number
+}
+
+/** With `aof-timestamp-enabled` each second has an extent. */
+export const EXTENTS_MAX = 16_384
+/** A removed file is kept for this long, unless the next rewrite begins sooner, and while it is being read. */
+const KEPT_MS = 600_000
+const READING_MS = 10_000
+
+export class DiskBacklog {
+  /** In order, and without a gap. */
+  private extents: Extent[] = []
+  private readonly held = new Map<LogPart, Held>()
+  private now = 0
+
+  get start(): number {
+    return this.extents[0]?.offset ?? Number.POSITIVE_INFINITY
+  }
+
+  get end(): number {
+    const last = this.extents.at(-1)
+    return last === undefined ? -1 : last.offset + last.length
+  }
+
+  /** That file has `length` bytes of the log, from `offset` on, at `position`. */
+  add(part: LogPart, position: number, offset: number, length: number): void {
+    if (offset !== this.end) this.extents.length = 0
+    const { extents, held, now } = this
+    const last = extents.at(-1)
+    if (last?.part === part && last.position + last.length === position) {
+      last.length += length
+      return
+    }
+    if (extents.push({ part, position, offset, length }) > EXTENTS_MAX) extents.splice(0, EXTENTS_MAX / 2)
+    if (held.has(part)) return
+    for (const [older, each] of held) if (older !== last?.part) each.namedAt = Number.NEGATIVE_INFINITY
+    held.set(part, { file: part.reader(), namedAt: now, readAt: Number.NEGATIVE_INFINITY })
+  }
+
+  /** Fills `bytes` with the log from `offset` on. */
+  read(offset: number, bytes: Uint8Array, done: (ok: boolean) => void): void {
+    if (bytes.length === 0) return done(true)
+    const extent = this.extents.findLast(each => each.offset <= offset)
+    if (extent === undefined || offset >= this.end) return done(false)
+    const skipped = offset - extent.offset
+    const n = Math.min(bytes.length, extent.length - skipped)
+    const held = this.held.get(extent.part)!
+    held.readAt = this.now
+    held.file.read(bytes.subarray(0, n), extent.position + skipped, ok => {
+      if (this.held.get(extent.part) !== held) return done(false)
+      if (ok) return this.read(offset + n, bytes.subarray(n), done)
+      // Otherwise the replica would ask for the same bytes again and again.
+      this.clear()
+      done(false)
+    })
+  }
+
+  /** A few times a second. `needsRoom`: the disk refuses writes. */
+  tick(now: number, needsRoom: boolean): void {
+    this.now = now
+    for (const [part, held] of this.held) {
+      if (!held.file.isRemoved()) return void (held.namedAt = now)
+      if (!needsRoom && (now - held.namedAt < KEPT_MS || now - held.readAt < READING_MS)) return
+      this.extents = this.extents.filter(each => each.part !== part)
+      this.held.delete(part)
+      held.file.close()
+    }
+  }
+
+  clear(): void {
+    if (this.held.size === 0) return
+    for (const { file } of this.held.values()) file.close()
+    this.held.clear()
+    this.extents = []
+  }
+}

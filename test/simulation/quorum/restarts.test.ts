@@ -1,0 +1,226 @@
+/* A killed server continues from its own files, and gets the rest from those of its primary. */
+import { describe, expect, test } from 'vitest'
+import { dataDigest } from '../../../server/keyspace/digest.ts'
+import { encodeRequest } from '../../../shared/resp/request.ts'
+import type { Machine } from '../world/machine.ts'
+import { Trio } from './trio.ts'
+
+const command = (line: string) => Buffer.from(encodeRequest(line.split(' '))).toString('latin1')
+
+class Scene extends Trio {
+  private readonly since: number
+
+  constructor(mode: string, more = '') {
+    super(`quorum-writes ${mode}\nsave ""\nrepl-backlog-size 16kb\n${more}`)
+    this.write(this.servers[0], 3)
+    this.world.run(1500)
+    this.since = this.world.trace.length
+  }
+
+  /** Each write has 10 kB, is not in database 0, and would show if it were applied twice. */
+  write(server: Machine, count: number) {
+    const client = this.connect(server)
+    client.ask('SELECT 3')
+    for (let i = 0; i < count; i++) expect(client.ask(`RPUSH list ${`${i}`.padEnd(10_000, 'x')}`)).toMatch(/^:/)
+    client.close()
+    this.world.run(300)
+  }
+
+  count(text: string) {
+    return this.world.trace.slice(this.since).filter(line => line.includes(text)).length
+  }
+
+  /** Waits until all have the data of that server. Returns the number of full syncs so far. */
+  settle(primary: Machine) {
+    const place = ({ node }: Machine) => `${node.replication.history.id} ${node.server.replicationLog.end}`
+    const isSettled = () => this.servers.every(each => each.isReady && place(each) === place(primary))
+    for (let ms = 0; !isSettled() && ms < 30_000; ms += 50) this.world.run(50)
+    expect(isSettled(), this.world.trace.slice(-40).join('\n')).toBe(true)
+    expect(new Set(this.servers.map(({ node }) => dataDigest(node.server.keyspace))).size).toBe(1)
+    return this.count('Full resync requested')
+  }
+
+  promote(server: Machine) {
+    this.ask(server, 'REPLICAOF NO ONE')
+    if (server.node.quorum.governs) this.until(server, 'state', 'leader')
+    else for (const other of this.servers) if (other !== server && other.isReady) this.follow(other, server)
+  }
+
+  follow(server: Machine, primary: Machine) {
+    this.world.runUntil(() => server.isReady)
+    if (!server.node.quorum.governs) this.ask(server, `REPLICAOF ${primary.host} 6379`)
+  }
+
+  files({ disk }: Machine, pattern: RegExp) {
+    const names = [...disk.root.names.get('appendonlydir').names].filter(([name]) => pattern.test(name))
+    return names.map(([name, { content }]) => ({ name, text: content.toString('latin1') }))
+  }
+
+  edit(server: Machine, change: (text: string) => string) {
+    const { name, text } = this.files(server, /incr\.aof$/).at(-1)
+    server.disk.install(`/appendonlydir/${name}`, change(text))
+  }
+
+  /** The first server is killed with a write that no other has, and the second goes on. */
+  leaveTail(before = () => {}) {
+    const [a, b] = this.servers
+    this.isolate(a)
+    this.connect(a).send('SET uncommitted 1')
+    this.world.run(20)
+    before()
+    this.world.run(1500)
+    a.losePower()
+    this.promote(b)
+    this.write(b, 4)
+    this.world.network.heal()
+  }
+}
+
+describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
+  test.each(['kill', 'losePower'])('a replica continues after %s, far behind the backlog', fault => {
+    const it = new Scene(mode, 'aof-timestamp-enabled yes')
+    const [a, b] = it.servers
+    for (let round = 0; round < 3; round++) {
+      const { end } = b.node.server.replicationLog
+      b[fault]()
+      // A host without power closes no connection, for which the log would stay in memory.
+      it.ask(a, 'CLIENT KILL TYPE replica')
+      it.write(a, 60)
+      expect(a.node.server.replicationLog.start).toBeGreaterThan(end)
+      b.boot()
+      expect(it.settle(a)).toBe(0)
+    }
+  })
+
+  test.each([
+    [1, 1000, 0],
+    [2, 1000, 1],
+    [1, 601_000, 1],
+  ])('after %i rewrites and %i ms, it needs %i full syncs', (rewrites, ms, syncs) => {
+    const it = new Scene(mode)
+    const [a, b] = it.servers
+    it.ask(b, 'BGREWRITEAOF')
+    it.world.run(500)
+    b.kill()
+    it.write(a, 30)
+    for (let i = 0; i < rewrites; i++) {
+      it.ask(a, 'BGREWRITEAOF')
+      it.write(a, 30)
+    }
+    it.world.run(ms)
+    b.boot()
+    expect(it.settle(a)).toBe(syncs)
+  })
+
+  test('a former primary continues, although it has missed three promotions', () => {
+    const it = new Scene(mode)
+    const [a, b, c] = it.servers
+    a.kill()
+    for (const next of [b, c, b]) {
+      it.promote(next)
+      it.write(next, 20)
+    }
+    a.boot()
+    it.follow(a, b)
+    expect(it.settle(b)).toBe(0)
+  })
+
+  test('all are killed at different offsets, twice', () => {
+    const it = new Scene(mode)
+    const [a, b, c] = it.servers
+    for (let round = 0; round < 2; round++) {
+      c.kill()
+      it.write(a, 5)
+      for (const server of [a, b]) server.kill()
+      for (const server of it.servers) server.boot()
+      it.world.run(3000)
+      expect(it.settle(a)).toBe(0)
+    }
+  })
+
+  test('replicas continue from a primary that was killed just after a rewrite', () => {
+    const it = new Scene(mode)
+    const [a] = it.servers
+    it.ask(a, 'BGREWRITEAOF')
+    it.world.run(500)
+    it.ask(a, 'SET k v')
+    it.world.run(100)
+    a.kill()
+    a.boot()
+    it.world.run(3000)
+    expect(it.settle(a)).toBe(0)
+  })
+
+  test.each([
+    ['continued', (text: string) => text + command('SELECT 0') + command('SET foreign 1')],
+    ['shortened in the middle', (text: string) => text.replace(/\*3\r\n\$5\r\nRPUSH[^*]*/, '')],
+    ['changed', (text: string) => text.replace('2xxx', '2xyx')],
+    ['written by an earlier release', (text: string) => text.replace(/#HISTORY.*\r\n/g, '')],
+  ])('a file that was %s needs a full sync', (_, change) => {
+    const it = new Scene(mode)
+    const [a, b] = it.servers
+    b.kill()
+    it.edit(b, change)
+    it.write(a, 5)
+    b.boot()
+    expect(it.settle(a)).toBe(1)
+  })
+})
+
+test('a file that a script has made differ from the stream is not sent as the stream', () => {
+  const it = new Scene('no')
+  const [a, b] = it.servers
+  b.kill()
+  it.ask(a, "EVAL redis.set_repl(redis.REPL_REPLICA);redis.call('set','k','v') 0")
+  it.write(a, 60)
+  b.boot()
+  expect(it.settle(a)).toBe(1)
+})
+
+describe('an uncommitted tail', () => {
+  test('is cut before it is applied, and kept beside the file', () => {
+    const it = new Scene('fsync')
+    const [a, b] = it.servers
+    it.leaveTail()
+    a.boot()
+    expect(it.settle(b)).toBe(0)
+    expect(it.files(a, /\.cut-/).map(({ text }) => text)).toEqual([
+      command('SELECT 0') + command('SET uncommitted 1'),
+    ])
+    expect(it.count('may have lost writes that')).toBe(0)
+  })
+
+  test('needs a full sync if it is in the base', () => {
+    const it = new Scene('fsync')
+    const [a, b] = it.servers
+    it.leaveTail(() => it.connect(a).send('BGREWRITEAOF'))
+    a.boot()
+    expect(it.settle(b)).toBe(1)
+  })
+
+  test.each(['kill', 'losePower'])('nothing is lost by %s at any call to the disk during the return', fault => {
+    let step = 0
+    for (let isReached = true; isReached && step < 200; step++) {
+      const it = new Scene('fsync')
+      const [a, b] = it.servers
+      it.leaveTail()
+      const stops = a.disk.stops.bind(a.disk)
+      let calls = 0
+      a.disk.stops = kind => {
+        if (calls++ !== step) return stops(kind)
+        a[fault]()
+        it.world.time.after(10, () => a.boot())
+        return false
+      }
+      a.boot()
+      it.world.run(500)
+      isReached = calls > step
+      a.disk.stops = stops
+      expect(it.settle(b), `step ${step}`).toBe(0)
+      expect(it.files(a, /\.cut-/).some(({ text }) => text.includes('uncommitted'))).toBe(true)
+      expect(it.count('may have lost writes that')).toBe(0)
+    }
+    expect(step).toBeGreaterThan(20)
+    expect(step).toBeLessThan(200)
+  })
+})
