@@ -298,7 +298,7 @@ export class ClusterObserver implements Observer {
 
   async greeting(probe: Probe): Promise<string | undefined> {
     const view = await askServer(probe)
-    if (!view?.linkUp) return undefined
+    if (!view?.isReady) return undefined
     // Nobody follows a primary that has been replaced.
     if (view.role === 'primary' && !this.primaries.has(probe.node) && view.connectedReplicas === 0)
       return undefined

@@ -150,6 +150,8 @@ interface ServerView {
   role: 'primary' | 'replica'
   /** Whether a replica's link to its primary is up; true for a primary. */
   linkUp: boolean
+  /** As /readyz says. */
+  isReady: boolean
   connectedReplicas: number
   info: Fields
 }
@@ -158,7 +160,7 @@ interface ServerView {
 export async function askServer(probe: Probe<Probed>): Promise<ServerView | undefined> {
   const [pong, text] = await Promise.all([
     probe.ask('PING'),
-    probe.ask('INFO', 'replication', 'quorum', 'persistence'),
+    probe.ask('INFO', 'replication', 'quorum', 'persistence', 'health'),
   ])
   if (pong !== 'PONG' || typeof text !== 'string') return undefined
   const info = parseInfo(text)
@@ -166,6 +168,7 @@ export async function askServer(probe: Probe<Probed>): Promise<ServerView | unde
   return {
     role: primary ? 'primary' : 'replica',
     linkUp: primary || info.master_link_status === 'up',
+    isReady: info.health_ready === '1',
     connectedReplicas: Number(info.connected_slaves),
     info,
   }

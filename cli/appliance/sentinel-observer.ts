@@ -81,7 +81,7 @@ export class SentinelObserver implements Observer {
       return this.views.get(node)?.primaryPort === this.primary?.port ? 'is back' : undefined
     }
     const view = await askServer(probe)
-    if (!view?.linkUp || (view.role === 'primary' && node !== this.primary)) return undefined
+    if (!view?.isReady || (view.role === 'primary' && node !== this.primary)) return undefined
     return `is back as a ${view.role}`
   }
 

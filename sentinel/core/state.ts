@@ -125,6 +125,7 @@ export function createInstance(
     quorum: null,
     failedPromotions: 0,
     diskPeakMs: 0,
+    unready: false,
     reconf: 'none',
     reconfSentTime: 0,
     lastRepairTime: 0,

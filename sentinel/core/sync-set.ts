@@ -166,6 +166,7 @@ export function compareMembers(a: Instance, b: Instance): number {
     a.failedPromotions - b.failedPromotions ||
     diskClass(a) - diskClass(b) ||
     Number(second.intact) - Number(first.intact) ||
+    Number(a.unready) - Number(b.unready) ||
     second.dataEpoch - first.dataEpoch
   )
 }

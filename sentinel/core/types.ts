@@ -123,6 +123,8 @@ export interface Instance {
   failedPromotions: number
   /** The longest that it has lately waited for its disk, ms; 0 if it does not say. */
   diskPeakMs: number
+  /** It says that it could not serve at once if it were promoted. */
+  unready: boolean
   reconf: 'none' | 'sent' | 'inprog' | 'done'
   reconfSentTime: number
   /** When it was last told to follow a primary. */

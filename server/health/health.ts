@@ -4,7 +4,7 @@
  */
 import { certificateFindings } from '../../shared/health/certificates.ts'
 import { SERVER_CODES } from '../../shared/health/conditions.ts'
-import type { Checkup, Finding } from '../../shared/health/verdict.ts'
+import { type Checkup, type Finding, isReadyToLead } from '../../shared/health/verdict.ts'
 import { size } from '../../shared/health/words.ts'
 import type { ClientLimit } from '../../shared/net/client-limit.ts'
 import type { Certificates } from '../../shared/ports/process.ts'
@@ -12,13 +12,10 @@ import { errors } from '../../shared/resp/errors.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import { evictionPolicy } from '../engine/import-mode.ts'
-import type { Server } from '../engine/server.ts'
 import { shownExpiring } from '../keyspace/table/slot-table.ts'
-import type { Persistence } from '../persistence/persistence.ts'
-import type { Quorum } from '../quorum/quorum.ts'
 import { conditionOf, troubleOf } from '../quorum/trouble.ts'
-import type { Replication } from '../replication/replication.ts'
 import { Progress } from './progress.ts'
+import { Recovery, type RecoveryParts } from './recovery.ts'
 
 /** A disk or a majority that takes this long is a condition. */
 const STALLED_MS = 2000
@@ -27,45 +24,54 @@ const SLOW_MS = 500
 
 type Findings = Generator<Finding, void>
 
-interface Parts {
-  readonly server: Server
+interface Parts extends RecoveryParts {
   readonly gates: Gates
   readonly limit: ClientLimit
-  readonly replication: Replication
-  readonly persistence: Persistence
-  readonly quorum: Quorum
   readonly cluster: Cluster | null
 }
 
 export class Health {
   readonly progress: Progress
   private readonly parts: Parts
+  private readonly recovery: Recovery
 
   constructor(parts: Parts) {
     this.parts = parts
+    this.recovery = new Recovery(parts)
     this.progress = new Progress(parts.server, parts.persistence.aof)
   }
 
   tick(): void {
+    this.recovery.review()
     this.progress.tick(this.parts.quorum.state === 'leader')
+  }
+
+  /** Without a leader, `no-leader` stands in the place of `not-intact`. */
+  isReadyToLead(checkup: Checkup = this.checkup(null, 0, [])): boolean {
+    return isReadyToLead(checkup) && !this.recovery.hasLostWrites
   }
 
   /** @param more findings of the parts above this one */
   checkup(certificates: Certificates | null | undefined, wallMs: number, more: Iterable<Finding>): Checkup {
     const { gates, replication, server } = this.parts
     const isReplica = replication.isReplica()
+    this.recovery.review()
     const findings = [
       ...this.ofProcess(),
       ...certificateFindings(certificates, wallMs),
       ...this.ofDisk(),
       ...(isReplica ? this.ofReplica() : this.ofPrimary()),
       ...this.ofQuorum(),
+      ...this.recovery.findings(),
       ...more,
     ]
     const refusal = isReplica || findings.some(each => each.refusal) ? null : gates.writesRefused()
     if (refusal !== null) findings.push({ code: 'writes-refused', detail: refusal, refusal })
     // All replicas lose their link when the primary dies; replica-serve-stale-data says whether reads go on.
-    const wasInSync = replication.link.downSince !== 0 && replication.history.known
+    const wasInSync =
+      this.recovery.isOver &&
+      replication.history.known &&
+      (replication.linkUp() || replication.link.downSince !== 0)
     return {
       role: isReplica ? 'slave' : 'master',
       findings: findings.sort((a, b) => SERVER_CODES.indexOf(a.code) - SERVER_CODES.indexOf(b.code)),

@@ -12,6 +12,7 @@ function refusesWrites({ checkup, context }: Subject): boolean {
 
 export const HEALTH: readonly InfoField<Subject>[] = [
   ...healthFields<Subject>(SERVER_CODES),
+  field('health_ready_to_lead', s => s.context.node.health.isReadyToLead(s.checkup)),
   field(
     'health_disk_wait_ms',
     s => Math.ceil(s.context.node.health.progress.diskPeakMs),

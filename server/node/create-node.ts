@@ -148,6 +148,7 @@ export function createNode(
     background,
     cron,
     dial: links.forMigrations,
+    isReadyToLead: (): boolean => health.isReadyToLead(),
   }
   const ClusterMode = clusterCode?.ClusterMode
   const clusterMode = routing && ClusterMode ? new ClusterMode(clusterParts, routing.router, ports) : null
@@ -162,7 +163,16 @@ export function createNode(
     replication.wiring.onReport = (peer, text) => backups.hear(peer, text)
   }
   const { limit } = sessions.policy
-  const health = new Health({ server, gates, limit, replication, persistence, quorum, cluster })
+  const health: Health = new Health({
+    server,
+    gates,
+    limit,
+    replication,
+    persistence,
+    quorum,
+    cluster,
+    search,
+  })
   const sentinels = clusterMode === null ? watchSentinels(server.pubsub, () => turns.nowMs()) : () => []
   const handOver = clusterMode?.handOver ?? handOverBySentinels(replication, turns, network, sentinels)
   const relief = new DiskRelief(quorum, health.progress, turns, log, handOver)

@@ -410,6 +410,7 @@ export class Quorum {
     const { commit } = this.server.confirmation
     if (this.replication.history.id !== beat.replid) return
     commit.advance(beat.commit)
+    this.replication.wiring.catchUp.hear(beat.end)
     if (governs(beat.set)) this.retention.keepFrom(beat.needed ?? beat.commit)
     commit.stalledMs = Math.min(commit.stalledMs, beat.stalledMs ?? commit.stalledMs)
   }

@@ -1,40 +1,48 @@
-/** The stream of a replica that is further behind than the backlog: read from the files, a piece at a time. */
-import type { DiskBacklog } from '../log/disk-backlog.ts'
+/**
+ * Whether a replica whose link has come up still works off what it had missed. Its primary says how far the
+ * log went at that time. For what has piled up since, and for a primary that says nothing, the reads are the
+ * sign: a backlog arrives in full buffers that end anywhere, and a live stream in whole commands.
+ */
 
-const PIECE = 1024 * 1024
+/** The sizes of all buffers on the way are multiples of this. */
+const PAGE_BYTES = 4096
 
 export class CatchUp {
-  hasFailed = false
-  private readonly backlog: DiskBacklog
-  private readonly arrived: () => void
-  private buffer: Uint8Array = Buffer.alloc(0)
-  private unsent: Uint8Array = this.buffer
-  private isReading = false
+  private goal: number | null = null
+  private hasBacklog = false
+  /** Later lag is not the business of this class. */
+  private isOver = true
+  private readonly log: { readonly end: number }
 
-  constructor(backlog: DiskBacklog, arrived: () => void) {
-    this.backlog = backlog
-    this.arrived = arrived
+  constructor(log: { readonly end: number }) {
+    this.log = log
   }
 
-  /** The next bytes, which begin at `offset`; none while they are read. The earlier ones must have left. */
-  read(offset: number, max: number): Uint8Array {
-    const bytes = this.unsent.subarray(0, max)
-    this.unsent = this.unsent.subarray(bytes.length)
-    if (bytes.length === 0 && !this.isReading) this.fetch(offset)
-    return bytes
+  get isBehind(): boolean {
+    return this.hasBacklog || this.missingBytes > 0
   }
 
-  private fetch(offset: number): void {
-    // Past the end, the read of one byte fails.
-    const length = Math.max(1, Math.min(PIECE, this.backlog.end - offset))
-    if (this.buffer.length < length) this.buffer = Buffer.allocUnsafeSlow(length)
-    const piece = this.buffer.subarray(0, length)
-    this.isReading = true
-    this.backlog.read(offset, piece, ok => {
-      this.isReading = false
-      this.hasFailed ||= !ok
-      if (ok) this.unsent = piece
-      this.arrived()
-    })
+  /** As far as is known. */
+  get missingBytes(): number {
+    return Math.max(0, (this.goal ?? 0) - this.log.end)
+  }
+
+  /** A resynchronization has been granted. */
+  begin(primaryEnd: number | null): void {
+    this.goal = primaryEnd
+    this.hasBacklog = false
+    this.isOver = primaryEnd === this.log.end
+  }
+
+  /** The first news of the end of the primary's log counts. */
+  hear(primaryEnd: number): void {
+    if (!this.isOver) this.goal ??= primaryEnd
+  }
+
+  /** A read has been applied; `received` is the offset of its end. */
+  applied(bytes: number, received: number): void {
+    if (this.isOver) return
+    this.hasBacklog = received > this.log.end || bytes % PAGE_BYTES === 0
+    this.isOver = !this.isBehind
   }
 }

@@ -48,8 +48,8 @@ export interface HandshakeOptions {
 /** The outcome of a line from the primary. */
 export type Verdict =
   | { is: 'more'; send: Uint8Array | null }
-  /** Continue; `replid` is the ID of the history, '' when the primary did not name one. */
-  | { is: 'continue'; replid: string }
+  /** Continue; `replid` is the ID of the history, '' when the primary did not name one; `end` its offset. */
+  | { is: 'continue'; replid: string; end?: number }
   /** A payload follows; `offset` is its position in the log. */
   | { is: 'full'; replid: string; offset: number }
   /** The primary was not accepted; PSYNC was not sent. */
@@ -194,7 +194,7 @@ export class Handshake {
     if (options.password !== '') words.push(['auth', authRequest(options.user, options.password)])
     words.push(['listening-port', ['REPLCONF', 'listening-port', String(options.port)]])
     if (options.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', options.announceIp]])
-    const capabilities = ['eof', 'psync2', 'holdfast', 'quorum', 'chunks', 'knock']
+    const capabilities = ['eof', 'psync2', 'holdfast', 'quorum', 'chunks', 'knock', 'end']
     if (options.metadataDigest !== null) capabilities.push(`metadata-${options.metadataDigest}`)
     words.push(['capa', ['REPLCONF', ...capabilities.flatMap(each => ['capa', each])]])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])
@@ -215,8 +215,9 @@ export class Handshake {
   private psync(text: string): Verdict {
     const full = /^\+FULLRESYNC ([0-9a-f]{40}) (\d{1,16})$/i.exec(text)
     if (full !== null) return { is: 'full', replid: lowerCase(full[1]!), offset: Number(full[2]) }
-    const more = /^\+CONTINUE(?: +([0-9a-f]{40}))?$/i.exec(text)
-    if (more !== null) return { is: 'continue', replid: lowerCase(more[1] ?? '') }
+    const more = /^\+CONTINUE(?: +([0-9a-f]{40})(?: (\d{1,16}))?)?$/i.exec(text)
+    if (more !== null)
+      return { is: 'continue', replid: lowerCase(more[1] ?? ''), ...(more[2] && { end: Number(more[2]) }) }
     if (/^-(NOMASTERLINK|LOADING)/.test(text)) {
       const reason = `Master is currently unable to PSYNC but should be in the future: ${shown(text)}`
       const failure: Failed = { is: 'failed', reason, soon: true }

@@ -8,7 +8,7 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { mayAppend } from '../engine/admission/may-append.ts'
-import { CatchUp } from './catch-up.ts'
+import { DiskFeed } from './disk-feed.ts'
 import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
 import { MetadataRepair } from './metadata-repair.ts'
@@ -96,8 +96,9 @@ export class Primary {
     // Until its first acknowledgement says otherwise.
     if (peer.knowsQuorum && this.wiring.consensus.governs) peer.window.received = peer.offset
     if (replicationLog.covers(peer.offset)) replicationLog.addReader(peer)
-    else peer.catchUp = new CatchUp(replicationLog.onDisk, () => this.wiring.wake())
-    server.reply.status(peer.psync2 ? `CONTINUE ${history.id}` : 'CONTINUE')
+    else peer.diskFeed = new DiskFeed(replicationLog.onDisk, () => this.wiring.wake())
+    const end = peer.wantsEnd ? ` ${replicationLog.committed}` : ''
+    server.reply.status(peer.psync2 ? `CONTINUE ${history.id}${end}` : 'CONTINUE')
     this.repair.continued(peer)
     stats.syncPartialOk++
     logger.notice(
@@ -210,7 +211,7 @@ export class Primary {
       if (peer.client.has(clientState.closed)) continue
       if (peer.state === 'send_bulk') this.feedBulk(peer)
       if (peer.state === 'online') this.feedLog(peer)
-      if (peer.catchUp !== null) this.checkCatchUp(peer)
+      if (peer.diskFeed !== null) this.checkDiskFeed(peer)
       else if (peer.state !== 'wait_bgsave') this.checkOutput(peer)
     }
   }
@@ -275,11 +276,11 @@ export class Primary {
     const end = Math.min(this.shownTo(peer), window.limit(now))
     // Only the last piece may wait in the socket: the log reuses the blocks before it (`CommandLog.read`).
     while (peer.offset < end && transport.pending() === 0) {
-      const bytes = (peer.catchUp ?? replicationLog).read(peer.offset, Math.min(FEED_MAX, end - peer.offset))
+      const bytes = (peer.diskFeed ?? replicationLog).read(peer.offset, Math.min(FEED_MAX, end - peer.offset))
       if (bytes.length === 0) break
       peer.offset += bytes.length
-      if (peer.catchUp !== null && replicationLog.covers(peer.offset)) {
-        peer.catchUp = null
+      if (peer.diskFeed !== null && replicationLog.covers(peer.offset)) {
+        peer.diskFeed = null
         replicationLog.addReader(peer)
       }
       this.send(peer, bytes)
@@ -305,8 +306,8 @@ export class Primary {
     this.wiring.world.send(peer.client.transport, bytes)
   }
 
-  private checkCatchUp(peer: ReplicaPeer): void {
-    if (!peer.catchUp!.hasFailed) return
+  private checkDiskFeed(peer: ReplicaPeer): void {
+    if (!peer.diskFeed!.hasFailed) return
     this.wiring.server.logger.warning(`The append only file no longer has what replica ${peer.name} lacks.`)
     this.drop(peer)
   }

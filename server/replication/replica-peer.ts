@@ -5,7 +5,7 @@
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Client } from '../../shared/client/client.ts'
 import type { LogReader } from '../log/command-log.ts'
-import type { CatchUp } from './catch-up.ts'
+import type { DiskFeed } from './disk-feed.ts'
 import { SendWindow } from './send-window.ts'
 
 /** With INFO's names; `none` before PSYNC. */
@@ -38,7 +38,7 @@ export class ReplicaPeer implements LogReader {
   /** Offset of the next byte of the log to send. */
   offset: number
   /** While that byte is only in the files. It is no reader of the log meanwhile. */
-  catchUp: CatchUp | null = null
+  diskFeed: DiskFeed | null = null
   /** From REPLCONF: the address where it listens, '' and 0 when not announced, and its capabilities. */
   announcedIp: string
   port: number
@@ -50,6 +50,8 @@ export class ReplicaPeer implements LogReader {
   majorVersion: number
   /** It has announced `capa chunks` (`chunk-refusal.ts`). */
   knowsChunks: boolean
+  /** It has announced `capa end`, and is told the end of the log with CONTINUE (`disk-feed.ts`). */
+  wantsEnd = false
   /** It has announced `capa knock` (`absent-replicas.ts`). */
   knocks: boolean
   /** Null unless it has announced one (`metadata-repair.ts`). */

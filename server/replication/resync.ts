@@ -114,8 +114,10 @@ export class Resync {
         if (verdict.send !== null) events.send(verdict.send)
         return
       case 'continue':
+        this.wiring.catchUp.begin(verdict.end ?? null)
         return this.continueStream(verdict.replid)
       case 'full':
+        this.wiring.catchUp.begin(null)
         return this.awaitPayload(verdict)
       case 'held':
         return events.failed(null, RETRY.guarded)

@@ -107,6 +107,7 @@ export class StreamApplier {
     server.clients.current = null
     server.keyspace.state.applying = false
     this.log(bytes, n, applied)
+    this.wiring.catchUp.applied(n, this.fed)
     while (this.notes.length > 0 && this.notes[0]![1] <= applied) {
       const [note, noteEnd] = this.notes.shift()!
       if (note !== null) this.wiring.onNote(note, noteEnd)

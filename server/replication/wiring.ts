@@ -12,6 +12,7 @@ import type { Server } from '../engine/server.ts'
 import type { Note } from '../log/backup-notes.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
+import { CatchUp } from './catch-up.ts'
 import { type Consensus, NO_CONSENSUS } from './consensus.ts'
 import { History } from './history.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
@@ -64,6 +65,7 @@ export interface Saves {
 export class Wiring {
   readonly server: Server
   readonly history: History
+  readonly catchUp: CatchUp
   engine!: Engine
   gates!: Gates
   world!: ReplicationWorld
@@ -78,6 +80,7 @@ export class Wiring {
   constructor(server: Server) {
     this.server = server
     this.history = new History(server.random, server.replicationLog.ancestry)
+    this.catchUp = new CatchUp(server.replicationLog)
   }
 
   /** The turn's time, ms; see `KeyspaceState.steadyNow`. All times of replication are by this clock. */

@@ -20,10 +20,13 @@ export interface Row {
   readonly writes?: 'refused' | 'delayed'
   /** /readyz is 503. So it is for any condition that a primary answers writes with. */
   readonly unready?: true
+  /** A failover brings it about on all replicas, so it counts against none in an election. */
+  readonly inFailover?: true
   /**
-   * /servingz is 503: always, on a replica, or on a replica that may not answer with old data. That takes a
-   * pod out of its Service, so it is only for a process whose clients are better off with another. A full
-   * memory, a hung storage system or an expired certificate would take out all of them at once.
+   * /servingz is 503: always, on a replica, or on a replica that may not answer with old data or has not been
+   * ready since it loaded its data. That takes a pod out of its Service and halts a rolling update, so it is
+   * only for a process whose clients are better off with another. A full memory, a hung storage system or an
+   * expired certificate would take out all of them at once.
    */
   readonly sheds?: 'always' | 'replica' | 'stale'
   /** The alert for a condition that a process reports of itself. */
@@ -82,6 +85,7 @@ const OF_A_PROCESS = {
     remedy: 'Start the nodes that are down, and let them reach each other.',
     writes: 'refused',
     unready: true,
+    inFailover: true,
     alert: 'HoldfastClusterDown',
   },
   'writes-paused': {
@@ -162,6 +166,7 @@ const OF_A_PROCESS = {
     cause: 'A replica has no link to its primary',
     remedy: 'Its log says why.',
     unready: true,
+    inFailover: true,
     sheds: 'stale',
     alert: 'HoldfastReplicaLinkDown',
   },
@@ -202,6 +207,7 @@ const OF_A_PROCESS = {
     remedy: `Start the missing members, or wait for those that are busy: that loses nothing. ${IF_GONE}`,
     writes: 'refused',
     unready: true,
+    inFailover: true,
     alert: 'HoldfastNoLeader',
   },
   'sync-set-forming': {
@@ -217,6 +223,7 @@ const OF_A_PROCESS = {
     cause: 'A member does not count in elections',
     remedy: 'That ends when it has caught up with the leader.',
     unready: true,
+    sheds: 'stale',
     alert: 'HoldfastMemberNotIntact',
   },
   'writes-stalled': {
@@ -241,6 +248,30 @@ const OF_A_PROCESS = {
     writes: 'refused',
     unready: true,
     alert: 'HoldfastConnectionsRejected',
+  },
+  'catching-up': {
+    severity: 'warning',
+    cause: 'A replica is catching up',
+    remedy: 'It ends by itself, unless writes come faster than the replica applies them.',
+    unready: true,
+    sheds: 'stale',
+    alert: 'HoldfastNotReady',
+  },
+  'aof-incomplete': {
+    severity: 'warning',
+    cause: 'The append only file is not complete yet',
+    remedy: WAIT,
+    unready: true,
+    sheds: 'stale',
+    alert: 'HoldfastNotReady',
+  },
+  indexing: {
+    severity: 'warning',
+    cause: 'Search indexes are being built after a load',
+    remedy: WAIT,
+    unready: true,
+    sheds: 'stale',
+    alert: 'HoldfastNotReady',
   },
   'no-slots': {
     severity: 'warning',

@@ -46,7 +46,8 @@ export function healthFields<Subject extends Examined>(codes: readonly Code[]): 
       labels: ({ code }) => ({ code }),
       metrics: [gauge('holdfast_condition', '1 while the condition holds.', ({ holds }) => Number(holds))],
     }),
-    metricOnly(
+    field(
+      'health_ready',
       (s: Subject) => readinessOf(s.checkup).ready,
       gauge('holdfast_ready', '1 while the process can do the work of its role, as /readyz says.'),
     ),

@@ -88,7 +88,7 @@ export const SELDOM_SEEN = (
   'aof_pending_bio_fsync aof_pending_rewrite aof_rewrite_scheduled rdb_bgsave_in_progress ' +
   'rdb_current_bgsave_time_sec current_fork_perc current_save_keys_processed current_save_keys_total ' +
   'current_cow_peak current_cow_size current_cow_size_age rdb_last_cow_size aof_last_cow_size ' +
-  'search_number_of_active_indexes_indexing health_disk_wait_ms ' +
+  'search_number_of_active_indexes_indexing health_disk_wait_ms health_ready health_ready_to_lead ' +
   'expired_stale_perc expired_time_cap_reached_count loading lazyfree_pending_objects ' +
   'active_defrag_running current_active_defrag_time io_threaded_total_prefetch_batches ' +
   'io_threaded_total_prefetch_entries'

@@ -53,9 +53,17 @@ export function candidates(
   }
   const fit = available.filter(replica => hasData(master, replica, now))
   const keepers = fit.filter(replica => holdsWhatWasLost(state, master, replica, now))
-  if (keepers.length > 0) return keepers.toSorted((a, b) => compare(a, b, heldOffset))
+  if (keepers.length > 0) return ranked(master, keepers, heldOffset)
   if (master.rebootBehindSince !== 0) return []
-  return fit.toSorted((a, b) => compare(a, b, replica => replica.replOffset))
+  return ranked(master, fit, replica => replica.replOffset)
+}
+
+/** Those that are ready go first where that loses nothing: with as much data, or in a handover. */
+function ranked(master: Master, fit: Instance[], offset: (replica: Instance) => number): Instance[] {
+  const all = fit.toSorted((a, b) => compare(a, b, offset))
+  const isPreferred = (replica: Instance): boolean =>
+    !replica.unready && (master.handover !== 'no' || offset(replica) >= offset(all[0]!))
+  return all[0]?.unready ? all.toSorted((a, b) => Number(isPreferred(b)) - Number(isPreferred(a))) : all
 }
 
 /**

@@ -93,10 +93,10 @@ export function earlyCandidate(step: Step, master: Master): Instance | null {
   const ranked = candidates(step.state, master, step.now)
   const [best] = ranked
   if (crash === null || best === undefined) return null
+  const peers = ranked.filter(each => each.priority === best.priority && each.unready === best.unready)
   // A member of a sync set fetches what it lacks from the others.
-  if (generationOf(master) > 0)
-    return ranked.find(each => each.priority === best.priority && hasNoLink(each, crash)) ?? null
-  const equals = ranked.filter(each => each.priority === best.priority && each.replOffset === best.replOffset)
+  if (generationOf(master) > 0) return peers.find(each => hasNoLink(each, crash)) ?? null
+  const equals = peers.filter(each => each.replOffset === best.replOffset)
   return equals.find(each => isWitness(step, master.primary, each, crash)) ?? null
 }
 

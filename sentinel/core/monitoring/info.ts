@@ -26,7 +26,7 @@ import { noteReturn, primaryRebooted } from './reboot.ts'
 const QUORUM = 'quorum_'
 /** The lines that matter, about one in eight. */
 const FIELD = new RegExp(
-  `^(${LINEAGE_FIELDS}|(?:master|slave|replica|quorum|holdfast_replica|health_disk)_\\w+):(.*)`,
+  `^(${LINEAGE_FIELDS}|(?:master|slave|replica|quorum|holdfast_replica|health_disk|health_ready)_\\w+):(.*)`,
   'gm',
 )
 /** With this many pending requests a change of role is asked about later, so that PINGs find room. */
@@ -43,6 +43,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   inst.loading = false
   inst.guards = false
   inst.diskPeakMs = 0
+  inst.unready = false
   inst.guardsAgainst = ''
   const lineage = unknownLineage()
   let role: Instance['roleReported'] | null = null
@@ -89,6 +90,7 @@ function noteField(inst: Instance, name: string, value: string): void {
   else if (name === 'master_lineage_guard') inst.guards = value === '1'
   else if (name === 'master_lineage_guard_against') inst.guardsAgainst = value
   else if (name === 'health_disk_wait_ms') inst.diskPeakMs = Number(value) || 0
+  else if (name === 'health_ready_to_lead') inst.unready = value === '0'
   else if (name === 'loading') inst.loading = value === '1'
   else if (isDatabase(name)) inst.holdsKeys = true
   else if (name === 'replica_announced') inst.replicaAnnounced = value !== '0'

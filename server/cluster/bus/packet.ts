@@ -50,6 +50,8 @@ export const HoldfastFlag = {
    * A primary has offered slots to another shard and awaits the outcome, or has not looked at its data yet.
    */
   offering: 4,
+  /** A replica that could not serve at once, for example because it is building its indexes. */
+  unready: 8,
 } as const
 
 /** What a header says of the sender's registers (`core/ownership/registers.ts`). */

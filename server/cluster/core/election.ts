@@ -29,6 +29,7 @@ const WINNER_MS = 2000
 const SAVES = 4
 /** After this long without a byte, nothing more of a failed primary's stream is expected. */
 const STREAM_ENDED_MS = 100
+const EXAMINE_EVERY_MS = 100
 
 type Cause = 'manual' | 'failed' | 'lost-data'
 
@@ -39,6 +40,11 @@ export function standForElection(state: ClusterState): void {
   const isOrphaned = primary !== null && (primary.has(NodeFlag.fail) || facts.primaryLostData())
   const isNews = isOrphaned && !state.isOrphaned
   state.isOrphaned = isOrphaned
+  // Like the offset, it is final in an election, so that all replicas come to the same order.
+  if (isNews || (!isOrphaned && now - state.examinedAt >= EXAMINE_EVERY_MS)) {
+    state.isUnready = primary !== null && !facts.isReadyToLead()
+    state.examinedAt = now
+  }
   if (isNews) tell(state, primary.replicas)
   const cause = causeOf(state)
   if (cause === null || isHindered(state, cause)) {
@@ -123,16 +129,30 @@ function turnOfShard(state: ClusterState): number {
   return failed.filter(({ id }) => id < state.myself.primary!.id).length / Math.max(1, failed.length)
 }
 
+function rivalsOf({ myself }: Readonly<ClusterState>): Member[] {
+  return (myself.primary?.replicas ?? []).filter(
+    node => node !== myself && !node.isGone && !node.isFailing && !node.has(NodeFlag.noFailover),
+  )
+}
+
+/** For a member that stands without the votes of the bus: how long it lets a ready one go first. */
+export function headStartMs(state: Readonly<ClusterState>): number {
+  const yields = state.isUnready && rivalsOf(state).some(node => node.hasSyncSet && !node.isUnready)
+  return yields ? RANK_DELAY_MS : 0
+}
+
 function mayAsk(state: ClusterState, { dueAt, attempt }: Election, cause: Cause): boolean {
   const { myself, facts, now } = state
   if (cause === 'manual') return attempt === 0 || now >= dueAt
   const offset = facts.offset()
-  const rivals = myself.primary!.replicas.filter(
-    node => node !== myself && !node.isGone && !node.isFailing && !node.has(NodeFlag.noFailover),
-  )
-  const rank = rivals.filter(
-    node => node.offset > offset || (node.offset === offset && node.id < myself.id),
-  ).length
+  const rivals = rivalsOf(state)
+  const rank = rivals.filter(node => {
+    const byData = node.offset - offset
+    const byReadiness = Number(state.isUnready) - Number(node.isUnready)
+    // A member of a sync set fetches what it lacks. For others, less data would be a loss.
+    const lead = facts.syncSet.governs && node.hasSyncSet ? byReadiness || byData : byData || byReadiness
+    return lead > 0 || (lead === 0 && node.id < myself.id)
+  }).length
   const areFinal = rivals.every(({ claim }) => ((claim?.holdfastFlags ?? 0) & HoldfastFlag.orphaned) !== 0)
   const isReceiving = facts.isLinked() && facts.dataAge() < STREAM_ENDED_MS
   const isUndisputed = attempt === 0 && rank === 0 && areFinal && !isReceiving && state.isAllOurs()

@@ -98,7 +98,7 @@ export function successors({ myself, facts }: ClusterState): Member[] {
     .filter(node => node.claim?.holdfastFlags != null && node.outbound?.isAnswered)
     .filter(node => !node.isFailing && !node.has(NodeFlag.noFailover))
     .filter(node => node.hasSyncSet || !facts.syncSet.governs)
-    .sort((a, b) => b.offset - a.offset)
+    .sort((a, b) => Number(a.isUnready) - Number(b.isUnready) || b.offset - a.offset)
 }
 
 /** Asks one of `successors` to begin a manual failover. */

@@ -53,6 +53,7 @@ export function header(state: ClusterState, messageFlags = 0, holdfastFlags = 0)
   const { syncSet } = facts
   const isPaused = state.manual?.replica != null && facts.isPaused() && syncSet.isCommitted()
   const offering = myself.isPrimary && facts.migrations.isOffering ? HoldfastFlag.offering : 0
+  if (state.isUnready) holdfastFlags |= HoldfastFlag.unready
   if (syncSet.governs) holdfastFlags |= HoldfastFlag.member
   if (myself.isPrimary && !syncSet.isInCharge) holdfastFlags |= HoldfastFlag.unrecorded
   return {

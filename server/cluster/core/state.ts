@@ -81,6 +81,11 @@ export class Member extends ClusterNode {
     return ((this.claim?.holdfastFlags ?? 0) & HoldfastFlag.member) !== 0
   }
 
+  /** What it has said with `HoldfastFlag.unready`. */
+  get isUnready(): boolean {
+    return ((this.claim?.holdfastFlags ?? 0) & HoldfastFlag.unready) !== 0
+  }
+
   /** It leads its present shard in that term. */
   setTerm(term: bigint): void {
     this.term = term
@@ -176,6 +181,8 @@ export interface Facts {
   dataAge(): number
   /** Why this replica must not be promoted now, or null. */
   unfitness(): string | null
+  /** Whether this replica could confirm writes and answer queries as soon as it is promoted. */
+  isReadyToLead(): boolean
   /** Whether our primary has restarted without data that we have. */
   primaryLostData(): boolean
   keys(): number
@@ -257,6 +264,9 @@ export class ClusterState {
   manual: ManualFailover | null = null
   /** See `HoldfastFlag.orphaned`. */
   isOrphaned = false
+  /** See `HoldfastFlag.unready`; and when that was found out. */
+  isUnready = false
+  examinedAt = Number.NEGATIVE_INFINITY
   /** We have moved to another shard, and do not have its data yet. */
   hasForeignData = false
   /** The last reason logged why we do not stand for election. */

@@ -40,7 +40,11 @@ export class ClusterMode implements BusPort {
   private readonly shard: ShardQuorum
   private readonly file: ClusterConfigFile
 
-  constructor(parts: SlotMigrationParts & { readonly quorum: Quorum }, router: SlotRouter, ports: NodePorts) {
+  constructor(
+    parts: SlotMigrationParts & { readonly quorum: Quorum; isReadyToLead(): boolean },
+    router: SlotRouter,
+    ports: NodePorts,
+  ) {
     const { engine, replication, turns } = parts
     const { server } = engine
     const { store } = server
@@ -56,6 +60,7 @@ export class ClusterMode implements BusPort {
     this.cluster = cluster
     this.shard.cluster = cluster
     this.role.cluster = cluster
+    this.role.isReadyToLead = parts.isReadyToLead
     this.migrations = createSlotMigrations(parts, cluster, this.shard)
     this.role.migrations = this.migrations
     hideMovingSlots(server, cluster.topology, replication)

@@ -24,6 +24,7 @@ export class Role implements Facts {
   /** Set when the core exists. */
   cluster!: Cluster
   migrations!: MigrationFacts
+  isReadyToLead!: () => boolean
   readonly syncSet: SyncSetFacts
   private readonly engine: Engine
   private readonly server: Server

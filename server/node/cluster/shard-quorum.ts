@@ -5,12 +5,14 @@
  * A leader is *established* when its first entry is committed: it becomes the primary on the bus, with the
  * slots of the set's record. From then on it writes each change of them to that record.
  */
+
 import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import { giveUpShards } from '../../../shared/replication/remedies.ts'
 import { usesIpv6, usesTls } from '../../cluster/client-network.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { whereIs } from '../../cluster/core/advice.ts'
+import { headStartMs } from '../../cluster/core/election.ts'
 import { primaryOfShard } from '../../cluster/core/ownership/registers.ts'
 import {
   isSameRecord,
@@ -354,7 +356,8 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     if (this.backedAt === null || follower.backs !== '' || !replication.isReplica()) this.backedAt = now
     else if (isAwake && leadership.election === null && !options.noFailover && !server.loading) {
       const isGone = options.fastFailover && follower.isHolderGone
-      if (isGone || now - this.backedAt + set!.leaseMs > options.nodeTimeout)
+      const unledMs = now - this.backedAt - headStartMs(this.state)
+      if (unledMs >= 0 && (isGone || unledMs + set!.leaseMs > options.nodeTimeout))
         this.quorum.handle({ type: 'stand', ordered: false })
     }
   }

@@ -1,0 +1,115 @@
+/* A server that has loaded its data is ready only when it can serve, and elections prefer one that is. */
+import { describe, expect, test } from 'vitest'
+import { Subject } from '../../server/info/subject.ts'
+import { readinessOf, servingOf } from '../../shared/health/verdict.ts'
+import { formed } from './cluster/formed.ts'
+import { Trio } from './quorum/trio.ts'
+import { Appliance } from './scenarios/appliance.ts'
+import { VirtualClient } from './world/client.ts'
+import type { Machine } from './world/machine.ts'
+import type { World } from './world/world.ts'
+
+function seen({ node }: Machine) {
+  const { checkup } = new Subject(node.engine.ctx)
+  const codes = checkup.findings.map(({ code }) => code).join()
+  return { codes, ready: readinessOf(checkup).ready, serving: servingOf(checkup).ready }
+}
+
+const WELL = { codes: '', ready: true, serving: true }
+
+/** Indexing takes no virtual time, so it is denied its slices. */
+function starveIndexes({ search }: Machine['node']): void {
+  search.indexes.slice = () => false
+}
+
+function restartIndexing(world: World, server: Machine): void {
+  server.kill()
+  server.onCreate = starveIndexes
+  server.boot()
+  world.runUntil(() => server.isReady && seen(server).codes === 'indexing')
+  world.run(1200)
+}
+
+describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
+  const directives = ['appendonly yes', `quorum-writes ${mode}`]
+
+  test('a replica is not ready before it has what it had missed', () => {
+    const it = new Trio(`quorum-writes ${mode}`)
+    const [a, b] = it.servers
+    b.signal('SIGTERM')
+    it.world.runUntil(() => b.exitCode !== null)
+    for (let n = 0; n < 50; n++) it.ask(a, `SET ${n} ${'x'.repeat(4000)}`)
+    it.world.network.slowLinks.set(a.host, { bytesPerMs: 500, busyUntil: 0 })
+    b.boot()
+    it.world.runUntil(() => b.node.replication.linkUp())
+    expect(seen(b)).toEqual({ codes: 'catching-up', ready: false, serving: false })
+    it.world.runUntil(() => seen(b).ready || seen(b).serving)
+    expect([seen(b), b.node.server.keyspace.keys()]).toEqual([WELL, 50])
+  })
+
+  test('an index is waited for after a load, and not after FT.CREATE or SWAPDB', () => {
+    const it = new Trio(`quorum-writes ${mode}`)
+    const [a, b] = it.servers
+    for (const { node } of it.servers) starveIndexes(node)
+    for (const line of ['HSET k t x', 'FT.CREATE i SCHEMA t TAG', 'SWAPDB 0 1']) {
+      it.ask(a, line)
+      it.world.run(200)
+      expect(it.servers.map(seen)).toEqual([WELL, WELL, WELL])
+    }
+    restartIndexing(it.world, b)
+    expect(seen(b)).toEqual({ codes: 'indexing', ready: false, serving: false })
+    expect(it.ask(b, 'INFO')).toMatch(/health_ready:0\r\nhealth_ready_to_lead:0/)
+    it.ask(b, 'FT.SEARCH i *')
+    expect(seen(b)).toEqual(WELL)
+  })
+
+  function withSentinels() {
+    const setup = { servers: 3, sentinels: 3, downAfterMs: 1000, directives, lastNeverPromoted: false }
+    const appliance = new Appliance(1, setup)
+    for (const host of appliance.hosts) appliance.bootIn(host, 0)
+    return { world: appliance.world, servers: appliance.servers, key: 'k' }
+  }
+
+  function inCluster() {
+    const { world, a, ofA, secondOfA, key } = formed({ servers: 9, directives })
+    return { world, servers: [a, ofA, secondOfA], key }
+  }
+
+  describe.each([
+    ['sentinels', withSentinels],
+    ['a cluster', inCluster],
+  ])('%s', (_, stage) => {
+    /** Returns the number of the server that takes over from server 0. */
+    function elected(indexing: number[], lagging: number | null = null): number {
+      const { world, servers, key } = stage()
+      const [primary] = servers
+      world.run(3000)
+      const client = new VirtualClient(world, primary.host)
+      expect(client.ask('FT.CREATE i SCHEMA t TAG')).toBe('+OK')
+      for (const n of indexing) restartIndexing(world, servers[n])
+      if (lagging !== null) servers[lagging].node.server.store.put('masterauth', ['wrong'])
+      if (lagging !== null) new VirtualClient(world, servers[lagging].host).ask('CLIENT KILL TYPE master')
+      expect(client.ask(`SET ${key} last`)).toBe('+OK')
+      world.run(20)
+      primary.kill()
+      if (lagging !== null) servers[lagging].node.server.store.put('masterauth', [''])
+      const leads = (server: Machine) => server !== primary && !server.node.replication.isReplica()
+      world.runUntil(() => servers.some(leads), 500)
+      world.run(500)
+      expect(new VirtualClient(world, servers.find(leads)!.host).ask(`GET ${key}`)).toBe('$4\r\nlast')
+      return servers.findIndex(leads)
+    }
+
+    test('the replica that is ready is elected', () => {
+      expect([elected([1]), elected([2])]).toEqual([2, 1])
+    })
+
+    test('if none is ready, one is elected as soon', () => {
+      expect(elected([1, 2])).toBeGreaterThan(0)
+    })
+
+    test('one with less data is preferred only if it can fetch the rest', () => {
+      expect(elected([1], 2)).toBe(mode === 'no' ? 1 : 2)
+    })
+  })
+})
