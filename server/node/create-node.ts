@@ -109,6 +109,8 @@ export function createNode(
   replication.attach(engine, gates, links, {
     cancel: why => persistence.saver.cancel(why),
     replaced: why => persistence.replaced(why),
+    receive: () => aof.rewriter.receive(),
+    holdsLink: () => aof.rewriter.holdsLink(),
   })
   const migrations = new Migrations(server, engine, gates, links.forMigrations)
   routing?.attach(engine)

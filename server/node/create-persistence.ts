@@ -19,10 +19,11 @@ interface Parts {
   readonly replication: Replication
 }
 
-/** Each of the first three writes one file at a time; a manifest must not wait for a base. */
+/** Each of the first four writes one file at a time; a manifest must not wait for a base. */
 export interface Disks {
   readonly saves: FileDisk
   readonly bases: FileDisk
+  readonly payloads: FileDisk
   readonly manifests: FileDisk
   readonly appends: AppendFiles
 }
@@ -37,6 +38,7 @@ export function createPersistence(
   const disks = {
     saves: new FileDisk(turns, files, threads, () => store.bool('rdb-save-incremental-fsync')),
     bases: new FileDisk(turns, files, threads, () => store.bool('aof-rewrite-incremental-fsync')),
+    payloads: new FileDisk(turns, files, null, () => store.bool('aof-rewrite-incremental-fsync')),
     manifests: new FileDisk(turns, files, null, () => false),
     appends: new AppendFiles(turns, files, ports.process.pid, text => server.logger.warning(text)),
   }
@@ -46,6 +48,7 @@ export function createPersistence(
   }
   const aof: Aof = new Aof(server, {
     disk: disks.bases,
+    payloads: disks.payloads,
     manifests: disks.manifests,
     appendDisk: disks.appends,
     streamDb: () => replication.selectedDb(),

@@ -100,6 +100,11 @@ export class Links implements ReplicationWorld {
     else connection.write(bytes, 0, bytes.length, this.wake)
   }
 
+  hold(transport: Transport, held: boolean): void {
+    const link = transport as Link
+    link.hold(held)
+  }
+
   imageStream(order: ImageOrder, to: readonly Transport[], events: StreamEvents): WorkerStream | null {
     return this.ports.threads?.imageStream(this.turns, order, to, events) ?? null
   }
@@ -127,6 +132,7 @@ class Link implements Transport {
   /** Continues reading, as background work. */
   private readonly readLater: () => void
   private events: LinkEvents | null
+  private held = false
   private paused: boolean
 
   constructor(turns: Turns, background: Background, network: Network, to: Destination, events: LinkEvents) {
@@ -185,10 +191,17 @@ class Link implements Transport {
 
   pause(paused: boolean): void {
     this.paused = paused
-    this.socket.pause(paused)
+    this.socket.pause(paused || this.held)
+  }
+
+  /** Like `pause`, and independent of it. */
+  hold(held: boolean): void {
+    if (held === this.held) return
+    this.held = held
+    this.socket.pause(held || this.paused)
   }
 
   private resume(): void {
-    if (!this.paused) this.socket.pause(false)
+    if (!this.paused && !this.held) this.socket.pause(false)
   }
 }

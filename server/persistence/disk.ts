@@ -30,6 +30,17 @@ export interface NewFile {
  */
 export interface WorkerFile extends NewFile, ImageWorker {}
 
+/** A `NewFile` whose name is chosen at its end. */
+export interface DraftFile extends Omit<NewFile, 'commit'> {
+  /** `commit`; not after an error. */
+  commitAs(name: string, done: (error: string | null) => void): void
+}
+
+export interface DraftDisk {
+  /** See `Disk.create`. */
+  draft(temporary: string, onRoom: () => void): DraftFile
+}
+
 export interface Disk {
   /**
    * Begins a file without ever waiting for the disk. `onRoom` is called, in a turn, when most of the waiting

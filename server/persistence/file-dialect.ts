@@ -38,14 +38,31 @@ export function keepsValkeyDialect({ store, startedOnValkeyFiles }: Server): boo
  * be able to start from them.
  */
 export function noteWriter(server: Server, auxiliary: ReadonlyMap<string, string>): void {
-  server.startedOnValkeyFiles =
-    Number.parseInt(auxiliary.get('valkey-ver') ?? '', 10) >= 9 ||
-    auxiliary.get(KEPT_DIALECT.name) === KEPT_DIALECT.value
+  server.startedOnValkeyFiles = isForValkey(auxiliary)
   if (!keepsValkeyDialect(server)) return
   server.logger.notice(
     'The data comes from Valkey, so files and DUMP payloads are written for Valkey 9. ' +
       'Set rdb-dialect to write them for Redis.',
   )
+}
+
+function isForValkey(auxiliary: ReadonlyMap<string, string>): boolean {
+  return (
+    Number.parseInt(auxiliary.get('valkey-ver') ?? '', 10) >= 9 ||
+    auxiliary.get(KEPT_DIALECT.name) === KEPT_DIALECT.value
+  )
+}
+
+/**
+ * Whether another server's image of the current data can stand for a file of ours: whoever reads ours reads
+ * it, and a start from it does not change what `auto` stands for.
+ */
+export function isOurDialect(
+  server: Server,
+  { version, auxiliary }: { readonly version: number; readonly auxiliary: ReadonlyMap<string, string> },
+): boolean {
+  if (isForValkey(auxiliary) !== keepsValkeyDialect(server)) return false
+  return version <= fileTarget(server).oldest || version === fileDialect(server).version
 }
 
 /** The dialect for a file of the current data. */

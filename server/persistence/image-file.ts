@@ -28,15 +28,23 @@ interface ImageFileOptions {
   readonly worker?: WorkerFile | null
 }
 
-export class ImageFile {
+/** An image that is being written to a file, wherever its bytes come from. */
+export interface WrittenImage {
+  readonly bytesWritten: number
+  /** The file has all its bytes, and is being completed: it may get its name even if it is stopped. */
+  readonly isClosing: boolean
+  slice(budgetUs: number): boolean
+  stop(): void
+}
+
+export class ImageFile implements WrittenImage {
+  isClosing: boolean
   readonly snapshot: Snapshot
   private readonly server: Server
   private readonly file: NewFile
   private readonly worker: WorkerFile | null
   private readonly image: OpenImage
   private readonly ended: (error: string | null) => void
-  /** The walk has ended, and the file is being completed. */
-  private closing: boolean
   private over: boolean
   /** Whether the snapshot has failed, and not the file. */
   private isStarved: boolean
@@ -52,7 +60,7 @@ export class ImageFile {
     this.image = open((chunk, length) => file.write(chunk, length))
     this.snapshot = beginSnapshot(server, this.image.form, worker)
     this.ended = ended
-    this.closing = false
+    this.isClosing = false
     this.over = false
     this.isStarved = false
   }
@@ -63,7 +71,7 @@ export class ImageFile {
 
   /** Works for a slice; true when there is more to do at once, not when it waits for the disk. */
   slice(budgetUs: number): boolean {
-    if (this.closing || this.over) return false
+    if (this.isClosing || this.over) return false
     const { file } = this
     this.isStarved = this.snapshot.error !== null
     const error = file.error ?? this.snapshot.error
@@ -98,7 +106,7 @@ export class ImageFile {
 
   /** Microseconds until the current delay ends. */
   get delayUs(): number {
-    if (this.closing || this.over) return 0
+    if (this.isClosing || this.over) return 0
     return this.snapshot.delay?.left(this.server.parts.clock.monotonicUs()) ?? 0
   }
 
@@ -111,7 +119,7 @@ export class ImageFile {
   }
 
   private close(): void {
-    this.closing = true
+    this.isClosing = true
     this.image.finish()
     this.file.commit(error => {
       if (!this.over) this.end(error)
@@ -121,6 +129,7 @@ export class ImageFile {
   private end(error: string | null): void {
     if (error !== null) this.stop()
     this.over = true
+    this.isClosing = false
     this.ended(error)
   }
 }

@@ -117,6 +117,8 @@ export class Persistence {
   }
 
   private get mayBegin(): boolean {
+    // The base of the append only file goes first.
+    if (this.aof.state === 'starting' && this.aof.rewriter.history.lastOk) return false
     return !this.busy && !this.server.loading && !this.server.shuttingDown
   }
 

@@ -123,6 +123,11 @@ export class RdbLoader implements RdbHandler {
     return this.reader.done
   }
 
+  /** The version of the format. */
+  get version(): number {
+    return this.reader.version
+  }
+
   /** Number of bytes parsed so far. */
   get offset(): number {
     return this.reader.offset
@@ -147,7 +152,8 @@ export class RdbLoader implements RdbHandler {
 
   /** The replication offset of the base of an append only file; NaN if it does not say. */
   get aofOffset(): number {
-    const offset = this.count('aof-offset')
+    // A base may be the payload of a full sync.
+    const offset = this.count(this.auxiliary.has('aof-offset') ? 'aof-offset' : 'repl-offset')
     return Number.isSafeInteger(offset) && offset >= 0 ? offset : Number.NaN
   }
 

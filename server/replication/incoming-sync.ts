@@ -41,7 +41,8 @@ export class IncomingSync {
       'mark' in framing ? 'streamed RDB from master with EOF' : `${framing.length} bytes from master`
     server.logger.notice(`MASTER <-> REPLICA sync: receiving ${what} to parser`)
     const cancelSave = (): void => this.wiring.saves.cancel('a full sync')
-    this.payload = new Payload(framing, new SyncLoader(server, () => this.oldDataGone(), cancelSave))
+    const loader = new SyncLoader(server, () => this.oldDataGone(), cancelSave)
+    this.payload = new Payload(framing, loader, this.wiring.saves.receive())
     server.logger.notice('MASTER <-> REPLICA sync: Loading DB in memory')
   }
 
@@ -59,7 +60,7 @@ export class IncomingSync {
   }
 
   /** The payload is complete: its data and history are ours now. Returns the database of the stream. */
-  commit({ loader, read }: Payload): number {
+  commit({ copy, loader, read }: Payload): number {
     const { history, server } = this.wiring
     const { replicationLog, logger, parts } = server
     this.events.historyChanged()
@@ -68,6 +69,7 @@ export class IncomingSync {
     history.adopt(this.offer.replid)
     this.wiring.consensus.dataReplaced()
     replicationLog.reset(this.offer.offset)
+    copy?.loaded(loader.image)
     parts.observe.fullSync((this.wiring.now() - this.startedAt) / 1000, read)
     logger.notice(`Done loading RDB, keys loaded: ${loader.keys}, keys expired: 0.`)
     logger.notice('MASTER <-> REPLICA sync: Finished with success')
@@ -78,6 +80,7 @@ export class IncomingSync {
   abandon(): void {
     if (this.payload === null) return
     this.payload.loader.abort()
+    this.payload.copy?.drop()
     this.wiring.gates.refresh()
   }
 }

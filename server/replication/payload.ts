@@ -3,6 +3,7 @@
  * forty characters after it (`$EOF:<mark>`), and then the RDB stream, which is passed to the loader.
  */
 import { latin1 } from '../../shared/bytes/text.ts'
+import type { ReceivedBase } from '../persistence/aof/received-base.ts'
 import { RdbError } from '../rdb/rdb-error.ts'
 import { shown } from './handshake.ts'
 import type { SyncLoader } from './sync-loader.ts'
@@ -28,6 +29,8 @@ export function readFraming(line: string): Framing | { wrong: string } | null {
 
 export class Payload {
   readonly loader: SyncLoader
+  /** Gets the same bytes as the loader. */
+  readonly copy: ReceivedBase | null
   /** Number of bytes announced, 0 when unknown; and received. */
   readonly total: number
   read: number
@@ -39,7 +42,8 @@ export class Payload {
   private readonly mark: string
   private markSeen: string
 
-  constructor(framing: Framing, loader: SyncLoader) {
+  constructor(framing: Framing, loader: SyncLoader, copy: ReceivedBase | null = null) {
+    this.copy = copy
     this.loader = loader
     this.mark = 'mark' in framing ? framing.mark : ''
     this.total = 'length' in framing ? framing.length : 0
@@ -55,6 +59,7 @@ export class Payload {
     const left = this.mark === '' ? this.total - this.read : Number.POSITIVE_INFINITY
     try {
       const taken = this.loader.push(chunk, at, Math.min(end - at, left))
+      this.copy?.write(chunk.subarray(at, at + taken))
       this.read += taken
       if (this.mark === '') this.checkLength()
       return at + taken

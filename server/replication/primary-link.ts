@@ -157,6 +157,15 @@ export class PrimaryLink {
     const due = this.phase === 'connect' && this.wiring.now() >= this.retryAt && this.wiring.mayConnect()
     if (due && !this.wiring.server.loading && !this.waitsForDisk) this.connect()
     else if (this.applier?.deferredBytes) this.stream(Buffer.alloc(0), 0, 0)
+    this.pace()
+  }
+
+  /** Nothing is read while a full sync waits for our disk. That is no silence of the primary. */
+  private pace(): void {
+    if (this.transport === null) return
+    const held = this.wiring.saves.holdsLink()
+    if (held) this.lastIo = this.wiring.now()
+    this.wiring.world.hold(this.transport, held)
   }
 
   /** The stream is not taken until our disk accepts writes again. A failover has to be completed anyway. */
@@ -282,10 +291,11 @@ export class PrimaryLink {
     while (at < n && this.attempt === attempt) {
       if (this.phase === 'connected') {
         this.stream(chunk, at, n)
-        return false
+        break
       }
       at = this.resync!.take(chunk, at, n)
     }
+    this.pace()
     return this.payload !== null
   }
 
@@ -340,7 +350,7 @@ export class PrimaryLink {
     // A large value arrives over many reads and completes no command. The leader sends only a window of bytes
     // beyond what we have reported (`send-window.ts`), so we report anyway.
     if (n > at && this.wiring.consensus.governs) this.wiring.wake()
-    if (this.around.paused()) {
+    if (this.around.paused() || this.wiring.saves.holdsLink()) {
       if (!this.applier!.defer(chunk, at, n)) this.fail(TOO_MUCH_DEFERRED, RETRY.max)
       return
     }

@@ -16,8 +16,8 @@ import { dropDatabases, freshDatabases, replaceData } from '../persistence/repla
 import { RdbError } from '../rdb/rdb-error.ts'
 
 export class SyncLoader {
+  readonly image: RdbLoader
   private readonly server: Server
-  private readonly loader: RdbLoader
   /** The value of repl-diskless-load. */
   private readonly mode: string
   /** Called when the old data is removed before the new is complete. */
@@ -36,21 +36,21 @@ export class SyncLoader {
     const onHeader = (): void => {
       if (this.mode === 'flush-before-load' || this.mode === 'flushdb') this.flush()
     }
-    this.loader = new RdbLoader(server, this.fresh, { dropExpired: false, onHeader })
+    this.image = new RdbLoader(server, this.fresh, { dropExpired: false, onHeader })
   }
 
   /** Whether the payload is complete. */
   get done(): boolean {
-    return this.loader.done
+    return this.image.done
   }
 
   get keys(): number {
-    return this.loader.keys
+    return this.image.keys
   }
 
   /** Database of the stream that follows the payload. */
   get streamDb(): number {
-    return this.loader.streamDb
+    return this.image.streamDb
   }
 
   /**
@@ -61,7 +61,7 @@ export class SyncLoader {
     const { arena } = this.server.keyspace
     const before = arena.used
     try {
-      const taken = this.loader.push(chunk, off, len)
+      const taken = this.image.push(chunk, off, len)
       if (arena.used > before && !this.done) this.makeRoom()
       return taken
     } catch (error) {
@@ -73,8 +73,8 @@ export class SyncLoader {
   /** Replaces the old data by the new. */
   commit(): void {
     const { server } = this
-    const { skipped } = this.loader
-    this.loader.takeLibraries()
+    const { skipped } = this.image
+    this.image.takeLibraries()
     server.skippedKeys = skipped.count
     if (skipped.count > 0) {
       server.logger.warning(
@@ -83,12 +83,12 @@ export class SyncLoader {
     }
     if (this.flushed) server.setLoading(false)
     replaceData(server, this.fresh)
-    server.metadata.replace(this.loader.metadata)
+    server.metadata.replace(this.image.metadata)
   }
 
   /** Abandons the load and frees what was built. */
   abort(): void {
-    this.loader.discard()
+    this.image.discard()
     dropDatabases(this.server, this.fresh)
     if (this.flushed) this.server.setLoading(false)
   }

@@ -10,6 +10,7 @@ import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
 import type { Note } from '../log/backup-notes.ts'
+import type { ReceivedBase } from '../persistence/aof/received-base.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
 import { CatchUp } from './catch-up.ts'
@@ -42,6 +43,8 @@ export interface ReplicationWorld {
    * the kernel had to delay some and has now accepted all, a turn begins.
    */
   send(transport: Transport, bytes: Uint8Array): void
+  /** Stops or resumes reading from a connection that `connect` has opened. */
+  hold(transport: Transport, held: boolean): void
   /** Asks for calls of `FullSync.slice`, until one returns false. */
   walk(): void
   /**
@@ -60,6 +63,10 @@ export interface Saves {
   /** The data set is about to be removed for another that is not complete yet. */
   cancel(why: string): void
   replaced(why: string): void
+  /** A payload begins: returns what writes it to the disk, if anything does. */
+  receive(): ReceivedBase | null
+  /** Whether the link must wait for that. When it no longer must, replication is woken. */
+  holdsLink(): boolean
 }
 
 export class Wiring {

@@ -261,6 +261,11 @@ export class AofFiles {
     this.manifest = { ...this.manifest, incrementalSeq: Math.max(seq, this.manifest.incrementalSeq) }
   }
 
+  /** The same for a base. */
+  usedBase({ seq }: AofPart): void {
+    this.manifest = { ...this.manifest, baseSeq: Math.max(seq, this.manifest.baseSeq) }
+  }
+
   /**
    * If there is no manifest: writes down what the first one will contain, before there is a base. Calls
    * `done` with null, or with why that is impossible; at once if there is a manifest.
@@ -294,7 +299,8 @@ export class AofFiles {
       this.saving = false
       if (error === null) {
         const incrementalSeq = Math.max(manifest.incrementalSeq, this.manifest.incrementalSeq)
-        this.manifest = { ...manifest, incrementalSeq }
+        const baseSeq = Math.max(manifest.baseSeq, this.manifest.baseSeq)
+        this.manifest = { ...manifest, baseSeq, incrementalSeq }
         this.moving = false
         if (this.directory.left === null) this.owner = null
         this.isLeftOut = false

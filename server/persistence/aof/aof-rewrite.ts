@@ -7,16 +7,18 @@
  * written to: so only the last file in the manifest can end inside a command.
  *
  * While no earlier file is valid (`initial`: the file was just switched on, or the data was replaced), the
- * manifest names the new incremental file together with its base, not before.
+ * manifest names the new incremental file together with its base, not before. After a full sync that base may
+ * be on the disk already (`received-base.ts`).
  */
 import type { Server } from '../../engine/server.ts'
 import { SLICE_US } from '../../engine/slices.ts'
 import type { Disk } from '../disk.ts'
-import type { ImageFile } from '../image-file.ts'
+import type { WrittenImage } from '../image-file.ts'
 import { beginCommandFile, beginRdbFile } from '../open-image.ts'
 import type { AofFiles } from './aof-files.ts'
 import type { AppendDisk, AppendFile } from './append-disk.ts'
 import { type AofPart, type Manifest, withBase, withIncremental } from './manifest.ts'
+import type { ReceivedBase } from './received-base.ts'
 import { headerOf, type Segment, writeFirstLines } from './segment.ts'
 
 /**
@@ -34,6 +36,8 @@ export interface RewriteParts {
   readonly files: AofFiles
   /** Whether the data is complete and no other snapshot is running. */
   mayWalk(): boolean
+  /** The payload of a full sync, if it is an image of the current data. */
+  received(): ReceivedBase | null
   /** The database selected in the log's stream, or -1 when the next write will select one. */
   streamDb(): number
   /** Address of the primary that the data comes from, or null. */
@@ -62,7 +66,7 @@ export class AofRewrite {
   private manifest: Manifest
   private file: AppendFile | null
   private ready: boolean
-  private base: ImageFile | null
+  private base: WrittenImage | null
   /**
    * Whether the manifest names the new incremental file; whether the base is complete; whether the manifest
    * with both is being written.
@@ -149,14 +153,15 @@ export class AofRewrite {
   }
 
   /** From now on what is logged goes into the new file, and the current data into the base. */
-  private begin(): ImageFile {
+  private begin(): WrittenImage {
     const { disk, files, origin, server, streamDb, wake } = this.parts
     const { directory } = files
     const { replicationLog, logger } = server
+    const received = this.parts.received()
     this.manifest = withBase(
       this.manifest,
       directory.stem,
-      this.preamble ? 'rdb' : 'aof',
+      this.preamble || received !== null ? 'rdb' : 'aof',
       this.kind !== 'alone',
     )
     if (this.file !== null) {
@@ -167,8 +172,12 @@ export class AofRewrite {
     }
     if (this.kind !== 'start') logger.notice('Background append only file rewriting started')
     const name = directory.file(this.manifest.base!.name)
-    const temporary = directory.file(`temp-${directory.stem}.base`)
+    const temporary = directory.file(directory.temporaryName('base'))
     const ended = (error: string | null): void => this.complete(error)
+    if (received !== null) {
+      logger.notice('The full sync is kept as the AOF base')
+      return received.keepAs(name, ended)
+    }
     const events = { wake, ended, served: this.kind !== 'start' }
     return this.preamble
       ? beginRdbFile(server, disk, { temporary, name }, { place: null, aofBase: true, ...events })
@@ -205,6 +214,8 @@ export class AofRewrite {
   /** Cancels the rewrite without calling `ended`. */
   stop(): void {
     this.over = true
+    // Its rename may be under way, and must not replace the next base.
+    if (this.base?.isClosing) this.parts.files.usedBase(this.manifest.base!)
     this.base?.stop()
     this.leaveFile()
   }

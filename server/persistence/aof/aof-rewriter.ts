@@ -1,12 +1,19 @@
 /** Decides when the append only file is rewritten and in which way, and runs one rewrite at a time. */
 import type { Server } from '../../engine/server.ts'
 import { SLICE_US } from '../../engine/slices.ts'
+import type { DraftDisk } from '../disk.ts'
 import type { AofFiles } from './aof-files.ts'
 import { AofRewrite, type RewriteKind, type RewriteParts } from './aof-rewrite.ts'
+import { ReceivedBase } from './received-base.ts'
 import { RewriteHistory } from './rewrite-history.ts'
 import type { Segment } from './segment.ts'
 
-export type RewriterParts = Omit<RewriteParts, 'server' | 'files' | 'mayWalk'>
+export interface RewriterParts extends Omit<RewriteParts, 'server' | 'files' | 'mayWalk' | 'received'> {
+  /** Writes the payloads of full syncs. */
+  readonly payloads: DraftDisk
+  /** More data is durable, or none is any more; or the link to the primary need not wait any longer. */
+  progressed(): void
+}
 
 /** `starting`: switched on, but its first base is incomplete; the files on disk contain older data. */
 export type AofState = 'off' | 'starting' | 'on'
@@ -35,6 +42,8 @@ export class AofRewriter {
   private readonly server: Server
   private readonly parts: RewriterParts
   private readonly aof: Rewritten
+  /** Of the last full sync. */
+  private payload: ReceivedBase | null = null
 
   constructor(server: Server, parts: RewriterParts, aof: Rewritten) {
     this.server = server
@@ -51,6 +60,30 @@ export class AofRewriter {
     if (!this.begin(true)) return 'refused'
     return this.scheduled ? 'scheduled' : 'started'
   }
+
+  /** The payload of a full sync begins; null if it cannot become the base. */
+  receive(): ReceivedBase | null {
+    const { aof, parts, server } = this
+    const { directory } = aof.files
+    this.dropPayload()
+    if (aof.state === 'off' || directory.left !== null || !server.store.bool('aof-use-rdb-preamble'))
+      return null
+    const temporary = directory.file(directory.temporaryName('sync'))
+    this.payload = new ReceivedBase(server, parts.payloads, temporary, parts.progressed)
+    return this.payload
+  }
+
+  dropPayload(): void {
+    this.payload?.drop()
+    this.payload = null
+  }
+
+  /** See `ReceivedBase.holdsLink`. */
+  holdsLink(): boolean {
+    return this.payload?.holdsLink() ?? false
+  }
+
+  private readonly received = (): ReceivedBase | null => (this.payload?.isCurrent() ? this.payload : null)
 
   /** Works on a rewrite; true when there is more to do at once, not when it waits for the disk. */
   slice(budgetUs = SLICE_US): boolean {
@@ -86,6 +119,7 @@ export class AofRewriter {
   /** At start the data is complete, although clients still get LOADING errors. */
   private readonly mayWalk = (): boolean => {
     const { keyspace, loading, shuttingDown } = this.server
+    if (this.received() !== null) return true
     // A shutdown waits for the first base, so that rewrite may still begin.
     const ending = shuttingDown && this.aof.state !== 'starting'
     return !keyspace.snapshotRunning && !ending && (!loading || this.aof.atStart)
@@ -96,14 +130,17 @@ export class AofRewriter {
    * the incremental file can be created.
    */
   begin(asked = false): boolean {
-    const { aof, mayWalk, parts, server } = this
+    const { aof, mayWalk, parts, received, server } = this
     const { files } = aof
     if (!this.mayBegin()) return true
     this.scheduled = false
     aof.rewriteBegins()
     const kind = this.kind()
     if (kind === 'alone') files.forget()
-    if (files.directory.left !== null) files.move()
+    if (files.directory.left !== null) {
+      this.dropPayload()
+      files.move()
+    }
     if (kind !== 'start') this.history.began()
     const refusal = asked && kind === 'usual' ? files.prepare() : files.number()
     if (refusal !== null) {
@@ -112,7 +149,7 @@ export class AofRewriter {
       return false
     }
     this.running = new AofRewrite(
-      { ...parts, files, mayWalk, server },
+      { ...parts, files, mayWalk, received, server },
       {
         began: segment => aof.continueIn(segment),
         ended: (bytes, error) => this.ended(kind, this.running!.startedAt, bytes, error),
@@ -132,6 +169,7 @@ export class AofRewriter {
 
   /** Cancels the running rewrite. */
   abort(): void {
+    this.received()?.drop()
     if (this.running === null) return
     this.server.logger.notice('Background AOF rewrite cancelled')
     this.running.stop()
@@ -142,6 +180,7 @@ export class AofRewriter {
     const { logger, keyspace } = this.server
     const ok = error === null
     this.running = null
+    this.received()?.drop(error)
     if (kind !== 'start') {
       this.history.ended(startedAt, keyspace.state.now, ok)
       if (ok) logger.notice('Background AOF rewrite terminated with success')

@@ -19,8 +19,6 @@ import { continuing, type Segment } from './segment.ts'
 interface AofParts extends RewriterParts {
   /** Writes manifests, which must not wait for a base. */
   readonly manifests: Disk
-  /** More data is durable, or none is any more. */
-  progressed(): void
   /** The snapshot has ended, or writes have to be refused or allowed again. */
   changed(): void
 }
@@ -225,6 +223,7 @@ export class Aof implements LogFile, Rewritten {
   private stop(): void {
     const { writer } = this
     this.rewriter.abort()
+    this.rewriter.dropPayload()
     this.files.dropPrepared()
     this.state = 'off'
     this.rewriter.scheduled = false

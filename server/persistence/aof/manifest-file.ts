@@ -37,6 +37,11 @@ export class AofDirectory {
     return `temp-${this.stem}.plan`
   }
 
+  /** The temporary name of a base that this server makes, of one that it receives, or of a manifest. */
+  temporaryName(of: 'base' | 'sync' | 'manifest'): string {
+    return `temp-${this.stem}.${of}`
+  }
+
   /** A copy of the manifest, while the data in `dbfilename` is newer than the files it lists. */
   get outdatedName(): string {
     return `${this.stem}.outdated`
@@ -55,7 +60,7 @@ export function saveManifest(
   done: (error: string | null) => void,
 ): void {
   const name = directory.file(directory.manifestName)
-  const file = disk.create(directory.file(`temp-${directory.manifestName}`), name, () => {})
+  const file = disk.create(directory.file(directory.temporaryName('manifest')), name, () => {})
   const bytes = printManifest(manifest)
   file.write(bytes, bytes.length)
   file.commit(done)

@@ -4,7 +4,7 @@ import { AtomicFile, type Replacement } from '../../../shared/disk/atomic-file.t
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import type { Files } from '../../../shared/ports/files.ts'
 import type { Turns } from '../../scheduler/turns.ts'
-import type { Disk, NewFile, WorkerFile } from '../disk.ts'
+import type { Disk, DraftDisk, DraftFile, NewFile, WorkerFile } from '../disk.ts'
 import type { ImageOrder } from '../worker-image.ts'
 import { type FileEvents, GrowingFile } from './growing-file.ts'
 
@@ -27,7 +27,7 @@ interface Queued {
   over: boolean
 }
 
-export class FileDisk implements Disk {
+export class FileDisk implements Disk, DraftDisk {
   private readonly turns: Turns
   private readonly files: Files
   private readonly threads: FileThreads | null
@@ -47,6 +47,16 @@ export class FileDisk implements Disk {
   create(temporary: string, name: string, onRoom: () => void): NewFile {
     const place = this.place(temporary, name)
     return this.enqueue(onRoom, events => new GrowingFile(this.turns, this.files, place, events))
+  }
+
+  draft(temporary: string, onRoom: () => void): DraftFile {
+    const place = { ...this.place(temporary, temporary) }
+    const file = this.enqueue(onRoom, events => new GrowingFile(this.turns, this.files, place, events))
+    const commitAs: DraftFile['commitAs'] = (name, done) => {
+      place.name = this.files.resolve(name)
+      file.commit(done)
+    }
+    return Object.assign(file, { commitAs })
   }
 
   createByWorker(temporary: string, name: string, onRoom: () => void, order: ImageOrder): WorkerFile | null {
