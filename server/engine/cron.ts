@@ -10,13 +10,14 @@ import type { Server } from './server.ts'
 
 const SAMPLE_MS = 100
 const CLIENTS_MS = 1000
-const NEVER_IDLE =
-  clientState.replica | clientState.master | WAITING | clientState.subscribed | clientState.monitor
+const NEVER_IDLE = clientState.replica | clientState.master | clientState.subscribed | clientState.monitor
 
 export class Cron {
   readonly defrag: Defrag
   private readonly server: Server
   private readonly engine: Engine
+  /** When each client was last seen waiting for its reply, wall-clock ms. */
+  private readonly waitedAt = new WeakMap<Client, number>()
   private sampledAt = 0
   private clientsAt = 0
 
@@ -59,14 +60,18 @@ export class Cron {
     const idleMs = settings.timeoutSeconds * 1000
     for (const client of clients.byId.values()) {
       if (client.softLimitSince > 0) this.engine.closing.checkOutput(client)
-      if (idleMs > 0 && now - client.lastInteraction > idleMs) this.closeIdle(client)
+      if (idleMs > 0 && !client.has(NEVER_IDLE)) this.closeIfIdle(client, idleMs, now)
     }
     this.server.buffers.weighAll()
     this.engine.clientEviction.check()
   }
 
-  private closeIdle(client: Client): void {
-    if (client.has(NEVER_IDLE)) return
+  private closeIfIdle(client: Client, idleMs: number, now: number): void {
+    const { busyTime, keyspace } = this.server
+    const { setBack } = keyspace.state
+    if (client.has(WAITING) || client.transport.keeps) this.waitedAt.set(client, now)
+    const since = Math.max(client.lastInteraction, this.waitedAt.get(client) ?? 0)
+    if (!busyTime.exceeds(idleMs, since + setBack, now + setBack)) return
     this.server.logger.verbose('Closing idle client')
     this.server.close(client, true)
   }

@@ -30,6 +30,7 @@ import { Monitors } from '../observability/monitors.ts'
 import type { Scripts, ServerLinks } from './above.ts'
 import { HeapRoom } from './admission/heap-room.ts'
 import { Pauses } from './admission/pauses.ts'
+import { BusyTime } from './busy-time.ts'
 import { ClientBuffers } from './client-buffers.ts'
 import { Divergence } from './divergence.ts'
 import { Metadata } from './metadata/metadata.ts'
@@ -44,6 +45,8 @@ import { Watches } from './watches.ts'
 
 /** What the engine needs from the outside world, beyond time and randomness. */
 export interface World {
+  /** See `BusyTime.totalMs`. */
+  readonly busyMs?: () => number
   /** Information about the process: pid, memory, processor time, paths; see `ProcessInfo`. */
   process(): ProcessInfo
   /** Writes a file completely and durably (ACL SAVE); returns an error text, or null. */
@@ -105,6 +108,7 @@ export class Server {
   readonly heapRoom: HeapRoom
   readonly pubsub: PubSub
   readonly slowWork: SlowWork
+  readonly busyTime: BusyTime
   readonly watches: Watches
   readonly notifications: Notifications
   readonly tracking: Tracking
@@ -176,6 +180,7 @@ export class Server {
     const { keyspace } = this
     const { state } = keyspace
     this.slowWork = new SlowWork(this.pubsub, state)
+    this.busyTime = new BusyTime(parts.world.busyMs)
     this.watches = new Watches(state.events, (db, key) => keyspace.databases[db]!.presence(key))
     this.notifications = new Notifications(this.pubsub, state.events)
     this.tracking = new Tracking(this.clients)

@@ -180,6 +180,8 @@ export class Health {
     const trouble = troubleOf(status)
     const refusal = gates.quorum?.writesRefused() ?? null
     if (state === 'pending') yield { code: 'sync-set-pending', detail: trouble! }
+    else if (state === 'isolated' && !quorum.isStopped && !status.loading)
+      yield { code: 'writes-stalled', detail: 'it waits for members that work on a long command' }
     else if (state === 'leader' && status.rival === null) {
       const waitMs = this.progress.unconfirmedMs
       const missing = status.members.filter(each => each.state !== 'leader' && each.state !== 'online').length

@@ -175,7 +175,8 @@ export function createNode(
     cluster,
     search,
   })
-  const sentinels = clusterMode === null ? watchSentinels(server.pubsub, () => turns.nowMs()) : () => []
+  const listenedMs = (): number => turns.nowMs() - server.busyTime.totalMs()
+  const sentinels = clusterMode === null ? watchSentinels(server.pubsub, listenedMs) : () => []
   const handOver = clusterMode?.handOver ?? handOverBySentinels(replication, turns, network, sentinels)
   const relief = new DiskRelief(quorum, health.progress, turns, log, handOver)
   cron.listeners.push(
@@ -263,6 +264,7 @@ function worldOf(ports: NodePorts): World {
     process: () => ports.process.info(),
     writeFile: (path, bytes) => replaceFile(files, `${path}.${ports.process.pid}.tmp`, path, bytes),
     readFile: path => orNull(() => files.readNow(path)),
+    busyMs: () => ports.watchdog?.busyMs() ?? 0,
     fault: () => ports.process.fault(),
     sleep: ms => ports.process.sleep(ms),
   }

@@ -107,6 +107,8 @@ export class Peers<Verb extends string> {
     }
     for (const link of this.links.all()) {
       const peer = this.users.get(link)!
+      // The peer may be waiting for a third server that is busy.
+      if (!link.idle) link.since += this.wiring.server.busyTime.heldUpMs
       if (this.isDown(peer)) link.close('it is down')
       else if (this.nameOf(peer) !== nameOf(link.address)) link.close('it has a new address')
     }

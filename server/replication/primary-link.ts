@@ -48,6 +48,8 @@ export class PrimaryLink {
   /** The time of the last byte, and since when the link has been down (0: it was never up). */
   lastIo: number
   downSince: number
+  /** Our primary's silence up to this time is explained by a long command. */
+  excusedUntil = 0
   record: LinkRecord
   /** Protects our data from a primary that came back without it. */
   readonly guard: LineageGuard
@@ -398,10 +400,14 @@ export class PrimaryLink {
 
   // Time ----------------------------------------------------------------------------------------------------
 
+  get silentSince(): number {
+    return Math.max(this.lastIo, this.excusedUntil)
+  }
+
   /** Called once a second. */
   second(now: number): void {
     const limit = this.wiring.server.settings.replTimeoutSeconds * 1000
-    const silent = now - this.lastIo > limit
+    const silent = this.wiring.server.busyTime.exceeds(limit, this.silentSince, now)
     switch (this.phase) {
       case 'connecting':
       case 'handshake':

@@ -184,10 +184,12 @@ export class Primary {
   /** Number of replicas that are online and have replied recently. */
   good(): number {
     const now = this.wiring.now()
-    const lag = this.wiring.server.settings.minReplicasMaxLagSeconds
+    const { busyTime, settings } = this.wiring.server
+    const lag = settings.minReplicasMaxLagSeconds
     let good = 0
     for (const peer of this.peers) {
-      if (peer.state === 'online' && !peer.isReader && peer.lagSeconds(now) <= lag) good++
+      if (peer.state !== 'online' || peer.isReader) continue
+      if (peer.lagSeconds(now) <= lag || !busyTime.exceeds(lag * 1000, peer.ackAt, now)) good++
     }
     return good
   }
@@ -396,7 +398,7 @@ export class Primary {
     const heard = Math.max(peer.ackAt, lastInteraction > wallMs ? 0 : lastInteraction + setBack)
     const sending = peer.state === 'send_bulk' && !(peer.bulkComplete && peer.bulkBytes === 0)
     const since = sending ? peer.progressAt : Math.max(heard, peer.progressAt)
-    if (now - since <= limit || (peer.oldProtocol && !sending)) return
+    if (!this.wiring.server.busyTime.exceeds(limit, since, now) || (peer.oldProtocol && !sending)) return
     const what = peer.state === 'online' ? 'streaming sync' : 'full sync'
     this.wiring.server.logger.warning(`Disconnecting timedout replica (${what}): ${peer.name}`)
     this.drop(peer)

@@ -48,7 +48,9 @@ export class ServerCron {
     const { now } = this.engine.ctx
     this.cron.tick(now)
     // While a script is suspended, nothing else may change the data.
-    if (this.engine.server.busy !== null) return
+    const { busy, busyTime, keyspace } = this.engine.server
+    if (busy !== null) return
+    busyTime.tick(keyspace.state.steadyNow)
     for (const listener of this.listeners) listener(now)
     this.upkeep.tick()
     this.work()

@@ -12,6 +12,8 @@ export interface Transport {
   pending(): number
   /** Those of them that certainly wait because the peer does not read; all, if this is missing. */
   unread?(): number
+  /** Whether any of them wait for a `ReplyBarrier`. */
+  readonly keeps?: boolean
   /**
    * Calls `callback` once when the kernel, which has not accepted everything yet, has done so; not if the
    * connection ends before.

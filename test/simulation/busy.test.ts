@@ -1,8 +1,10 @@
 /* A server that works on a long command is waited for; one that is frozen, cut off or busy for too long is not. */
 import { describe, expect, test } from 'vitest'
+import { servingOf } from '../../shared/health/verdict.ts'
 import { formed } from './cluster/formed.ts'
 import { Scene } from './cluster-quorum/scene.ts'
 import { Deployment } from './quorum/deployment.ts'
+import { Trio } from './quorum/trio.ts'
 import { busyPlanOf, disturbance } from './scenarios/long-commands.ts'
 import { type AnyPlan, runPlan } from './scenarios/run-plan.ts'
 import { VirtualClient } from './world/client.ts'
@@ -15,6 +17,7 @@ const TIMEOUT_MS = 1000
 const LIMIT_MS = 8000
 const LONG_MS = 6000
 const LIMIT = `busy-limit ${LIMIT_MS}`
+const MIN_REPLICAS = 'min-replicas-to-write 1 min-replicas-max-lag 2'
 
 interface Stage {
   readonly world: World
@@ -48,11 +51,17 @@ function withSentinels(mode: 'no' | 'receipt', ...directives: string[]): Stage {
   return { world, hosts, servers, primary: servers[0]!, replicas: servers.slice(1), tag: 'a' }
 }
 
-function inCluster(mode: 'no' | 'receipt'): Stage {
-  const directives = ['quorum-writes receipt', LIMIT]
+function unwatched(): Stage {
+  const { servers, world } = new Trio('', 2)
+  world.run(1000)
+  return { world, hosts: [], servers, primary: servers[0]!, replicas: servers.slice(1), tag: 'a' }
+}
+
+function inCluster(mode: 'no' | 'receipt', ...more: string[]): Stage {
+  const directives = ['quorum-writes receipt', LIMIT, ...more]
   const { world, servers, keys } =
     mode === 'no'
-      ? formed({ nodeTimeoutMs: TIMEOUT_MS, directives: [LIMIT] }).shards
+      ? formed({ nodeTimeoutMs: TIMEOUT_MS, directives: [LIMIT, ...more] }).shards
       : new Scene(3, directives)
   world.run(1000)
   const replicas = servers.filter((_, i) => i > 0 && i % 3 === 0)
@@ -78,11 +87,36 @@ function msUntilReplaced({ world, replicas }: Stage): number {
   return world.time.now - start
 }
 
-describe.each<[string, () => Stage]>([
-  ['sentinels', () => withSentinels('no')],
-  ['sentinels and quorum writes', () => withSentinels('receipt')],
-  ['a cluster', () => inCluster('no')],
-  ['a cluster with quorum writes', () => inCluster('receipt')],
+/** A write of 20 s, with other writes before, during and after its run on the replicas. */
+function expectNoTimeout(stage: Stage): void {
+  const { world, primary, replicas, servers, tag } = stage
+  for (const server of servers) send(stage, server, `CONFIG SET ${MIN_REPLICAS} repl-ping-replica-period 1`)
+  world.run(2000)
+  for (const server of servers) send(stage, server, 'CONFIG SET repl-timeout 3 timeout 3 busy-limit 30000')
+  world.run(500)
+  const start = world.trace.length
+  const links = replicas.map(({ node }) => node.replication.link.client)
+  const clients = [send(stage, primary, `LPUSH ${longKey(tag, 20_000)} x`)]
+  for (let second = 0; second < 42; second++) {
+    const waiting = clients.filter(({ replies }) => replies.length === 0)
+    world.run(1000)
+    expect(waiting.filter(({ isClosed }) => isClosed)).toHaveLength(0)
+    clients.push(send(stage, primary, `RPUSH {${tag}}other x`))
+    if (!primary.isPaused && second > 20)
+      expect(servingOf(primary.node.health.checkup(null, 0, []))).toMatchObject({ ready: true })
+  }
+  world.run(5000)
+  expect(clients.map(({ replies }) => replies[0]).filter(reply => reply?.[0] !== ':')).toEqual([])
+  expect(clients.every(({ isClosed }) => isClosed)).toBe(true)
+  expect(replicas.every(({ node }, at) => node.replication.link.client === links[at])).toBe(true)
+  expect(disturbance(world.trace.slice(start), servers)).toBe(null)
+}
+
+describe.each<[string, (...directives: string[]) => Stage]>([
+  ['sentinels', (...more) => withSentinels('no', ...more)],
+  ['sentinels and quorum writes', (...more) => withSentinels('receipt', ...more)],
+  ['a cluster', (...more) => inCluster('no', ...more)],
+  ['a cluster with quorum writes', (...more) => inCluster('receipt', ...more)],
 ])('with %s', (_, begin) => {
   test('a long write, read and SAVE are answered, and so is everybody who has waited', () => {
     const stage = begin()
@@ -107,6 +141,17 @@ describe.each<[string, () => Stage]>([
       expect(others.map(({ replies }) => replies[0]?.[0]).filter(type => type !== ':')).toEqual([])
     }
     expect(disturbance(world.trace.slice(start), servers)).toBe(null)
+  })
+
+  test('min-replicas-max-lag, repl-timeout and timeout stand still', () => expectNoTimeout(begin()))
+
+  test('a change of the shared settings waits for a busy primary', () => {
+    const stage = begin('shared-config yes', 'busy-limit 30000')
+    send(stage, stage.primary, `LLEN ${longKey(stage.tag, 20_000)}`)
+    stage.world.run(100)
+    const operator = send(stage, stage.replicas[0]!, 'CONFIG SET slowlog-max-len 7')
+    stage.world.run(22_000)
+    expect(operator.replies).toEqual(['+OK'])
   })
 
   test.each<[string, (stage: Stage) => void]>([
@@ -138,6 +183,21 @@ describe.each<[string, () => Stage]>([
     expect(ms).toBeGreaterThan(LIMIT_MS)
     expect(ms).toBeLessThan(LIMIT_MS + 3 * TIMEOUT_MS)
   })
+})
+
+test('the timeouts stand still without sentinels too', () => expectNoTimeout(unwatched()))
+
+test.each<[string, (stage: Stage) => void]>([
+  ['is frozen', ({ primary }) => primary.pause(3900)],
+  ['is busy now and then', stage => send(stage, stage.primary, `LLEN ${longKey('a', 500)}`)],
+])('min-replicas-max-lag runs for a primary without replicas that %s', (_, strike) => {
+  const stage = unwatched()
+  const client = send(stage, stage.primary, `CONFIG SET ${MIN_REPLICAS}`)
+  stage.replicas[0]!.losePower()
+  for (let times = 0; times < 4; times++, stage.world.run(1000)) strike(stage)
+  client.send('SET k v')
+  stage.world.runUntil(() => client.replies.length === 2)
+  expect(client.replies[1]).toMatch(/^-NOREPLICAS/)
 })
 
 test('busy members do not keep a leader that is cut off from them', () => {

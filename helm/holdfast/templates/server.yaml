@@ -138,7 +138,8 @@ spec:
               port: control
               scheme: {{ include "holdfast.controlScheme" . }}
             periodSeconds: {{ $server.probes.readinessPeriodSeconds }}
-            timeoutSeconds: 2
+            {{- /* A server in a long command answers no probe, and stays in its Service for busy-limit. */}}
+            timeoutSeconds: 6
             failureThreshold: {{ $server.probes.readinessFailureThreshold }}
           resources:
             {{- toYaml $server.resources | nindent 12 }}

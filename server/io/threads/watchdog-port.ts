@@ -21,6 +21,7 @@ export class SystemWatchdog implements WatchdogPort {
   private readonly log: Log
   /** The time of the last pulse, by `process.hrtime`, which all threads share. */
   private readonly pulsedAt = new BigInt64Array(new SharedArrayBuffer(8))
+  private readonly busyTotalMs = new BigInt64Array(new SharedArrayBuffer(8))
   private thread: Worker | null = null
   /** What the thread has been told. */
   private orders = ''
@@ -37,6 +38,10 @@ export class SystemWatchdog implements WatchdogPort {
     Atomics.store(this.pulsedAt, 0, process.hrtime.bigint())
   }
 
+  busyMs(): number {
+    return Number(Atomics.load(this.busyTotalMs, 0))
+  }
+
   instruct(orders: Orders): void {
     if (this.thread === null && performance.now() >= this.retryAt) this.start()
     const text = JSON.stringify(orders)
@@ -50,7 +55,7 @@ export class SystemWatchdog implements WatchdogPort {
   private start(): void {
     this.orders = ''
     try {
-      const options = withinLimit({ ...OPTIONS, workerData: this.pulsedAt })
+      const options = withinLimit({ ...OPTIONS, workerData: [this.pulsedAt, this.busyTotalMs] })
       this.thread = startWorker(new URL('./watchdog-thread.ts', import.meta.url), options)
       this.thread.on('message', (text: string) => this.log.warning(text))
       this.thread.on('error', this.failed).unref()

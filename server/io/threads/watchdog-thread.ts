@@ -11,7 +11,7 @@ import type { Instruction } from './watchdog-port.ts'
 /** The unit in which Linux reports a thread's processor time, us. */
 const TICK_US = 10_000
 
-const pulsedAt: BigInt64Array = workerData
+const [pulsedAt, busyTotalMs]: [BigInt64Array, BigInt64Array] = workerData
 let secure: ConnectionOptions | null = null
 let watchdog: Watchdog | null = null
 /** What the last call of `isWorking` has seen. */
@@ -39,6 +39,7 @@ const serving: ServingThread = {
     last = { pulse, ticks }
     return isRunnable || hasRun
   },
+  wasBusy: ms => Atomics.add(busyTotalMs, 0, BigInt(Math.round(ms))),
   warn: text => parentPort!.postMessage(text),
 }
 

@@ -14,6 +14,8 @@ import { type Address, nameOf } from '../../peers/address.ts'
 export const PULSE_MS = 100
 /** So long after its last pulse, the serving thread is not answering. */
 export const LATE_MS: number = 2 * PULSE_MS
+/** A longer time between two looks means that the whole process was frozen. */
+const LOOK_MAX_MS = 5 * PULSE_MS
 const LIMITS: ClientLimits = { replyBytes: 16 * 1024, requests: 1 }
 
 /** Processes that get the same signal. */
@@ -38,6 +40,8 @@ export interface WatchdogPort {
   /** The first call starts the thread. */
   instruct(orders: Orders): void
   pulse(): void
+  /** For how long it has seen the serving thread busy, in all. */
+  busyMs(): number
 }
 
 /** The serving thread, as the second thread sees it. */
@@ -45,6 +49,8 @@ export interface ServingThread {
   sincePulseMs(): number
   /** Whether it has had a processor since the last call, or waits for one. */
   isWorking(): boolean
+  /** Adds to `WatchdogPort.busyMs`. */
+  wasBusy(ms: number): void
   /** Has it log a warning. */
   warn(text: string): void
 }
@@ -63,6 +69,8 @@ export class Watchdog {
   private readonly calls = new Map<string, Call>()
   /** The watchers whose refusal is in the log. */
   private readonly reported = new Set<string>()
+  /** The age of the pulse at the last look; 0 if it was not late. */
+  private lateMs = 0
 
   constructor(orders: Orders, serving: ServingThread, network: Pick<Network, 'dial'>, timers: Timers) {
     this.orders = orders
@@ -76,9 +84,12 @@ export class Watchdog {
     const { limitMs, watchers } = this.orders
     const silentMs = this.serving.sincePulseMs()
     const isLate = silentMs >= LATE_MS
+    const addedMs = silentMs > this.lateMs ? silentMs - this.lateMs : silentMs
+    this.lateMs = isLate ? silentMs : 0
     this.timers.after(isLate ? PULSE_MS : LATE_MS - silentMs, this.look)
     if (!isLate || silentMs > limitMs) return this.hangUp()
     if (!this.serving.isWorking()) return
+    this.serving.wasBusy(Math.min(addedMs, LOOK_MAX_MS))
     for (const group of watchers)
       if (silentMs >= group.afterMs) for (const address of group.addresses) this.tell(address, group)
   }

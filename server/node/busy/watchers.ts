@@ -7,10 +7,13 @@ import type { Server } from '../../engine/server.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import { type KnownSentinel, sentinelLogins } from '../../replication/known-sentinels.ts'
+import type { Replication } from '../../replication/replication.ts'
 import type { NodePorts } from '../ports.ts'
 import { LATE_MS, PULSE_MS, type Watchers } from './watchdog.ts'
 
 const REVIEW_MS = 250
+/** The timeouts of replication are whole seconds. */
+const LINKED_AFTER_MS = 1000
 
 interface Parts {
   readonly server: Server
@@ -19,7 +22,7 @@ interface Parts {
   sentinels(): KnownSentinel[]
 }
 
-/** Returns a listener for the cron. A server that nobody watches gets neither the thread nor the timer. */
+/** Returns a listener for the cron. Without a watcher or `timeout` there is neither thread nor timer. */
 export function keepWatchdog(parts: Parts, { watchdog, timers }: NodePorts): () => void {
   const { server } = parts
   const { store } = server
@@ -32,7 +35,7 @@ export function keepWatchdog(parts: Parts, { watchdog, timers }: NodePorts): () 
     const watchers = [sentinelsOf(parts), ...serversOf(parts)].filter(({ addresses }) => addresses.length > 0)
     const limitMs = store.number('busy-limit')
     if (!isStarted) {
-      if (watchers.length === 0 || limitMs === 0) return
+      if ((watchers.length === 0 && server.settings.timeoutSeconds === 0) || limitMs === 0) return
       isStarted = true
       watchdog.pulse()
       // A script that is suspended lets timers run, and is a long command all the same.
@@ -63,8 +66,11 @@ function sentinelsOf({ server, sentinels }: Parts): Watchers {
 /** Our replicas pass the signal on to their sentinels, for those that do not let us in. */
 function shardOf({ quorum, sentinels }: Parts): Address[] {
   if (quorum.governs) return quorum.set!.members.filter(({ id }) => id !== quorum.memberId)
-  if (sentinels().length === 0) return []
-  return [...quorum.replication.primary.peers]
+  return sentinels().length === 0 ? [] : replicasOf(quorum.replication)
+}
+
+function replicasOf({ primary }: Replication): Address[] {
+  return [...primary.peers]
     .filter(({ isHoldfast, port }) => isHoldfast && port !== 0)
     .map(({ ip, port }) => ({ host: ip, port }))
 }
@@ -73,6 +79,16 @@ function shardOf({ quorum, sentinels }: Parts): Address[] {
 function serversOf(parts: Parts): Watchers[] {
   const { cluster, quorum, server } = parts
   const { store } = server
+  const { replication } = quorum
+  const linked = [...replicasOf(replication), ...(replication.linkUp() ? [replication.link] : [])]
+  const names = [
+    server.runId,
+    quorum.memberId,
+    cluster?.state.myself.id ?? '',
+    replication.isReplica() ? '' : replication.history.id,
+    replication.wiring.ownPort(),
+    store.text('replica-announce-ip'),
+  ]
   const hasTls = store.bool('tls-replication')
   const nodes = (cluster?.state.peers() ?? [])
     .filter(({ claim }) => claim?.holdfastFlags != null)
@@ -80,8 +96,12 @@ function serversOf(parts: Parts): Watchers[] {
   const group = (addresses: readonly Address[], afterMs: number): Watchers => ({
     addresses: addresses.filter(({ host }) => host !== '').map(({ host, port }) => ({ host, port })),
     logins: authRequests([[store.text('masteruser'), store.text('masterauth')]]),
-    signal: ['REPLCONF', 'BUSY', `${server.runId} ${quorum.memberId} ${cluster?.state.myself.id ?? ''}`],
+    signal: ['REPLCONF', 'BUSY', names.join(' ')],
     afterMs,
   })
-  return [group(shardOf(parts), LATE_MS), group(nodes, store.number('cluster-node-timeout') / 4)]
+  return [
+    group(shardOf(parts), LATE_MS),
+    group(linked, LINKED_AFTER_MS),
+    group(nodes, store.number('cluster-node-timeout') / 4),
+  ]
 }

@@ -198,7 +198,7 @@ export class Role implements Facts {
 
   dataAge(): number {
     const { link, history, wiring } = this.replication
-    const heardAt = this.replication.linkUp() ? link.lastIo : link.downSince
+    const heardAt = this.replication.linkUp() ? link.silentSince : link.downSince
     return heardAt === 0 || !history.known ? Number.POSITIVE_INFINITY : wiring.now() - heardAt
   }
 

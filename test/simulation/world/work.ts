@@ -42,6 +42,7 @@ export function takingTime<C>(commands: Command<C>[], life: Life, saveMs: () => 
 
 export function watchdogOf({ network, time }: Surroundings, serving: Life, log: Log): WatchdogPort {
   let pulsedAt = 0
+  let busyMs = 0
   let watchdog: Watchdog | null = null
   const start = (orders: Orders): Watchdog => {
     const thread = serving.startThread()
@@ -49,12 +50,15 @@ export function watchdogOf({ network, time }: Surroundings, serving: Life, log: 
     const view = {
       sincePulseMs: () => time.now - pulsedAt,
       isWorking: () => serving.isWorking,
+      wasBusy: (ms: number) => (busyMs += ms),
       warn: (text: string) => serving.now(() => log.warning(text)),
     }
     return new Watchdog(orders, view, { dial }, thread)
   }
   return {
     pulse: () => void (pulsedAt = time.now),
+    // The code after a long command runs before the watchdog has seen all of it (`Life.work`).
+    busyMs: () => busyMs + (watchdog === null ? 0 : serving.clockMs - time.now),
     instruct(orders) {
       watchdog ??= start(orders)
       watchdog.orders = orders

@@ -897,7 +897,7 @@
                 port: control
                 scheme: HTTP
               periodSeconds: 2
-              timeoutSeconds: 2
+              timeoutSeconds: 6
               failureThreshold: 5
             resources:
               limits:

@@ -1,0 +1,44 @@
+/**
+ * The time that this server has spent on long commands. It has heard nobody meanwhile, so that time does not
+ * count as the silence of a client or a peer. Time in which it was frozen does: it may have been replaced.
+ */
+
+/** One signal of a busy peer excuses so much of its silence, ms. */
+export const SIGNAL_MS = 500
+const SPELLS_MAX = 64
+
+/** All times are by `steadyNow`. */
+export class BusyTime {
+  /** How much of the time between the last two ticks this server, or any peer, was busy. */
+  heldUpMs = 0
+  /** When a peer has last said that it is busy. */
+  signalledAt: number = Number.NEGATIVE_INFINITY
+  /** Since the start, as the watchdog has counted it. */
+  readonly totalMs: () => number
+  private readonly spells: { readonly from: number; readonly ms: number }[] = []
+  private tickedAt = 0
+  private countedMs = 0
+
+  constructor(totalMs: () => number = () => 0) {
+    this.totalMs = totalMs
+  }
+
+  tick(now: number): void {
+    const ms = this.totalMs() - this.countedMs
+    if (ms > 0 && this.spells.push({ from: this.tickedAt, ms }) > SPELLS_MAX) this.spells.shift()
+    this.heldUpMs = this.tickedAt - this.signalledAt < SIGNAL_MS ? now - this.tickedAt : ms
+    this.countedMs += ms
+    this.tickedAt = now
+  }
+
+  /** Whether this server has listened for more than `limitMs` between the two times. */
+  exceeds(limitMs: number, since: number, now: number): boolean {
+    let listenedMs = now - since
+    if (listenedMs <= limitMs) return false
+    // The requests that have waited for a long command run before the next tick.
+    const latest = { from: this.tickedAt, ms: this.totalMs() - this.countedMs }
+    for (const { from, ms } of [...this.spells, latest])
+      listenedMs -= Math.max(0, Math.min(now, from + ms) - Math.max(since, from))
+    return listenedMs > limitMs
+  }
+}
