@@ -3,7 +3,7 @@
  * waited for the store would hold up saves and full syncs, and keep old values in memory.
  */
 import { attempt } from '../../shared/disk/attempt.ts'
-import { FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
+import { type Done, FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
 import type { Disk } from '../persistence/disk.ts'
 import type { ImageFile } from '../persistence/image-file.ts'
@@ -65,15 +65,25 @@ export class SnapshotFile {
       )
       wake()
     })
+    if (failure !== null) {
+      this.image = null
+      throw new StoreError(`Cannot write the snapshot ${name}: ${failure}`)
+    }
+    const error = yield* lane.wait<FileError | null>(done => this.open(name, done))
     this.image = null
-    if (failure !== null) throw new StoreError(`Cannot write the snapshot ${name}: ${failure}`)
-    const size = attempt(() => {
-      this.file = files.openNow(name, 'read')
-      files.removeNow(name)
-      return this.file.infoNow().size
-    })
+    const size = error ?? attempt(() => this.file!.infoNow().size)
     if (size instanceof FileError) throw new StoreError(`Cannot open the snapshot ${name}: ${size.message}`)
     return size
+  }
+
+  /** The file loses its name, so that it ends with the process. It may be discarded meanwhile. */
+  private open(name: string, done: Done): void {
+    const { files, image } = this
+    files.open(name, 'read', (error, file) => {
+      if (error === null && this.image === image) this.file = file
+      else if (error === null) file.close()
+      files.remove(name, failure => done(error ?? failure))
+    })
   }
 
   /** @throws StoreError */
