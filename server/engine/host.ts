@@ -8,6 +8,7 @@ import type { Users } from '../../shared/acl/users.ts'
 import type { Client } from '../../shared/client/client.ts'
 import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
 import type { CommandHost, SharedUsers, UserFile } from '../../shared/command/context.ts'
+import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
 import type { Gates } from './admission/gates.ts'
@@ -88,7 +89,9 @@ export class ServerHost implements CommandHost {
   }
 
   replicate(args: Args, message?: 'plain' | 'sharded'): void {
-    const { inCluster, links } = this.server
+    const { inCluster, links, pauses } = this.server
+    // Hellos pass a pause, in which the offset must not move for them.
+    if (pauses.until > 0 && message === 'plain' && isHelloChannel(args, 1)) return
     if (message === undefined || !inCluster) this.engine.replicate(args, message !== undefined)
     else links.broadcast(message === 'sharded', args.view(1), args.view(2))
   }

@@ -176,6 +176,22 @@ describe.each<[string, (...directives: string[]) => Stage]>([
     expect(ms).toBeLessThan(usualMs + 100)
   })
 
+  test('CLIENT PAUSE WRITE replaces nobody, and holds writes and messages', () => {
+    const stage = begin()
+    const { world, primary, servers, tag } = stage
+    const start = world.trace.length
+    send(stage, primary, 'CONFIG SET repl-ping-replica-period 60', `CLIENT PAUSE ${LONG_MS} WRITE`)
+    world.run(100)
+    const { end } = primary.node.server.replicationLog
+    const clients = [`RPUSH {${tag}}k x`, 'PUBLISH news x'].map(line => send(stage, primary, line))
+    world.run(LONG_MS - 500)
+    expect(clients.flatMap(({ replies }) => replies)).toEqual([])
+    expect(primary.node.server.replicationLog.end).toBe(end)
+    world.run(1000)
+    expect(clients.flatMap(({ replies }) => replies)).toEqual([':1', ':0'])
+    expect(disturbance(world.trace.slice(start), servers)).toBe(null)
+  })
+
   test('a primary that stays busy past the limit is replaced', () => {
     const stage = begin()
     send(stage, stage.primary, `LLEN ${longKey(stage.tag, 60_000)}`)

@@ -11,6 +11,7 @@ import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
+import { isHelloChannel } from '../../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { ARENA_FULL, leaves } from '../../memory/reserve.ts'
@@ -183,10 +184,14 @@ export class Checks {
   }
 
   /** Whether the request has to wait until a pause ends (CLIENT PAUSE, a failover). */
-  mustPause(client: Client, flags: number): boolean {
+  mustPause(client: Client, entry: CommandEntry, args: Args, flags: number): boolean {
     const { pauses } = this.server
     if (pauses.until === 0 || client.has(FED | clientState.master)) return false
-    return pauses.all || (flags & (flagBit.write | flagBit.may_replicate)) !== 0
+    if (pauses.all) return true
+    // Departs from Redis: a sentinel's PINGs would wait behind its hello, and it would replace this server.
+    if (entry.name === 'publish' && isHelloChannel(args, 1))
+      return pauses.has('failover') || pauses.has('shutdown')
+    return (flags & (flagBit.write | flagBit.may_replicate)) !== 0
   }
 
   /** Whether the request has to wait for keys that MIGRATE is moving to another server. */

@@ -134,7 +134,8 @@ export class Gates {
     if (this.server.pauses.postpones(client, entry, flags)) return 'postpone'
     const redirect = checks.redirect(client, flags)
     // While a failover runs, the other server may send the client back.
-    const pauses = redirect === null ? checks.mustPause(client, flags) : this.server.pauses.has('failover')
+    const pauses =
+      redirect === null ? checks.mustPause(client, entry, args, flags) : this.server.pauses.has('failover')
     const error =
       checks.protection(client, entry, flags) ??
       checks.auth(client, flags) ??
