@@ -210,7 +210,7 @@ function denialOf(state: ClusterState, link: Link, candidate: Member, request: H
   if (primary.hasSyncSet && ((request.holdfastFlags ?? 0) & HoldfastFlag.member) === 0)
     return 'it is not in the sync set of its shard'
   const { vote } = primary
-  // The winner takes writes while its claim is being saved, and a second winner would lose them.
+  // The winner is silent while its claim is being saved, and a second winner would lose its first writes.
   const winnerMs = WINNER_MS + SAVES * saveMs(state)
   if (vote !== null && vote.replica !== candidate && state.now - vote.at < winnerMs) {
     return `I have just voted for ${vote.replica.id}, of the same master`

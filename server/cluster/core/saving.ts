@@ -23,6 +23,14 @@ export function claimed(state: ClusterState): void {
   state.hasNews = true
 }
 
+/**
+ * Writes wait meanwhile: nobody has heard of our promotion, so a restart or another election would undo it,
+ * and them. A sync set has saved its own.
+ */
+export function isSavingPromotion({ facts, myself, promotion, saving }: ClusterState): boolean {
+  return promotion > saving.settled && myself.isPrimary && !facts.syncSet.governs
+}
+
 /** How long a save takes here, and so probably on the other nodes; ms. */
 export function saveMs({ now, saving }: ClusterState): number {
   return Math.max(saving.tookMs, saving.writing === null ? 0 : now - saving.beganAt)

@@ -287,6 +287,8 @@ export class ClusterState {
   minorityAt = NEVER
   /** Writes have to wait; see `lease.ts`. */
   lacksLease = false
+  /** The change of nodes.conf by which we have last replaced a primary; see `saving.ts`. */
+  promotion = 0
   /** Whether a peer has shown us our IP address since the start. */
   knowsOwnIp = false
   ticks = 0

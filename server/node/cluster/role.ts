@@ -9,6 +9,7 @@
 import type { Cluster } from '../../cluster/cluster.ts'
 import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
 import { isPrimaryConfirmed } from '../../cluster/core/detection.ts'
+import { isSavingPromotion } from '../../cluster/core/saving.ts'
 import type { ClusterState, Facts, MigrationFacts, SyncSetFacts } from '../../cluster/core/state.ts'
 import { dropSlot } from '../../cluster/routing/drop-slot.ts'
 import type { Engine } from '../../engine/engine.ts'
@@ -98,7 +99,7 @@ export class Role implements Facts {
   }
 
   private get wantsPause(): boolean {
-    return this.state.manual?.replica != null || this.state.lacksLease
+    return this.state.manual?.replica != null || this.state.lacksLease || isSavingPromotion(this.state)
   }
 
   private get mayDrop(): boolean {

@@ -22,6 +22,7 @@ import type { ShardQuorum } from './shard-quorum.ts'
 
 /** A replica or a file that is later than this is not waited for. */
 const SECURE_MAX_MS: Record<Patience, number> = { brief: 1000, thorough: 5000 }
+const LOOK_MS = 10
 
 export interface SlotMigrationParts {
   readonly engine: Engine
@@ -57,13 +58,17 @@ export function createSlotMigrations(
     wake,
   })
   cron.listeners.push(() => migrations.tick())
+  // The keys of slots that are known to be lost are deleted first, when the pause of the promotion ends.
+  const accountForKeys = (): void => {
+    const { pauses } = engine.server
+    if (replication.isReplica()) return
+    if (pauses.has('failover')) turns.after(LOOK_MS, () => turns.outsideScript(accountForKeys))
+    else if (pauses.until === 0) cluster.request('accountForKeys', false)
+  }
   replication.onRole.push(() => {
     if (shard.governs || replication.isReplica()) return
     migrations.recover()
-    // After the keys of slots that are known to be lost have been deleted.
-    turns.soon(() =>
-      turns.outsideScript(() => engine.server.pauses.until === 0 && cluster.request('accountForKeys', false)),
-    )
+    turns.soon(() => turns.outsideScript(accountForKeys))
   })
   shard.onEstablished = isHeld => (isHeld ? migrations.recover() : migrations.forget())
   shard.onRecorded = () => {

@@ -143,6 +143,32 @@ test('writes that have waited for the lease go on when it is back', () => {
   expect([shards.ask(a, `SET ${key} v`), b.isPaused]).toEqual(['+OK', false])
 })
 
+test.each(['recovers', 'hangs on'])(
+  'a winner takes no write before its claim is saved: its disk %s',
+  fate => {
+    const { shards, world, key, a, ofA, secondOfA } = formed({ servers: 7, nodeTimeoutMs: 2000 })
+    const replicas = [ofA, secondOfA]
+    const hasWon = (server: Machine): boolean => clusterOf(server).topology.myself.isPrimary
+    for (const { disk } of replicas) disk.syncMs = 50
+    a.kill()
+    world.runUntil(() => replicas.some(hasWon))
+    const [winner, other] = hasWon(ofA) ? [ofA, secondOfA] : [secondOfA, ofA]
+    // As with a log that is not on this disk.
+    Object.assign(winner.node.server.logger, { notice() {}, warning() {} })
+    winner.disk.hangs = 'yes'
+    const client = new VirtualClient(world, winner.host)
+    client.send(`SADD ${key} first`)
+    world.run(500)
+    expect(client.replies).toEqual([])
+    if (fate === 'recovers') winner.disk.repair()
+    else timeUntilServed(shards, other, key)
+    world.run(1000)
+    expect(client.replies).toEqual([
+      expect.stringMatching(fate === 'recovers' ? /^:1/ : /^-(MOVED|CLUSTERDOWN)/),
+    ])
+  },
+)
+
 test('a voter whose disk fails does not vote until it works again', () => {
   const { shards, world, key, a, b, ofA } = formed()
   b.disk.failsSyncs = true

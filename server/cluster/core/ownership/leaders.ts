@@ -77,6 +77,7 @@ export function replacePrimary(state: ClusterState): void {
   state.challengedAt = NEVER
   state.startingAt = null
   lead(state)
+  state.promotion = state.saving.claimed
 }
 
 /** We are a primary, and begin a term. */
