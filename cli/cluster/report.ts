@@ -57,7 +57,11 @@ export function suspectersOf({ nodes }: ClusterView, { id }: NodeView): NodeView
 
 export function shardRow(view: ClusterView, shard: Shard): ShardRow {
   const { primary, replicas, slots } = shard
-  const seen = (node: NodeView): Seen => ({ isDown: suspectersOf(view, node).length > 0, isLinked: null })
+  const seen = (node: NodeView): Seen => ({
+    isDown: suspectersOf(view, node).length > 0,
+    isBusy: view.nodes.some(other => heardFrom(other)?.clusterInfo.cluster_busy_nodes?.includes(node.id)),
+    isLinked: null,
+  })
   return {
     slots: rangesOf(slots),
     slotCount: slots.length,

@@ -3,6 +3,7 @@ import type { Bus } from './bus/bus.ts'
 import { PACKET_TYPES } from './bus/packet.ts'
 import { NodeFlag } from './cluster-node.ts'
 import { nodeLines } from './core/describe.ts'
+import { isBusy } from './core/detection.ts'
 import type { ClusterState, Member } from './core/state.ts'
 import { formatNode } from './nodes-file.ts'
 
@@ -41,6 +42,8 @@ export function clusterInfo(state: ClusterState, bus: Bus): string {
     ...messages('received'),
     ...displaced(state),
   ]
+  const busy = nodes.filter(node => isBusy(state, node))
+  if (busy.length > 0) fields.push(['busy_nodes', busy.map(({ id }) => id).join()])
   const lines = fields.map(([name, value]) => `cluster_${name}:${value}\r\n`)
   return `${lines.join('')}total_cluster_links_buffer_limit_exceeded:${bus.overflows}\r\n`
 }

@@ -11,6 +11,7 @@ import { giveUpShards } from '../../shared/replication/remedies.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import { isEmptied, whereIs } from '../cluster/core/advice.ts'
+import { isBusy } from '../cluster/core/detection.ts'
 import type { Member } from '../cluster/core/state.ts'
 import { nameOf } from './cluster-events.ts'
 
@@ -23,6 +24,7 @@ export function clusterVerdict(
   const heard = (node: Member): Heard<Fields> => ({ where: nameOf(node), answer: infoOf(node) })
   const seen = (node: Member): Seen => ({
     isDown: node !== myself && (node.isFailing || !node.outbound?.isOpen),
+    isBusy: isBusy(state, node),
     isLinked: null,
   })
   const shardOf = (primary: Member): SeenShard => ({

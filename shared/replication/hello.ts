@@ -18,6 +18,8 @@ export const SLOW_WORK = 'slow-work '
  * own ports, and its replicas on their channels.
  */
 export const IS_BUSY = 'busy '
+/** A server that has not answered since is shown as busy for this long after a signal. */
+export const BUSY_SHOWN_MS = 1000
 
 /** Published on the channel, with a number, by a sentinel on a primary that is about to found a sync set. */
 export const KNOWN_SERVERS = 'known-servers '

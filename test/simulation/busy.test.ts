@@ -1,15 +1,20 @@
 /* A server that works on a long command is waited for; one that is frozen, cut off or busy for too long is not. */
 import { describe, expect, test } from 'vitest'
+import { observe } from '../../sentinel/info/health.ts'
+import { clusterVerdict } from '../../server/control/cluster-verdict.ts'
+import { deploymentVerdict } from '../../shared/health/deployment.ts'
+import { parseInfo } from '../../shared/health/fields.ts'
 import { servingOf } from '../../shared/health/verdict.ts'
 import { formed } from './cluster/formed.ts'
 import { Scene } from './cluster-quorum/scene.ts'
 import { Deployment } from './quorum/deployment.ts'
+import { infoAt } from './quorum/status.ts'
 import { Trio } from './quorum/trio.ts'
 import { busyPlanOf, disturbance } from './scenarios/long-commands.ts'
 import { type AnyPlan, runPlan } from './scenarios/run-plan.ts'
 import { VirtualClient } from './world/client.ts'
 import type { Machine } from './world/machine.ts'
-import { SENTINEL_PORT } from './world/sentinel-machine.ts'
+import { SENTINEL_PORT, type SentinelMachine } from './world/sentinel-machine.ts'
 import { longKey } from './world/work.ts'
 import type { World } from './world/world.ts'
 
@@ -25,6 +30,7 @@ interface Stage {
   readonly servers: Machine[]
   readonly primary: Machine
   readonly replicas: Machine[]
+  readonly sentinel?: SentinelMachine
   /** Of keys that the primary has. */
   readonly tag: string
 }
@@ -48,7 +54,8 @@ function withSentinels(mode: 'no' | 'receipt', ...directives: string[]): Stage {
   for (const host of deployment.hosts) deployment.bootIn(host, 0)
   world.run(3000)
   const hosts = deployment.hosts.map(({ host }) => host)
-  return { world, hosts, servers, primary: servers[0]!, replicas: servers.slice(1), tag: 'a' }
+  const sentinel = deployment.sentinels[0]!
+  return { world, hosts, servers, sentinel, primary: servers[0]!, replicas: servers.slice(1), tag: 'a' }
 }
 
 function unwatched(): Stage {
@@ -85,6 +92,27 @@ function msUntilReplaced({ world, replicas }: Stage): number {
   const start = world.time.now
   world.runUntil(() => replicas.some(({ node }) => !node.replication.isReplica()), 30_000)
   return world.time.now - start
+}
+
+/** The problems on the page of a sentinel, or of a node in another shard. */
+function shown({ sentinel, servers }: Stage): string[] {
+  const infoOf = ({ host }: { host: string }) => {
+    const server = servers.find(each => each.host === host)!
+    return server.isPaused ? new Error('It does not answer.') : parseInfo(infoAt(server))
+  }
+  const ofSentinel = ({ host: where, state }: SentinelMachine) =>
+    deploymentVerdict(
+      observe(state, [...state.masters.values()][0]!, {
+        where,
+        info: {},
+        now: 0,
+        infoOf,
+      }),
+    )
+  const { problems } = sentinel
+    ? ofSentinel(sentinel)
+    : clusterVerdict(servers[1]!.node.cluster!, ({ ip }) => infoOf({ host: ip }))
+  return problems.map(({ severity, code }) => `${severity} ${code}`)
 }
 
 /** A write of 20 s, with other writes before, during and after its run on the replicas. */
@@ -174,6 +202,19 @@ describe.each<[string, (...directives: string[]) => Stage]>([
     expect(ms).toBeGreaterThan(TIMEOUT_MS / 2)
     // A tick of the bus.
     expect(ms).toBeLessThan(usualMs + 100)
+  })
+
+  test('the verdict names the servers that are busy, and takes none for lost', () => {
+    const stage = begin()
+    const { world, primary, replicas, tag } = stage
+    send(stage, primary, `LPUSH ${longKey(tag, LONG_MS)} x`)
+    world.run(LONG_MS / 2)
+    expect(shown(stage)).toEqual(['critical long-command'])
+    world.run(LONG_MS)
+    const stalls = primary.node.quorum.governs ? ['critical writes-stalled'] : []
+    expect(shown(stage)).toEqual([...stalls, ...replicas.map(() => 'warning long-command')])
+    world.run(LONG_MS)
+    expect(shown(stage)).toEqual([])
   })
 
   test('CLIENT PAUSE WRITE replaces nobody, and holds writes and messages', () => {

@@ -4,7 +4,7 @@
  */
 
 import { answerOf, infosOf, unknownPrimary } from '../../../shared/health/observation.ts'
-import { reportOf, type ServerRow } from '../../../shared/health/report.ts'
+import { isUnseen, reportOf, type ServerRow } from '../../../shared/health/report.ts'
 import { disputeIn } from '../../../shared/health/sync-set.ts'
 import {
   byLatestData,
@@ -34,7 +34,7 @@ const refusal = (why: string) => new Mistake(`${why}, so nothing was changed.`)
 
 /** @throws Mistake if a server runs whose data cannot be judged */
 export function refuseUnseen(rows: readonly ServerRow[]): void {
-  const unseen = rows.find(({ state }) => state === 'unknown')
+  const unseen = rows.find(isUnseen)
   if (unseen) throw refusal(`${unseen.address} answers others but not this tool, and may have later data`)
   const loading = rows.find(({ state }) => state === 'loading')
   if (loading) throw refusal(`${loading.address} is still loading its data`)

@@ -3,6 +3,7 @@
  * (INFO's sentinel_total_tilt is newer).
  */
 import { upperCase } from '../../../shared/bytes/ascii.ts'
+import { BUSY_SHOWN_MS } from '../../../shared/replication/hello.ts'
 import type { Answer } from '../events.ts'
 import { announced, currentAddress, nameOf } from '../state.ts'
 import type { Instance, Master, SentinelState } from '../types.ts'
@@ -184,6 +185,7 @@ export function fieldsOf(state: SentinelState, found: Master, inst: Instance, no
     ['last-ping-reply', now - inst.lastPongTime],
   )
   if (inst.sdown) fields.push(['s-down-time', now - inst.sdownSince])
+  else if (inst.slowUntil > Math.max(inst.lastAvailTime, now - BUSY_SHOWN_MS)) fields.push(['busy', 1])
   if (inst.kind === 'master' && found.odown) fields.push(['o-down-time', now - found.odownSince])
   fields.push(['down-after-milliseconds', found.downAfter])
   if (inst.kind === 'sentinel') fields.push(...sentinelFields(inst, now))

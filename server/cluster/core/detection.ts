@@ -5,6 +5,7 @@
  * Departs from Redis: a voter tells the replicas of a primary at once that it suspects it; and where all
  * nodes are Holdfast, a primary whose process is gone is suspected without a wait.
  */
+import { BUSY_SHOWN_MS } from '../../../shared/replication/hello.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import { dueForLease } from './lease.ts'
 import { header, sendHeartbeat, tell } from './packets.ts'
@@ -61,7 +62,11 @@ export function answered(state: ClusterState, node: Member): void {
 /** That node works on a long command: its silence so far does not count. This binds us to no lease. */
 export function noteBusy(state: ClusterState, id: string): void {
   const node = state.members.get(id)
-  if (node !== undefined) node.dataReceived = state.now
+  if (node !== undefined) node.busyAt = node.dataReceived = state.now
+}
+
+export function isBusy({ now }: ClusterState, node: Member): boolean {
+  return node.busyAt === node.dataReceived && now - node.busyAt < BUSY_SHOWN_MS && !node.isFailing
 }
 
 /** After each event. */

@@ -31,6 +31,8 @@ export class Member extends ClusterNode {
   pingSent: number | null = null
   pongReceived = NEVER
   dataReceived = NEVER
+  /** When it has last said that it works on a long command. */
+  busyAt = NEVER
   /** It has answered a PING that we sent at this time, or later; see `lease.ts`. */
   leasedAt = NEVER
   /** The header of its last heartbeat that we believed; null before the first. */
