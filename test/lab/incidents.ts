@@ -118,23 +118,18 @@ const atMaxClients: Incident = {
   bounds: downAfterMs => ({ failovers: 0, unnoticed: true, stoppedMs: 3 * downAfterMs }),
   async run(scene) {
     const { connection, host, port } = scene.victim
-    const demand = (...request: (string | number)[]) =>
-      until(async () => {
-        const reply = await connection.ask(...request)
-        return reply instanceof Error ? `${request.join(' ')} gets ${reply}` : undefined
-      })
     const { maxclients } = await connection.info()
     // These alone fill the server, so the places that the replicas give up do not become free.
     const idle = Array.from({ length: maxClients }, () => new Connection(host.address, port))
     await Promise.all(idle.map(client => client.ask('PING')))
-    await demand('CONFIG', 'SET', 'maxclients', maxClients)
-    await demand('CLIENT', 'KILL', 'TYPE', 'replica')
+    await connection.demand('CONFIG', 'SET', 'maxclients', maxClients)
+    await connection.demand('CLIENT', 'KILL', 'TYPE', 'replica')
     await watch(scene, 3 * scene.downAfterMs)
     const { connected_slaves } = await connection.info()
     for (const client of idle) client.close()
-    await demand('CONFIG', 'SET', 'maxclients', maxclients!)
+    await connection.demand('CONFIG', 'SET', 'maxclients', maxclients!)
     // A failover would have saved the low limit.
-    await demand('CONFIG', 'REWRITE')
+    await connection.demand('CONFIG', 'REWRITE')
     return { defect: connected_slaves === '2' ? undefined : 'the replicas could not connect again' }
   },
 }

@@ -2,7 +2,7 @@
  * `make lab`: takes real appliances in network namespaces through faults, then compares their throughput and
  * the failovers of clusters. Exits with 1 if quorum writes lost a write or had two primaries, or if Holdfast
  * did not recover or exceeded the bounds of an incident; with 2 if the lab cannot run. docs/contributing.md
- * describes the variables and results.
+ * describes the variables and results, and the parts that kill servers with much data.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
@@ -16,6 +16,7 @@ import { compareClusterFailover } from './cluster-failover.ts'
 import { incidents, isIncident } from './incidents.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
 import { type Options, parseOptions } from './options.ts'
+import { runRecovery, runSearch } from './recovery/parts.ts'
 import { clusterReport, complaint, complaints, faultReport, passed, throughputReport } from './report.ts'
 import { obstacle } from './sandbox.ts'
 import { systems } from './systems.ts'
@@ -78,7 +79,8 @@ process.on('exit', () => {
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(130))
 
 const total = [...options.counts.values()].reduce((a, b) => a + b, 0)
-if (total > 0) {
+
+async function runFaults(): Promise<void> {
   const diskLibrary = needsSlowDisk(options) ? buildSlowDisk(directory) : undefined
   await withProgress('faults', total, step =>
     runCampaign({ ...options, directory, diskLibrary }, result => {
@@ -97,7 +99,7 @@ if (total > 0) {
   for (const text of complaints(results)) console.log(`\n${text}`)
 }
 
-if (options.rounds > 0) {
+async function runThroughput(): Promise<void> {
   const chosen = contestants.filter(({ system }) => options.counts.has(system))
   const series = await withProgress('rounds of throughput', options.rounds + 1, step =>
     compareThroughput(chosen, options.rounds, directory, step),
@@ -108,7 +110,7 @@ if (options.rounds > 0) {
   console.log(throughputReport(series))
 }
 
-if (options.kills > 0) {
+async function runClusterKills(): Promise<void> {
   const chosen = [...options.counts.keys()]
   const kills = await withProgress('kills in clusters', options.kills * chosen.length, step =>
     compareClusterFailover(chosen, options.kills, directory, step),
@@ -117,4 +119,14 @@ if (options.kills > 0) {
   console.log(clusterReport(kills))
 }
 
-process.exitCode = passed(results) ? 0 : 1
+if (options.part === 'faults') {
+  if (total > 0) await runFaults()
+  if (options.rounds > 0) await runThroughput()
+  if (options.kills > 0) await runClusterKills()
+  process.exitCode = passed(results) ? 0 : 1
+} else {
+  const wrong = await (options.part === 'recovery' ? runRecovery : runSearch)(options, directory)
+  console.log(['', machine(), ...wrong].join('\n'))
+  keep ||= wrong.length > 0
+  process.exitCode = wrong.length > 0 ? 1 : 0
+}

@@ -7,7 +7,14 @@ import { faultNames } from './faults.ts'
 import { defaultCommandMs } from './long-commands.ts'
 import { type SystemName, systems } from './systems.ts'
 
+const parts = ['faults', 'recovery', 'search'] as const
+
 export interface Options extends Omit<Plan, 'directory'> {
+  part: (typeof parts)[number]
+  /** The data of the part `recovery`. */
+  megabytes: number
+  /** The data of the part `search`. */
+  vectors: number
   /** Rounds of the throughput comparison. */
   rounds: number
   /** Kills of a cluster's primary, for each system. */
@@ -36,6 +43,9 @@ const systemNames = Object.keys(systems) as SystemName[]
 /** An empty value stands for the default, as make passes a variable that is not set. */
 export function parseOptions(args: string[]): Options {
   const names = [
+    'part',
+    'megabytes',
+    'vectors',
     'systems',
     'faults',
     'kinds',
@@ -58,6 +68,9 @@ export function parseOptions(args: string[]): Options {
     return [oneOf('SYSTEMS', name, systemNames), number] as const
   })
   return {
+    part: oneOf('PART', given.part || 'faults', parts),
+    megabytes: integer('MEGABYTES', given.megabytes || '2000', 2, 200_000),
+    vectors: integer('VECTORS', given.vectors || '30000', 10, 10_000_000),
     counts: new Map(counts),
     kinds: words(given.kinds, faultNames).map(word => oneOf('KINDS', word, faultNames)),
     downAfterMs: integer('DOWN_AFTER', given['down-after'] || '1000', 100, 30_000),
@@ -65,6 +78,7 @@ export function parseOptions(args: string[]): Options {
     commandMs: integer('COMMAND_MS', given['command-ms'] || `${defaultCommandMs}`, 100, 20_000),
     directives: [
       'appendonly yes',
+      'save ""',
       // As in `holdfast up`.
       'busy-reply-threshold 25000',
       `appendfsync ${oneOf('APPENDFSYNC', given.appendfsync || 'everysec', ['everysec', 'always'])}`,

@@ -17,7 +17,7 @@ function table(head: readonly string[], rows: readonly string[][]): string {
   return [line(head), line(widths.map(width => '-'.repeat(width))), ...rows.map(line)].join('\n')
 }
 
-const whole = (number: number) => Math.round(number).toLocaleString('en-US')
+export const whole = (number: number) => Math.round(number).toLocaleString('en-US')
 
 function spread(values: (number | undefined)[]): string {
   const times = values.filter(value => value !== undefined)

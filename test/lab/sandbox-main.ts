@@ -1,17 +1,21 @@
 // The first process of a sandbox: it runs an appliance or a cluster, and performs the calls of sandbox.ts.
 import { Appliance } from './appliance/appliance.ts'
 import { LabCluster } from './cluster.ts'
-import type { Settings } from './deployment.ts'
+import type { DeploymentName, Settings } from './deployment.ts'
 import { Experiment, type ExperimentSettings } from './experiment.ts'
 import type { FaultName } from './faults.ts'
 import { type Load, measureThroughput } from './load.ts'
 import { Network } from './network.ts'
+import { Crashes, type CrashName } from './recovery/crashes.ts'
+import { VectorSearch } from './recovery/vector-search.ts'
 import { type SystemName, systems } from './systems.ts'
 
 const network = new Network()
 let experiment: Experiment
 let appliance: Appliance
 let cluster: LabCluster
+let crashes: Crashes
+let search: VectorSearch
 
 const calls = {
   async startExperiment(system: SystemName, settings: ExperimentSettings) {
@@ -28,6 +32,15 @@ const calls = {
     cluster = await LabCluster.start(systems[system], network, settings, 3)
   },
   killClusterPrimary: () => cluster.killPrimary(),
+  async startCrashes(system: SystemName, deployment: DeploymentName, directory: string, downAfterMs: number) {
+    crashes = await Crashes.start(systems[system], network, deployment, directory, downAfterMs)
+  },
+  fill: (keys: number) => crashes.fill(keys),
+  crash: (crash: CrashName) => crashes.run(crash),
+  async startSearch(directory: string, vectors: number) {
+    search = await VectorSearch.start(network, directory, vectors)
+  },
+  restartSearch: (afterRewrite: boolean) => search.restart(afterRewrite),
 }
 
 export type Calls = typeof calls

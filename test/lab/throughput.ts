@@ -41,7 +41,9 @@ export async function compareThroughput(
     const directory = join(parent, `${system}-throughput`)
     mkdirSync(directory)
     sandboxes.set(system, stack.use(new Sandbox()))
-    await sandboxes.get(system)!.call('startAppliance', system, { directory, downAfterMs, directives: [] })
+    await sandboxes
+      .get(system)!
+      .call('startAppliance', system, { directory, downAfterMs, directives: ['save ""'] })
   }
   const all: Series[] = chosen.map(contestant => ({ ...contestant, rounds: [] }))
   // Round 0 warms up.

@@ -30,7 +30,7 @@ async function start(sandbox: Sandbox, system: SystemName): Promise<string> {
   await sandbox.call('startExperiment', system, {
     directory,
     downAfterMs,
-    directives: ['appendonly yes'],
+    directives: ['appendonly yes', 'save ""'],
   })
   return directory
 }

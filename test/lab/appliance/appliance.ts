@@ -22,7 +22,7 @@ export class Appliance implements Deployment {
   private constructor(system: System, hosts: readonly Host[], settings: Settings) {
     const { directory, downAfterMs, directives, diskLibrary } = settings
     const first = `${hosts[0]!.address} ${serverPort}`
-    const config = ['save ""', 'repl-diskless-sync-delay 0', ...system.directives, ...directives]
+    const config = ['repl-diskless-sync-delay 0', ...system.directives, ...directives]
     this.system = system
     this.servers = hosts.map((host, at) => {
       const lines = at === 0 ? config : [...config, `replicaof ${first}`]

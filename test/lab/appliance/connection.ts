@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { type Arg, encodeRequest, RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
+import { until } from '../clock.ts'
 
 /** A connection that is opened again when it has failed. */
 export class Connection {
@@ -20,6 +21,16 @@ export class Connection {
   /** @returns the reply as plain values; an Error for an error reply, and if there is no reply */
   async ask(...request: Arg[]): Promise<unknown> {
     return (await this.askAll([request]))[0]
+  }
+
+  /** Asks until the reply is no error. */
+  async demand(...request: Arg[]): Promise<unknown> {
+    let reply: unknown
+    await until(async () => {
+      reply = await this.ask(...request)
+      return reply instanceof Error ? `${request.slice(0, 3).join(' ')} gets ${reply}` : undefined
+    })
+    return reply
   }
 
   /** A pipeline. If the connection fails, the only result is that Error. */
@@ -45,8 +56,8 @@ export class Connection {
   }
 
   /** The fields of INFO; none without a reply. */
-  async info(): Promise<Record<string, string>> {
-    const text = String(await this.ask('INFO'))
+  async info(...sections: string[]): Promise<Record<string, string>> {
+    const text = String(await this.ask('INFO', ...sections))
     return Object.fromEntries([...text.matchAll(/^(\w+):(.*)\r$/gm)].map(([, name, value]) => [name, value]))
   }
 }

@@ -1,7 +1,16 @@
 // A server or sentinel on a host of the lab, with a configuration file, a data directory and a log.
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { SlowDisk } from '../../support/slow-disk.ts'
 import type { Host } from '../network.ts'
@@ -16,6 +25,8 @@ export class Daemon {
   private readonly command: readonly string[]
   private readonly path: string
   private child: ChildProcess | undefined
+  /** Where the lines of its last start begin. */
+  private logOffset = 0
 
   /** @param path of the data directory; the configuration and the log lie beside it */
   constructor(
@@ -44,9 +55,16 @@ export class Daemon {
     return this.child?.exitCode === null && this.child.signalCode === null
   }
 
+  /** How long its last start took to load the files, as its log says; NaN if it has loaded none. */
+  get loadMs(): number {
+    const log = readFileSync(`${this.path}.log`, 'latin1').slice(this.logOffset)
+    return 1000 * Number(/DB loaded from (?:append only file|disk): ([\d.]+)/.exec(log)?.[1])
+  }
+
   start(): void {
     mkdirSync(this.path, { recursive: true })
     const log = openSync(`${this.path}.log`, 'a')
+    this.logOffset = fstatSync(log).size
     this.child = this.host.spawn([...this.command, `${this.path}.conf`], {
       stdio: ['ignore', log, log],
       env: { ...process.env, ...this.disk?.env },
