@@ -22,6 +22,7 @@ import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
 import { demandRoom } from './admission/arena-room.ts'
 import type { Gates } from './admission/gates.ts'
 import { MANY_ARGUMENTS } from './admission/heap-room.ts'
+import { mayBeReplaced } from './admission/may-append.ts'
 import { arityError, isHttp, unknownCommand } from './admission/unknown-command.ts'
 import { CallObserver } from './call-observer.ts'
 import { CallTimer } from './call-timer.ts'
@@ -169,6 +170,7 @@ export class Engine<Parts extends object = object> {
   replicate(args: Args, isMessage: boolean): void {
     const { pauses, replicationLog } = this.server
     if (!replicationLog.backlog || pauses.frozen || this.ctx.client.has(master)) return
+    if (isMessage && mayBeReplaced(this.server)) return
     const { end } = replicationLog
     this.propagation.write(this.ctx.db.index, args)
     // In a transaction, a write that was held back is logged with it.

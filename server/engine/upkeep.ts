@@ -7,6 +7,7 @@ import { applyPolicy, Eviction, type EvictionHost } from '../keyspace/eviction/e
 import { ExpireCycle } from '../keyspace/expiry/expire-cycle.ts'
 import { FieldExpireCycle } from '../keyspace/expiry/field-expire-cycle.ts'
 import { OwnExpiryCycle } from '../keyspace/expiry/own-expiry-cycle.ts'
+import { mayBeReplaced } from './admission/may-append.ts'
 import { evictionPolicy, importRole } from './import-mode.ts'
 import type { Server } from './server.ts'
 import { SLICE_US } from './slices.ts'
@@ -56,7 +57,7 @@ export class Upkeep {
   /** Begins a new expire cycle; called every 1000 / hz ms, in a turn. */
   tick(): void {
     if (this.expiring) this.finish(true)
-    this.expiring = this.server.debug.activeExpire
+    this.expiring = this.server.debug.activeExpire && !mayBeReplaced(this.server)
     this.spentUs = 0
     const { arena, state } = this.server.keyspace
     if (Math.abs(state.now - this.trimmedAt) < TRIM_MS) return

@@ -211,7 +211,8 @@ const LAG: Fields = [
   metricOnly(
     ({ server: { replicationLog, rates } }: Subject) => {
       const perSecond = rates.log.perSecond()
-      return perSecond > 0 ? replicationLog.keep / perSecond : null
+      const bytes = Math.max(replicationLog.keep, replicationLog.end - replicationLog.onDisk.start)
+      return perSecond > 0 ? bytes / perSecond : null
     },
     gauge('holdfast_backlog_coverage_seconds', 'How long a replica may be away and still resume.'),
   ),

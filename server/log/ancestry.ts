@@ -12,6 +12,8 @@ export interface Branch {
 /** The end of the log as it was found in the files at the start. */
 export interface LoadedEnd {
   readonly offset: number
+  /** When the load ended, by `KeyspaceState.steadyNow`. */
+  readonly at: number
   /** The last bytes before that offset. */
   readonly tail: Uint8Array
   /** Commands follow the last line that names the history, and another program may have written them. */

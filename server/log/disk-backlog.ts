@@ -35,6 +35,8 @@ export const EXTENTS_MAX = 16_384
 /** A removed file is kept for this long, unless the next rewrite begins sooner, and while it is being read. */
 const KEPT_MS = 600_000
 const READING_MS = 10_000
+/** A replica may never catch up, and old files may keep a name. */
+const FILES_MAX = 4
 
 export class DiskBacklog {
   /** In order, and without a gap. */
@@ -87,9 +89,15 @@ export class DiskBacklog {
   /** A few times a second. `needsRoom`: the disk refuses writes. */
   tick(now: number, needsRoom: boolean): void {
     this.now = now
-    for (const [part, held] of this.held) {
-      if (!held.file.isRemoved()) return void (held.namedAt = now)
-      if (!needsRoom && (now - held.namedAt < KEPT_MS || now - held.readAt < READING_MS)) return
+    const all = [...this.held]
+    let dropped = Math.max(0, all.length - FILES_MAX)
+    let isRead = false
+    for (const [i, [, held]] of all.entries()) {
+      isRead ||= now - held.readAt < READING_MS
+      if (!held.file.isRemoved()) held.namedAt = now
+      else if (needsRoom || (now - held.namedAt >= KEPT_MS && !isRead)) dropped = Math.max(dropped, i + 1)
+    }
+    for (const [part, held] of all.slice(0, dropped)) {
       this.extents = this.extents.filter(each => each.part !== part)
       this.held.delete(part)
       held.file.close()

@@ -55,7 +55,7 @@ export class DisplacedData {
     else if (isSnapshot) this.keptPath = path
     const kept = this.keptPath === null ? '' : ` ${name} is kept as ${path}.`
     logger.warning(
-      `Quorum: the ${keys} keys that this server has loaded are replaced by the data of the other members, ` +
+      `Quorum: the ${keys} keys that this server has loaded give way to the data of the other members, ` +
         `who have the confirmed writes.${kept} If it is a backup for all of them, run "holdfast restore ` +
         `${this.keptPath ?? '<file>'} <a sentinel, or the primary> --replace".`,
     )

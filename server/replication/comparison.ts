@@ -11,7 +11,7 @@ import { Crc64 } from '../../shared/bytes/crc64.ts'
 import { type Branch, commonEnd, parseBranches, printBranches } from '../log/ancestry.ts'
 import type { CommandLog } from '../log/command-log.ts'
 
-/** So many of the last bytes are compared, at most; and at least, unless there are fewer. */
+/** So many of the last bytes are compared, at most. The files are read if memory has less than the least. */
 export const TAIL_MAX: number = 64 * 1024
 const TAIL_MIN = 1024
 
@@ -24,14 +24,12 @@ export class Comparison {
   private readonly ours: readonly Branch[]
   private readonly end: number
   private readonly tail: Uint8Array
-  private readonly needed: number
 
   constructor(log: CommandLog) {
     const loaded = log.ancestry.loadedAt(log.end)
     this.ours = log.ancestry.branches
     this.end = log.end
     this.tail = loaded?.tail ?? copyOut(log, Math.max(log.start, log.end - TAIL_MAX), log.end)
-    this.needed = loaded?.isUnproven ? Math.min(TAIL_MIN, this.tail.length) : 0
     this.range = `${this.end - this.tail.length}-${this.end}`
   }
 
@@ -40,7 +38,7 @@ export class Comparison {
     const [, first, sum, theirs = ''] = /^\+(\d{1,15}) (\w+) (\S+)$/.exec(line) ?? []
     const branches = parseBranches(theirs)
     const length = end - Number(first)
-    if (commonEnd(this.ours, branches) < end || length < this.needed || length > tail.length) return 'unknown'
+    if (commonEnd(this.ours, branches) < end || length < 0 || length > tail.length) return 'unknown'
     return sumOf(tail.subarray(tail.length - length)) === sum ? { branches } : 'differs'
   }
 }

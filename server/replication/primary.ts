@@ -188,7 +188,7 @@ export class Primary {
     const lag = settings.minReplicasMaxLagSeconds
     let good = 0
     for (const peer of this.peers) {
-      if (peer.state !== 'online' || peer.isReader) continue
+      if (!peer.isCurrent) continue
       if (peer.lagSeconds(now) <= lag || !busyTime.exceeds(lag * 1000, peer.ackAt, now)) good++
     }
     return good

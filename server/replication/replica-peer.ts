@@ -156,6 +156,11 @@ export class ReplicaPeer implements LogReader {
     return this.mayBeMember?.() ?? false
   }
 
+  /** It counts as a copy, and gets the log as it is written. */
+  get isCurrent(): boolean {
+    return this.state === 'online' && !this.isReader && this.diskFeed === null
+  }
+
   get ip(): string {
     return this.announcedIp || hostOf(this.client)
   }

@@ -13,3 +13,16 @@ export function mayAppend({ keyspace, loading, pauses }: Server, addition: Addit
   if (addition === 'mark') return !pauses.has('failover') && !pauses.has('shutdown')
   return addition === 'admitted' || pauses.until === 0
 }
+
+/** Sentinels turn a replaced primary into a replica within this time, ms. */
+const DEMOTION_MS = 15_000
+
+/**
+ * A primary has restarted, and has had neither a write nor a replica since. If it has been replaced, anything
+ * in its log would cost it a full sync. So what can wait does.
+ */
+export function mayBeReplaced({ confirmation, keyspace: { state }, replicationLog }: Server): boolean {
+  const loaded = replicationLog.ancestry.loadedAt(replicationLog.end)
+  if (loaded === null || state.isReplica) return false
+  return confirmation.replicas.size === 0 && state.steadyNow - loaded.at < DEMOTION_MS
+}

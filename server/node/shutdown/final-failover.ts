@@ -101,7 +101,7 @@ export function handOverBySentinels(
 }
 
 function onlineReplicas({ primary }: Replication): ReplicaPeer[] {
-  return [...primary.peers].filter(peer => peer.state === 'online' && !peer.isReader)
+  return [...primary.peers].filter(peer => peer.isCurrent)
 }
 
 interface Terms {

@@ -89,7 +89,11 @@ export class AofLoad {
     const tail = Buffer.alloc(Math.min(TAIL_MAX, end - namedAt))
     if (!(yield* waitFor<boolean>(resume => onDisk.read(end - tail.length, tail, resume)))) return
     const isUnproven = tail.length > 0 && this.place?.id !== branches[0]!.id
-    replication.restoreAncestry(branches, { offset: end, tail, isUnproven }, this.place?.db ?? db)
+    replication.restoreAncestry(
+      branches,
+      { offset: end, at: server.keyspace.state.steadyNow, tail, isUnproven },
+      this.place?.db ?? db,
+    )
   }
 
   /** A leader may be elected during the load, so it is looked for again as the end comes nearer. */
@@ -166,6 +170,7 @@ export class AofLoad {
       yield* feedFile(this.context, file, loader, load, mayBeCut ? left => this.findCut(left) : undefined)
       this.context.turns.begin()
       const end = loader.finish()
+      this.log.leave(end.offset ?? (loader.image === null ? null : 0))
       this.place = end.place
       this.diverged = end.diverged
       this.hasSkipped ||= loader.hasSkipped

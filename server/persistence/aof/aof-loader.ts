@@ -292,6 +292,7 @@ export class AofLoader implements EntryTaker {
   private complain(entry: CommandEntry, args: Args, error: string): void {
     const { divergence, logger } = this.engine.server
     logger.warning(`The command at byte offset ${this.reader.at} of the append only file gave an error`)
+    this.log?.doubt()
     divergence.failed('file', entry, args, error)
     if (!divergence.panics('file')) return
     this.refuse(

@@ -32,11 +32,22 @@ export class LoadedLog {
   private runAt = -1
   /** The data is not what the log gives, whatever later lines say. */
   private differs = false
+  /** The offset at the end of the parts before this one, if they say. */
+  private continues: number | null = 0
 
   enter(part: LogPart): void {
     this.part = part
     this.runAt = -1
     this.db = 0
+    this.name([])
+  }
+
+  leave(offset: number | null): void {
+    this.continues = offset
+  }
+
+  doubt(): void {
+    this.differs = true
     this.name([])
   }
 
@@ -56,6 +67,8 @@ export class LoadedLog {
       this.runAt = end
     }
     const named = readHistory(line)
+    // An earlier part is missing, cut short, or from another time.
+    if (named !== null && named.db !== null) this.differs ||= stated !== (this.continues ?? stated)
     if (this.differs) return this.name([])
     if (named === null) return
     this.runAt = named.branches.length > 0 ? end : -1

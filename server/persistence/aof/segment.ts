@@ -44,7 +44,8 @@ export function writeFirstLines(
   db: number,
 ): Uint8Array {
   const lines = origin === null ? [] : [originLine(origin)]
-  if (log.replicated) lines.push(offsetLine(log.end), historyLine(log.end, log.ancestry.proven(log.end), db))
+  if (log.replicated)
+    lines.push(offsetLine(log.end), historyLine(log.end, log.ancestry.proven(log.end), Math.max(0, db)))
   const bytes = Buffer.concat(lines)
   return bytes.length > 0 && file.writeWholeNow(bytes) ? bytes : NOTHING
 }

@@ -21,7 +21,8 @@ class Scene extends Trio {
   write(server: Machine, count: number) {
     const client = this.connect(server)
     client.ask('SELECT 3')
-    for (let i = 0; i < count; i++) expect(client.ask(`RPUSH list ${`${i}`.padEnd(10_000, 'x')}`)).toMatch(/^:/)
+    for (let i = 0; i < count; i++)
+      expect(client.ask(`RPUSH list ${`${i}`.padEnd(10_000, 'x')}`)).toMatch(/^:/)
     client.close()
     this.world.run(300)
   }
@@ -115,12 +116,16 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
   test('a former primary continues, although it has missed three promotions', () => {
     const it = new Scene(mode)
     const [a, b, c] = it.servers
+    it.ask(a, 'SET brief 1 PX 500')
+    it.world.run(50)
     a.kill()
     for (const next of [b, c, b]) {
       it.promote(next)
       it.write(next, 20)
     }
     a.boot()
+    it.world.run(1000)
+    it.ask(a, 'PUBLISH __sentinel__:hello hello')
     it.follow(a, b)
     expect(it.settle(b)).toBe(0)
   })
@@ -138,17 +143,40 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     }
   })
 
-  test('replicas continue from a primary that was killed just after a rewrite', () => {
+  test.each([1, 3])('%i servers are killed just after a rewrite on the primary', count => {
     const it = new Scene(mode)
     const [a] = it.servers
     it.ask(a, 'BGREWRITEAOF')
     it.world.run(500)
     it.ask(a, 'SET k v')
     it.world.run(100)
-    a.kill()
-    a.boot()
+    for (const server of it.servers.slice(0, count)) server.kill()
+    for (const server of it.servers.slice(0, count)) server.boot()
     it.world.run(3000)
     expect(it.settle(a)).toBe(0)
+  })
+
+  test('a base from another time needs a full sync', () => {
+    const it = new Scene(mode)
+    const [a, b] = it.servers
+    const [old] = it.files(b, /base\.rdb$/)
+    it.ask(b, 'BGREWRITEAOF')
+    it.write(a, 5)
+    b.kill()
+    b.disk.install(`/appendonlydir/${it.files(b, /base\.rdb$/)[0].name}`, old.text)
+    b.boot()
+    expect(it.settle(a)).toBe(1)
+  })
+
+  test('a command that fails in the load needs a full sync, however early it is', () => {
+    const it = new Scene(mode)
+    const [a, b] = it.servers
+    for (const line of ['SET n 4242', 'INCR n']) it.ask(a, line)
+    it.write(a, 10)
+    b.kill()
+    it.edit(b, text => text.replace('\n4242\r', '\nfour\r'))
+    b.boot()
+    expect(it.settle(a)).toBe(1)
   })
 
   test.each([
@@ -198,29 +226,32 @@ describe('an uncommitted tail', () => {
     expect(it.settle(b)).toBe(1)
   })
 
-  test.each(['kill', 'losePower'])('nothing is lost by %s at any call to the disk during the return', fault => {
-    let step = 0
-    for (let isReached = true; isReached && step < 200; step++) {
-      const it = new Scene('fsync')
-      const [a, b] = it.servers
-      it.leaveTail()
-      const stops = a.disk.stops.bind(a.disk)
-      let calls = 0
-      a.disk.stops = kind => {
-        if (calls++ !== step) return stops(kind)
-        a[fault]()
-        it.world.time.after(10, () => a.boot())
-        return false
+  test.each(['kill', 'losePower'])(
+    'nothing is lost by %s at any call to the disk during the return',
+    fault => {
+      let step = 0
+      for (let isReached = true; isReached && step < 200; step++) {
+        const it = new Scene('fsync')
+        const [a, b] = it.servers
+        it.leaveTail()
+        const stops = a.disk.stops.bind(a.disk)
+        let calls = 0
+        a.disk.stops = kind => {
+          if (calls++ !== step) return stops(kind)
+          a[fault]()
+          it.world.time.after(10, () => a.boot())
+          return false
+        }
+        a.boot()
+        it.world.run(500)
+        isReached = calls > step
+        a.disk.stops = stops
+        expect(it.settle(b), `step ${step}`).toBe(0)
+        expect(it.files(a, /\.cut-/).some(({ text }) => text.includes('uncommitted'))).toBe(true)
+        expect(it.count('may have lost writes that')).toBe(0)
       }
-      a.boot()
-      it.world.run(500)
-      isReached = calls > step
-      a.disk.stops = stops
-      expect(it.settle(b), `step ${step}`).toBe(0)
-      expect(it.files(a, /\.cut-/).some(({ text }) => text.includes('uncommitted'))).toBe(true)
-      expect(it.count('may have lost writes that')).toBe(0)
-    }
-    expect(step).toBeGreaterThan(20)
-    expect(step).toBeLessThan(200)
-  })
+      expect(step).toBeGreaterThan(20)
+      expect(step).toBeLessThan(200)
+    },
+  )
 })
