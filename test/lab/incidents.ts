@@ -46,8 +46,11 @@ export interface Incident {
   run(scene: IncidentScene): Promise<Observed>
   bounds(downAfterMs: number): Bounds
   needsSlowDisk?: true
+  /** The servers must have `tlsPort`. */
+  needsTls?: boolean
 }
 
+export const tlsPort = 6380
 const stormClients = 3000
 const maxClients = 100
 
@@ -134,11 +137,20 @@ const atMaxClients: Incident = {
   },
 }
 
-const storm: Incident = {
+const storm = (protocol: 'tcp' | 'tls'): Incident => ({
+  needsTls: protocol === 'tls',
   bounds: downAfterMs => ({ failovers: 0, unnoticed: true, stoppedMs: downAfterMs }),
   async run(scene) {
-    const { host, port, pid } = scene.victim
-    const words = [join(import.meta.dirname, 'clients/storm.ts'), host.address, port, pid, stormClients]
+    const { host, pid } = scene.victim
+    const port = protocol === 'tls' ? tlsPort : scene.victim.port
+    const words = [
+      join(import.meta.dirname, 'clients/storm.ts'),
+      protocol,
+      host.address,
+      port,
+      pid,
+      stormClients,
+    ]
     const child = scene.majority.at(-1)!.spawn([process.execPath, ...words.map(String)], {
       stdio: ['ignore', 'pipe', 'inherit'],
     })
@@ -147,7 +159,7 @@ const storm: Incident = {
     await watch(scene, scene.downAfterMs)
     return { troubles: troubles.map((message: string) => new Error(message)), tookMs, cpuMs }
   },
-}
+})
 
 export const incidents = {
   'hung-disk': hungDisk,
@@ -158,7 +170,8 @@ export const incidents = {
   'long-sort': busy(longCommands.sort),
   'long-keys': busy(longCommands.keys),
   maxclients: atMaxClients,
-  storm,
+  storm: storm('tcp'),
+  'storm-tls': storm('tls'),
 } satisfies Record<string, Incident>
 
 export type IncidentName = keyof typeof incidents

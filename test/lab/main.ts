@@ -9,11 +9,12 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { availableParallelism, loadavg, tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { SingleBar } from 'cli-progress'
+import { Certificates } from '../support/certificates.ts'
 import { buildSlowDisk } from '../support/slow-disk.ts'
 import { type Result, runCampaign } from './campaign.ts'
 import { python } from './clients/client.ts'
 import { compareClusterFailover } from './cluster-failover.ts'
-import { incidents, isIncident } from './incidents.ts'
+import { incidents, isIncident, tlsPort } from './incidents.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
 import { type Options, parseOptions } from './options.ts'
 import { runRecovery, runSearch } from './recovery/parts.ts'
@@ -22,13 +23,16 @@ import { obstacle } from './sandbox.ts'
 import { systems } from './systems.ts'
 import { compareThroughput, contestants } from './throughput.ts'
 
-const needsSlowDisk = ({ kinds, counts }: Options) =>
-  kinds.slice(0, Math.max(...counts.values())).some(kind => isIncident(kind) && incidents[kind].needsSlowDisk)
+const needs = ({ kinds, counts }: Options, what: 'needsSlowDisk' | 'needsTls') =>
+  kinds.slice(0, Math.max(...counts.values())).some(kind => isIncident(kind) && incidents[kind][what])
 
 function missingProgram(options: Options): string | undefined {
   const { counts } = options
-  if (needsSlowDisk(options) && spawnSync('cc', ['--version']).error) {
+  if (needs(options, 'needsSlowDisk') && spawnSync('cc', ['--version']).error) {
     return 'The lab needs a C compiler for slow and hung disks: install the packages gcc and libc6-dev.'
+  }
+  if (needs(options, 'needsTls') && spawnSync('openssl', ['version']).error) {
+    return 'The lab needs certificates for storm-tls: install the package openssl.'
   }
   if (counts.has('valkey') && !existsSync(systems.valkey.server[0])) {
     return 'Valkey 9.1 is not installed. Run .ci/prepare, or leave it out: SYSTEMS="quorum async".'
@@ -80,10 +84,18 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => p
 
 const total = [...options.counts.values()].reduce((a, b) => a + b, 0)
 
+function tlsDirectives(): string[] {
+  const certificates = new Certificates()
+  process.on('exit', () => certificates.remove())
+  const files = Object.entries(certificates.directives).map(([name, path]) => `${name} "${path}"`)
+  return [...files, `tls-port ${tlsPort}`, 'tls-auth-clients no']
+}
+
 async function runFaults(): Promise<void> {
-  const diskLibrary = needsSlowDisk(options) ? buildSlowDisk(directory) : undefined
+  const diskLibrary = needs(options, 'needsSlowDisk') ? buildSlowDisk(directory) : undefined
+  const directives = [...options.directives, ...(needs(options, 'needsTls') ? tlsDirectives() : [])]
   await withProgress('faults', total, step =>
-    runCampaign({ ...options, directory, diskLibrary }, result => {
+    runCampaign({ ...options, directory, directives, diskLibrary }, result => {
       results.push(result)
       if (result.fault !== 'start') step()
       if (complaint(result) === undefined) return

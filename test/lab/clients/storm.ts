@@ -1,19 +1,23 @@
 /*
- * A process whose clients all connect at once and send INFO: storm.ts <address> <port> <pid> <clients>.
- * It prints what went wrong, the time until the last reply, and the server's CPU time until then.
+ * A process whose clients all connect at once and send INFO, and all leave at once.
+ * storm.ts tcp|tls <address> <port> <pid> <clients> prints what went wrong, the time until the last reply,
+ * and the server's CPU time until then.
  */
 import { connect } from 'node:net'
+import { connect as connectTls, createSecureContext } from 'node:tls'
 import { cpuUs } from '../../benchmark/process-usage.ts'
 import { now } from '../clock.ts'
 
-const patienceMs = 30_000
-const [address, ...numbers] = process.argv.slice(2)
+const patienceMs = 120_000
+const [protocol, host, ...numbers] = process.argv.slice(2)
 const [port, pid, clients] = numbers.map(Number) as [number, number, number]
+const options = { host, port, secureContext: createSecureContext(), rejectUnauthorized: false }
 
 /** @returns what went wrong. The connection stays open. */
 function ask(): Promise<string | undefined> {
   return new Promise(resolve => {
-    const socket = connect(port, address!).setTimeout(patienceMs, () => resolve('no reply to INFO'))
+    const socket = protocol === 'tls' ? connectTls(options) : connect(options)
+    socket.setTimeout(patienceMs, () => resolve('no reply to INFO'))
     socket.on('error', error => resolve(error.message)).on('close', () => resolve('the connection ended'))
     socket.once('data', reply => resolve(reply[0] === 0x2d ? String(reply).slice(1).trim() : undefined))
     socket.write('*1\r\n$4\r\nINFO\r\n')

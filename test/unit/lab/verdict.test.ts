@@ -4,8 +4,9 @@ import type { Result } from '../../lab/campaign.ts'
 import type { Outcome } from '../../lab/experiment.ts'
 import { type IncidentName, incidents } from '../../lab/incidents.ts'
 import { parseOptions } from '../../lab/options.ts'
+import { recoveryExcesses } from '../../lab/recovery/verdict.ts'
 import { complaints, faultReport, passed } from '../../lab/report.ts'
-import type { SystemName } from '../../lab/systems.ts'
+import { type SystemName, systems } from '../../lab/systems.ts'
 
 function result(system: SystemName, changes: Partial<Outcome> = {}): Result {
   const outageMs = { ioredis: 300, 'node-redis': 400, 'redis-py': 200 }
@@ -93,4 +94,17 @@ test.each([
   ['--jobs=0', 'JOBS needs a whole number from 1'],
 ])('%s is refused', (option, message) => {
   expect(() => parseOptions([option])).toThrow(message)
+})
+
+test.each([
+  [{}, []],
+  [{ fullSyncs: 2, lost: 100 }, ['100 acknowledged writes lost', '2 full syncs']],
+  [{ threeCopiesMs: 1301 }, ['three copies after 1,301 ms (at most 1.3x the load of 1,000 ms)']],
+  [{ stoppedMs: 301 }, ['writes stopped for 301 ms (at most 2x an empty failover of 150 ms)']],
+  [{ stoppedMs: 1300, crash: 'all' }, []],
+] as const)('a recovery with %o is judged by its load and an empty failover', (changes, wrong) => {
+  const times = { loadMs: 1000, threeCopiesMs: 1300, firstWriteMs: 100, stoppedMs: 300 }
+  const recovery = { crash: 'again', fullSyncs: 0, writesPerSecond: 10_000, ...times, ...changes } as const
+  expect([...recoveryExcesses(systems.quorum, recovery, 150)]).toEqual(wrong)
+  expect([...recoveryExcesses(systems.valkey, recovery, 150)]).toEqual([])
 })
