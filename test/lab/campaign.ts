@@ -25,8 +25,8 @@ export type Result = (Outcome | Failure) & { system: SystemName; directory: stri
 
 /** A further appliance for a system is worth its start only if it gets at least so many faults. */
 const leastShare = 4
-/** Then the system gets no further faults. */
-const mostFailedStarts = 3
+/** After so many in a row, the system gets no further faults. */
+const mostFailedStarts = 5
 
 export async function runCampaign(plan: Plan, onResult: (result: Result) => void): Promise<void> {
   const { counts, kinds, jobs, ...settings } = plan
@@ -48,6 +48,7 @@ export async function runCampaign(plan: Plan, onResult: (result: Result) => void
     try {
       await sandbox.call('startExperiment', system, { ...settings, directory })
       await sandbox.call('lowerPriorityOfNodeRedis')
+      queue.failedStarts = 0
       while (faults.length > 0) {
         fault = faults.shift()!
         onResult({ system, directory, ...(await sandbox.call('runFault', fault)) })

@@ -119,9 +119,32 @@ export class Experiment {
   }
 
   async run(name: FaultName): Promise<Outcome> {
-    const outcome = await (isIncident(name) ? this.runIncident(name) : this.runFault(name))
-    this.log(JSON.stringify(outcome))
-    return outcome
+    try {
+      const outcome = await (isIncident(name) ? this.runIncident(name) : this.runFault(name))
+      this.log(JSON.stringify(outcome))
+      return outcome
+    } catch (error) {
+      const { message } = error as Error
+      this.log(message)
+      throw new Error(`${message}; ${await this.salvage()}`)
+    }
+  }
+
+  /** Undoes any fault and checks the writes, so that a slow recovery hides no loss. */
+  private async salvage(): Promise<string> {
+    try {
+      await this.network.heal()
+      for (const server of this.deployment.allServers) {
+        server.disk?.repair()
+        if (server.isRunning) server.signal('SIGCONT')
+        else server.start()
+      }
+      await until(() => this.deployment.defect())
+      const { lost, lostDirect, twoPrimariesMs } = await this.check()
+      return `after a repair, ${lost + lostDirect} writes lost, ${Math.ceil(twoPrimariesMs)} ms with two primaries`
+    } catch (error) {
+      return `its writes could not be checked (${(error as Error).message})`
+    }
   }
 
   private async runIncident(name: IncidentName): Promise<Outcome> {

@@ -76,6 +76,8 @@ export class LongCommand {
       return typeof reply === 'number' ? undefined : `DEL gets ${reply}`
     })
     this.keys.clear()
+    // Otherwise every later start would repeat the work.
+    if (this.work.writes) await Promise.all(deployment.servers.map(server => server.rewrite()))
   }
 }
 

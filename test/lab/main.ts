@@ -18,7 +18,15 @@ import { incidents, isIncident, tlsPort } from './incidents.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
 import { type Options, parseOptions } from './options.ts'
 import { runRecovery, runSearch } from './recovery/parts.ts'
-import { clusterReport, complaint, complaints, faultReport, passed, throughputReport } from './report.ts'
+import {
+  clusterReport,
+  complaint,
+  complaints,
+  faultReport,
+  passed,
+  throughputReport,
+  totals,
+} from './report.ts'
 import { obstacle } from './sandbox.ts'
 import { systems } from './systems.ts'
 import { compareThroughput, contestants } from './throughput.ts'
@@ -94,6 +102,8 @@ function tlsDirectives(): string[] {
 async function runFaults(): Promise<void> {
   const diskLibrary = needs(options, 'needsSlowDisk') ? buildSlowDisk(directory) : undefined
   const directives = [...options.directives, ...(needs(options, 'needsTls') ? tlsDirectives() : [])]
+  // A run that is interrupted reports what it has.
+  process.prependListener('exit', printFaults)
   await withProgress('faults', total, step =>
     runCampaign({ ...options, directory, directives, diskLibrary }, result => {
       results.push(result)
@@ -103,12 +113,17 @@ async function runFaults(): Promise<void> {
       console.error(`\n${complaint(result)} (${result.directory})`)
     }),
   )
+  process.off('exit', printFaults)
+  printFaults()
+}
+
+function printFaults(): void {
   const { deployment, downAfterMs } = options
   const timeout =
     deployment === 'cluster' ? `Clusters, node timeout ${2 * downAfterMs} ms` : `down-after ${downAfterMs} ms`
   console.log(`\n${timeout}, up to ${options.jobs} appliances at a time, ${machine()}\n`)
   console.log(faultReport(results))
-  for (const text of complaints(results)) console.log(`\n${text}`)
+  for (const text of [...complaints(results), ...totals(results, options.counts)]) console.log(`\n${text}`)
 }
 
 async function runThroughput(): Promise<void> {

@@ -4,7 +4,7 @@ import type { Result } from './campaign.ts'
 import { libraries } from './clients/client.ts'
 import type { Kills } from './cluster-failover.ts'
 import type { Outcome } from './experiment.ts'
-import { systems } from './systems.ts'
+import { type SystemName, systems } from './systems.ts'
 import type { Series } from './throughput.ts'
 
 /** The CPU time of a storm, as a multiple of Valkey's. */
@@ -84,6 +84,21 @@ export function faultReport(results: readonly Result[]): string {
     )
   }
   return tables.join('\n\n')
+}
+
+/** One line for each system. @param counts the faults that were planned */
+export function totals(results: readonly Result[], counts: ReadonlyMap<SystemName, number>): string[] {
+  return [...counts].map(([name, planned]) => {
+    const all = results.filter(({ system, fault }) => system === name && fault !== 'start')
+    const outcomes = all.filter(result => 'outageMs' in result)
+    const sum = (read: (outcome: Outcome) => number) =>
+      whole(outcomes.reduce((total, each) => total + read(each), 0))
+    return (
+      `${systems[name].title}: ${outcomes.length} of ${planned} faults completed, with ` +
+      `${sum(each => each.lost + each.lostDirect)} of ${sum(each => each.acknowledged)} writes lost and ` +
+      `${sum(each => each.twoPrimariesMs)} ms of two primaries; ${all.length - outcomes.length} given up.`
+    )
+  })
 }
 
 export function throughputReport(all: readonly Series[]): string {

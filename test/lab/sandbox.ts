@@ -53,7 +53,7 @@ export class Sandbox {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
       serialization: 'advanced',
     })
-    this.exit = once(this.child, 'exit')
+    this.exit = new Promise(resolve => this.child.once('exit', resolve))
   }
 
   /** One call at a time. */
@@ -61,7 +61,8 @@ export class Sandbox {
     name: Name,
     ...args: Parameters<Calls[Name]>
   ): Promise<Awaited<ReturnType<Calls[Name]>>> {
-    this.child.send({ name, args })
+    // If it cannot be sent, the exit follows.
+    this.child.send({ name, args }, () => {})
     const died = this.exit.then(() => [{ error: 'the sandbox has exited' }])
     const [{ result, error }] = await Promise.race([once(this.child, 'message'), died])
     if (error !== undefined) throw new Error(error)

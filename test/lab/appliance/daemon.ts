@@ -13,6 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { SlowDisk } from '../../support/slow-disk.ts'
+import { until } from '../clock.ts'
 import type { Host } from '../network.ts'
 import { Connection } from './connection.ts'
 
@@ -80,6 +81,20 @@ export class Daemon {
     if (!this.isRunning) return
     this.child!.kill('SIGKILL')
     await once(this.child!, 'exit')
+  }
+
+  /** Rewrites its append only file. */
+  async rewrite(patienceMs?: number): Promise<void> {
+    const { connection } = this
+    const untilIdle = () =>
+      until(async () => {
+        const { aof_rewrite_in_progress, aof_rewrite_scheduled } = await connection.info()
+        const isIdle = aof_rewrite_in_progress === '0' && aof_rewrite_scheduled === '0'
+        return isIdle ? undefined : 'the append only file is still being rewritten'
+      }, patienceMs)
+    await untilIdle()
+    await connection.demand('BGREWRITEAOF')
+    await untilIdle()
   }
 
   /** Deletes all that it has stored, except its configuration file and its place in a cluster. */

@@ -11,7 +11,9 @@ import { now } from '../clock.ts'
 const patienceMs = 120_000
 const [protocol, host, ...numbers] = process.argv.slice(2)
 const [port, pid, clients] = numbers.map(Number) as [number, number, number]
-const options = { host, port, secureContext: createSecureContext(), rejectUnauthorized: false }
+/** The default also makes a post-quantum key, so this process would be slower than the server. */
+const secureContext = createSecureContext({ ecdhCurve: 'X25519' })
+const options = { host, port, secureContext, rejectUnauthorized: false }
 
 /** @returns what went wrong. The connection stays open. */
 function ask(): Promise<string | undefined> {

@@ -1,7 +1,6 @@
 // Strings of 200 bytes that hardly compress, in slots of the shard that has the lab's list.
 import { randomBytes } from 'node:crypto'
 import { SLOT_COUNT, slotOfName } from '../../../shared/bytes/key-slot.ts'
-import type { Daemon } from '../appliance/daemon.ts'
 import { until } from '../clock.ts'
 import type { Deployment } from '../deployment.ts'
 import { listKey } from '../history.ts'
@@ -58,18 +57,6 @@ export async function fill(deployment: Deployment, keys: number): Promise<void> 
       return refusal && ((await deployment.defect()) ?? `MSET gets ${refusal}`)
     }, patienceMs)
   }
-  await Promise.all(servers.map(rewrite))
+  await Promise.all(servers.map(server => server.rewrite(patienceMs)))
   for (const { connection } of servers) await connection.demand('CONFIG', 'SET', name, usual!)
-}
-
-export async function rewrite({ connection }: Daemon): Promise<void> {
-  const untilIdle = () =>
-    until(async () => {
-      const { aof_rewrite_in_progress, aof_rewrite_scheduled } = await connection.info()
-      const isIdle = aof_rewrite_in_progress === '0' && aof_rewrite_scheduled === '0'
-      return isIdle ? undefined : 'the append only file is still being rewritten'
-    }, patienceMs)
-  await untilIdle()
-  await connection.demand('BGREWRITEAOF')
-  await untilIdle()
 }

@@ -5,7 +5,7 @@ import { now, until } from '../clock.ts'
 import { expectRunning } from '../deployment.ts'
 import type { Network } from '../network.ts'
 import { systems } from '../systems.ts'
-import { patienceMs, rewrite } from './data.ts'
+import { patienceMs } from './data.ts'
 import { directivesOfUp } from './up-settings.ts'
 
 export const dimensions = 768
@@ -47,7 +47,7 @@ export class VectorSearch {
 
   async restart(afterRewrite: boolean): Promise<SearchRestart> {
     const { server } = this
-    if (afterRewrite) await rewrite(server)
+    if (afterRewrite) await server.rewrite(patienceMs)
     await server.kill()
     const started = now()
     server.start()
