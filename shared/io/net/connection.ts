@@ -5,6 +5,7 @@ import type { Accepted, ConnectionEvents } from '../../ports/network.ts'
 import { userNamesOf } from '../tls/certificate-names.ts'
 import { formatAddress } from './bind-address.ts'
 import { closeAfterPeer, closeAfterSending } from './closing.ts'
+import { Greeting } from './greeting.ts'
 import { HoldingConnection } from './holding-connection.ts'
 import { readInto } from './read-into.ts'
 import { descriptorOf } from './socket-handle.ts'
@@ -24,6 +25,8 @@ export class Connection extends HoldingConnection implements Accepted {
   protected events: ConnectionEvents | null
   /** Gets what arrives; null before `open` and after `end`, when nothing would ever consume it. */
   private reader: ConnectionEvents | null
+  /** Null when it is over. */
+  private greeting: Greeting | null = new Greeting((bytes, n) => this.reader?.data(bytes, n))
 
   constructor(accepted: Socket) {
     super()
@@ -38,14 +41,17 @@ export class Connection extends HoldingConnection implements Accepted {
   }
 
   protected received(bytes: Uint8Array, n: number): void {
+    if (this.greeting?.takes(bytes, n)) return
+    this.greeting = null
     this.reader?.data(bytes, n)
   }
 
   protected peerEnded(): void {
-    setImmediate(() => this.leave())
+    if (!this.greeting?.delays(() => this.peerEnded())) setImmediate(() => this.leave())
   }
 
   private gone(): void {
+    this.greeting?.flush()
     const { events } = this
     this.events = null
     this.reader = null
@@ -154,12 +160,14 @@ export class Connection extends HoldingConnection implements Accepted {
    * clients must not hold descriptors until the event loop goes round.
    */
   refuse(word: Uint8Array): void {
+    this.stopReading()
     this.socket.write(word)
     if (this.socket.writableLength === 0) this.socket.destroy()
     else this.end()
   }
 
   destroy(): void {
+    this.stopReading()
     this.socket.destroy()
   }
 

@@ -6,6 +6,8 @@ interface Handle {
   /** The bytes that libuv still has; below TLS, the `_parent` has them. */
   readonly writeQueueSize?: number
   readonly _parent?: Handle
+  readStart?(): number
+  readStop?(): number
   useUserBuffer?(buffer: Uint8Array): void
 }
 

@@ -3,6 +3,8 @@ import type { Socket } from 'node:net'
 import type { SecureContext, TLSSocket } from 'node:tls'
 import { formatAddress } from '../net/bind-address.ts'
 import { failureOf } from '../net/dial.ts'
+import { Pace } from '../net/pace.ts'
+import { handleOf } from '../net/socket-handle.ts'
 
 export interface HandshakeTerms {
   /** A value of `tls-auth-clients`. */
@@ -29,19 +31,24 @@ interface Outcomes {
 type Verified = { ssl: { verifyError(): Error | null } }
 
 /** Answering a hello takes a signature, a millisecond or more. A round of the event loop makes so many. */
-const HELLOS_PER_ROUND = 4
+const hellos = new Pace(4)
+/** The client's last message costs as much if it has a certificate. */
+const endings = new Pace(8)
+const resumptions = new Pace(4)
+/** The sockets that are read for that message. */
+const awaited = new Set<Socket>()
 
-/** The handshakes whose hello has arrived, the oldest first. */
-const greeted = new Set<() => void>()
-let isScheduled = false
-
-function answerHellos(): void {
-  for (const answer of [...greeted.values().take(HELLOS_PER_ROUND)]) {
-    greeted.delete(answer)
-    answer()
+/** OpenSSL works on a message as soon as Node reads it, so the only way to put it off is not to read. */
+function putOffEndings(): void {
+  for (const socket of awaited) {
+    handleOf(socket)?.readStop?.()
+    resumptions.defer(() => {
+      if (socket.destroyed) return
+      awaited.add(socket)
+      handleOf(socket)?.readStart?.()
+    })
   }
-  isScheduled = greeted.size > 0
-  if (isScheduled) setImmediate(answerHellos)
+  awaited.clear()
 }
 
 /** Returns a function that makes the handshake fail, if it has not ended. */
@@ -59,7 +66,8 @@ export function shakeHands(
     if (!pending) return false
     pending = false
     clearTimeout(timer)
-    greeted.delete(answer)
+    hellos.cancel(answer)
+    if (awaited.delete(outermost) && !endings.admits()) putOffEndings()
     return true
   }
   // The checks of a load balancer connect and leave without a word.
@@ -86,6 +94,8 @@ export function shakeHands(
       rejectUnauthorized: authentication === 'yes',
     })
     outermost = socket
+    // By then Node has begun to read.
+    setImmediate(() => pending && awaited.add(socket))
     // Node reports errors in TLS records only by `_tlsError`, also after the handshake.
     for (const event of ['error', '_tlsError']) socket.on(event, error => fail(failureOf(error)))
     socket.once('end', closed).once('close', closed)
@@ -99,9 +109,7 @@ export function shakeHands(
   raw.once('end', closed).once('close', closed)
   raw.once('readable', () => {
     if (!pending || raw.readableLength === 0) return closed()
-    greeted.add(answer)
-    if (!isScheduled) setImmediate(answerHellos)
-    isScheduled = true
+    hellos.defer(answer)
   })
   return () => {
     if (pending) fail('max number of clients reached', true)

@@ -8,6 +8,7 @@
 import type { Socket } from 'node:net'
 import { formatAddress } from '../../../../shared/io/net/bind-address.ts'
 import { IN_TRANSIT_BYTES } from '../../../../shared/io/net/connection.ts'
+import { Greeting } from '../../../../shared/io/net/greeting.ts'
 import { HoldingConnection } from '../../../../shared/io/net/holding-connection.ts'
 import type { Accepted, ConnectionEvents } from '../../../../shared/ports/network.ts'
 import { type CertificateNames, Order, REPORTED_BYTES } from './protocol.ts'
@@ -52,6 +53,8 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
   private events: ConnectionEvents | null = null
   /** Gets what arrives; null before `open` and after `end`. */
   private reader: ConnectionEvents | null = null
+  /** Null when it is over. */
+  private greeting: Greeting | null = new Greeting((bytes, n) => this.reader?.data(bytes, n))
   protected writable = true
   /** Bytes that the thread was given and has not reported as accepted by the system. */
   private underWay = 0
@@ -75,6 +78,8 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
   // From the thread -----------------------------------------------------------------------------------------
 
   received(chunk: Uint8Array, n: number): void {
+    if (this.greeting?.takes(chunk, n)) return
+    this.greeting = null
     this.reader?.data(chunk, n)
   }
 
@@ -93,11 +98,15 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
 
   /** The peer has closed its side. As with `Connection`, the replies of this turn still leave. */
   peerEnded(): void {
-    setImmediate(() => this.leave())
+    if (!this.greeting?.delays(() => this.peerEnded())) setImmediate(() => this.leave())
   }
 
   /** The socket is closed, and the number of this connection may be given to another. */
   closed(): void {
+    // Its thread may be gone, so no reply is sent.
+    this.isClosed = true
+    this.writable = false
+    this.greeting?.flush()
     this.shut()
     this.gone()
     for (const act of this.afterClose.splice(0)) act()

@@ -141,7 +141,6 @@ export class UringConnection extends Connection implements Recipient, Origin {
 
   override destroy(): void {
     this.settle()
-    this.stopReading()
     this.cancel()
     super.destroy()
   }
