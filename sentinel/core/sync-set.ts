@@ -49,7 +49,8 @@ export function quorumReport(
 export function tellKnownServers(step: Step, master: Master, founder: Instance): void {
   const isEmpty = !founder.holdsKeys && !founder.loading
   const counts = (server: Instance): boolean =>
-    hasCurrentInfo(server) || (server.infoRefresh === 0 ? isEmpty : (server.quorum?.generation ?? 0) > 0)
+    (hasCurrentInfo(server) && !server.sdown) ||
+    (server.infoRefresh === 0 ? isEmpty : (server.quorum?.generation ?? 0) > 0)
   // A server may be known under two addresses.
   const known = new Set(
     serversOf(master)
