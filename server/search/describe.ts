@@ -32,7 +32,7 @@ function zeros(names: string, zero: Described): Record<string, Described> {
 
 /** A count that is too low makes LangChain overwrite documents, so it waits for an index that is rebuilt. */
 export function* describeIndex(index: Index, visibility: Visibility): Steps<Description> {
-  yield* index.catchUp(index.isRebuilding ? 0 : -1)
+  yield* index.awaitRebuild()
   const count = yield* countSeen(index, visibility)
   const { definition, failures, lastFailure, store } = index
   const { blocks, documents, terms } = store

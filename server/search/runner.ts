@@ -10,7 +10,7 @@ import type { Engine } from '../engine/engine.ts'
 import { Wait } from '../engine/waiting/wait.ts'
 import { Captured } from '../scripting/captured.ts'
 import { SearchError } from './error.ts'
-import { type Answer, type Task, UNTIMED } from './steps.ts'
+import { type Answer, type Task, UNTIMED, WAITING } from './steps.ts'
 
 const IN_COMMAND_US = 1000
 const TIMED_OUT = 'Timeout limit was reached'
@@ -19,9 +19,11 @@ const REPLY_BYTES_MAX = 500 * 2 ** 20
 
 class Job extends Wait {
   spentUs = 0
+  /** When it began to wait for its index. */
+  waitsSinceUs: number | null = null
   isForgotten = false
   readonly steps: Task<Answer>
-  /** For its own work, not for the time in which others are served; 0 for none. */
+  /** For its own work, and again for the wait for its index; 0 for none. */
   readonly timeoutMs: number
 
   constructor(client: Client, steps: Task<Answer>, timeoutMs: number) {
@@ -91,14 +93,16 @@ export class Runner {
         if (step.done) return step.value
         const before = now
         now = clock.monotonicUs()
-        if (step.value !== UNTIMED || budgetUs === Number.POSITIVE_INFINITY) job.spentUs += now - before
+        const waitedUs = step.value === WAITING ? now - (job.waitsSinceUs ??= now) : 0
+        const isOwn = step.value !== UNTIMED && step.value !== WAITING
+        if (isOwn || budgetUs === Number.POSITIVE_INFINITY) job.spentUs += now - before
         if (typeof step.value === 'function') {
           step.value(() => this.queue(job))
           return null
         }
-        if (job.timeoutMs === 0 || job.spentUs <= 1000 * job.timeoutMs) continue
+        if (job.timeoutMs === 0 || Math.max(job.spentUs, waitedUs) <= 1000 * job.timeoutMs) continue
         this.timeouts++
-        return new SearchError(TIMED_OUT)
+        return new SearchError(step.value === WAITING ? `${TIMED_OUT}: the index is being built` : TIMED_OUT)
       }
     } catch (error) {
       if (error instanceof SearchError) return error

@@ -45,7 +45,7 @@ export class Aggregations {
 
   /** Its budget must be disposed of. */
   newRun(): Run {
-    return { budget: new Budget(this.held), random: this.server.random, total: null, isUntimed: false }
+    return { budget: new Budget(this.held), random: this.server.random, total: null, pause: undefined }
   }
 
   /** On the documents of this node. */

@@ -1,7 +1,7 @@
 /** The two ends of a pipeline: rows from the documents of an index, and rows that are pulled in steps. */
 import type { Index } from '../index/index.ts'
 import { isPause, matchesOf } from '../query/matches.ts'
-import { Pace, type Steps, UNTIMED } from '../steps.ts'
+import { Pace, type Steps } from '../steps.ts'
 import type { Visibility } from '../visibility.ts'
 import type { Pipeline } from './pipeline.ts'
 import { type Flow, type Run, STEP_BYTES, through } from './stages.ts'
@@ -14,7 +14,7 @@ const STEP_WORK = 32
 export function* documentRows(index: Index, pipeline: Pipeline, visibility: Visibility, run: Run): Flow {
   for (const match of matchesOf(index, pipeline.query, visibility, pipeline.isScored, run.budget)) {
     const document = isPause(match) ? null : match.open()
-    if (match === UNTIMED) run.isUntimed = true
+    if (isPause(match)) run.pause ??= match
     if (isPause(match) || document === null) {
       yield
       continue
@@ -51,10 +51,9 @@ export function* pull(flow: Flow, run: Run, count = Infinity): Steps<{ rows: Row
       bytes += size
       rows.push(row)
     }
-    if (run.isUntimed) {
-      run.isUntimed = false
-      yield UNTIMED
-    } else if (pace.isDue(STEP_WORK)) yield
+    const { pause } = run
+    run.pause = undefined
+    if (pause !== undefined || pace.isDue(STEP_WORK)) yield pause
   }
   return { rows, bytes }
 }

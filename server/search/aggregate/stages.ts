@@ -3,6 +3,7 @@
  * each step that has made no row, so whoever pulls can stop after any small amount of work and go on later:
  * in the next slice, or with the next FT.CURSOR READ.
  */
+import type { Pause } from '../steps.ts'
 import { TopCollector } from '../top-collector.ts'
 import type { Expression } from './expression.ts'
 import type { Accumulator, Means, Reducer } from './reducers.ts'
@@ -44,8 +45,8 @@ export type Stage =
 export interface Run extends Means {
   /** The number of rows that the last SORTBY or LIMIT has had to choose from; null without one. */
   total: number | null
-  /** The steps since the last pause have worked on the index, and not on the query. */
-  isUntimed: boolean
+  /** Set if the steps since the last pause have worked on the index, and not on the query. */
+  pause: Pause
 }
 
 /** Making so many bytes of a row counts as one more step. */

@@ -100,7 +100,7 @@ const infoQuery: ParseQuery = (search, index) => ({
   timeoutMs: null,
 
   *find(visibility, _, count) {
-    yield* index.catchUp(index.isRebuilding ? 0 : -1)
+    yield* index.awaitRebuild()
     const { documents } = index.store
     const items: Item[] = [[null, [index.progress]]]
     if (visibility.includesAll) return { total: documents.size, items }

@@ -10,7 +10,7 @@ import { hasPassed } from '../../values/has-passed.ts'
 import { Budget, type HeldMemory } from '../aggregate/budget.ts'
 import { SearchError } from '../error.ts'
 import type { Definition } from '../schema/definition.ts'
-import { type Pause, type Steps, UNTIMED } from '../steps.ts'
+import { type Pause, type Steps, UNTIMED, WAITING } from '../steps.ts'
 import { Entry } from '../storage/entry.ts'
 import type { Linguist } from '../text/language.ts'
 import { contentOf } from './content.ts'
@@ -162,14 +162,14 @@ export class Index {
    * Ends when the first `fields` fields agree with all keys, and nothing in the index has expired. A replica
    * keeps expired keys until its primary deletes them, and a primary until it finds them.
    */
-  *catchUp(fields: number): Steps<void> {
+  *catchUp(fields: number, pause: Pause = WAITING): Steps<void> {
     const { keyspace } = this.surroundings
     // In a cluster, a query comes back after it has waited for other shards.
     this.checkAlive()
     if (this.lapsed > keyspace.state.now + JITTER_MS) this.scanAgain()
     while (this.completeFields < fields) {
       this.build()
-      yield* this.pause(UNTIMED)
+      yield* this.pause(pause)
     }
     const { documents, dues } = this.store
     const entry = new Entry(documents)
@@ -183,6 +183,11 @@ export class Index {
       this.refresh(entry.key)
       yield* this.pause(UNTIMED)
     }
+  }
+
+  /** For FT.INFO, which has no timeout: clients take any error of it for a missing index. */
+  awaitRebuild(): Steps<void> {
+    return this.catchUp(this.isRebuilding ? 0 : -1, UNTIMED)
   }
 
   /** The clock has been set back, so what was left out as expired may be alive again. */

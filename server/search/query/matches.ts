@@ -5,7 +5,7 @@
 import type { Budget } from '../aggregate/budget.ts'
 import type { Index } from '../index/index.ts'
 import type { Source } from '../index/source.ts'
-import { type Pause, type Steps, UNTIMED } from '../steps.ts'
+import type { Pause, Steps } from '../steps.ts'
 import { Entry } from '../storage/entry.ts'
 import { IdSet } from '../storage/id-set.ts'
 import { batchesOf } from '../storage/rows.ts'
@@ -142,7 +142,7 @@ export class Run {
 }
 
 export function isPause(step: Match | Pause): step is Pause {
-  return step === undefined || step === UNTIMED
+  return typeof step !== 'object'
 }
 
 /** All matches of a query, between its pauses. Its user may pause after any of them. */
