@@ -2,6 +2,7 @@
  * Reads an RDB file key by key, with the server's own reader. Each value is built, shown to a visitor and
  * freed, so memory is bounded by the largest value.
  */
+
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../../server/engine/metadata/format.ts'
 import { entriesOfIndex } from '../../server/engine/metadata/redis-indexes.ts'
@@ -12,6 +13,7 @@ import type { RdbEntry } from '../../server/rdb/read/rdb-codec.ts'
 import { ByteSlice } from '../../server/rdb/read/rdb-cursor.ts'
 import { type RdbHandler, RdbReader } from '../../server/rdb/read/rdb-reader.ts'
 import { valueCodecs } from '../../server/rdb/read/value-codecs.ts'
+import { GRAPH_FIELD } from '../../server/rdb/search/graph-field.ts'
 import { typeName } from '../../server/rdb/types/all.ts'
 import type { ValueOwner } from '../../server/values/value-owner.ts'
 import type { Values } from '../../server/values/values.ts'
@@ -193,6 +195,7 @@ function readerFor(contents: Contents, visit: (key: Visited) => void, { db, name
       contents.version = version
     },
     aux(name, value) {
+      if (name === GRAPH_FIELD) return
       if (name !== METADATA_FIELD) return void contents.aux.set(name, value)
       const entry = readField(value)
       if (entry === null) throw new RdbError(MALFORMED, reader.offset)

@@ -1,6 +1,8 @@
 /** What the engine needs of the parts that are built on it. `createNode` passes them to the `Server`. */
+
 import type { Client } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
+import type { Pieces } from '../rdb/search/graph-field.ts'
 
 /** The libraries of functions as a part of the data set: what saving and loading need of scripting. */
 export interface FunctionLibraries {
@@ -20,6 +22,13 @@ export interface Scripts {
   bytes(): number
   /** What to run for a request of a client that debugs a script. */
   debugRequest(client: Client, args: Args): Args
+}
+
+/** The graphs of search indexes, which travel with snapshots. */
+export interface Graphs {
+  save(): Pieces
+  /** Called when the data that they came with replaces ours. */
+  offer(pieces: readonly Buffer[]): void
 }
 
 /** The connections to other servers. */

@@ -27,7 +27,7 @@ import { CallLogs } from '../observability/call-log.ts'
 import { HotKeys } from '../observability/hot-keys.ts'
 import { LatencyMonitor } from '../observability/latency.ts'
 import { Monitors } from '../observability/monitors.ts'
-import type { Scripts, ServerLinks } from './above.ts'
+import type { Graphs, Scripts, ServerLinks } from './above.ts'
 import { HeapRoom } from './admission/heap-room.ts'
 import { Pauses } from './admission/pauses.ts'
 import { BusyTime } from './busy-time.ts'
@@ -67,6 +67,7 @@ type ServerParts = {
   observe: Observe
   world: World
   scripts: Scripts
+  graphs: Graphs
   links: ServerLinks
 }
 

@@ -15,6 +15,7 @@ import { Upkeep } from '../engine/upkeep.ts'
 import { Health } from '../health/health.ts'
 import { Migrations } from '../migration/migrations.ts'
 import type { Local } from '../peers/local.ts'
+import { FileDisk } from '../persistence/files/file-disk.ts'
 import { watchDirectives } from '../quorum/directives.ts'
 import { Quorum } from '../quorum/quorum.ts'
 import { watchSentinels } from '../replication/known-sentinels.ts'
@@ -27,6 +28,7 @@ import { Turns } from '../scheduler/turns.ts'
 import { demandsOfRequest } from '../scripting/demands.ts'
 import { Scripting } from '../scripting/scripting.ts'
 import { ClusterSearch } from '../search/cluster/attachment.ts'
+import { GraphFile } from '../search/graphs/graph-file.ts'
 import { Search } from '../search/search.ts'
 import { demandsOfChange } from '../shared-config/demands.ts'
 import type { Subsystems } from '../subsystems.ts'
@@ -85,6 +87,7 @@ export function createNode(
       bytes: () => scripting.cache.bytes + scripting.functions.bytes,
       debugRequest: (client, args) => scripting.sessions.wrap(client, args),
     },
+    graphs: { save: () => search.saveGraphs(), offer: pieces => search.offerGraphs(pieces) },
     links: {
       passOn: () => replication.primary.feedAhead(),
       pause: paused => links.pause(paused),
@@ -130,6 +133,13 @@ export function createNode(
   }
   const patterns = new Patterns(ports.loadRe2)
   const search = new Search(engine, ports.search, patterns, work => background.add(work))
+  const graphFile = new GraphFile(
+    server,
+    search,
+    files,
+    new FileDisk(turns, files, null, () => true),
+    background,
+  )
   cron.listeners.push(
     () => replication.cron(),
     now => migrations.cron(now),
@@ -137,6 +147,7 @@ export function createNode(
     () => persistence.cron(),
     () => aof.tick(),
     () => search.cron(),
+    () => graphFile.cron(),
   )
 
   const sessions = new Sessions(engine, turns, replication, network.descriptors)
@@ -226,7 +237,8 @@ export function createNode(
   const parts = { ...subsystems, server, engine, gates, turns, background, cron, sessions, disks }
   return {
     ...parts,
-    start: (hooks = {}) => runTask(startUp({ ...parts, shutdown, listeners, clusterMode }, ports, hooks)),
+    start: (hooks = {}) =>
+      runTask(startUp({ ...parts, shutdown, listeners, clusterMode, graphFile }, ports, hooks)),
     close() {
       timers.close()
       files.close()

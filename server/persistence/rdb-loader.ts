@@ -19,6 +19,7 @@ import type { RdbEntry } from '../rdb/read/rdb-codec.ts'
 import type { ByteSlice } from '../rdb/read/rdb-cursor.ts'
 import { type RdbHandler, RdbReader } from '../rdb/read/rdb-reader.ts'
 import { valueCodecs } from '../rdb/read/value-codecs.ts'
+import { GRAPH_FIELD } from '../rdb/search/graph-field.ts'
 import { hasPassed } from '../values/has-passed.ts'
 import type { StreamPlace } from './rdb-start.ts'
 import { SkippedKeys } from './skipped-keys.ts'
@@ -59,6 +60,7 @@ export class RdbLoader implements RdbHandler {
   readonly auxiliary: Map<string, string>
   /** The entries of the metadata, which replace the server's together with the keys. */
   readonly metadata: Entry[]
+  private readonly graphs: Buffer[] = []
   private readonly server: Server
   private readonly databases: readonly Database[]
   private readonly options: RdbLoaderOptions
@@ -197,6 +199,7 @@ export class RdbLoader implements RdbHandler {
 
   aux(name: string, value: string): void {
     if (name === METADATA_FIELD) return this.entry(value)
+    if (name === GRAPH_FIELD) return void this.graphs.push(Buffer.from(value, 'latin1'))
     this.auxiliary.set(name, value)
     this.drops = this.options.dropExpired && this.place() === null
     const maker = MAKERS[name]
@@ -295,9 +298,10 @@ export class RdbLoader implements RdbHandler {
     }
   }
 
-  /** After a complete stream: replaces the server's functions by those of the stream. */
+  /** After a complete stream: replaces the server's functions by its own, and hands over its graphs. */
   takeLibraries(): void {
     this.server.scripts.functions().adopt(this.libraries)
+    this.server.parts.graphs.offer(this.graphs.splice(0))
   }
 
   end(): void {

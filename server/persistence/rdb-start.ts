@@ -89,6 +89,7 @@ export function beginSnapshot(
   // Like a child process in Redis, it keeps the value that was set when it began.
   const delay = store.number('rdb-key-save-delay')
   if (delay !== 0) snapshot.delay = new KeyDelay(delay)
+  snapshot.graphs = parts.graphs.save()
   stats.latestForkUsec = usec
   stats.totalForks++
   parts.observe.snapshotStart(usec / 1e6)

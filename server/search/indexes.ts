@@ -1,6 +1,6 @@
 /**
  * All indexes of a node. They are derived: they follow the definitions in the metadata and the keys of
- * database 0, whatever changes these, and are never stored or sent.
+ * database 0, whatever changes these, and only their graphs are stored and sent.
  */
 
 import type { Server } from '../engine/server.ts'
@@ -12,6 +12,7 @@ import { Blocks } from '../values/paged/blocks.ts'
 import { type } from '../values/type-numbers.ts'
 import type { HeldMemory } from './aggregate/budget.ts'
 import { SearchError } from './error.ts'
+import { latestSaves } from './graphs/restoration.ts'
 import { Index, type Surroundings } from './index/index.ts'
 import { Source } from './index/source.ts'
 import { hasPhonetics } from './index/store.ts'
@@ -42,6 +43,8 @@ export class Indexes implements KeyChanges, Surroundings {
   private readonly known = new Map<string, Known>()
   private prefixes = new Prefixes([])
   private readonly changed = new Set<string>()
+  /** Saved graphs by label, from a load until the indexes have taken theirs. */
+  private graphs = latestSaves([])
 
   /** `wake` asks for slices. */
   constructor(server: Server, loadLanguages: () => Languages, patterns: Patterns, wake: () => void) {
@@ -130,7 +133,7 @@ export class Indexes implements KeyChanges, Surroundings {
     const key = this.coveredKey(ref)
     if (key === null) return
     this.changed.delete(key)
-    for (const index of this.prefixes.covering(key)) index.store.remove(key)
+    for (const index of this.prefixes.covering(key)) index.remove(key)
   }
 
   replacing(): void {
@@ -163,6 +166,24 @@ export class Indexes implements KeyChanges, Surroundings {
 
   private refresh(key: string): void {
     for (const index of this.prefixes.covering(key)) index.refresh(key)
+  }
+
+  // Saved graphs
+  // ---------------------------------------------------------------------------------------------
+
+  offerGraphs(pieces: readonly Buffer[]): void {
+    this.graphs = latestSaves([...this.graphs.values(), pieces])
+  }
+
+  loadedGraphs(label: bigint): readonly Buffer[] | undefined {
+    return this.graphs.get(label)
+  }
+
+  /** Frees those that no index wants. */
+  handOutGraphs(): void {
+    if (this.graphs.size === 0 || this.server.loading) return
+    for (const index of this.all) index.takeGraphs()
+    this.graphs.clear()
   }
 
   // Background work

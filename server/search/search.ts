@@ -3,10 +3,12 @@
  * loaded with the first index or command, so files outside this folder import only types from what `code.ts`
  * exports.
  */
+
 import type { Args } from '../../shared/resp/args.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
+import type { Pieces } from '../rdb/search/graph-field.ts'
 import type { Patterns } from '../values/json/pattern.ts'
 import type * as Code from './code.ts'
 import { SearchError } from './error.ts'
@@ -80,8 +82,18 @@ export class Search {
     return this.server.store.number('search-default-dialect')
   }
 
+  *saveGraphs(): Pieces {
+    for (const index of this.list()) yield* index.saveGraphs()
+  }
+
+  /** The pieces of one file, for the indexes of the data that is being loaded. */
+  offerGraphs(pieces: readonly Buffer[]): void {
+    if (pieces.length > 0) this.indexes.offerGraphs(pieces)
+  }
+
   /** Called at each tick. */
   cron(): void {
+    this.loaded?.handOutGraphs()
     if (this.loaded?.hasWork) this.wake()
     this.running?.cron()
   }

@@ -8,7 +8,7 @@ export const search = [
     kind: integer(0, 2 ** 31 - 1),
     default: '500',
     about:
-      'the milliseconds of work, or of waiting for its index, after which [a query](search.md#time) fails; 0 for no limit',
+      'the milliseconds of work or waiting after which [a query](search.md#time) fails; 0 for no limit',
   }),
   directive({
     name: 'search-default-dialect',

@@ -23,9 +23,11 @@
  * Backpressure: the owner calls `step` only while its consumer has room. What commands change meanwhile is
  * written anyway: at most the records they touch, once each, however long the consumer takes.
  */
+
 import { assert } from '../../../shared/bytes/assert.ts'
 import { copyOf } from '../../../shared/bytes/text.ts'
 import type { KeyDelay } from '../../rdb/key-delay.ts'
+import type { Pieces } from '../../rdb/search/graph-field.ts'
 import { onMainThread } from '../../rdb/types/all.ts'
 import { ChunkList } from '../../rdb/write/chunk-list.ts'
 import type { EntryHead, ImageForm } from '../../rdb/write/image.ts'
@@ -107,6 +109,8 @@ export class Snapshot {
   written = 0
   /** Extra cost of writing a key; null for none. Paid by the owner. */
   delay: KeyDelay | null = null
+  /** They follow the keys. */
+  graphs: Pieces | null = null
   private readonly keyspace: Keyspace
   private readonly main: EntryStream
   /** Collects what must be written while an entry in `main` is incomplete, and the number of its bytes. */
@@ -231,6 +235,7 @@ export class Snapshot {
       }
       const part = this.parts[this.part]
       if (part === undefined || this.written + (this.worker?.found ?? 0) === this.keys) {
+        if (this.writeGraph()) return true
         this.stop()
         return false
       }
@@ -238,6 +243,15 @@ export class Snapshot {
       if (this.cursor === 0) this.part++
     }
     return true
+  }
+
+  /** False when no piece is left. */
+  private writeGraph(): boolean {
+    const { image } = this.main
+    if (this.graphs === null || image.graph === undefined || this.keys === 0) return false
+    const { done, value: piece } = this.graphs.next()
+    if (piece) image.graph(piece)
+    return !done
   }
 
   /** Abandons the snapshot. */

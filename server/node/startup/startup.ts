@@ -6,6 +6,7 @@
 import { loadUsers } from '../../../shared/acl/load-users.ts'
 import { FileError } from '../../../shared/ports/files.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
+import type { GraphFile } from '../../search/graphs/graph-file.ts'
 import type { Sharing } from '../../shared-config/sharing.ts'
 import type { ClusterMode } from '../cluster/cluster-mode.ts'
 import type { Listeners, NodePorts } from '../ports.ts'
@@ -29,6 +30,7 @@ export interface StartHooks {
 interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
   readonly sharing: Sharing | null
   readonly sessions: Sessions
+  readonly graphFile: GraphFile
   readonly listeners: Listeners
   readonly shutdown: Shutdown
   readonly clusterMode: ClusterMode | null
@@ -44,6 +46,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
     const patience = ports.timers.after(FIRST_CLIENTS_WAIT_MS, () => sessions.welcome())
     tellOfUnloaded(server, parts.persistence.aof.files, ports.files)
     if (hooks.beforeLoad !== undefined) check(yield* waitFor(hooks.beforeLoad))
+    parts.graphFile.load()
     yield* load({ ...parts, files: ports.files, threads: ports.threads })
     patience.cancel()
   } catch (error) {

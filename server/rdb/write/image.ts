@@ -79,6 +79,8 @@ export interface Image {
   part(shape: Shape, values: Values, ref: number): void
   /** Writes a paged value, a piece for each step of the result; `blocks` must stay as they are. */
   paged(head: EntryHead, blocks: Blocks): Iterator<void>
+  /** Writes a piece of a saved graph between two entries, if the form has a place for it. */
+  graph?(piece: Uint8Array): void
   /** Takes the parts of a stream. */
   readonly streams: StreamSink
 }

@@ -5,6 +5,7 @@ import { type, typeOf } from '../../values/type-numbers.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import { writeBlocks } from '../paged/write-paged.ts'
+import { GRAPH_FIELD } from '../search/graph-field.ts'
 import type { StreamSink } from '../stream/stream-sink.ts'
 import { storedType } from '../types/all.ts'
 import type { EntryHead, Image, ImageForm, ImageSink, Shape } from './image.ts'
@@ -91,6 +92,12 @@ class RdbImage implements Image {
 
   part(shape: Shape, values: Values, ref: number): void {
     storedType(shape.head.meta).parts!.writeRdb(this.value, values, ref, shape)
+  }
+
+  graph(piece: Uint8Array): void {
+    this.writer.beginAux(GRAPH_FIELD)
+    this.writer.length(piece.length)
+    this.writer.raw(piece, 0, piece.length)
   }
 
   paged(head: EntryHead, blocks: Blocks): Iterator<void> {

@@ -6,16 +6,20 @@
 import type { Keyspace } from '../../keyspace/keyspace.ts'
 import { JITTER_MS } from '../../keyspace/keyspace-state.ts'
 import { ARENA_FULL } from '../../memory/reserve.ts'
+import type { Pieces } from '../../rdb/search/graph-field.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 import { Budget, type HeldMemory } from '../aggregate/budget.ts'
 import { SearchError } from '../error.ts'
+import { labelOf } from '../graphs/format.ts'
+import { Restoration } from '../graphs/restoration.ts'
+import { saveGraphs } from '../graphs/saving.ts'
 import type { Definition } from '../schema/definition.ts'
 import { type Pause, type Steps, UNTIMED, WAITING } from '../steps.ts'
 import { Entry } from '../storage/entry.ts'
 import type { Linguist } from '../text/language.ts'
 import { contentOf } from './content.ts'
 import type { Source } from './source.ts'
-import { Store } from './store.ts'
+import { type Placer, Store } from './store.ts'
 
 /** A step of the scan visits buckets until it has a key, but no more than this. */
 const BUCKETS_PER_STEP = 16
@@ -28,6 +32,8 @@ export interface Surroundings {
   readonly held: HeldMemory
   /** Looks at the keys that have changed. */
   settle(): void
+  /** What the last load has brought under that label. */
+  loadedGraphs(label: bigint): readonly Buffer[] | undefined
 }
 
 interface Scan {
@@ -37,10 +43,12 @@ interface Scan {
   /** Records that it has passed, and those of their keys that it has yet to look at. */
   passed: number
   readonly keys: string[]
+  /** The documents that exist agree with their keys. */
+  skipsKnown: boolean
 }
 
 function newScan(): Scan {
-  return { cursor: 0, isAtEnd: false, passed: 0, keys: [] }
+  return { cursor: 0, isAtEnd: false, passed: 0, keys: [], skipsKnown: false }
 }
 
 export class Index {
@@ -60,6 +68,8 @@ export class Index {
   /** The latest expiry for which it has left something out. */
   private lapsed = 0
   private scan: Scan | null = newScan()
+  /** It goes before the scan. */
+  private restoration: Restoration | null = null
   private readonly surroundings: Surroundings
 
   constructor(name: string, definition: Definition, surroundings: Surroundings) {
@@ -80,7 +90,11 @@ export class Index {
 
   /** Whether its scan has yet to begin. */
   get isNew(): boolean {
-    return this.scan?.cursor === 0 && this.scan.passed === 0 && this.store.clock === 0
+    return this.scan?.cursor === 0 && this.scan.passed === 0 && this.store.clock === 0 && !this.isRestoring
+  }
+
+  get isRestoring(): boolean {
+    return this.restoration !== null
   }
 
   /** 0 to 1. */
@@ -88,7 +102,8 @@ export class Index {
     if (this.scan === null) return 1
     return Math.min(
       0.99,
-      this.scan.passed / Math.max(1, this.surroundings.keyspace.databases[0]!.table.count),
+      Math.max(this.scan.passed, this.scan.skipsKnown ? this.store.documents.size : 0) /
+        Math.max(1, this.surroundings.keyspace.databases[0]!.table.count),
     )
   }
 
@@ -112,11 +127,38 @@ export class Index {
     return this.definition.prefixes.some(prefix => key.startsWith(prefix))
   }
 
-  /** Makes the index agree with a key that it covers. */
+  /** Called before the first work on an index, which may have come with saved graphs. */
+  takeGraphs(): void {
+    if (!this.isRebuilding || !this.isNew) return
+    const pieces = this.surroundings.loadedGraphs(labelOf(this.name, this.store.graphFields))
+    if (pieces === undefined) return
+    this.restoration = new Restoration(this, pieces)
+    this.scan!.skipsKnown = true
+  }
+
+  /** Graphs that are not restored yet are passed on as they came. */
+  *saveGraphs(): Pieces {
+    if (this.isDropped) return
+    this.takeGraphs()
+    if (this.restoration?.pieces) yield* this.restoration.pieces
+    else if (this.store.graphNodes > 0) yield* saveGraphs(this, this.surroundings.keyspace.state.now)
+  }
+
+  /** A key that it covers may have changed. */
   refresh(key: string): void {
+    this.takeGraphs()
+    if (!this.restoration?.defers(key)) this.read(key)
+  }
+
+  remove(key: string): void {
+    if (!this.restoration?.defers(key)) this.store.remove(key)
+  }
+
+  /** Makes the index agree with a key that it covers. */
+  read(key: string, placer?: Placer): void {
     const { definition, source, store } = this
     try {
-      if (source.open(key, definition)) this.put(key)
+      if (source.open(key, definition)) this.put(key, placer)
       else store.remove(key)
     } catch (error) {
       if (!(error instanceof SearchError)) throw error
@@ -127,20 +169,24 @@ export class Index {
     this.lapsed = Math.max(this.lapsed, source.lapsed)
   }
 
-  private put(key: string): void {
+  private put(key: string, placer?: Placer): void {
     const content = contentOf(this.source, this.definition)
     if (!this.surroundings.keyspace.arena.allows(content.footprint)) throw new SearchError(ARENA_FULL)
-    this.store.put(key, content)
+    this.store.put(key, content, placer)
   }
 
   /** One step of the scan, with at most one document. */
   build(): void {
+    this.takeGraphs()
+    if (this.restoration?.steps.next().done === false) return
+    this.restoration = null
     const { keyspace } = this.surroundings
     const scan = this.scan!
     const visit = (ref: number): void => {
       scan.passed++
       const key = this.source.candidateKey(ref)
-      if (key !== null && this.covers(key)) scan.keys.push(key)
+      if (key === null || !this.covers(key)) return
+      if (!scan.skipsKnown || this.store.documents.find(key) < 0) scan.keys.push(key)
     }
     for (let n = 0; n < BUCKETS_PER_STEP && scan.keys.length === 0 && !scan.isAtEnd; n++) {
       scan.cursor = keyspace.state.bySlot

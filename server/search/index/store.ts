@@ -25,6 +25,9 @@ export function hasPhonetics({ fields }: Definition): boolean {
   return fields.some(field => field.isPhonetic)
 }
 
+/** Returns whether it has taken care of a document's vector. */
+export type Placer = (field: Field, id: number, vector: Uint8Array) => boolean
+
 export class Store {
   /** May be replaced by one with further fields. */
   definition: Definition
@@ -59,6 +62,18 @@ export class Store {
     return Object.values(this.blocks)
   }
 
+  get graphFields(): Field[] {
+    return this.definition.fields.filter(({ vector }) => vector?.algorithm === 'HNSW')
+  }
+
+  get graphNodes(): number {
+    return this.graphFields.reduce((sum, { number }) => sum + (this.vectors[number]?.size ?? 0), 0)
+  }
+
+  get graphChanges(): number {
+    return this.graphFields.reduce((sum, { number }) => sum + (this.vectors[number]?.changes ?? 0), 0)
+  }
+
   /** Of a NUMERIC or GEO field. */
   numbersOf(field: number): NumberRows {
     return (this.numbers[field] ??= new NumberRows(this.blocks.leaves))
@@ -75,7 +90,7 @@ export class Store {
   }
 
   /** @throws SearchError before anything has changed */
-  put(key: string, { score, due, values }: Content): void {
+  put(key: string, { score, due, values }: Content, placer?: Placer): void {
     const { definition, documents, entry } = this
     for (const field of definition.fields) {
       const value = values[field.number]!
@@ -98,7 +113,7 @@ export class Store {
     this.tokens += tokens
     if (due !== Number.POSITIVE_INFINITY) this.dues.add(due, id)
     this.changeRows(id, old, sections)
-    this.changeVectors(id, values)
+    this.changeVectors(id, values, placer)
   }
 
   remove(key: string): void {
@@ -167,12 +182,13 @@ export class Store {
     for (const term of left) this.terms.leave(term, id)
   }
 
-  private changeVectors(id: number, values: readonly Value[]): void {
+  private changeVectors(id: number, values: readonly Value[], placer?: Placer): void {
     for (const field of this.definition.fields) {
       if (field.vector === null) continue
       const value = values[field.number]
       if (value?.is !== 'vector') this.vectorsOf(field).remove(id)
-      else this.vectorsOf(field).set(id, value.bytes, levelFor(this.drawBits(), field.vector.links))
+      else if (!placer?.(field, id, value.bytes))
+        this.vectorsOf(field).set(id, value.bytes, levelFor(this.drawBits(), field.vector.links))
     }
   }
 

@@ -103,6 +103,16 @@ export class Graph {
     return node
   }
 
+  /** Gives a node further links on a level. The search begins at the entry, unless a nearer node `isFit`. */
+  relink(node: number, level: number, ef: number, isFit: (start: number) => boolean): void {
+    this.points.aim(node)
+    const near = this.descend(level)
+    const candidates = this.nearest(level, isFit(near) ? near : this.entry, ef, Math.ceil(ef * PATIENCE))
+      .drain()
+      .filter(({ id }) => id !== node && this.links.find(node, level, id) < 0)
+    if (candidates.length > 0) this.wiring.attach(node, level, candidates)
+  }
+
   /** Removes a node and its point. The last node takes its number. */
   remove(node: number): void {
     const { points, links, entry, topLevel } = this
@@ -113,7 +123,7 @@ export class Graph {
     else if (node < entry && links.levelOf(node) === topLevel) this.entry = node
   }
 
-  private get entry(): number {
+  get entry(): number {
     const at = this.blocks.read(this.head) >> 2
     return this.blocks.words[at + ENTRY]!
   }

@@ -2,10 +2,12 @@
  * Vectors under the caller's integer IDs: a FLAT index, or with a graph an HNSW index. A search of the graph
  * cannot pause, so its work is bounded. What it cannot answer within that bound, a scan answers in slices.
  */
+import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import type { Blocks } from '../paged/blocks.ts'
 import { Beam } from './beam.ts'
 import { Column } from './column.ts'
 import { Graph } from './graph.ts'
+import { GraphLoader, type SavedNode } from './graph-loader.ts'
 import { Heap, type Neighbor } from './heap.ts'
 import { Points } from './points.ts'
 import { Space, type VectorFormat } from './space.ts'
@@ -35,14 +37,25 @@ const ID_BYTES = 256
 /** The first number of candidates for a range. */
 const RANGE_EF = 32
 
+/** The second word in a row of `ids`. */
+const CHECKSUM = 1
+
 const beam = new Beam()
 
+export function checksumOf(bytes: Uint8Array): number {
+  const sum = new Crc64()
+  sum.update(bytes)
+  return sum.low
+}
+
 export class VectorIndex {
+  /** The number of vectors that were added or removed. */
+  changes = 0
   private readonly space: Space
   private readonly points: Points
   private readonly graph: Graph | null
   private readonly efConstruction: number
-  /** For each node its ID; for each ID its node plus 1, or 0. */
+  /** For each node its ID, and in a graph the checksum of its vector; for each ID its node plus 1, or 0. */
   private readonly ids: Column
   private readonly nodes: Column
 
@@ -52,7 +65,7 @@ export class VectorIndex {
     this.points = new Points(blocks, Column.create(blocks), this.space)
     this.graph = options === null ? null : new Graph(blocks, Graph.create(blocks), this.points, options.m)
     this.efConstruction = options === null ? 0 : Math.max(options.efConstruction, options.m)
-    this.ids = new Column(blocks, Column.create(blocks), 4)
+    this.ids = new Column(blocks, Column.create(blocks), options === null ? 4 : 8)
     this.nodes = new Column(blocks, Column.create(blocks), 4)
   }
 
@@ -74,8 +87,44 @@ export class VectorIndex {
     if (this.holds(id, vector)) return
     this.remove(id)
     this.space.setQuery(vector)
-    const node = this.graph === null ? this.points.pushQuery() : this.graph.insert(level, this.efConstruction)
-    this.ids.set(this.ids.push(), 0, id)
+    if (this.graph === null) this.points.pushQuery()
+    else this.graph.insert(level, this.efConstruction)
+    this.register(id, this.graph && checksumOf(vector))
+  }
+
+  /** The place of an ID in the graph; null if it has no vector. */
+  saved(id: number): SavedNode | null {
+    const { links } = this.graph!
+    const node = this.nodeOf(id)
+    if (node < 0) return null
+    const lists = []
+    for (let level = 0, top = links.levelOf(node); level <= top; level++) {
+      const all = links.neighbors(node, level).map(({ id, distance }) => ({ id: this.ids.get(id), distance }))
+      lists.push({ degree: all.length, earlier: all.filter(other => other.id < id) })
+    }
+    return { checksum: this.ids.get(node, CHECKSUM), lists }
+  }
+
+  /** For an empty graph. */
+  newLoader(): GraphLoader {
+    return new GraphLoader(this.graph!, this.efConstruction)
+  }
+
+  /** `set` for a new ID, at a saved place. It does nothing and returns false if that was another vector's. */
+  restore(id: number, vector: Uint8Array, loader: GraphLoader, savedId: number, saved: SavedNode): boolean {
+    if (checksumOf(vector) !== saved.checksum) return false
+    this.space.setQuery(vector)
+    loader.append(savedId, saved)
+    this.register(id, saved.checksum)
+    return true
+  }
+
+  /** Gives the newest node its ID. */
+  private register(id: number, checksum: number | null): void {
+    const node = this.ids.push()
+    this.changes++
+    this.ids.set(node, 0, id)
+    if (checksum !== null) this.ids.set(node, CHECKSUM, checksum)
     while (this.nodes.length <= id) this.nodes.push()
     this.nodes.set(id, 0, node + 1)
   }
@@ -83,6 +132,7 @@ export class VectorIndex {
   remove(id: number): boolean {
     const node = this.nodeOf(id)
     if (node < 0) return false
+    this.changes++
     this.nodes.set(this.ids.get(this.size - 1), 0, node + 1)
     this.nodes.set(id, 0, 0)
     this.ids.remove(node)
