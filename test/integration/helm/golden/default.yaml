@@ -262,7 +262,7 @@
       helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: c063168dfdc56e4d72cac2d5c601d8df2dc141d2be1b6c4fc3fd099100bf7bbe
+    servers: f42db5f8c31b7598b6b78109da9944ba6566424e969c4c02ed7a2c8d30466d83
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -1022,7 +1022,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: c063168dfdc56e4d72cac2d5c601d8df2dc141d2be1b6c4fc3fd099100bf7bbe
+            value: f42db5f8c31b7598b6b78109da9944ba6566424e969c4c02ed7a2c8d30466d83
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
