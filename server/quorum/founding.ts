@@ -7,6 +7,7 @@
  * an empty set beside the data. Sentinels outlive such a loss, and report how many servers they know.
  */
 import { latin1 } from '../../shared/bytes/text.ts'
+import { isSentinel } from '../../shared/client/peers.ts'
 import { HELLO_CHANNEL, KNOWN_SERVERS, SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
@@ -19,6 +20,7 @@ const OTHER_USER = "logs in neither as this server's masteruser nor as a user wh
 /** Sentinels connect again within a second, and the members of a set call sooner; ms. */
 const LISTEN_MS = 1250
 const COUNT = new RegExp(`^${KNOWN_SERVERS}(\\d{1,4})$`)
+const SENTINELS_MAX = 64
 /** A refused replica tries again every second; one that has not for this long has gone. */
 const REMEMBERED_MS = 3000
 const LOGGED_EVERY_MS = 60_000
@@ -31,21 +33,26 @@ export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean 
 export class Founding {
   /** Null without a cluster. */
   shard: Shard | null = null
-  /** The most servers that a sentinel has reported; 0 before the first. */
-  private known = 0
+  /** The last count of each sentinel, by the name of its connection. It falls when a server has left. */
+  private readonly counts = new Map<string, number>()
   private listensUntil = 0
   private refusal = ''
   private refusedAt = Number.NEGATIVE_INFINITY
   private loggedAt = Number.NEGATIVE_INFINITY
-  private readonly replication: Pick<Replication, 'primary' | 'server'>
+  private readonly replication: Pick<Replication, 'isReplica' | 'primary' | 'server'>
   private readonly now: () => number
 
-  constructor(replication: Pick<Replication, 'primary' | 'server'>, now: () => number) {
+  constructor(replication: Founding['replication'], now: () => number) {
     this.replication = replication
     this.now = now
     replication.server.pubsub.listen(HELLO_CHANNEL, message => {
       const count = message.length < 64 ? COUNT.exec(latin1(message))?.[1] : undefined
-      if (count !== undefined) this.known = Math.max(this.known, Number(count))
+      if (count === undefined) return
+      const sender = replication.server.clients.current
+      const { counts } = this
+      if (sender !== null && isSentinel(sender) && counts.size < SENTINELS_MAX)
+        counts.set(sender.name, Number(count))
+      else if (!replication.isReplica()) counts.set('', Math.max(counts.get('') ?? 0, Number(count)))
     })
   }
 
@@ -88,7 +95,7 @@ export class Founding {
   /** It has a set or a primary, or needs none: the count says nothing about a later founding. */
   endCount(): void {
     this.listensUntil = 0
-    this.known = 0
+    this.counts.clear()
   }
 
   get isCounting(): boolean {
@@ -98,6 +105,10 @@ export class Founding {
   /** While it counts: the servers of its deployment that do not follow it. */
   get absent(): number {
     return this.isCounting ? Math.max(0, (this.shard?.knownServers() ?? this.known) - this.inSync) : 0
+  }
+
+  private get known(): number {
+    return Math.max(0, ...this.counts.values())
   }
 
   private get inSync(): number {

@@ -48,7 +48,7 @@ function infoPeriod(step: Step, master: Master, inst: Instance): number {
   if (inst.changedAt !== 0 && step.now - inst.changedAt >= CHANGED_MS) return 0
   if (inst.infoRefresh === 0) return Math.min(INFO_EAGER_MS, usual)
   if (inst.kind === 'master') {
-    if (lacksLease(inst)) return Math.min(INFO_FAILOVER_MS, usual)
+    if (lacksLease(inst) || inst.quorum?.state === 'forming') return Math.min(INFO_FAILOVER_MS, usual)
     const eager =
       master.replicas.size === 0 || inst.roleReported !== 'master' || inst.rebootSince !== 0 || inst.loading
     const fresh = step.now - inst.command.since < NEW_PRIMARY_MS

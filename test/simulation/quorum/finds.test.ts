@@ -171,4 +171,44 @@ keepFinds([
       trial: 'the primary dies, and all disks are slow',
     },
   ],
+  [
+    'a set is founded without a primary that shuts down for good after it was counted',
+    'known servers are missing',
+    {
+      seed: 424634,
+      setup: {
+        servers: 4,
+        sentinels: 3,
+        downAfterMs: 200,
+        failoverTimeoutMs: 1000,
+        directives: ['appendonly yes', 'appendfsync always'],
+        lastNeverPromoted: false,
+      },
+      quorum: { mode: 'fsync', late: true, leaseMs: 200, timeoutMs: 600, priorities: [100, 10, 100, 100] },
+      faults: [
+        { atMs: 36, kind: 'usurper', ms: 500, dice: 3244 },
+        { atMs: 335, kind: 'scale down', ms: 900, dice: 830 },
+      ],
+    },
+  ],
+  [
+    'and without one that is gone behind a partition',
+    'state forming',
+    {
+      seed: 424787,
+      setup: {
+        servers: 4,
+        sentinels: 3,
+        downAfterMs: 200,
+        failoverTimeoutMs: 1000,
+        directives: ['appendonly yes', 'save ""'],
+        lastNeverPromoted: false,
+      },
+      quorum: { mode: 'fsync', late: true, leaseMs: 500, timeoutMs: 200, priorities: [100, 100, 10, 10] },
+      faults: [
+        { atMs: 44, kind: 'partition', ms: 900, dice: 9791 },
+        { atMs: 92, kind: 'scale down', ms: 5, dice: 76 },
+      ],
+    },
+  ],
 ])
