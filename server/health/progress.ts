@@ -76,6 +76,12 @@ export class Progress {
     return Math.max(this.shortPeak.value, this.lastSync.ms)
   }
 
+  /** The append only file has no base yet, or its disk fails: no wait shows how fast that disk is. */
+  get isDiskInDoubt(): boolean {
+    const { enabled, progress, suspect } = this.aof
+    return enabled && (progress === null || progress.error !== null || suspect)
+  }
+
   /** The age of the oldest write that waits for a majority, ms. */
   get unconfirmedMs(): number {
     const { offset } = this.server.confirmation.commit

@@ -3,7 +3,8 @@
  * loses no write (docs/internals/persistence.md). Nothing on the way waits for that disk.
  *
  * When all disks are slow, another primary would be no better. So a replica counts only if it reports a much
- * shorter wait, and has synced an entry that was logged after our trouble began.
+ * shorter wait, and has synced an entry that was logged after our trouble began. One that syncs no file
+ * shows nothing of its disk, and keeps writes less safely: it counts only while our disk hangs.
  */
 import type { Log } from '../../shared/ports/log.ts'
 import { mayAppend } from '../engine/admission/may-append.ts'
@@ -25,10 +26,15 @@ const FACTOR = 4
 const PROBE_AT = 1 / 8
 /** The limit of an attempt, and the pause after one that has failed. */
 const ATTEMPT_MS = 10_000
+/** In this time, a replica that syncs its file begins to do so, and reports that it waits. */
+const REPORT_MS = 2200
+/** What a replica reports whose disk is in doubt. */
+const ENDLESS_MS = 2 ** 31 - 1
 
 export class DiskRelief {
   /** The end of the entry that the replicas are to sync; -1 while the disk keeps up. */
   private probe = -1
+  private probedAt = 0
   private notBefore = 0
   private readonly quorum: Quorum
   private readonly progress: Progress
@@ -50,11 +56,13 @@ export class DiskRelief {
     const { replication, server } = quorum
     const { diskWaitMs, diskDebtMs, diskLatencyMs } = progress
     const timeoutMs = server.settings.diskStallTimeoutMillis
-    const mayHandOver = server.confirmation.replicas.values().some(({ aofOffset }) => aofOffset > 0)
+    const mayHandOver = replication.primary.peers
+      .values()
+      .some(peer => peer.aofOffset > 0 || peer.knowsQuorum)
     server.confirmation.sparesSentinels = diskWaitMs < (mayHandOver ? 2 : 1) * timeoutMs
     this.log.avoidsDisk = diskWaitMs > 0
     quorum.isDiskWaiting = diskWaitMs > 0
-    replication.link.diskLatencyMs = diskLatencyMs
+    replication.link.diskLatencyMs = progress.isDiskInDoubt ? ENDLESS_MS : diskLatencyMs
     if (diskDebtMs === 0 || replication.isReplica()) this.probe = -1
     if (timeoutMs === 0 || diskWaitMs === 0 || server.shuttingDown) return
     if (replication.isReplica()) {
@@ -72,6 +80,7 @@ export class DiskRelief {
     if (replication.primary.peers.size === 0 || !mayAppend(server)) return
     server.replicationLog.append(PING, 0, PING.length)
     this.probe = server.replicationLog.end
+    this.probedAt = this.turns.nowMs()
     replication.wake()
   }
 
@@ -104,6 +113,15 @@ export class DiskRelief {
   private isBetter(peer: ReplicaPeer): boolean {
     if (peer.state !== 'online' || peer.isReader || FACTOR * peer.diskLatencyMs > this.progress.diskLatencyMs)
       return false
-    return peer.aofOffset >= this.probe && this.quorum.replication.wiring.consensus.maySucceed(peer)
+    const keepsUp = peer.aofOffset >= this.probe || this.needsNoSync(peer)
+    return keepsUp && this.quorum.replication.wiring.consensus.maySucceed(peer)
+  }
+
+  private needsNoSync({ ackOffset, diskLatencyMs, hasFile, knowsQuorum }: ReplicaPeer): boolean {
+    const { confirmation, settings } = this.quorum.server
+    if (this.progress.diskWaitMs < settings.diskStallTimeoutMillis || confirmation.quorumSyncs) return false
+    // Redis and Valkey report no wait, however slow their disks are.
+    if (!knowsQuorum || diskLatencyMs > 0 || ackOffset < this.probe) return false
+    return !hasFile || this.turns.nowMs() - this.probedAt >= REPORT_MS
   }
 }
