@@ -15,7 +15,7 @@
  */
 
 import { assert } from '../../shared/bytes/assert.ts'
-import type { Client } from '../../shared/client/client.ts'
+import { type Client, clientState } from '../../shared/client/client.ts'
 import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
 import type { SendBatch } from '../../shared/net/send-batch.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -245,6 +245,13 @@ export class Confirmation {
   }
 }
 
+/** A replica begins with PING, and then introduces itself. */
+function shakesHands({ commandsRun, lastCommand, replication }: Client): boolean {
+  const name = lastCommand?.name
+  if (name === 'ping') return commandsRun <= 1
+  return Boolean(replication) && (name === 'replconf' || name === 'info')
+}
+
 class ClientBarrier implements ReplyBarrier, CommitWaiter {
   uncommitted = 0
   /** What `holds` has just found that the next piece waits for (`Commit.due`); null if it was not asked. */
@@ -268,11 +275,14 @@ class ClientBarrier implements ReplyBarrier, CommitWaiter {
 
   /**
    * Members and sentinels are shown no data, and would take a slow disk for a server that is down. But where
-   * we do not hand over, only the sentinels can replace us.
+   * we do not hand over, only the sentinels can replace us. A failover waits for each step of a handshake.
    */
   private get isExempt(): boolean {
     const { client, confirmation } = this
-    if (client.name === '' || client.logged !== 0) return false
+    if (client.logged !== 0) return false
+    // With quorum writes a replica may be ahead of our file, so its sync need not wait for ours.
+    if (client.has(clientState.replica)) return confirmation.commit.isEnforced
+    if (client.name === '') return confirmation.sparesSentinels && shakesHands(client)
     if (client.name === MEMBER_NAME) return true
     return confirmation.sparesSentinels && isSentinel(client)
   }
