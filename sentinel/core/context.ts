@@ -92,7 +92,7 @@ export class Step {
   /**
    * Sends a command on the peer's command link. Returns whether that was possible: not without a connection,
    * or when too many requests are pending. Pure observation is sent at once; anything that contains epochs or
-   * changes a role waits for the disk, except the intent to stand, which binds nobody.
+   * changes a role waits for the disk, except an `intent`, which binds no sentinel.
    */
   send(inst: Instance, kind: RequestKind, commands: string[][], epoch = 0): boolean {
     const link = inst.command.id

@@ -3,7 +3,7 @@
  * it.
  *
  * While the disk accepts writes, the change is on disk first (Step.guarded), so a restarted process knows
- * everything it has ever announced.
+ * everything that others rely on. Only a request for votes, and the news of a promotion, precede their saves.
  *
  * When the state cannot be written anywhere (io/config-file.ts tries several places), a sentinel continues
  * like Redis's: it logs a warning, keeps the state in memory, retries, and meanwhile sends hellos, votes and

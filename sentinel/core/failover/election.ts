@@ -1,6 +1,6 @@
 /*
  * Elects the leader of a failover. A sentinel votes once per master and epoch, for the first candidate that
- * asks, and its vote is on disk before any other process learns of it (saving.ts explains what happens when
+ * asks, and its vote is on disk before any candidate counts it (saving.ts explains what happens when
  * the disk refuses). A candidate needs a majority of all known sentinels, and at least the quorum.
  *
  * Departures from Redis: instead of waiting for a random time, the sentinels stand in a fixed order, the
@@ -13,13 +13,16 @@
  * Some disks need seconds to save a vote. So the waits grow by what our own saves take; and after two lost
  * elections, each candidacy may last twice as long as the previous one, and so may the pause after it.
  */
-import type { Step } from '../context.ts'
+import { helloCommand, type Step } from '../context.ts'
 import { ask, question } from '../monitoring/detection.ts'
 import { randomBelow } from '../random.ts'
 import { abstains, mayHaveVoted, saveMs } from '../saving.ts'
 import { votesNeeded } from '../state.ts'
 import { electionMs } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
+
+/** Published on a voter's port, with a run ID and an epoch, by a candidate that gives up. */
+export const WITHDRAWN = 'withdrawn '
 
 /** The time that a sentinel has to stand, before the next in the order does. */
 const TURN_MS = 75
@@ -74,7 +77,7 @@ function makeRoomFor(step: Step, master: Master): void {
 function postpone(step: Step, master: Master): void {
   const latest = master.foreignVoteSince + Math.min(master.failoverTimeout, FOREIGN_MAX_MS)
   const until = Math.min(step.now + Math.min(master.failoverTimeout, LEADER_GRACE_MS), latest)
-  master.failoverNotBefore = Math.max(master.failoverNotBefore, until + saveMs(step) + electionMs(master))
+  master.failoverNotBefore = Math.max(master.failoverNotBefore, until + electionMs(master))
 }
 
 /** The leader we voted for is alive and may still be at work. */
@@ -85,7 +88,9 @@ export function leaderGreeted(step: Step, master: Master, peer: Instance): void 
 
 /** Whether an automatic failover must start now; schedules one when it becomes possible. */
 export function failoverIsDue(step: Step, master: Master): boolean {
-  const early = step.now < master.failoverNotBefore || abstains(step)
+  // The candidate that has our vote gets it only after the save, and waits for a save of its own.
+  const savingMs = master.foreignVoteSince === 0 ? 0 : saveMs(step)
+  const early = step.now < master.failoverNotBefore + savingMs || abstains(step)
   if (!master.odown || master.failoverState !== 'none' || early) {
     master.failoverScheduledAt = 0
     return false
@@ -108,12 +113,42 @@ function sentinelsAhead({ state }: Step, { sentinels }: Master): number {
 
 /**
  * While our vote is being saved, the next sentinel's turn comes, it stands too, and the vote is split. So we
- * tell the peers at once, by an ordinary question in the new epoch. We ask for votes only after the save: if
- * our disk hung, they would be spent on a candidate that cannot go on.
+ * ask the peers first, and they save their votes while we save ours, which counts only afterwards. If our disk
+ * is still busy with an earlier save, it may hang; then they only get an ordinary question in the new epoch.
  */
-export function announceIntent(step: Step, master: Master): void {
+export function announceCandidacy(step: Step, master: Master): void {
+  if (step.settled) return requestVotes(step, master)
   const command = question(master, master.failoverEpoch, '*')
   for (const peer of master.sentinels.values()) step.send(peer, 'intent', [command])
+}
+
+/** Our disk keeps us from using the votes that we have, so their owners must not wait for us. */
+export function withdraw(step: Step, master: Master): void {
+  const text = `${WITHDRAWN}${step.state.myid} ${master.failoverEpoch}`
+  for (const peer of votersOf(step, master)) step.send(peer, 'intent', [helloCommand(master, peer, text)])
+}
+
+/** `candidacy`: a run ID and an epoch. */
+export function noteWithdrawal(step: Step, candidacy: string): void {
+  for (const master of step.state.masters.values()) {
+    if (candidacy !== `${master.leader} ${master.leaderEpoch}` || master.foreignVoteSince === 0) continue
+    master.foreignVoteSince = 0
+    master.failoverNotBefore = step.now
+  }
+}
+
+function votersOf({ state }: Step, { failoverEpoch, sentinels }: Master): Instance[] {
+  return [...sentinels.values()].filter(
+    peer => peer.votedEpoch === failoverEpoch && peer.votedLeader === state.myid,
+  )
+}
+
+/** Whether enough peers to elect another leader have saved their votes long before we have. */
+function lagsBehind(step: Step, master: Master): boolean {
+  const since = master.failoverStartTime
+  const isFaster = (peer: Instance): boolean =>
+    step.now - since > 2 * (peer.lastDownReply - since) + SAVING_MS
+  return votersOf(step, master).filter(isFaster).length >= votesNeeded(master)
 }
 
 /** A peer has asked about the primary. If that is in an epoch that we do not know, it is about to stand. */
@@ -130,14 +165,17 @@ function isCandidate(step: Step, master: Master): boolean {
 
 /** Sends the vote request to every peer that has not received it on its current link. */
 export function askForVotes(step: Step, master: Master): void {
-  if (!isCandidate(step, master)) return
+  if (isCandidate(step, master)) requestVotes(step, master)
+}
+
+function requestVotes(step: Step, master: Master): void {
   for (const peer of master.sentinels.values()) {
     if (peer.voteAskedEpoch === master.failoverEpoch) continue
     if (ask(step, master, peer, step.state.myid)) peer.voteAskedEpoch = master.failoverEpoch
   }
 }
 
-type ElectionResult = 'won' | 'lost' | 'open'
+type ElectionResult = 'won' | 'lost' | 'stalled' | 'open'
 
 export function electionResult(step: Step, master: Master): ElectionResult {
   const { state, now } = step
@@ -146,10 +184,11 @@ export function electionResult(step: Step, master: Master): ElectionResult {
     state.periods.electionTimeout,
     master.failoverTimeout,
   )
-  // Our vote is saved first and then the peers', which may have to finish another save before.
+  // We and the peers may have to finish another save first.
   const late = now - master.failoverStartTime > patience + 3 * saveMs(step)
   const epoch = master.failoverEpoch
   if (!isCandidate(step, master)) return 'lost'
+  if (!step.settled && lagsBehind(step, master)) return 'stalled'
   if (!step.settled) return late ? 'lost' : 'open'
   if (master.failoverForced) return 'won'
   let votes = 1

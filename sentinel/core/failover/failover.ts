@@ -16,10 +16,18 @@ import { earlyCandidate } from '../monitoring/crash.ts'
 import { looksDown } from '../monitoring/detection.ts'
 import { openLinks } from '../monitoring/links.ts'
 import { queueReconfScript } from '../scripts.ts'
-import { hasCurrentInfo, sameAddress, serversOf } from '../state.ts'
+import { hasCurrentInfo, sameAddress, serversOf, votesNeeded } from '../state.ts'
 import { electionMs, isMember, leads, rivalLeader } from '../sync-set.ts'
 import type { FailoverState, Instance, Master } from '../types.ts'
-import { announceIntent, askForVotes, electionResult, failoverIsDue, retryDelay, vote } from './election.ts'
+import {
+  announceCandidacy,
+  askForVotes,
+  electionResult,
+  failoverIsDue,
+  retryDelay,
+  vote,
+  withdraw,
+} from './election.ts'
 import { askToHandOver, endPause, refusalOf, rewriteConfig, settleHandover } from './planned-failover.ts'
 import { demotePredecessor, reconfigureReplicas } from './reconf.ts'
 import { mayBeReinstated, selectReplica } from './selection.ts'
@@ -31,6 +39,8 @@ const FRESH_OFFSETS_MS = 150
 const EVIDENCE_MS = 1000
 /** An older refusal does not allow a promotion, ms. */
 const REFUSAL_VALID_MS = 250
+/** An election that takes longer waits for disks, ms. */
+const NOMINATE_MS = 100
 const PROMOTION_MAX_MS = 5000
 const PROMOTION_RESEND_MS = 1000
 /** A Holdfast server reports a change of role itself; others have to be polled. */
@@ -64,7 +74,7 @@ export function startFailover(step: Step, master: Master, forced: boolean): void
   master.foreignVoteSince = 0
   state.currentEpoch++
   master.failoverEpoch = state.currentEpoch
-  if (!forced) announceIntent(step, master)
+  if (!forced) announceCandidacy(step, master)
   step.persist()
   step.event('warning', '+new-epoch', master, null, String(state.currentEpoch))
   step.event('warning', '+try-failover', master, master.primary)
@@ -96,8 +106,9 @@ function waitForElection(step: Step, master: Master): void {
     askForVotes(step, master)
   }
   const result = electionResult(step, master)
-  if (result === 'open') return
-  if (result === 'lost') {
+  if (result === 'open') return nominate(step, master)
+  if (result === 'stalled') withdraw(step, master)
+  if (result !== 'won') {
     abort(step, master, '-failover-abort-not-elected', retryDelay(step, master))
     return
   }
@@ -108,6 +119,33 @@ function waitForElection(step: Step, master: Master): void {
   step.event('warning', '+failover-state-select-slave', master, master.primary)
 }
 
+/**
+ * The members of a sync set hold an election of their own, which is safe whoever begins it. So if ours waits
+ * for disks, theirs goes on meanwhile, provided that enough sentinels to elect us see the primary down.
+ */
+function nominate(step: Step, master: Master): void {
+  const { now, state } = step
+  if (master.failoverForced || master.successor !== null || now - master.failoverStartTime < NOMINATE_MS)
+    return
+  const agreeing = 1 + [...master.sentinels.values()].filter(peer => peer.masterDown).length
+  const isTaken = (server: Instance): boolean =>
+    server !== master.primary && !server.sdown && ['candidate', 'leader'].includes(server.quorum?.state ?? '')
+  if (agreeing < votesNeeded(master) || serversOf(master).some(isTaken)) return
+  const early = !looksDown(step, master, master.primary)
+  const chosen = early ? earlyCandidate(step, master) : selectReplica(state, master, now)
+  if (chosen === null || !isMember(master, chosen)) return
+  if (step.send(chosen, 'intent', [[commandName(master, chosen, 'SLAVEOF'), 'NO', 'ONE']]))
+    master.successor = chosen
+}
+
+/** A nominee stays our choice while it is fit, and no other member leads. */
+function reviewNominee({ now, state }: Step, master: Master): void {
+  const { failoverForced, successor } = master
+  if (failoverForced || successor === null) return
+  const isBeaten = (rivalLeader(master, now) ?? successor) !== successor
+  if (isBeaten || selectReplica(state, master, now, successor) === null) master.successor = null
+}
+
 function crash(step: Step): void {
   step.log('warning', 'Sentinel CRASH because of SENTINEL simulate-failure')
   step.guarded({ type: 'exit', code: CRASH_CODE })
@@ -115,7 +153,9 @@ function crash(step: Step): void {
 
 function select(step: Step, master: Master): void {
   const { state, now } = step
-  const early = !master.failoverForced && !looksDown(step, master, master.primary)
+  reviewNominee(step, master)
+  const early =
+    !master.failoverForced && master.successor === null && !looksDown(step, master, master.primary)
   if (early && !isStillDead(step, master)) return
   if (now - master.failoverStateTime < FRESH_OFFSETS_MS) {
     for (const replica of master.replicas.values()) {
@@ -304,22 +344,22 @@ export function confirmPromotion(step: Step, master: Master, inst: Instance): bo
   master.configEpoch = master.failoverEpoch
   master.configIsOurs = true
   enter(step, master, 'reconf_slaves')
-  // Clients are paused, so a handover does not wait for the disk. Its epoch was saved with the vote; if this
-  // sentinel crashes now, it learns the configuration from the others.
-  if (master.handover !== 'no') announcePromotion(step, master, inst)
+  // Clients wait, so the other sentinels are told before the save. The epoch was saved with the vote; if this
+  // sentinel crashes now, it learns the configuration from them.
+  greetAtOnce(master)
+  if (!step.state.crashAfterPromotion)
+    for (const peer of master.sentinels.values()) sendHello(step, master, peer)
+  if (master.handover !== 'no') completePromotion(step, master, inst)
   step.persist()
   step.event('warning', '+promoted-slave', master, inst)
   if (step.state.crashAfterPromotion) crash(step)
   step.event('warning', '+failover-state-reconf-slaves', master, old)
   queueReconfScript(step, master, 'leader', old, inst.host, inst.port)
-  if (master.handover === 'no') announcePromotion(step, master, inst)
+  if (master.handover === 'no') completePromotion(step, master, inst)
   return true
 }
 
-function announcePromotion(step: Step, master: Master, inst: Instance): void {
-  greetAtOnce(master)
-  // Inform the other sentinels before the old primary's clients ask them.
-  for (const peer of master.sentinels.values()) sendHello(step, master, peer)
+function completePromotion(step: Step, master: Master, inst: Instance): void {
   if (master.handover === 'no') demotePredecessor(step, master, inst)
   else settleHandover(step, master, inst)
   // A member of a sync set was still a replica when the transaction rewrote its file.

@@ -124,8 +124,8 @@ function adopt(step: Step, master: Master, from: Instance, host: string, port: n
   master.configIsOurs = false
   // Our next failover must be able to replace it.
   state.currentEpoch = Math.max(state.currentEpoch, epoch)
-  step.persist()
   if (sameAddress(state, master.primary.host, master.primary.port, host, port)) {
+    step.persist()
     // We are failing over in epoch 5, and a peer names our present primary with config epoch 6. Our result
     // would be older than that, so the failover ends.
     if (master.failoverState !== 'none' && master.failoverEpoch <= epoch) clearFailover(step, master)

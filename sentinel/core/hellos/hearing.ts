@@ -17,7 +17,7 @@ import {
 } from '../../../shared/replication/hello.ts'
 import type { Step } from '../context.ts'
 import type { LinkId } from '../events.ts'
-import { leaderGreeted } from '../failover/election.ts'
+import { leaderGreeted, noteWithdrawal, WITHDRAWN } from '../failover/election.ts'
 import { noteShutdown } from '../monitoring/crash.ts'
 import { noteBusy, noteSlowWork, speaksForItself } from '../monitoring/detection.ts'
 import { roleChanged } from '../monitoring/info.ts'
@@ -37,6 +37,7 @@ const UNPROVEN_MS = 10_000
 /** A client's PUBLISH to us. anonymous: the client has shown no password. */
 export function hearOnPort(step: Step, text: string, anonymous: boolean): void {
   if (text.startsWith(IS_BUSY)) return noteBusy(step, text.slice(IS_BUSY.length))
+  if (text.startsWith(WITHDRAWN)) return noteWithdrawal(step, text.slice(WITHDRAWN.length))
   const hello = readHello(step, text)
   const master = hello === null ? undefined : step.state.masters.get(hello.masterName)
   if (hello === null || master === undefined) return

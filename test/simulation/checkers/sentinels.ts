@@ -41,13 +41,10 @@ export class SentinelChecker {
 
   stepped(node: SentinelNode, actions: readonly Action[]): void {
     this.checks++
-    // A handover announces the configuration before saving it; its epoch is on disk.
+    // A leader announces the configuration before saving it; its epoch is on disk.
     const { masters, saving } = node.state
     const early =
-      saving.settled < saving.asked &&
-      [...masters.values()].some(
-        ({ handover, failoverState }) => handover !== 'no' && failoverState === 'reconf_slaves',
-      )
+      saving.settled < saving.asked && [...masters.values()].some(({ configIsOurs }) => configIsOurs)
     for (const action of actions) {
       if (action.type === 'send') for (const command of action.commands) this.sent(node, command, early)
       else if (action.type === 'answer') this.answered(node, action.reply)
@@ -116,10 +113,6 @@ export class SentinelChecker {
       this.show(node, Number(epoch), early ? 0 : Number(config))
       if (!this.forced.has(Number(config)) && Number(config) > this.forgottenUpTo)
         this.once(this.configs, `${master} ${config}`, `${host}:${port}`, 'config')
-    } else if (command[1] === 'is-master-down-by-addr' && command[5] !== '*') {
-      this.show(node, Number(command[4]), 0)
-      // A candidate that asks for votes in an epoch has voted for itself.
-      this.voted(node, [...node.state.masters.keys()][0]!, Number(command[4]), command[5]!)
     }
   }
 
@@ -140,8 +133,14 @@ export class SentinelChecker {
   private elected(node: SentinelNode): void {
     for (const master of node.state.masters.values()) {
       if (master.failoverState === 'none' || master.failoverState === 'wait_start') continue
-      if (master.failoverForced) this.forced.add(master.failoverEpoch)
-      else if (master.failoverEpoch > this.forgottenUpTo) {
+      this.show(node, master.failoverEpoch, 0)
+      if (master.failoverForced) {
+        this.forced.add(master.failoverEpoch)
+        continue
+      }
+      // It has counted its own vote.
+      this.voted(node, master.name, master.failoverEpoch, node.myid)
+      if (master.failoverEpoch > this.forgottenUpTo) {
         this.once(this.leaders, `${master.name} ${master.failoverEpoch}`, node.myid, 'leader')
       }
     }

@@ -5,6 +5,7 @@ import { Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
 import { Appliance, SERVER_PORT } from '../scenarios/appliance.ts'
 import { Caller } from '../world/caller.ts'
+import { VirtualClient } from '../world/client.ts'
 import { Life } from '../world/life.ts'
 import { sentinelSite, shardSite } from './sites.ts'
 import { holdTrial, TRIALS } from './trial.ts'
@@ -36,18 +37,31 @@ const SITES = {
 }
 
 describe.each(Object.keys(SITES))('with %s', kind => {
-  const passes = (directives, trial, syncMs = 700, extraMs = 0) =>
-    expect(() => holdTrial(SITES[kind](directives), trial, syncMs, extraMs)).not.toThrow()
+  const passes = (directives, trial, syncMs = 700) =>
+    expect(() => holdTrial(SITES[kind](directives), trial, syncMs)).not.toThrow()
 
   test.each(Object.keys(TRIALS))('%s', trial => passes(['quorum-writes receipt'], trial))
   test.each([HANGS, SLOW, DIES])('%s, in the mode fsync', trial =>
     passes(['quorum-writes fsync'], trial, 300),
   )
   test.each([HANGS, SLOW, DIES])('%s, without quorum writes', trial => passes([], trial))
-  test.each([HANGS, SLOW])('%s, with appendfsync always', trial =>
+  test.each([HANGS, SLOW, DIES])('%s, with appendfsync always', trial =>
     passes(['quorum-writes receipt', 'appendfsync always'], trial),
   )
   test.each([SLOW, DIES])('%s: 3 s for a sync', trial => passes(['quorum-writes receipt'], trial, 3000))
+
+  test.each([
+    ['appendonly no', 'no'],
+    ['appendonly no', 'receipt'],
+    ['appendfsync no', 'receipt'],
+  ])(`${HANGS}, and its replicas have %s; quorum-writes %s`, (line, mode) => {
+    const site = SITES[kind]([`quorum-writes ${mode}`])
+    for (const { host } of site.group.filter(({ node }) => node.replication.isReplica()))
+      expect(new VirtualClient(site.world, host).ask(`CONFIG SET ${line}`)).toBe('+OK')
+    const primary = site.group.find(({ node }) => !node.replication.isReplica())!
+    holdTrial(site, HANGS, 0)
+    expect(primary.node.replication.isReplica()).toBe(true)
+  })
 
   test('the primary stays if only a replica that is never promoted has a faster disk', () => {
     const { group, key, world } = SITES[kind]([])
@@ -82,13 +96,16 @@ test('a replica whose disk has recovered takes over from one that hangs', () => 
 
 test('sentinels with slow disks need one election', () => {
   const it = appliance(['quorum-writes receipt'])
-  for (const sentinel of it.sentinels) {
-    sentinel.syncMs = 700
-    it.command(sentinel, 'SENTINEL FLUSHCONFIG')
-  }
-  it.world.run(2000)
-  holdTrial(sentinelSite(it), DIES, 700, 4 * 700)
+  holdTrial(sentinelSite(it), DIES, 700)
   expect(it.sentinels.map(({ state }) => state.currentEpoch)).toEqual([1, 1, 1])
+})
+
+test.each([0, 1, 2])('a failover does not wait for sentinel %i, whose disk hangs', index => {
+  const it = appliance([])
+  it.sentinels[index].syncMs = 60_000
+  it.servers[0].kill()
+  it.world.run(1500)
+  expect(it.primaries).toHaveLength(1)
 })
 
 test('of five servers, one whose disk hangs is not promoted', () => {
@@ -199,7 +216,7 @@ test('a primary does not hand over to replicas whose first base is still being w
   expect(it.primaries.map(({ host }) => host)).toEqual([primary.host])
 })
 
-test('with appendfsync always and no file on the replicas, the sentinels replace a primary whose disk hangs', () => {
+test('with appendfsync always and no file on the replicas, a primary whose disk hangs is replaced', () => {
   const it = appliance(['appendonly no', 'appendfsync always'])
   const [primary] = it.servers
   it.command(primary, 'CONFIG SET appendonly yes')
@@ -210,7 +227,7 @@ test('with appendfsync always and no file on the replicas, the sentinels replace
   expect(it.primaries.map(({ host }) => host === primary.host)).toEqual([false])
 })
 
-test.each(['disk-stall-timeout 0', 'appendfsync no'])('and also where no handover comes: %s', line => {
+test.each(['disk-stall-timeout 0', 'appendfsync no'])('and also with: %s', line => {
   const it = appliance(['appendfsync always'])
   const [primary] = it.servers
   for (const server of it.servers) it.command(server, `CONFIG SET ${line}`)

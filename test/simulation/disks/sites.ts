@@ -8,7 +8,7 @@ import type { Appliance } from '../scenarios/appliance.ts'
 import { Caller } from '../world/caller.ts'
 import type { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'
-import { SENTINEL_PORT } from '../world/sentinel-machine.ts'
+import { SENTINEL_PORT, type SentinelMachine } from '../world/sentinel-machine.ts'
 import type { World } from '../world/world.ts'
 
 export interface Site {
@@ -18,6 +18,7 @@ export interface Site {
   readonly key: string
   /** All that have a disk. */
   readonly servers: readonly Machine[]
+  readonly sentinels: readonly SentinelMachine[]
   /** Where a client goes after that error, or '' for a closed connection. */
   find(life: Life, error: string): Task<string | undefined>
   illness(): string | null
@@ -34,6 +35,7 @@ export function sentinelSite(appliance: Appliance, step = () => appliance.world.
     group: servers,
     key: 'trial',
     servers,
+    sentinels,
     *find(life) {
       const caller = new Caller(world.network, life, world.random.pick(sentinels).host, SENTINEL_PORT)
       const [reply = ''] = yield* caller.ask(['SENTINEL GET-MASTER-ADDR-BY-NAME m'], SENTINEL_TIMEOUT_MS)
@@ -53,6 +55,7 @@ export function shardSite(shards: QuorumShards, tag: string): Site {
     group: shards.nodesOf(shards.shardOf(shards.owner(tag)!)),
     key: `{${tag}}trial`,
     servers,
+    sentinels: [],
     *find(_, error) {
       return (servers.find(({ host }) => error.endsWith(` ${host}:${PORT}`)) ?? world.random.pick(servers))
         .host

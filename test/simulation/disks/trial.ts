@@ -32,6 +32,8 @@ const PATIENCE_MS = 60_000
 /** Everything syncs once in this time, if it ever does. */
 const SYNC_PERIOD_MS = 1200
 const HANDOVER_MS = 1500
+/** Only time shows that a replica never syncs its file, so a shorter `disk-stall-timeout` does not help. */
+const UNSYNCED_MS = 1500
 const USUAL_GAP_MS = 250
 const FAR_SLOWER_MS = 700
 /** To begin the next append only file: the last one, the new one, the manifest and its directory. */
@@ -39,6 +41,7 @@ const REWRITE_SYNCS = 4
 
 function slowDown({ site, syncMs }: Scene): void {
   for (const { disk } of site.servers) disk.syncMs = syncMs
+  for (const sentinel of site.sentinels) sentinel.syncMs = syncMs
 }
 
 /** Without syncs, a disk is never found to be slow. */
@@ -50,19 +53,17 @@ function isSynced({ node: { quorum, server } }: Machine): boolean {
 /** Whether a majority works without one more member. The set may still count servers that are gone. */
 function hasSpare({ primary, site }: Scene): boolean {
   const { governs, set } = primary.node.quorum
-  // After three failed rewrites, the next one waits a minute, and until then the member confirms nothing.
-  if (site.group.some(({ node }) => node.persistence.aof.state === 'starting')) return false
   if (!governs) return true
   const ids = site.group.map(({ node }) => node.quorum.core.ctx.state.id)
   return 2 * (set!.members.filter(({ id }) => ids.includes(id)).length - 1) > set!.members.length
 }
 
-/** A primary has a successor if all are sound and sync a file, and one of them may be promoted. */
+/** A primary has a successor if all are sound, and one of them may be promoted. */
 function mayHandOver(scene: Scene): boolean {
   const { primary, site } = scene
   const others = site.group.filter(server => server !== primary)
   const isEligible = ({ node }: Machine): boolean => node.server.store.number('replica-priority') > 0
-  return site.group.every(isSynced) && others.some(isEligible) && hasSpare(scene)
+  return isSynced(primary) && others.some(isEligible) && hasSpare(scene)
 }
 
 /** A cluster waits for its timeouts without fast failover, and without a majority of other primaries. */
@@ -78,10 +79,12 @@ export const TRIALS = {
   "the primary's disk hangs"(scene) {
     if (!mayHandOver(scene)) return null
     scene.primary.disk.hangs = 'at a sync'
-    return { gapMs: scene.stallMs + HANDOVER_MS, changes: 1 }
+    const isSilent = (each: Machine): boolean => each.node.persistence.aof.enabled && !isSynced(each)
+    const noticeMs = Math.max(scene.stallMs, scene.site.group.some(isSilent) ? UNSYNCED_MS : 0)
+    return { gapMs: noticeMs + HANDOVER_MS, changes: 1 }
   },
   "the primary's disk is far slower"(scene) {
-    if (!mayHandOver(scene)) return null
+    if (!mayHandOver(scene) || !scene.site.group.every(isSynced)) return null
     scene.primary.disk.syncMs = FAR_SLOWER_MS
     scene.pass(4 * SYNC_PERIOD_MS)
     return { gapMs: scene.stallMs + HANDOVER_MS, changes: 1 }
@@ -198,6 +201,7 @@ export function holdTrial(site: Site, trial: Trial, syncMs: number, extraMs = 0)
   const { gapMs } = writer
   writer.life.close()
   for (const { disk } of site.servers) disk.repair()
+  for (const sentinel of site.sentinels) sentinel.syncMs = 0
   if (!primary.isRunning) primary.boot()
   return gapMs
 }

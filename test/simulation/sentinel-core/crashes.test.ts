@@ -52,12 +52,12 @@ describe('a primary that is killed', () => {
     [3, 1000],
     [3, 30_000],
     [5, 30_000],
-  ])('is replaced in 17 ms by one candidate of %i sentinels, at down-after %i', (sentinels, downAfter) => {
+  ])('is replaced in 15 ms by one candidate of %i sentinels, at down-after %i', (sentinels, downAfter) => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = exact({ seed, sentinels, downAfter })
       const [old] = cluster.servers as Three
       old.kill()
-      expect(replacedAfter(cluster)).toBe(17)
+      expect(replacedAfter(cluster)).toBe(15)
       expect(failovers(cluster)).toBe(1)
       expect(holds(cluster.servers.find(each => each.takesWrites)!.data, old.written)).toBe(true)
     }
@@ -67,7 +67,7 @@ describe('a primary that is killed', () => {
     const cluster = exact()
     cluster.sentinels[at]!.kill()
     cluster.servers[0]!.kill()
-    expect(replacedAfter(cluster)).toBe(17)
+    expect(replacedAfter(cluster)).toBe(15)
   })
 
   test('is replaced by the next sentinel in the order when the first is frozen', () => {
@@ -167,7 +167,7 @@ describe('a primary that starts again', () => {
     expect(failovers(cluster)).toBe(0)
     expect(cluster.primary()).toBe(old)
     old.kill()
-    expect(replacedAfter(cluster)).toBe(17)
+    expect(replacedAfter(cluster)).toBe(15)
   })
 
   /** For how many ms the old primary takes writes that are lost; null: it stays the primary. */
@@ -201,7 +201,7 @@ describe('a primary that starts again', () => {
 
   test('stays the primary if it is back before a slow election has ended', () => {
     const slowDisks = ({ sentinels }: Cluster) => {
-      for (const node of sentinels) node.diskLatencyMax = 600
+      for (const node of sentinels) Object.assign(node, { diskLatencyMin: 150, diskLatencyMax: 600 })
     }
     expect(exposure(120, 0, slowDisks)).toBeNull()
   })

@@ -29,6 +29,7 @@ export class SentinelNode implements Process {
   readonly myid: string
   state: SentinelState
   alive = false
+  diskLatencyMin = 1
   diskLatencyMax = 6
   /** Slower than a process's, which makes long runs cheaper. */
   tickMs = 50
@@ -291,7 +292,10 @@ export class SentinelNode implements Process {
     this.refuseOnce = false
     const lines = configLines(this.state)
     // Writes end in the order in which they were requested.
-    this.diskFreeAt = Math.max(this.diskFreeAt, this.clock.now + this.random.between(1, this.diskLatencyMax))
+    this.diskFreeAt = Math.max(
+      this.diskFreeAt,
+      this.clock.now + this.random.between(this.diskLatencyMin, this.diskLatencyMax),
+    )
     this.clock.after(this.diskFreeAt - this.clock.now, () => {
       if (this.life !== life) return
       if (!broken) this.file = lines

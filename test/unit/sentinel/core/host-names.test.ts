@@ -62,8 +62,8 @@ describe.each([
   test('a switch tells both addresses alike, and the old primary is one replica', () => {
     const core = watching(flag)
     core.event({ type: 'hello', link: null, text: `10.0.2.2,26379,${PEER},0,n,10.0.0.2,6379,3` })
-    core.write()
     expect(core.told()).toContain(`+switch-master n ${shown} 6379 10.0.0.2 6379`)
+    core.write()
     expect(core.told()).toContain(`+slave slave ${shown}:6379 ${shown} 6379 @ n 10.0.0.2 6379`)
     const { primary, replicas: known } = core.state.masters.get('n')!
     core.connect(primary)

@@ -95,7 +95,6 @@ describe('a disk that refuses after it took writes', () => {
     core.peer(PEER).masterDown = true
     core.peer(PEER).lastDownReply = core.now
     while (core.master.failoverState === 'none') core.tick()
-    core.refuse()
     const asked = core.sent().filter(text => text.endsWith(`10.0.0.1 6379 5 ${MYID}`))
     expect(asked).toHaveLength(2)
   })

@@ -65,13 +65,16 @@ describe('IS-MASTER-DOWN-BY-ADDR', () => {
 })
 
 describe('a candidate', () => {
-  test('asks for votes when its own is on disk', () => {
+  test('asks for votes at once, and wins only when its own is on disk', () => {
     const core = makeCandidate()
-    expect(core.sent().filter(text => text.includes(MYID))).toEqual([])
-    core.write()
     const asked = core.sent().filter(text => text.endsWith(`10.0.0.1 6379 1 ${MYID}`))
     expect(asked).toHaveLength(2)
+    for (const [request, { epoch }] of [...core.state.requests])
+      if (epoch === 1) core.event({ type: 'reply', request, reply: [1, MYID, 1] })
+    expect(core.master.failoverState).toBe('wait_start')
+    core.write()
     expect(core.told()).toContain(`+vote-for-leader ${MYID} 1`)
+    expect(core.told()).toContain('+elected-leader master m 10.0.0.1 6379')
   })
 
   test('needs a majority of all known sentinels', () => {
@@ -100,6 +103,8 @@ describe('a candidate', () => {
 
   test('that hears of a later epoch still asks in its own', () => {
     const core = makeCandidate()
+    // As after new connections.
+    for (const peer of core.master.sentinels.values()) peer.voteAskedEpoch = 0
     const hello = `10.0.2.2,26379,${PEER},7,m,10.0.0.1,6379,0`
     core.event({ type: 'hello', link: null, text: hello })
     core.write()
