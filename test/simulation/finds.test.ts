@@ -285,7 +285,7 @@ keepFinds([
         { atMs: 143, kind: 'swapped addresses', ms: 50, dice: 9167 },
         { atMs: 1054, kind: 'SIGTERM', ms: 5, dice: 7786 },
         { atMs: 1058, kind: 'swapped addresses', ms: 300, dice: 1296 },
-        { atMs: 1067, kind: 'swapped addresses', ms: 50, dice: 648 },
+        { atMs: 1063, kind: 'swapped addresses', ms: 50, dice: 648 },
       ],
     },
   ],

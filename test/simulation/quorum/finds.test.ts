@@ -64,7 +64,7 @@ keepFinds([
         { atMs: 560, kind: 'kill', ms: 900, dice: 7929 },
         { atMs: 854, kind: 'scale down', ms: 200, dice: 4297 },
         { atMs: 1239, kind: 'kill', ms: 200, dice: 7830 },
-        { atMs: 1436, kind: 'failing fsync', ms: 50, dice: 8458 },
+        { atMs: 1436, kind: 'failing fsync', ms: 300, dice: 8458 },
         { atMs: 1480, kind: 'scale down', ms: 50, dice: 5462 },
       ],
     },
@@ -173,7 +173,7 @@ keepFinds([
   ],
   [
     'a set is founded without a primary that shuts down for good after it was counted',
-    'known servers are missing',
+    'state forming',
     {
       seed: 424634,
       setup: {

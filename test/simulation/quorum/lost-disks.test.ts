@@ -89,6 +89,28 @@ test.each([
   expectUnited(it, last, 'kept')
 })
 
+test('each sentinel can lower only its own count of servers', () => {
+  const it = new Trio()
+  const [a, ...replicas] = it.servers
+  for (const server of it.servers) {
+    server.kill()
+    it.wipe(server)
+  }
+  a.boot()
+  it.world.run(100)
+  const tell = (sentinel, count) => {
+    const client = it.connect(a)
+    client.ask(`CLIENT SETNAME sentinel-${sentinel}-cmd`)
+    client.ask('CLIENT SETINFO LIB-NAME holdfast-sentinel')
+    client.write(`PUBLISH __sentinel__:hello "known-servers ${count}"\r\n`)
+    it.world.run(2000)
+    return it.info(a, 'state')
+  }
+  tell('one', 4)
+  for (const server of replicas) server.boot()
+  expect([tell('two', 3), tell('one', 3)]).toEqual(['forming', 'leader'])
+})
+
 test('an operator can go on without the servers that a sentinel knows', () => {
   const { it, a } = afterLoss(5, true)
   expect([it.ask(a, 'QUORUM ACCEPT-LOSS'), it.ask(a, 'SET new 1')]).toEqual(['+OK', '+OK'])

@@ -51,6 +51,8 @@ export class QuorumRun extends Run {
   private readonly lists: readonly string[]
   private readonly losses: Losses
   private readonly verdicts: VerdictChecker
+  /** Also those that were scaled down, which may still run. */
+  private readonly everyServer: Machine[] = []
   private lastAcceptAt = 0
 
   constructor(plan: QuorumPlan, hooks: Hooks) {
@@ -123,6 +125,7 @@ export class QuorumRun extends Run {
   }
 
   private watch(server: Machine): void {
+    this.everyServer.push(server)
     server.onEnd = () => this.damage.ended(server)
     server.onPowerLoss = () => this.damage.lostPower(server)
   }
@@ -145,6 +148,8 @@ export class QuorumRun extends Run {
     this.damage.look(deployment.servers.find(({ host }) => host === serving) ?? null)
     const isOn = deployment.mode !== 'no' || !this.plan.quorum.late
     if (history.isPromised || !isOn || this.illness() !== null) return
+    // The operator's change of the mode may have missed a server that is on its way out.
+    if (this.everyServer.some(each => each.isRunning && !deployment.servers.includes(each))) return
     history.isPromised = true
     world.note('*', 'the promise holds from here on')
   }
