@@ -36,3 +36,14 @@ export function withDisks<Plan extends Base>(plan: Plan): Plan {
     trial,
   }
 }
+
+/** In one plan of five, each key of a snapshot takes time, and each key or command of a load. */
+export function withSlowFiles<Plan extends Base>(plan: Plan): Plan {
+  const random = new SeededRandom(plan.seed ^ 0x510f0000)
+  if (!random.chance(0.2)) return plan
+  const delays = [
+    `rdb-key-save-delay ${random.pick([10_000, 100_000])}`,
+    `key-load-delay ${random.pick([500, 5000])}`,
+  ]
+  return { ...plan, setup: { ...plan.setup, directives: [...plan.setup.directives, ...delays] } }
+}

@@ -4,7 +4,7 @@ import { ClusterRun } from '../cluster/cluster-run.ts'
 import { type ClusterPlan, clusterPlanOf } from '../cluster/plan.ts'
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
 import { ShardRun } from '../cluster-quorum/shard-run.ts'
-import { withDisks } from '../disks/plan.ts'
+import { withDisks, withSlowFiles } from '../disks/plan.ts'
 import { slowDown, withDocuments } from '../documents/workload.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
@@ -18,9 +18,9 @@ export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['async', seed => withDocuments(planOf(seed))],
-  ['quorum', seed => withDisks(withDocuments(withLongCommands(quorumPlanOf(seed))))],
+  ['quorum', seed => withSlowFiles(withDisks(withDocuments(withLongCommands(quorumPlanOf(seed)))))],
   ['cluster', seed => withDocuments(clusterPlanOf(seed))],
-  ['cluster-quorum', seed => withDisks(withDocuments(withLongCommands(shardPlanOf(seed))))],
+  ['cluster-quorum', seed => withSlowFiles(withDisks(withDocuments(withLongCommands(shardPlanOf(seed)))))],
   ['backup', backupPlanOf],
   ['busy', busyPlanOf],
 ])
