@@ -31,6 +31,8 @@ const PAUSE_MS = 20
 const PATIENCE_MS = 60_000
 /** Everything syncs once in this time, if it ever does. */
 const SYNC_PERIOD_MS = 1200
+/** The pause after failed rewrites, and a slow snapshot. */
+const FIRST_BASE_MS = 20_000
 const HANDOVER_MS = 1500
 /** Only time shows that a replica never syncs its file, so a shorter `disk-stall-timeout` does not help. */
 const UNSYNCED_MS = 1500
@@ -161,11 +163,15 @@ class Writer {
 }
 
 /** Leaves the disks repaired and all servers running. Returns the longest time without a write, ms. */
-export function holdTrial(site: Site, trial: Trial, syncMs: number, extraMs = 0): number {
+export function holdTrial(site: Site, trial: Trial, syncMs: number): number {
   const { group, world } = site
   const writer = new Writer(site)
   const pass = (ms: number): void => {
     for (const end = world.time.now + ms; world.time.now < end; writer.leaveFrozen()) site.step()
+  }
+  for (let ms = 0; group.some(({ node }) => node.persistence.aof.state === 'starting'); ms += 100) {
+    demand(ms < FIRST_BASE_MS, 'healing', () => 'before the trial: an append only file has no base')
+    pass(100)
   }
   // An operator's command that the network has held up may still cause an election.
   for (let calmMs = 0, ms = 0; calmMs < SYNC_PERIOD_MS; ms += 100) {
@@ -184,7 +190,7 @@ export function holdTrial(site: Site, trial: Trial, syncMs: number, extraMs = 0)
   world.note('*', `TRIAL ${trial}`)
   const allowed = TRIALS[trial]({ site, primary, replica, syncMs, stallMs, pass })
   if (allowed !== null) {
-    const gapMs = allowed.gapMs + extraMs
+    const { gapMs } = allowed
     pass(gapMs + 2 * SYNC_PERIOD_MS)
     const changes = writer.hosts.length - before.hosts
     const epochs = Math.max(...group.map(epochOf)) - before.epoch

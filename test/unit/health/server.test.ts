@@ -87,7 +87,7 @@ test('a disk for which each write waits long is a warning, until it recovers', (
 test('a disk that is slow, and a process that was stopped, are no condition', () => {
   const it = new Trio('appendfsync always')
   const [a] = it.servers
-  a.disk.slowestMs = 400
+  a.disk.syncMs = 180
   const client = it.connect(a)
   for (let n = 0; n < 30; n++) {
     client.send(`SET k ${n}`)
