@@ -16,6 +16,7 @@ import { Health } from '../health/health.ts'
 import { Migrations } from '../migration/migrations.ts'
 import type { Local } from '../peers/local.ts'
 import { FileDisk } from '../persistence/files/file-disk.ts'
+import { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import { watchDirectives } from '../quorum/directives.ts'
 import { Quorum } from '../quorum/quorum.ts'
 import { watchSentinels } from '../replication/known-sentinels.ts'
@@ -109,7 +110,12 @@ export function createNode(
   engine.largeReplies.onWork = background.add({ slice: us => engine.largeReplies.slice(us), eager: true })
 
   const links = new Links(turns, background, replication, ports)
+  const snapshots: SnapshotQueue = new SnapshotQueue(
+    server,
+    () => replication.link.phase === 'transfer' || (aof.state === 'starting' && aof.rewriter.history.lastOk),
+  )
   replication.attach(engine, gates, links, {
+    snapshots,
     cancel: why => persistence.saver.cancel(why),
     replaced: why => persistence.replaced(why),
     receive: () => aof.rewriter.receive(),
@@ -118,7 +124,10 @@ export function createNode(
   const migrations = new Migrations(server, engine, gates, links.forMigrations)
   routing?.attach(engine)
   const scripting = new Scripting(engine, gates, { ...ports.lua, soon: step => turns.soon(step) })
-  const { persistence, disks } = createPersistence({ engine, gates, turns, background, replication }, ports)
+  const { persistence, disks } = createPersistence(
+    { engine, gates, turns, background, replication, snapshots },
+    ports,
+  )
   const { aof } = persistence
   const after = (ms: number, work: () => void): void => void turns.after(ms, work)
   const outsideScript = (work: () => void): void => turns.outsideScript(work)

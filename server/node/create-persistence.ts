@@ -6,6 +6,7 @@ import { reloadAof } from '../persistence/aof/aof-reload.ts'
 import { AppendFiles } from '../persistence/files/append-files.ts'
 import { FileDisk } from '../persistence/files/file-disk.ts'
 import { Persistence } from '../persistence/persistence.ts'
+import type { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Background } from '../scheduler/background.ts'
 import type { Turns } from '../scheduler/turns.ts'
@@ -17,6 +18,7 @@ interface Parts {
   readonly turns: Turns
   readonly background: Background
   readonly replication: Replication
+  readonly snapshots: SnapshotQueue
 }
 
 /** Each of the first four writes one file at a time; a manifest must not wait for a base. */
@@ -29,7 +31,7 @@ export interface Disks {
 }
 
 export function createPersistence(
-  { engine, gates, turns, background, replication }: Parts,
+  { engine, gates, turns, background, replication, snapshots }: Parts,
   ports: NodePorts,
 ): { readonly persistence: Persistence; readonly disks: Disks } {
   const { server } = engine
@@ -47,6 +49,7 @@ export function createPersistence(
     replication.wake()
   }
   const aof: Aof = new Aof(server, {
+    snapshots,
     disk: disks.bases,
     payloads: disks.payloads,
     manifests: disks.manifests,
@@ -59,6 +62,7 @@ export function createPersistence(
   })
   engine.propagation.onGrown.push(() => aof.work())
   const persistence: Persistence = new Persistence(server, aof, {
+    snapshots,
     disk: disks.saves,
     place: () => replication.place(),
     copiedBytes: () => threads?.copiedBytes ?? 0,

@@ -33,6 +33,8 @@ export interface WrittenImage {
   readonly bytesWritten: number
   /** The file has all its bytes, and is being completed: it may get its name even if it is stopped. */
   readonly isClosing: boolean
+  /** Whether it has a walk of its own that has not ended. */
+  readonly isWalking: boolean
   slice(budgetUs: number): boolean
   stop(): void
 }
@@ -63,6 +65,10 @@ export class ImageFile implements WrittenImage {
     this.isClosing = false
     this.over = false
     this.isStarved = false
+  }
+
+  get isWalking(): boolean {
+    return !this.isClosing && !this.over
   }
 
   get bytesWritten(): number {

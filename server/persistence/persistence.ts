@@ -13,6 +13,7 @@ import { RdbSaver, savePoints } from './rdb-saver.ts'
 import type { StreamPlace } from './rdb-start.ts'
 import { dropDatabases, freshDatabases, replaceData } from './replace-data.ts'
 import { keepSkipped } from './skipped-keys.ts'
+import type { SnapshotQueue } from './snapshot-queue.ts'
 
 /** The progress of loading the data set. */
 export interface LoadProgress {
@@ -25,6 +26,7 @@ export interface LoadProgress {
 /** What persistence needs from other parts. */
 interface PersistenceParts {
   readonly disk: Disk
+  readonly snapshots: SnapshotQueue
   /**
    * The position of the data in the replication history, or null when no replica could continue from there.
    */
@@ -63,6 +65,7 @@ export class Persistence {
     this.parts = parts
     this.saver = new RdbSaver(server, {
       disk: parts.disk,
+      snapshots: parts.snapshots,
       place: () => parts.place(),
       begins: () => (aof.state === 'on' ? () => {} : aof.files.outdate()),
       wake: () => parts.wake(),
@@ -84,7 +87,8 @@ export class Persistence {
   /** Called periodically, in a turn. */
   cron(): void {
     if (this.onSettled.length > 0 && this.aof.isSettled) for (const run of this.onSettled.splice(0)) run()
-    if (this.mayBegin) this.saver.cron()
+    this.parts.snapshots.tick()
+    this.saver.cron()
     // It may have been waiting for a delay that is over now.
     if (this.saver.running) this.parts.wake()
     this.lookAtHeld()
@@ -105,7 +109,7 @@ export class Persistence {
 
   /** Works for a slice; true when there is more to do at once. */
   slice(budgetUs = SLICE_US): boolean {
-    if (this.saver.scheduled && this.mayBegin) this.saver.begin()
+    if (this.saver.scheduled) this.saver.beginInTurn()
     const more = this.saver.slice(budgetUs)
     if (this.saver.running) this.lookAtHeld()
     return more
@@ -114,12 +118,6 @@ export class Persistence {
   /** Whether a snapshot is running, for a save or for replicas, or a save is being completed on disk. */
   get busy(): boolean {
     return this.server.keyspace.snapshotRunning || this.saver.running
-  }
-
-  private get mayBegin(): boolean {
-    // The base of the append only file goes first.
-    if (this.aof.state === 'starting' && this.aof.rewriter.history.lastOk) return false
-    return !this.busy && !this.server.loading && !this.server.shuttingDown
   }
 
   /** The error that refuses writes while saves or appends fail, or null. */
@@ -143,7 +141,8 @@ export class Persistence {
     const { saver } = this
     saver.cancel(why)
     if (!this.savesByItself()) return
-    saver.scheduled = true
+    if (this.aof.enabled) saver.scheduleRoutine()
+    else saver.scheduled = true
     this.savedWhenReplaced = saver.saved
     this.parts.wake()
   }

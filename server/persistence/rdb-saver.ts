@@ -6,16 +6,18 @@
 import type { Server } from '../engine/server.ts'
 import { SLICE_US } from '../engine/slices.ts'
 import type { Disk } from './disk.ts'
+import { ImageCopy } from './image-copy.ts'
 import { ImageFile } from './image-file.ts'
 import { beginRdbFile, rdbImage } from './open-image.ts'
 import type { StreamPlace } from './rdb-start.ts'
+import { Rank, type SnapshotQueue, type Walker } from './snapshot-queue.ts'
 
 /** After a failed background save, the next attempt waits at least this long, ms. */
 const RETRY_MS = 5000
 
 /** A running save. */
 interface Run {
-  readonly image: ImageFile
+  readonly image: ImageFile | ImageCopy
   /** Wall-clock ms. */
   readonly startedAt: number
   /** Number of changes that it covers. */
@@ -28,6 +30,7 @@ interface SaverParts {
   /** A save begins; the returned function is called when it has succeeded. */
   begins(): () => void
   readonly disk: Disk
+  readonly snapshots: SnapshotQueue
   /**
    * The position of the data in the replication history, or null when no replica could continue from there.
    */
@@ -38,7 +41,7 @@ interface SaverParts {
   ended(): void
 }
 
-export class RdbSaver {
+export class RdbSaver implements Walker {
   /** Whether the last background save succeeded. */
   lastOk: boolean
   /** Its duration in seconds; -1: none yet. */
@@ -55,6 +58,18 @@ export class RdbSaver {
   private run: Run | null
   /** Wall-clock ms of the last background attempt. */
   private triedAt: number
+  private isScheduledRoutine = false
+  /** Why the last background save began. */
+  private begun: { readonly rank: number; readonly wasScheduled: boolean } = {
+    rank: Rank.asked,
+    wasScheduled: false,
+  }
+  /** Since its last ride was lost, no save has ended. */
+  private walksAlone = false
+  private readonly events = {
+    wake: (): void => this.parts.wake(),
+    ended: (error: string | null): void => this.ended(error),
+  }
 
   constructor(server: Server, parts: SaverParts) {
     this.lastOk = true
@@ -81,7 +96,7 @@ export class RdbSaver {
 
   /** Number of keys that the running save has written, and of those it has to write. */
   get progress(): { processed: number; total: number } {
-    const image = this.run?.image
+    const image = this.run?.image instanceof ImageFile ? this.run.image : null
     return { processed: image?.written ?? 0, total: image?.snapshot.keys ?? 0 }
   }
 
@@ -93,25 +108,34 @@ export class RdbSaver {
     return this.server.store.path('dbfilename')
   }
 
+  private get temporary(): string {
+    return `temp-bg-${this.pid}.rdb`
+  }
+
   /** Begins a background save; no snapshot may be running. */
   begin(): void {
-    const { server } = this
-    this.scheduled = false
-    this.saves++
-    this.triedAt = this.now
-    server.logger.notice('Background saving started')
+    this.announce(Rank.asked)
     this.start()
   }
 
+  private announce(rank: number): void {
+    this.begun = { rank, wasScheduled: this.scheduled }
+    this.scheduled = false
+    this.isScheduledRoutine = false
+    this.saves++
+    this.triedAt = this.now
+    this.server.logger.notice('Background saving started')
+  }
+
   private start(): void {
-    const { server, parts, pid } = this
-    const names = { temporary: `temp-bg-${pid}.rdb`, name: this.name }
-    const image = beginRdbFile(server, parts.disk, names, {
-      place: parts.place(),
-      wake: () => parts.wake(),
-      ended: error => this.ended(error),
-    })
+    const { events, name, parts, server, temporary } = this
+    this.follow(beginRdbFile(server, parts.disk, { temporary, name }, { place: parts.place(), ...events }))
+  }
+
+  private follow(image: Run['image']): void {
+    const { parts, server } = this
     this.run = { image, startedAt: this.now, dirty: server.dirty, succeeded: parts.begins() }
+    parts.snapshots.began(this, image)
     parts.wake()
   }
 
@@ -152,27 +176,74 @@ export class RdbSaver {
     return true
   }
 
-  /**
-   * Begins a scheduled save, or one that the save points require. Called periodically, when a save may begin.
-   */
+  /** Begins a scheduled save, or one that the save points require, if it is its turn. Called periodically. */
   cron(): void {
-    const { server, now } = this
-    if (!this.lastOk && Math.abs(now - this.triedAt) < RETRY_MS) return
-    const points = savePoints(server)
+    const isResting = !this.lastOk && Math.abs(this.now - this.triedAt) < RETRY_MS
+    if (!this.isDue) this.parts.snapshots.leave(this)
+    else if (!isResting) this.beginInTurn()
+  }
+
+  beginInTurn(): void {
+    if (!this.isDue || !this.parts.snapshots.admits(this)) return
+    const point = this.scheduled || !this.lastOk ? null : this.reachedPoint()
+    if (point !== null) this.server.logger.notice(`${point}. Saving...`)
+    this.announce(this.rank)
+    this.start()
+  }
+
+  private get isDue(): boolean {
+    const { server } = this
+    if (this.running || server.loading || server.shuttingDown) return false
     // After a failure the server takes no writes, so it might never reach a save point.
-    if (this.scheduled || (!this.lastOk && points.length > 0)) {
-      this.begin()
-      return
-    }
+    return this.scheduled || (this.lastOk ? this.reachedPoint() !== null : savePoints(server).length > 0)
+  }
+
+  /** In the words of the log; null if none is reached. */
+  private reachedPoint(): string | null {
+    const { server, now } = this
+    const points = savePoints(server)
     for (let i = 0; i < points.length; i += 2) {
       const seconds = points[i]!
       const changes = points[i + 1]!
       // The clock may have been set back.
-      if (server.dirty < changes || Math.abs(now - server.lastSave) <= seconds * 1000) continue
-      server.logger.notice(`${changes} changes in ${seconds} seconds. Saving...`)
-      this.begin()
-      return
+      if (server.dirty >= changes && Math.abs(now - server.lastSave) > seconds * 1000)
+        return `${changes} changes in ${seconds} seconds`
     }
+    return null
+  }
+
+  /** Schedules a save that nobody waits for. */
+  scheduleRoutine(): void {
+    this.isScheduledRoutine ||= !this.scheduled
+    this.scheduled = true
+  }
+
+  get rank(): number {
+    if (this.running) return this.begun.rank
+    return this.lastOk && (!this.scheduled || this.isScheduledRoutine) ? Rank.routine : Rank.asked
+  }
+
+  giveWay(): void {
+    this.cancel('it is repeated later')
+    if (this.begun.rank !== Rank.routine) this.scheduled = true
+    else if (this.begun.wasScheduled) this.scheduleRoutine()
+  }
+
+  get mayRide(): boolean {
+    return !this.walksAlone && this.lastOk && this.isDue
+  }
+
+  ride(): ImageCopy {
+    const { events } = this
+    const lost = (): void => {
+      this.walksAlone = true
+      this.giveWay()
+    }
+    this.announce(this.rank)
+    const file = this.parts.disk.create(this.temporary, this.name, events.wake)
+    const copy = new ImageCopy(file, { ...events, lost })
+    this.follow(copy)
+    return copy
   }
 
   /** The background save has ended. */
@@ -180,7 +251,8 @@ export class RdbSaver {
     const { logger } = this.server
     const { image, startedAt, dirty, succeeded } = this.run!
     this.run = null
-    if (error !== null && image.forsaken) {
+    this.walksAlone = false
+    if (error !== null && image instanceof ImageFile && image.forsaken) {
       logger.warning(`Saving goes on without a thread of its own: ${error}`)
       this.start()
       return

@@ -1,21 +1,23 @@
 /**
  * Full synchronisation, always diskless: one snapshot walk feeds all replicas that wait when it begins and
  * read the same dialect, each through its own queue of shared chunks. The walk pauses while any queue is
- * full.
+ * full. A save or rewrite that waits then gets the same bytes (`snapshot-queue.ts`).
  *
  * Departs from Redis: there is no child process. A replica that connects while a walk runs waits for the next
  * one. `repl-diskless-sync-delay` applies if it was set (file, command line, CONFIG SET); otherwise the walk
- * starts at once, because it needs no fork, and redundancy is worth more than one walk saved. A replica that
+ * starts at once, because it needs no fork; only a long walk waits a moment for a second replica. One that
  * does not understand `$EOF:` needs the length first: its payload is collected in memory.
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import { copyOf, latin1Bytes } from '../../shared/bytes/text.ts'
 import { SLICE_US } from '../engine/slices.ts'
 import type { Snapshot } from '../keyspace/snapshot/snapshot.ts'
-import { featuresInUse } from '../persistence/file-dialect.ts'
+import { featuresInUse, fileDialect } from '../persistence/file-dialect.ts'
+import type { ImageCopy } from '../persistence/image-copy.ts'
 import type { WorkerStream } from '../persistence/image-worker.ts'
 import { orderOf } from '../persistence/open-image.ts'
 import { beginSnapshot, openRdb, rdbOptions, walkSlice } from '../persistence/rdb-start.ts'
+import { Rank, type Walker } from '../persistence/snapshot-queue.ts'
 import { type Dialect, dialectFor } from '../rdb/dialect.ts'
 import { rdbForm } from '../rdb/write/rdb-image.ts'
 import { BUFFER_SIZE, type RdbSink, type RdbWriter } from '../rdb/write/rdb-writer.ts'
@@ -30,8 +32,13 @@ import type { Wiring } from './wiring.ts'
 const QUEUE_MAX = 256 * 1024
 /** Number of blocks kept for reuse. */
 const SPARE_MAX = 16
+/**
+ * After a failover the replicas ask within moments, and the later one would wait for a whole walk. So the
+ * first waits for a few percent of that time, if there is much data.
+ */
+const GATHER = { bytesPerMs: 4 * 1024 * 1024, leastMs: 50, mostMs: 1000 }
 
-export class FullSync {
+export class FullSync implements Walker {
   /** Whether a delay was configured; see above. */
   delayed: boolean
   private readonly wiring: Wiring
@@ -48,6 +55,10 @@ export class FullSync {
   private finishing: boolean
   /** The replicas that the running walk feeds. */
   private attached: ReplicaPeer[]
+  /** The files that it feeds. */
+  private copies: ImageCopy[] = []
+  /** Until when the only replica waits for another; 0 while none waits. */
+  private gathersUntil = 0
   private startedAt: number
   /** Sent blocks, kept for the next chunks: new ones would produce megabytes of garbage. */
   private readonly spare: Uint8Array[]
@@ -75,8 +86,55 @@ export class FullSync {
   /** Begins a walk if replicas wait for one and its delay is over; continues the running one. */
   work(): void {
     if (this.snapshot?.error) this.fail(this.snapshot.error)
-    if (this.snapshot === null && this.due()) this.begin()
+    if (this.snapshot === null) this.beginInTurn()
     this.goOn()
+  }
+
+  private beginInTurn(): void {
+    const { snapshots } = this.wiring.saves
+    if (this.due()) {
+      const gathers = this.gathers()
+      if (!snapshots.admits(this) || gathers) return
+      this.begin()
+    }
+    this.gathersUntil = 0
+    snapshots.leave(this)
+  }
+
+  private gathers(): boolean {
+    const { server, world } = this.wiring
+    const ms = Math.min(GATHER.mostMs, Math.floor(server.keyspace.arena.used / GATHER.bytesPerMs))
+    if (this.peers.size > 1 || ms < GATHER.leastMs) return false
+    if (this.gathersUntil === 0) {
+      this.gathersUntil = this.wiring.now() + ms
+      world.later(ms)
+    }
+    return this.wiring.now() < this.gathersUntil
+  }
+
+  private get waiting(): ReplicaPeer[] {
+    return [...this.peers].filter(peer => peer.state === 'wait_bgsave')
+  }
+
+  /** A tool that only fetches a snapshot restores no redundancy. */
+  get rank(): number {
+    return this.waiting.every(peer => peer.rdbOnly) ? Rank.asked : Rank.sync
+  }
+
+  /** A replica's files name its primary, which no payload does. */
+  get carries(): boolean {
+    const { waiting } = this
+    const { server } = this.wiring
+    if (server.keyspace.state.isReplica || waiting.length === 0) return false
+    const used = featuresInUse(server.keyspace)
+    const { version } = fileDialect(server)
+    return waiting.every(
+      peer => !peer.rdbOnly && dialectFor(targetOf(server, peer), used).version === version,
+    )
+  }
+
+  wake(): void {
+    this.wiring.wake()
   }
 
   private goOn(): void {
@@ -102,7 +160,6 @@ export class FullSync {
 
   private due(): boolean {
     const { server } = this.wiring
-    if (server.keyspace.snapshotRunning) return false
     const now = this.wiring.now()
     let waiting = 0
     let longest = 0
@@ -123,6 +180,7 @@ export class FullSync {
     const next = this.nextGroup()
     if (next === null) return
     const { waiting, dialect } = next
+    const { carries } = this
     server.logger.notice('Starting BGSAVE for SYNC with target: replicas sockets')
     // The first write after the payload must select its database, because the replica does not know it.
     replicationLog.selected = -1
@@ -136,6 +194,7 @@ export class FullSync {
     }
     for (const peer of this.attached) warnOfReplica(server, peer)
     this.startedAt = this.wiring.now()
+    if (carries) this.copies = this.wiring.saves.snapshots.board()
     const worker = this.startWorker(dialect)
     this.worker = worker
     this.writer =
@@ -177,13 +236,14 @@ export class FullSync {
       if (error === null) this.complete(this.worker!.size)
       else this.fail(error)
     }
-    const transports = this.attached.map(peer => peer.client.transport)
+    const transports = this.copies.length > 0 ? [] : this.attached.map(peer => peer.client.transport)
     const events = { piece: this.queue, sent: this.sent, room: () => this.goOn(), ended }
     return world.imageStream?.(order, transports, events) ?? null
   }
 
   /** Takes the next piece of the payload from the worker. */
   private readonly queue = (bytes: Uint8Array): void => {
+    for (const copy of this.copies) copy.write(bytes, bytes.length)
     // Frees the memory at once: leaving tens of megabytes to the garbage collector would pause the server.
     const free = (): unknown => (bytes.buffer as ArrayBuffer).transfer(0)
     const chunk = new BulkChunk(bytes, this.attached.length, free)
@@ -245,6 +305,7 @@ export class FullSync {
   /** Takes the writer's chunks. */
   private readonly collect = (chunk: Uint8Array, length: number): void => {
     if (this.attached.length === 0) return
+    for (const copy of this.copies) copy.write(chunk, length)
     const block = this.spare.pop() ?? Buffer.allocUnsafeSlow(BUFFER_SIZE)
     block.set(chunk.subarray(0, length))
     const free = (): void => {
@@ -318,10 +379,12 @@ export class FullSync {
     server.logger.notice(
       `Background RDB transfer terminated with success: ${bytes} bytes in ${seconds.toFixed(3)} seconds`,
     )
+    for (const copy of this.copies.splice(0)) copy.end('whole')
     this.end()
   }
 
   private end(): void {
+    for (const copy of this.copies.splice(0)) copy.end('lost')
     this.snapshot = null
     this.writer = null
     this.worker = null

@@ -12,6 +12,7 @@ import type { Server } from '../engine/server.ts'
 import type { Note } from '../log/backup-notes.ts'
 import type { ReceivedBase } from '../persistence/aof/received-base.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
+import type { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
 import { CatchUp } from './catch-up.ts'
 import { type Consensus, NO_CONSENSUS } from './consensus.ts'
@@ -49,7 +50,7 @@ export interface ReplicationWorld {
   walk(): void
   /**
    * The payload of `walk`, made by a worker for these replicas; missing or null when no second thread is
-   * available.
+   * available. Without any in `to`, it comes in pieces.
    */
   imageStream?(order: ImageOrder, to: readonly Transport[], events: StreamEvents): WorkerStream | null
   /** Makes sure that a turn begins and ends soon. */
@@ -60,6 +61,7 @@ export interface ReplicationWorld {
 
 /** What a full sync tells persistence; `why` is for the log. */
 export interface Saves {
+  readonly snapshots: SnapshotQueue
   /** The data set is about to be removed for another that is not complete yet. */
   cancel(why: string): void
   replaced(why: string): void

@@ -13,6 +13,7 @@
 import type { Server } from '../../engine/server.ts'
 import { SLICE_US } from '../../engine/slices.ts'
 import type { Disk } from '../disk.ts'
+import { ImageCopy } from '../image-copy.ts'
 import type { WrittenImage } from '../image-file.ts'
 import { beginCommandFile, beginRdbFile } from '../open-image.ts'
 import type { AofFiles } from './aof-files.ts'
@@ -34,7 +35,7 @@ export interface RewriteParts {
   readonly disk: Disk
   readonly appendDisk: AppendDisk
   readonly files: AofFiles
-  /** Whether the data is complete and no other snapshot is running. */
+  /** Whether the data is complete and it is our turn to walk it. */
   mayWalk(): boolean
   /** The payload of a full sync, if it is an image of the current data. */
   received(): ReceivedBase | null
@@ -49,6 +50,8 @@ export interface RewriteParts {
 interface RewriteEvents {
   /** The snapshot has begun: what is logged from now on goes into this file. */
   began(segment: Segment): void
+  /** The base is being written. */
+  writes(base: WrittenImage): void
   /** The rewrite has ended: the size of the base, or the error. */
   ended(baseBytes: number, error: string | null): void
 }
@@ -147,23 +150,49 @@ export class AofRewrite {
   /** Works for a slice: begins the snapshot when possible, or continues it; true when there is more. */
   slice(budgetUs = SLICE_US): boolean {
     if (!this.ready || this.over) return false
-    if (this.base === null && !this.parts.mayWalk()) return false
-    this.base ??= this.begin()
+    if (this.base === null) {
+      if (!this.parts.mayWalk()) return false
+      this.base = this.begin()
+      this.events.writes(this.base)
+    }
     return this.base.slice(budgetUs)
   }
 
-  /** From now on what is logged goes into the new file, and the current data into the base. */
+  get mayRide(): boolean {
+    return this.ready && this.preamble && this.base === null
+  }
+
+  /** Begins with the walk of a full sync, instead of one of its own. */
+  ride(lost: () => void): ImageCopy {
+    const { disk, wake } = this.parts
+    const { temporary, name } = this.cut('rdb')
+    const ended = (error: string | null): void => this.complete(error)
+    const copy = new ImageCopy(disk.create(temporary, name, wake), { wake, ended, lost })
+    this.base = copy
+    this.events.writes(copy)
+    return copy
+  }
+
   private begin(): WrittenImage {
-    const { disk, files, origin, server, streamDb, wake } = this.parts
+    const { disk, server, wake } = this.parts
+    const received = this.parts.received()
+    const ended = (error: string | null): void => this.complete(error)
+    if (received !== null) {
+      server.logger.notice('The full sync is kept as the AOF base')
+      return received.keepAs(this.cut('rdb').name, ended)
+    }
+    const events = { wake, ended, served: this.kind !== 'start' }
+    return this.preamble
+      ? beginRdbFile(server, disk, this.cut('rdb'), { place: null, aofBase: true, ...events })
+      : beginCommandFile(server, disk, this.cut('aof'), events)
+  }
+
+  /** From now on what is logged goes into the new file. Returns the names for a base of the current data. */
+  private cut(form: 'rdb' | 'aof'): { temporary: string; name: string } {
+    const { files, origin, server, streamDb } = this.parts
     const { directory } = files
     const { replicationLog, logger } = server
-    const received = this.parts.received()
-    this.manifest = withBase(
-      this.manifest,
-      directory.stem,
-      this.preamble || received !== null ? 'rdb' : 'aof',
-      this.kind !== 'alone',
-    )
+    this.manifest = withBase(this.manifest, directory.stem, form, this.kind !== 'alone')
     if (this.file !== null) {
       const header = headerOf(replicationLog, streamDb())
       const unsynced = writeFirstLines(this.file, replicationLog, origin(), streamDb())
@@ -171,17 +200,8 @@ export class AofRewrite {
       this.events.began({ file, at: replicationLog.end, header, size: unsynced.length, unsynced, enter })
     }
     if (this.kind !== 'start') logger.notice('Background append only file rewriting started')
-    const name = directory.file(this.manifest.base!.name)
     const temporary = directory.file(directory.temporaryName('base'))
-    const ended = (error: string | null): void => this.complete(error)
-    if (received !== null) {
-      logger.notice('The full sync is kept as the AOF base')
-      return received.keepAs(name, ended)
-    }
-    const events = { wake, ended, served: this.kind !== 'start' }
-    return this.preamble
-      ? beginRdbFile(server, disk, { temporary, name }, { place: null, aofBase: true, ...events })
-      : beginCommandFile(server, disk, { temporary, name }, events)
+    return { temporary, name: directory.file(this.manifest.base!.name) }
   }
 
   /** The base is complete, or has failed. */

@@ -2,6 +2,8 @@
 import type { Server } from '../../engine/server.ts'
 import { SLICE_US } from '../../engine/slices.ts'
 import type { DraftDisk } from '../disk.ts'
+import type { ImageCopy } from '../image-copy.ts'
+import { Rank, type SnapshotQueue, type Walker } from '../snapshot-queue.ts'
 import type { AofFiles } from './aof-files.ts'
 import { AofRewrite, type RewriteKind, type RewriteParts } from './aof-rewrite.ts'
 import { ReceivedBase } from './received-base.ts'
@@ -9,6 +11,7 @@ import { RewriteHistory } from './rewrite-history.ts'
 import type { Segment } from './segment.ts'
 
 export interface RewriterParts extends Omit<RewriteParts, 'server' | 'files' | 'mayWalk' | 'received'> {
+  readonly snapshots: SnapshotQueue
   /** Writes the payloads of full syncs. */
   readonly payloads: DraftDisk
   /** More data is durable, or none is any more; or the link to the primary need not wait any longer. */
@@ -23,6 +26,7 @@ export interface Rewritten {
   readonly state: AofState
   readonly files: AofFiles
   readonly atStart: boolean
+  readonly suspect: boolean
   readonly size: number
   readonly baseSize: number
   /** Whether a manifest is being written, or about to be. */
@@ -34,7 +38,7 @@ export interface Rewritten {
   rewriteEnded(kind: RewriteKind, baseBytes: number, error: string | null): void
 }
 
-export class AofRewriter {
+export class AofRewriter implements Walker {
   /** Whether a rewrite must begin as soon as possible. */
   scheduled = false
   running: AofRewrite | null = null
@@ -42,6 +46,10 @@ export class AofRewriter {
   private readonly server: Server
   private readonly parts: RewriterParts
   private readonly aof: Rewritten
+  /** Whether only the file's growth has asked for the running rewrite. */
+  private isAutomatic = false
+  /** Since its last ride was lost, no rewrite has ended. */
+  private walksAlone = false
   /** Of the last full sync. */
   private payload: ReceivedBase | null = null
 
@@ -93,6 +101,8 @@ export class AofRewriter {
 
   /** Called a few times a second. */
   tick(): void {
+    // Its base is older than the failed sync, so another would have to follow it.
+    if (this.running !== null && this.isAutomatic && this.aof.suspect) this.giveWay()
     if (this.scheduled || this.hasGrown()) this.begin()
     if (this.running !== null) this.parts.wake()
   }
@@ -101,28 +111,54 @@ export class AofRewriter {
     const { aof } = this
     const { store, logger } = this.server
     const percentage = store.number('auto-aof-rewrite-percentage')
-    if (aof.state !== 'on' || percentage === 0 || !this.mayBegin()) return false
+    if (aof.state !== 'on' || percentage === 0) return false
     if (aof.size <= store.number('auto-aof-rewrite-min-size')) return false
     const growth = Math.floor((aof.size * 100) / Math.max(1, aof.baseSize)) - 100
-    if (growth < percentage) return false
+    if (growth < percentage || !this.mayBegin()) return false
     logger.notice(`Starting automatic rewriting of AOF on ${growth}% growth`)
     return true
   }
 
   mayBegin(): boolean {
     const { keyspace, logger, shuttingDown } = this.server
-    if (this.running !== null || this.aof.isNaming || !this.mayWalk()) return false
-    const urgency = shuttingDown ? 'shutdown' : this.aof.state === 'starting' ? 'no file' : null
-    return this.history.limit(keyspace.state.now, logger, urgency)
+    if (this.running !== null || this.aof.isNaming) return false
+    const urgency = shuttingDown ? 'shutdown' : this.rank === Rank.base ? 'no file' : null
+    if (!this.history.limit(keyspace.state.now, logger, urgency)) return false
+    // To ride on the walk of a full sync, it needs its incremental file before that begins.
+    return this.mayWalk() || (!keyspace.snapshotRunning && this.parts.snapshots.carrier !== undefined)
+  }
+
+  get rank(): number {
+    if (this.aof.state === 'starting' || this.aof.suspect) return Rank.base
+    return (this.running === null ? !this.scheduled : this.isAutomatic) ? Rank.routine : Rank.asked
+  }
+
+  get mayRide(): boolean {
+    return !this.walksAlone && this.running?.mayRide === true
+  }
+
+  ride(): ImageCopy {
+    return this.running!.ride(() => {
+      this.walksAlone = true
+      this.giveWay()
+    })
+  }
+
+  /** Cancels the running rewrite, for another one later. That does not count as a failure. */
+  giveWay(): void {
+    const { kind } = this.running!
+    this.abort()
+    this.scheduled ||= !this.isAutomatic
+    this.aof.rewriteEnded(kind, 0, 'put off')
   }
 
   /** At start the data is complete, although clients still get LOADING errors. */
   private readonly mayWalk = (): boolean => {
-    const { keyspace, loading, shuttingDown } = this.server
+    const { loading, shuttingDown } = this.server
     if (this.received() !== null) return true
     // A shutdown waits for the first base, so that rewrite may still begin.
     const ending = shuttingDown && this.aof.state !== 'starting'
-    return !keyspace.snapshotRunning && !ending && (!loading || this.aof.atStart)
+    return !ending && (!loading || this.aof.atStart) && this.parts.snapshots.admits(this)
   }
 
   /**
@@ -133,6 +169,7 @@ export class AofRewriter {
     const { aof, mayWalk, parts, received, server } = this
     const { files } = aof
     if (!this.mayBegin()) return true
+    this.isAutomatic = this.rank === Rank.routine
     this.scheduled = false
     aof.rewriteBegins()
     const kind = this.kind()
@@ -152,6 +189,7 @@ export class AofRewriter {
       { ...parts, files, mayWalk, received, server },
       {
         began: segment => aof.continueIn(segment),
+        writes: base => parts.snapshots.began(this, base),
         ended: (bytes, error) => this.ended(kind, this.running!.startedAt, bytes, error),
       },
       files.manifest,
@@ -170,6 +208,7 @@ export class AofRewriter {
   /** Cancels the running rewrite. */
   abort(): void {
     this.received()?.drop()
+    this.parts.snapshots.leave(this)
     if (this.running === null) return
     this.server.logger.notice('Background AOF rewrite cancelled')
     this.running.stop()
@@ -180,6 +219,8 @@ export class AofRewriter {
     const { logger, keyspace } = this.server
     const ok = error === null
     this.running = null
+    this.walksAlone = false
+    this.parts.snapshots.leave(this)
     this.received()?.drop(error)
     if (kind !== 'start') {
       this.history.ended(startedAt, keyspace.state.now, ok)

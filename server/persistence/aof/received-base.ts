@@ -22,6 +22,7 @@ const WAITS_PER_READ = 3
 const LOOK_MAX_MS = 1000
 
 export class ReceivedBase implements WrittenImage {
+  readonly isWalking = false
   bytesWritten = 0
   isClosing = false
   private readonly server: Server

@@ -1,13 +1,16 @@
 /**
  * INFO's fields about rewrites, and the delay after failures: the first two retries come at once, the third
  * after a minute, and then the delay doubles up to an hour, as in Redis. The delay stays short if the
- * rewrite is urgent: a shutdown waits for it, or there is no file without it, and so nothing is durable.
+ * rewrite is urgent: a shutdown waits for it, or the file confirms nothing without it. Then it doubles
+ * from a second on.
  */
 import type { Log } from '../../../shared/ports/log.ts'
 
 const FREE_FAILURES = 3
 const MINUTE_MS = 60_000
 const MOST_MINUTES = 60
+const URGENT_FIRST_MS = 1000
+/** The longest delays. */
 const URGENT_MS = { shutdown: 1000, 'no file': 10_000 }
 
 export class RewriteHistory {
@@ -49,7 +52,10 @@ export class RewriteHistory {
   /** Whether an automatic rewrite may begin; safe to call at any time. */
   limit(now: number, logger: Log, urgency: keyof typeof URGENT_MS | null = null): boolean {
     if (this.consecutiveFailures < FREE_FAILURES) return true
-    if (urgency !== null) return Math.abs(now - this.endedAt) >= URGENT_MS[urgency]
+    if (urgency !== null) {
+      const doubledMs = URGENT_FIRST_MS * 2 ** (this.consecutiveFailures - FREE_FAILURES)
+      return Math.abs(now - this.endedAt) >= Math.min(doubledMs, URGENT_MS[urgency])
+    }
     // A time further away than that shows that the clock was set back.
     if (this.until > 0) return now >= this.until || this.until - now > MOST_MINUTES * MINUTE_MS
     this.minutes = Math.min(MOST_MINUTES, Math.max(1, this.minutes * 2))
