@@ -13,6 +13,7 @@ import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { Mistake } from '../mistake.ts'
 import { sentence } from '../tools/failure.ts'
+import { needsNoSaves } from '../tools/settings/save-points.ts'
 import { Setup } from '../tools/settings/setup.ts'
 import { plainArguments } from '../tools/settings/values.ts'
 import { Access, type Line, sharedKeyOf, topicOf } from './access.ts'
@@ -136,6 +137,10 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
     mkdirSync(history, { recursive: true, mode: PRIVATE })
     for (const node of servers) writeLines(node, HISTORY)
   }
+  const isLikeNew = sibling === undefined || new Setup().with(new Access(sibling).lines).text('save') === ''
+  for (const node of servers)
+    if (fresh.includes(node) && isLikeNew && needsNoSaves([...inherited, ...lines]))
+      writeLines(node, [['save', '']])
   if (lines.length === 0) return
   for (const node of servers) {
     setStaleLogAside(new Access(node), lines)

@@ -4,7 +4,8 @@
  * copy them there from an included file.
  */
 import { NODE_USER } from '../../shared/acl/node-user.ts'
-import { quoteIfNeeded } from '../../shared/config/split-args.ts'
+import { quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
+import { needsNoSaves } from '../tools/settings/save-points.ts'
 import { CONFIG_DIRECTORY, isLoopback, type Plan, type Service, TLS_FILES } from './plan.ts'
 import type { Secrets } from './secrets.ts'
 
@@ -20,13 +21,13 @@ export function configurationOf(
     '# Written by `holdfast init`. It holds secrets, and failovers rewrite it.',
     ...commonLines(plan, service, quoted),
     ...(service.kind === 'server'
-      ? [...serverLines(plan, service, quoted), ...wishes]
+      ? [...serverLines(plan, service, quoted, wishes), ...wishes]
       : [...sentinelLines(plan, service, quoted), ...handoverLines(secret('node-secret'))]),
   ]
   return `${lines.join('\n')}\n`
 }
 
-function serverLines(plan: Plan, service: Service, secret: Secrets): string[] {
+function serverLines(plan: Plan, service: Service, secret: Secrets, wishes: readonly string[]): string[] {
   return [
     '# Changes of users and settings reach all servers, and never touch the login of the nodes.',
     'shared-config yes',
@@ -36,6 +37,7 @@ function serverLines(plan: Plan, service: Service, secret: Secrets): string[] {
     '# Every write is on the disk within a second; with always it is there before its reply.',
     'appendonly yes',
     'appendfsync everysec',
+    ...saveLines(wishes),
     '# With receipt a write is acknowledged when most servers have it; no is asynchronous, as in Redis.',
     `quorum-writes ${plan.quorumWrites}`,
     'repl-diskless-sync-delay 0',
@@ -45,6 +47,11 @@ function serverLines(plan: Plan, service: Service, secret: Secrets): string[] {
     'shutdown-on-sigterm failover',
     ...(plan.shards > 0 ? clusterLines(plan, service, secret) : replicaLines(plan, service)),
   ]
+}
+
+function saveLines(wishes: readonly string[]): string[] {
+  if (!needsNoSaves(wishes.map(line => splitArgs(line) ?? []))) return []
+  return ['# The append only file has all data; save points would write it a second time.', 'save ""']
 }
 
 function replicaLines({ services: [primary] }: Plan, service: Service): string[] {

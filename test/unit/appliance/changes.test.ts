@@ -11,6 +11,7 @@ import { writeLines } from '../../../cli/appliance/edit-config.ts'
 import { LastFlags } from '../../../cli/appliance/last-flags.ts'
 import { layout } from '../../../cli/appliance/layout.ts'
 import { USUAL } from '../../../cli/appliance/wording.ts'
+import { Setup } from '../../../cli/tools/settings/setup.ts'
 
 function appliance(shards = 0) {
   const plan = layout({ ...USUAL, shards }, mkdtempSync(join(tmpdir(), 'holdfast-changes-')))
@@ -87,4 +88,17 @@ test('an append only file that is switched on again does not replace a later sna
   })
   await up(['appendonly=yes'])
   expect(logs.map(existsSync)).toEqual([false, true])
+})
+
+test.each([
+  [[], ''],
+  [['save=60 5'], '60 5'],
+  [['appendonly=no'], '3600 1 300 100 60 10000'],
+])('with %j a new server has the save points "%s", also one that is replaced', async (set, points) => {
+  const { up, nodes } = appliance()
+  await up(set)
+  rmSync(nodes[1]!.configPath)
+  await up([])
+  for (const node of nodes.slice(0, 2))
+    expect(new Setup().with(new Access(node).lines).text('save')).toBe(points)
 })
