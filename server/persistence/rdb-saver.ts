@@ -3,6 +3,8 @@
  * by other threads, without a fork and without blocking clients; or at once, without serving clients
  * meanwhile (SAVE, SHUTDOWN). A failed save leaves the old file as it was.
  */
+import { sha1Into } from '../../shared/bytes/sha1.ts'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Server } from '../engine/server.ts'
 import { SLICE_US } from '../engine/slices.ts'
 import type { Disk } from './disk.ts'
@@ -109,7 +111,7 @@ export class RdbSaver implements Walker {
   }
 
   private get temporary(): string {
-    return `temp-bg-${this.pid}.rdb`
+    return `temp-bg-${this.pid}${temporaryEnding(this.server)}`
   }
 
   /** Begins a background save; no snapshot may be running. */
@@ -157,7 +159,7 @@ export class RdbSaver implements Walker {
   /** Saves synchronously; no snapshot may be running. False when it failed. */
   saveNow(): boolean {
     const { server, parts, pid } = this
-    const file = parts.disk.createNow(`temp-${pid}.rdb`, this.name)
+    const file = parts.disk.createNow(`temp-${pid}${temporaryEnding(server)}`, this.name)
     let failure: string | null = null
     const ended = (error: string | null): void => {
       failure = error
@@ -278,6 +280,14 @@ export class RdbSaver implements Walker {
     server.dirty = Math.max(0, server.dirty - changes)
     server.lastSave = this.now
   }
+}
+
+/** What follows the pid in the name of an unfinished save: it tells apart servers that share a directory. */
+export function temporaryEnding({ store }: Server): string {
+  const own = ['dbfilename', 'port', 'tls-port', 'unixsocket', 'bind'].map(name => store.list(name).join(' '))
+  const digest = Buffer.alloc(20)
+  sha1Into(digest, 0, latin1Bytes(own.join('\n')))
+  return `-${digest.toString('hex', 0, 4)}.rdb`
 }
 
 /** The directive `save`: seconds and changes in turn; empty without automatic saves. */

@@ -69,6 +69,11 @@ export class SnapshotQueue {
     return this.places.filter(({ askedAt }) => this.now - askedAt <= WAITS_MS)
   }
 
+  /** One that is overdue does not count on a sync's coming to its end. */
+  private get riders(): Place[] {
+    return this.waiting.filter(place => place.walker.mayRide && this.rankOf(place) !== Rank.overdue)
+  }
+
   /** The full sync that waits, and on whose walk files may ride. */
   get carrier(): Walker | undefined {
     return this.waiting.find(({ walker }) => walker.carries)?.walker
@@ -78,7 +83,7 @@ export class SnapshotQueue {
   admits(walker: Walker): boolean {
     const place = this.placeOf(walker)
     const { carrier } = this
-    const riders = carrier === undefined ? [] : this.waiting.filter(each => each.walker.mayRide)
+    const riders = carrier === undefined ? [] : this.riders
     if (riders.includes(place)) {
       carrier!.wake!()
       return false
@@ -104,7 +109,7 @@ export class SnapshotQueue {
 
   /** The carrier's walk begins: returns the files that it must feed. */
   board(): ImageCopy[] {
-    return this.waiting.filter(({ walker }) => walker.mayRide).map(({ walker }) => walker.ride!())
+    return this.riders.map(({ walker }) => walker.ride!())
   }
 
   /** Called a few times a second. */

@@ -4,7 +4,7 @@
  *
  * Anything unexpected ends the process, with the names of the files and possible remedies: parts without a
  * manifest (Redis would start empty and overwrite them), or a directory, pipe or file where something else
- * should be. What a killed process left behind is repaired, or reported and left alone.
+ * should be. What a killed process left behind is repaired, removed, or reported and left alone.
  */
 
 import { trim } from '../../../shared/bytes/ascii.ts'
@@ -31,6 +31,7 @@ import {
   unnamed,
 } from '../../persistence/aof/part-names.ts'
 import { NOT_REGULAR } from '../../persistence/files/append-files.ts'
+import { removeKilledRewrites, removeKilledSaves } from './leftovers.ts'
 import { Fatal } from './load-context.ts'
 
 export class FindAof {
@@ -57,6 +58,8 @@ export class FindAof {
     const { directory } = this
     const refusal = this.parts.claim()
     if (refusal !== null) throw new Fatal(refusal)
+    removeKilledSaves(this.server, this.files)
+    removeKilledRewrites(this.server, this.files, directory, this.names(), this.readable())
     const names = this.names()
     this.tellOfTemporaries(names)
     if (this.parts.isOutdated) return EMPTY_MANIFEST
@@ -65,6 +68,13 @@ export class FindAof {
     const manifest = this.read(directory.file(directory.manifestName))
     this.parts.tellOf(unnamed(found, manifest))
     return manifest
+  }
+
+  /** The manifest; null if it is missing or cannot be read, which is reported later. */
+  private readable(): Manifest | null {
+    if (!this.infoOf(this.directory.file(this.directory.manifestName))?.isFile) return null
+    const manifest = this.parts.onDisk()
+    return typeof manifest === 'string' ? null : manifest
   }
 
   private names(): string[] {
@@ -245,13 +255,13 @@ export class FindAof {
     return stats === null || (stats.isFile && stats.size === 0)
   }
 
-  /** Reports the unfinished files that killed processes, ours or redis-server's, left behind. */
+  /** Reports the unfinished files of killed processes that may have been other servers. */
   private tellOfTemporaries(names: readonly string[]): void {
     const { directory, server } = this
     const left = names.filter(name => name.startsWith('temp-') && name !== directory.planName)
     const saves = this.files
       .listNow('.')
-      .filter(name => /^temp-(rewriteaof-)?(bg-)?\d+\.(rdb|aof)$/.test(name))
+      .filter(name => /^temp-(rewriteaof-)?(bg-)?\d+(-[0-9a-f]{8})?\.(rdb|aof)$/.test(name))
     const all = [...left.map(name => `${directory.path}/${name}`), ...saves]
     if (all.length === 0) return
     server.logger.notice(

@@ -13,6 +13,7 @@ import type { StreamPlace } from '../../persistence/rdb-start.ts'
 import { RdbError } from '../../rdb/rdb-error.ts'
 import type { Task } from '../../scheduler/task.ts'
 import { feedFile, openToRead } from './feed-file.ts'
+import { removeKilledSaves } from './leftovers.ts'
 import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
 
 /**
@@ -21,6 +22,7 @@ import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
  * @throws Fatal
  */
 export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
+  removeKilledSaves(context.server, context.files)
   const { server, persistence, turns } = context
   const name = server.store.path('dbfilename')
   try {

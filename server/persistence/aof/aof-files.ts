@@ -287,6 +287,29 @@ export class AofFiles {
     })
   }
 
+  /**
+   * Creates the notice (`noticeName`) for the next base and that incremental file, and returns a function
+   * that removes it. Calls `done` also after a failure. The first parts have their plan instead.
+   */
+  announce(incrementalSeq: number, done: () => void): () => void {
+    const { appendDisk, directory, manifest } = this
+    if (manifest.base === null && manifest.incremental.length === 0) {
+      done()
+      return () => {}
+    }
+    const name = directory.noticeName(manifest.baseSeq + 1, incrementalSeq)
+    let awaited = 2
+    const remove = (): void => {
+      if (--awaited === 0) appendDisk.remove(directory.file(name), () => {})
+    }
+    appendDisk.make(directory.file(name), file => {
+      file?.close()
+      remove()
+      done()
+    })
+    return remove
+  }
+
   private removePlan(): void {
     this.planned = null
     this.appendDisk.remove(this.directory.file(this.directory.planName), () => {})

@@ -78,6 +78,8 @@ export class AofRewrite {
   private based: boolean
   private naming: boolean
   private over: boolean
+  private isAnnounced: boolean
+  private readonly removeNotice: () => void
 
   constructor(parts: RewriteParts, events: RewriteEvents, manifest: Manifest, kind: RewriteKind) {
     this.kind = kind
@@ -95,6 +97,12 @@ export class AofRewrite {
     this.naming = false
     this.over = false
     const prepared = kind === 'alone' ? null : parts.files.takePrepared()
+    // A rewrite that a client has asked for begins at once.
+    this.isAnnounced = prepared !== null || kind === 'alone'
+    this.removeNotice = parts.files.announce(prepared?.part.seq ?? manifest.incrementalSeq + 1, () => {
+      this.isAnnounced = true
+      if (this.ready) parts.wake()
+    })
     if (kind === 'alone') this.prepared()
     else if (prepared !== null) this.take(prepared.part, prepared.file)
     else this.open()
@@ -149,7 +157,7 @@ export class AofRewrite {
 
   /** Works for a slice: begins the snapshot when possible, or continues it; true when there is more. */
   slice(budgetUs = SLICE_US): boolean {
-    if (!this.ready || this.over) return false
+    if (!this.ready || !this.isAnnounced || this.over) return false
     if (this.base === null) {
       if (!this.parts.mayWalk()) return false
       this.base = this.begin()
@@ -159,7 +167,7 @@ export class AofRewrite {
   }
 
   get mayRide(): boolean {
-    return this.ready && this.preamble && this.base === null
+    return this.ready && this.isAnnounced && this.preamble && this.base === null
   }
 
   /** Begins with the walk of a full sync, instead of one of its own. */
@@ -238,6 +246,7 @@ export class AofRewrite {
     if (this.base?.isClosing) this.parts.files.usedBase(this.manifest.base!)
     this.base?.stop()
     this.leaveFile()
+    this.removeNotice()
   }
 
   /** Removes the new incremental file, unless the manifest names it or is about to. */
@@ -254,6 +263,7 @@ export class AofRewrite {
 
   private end(bytes: number, error: string | null): void {
     this.over = true
+    this.removeNotice()
     this.events.ended(bytes, error)
   }
 }

@@ -42,6 +42,20 @@ export class AofDirectory {
     return `temp-${this.stem}.${of}`
   }
 
+  /**
+   * An empty file that exists while a rewrite makes the parts with these numbers. It tells the next start
+   * that they are leftovers if the manifest lacks them, and not files that an operator has put there.
+   */
+  noticeName(base: number, incr: number): string {
+    return `temp-${this.stem}.${base}-${incr}.new`
+  }
+
+  /** The numbers in a `noticeName`; null for any other name. */
+  announcedBy(name: string): { base: number; incr: number } | null {
+    const [, base = 0, incr = 0] = /\.(\d+)-(\d+)\.new$/.exec(name)?.map(Number) ?? []
+    return name === this.noticeName(base, incr) ? { base, incr } : null
+  }
+
   /** A copy of the manifest, while the data in `dbfilename` is newer than the files it lists. */
   get outdatedName(): string {
     return `${this.stem}.outdated`

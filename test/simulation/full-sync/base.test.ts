@@ -63,9 +63,9 @@ test.each([
 
 test('a payload that does not fit the disk is loaded all the same', () => {
   const { world, replica, link, finish } = pair()
-  replica.disk.room = 20
+  replica.disk.room = 0
   resync(replica)
-  world.runUntil(() => link.phase === 'connected' && replica.disk.refusals > 0)
+  world.runUntil(() => link.phase === 'connected' && !replica.node.persistence.aof.rewriter.history.lastOk)
   replica.disk.room = Number.POSITIVE_INFINITY
   expect(finish()).toBe(1)
 })

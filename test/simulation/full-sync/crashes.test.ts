@@ -7,7 +7,7 @@ import { stringAt } from '../checkers/data.ts'
 import { Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
 import { VirtualClient } from '../world/client.ts'
-import { isBack, resync, walksOf } from './helpers.ts'
+import { isBack, resync, straysOf, walksOf } from './helpers.ts'
 
 const LINES = ['save ""', 'rdbcompression no', 'appendfsync always']
 const trio = (line, count) => () => new Trio([...LINES, line].join('\n'), count)
@@ -78,6 +78,7 @@ describe.each([
       expect(found.offset, `step ${step}`).toBeGreaterThanOrEqual(confirmed)
       outcomes.add(found.count > before ? 'new' : 'old')
       world.run(10)
+      expect(straysOf(replica), `step ${step}`).toEqual([])
     }
     expect([...outcomes]).toEqual(['old', 'new'])
   })

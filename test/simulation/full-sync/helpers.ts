@@ -23,9 +23,11 @@ export function digestOf({ node }: Machine): string {
   return dataDigest(node.server.keyspace)
 }
 
-/** The files of the append only file that are neither its manifest nor named there. */
+/** The files of the append only file that are not its manifest, named there, or a torn end that is kept. */
 export function straysOf({ node }: Machine): string[] {
   const { base, incremental } = node.persistence.aof.files.manifest
   const named = ['appendonly.aof.manifest', base?.name, ...incremental.map(({ name }) => name)]
-  return (node.disks.appends.namesNow('appendonlydir') as string[]).filter(name => !named.includes(name))
+  return (node.disks.appends.namesNow('appendonlydir') as string[]).filter(
+    name => !named.includes(name) && !name.includes('.cut-'),
+  )
 }

@@ -115,3 +115,25 @@ test('a file that confirms nothing is made anew soon, however often that has fai
   expect(aof.suspect).toBe(true)
   world.runUntil(() => !aof.suspect, 3 * WALK_MS)
 })
+
+test.each([
+  ['BGSAVE', 'no'],
+  ['BGSAVE', 'yes'],
+  ['BGREWRITEAOF', 'yes'],
+])('the next start removes the files of a killed %s, and no others: appendonly %s', (request, mode) => {
+  const { world, primary, client, restart } = slowPair(`appendonly ${mode}`)
+  const foreign = ['temp-1.rdb', 'temp-bg-1-01234567.rdb', 'appendonlydir/appendonly.aof.9.base.rdb']
+  const has = path => primary.node.disks.appends.textNow(path) !== null
+  const unfinished = () =>
+    ['.', 'appendonlydir']
+      .flatMap(path => primary.node.disks.appends.namesNow(path))
+      .filter(name => name.startsWith('temp-') && !foreign.includes(name))
+  client.ask('BGSAVE')
+  world.run(2 * WALK_MS)
+  client.ask(request)
+  world.run(100)
+  for (const path of foreign) primary.disk.install(`/${path}`, 'x')
+  expect(unfinished()).not.toEqual([])
+  restart()
+  expect([unfinished(), foreign.filter(has)]).toEqual([[], foreign])
+})
