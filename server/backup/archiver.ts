@@ -235,13 +235,14 @@ export class Archiver {
     const { server, shard } = this
     const { file, held, replication } = this.parts
     const lane = this.lanes.snapshots
-    yield* lane.until(() => file.mayBegin && this.lanes.log.problem === '')
+    yield* lane.until(() => this.lanes.log.problem === '' && file.mayBegin())
     const taken = { offset: server.replicationLog.end, mark: undefined as HeldMark | undefined }
     const [keys, db] = [server.keyspace.keys(), replication.streamDb()]
     const upload = `${held.last!.timeMs}.${server.random.hex(8)}`
     this.taken = taken
     this.segmentsAtSnapshot = this.segments
     const bytes = yield* file.write(lane)
+    if (bytes === null) return yield* this.putSnapshot()
     const parts = Math.ceil(bytes / PART_BYTES)
     for (let index = 0; index < parts; index++) {
       const at = index * PART_BYTES

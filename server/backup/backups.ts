@@ -82,7 +82,7 @@ export class Backups implements Member {
       peers: () => this.peers(),
       identity: new Identity(server, files, ports.process.hostName, cluster !== null),
       held: this.held,
-      file: new SnapshotFile(server, disk, files, background),
+      file: new SnapshotFile(server, disk, files, background, replication.wiring.saves.snapshots),
     }
     if (cluster !== null) cluster.state.myself.backupSuffix = this.parts.identity.suffix
     this.marker = new Marker(this.parts, this)

@@ -8,6 +8,7 @@ import type { Server } from '../engine/server.ts'
 import type { Disk } from '../persistence/disk.ts'
 import type { ImageFile } from '../persistence/image-file.ts'
 import { beginRdbFile } from '../persistence/open-image.ts'
+import { Rank, type SnapshotQueue, type Walker } from '../persistence/snapshot-queue.ts'
 import type { Background } from '../scheduler/background.ts'
 import type { Task } from '../scheduler/task.ts'
 import type { Lane } from './lane.ts'
@@ -24,24 +25,29 @@ export function removeScratchFiles(server: Server, files: Files): void {
   for (const ending of ['', '.part', '.spool']) attempt(() => files.removeNow(name + ending))
 }
 
-export class SnapshotFile {
+export class SnapshotFile implements Walker {
+  readonly rank: number = Rank.routine
+  giveWay: () => void = () => {}
+  private readonly snapshots: SnapshotQueue
   private readonly server: Server
   private readonly disk: Disk
   private readonly files: Files
-  private readonly wake: () => void
+  readonly wake: () => void
   private image: ImageFile | null = null
   private file: OpenFile | null = null
 
-  constructor(server: Server, disk: Disk, files: Files, background: Background) {
+  constructor(server: Server, disk: Disk, files: Files, background: Background, snapshots: SnapshotQueue) {
+    this.snapshots = snapshots
     this.server = server
     this.disk = disk
     this.files = files
     this.wake = background.add({ slice: us => this.image?.slice(us) ?? false })
   }
 
-  get mayBegin(): boolean {
-    const { keyspace, loading, shuttingDown } = this.server
-    return !keyspace.snapshotRunning && !loading && !shuttingDown
+  /** Takes a place in the queue of snapshots. */
+  mayBegin(): boolean {
+    const { loading, shuttingDown } = this.server
+    return !loading && !shuttingDown && this.snapshots.admits(this)
   }
 
   /** The walk may have been waiting for a delay that is over now. */
@@ -50,10 +56,10 @@ export class SnapshotFile {
   }
 
   /**
-   * Writes the data as it is now, and returns the size of the file.
+   * Writes the data as it is now, and returns the size of the file; null if it had to give way.
    * @throws StoreError
    */
-  *write(lane: Lane): Task<number> {
+  *write(lane: Lane): Task<number | null> {
     const { disk, files, server, wake } = this
     const name = scratchName(server, files)
     const failure = yield* lane.wait<string | null>(ended => {
@@ -63,8 +69,14 @@ export class SnapshotFile {
         { temporary: `${name}.part`, name },
         { place: null, wake, ended },
       )
+      this.giveWay = () => {
+        this.discard()
+        ended(null)
+      }
+      this.snapshots.began(this, this.image)
       wake()
     })
+    if (this.image === null) return null
     if (failure !== null) {
       this.image = null
       throw new StoreError(`Cannot write the snapshot ${name}: ${failure}`)

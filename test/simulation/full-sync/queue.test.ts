@@ -59,6 +59,18 @@ test('a full sync stops the save of a save point, and its payload becomes the fi
   restart()
 })
 
+test('a full sync stops the snapshot of a backup, which is repeated without a complaint', () => {
+  const { trio, world, primary, replica, client, fullSync, walking } = slowPair('backup-to s3://bucket')
+  replica.kill()
+  client.ask('CONFIG SET backup-snapshot-interval 1')
+  walking()
+  const since = world.trace.length
+  trio.add('backup-to ""')
+  world.runUntil(() => fullSync.running, 100)
+  expect(primary.node.backups.archiver.problem).toBe('')
+  world.runUntil(() => world.trace.slice(since).some(line => line.includes('is in the store')))
+})
+
 test('a base goes before the save of a save point', () => {
   const { world, client, aof, saver, walking, savePoint } = slowPair('appendonly no')
   savePoint()
