@@ -80,7 +80,7 @@ const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false
     /^ts-retention-policy$/,
     c => fallsBelow(c, 60_000) && 'drop samples within a minute: it counts milliseconds',
   ],
-  [/^appendonly$/, c => c.state !== 'new' && !hasLog(c.after) && 'lose the writes that no snapshot has'],
+  [/^appendonly$/, c => c.state !== 'new' && !hasLog(c.after) && lossWithoutLog(c)],
   [
     /^save$/,
     c =>
@@ -191,6 +191,13 @@ function demandedReplicas(setup: Setup): number {
 
 function hasLog(setup: Setup): boolean {
   return setup.text('appendonly') === 'yes'
+}
+
+/** Stopped servers have a snapshot only if they had save points when they stopped. */
+function lossWithoutLog({ before, after, state }: Change): string {
+  const saves = (state === 'stopped' ? before : after).text('save') !== ''
+  const all = ', and without save points that may be all: first set save, for example to "3600 1"'
+  return `lose the writes that no snapshot has${saves ? '' : all}`
 }
 
 /** The store is not asked what it has: any lower bound may delete something. */

@@ -4,6 +4,13 @@
 {{- with get $own $name }}
 {{- include "holdfast.refuse" (printf "server.config.%s: set server.%s instead" $name .) }}
 {{- end }}
+{{- end }}
+{{- /* A running release keeps its save points. Only helm install and upgrade can see that it has some. */}}
+{{- $running := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" .) (include "holdfast.serverConfigMap" .) | default dict | dig "data" "server.conf" "" }}
+{{- $unsaved := contains "\nappendonly yes\nsave \"\"\n" $running }}
+{{- $persistence := .Values.server.persistence }}
+{{- if and $unsaved $persistence.enabled (not $persistence.appendonly) }}
+{{- include "holdfast.refuse" "server.persistence.appendonly: the servers have no snapshot to start from. Set server.config.save in an upgrade of its own, first" }}
 {{- end -}}
 apiVersion: v1
 kind: ConfigMap
@@ -33,6 +40,9 @@ data:
     maxmemory {{ include "holdfast.maxmemory" . }}
     maxmemory-policy {{ .Values.server.maxmemoryPolicy }}
     appendonly {{ ternary "yes" "no" .Values.server.persistence.appendonly }}
+    {{- if and $persistence.appendonly (not (hasKey (default dict .Values.server.config) "save")) (or $unsaved (not $running)) }}
+    save ""
+    {{- end }}
     appendfsync {{ .Values.server.persistence.appendfsync }}
     {{- with include "holdfast.quorumWrites" . }}
     quorum-writes {{ . }}

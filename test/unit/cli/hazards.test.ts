@@ -38,6 +38,7 @@ test.each([
   ['', 'replica-priority 0', 'replica-priority 1', 'promoted'],
   ['appendonly yes', 'appendonly no', 'save ', 'lose the writes'],
   ['', 'save ', 'save 60 1', 'on disk'],
+  ['appendonly yes; save ', 'appendonly no', 'save 60 1', 'first set save'],
   ['appendonly yes', 'appenddirname x', 'dbfilename x', 'behind'],
   ['', 'databases 5', 'databases 6', 'database 5'],
   ['backup-to /b', 'backup-retention 7', 'backup-retention 8d', 'delete the backups'],

@@ -262,7 +262,7 @@
       helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: f42db5f8c31b7598b6b78109da9944ba6566424e969c4c02ed7a2c8d30466d83
+    servers: aa19d6d08a67930ea89865c050c7df7b4c97a0d757b37a71a41927f18fc7447d
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -322,6 +322,7 @@
       maxmemory 704643072
       maxmemory-policy noeviction
       appendonly yes
+      save ""
       appendfsync everysec
       repl-diskless-sync-delay 0
       busy-reply-threshold 25000
@@ -781,7 +782,7 @@
           app.kubernetes.io/version: 0.4.0
           app.kubernetes.io/component: server
         annotations:
-          checksum/config: ce1a22c2728e96571d7eb50b9ae8f16e25a8129494d555da937d5719a8379ce9
+          checksum/config: 87f1b9310742ff578ee7478f4d1feac0b9e90c34378f848d006c50c98b5d758d
       spec:
         serviceAccountName: holdfast
         automountServiceAccountToken: false
@@ -1022,7 +1023,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: f42db5f8c31b7598b6b78109da9944ba6566424e969c4c02ed7a2c8d30466d83
+            value: aa19d6d08a67930ea89865c050c7df7b4c97a0d757b37a71a41927f18fc7447d
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
