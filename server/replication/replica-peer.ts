@@ -50,7 +50,7 @@ export class ReplicaPeer implements LogReader {
   majorVersion: number
   /** It has announced `capa chunks` (`chunk-refusal.ts`). */
   knowsChunks: boolean
-  /** It has announced `capa end`, and is told the end of the log with CONTINUE (`disk-feed.ts`). */
+  /** It has announced `capa end`, and is told the end of the log with CONTINUE (`catch-up.ts`). */
   wantsEnd = false
   /** It has announced `capa knock` (`absent-replicas.ts`). */
   knocks: boolean

@@ -141,7 +141,7 @@ const EVENTS: (() => Promise<void>)[] = [
     await ours.send('HSET', 'doc:bad', 'n', 'text')
     // A transaction cannot wait for the index, so its query times out. The next one waits.
     const create = 'FT.CREATE i PREFIX 1 doc: SCHEMA n NUMERIC'
-    for (const request of ['MULTI', create, 'FT.SEARCH i * TIMEOUT 1', 'EXEC', 'FT.SEARCH i *'])
+    for (const request of ['MULTI', create, 'FT.SEARCH i * TIMEOUT 1', 'EXEC', 'FT.SEARCH i * TIMEOUT 0'])
       await ours.send(...request.split(' '))
     await look()
     await ours.send('FT.DROPINDEX', 'i', 'DD')

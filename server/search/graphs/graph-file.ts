@@ -16,6 +16,12 @@ import type { Search } from '../search.ts'
 const CHANGED_SHARE = 1 / 64
 const CHANGED_MIN = 64
 const PAUSE_MS = 1000
+/**
+ * Of the thread's time, saves take no more than this. A running one gets no less, or it would fall behind a
+ * bulk load, whose turns are long.
+ */
+const TIME_SHARE = 1 / 10
+const SLICE_MAX_US = 20_000
 const RETRY_MS = 60_000
 const WAITING_MAX = 1024 * 1024
 const LENGTH_BYTES = 4
@@ -24,6 +30,10 @@ const PIECE_BYTES_MAX = 2 ** 30
 export class GraphFile {
   private exists = false
   private notBefore = 0
+  private startedAt = 0
+  /** On the running save; and when its last slice ended, unless it has waited for the disk since. */
+  private spentUs = 0
+  private slicedAtUs: number | null = null
   private writing: { readonly file: NewFile; readonly pieces: Pieces } | null = null
   /** `Store.graphChanges` at the last save. */
   private saved = new WeakMap<Index, number>()
@@ -90,6 +100,8 @@ export class GraphFile {
     if (changed < Math.max(CHANGED_MIN, CHANGED_SHARE * nodes)) return
     for (const index of indexes) this.saved.set(index, index.store.graphChanges)
     this.notBefore = Number.POSITIVE_INFINITY
+    this.startedAt = server.keyspace.state.steadyNow
+    this.spentUs = 0
     this.writing = {
       file: this.disk.create(`${this.name}.tmp`, this.name, this.wake),
       pieces: search.saveGraphs(),
@@ -105,11 +117,22 @@ export class GraphFile {
   }
 
   private slice(budgetUs: number): boolean {
+    const { clock } = this.server.parts
+    const start = clock.monotonicUs()
+    const owedUs = Math.min(SLICE_MAX_US, TIME_SHARE * (start - (this.slicedAtUs ?? start)))
+    const hasMore = this.write(start + Math.max(budgetUs, owedUs))
+    const end = clock.monotonicUs()
+    this.spentUs += end - start
+    this.slicedAtUs = hasMore ? end : null
+    return hasMore
+  }
+
+  private write(until: number): boolean {
     if (this.writing === null) return false
     const { file, pieces } = this.writing
     const { clock } = this.server.parts
     const head = Buffer.alloc(LENGTH_BYTES)
-    for (const until = clock.monotonicUs() + budgetUs; file.waiting < WAITING_MAX; ) {
+    while (file.waiting < WAITING_MAX) {
       const { done, value: piece } = pieces.next()
       if (done || file.error !== null) {
         this.writing = null
@@ -128,7 +151,10 @@ export class GraphFile {
 
   private ended(error: string | null): void {
     const { keyspace, logger } = this.server
-    this.notBefore = keyspace.state.steadyNow + (error === null ? PAUSE_MS : RETRY_MS)
+    this.notBefore =
+      error === null
+        ? this.startedAt + Math.max(PAUSE_MS, this.spentUs / 1000 / TIME_SHARE)
+        : keyspace.state.steadyNow + RETRY_MS
     this.exists ||= error === null
     if (error === null) return
     this.saved = new WeakMap()
