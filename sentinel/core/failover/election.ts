@@ -113,8 +113,8 @@ function sentinelsAhead({ state }: Step, { sentinels }: Master): number {
 
 /**
  * While our vote is being saved, the next sentinel's turn comes, it stands too, and the vote is split. So we
- * ask the peers first, and they save their votes while we save ours, which counts only afterwards. If our disk
- * is still busy with an earlier save, it may hang; then they only get an ordinary question in the new epoch.
+ * ask the peers first, and they save their votes while we save ours, which counts only then. A disk that
+ * is still busy with an earlier save may hang; then they only get an ordinary question in the new epoch.
  */
 export function announceCandidacy(step: Step, master: Master): void {
   if (step.settled) return requestVotes(step, master)
