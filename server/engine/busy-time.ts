@@ -31,14 +31,25 @@ export class BusyTime {
     this.tickedAt = now
   }
 
-  /** Whether this server has listened for more than `limitMs` between the two times. */
+  /**
+   * Whether this server has listened for more than `limitMs` between the two times. Only the two longest
+   * spells are left out: what arrives during one is read before a third begins. Otherwise a primary that is
+   * cut off and always busy would not miss its replicas.
+   */
   exceeds(limitMs: number, since: number, now: number): boolean {
-    let listenedMs = now - since
-    if (listenedMs <= limitMs) return false
+    if (now - since <= limitMs) return false
     // The requests that have waited for a long command run before the next tick.
-    const latest = { from: this.tickedAt, ms: this.totalMs() - this.countedMs }
-    for (const { from, ms } of [...this.spells, latest])
-      listenedMs -= Math.max(0, Math.min(now, from + ms) - Math.max(since, from))
-    return listenedMs > limitMs
+    let longestMs = overlapMs(this.tickedAt, this.totalMs() - this.countedMs, since, now)
+    let secondMs = 0
+    for (const spell of this.spells) {
+      const ms = overlapMs(spell.from, spell.ms, since, now)
+      secondMs = Math.max(secondMs, Math.min(longestMs, ms))
+      longestMs = Math.max(longestMs, ms)
+    }
+    return now - since - longestMs - secondMs > limitMs
   }
+}
+
+function overlapMs(from: number, ms: number, since: number, now: number): number {
+  return Math.max(0, Math.min(now, from + ms) - Math.max(since, from))
 }

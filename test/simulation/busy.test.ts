@@ -257,6 +257,22 @@ test.each<[string, (stage: Stage) => void]>([
   expect(client.replies[1]).toMatch(/^-NOREPLICAS/)
 })
 
+test.each([
+  ['has a replica', /^\+OK/],
+  ['is cut off', /^-NOREPLICAS/],
+])('min-replicas-max-lag with one long command after another, on a primary that %s', (how, reply) => {
+  const stage = unwatched()
+  const { primary, replicas, world } = stage
+  const client = send(stage, primary, `CONFIG SET ${MIN_REPLICAS}`)
+  if (how === 'is cut off') world.network.cut(replicas[0]!.host, primary.host)
+  for (let times = 1; times <= 8; times++) {
+    client.send(`LPUSH ${longKey('a', 3000)} x`)
+    client.send('SET k v')
+    world.runUntil(() => client.replies.length > 2 * times)
+    if (times > 3) expect(client.replies.at(-1)).toMatch(reply)
+  }
+})
+
 test('busy members do not keep a leader that is cut off from them', () => {
   const stage = withSentinels('receipt')
   const { primary, replicas, world } = stage
