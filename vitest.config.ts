@@ -46,6 +46,15 @@ const ofArena = [
   'test/property/values/{hash,set,sorted-set,rdb-values}.test.ts',
 ]
 
+/** Those that run again with the largest granule. */
+const ofGranule = [
+  'test/unit/commands/keys/*.test.ts',
+  'test/unit/engine/{every-write-room,full-arena}.test.ts',
+  'test/unit/keyspace/{collection-claim,freeing,snapshot}.test.ts',
+  'test/property/{memory/compaction,keyspace/arena,keyspace/slot-table}.test.ts',
+  'test/property/values/{hash,set,sorted-set,rdb-values}.test.ts',
+]
+
 /** The tests that only render the chart. */
 const ofChart = 'test/integration/helm/{chart,objects,cluster-objects}.test.ts'
 
@@ -159,6 +168,11 @@ export const suites = {
         include: ofArena,
         exclude: ['test/unit/commands/work-limit.test.ts'],
         setupFiles: ['test/support/property-seed.ts', 'test/support/high-references.ts'],
+        isolate: false,
+      }),
+      computing('large-granule', {
+        include: ofGranule,
+        setupFiles: ['test/support/property-seed.ts', 'test/support/large-granule.ts'],
         isolate: false,
       }),
       computing('simulation', { isolate: false }),

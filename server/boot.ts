@@ -32,7 +32,7 @@ import { luaWorld } from './io/lua-module.ts'
 import { makeClientRoom } from './io/net/client-room.ts'
 import { SystemServerNetwork } from './io/net/system-network.ts'
 import { offlineParts } from './io/offline-parts.ts'
-import { attachMemory } from './io/process/arena-memory.ts'
+import { attachMemory, sizeArena } from './io/process/arena-memory.ts'
 import { reportCrashes } from './io/process/crash.ts'
 import { OomScore } from './io/process/oom-score.ts'
 import { type Given, readConfiguration } from './io/process/read-config.ts'
@@ -150,6 +150,7 @@ async function run(given: Given, build: Build): Promise<void> {
   attachProcess(node, descriptors, configFile)
 
   async function beforeLoad(): Promise<string | null> {
+    sizeArena(node)
     tellRoles(replication)
     if (control !== null && metrics !== undefined && events !== null) {
       const failure = await control.openControlPlane({

@@ -11,6 +11,7 @@ import { withView } from '../../shared/bytes/view.ts'
 import { utf8 } from '../../shared/config/split-args.ts'
 import { scratchEngine } from '../backups/scratch-server.ts'
 import { Mistake } from '../mistake.ts'
+import { sizeArenas } from '../tools/arena-size.ts'
 import { OpenFile } from '../tools/rdb-file.ts'
 import type { Contents } from '../tools/settings/hazards.ts'
 import { Setup } from '../tools/settings/setup.ts'
@@ -18,6 +19,7 @@ import type { Access } from './access.ts'
 
 /** @param setup the directives in force, of which the encodings matter */
 export function storedContents(servers: readonly Access[], setup: Setup): Contents {
+  sizeArenas(setup.number('maxmemory'))
   try {
     const shards = Map.groupBy(
       servers.filter(server => filesOf(server).length > 0),

@@ -10,6 +10,7 @@ import { withView } from '../../shared/bytes/view.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import { Mistake } from '../mistake.ts'
+import { explainLackOfRoom } from '../tools/arena-size.ts'
 import { sentence } from '../tools/failure.ts'
 import { type Bypass, BypassingLoader, keysNamedIn } from './bypass.ts'
 import { readAhead } from './read-ahead.ts'
@@ -97,6 +98,7 @@ export class Replay {
       }
     } catch (error) {
       if (!(error instanceof AofError || error instanceof RdbError)) throw error
+      explainLackOfRoom(error)
       throw new Mistake(
         sentence(`The backup${history.ofShard} cannot be loaded by this release: ${error.message}`),
       )

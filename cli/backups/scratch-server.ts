@@ -12,6 +12,7 @@ import type { Image } from '../../server/rdb/write/image.ts'
 import { rdbForm } from '../../server/rdb/write/rdb-image.ts'
 import { type RdbSink, RdbWriter } from '../../server/rdb/write/rdb-writer.ts'
 import { REDIS_VERSION } from '../../shared/command/version.ts'
+import { sizeArenas } from '../tools/arena-size.ts'
 
 export const ANY_FEATURES: Dialect = dialectFor(TARGETS.auto, {
   fieldExpiry: true,
@@ -28,6 +29,7 @@ export function scratchNode(
   const config = defaultConfig()
   for (const [name, value] of Object.entries(directives)) config.store.put(name, [value])
   for (const [from, to] of renamed) config.commands.rename(from!, to!)
+  sizeArenas()
   const node = createNode(config, offlinePorts(offlineParts()))
   node.engine.turn(Date.now())
   node.engine.server.setLoading(true)

@@ -1,5 +1,6 @@
 /** INFO memory; `MemoryUse` defines the terms. allocator_* describe the arena and the buffers. */
 import { field, gauge, hundredths, type InfoField, percent, size } from '../../shared/info/field.ts'
+import { capacity } from '../memory/granule.ts'
 import { percentage, ratioOf } from './memory-use.ts'
 import type { Subject } from './subject.ts'
 
@@ -163,6 +164,7 @@ export const MEMORY: readonly InfoField<Subject>[] = [
   ),
   field('lazyfreed_objects', s => s.server.keyspace.lazyFreed),
   field('mem_runtime', s => s.memory.runtime),
+  field('mem_capacity', () => capacity()),
   field(
     'node_heap_used',
     s => s.memory.heap,

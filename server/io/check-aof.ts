@@ -17,11 +17,12 @@ import { systemReason } from '../../shared/io/disk/config-files.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { FileError } from '../../shared/ports/files.ts'
 import type { Engine } from '../engine/engine.ts'
-import { DOES_NOT_FIT } from '../memory/reserve.ts'
+import { DOES_NOT_FIT, TOOL_ADVICE } from '../memory/reserve.ts'
 import { AofError } from '../persistence/aof/aof-error.ts'
 import { AofLoader, MAGICS } from '../persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest } from '../persistence/aof/manifest.ts'
 import { cutOff } from '../persistence/files/cut-off.ts'
+import { sizeOfflineArenas } from './offline-arena.ts'
 
 const CHECK_USAGE =
   'Usage: redis-check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>\n'
@@ -59,6 +60,11 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
   const asked = read(argv)
   if (asked === null) {
     process.stderr.write(CHECK_USAGE)
+    return 1
+  }
+  const mistake = sizeOfflineArenas()
+  if (mistake !== null) {
+    say(mistake)
     return 1
   }
   try {
@@ -116,6 +122,7 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
   if (reason instanceof AofError) {
     const what = lacksRoom(reason) ? 'cannot be checked' : 'holds data that Holdfast lacks'
     say(`${path} ${what}: ${reason.message}. That is no damage, and nothing is cut off.`)
+    if (lacksRoom(reason)) say(TOOL_ADVICE)
     return false
   }
   const { valid, image } = loader

@@ -13,7 +13,7 @@ import { assert } from '../../shared/bytes/assert.ts'
 import type { ArenaMap } from './arena-map.ts'
 import { advanced, pageIndex, segmentIndex, unitIndex, unitReference, wordIndex } from './reference.ts'
 import { leaves } from './reserve.ts'
-import { SEGMENTS_MAX, Segments } from './segments.ts'
+import { Segments } from './segments.ts'
 import {
   blockSize,
   CLASS_COUNT,
@@ -23,15 +23,12 @@ import {
   classUnits,
   largeSize,
   PAGE_UNITS,
-  SEGMENT_BYTES,
   SMALL_MAX,
   UNIT_BYTES,
 } from './size-classes.ts'
 import { Walks } from './walks.ts'
 import { widened } from './widened.ts'
 
-/** The largest arena that references can address, in bytes. */
-export const ARENA_BYTES_MAX: number = SEGMENTS_MAX * SEGMENT_BYTES
 /** The class of a page that has been freed. */
 const NO_CLASS = 0xff
 
@@ -268,6 +265,7 @@ export class Arena extends Segments {
     this.pageFree[page] = 0
     this.pageFresh[page] = classBlocks[c]!
     this.holes[c]! += classBlocks[c]!
+    this.countSmallBlocks(classBlocks[c]!)
     this.laidOut += classBlocks[c]! * classSize[c]!
     this.link(page, c)
     return page
@@ -286,6 +284,7 @@ export class Arena extends Segments {
   private freePage(page: number, c: number): void {
     this.pageClass[page] = NO_CLASS
     this.holes[c]! -= classBlocks[c]!
+    this.countSmallBlocks(-classBlocks[c]!)
     this.laidOut -= classBlocks[c]! * classSize[c]!
     this.giveRun(unitReference(page * PAGE_UNITS), classUnits[c]!)
   }

@@ -6,12 +6,11 @@
  */
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import { Arena } from './arena.ts'
-import { advanced, byteIndex, segmentIndex, unitReference, wordIndex } from './reference.ts'
+import { advanced, byteIndex, granuleBytes, segmentIndex, unitReference, wordIndex } from './reference.ts'
 import { SEGMENT_BYTES, SEGMENT_UNITS } from './size-classes.ts'
 
 /** The most segments that all copies together may use. */
 const SEGMENTS_MAX = 16
-const GRANULE = 8
 
 export class BlockCopies {
   /** The other thread's arena. */
@@ -65,7 +64,7 @@ export class BlockCopies {
     if (this.at + size > SEGMENT_BYTES && !this.nextSegment()) return 0
     const { arena, at, segment } = this
     copyBytes(bytes, start, arena.bytes[segment]!, at, size)
-    this.at = (at + size + GRANULE - 1) & -GRANULE
+    this.at = (at + size + granuleBytes() - 1) & -granuleBytes()
     return advanced(unitReference(segment * SEGMENT_UNITS), at)
   }
 

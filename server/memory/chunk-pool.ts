@@ -15,6 +15,7 @@
 import { assert } from '../../shared/bytes/assert.ts'
 import type { ArenaMap } from './arena-map.ts'
 import { Chunk } from './chunk.ts'
+import { granuleBytes } from './reference.ts'
 import { CHUNK_PAGES, PAGE_BYTES, UNIT_BYTES } from './size-classes.ts'
 
 /** Empty chunks that are kept until the pool has been idle for a while. */
@@ -23,6 +24,9 @@ const SPARE = 2
 const RESTED = 2
 /** From this size on, the C library maps an allocation separately. */
 const ALONE = 32 << 20
+/** See `newChunk`. */
+const GROWTH_SHARE = 1 / 8
+const GROWTH_PAGES_MAX = 32 * CHUNK_PAGES
 /** The most units that return to the system in one call, which then takes about 0.1 ms. */
 const RETURNED_UNITS = 256
 /** Idle bytes that may stay beyond the limit, at least and as a share of the active ones. */
@@ -41,6 +45,8 @@ export class ChunkPool {
   idle = 0
   /** Bytes of the slices that have memory of their own. */
   private aloneBytes = 0
+  /** Pages of all chunks. */
+  private pages = 0
   /** Idle units do not make the resident memory larger than this many bytes. */
   limit = Number.POSITIVE_INFINITY
   private readonly chunks = new Map<ArrayBufferLike, Chunk>()
@@ -58,7 +64,7 @@ export class ChunkPool {
   /** A larger slice has memory of its own. */
   private alone: number = ALONE
 
-  /** Smaller chunks, for one of many servers in a process. No other thread can read such a pool. */
+  /** Smaller chunks, for one of many servers in a process. */
   setChunkSize(mib: number): void {
     assert(this.size() === 0, 'the size of chunks is set before the first')
     this.chunkPages = (mib << 20) / PAGE_BYTES
@@ -71,13 +77,14 @@ export class ChunkPool {
    */
   beginReading(): ArenaMap {
     assert(!this.read, 'one other thread reads at a time')
-    assert(this.chunkPages === CHUNK_PAGES, 'another thread knows the size of chunks')
     this.read = true
     const chunks: ArrayBuffer[] = []
     const starts: number[] = []
-    const pages = new Uint16Array(this.chunks.size * CHUNK_PAGES)
+    const pages = new Int32Array(this.pages)
+    let at = 0
     for (const { memory, start, segments } of this.chunks.values()) {
-      pages.set(segments, chunks.length * CHUNK_PAGES)
+      pages.set(segments, at)
+      at += segments.length
       chunks.push(memory)
       starts.push(start)
     }
@@ -100,7 +107,7 @@ export class ChunkPool {
 
   /** Bytes that the pool has taken from the system, used or not. */
   mapped(): number {
-    return this.size() * this.chunkPages * PAGE_BYTES + this.aloneBytes
+    return this.pages * PAGE_BYTES + this.aloneBytes
   }
 
   // Slices
@@ -122,10 +129,21 @@ export class ChunkPool {
       const page = chunk.free < count ? -1 : chunk.find(count)
       if (page >= 0) return chunk.take(page, count, segment)
     }
-    const chunk = this.empty.pop() ?? new Chunk(this.chunkPages, this.startOf)
+    const chunk = this.empty.pop() ?? this.newChunk()
     this.rests = 0
     this.chunks.set(chunk.memory, chunk)
     return chunk.take(0, count, segment)
+  }
+
+  /**
+   * V8 collects all garbage after every few chunks, and has to mark the views of all segments for that. So
+   * where an arena may exceed 32 GiB, its chunks grow with it.
+   */
+  private newChunk(): Chunk {
+    const wanted = granuleBytes() > 8 ? Math.min(this.pages * GROWTH_SHARE, GROWTH_PAGES_MAX) : 0
+    const chunk = new Chunk(this.chunkPages * Math.max(1, Math.floor(wanted / this.chunkPages)), this.startOf)
+    this.pages += chunk.pages
+    return chunk
   }
 
   /** Takes back what `take` returned; nothing may read it any more. */
@@ -137,7 +155,7 @@ export class ChunkPool {
     }
     const chunk = this.chunkOf(slice)
     chunk.give(slice)
-    if (chunk.free < this.chunkPages) return
+    if (chunk.free < chunk.pages) return
     this.rests = 0
     this.chunks.delete(chunk.memory)
     this.empty.push(chunk)
@@ -215,6 +233,7 @@ export class ChunkPool {
     const chunk = this.empty.pop()!
     const bytes = chunk.idleUnits * UNIT_BYTES
     chunk.idleUnits = 0
+    this.pages -= chunk.pages
     this.returned(chunk, bytes)
     this.letGo(chunk.memory)
   }

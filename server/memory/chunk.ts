@@ -11,13 +11,14 @@ export class Chunk {
   readonly memory: ArrayBuffer
   /** The byte of `memory` at which the first page begins. */
   readonly start: number
-  /** Numbers of free pages and of idle units. */
+  /** Numbers of all pages, of free pages and of idle units. */
+  readonly pages: number
   free: number
   idleUnits: number
   /** This chunk's part of `ArenaMap.pages`. */
-  readonly segments: Uint16Array
+  readonly segments: Int32Array
   /** Whether each page is handed out, and each unit idle. */
-  private readonly taken: Uint8Array
+  private readonly taken: Buffer
   private readonly idle: Buffer
   /** Where `takeIdle` goes on, so that units which have just become idle are seldom the next to go. */
   private cursor: number
@@ -25,20 +26,23 @@ export class Chunk {
   constructor(pages: number, startOf: (memory: ArrayBuffer) => number) {
     this.memory = new ArrayBuffer(pages * PAGE_BYTES + UNIT_BYTES)
     this.start = startOf(this.memory)
+    this.pages = pages
     this.free = pages
     this.idleUnits = 0
-    this.segments = new Uint16Array(pages)
-    this.taken = new Uint8Array(pages)
+    this.segments = new Int32Array(pages)
+    this.taken = Buffer.alloc(pages)
     this.idle = Buffer.alloc(pages * PAGE_UNITS)
     this.cursor = 0
   }
 
   /** The lowest `count` adjacent free pages; returns the first, or -1 when there are none. */
   find(count: number): number {
-    let run = 0
-    for (let page = 0; page < this.taken.length; page++) {
-      run = this.taken[page] === 0 ? run + 1 : 0
-      if (run === count) return page - count + 1
+    const { taken } = this
+    for (let first = taken.indexOf(0); first >= 0; ) {
+      let end = first
+      while (end < first + count && taken[end] === 0) end++
+      if (end === first + count) return first
+      first = taken.indexOf(0, end)
     }
     return -1
   }

@@ -1,5 +1,5 @@
 /**
- * A set of references, with one bit per granule, in pieces of 1 KiB for each page of the arena that contains
+ * A set of references, with one bit per granule, in pieces of 1 KiB for each stretch of the arena that has
  * a member. So it takes at most a sixty-fourth of the memory that its members refer to.
  */
 const PIECE_SHIFT = 13

@@ -21,8 +21,11 @@ export const leaves = {
 export const ARENA_FULL = 'OOM command not allowed when the server has no room for more data.'
 export const DOES_NOT_FIT = 'The data is more than this server has room for'
 export const ROOM_ADVICE =
-  'The data is not damaged. A server has room for 32 GiB, or less under ulimit -v or ulimit -d: raise ' +
-  'such a limit, or divide the data among shards.'
+  'The data is not damaged. A server has room for 32 GiB, for up to 200 GiB if it starts with such a ' +
+  'maxmemory, and for less under ulimit -v or ulimit -d: raise the limit and start it again, or divide ' +
+  'the data among shards.'
+export const TOOL_ADVICE =
+  'A tool has room for 32 GiB, or for up to 200 GiB with a variable such as HOLDFAST_MAXMEMORY=128gb.'
 /** How V8 and Node say that an allocation has failed or is beyond their limits. */
 const FAILED_ALLOCATION =
   /allocation failed|^Failed to allocate|maximum size exceeded|^Invalid (typed )?array (buffer )?length/i

@@ -6,21 +6,23 @@
 
 import { type Viewed, withView } from '../../shared/bytes/view.ts'
 import { ChunkPool } from './chunk-pool.ts'
-import { segmentIndex, unitIndex, unitReference } from './reference.ts'
+import { granuleBytes, segmentIndex, unitIndex, unitReference } from './reference.ts'
 import { ARENA_FULL, leaves, NoRoom } from './reserve.ts'
 import { Runs } from './runs.ts'
 import { PAGE_BYTES, RUN_MAX, SEGMENT_BYTES, SEGMENT_UNITS, UNIT_BYTES } from './size-classes.ts'
 import { Slabs, slabBytes } from './slabs.ts'
 
-/** One less than possible: the reference -1 is reserved to mean an error. */
-export const SEGMENTS_MAX: number = segmentIndex(-1)
 /** Empty segments that are kept in reserve before further ones go back to the pool. */
 const SPARE_SEGMENTS = 2
-/** The reserve is this share of the segments, 256 MiB, but enough for a page of each class several times. */
+/** The reserve is this share of the segments, but enough for a page of each class several times. */
 const RESERVE_SHARE = 1 / 128
 const RESERVE_SEGMENTS_MIN = 32
 /** With more room than this, no request of 1 GB can exhaust it by its arguments. */
-const CROWDED_BYTES = 4 * 2 ** 30
+const CROWDED_GRANULES = 2 ** 29
+/** Keys, members and their places in indexes are counted in int32s, and each of them has a small block. */
+const SMALL_BLOCKS_MAX = 2 ** 31 - 1
+/** The room that each further one counts as: what writes estimate for an element. */
+const SMALL_BLOCK_ROOM = 128
 const MUCH_BYTES = 8 * 2 ** 20
 
 const NO_BYTES = withView(Buffer.alloc(0))
@@ -50,8 +52,10 @@ export class Segments {
   isAccepted: () => boolean
   /** The bytes that the process may still map; the answer takes time. */
   mappable: () => number
-  /** The first segment number that is not available. */
-  private end: number
+  /** The `end` that `confine` has set. */
+  private confinedEnd: number
+  /** Number of blocks in all pages, free or not. */
+  private smallBlocks: number
   /** What `reserved` should not exceed. */
   private reservedMax: number
   private readonly runs: Runs
@@ -72,7 +76,8 @@ export class Segments {
     this.onCrowded = () => {}
     this.isAccepted = () => false
     this.mappable = () => Number.POSITIVE_INFINITY
-    this.end = SEGMENTS_MAX
+    this.confinedEnd = Number.POSITIVE_INFINITY
+    this.smallBlocks = 0
     this.reservedMax = Number.POSITIVE_INFINITY
     this.runs = new Runs()
     this.slabs = new Slabs()
@@ -91,7 +96,7 @@ export class Segments {
 
   /** Makes the arena smaller: it can grow by so many bytes from now on. */
   confine(bytes: number): void {
-    this.end = Math.min(SEGMENTS_MAX, this.end - this.freeNumbers() + Math.floor(bytes / SEGMENT_BYTES))
+    this.confinedEnd = this.end - this.freeNumbers() + Math.floor(bytes / SEGMENT_BYTES)
     this.recount()
   }
 
@@ -157,7 +162,18 @@ export class Segments {
 
   /** Bytes of the segments that can be added. */
   private growable(): number {
-    return Math.min(this.freeNumbers() * SEGMENT_BYTES, this.reservedMax - this.reserved)
+    const countable = (SMALL_BLOCKS_MAX - this.smallBlocks) * SMALL_BLOCK_ROOM
+    return Math.min(this.freeNumbers() * SEGMENT_BYTES, this.reservedMax - this.reserved, countable)
+  }
+
+  /** The first segment number that is not available. The reference -1 is reserved to mean an error. */
+  private get end(): number {
+    return Math.min(this.confinedEnd, segmentIndex(-1))
+  }
+
+  protected countSmallBlocks(change: number): void {
+    this.smallBlocks += change
+    this.recount()
   }
 
   private freeNumbers(): number {
@@ -165,7 +181,7 @@ export class Segments {
   }
 
   private recount(): void {
-    if (this.crowded === this.growable() < CROWDED_BYTES) return
+    if (this.crowded === this.growable() < CROWDED_GRANULES * granuleBytes()) return
     this.crowded = !this.crowded
     this.onCrowded()
   }

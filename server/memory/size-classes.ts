@@ -44,21 +44,26 @@ export const classSize = new Int32Array(sizes)
 /** Blocks in a page of each class, and the units that such a page takes. */
 export const classBlocks: Int32Array = classSize.map(blocksPerPage)
 export const classUnits: Int32Array = classSize.map((size, c) => unitsOf(size * classBlocks[c]!))
-/** Class of a size, by granules: `classByGranule[(size + 7) >>> 3]`. */
-const classByGranule = new Uint8Array((SMALL_MAX >>> 3) + 1)
-for (let granules = 1, c = 0; granules < classByGranule.length; granules++) {
-  while (sizes[c]! < granules * 8) c++
-  classByGranule[granules] = c
+/** Class of a size: `classBySize[(size + 7) >>> 3]`. */
+const classBySize = new Uint8Array((SMALL_MAX >>> 3) + 1)
+alignClasses(8)
+
+/** From now on only the classes whose size is whole granules are used. */
+export function alignClasses(granule: number): void {
+  for (let i = 0, c = 0; i < classBySize.length; i++) {
+    while (sizes[c]! < i * 8 || sizes[c]! % granule !== 0) c++
+    classBySize[i] = c
+  }
 }
 
 /** The class that serves `size` bytes, 0 < size <= SMALL_MAX. */
 export function classOf(size: number): number {
-  return classByGranule[(size + 7) >>> 3]!
+  return classBySize[(size + 7) >>> 3]!
 }
 
 /** The block size that serves `size` bytes, 0 < size <= SMALL_MAX. */
 export function blockSize(size: number): number {
-  return classSize[classByGranule[(size + 7) >>> 3]!]!
+  return classSize[classBySize[(size + 7) >>> 3]!]!
 }
 
 /** The block size that serves more than SMALL_MAX bytes. */

@@ -23,7 +23,7 @@ export interface NodeConfig {
   readonly settings: Settings
   readonly commands: CommandTable
   readonly users: Users
-  /** Size of the arena's chunks, in whole MiB. Only a node without `threads` may have another than 33. */
+  /** Size of the arena's chunks, in whole MiB. */
   readonly chunkMib?: number
   /** Needed for `cluster-enabled`, and not used without. */
   readonly clusterCode?: ClusterCode

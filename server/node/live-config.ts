@@ -11,7 +11,6 @@ import type { Log } from '../../shared/ports/log.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Upkeep } from '../engine/upkeep.ts'
-import { ARENA_BYTES_MAX } from '../memory/arena.ts'
 import type { ServerCron } from '../scheduler/server-cron.ts'
 
 type LiveParts = {
@@ -43,11 +42,7 @@ export function applyConfig(parts: LiveParts): void {
   }
   refresh()
   store.onCommit(refresh)
-  warnOfArena(settings.maxmemoryBytes, logger)
-  store.onChange('maxmemory', () => {
-    warnOfArena(settings.maxmemoryBytes, logger)
-    warnOfUse(settings.maxmemoryBytes, server.usedMemory(), logger)
-  })
+  store.onChange('maxmemory', () => warnOfUse(settings.maxmemoryBytes, server.usedMemory(), logger))
   store.onChange('repl-backlog-size', () => {
     const bytes = Math.max(BACKLOG_MIN, settings.replBacklogSizeBytes)
     if (bytes !== settings.replBacklogSizeBytes) store.put('repl-backlog-size', [String(bytes)])
@@ -68,18 +63,6 @@ export function applyConfig(parts: LiveParts): void {
     // Existing connections stay authenticated when a password is set; when it is removed, all become so.
     settleUsers({ client: clients.current, clients, host }, before)
   })
-}
-
-/**
- * Keeps a limit that the arena can never reach, because scripts and CONFIG REWRITE expect to find it, but
- * logs a warning.
- */
-function warnOfArena(maxmemory: number, logger: Log): void {
-  if (maxmemory <= ARENA_BYTES_MAX) return
-  logger.warning(
-    `WARNING: maxmemory is ${maxmemory} bytes, but data can take ${ARENA_BYTES_MAX} bytes at most ` +
-      '(32 GiB): keys are evicted, or writes refused, from there on.',
-  )
 }
 
 function warnOfUse(maxmemory: number, used: number, logger: Log): void {

@@ -1,5 +1,5 @@
 /** Checks running servers and sentinels, with commands that only read. */
-import { ARENA_BYTES_MAX } from '../../../server/memory/arena.ts'
+import { CAPACITY_MAX, capacityFor } from '../../../server/memory/granule.ts'
 import { verifyDumpPayload } from '../../../server/rdb/dump-payload.ts'
 import { typeNames } from '../../../server/rdb/types/all.ts'
 import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
@@ -95,9 +95,11 @@ async function checkProcess(session: Session, withKeys: boolean, findings: Findi
     findings.add('blocker', 'module', where, `The library ${library.library_name} is not written in Lua.`)
   }
   const bytes = Number(info.used_memory_dataset)
-  if (bytes > ARENA_BYTES_MAX) {
-    const sizes = `${size(bytes)}, and Holdfast holds ${size(ARENA_BYTES_MAX)} at most`
+  if (bytes > CAPACITY_MAX) {
+    const sizes = `${size(bytes)}, and Holdfast holds ${size(CAPACITY_MAX)} at most`
     findings.add('blocker', 'data', where, `The data takes ${sizes}.`)
+  } else if (bytes > capacityFor(Number(info.maxmemory) || 0)) {
+    findings.add('blocker', 'data', where, `The data takes ${size(bytes)}: set a maxmemory above that.`)
   }
   if (info.cluster_enabled === '1')
     findings.add('note', 'data', where, 'It is one node of a cluster: check each of the others too.')

@@ -10,6 +10,7 @@ import { withView } from '../../../shared/bytes/view.ts'
 import { beginRdb, scratchEngine, writeFunctions, writeKeys } from '../../backups/scratch-server.ts'
 import { LATEST, timeText } from '../../backups/times.ts'
 import { Mistake } from '../../mistake.ts'
+import { explainLackOfRoom } from '../arena-size.ts'
 import { orCannot, sentence } from '../failure.ts'
 import { warn } from '../output.ts'
 import { withProgress } from '../progress.ts'
@@ -86,6 +87,7 @@ function load(file: OpenFile, loader: AofLoader, isLast: boolean, advance: (byte
     warn(`${file.path} ends inside a command or a transaction, which is left out.`)
   } catch (error) {
     if (!(error instanceof AofError)) throw error
+    explainLackOfRoom(error)
     throw new Mistake(`${file.path} cannot be loaded: ${error.message}, at byte offset ${error.offset}.`)
   }
 }

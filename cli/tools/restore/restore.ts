@@ -13,6 +13,7 @@ import { typeOf } from '../../../server/values/type-numbers.ts'
 import type { Recipient } from '../../backups/choice.ts'
 import { timeText } from '../../backups/times.ts'
 import { Mistake } from '../../mistake.ts'
+import { sizeArenas } from '../arena-size.ts'
 import { keyCount } from '../connect/fields.ts'
 import { locate } from '../connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
@@ -67,6 +68,7 @@ export async function restore(
   using destinations = new Destinations()
   await destinations.open(target, origin, flags)
   const { all } = destinations
+  sizeArenasLike(all)
   for (const destination of all) destination.confine(scope, flags.replace === true)
   if (!origin.isBuilt) announcement.resume(all)
   if (!announcement.isAdmitted) await destinations.refuseToOverwrite(origin, flags)
@@ -105,6 +107,11 @@ export async function restore(
   return exitCodes.ok
 }
 
+/** What fits the target then fits here, and takes as much memory as it will there. */
+function sizeArenasLike(all: readonly Destination[]): void {
+  for (const { before } of all) sizeArenas(Number(before.mem_capacity) || 0)
+}
+
 /** Before a build, which may outlast the connections. */
 async function lookAt(
   target: Target,
@@ -114,6 +121,7 @@ async function lookAt(
 ): Promise<Recipient> {
   using early = new Destinations()
   if (origin.isBuilt) await early.open(target, origin, flags)
+  sizeArenasLike(early.all)
   announcement.resume(early.all)
   // Which keys are in the way of an undo depends on the flush.
   if (!announcement.isAdmitted && !flags.beforeFlush) await early.refuseToOverwrite(origin, flags)

@@ -2,6 +2,8 @@
  * The changes of directives that destroy data or lock somebody out, which the tools make only with --force.
  * The servers take them all, as Redis does.
  */
+
+import { capacityFor } from '../../../server/memory/granule.ts'
 import { Mistake } from '../../mistake.ts'
 import { count, size, warn } from '../output.ts'
 import { Setup } from './setup.ts'
@@ -38,6 +40,7 @@ const OF_NODES = /^(auth|ping|info|psync|replconf|slaveof|multi|exec|publish|sub
 /** The directives, and what their new value would do; false if no harm. */
 const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false][] = [
   [/^maxmemory(-policy)?$/, overLimit],
+  [/^maxmemory$/, beyondCapacity],
   [/^repl-backlog-size$/, largeBacklog],
   [
     /^maxmemory(-clients)?$/,
@@ -154,6 +157,17 @@ function overLimit({ name, before, after, contents }: Change): string | false {
   return (
     bytes > limit &&
     `${effect}, and a server ${Number.isFinite(bytes) ? `uses ${size(bytes)}` : 'may use more'}`
+  )
+}
+
+/** `overLimit` covers any other limit that the data exceeds. */
+function beyondCapacity({ before, after, contents }: Change): string | false {
+  const room = capacityFor(0)
+  return (
+    after.number('maxmemory') === 0 &&
+    before.number('maxmemory') > room &&
+    contents().bytes > room &&
+    `keep the servers from starting, because without a limit they have room for ${size(room)}`
   )
 }
 

@@ -1,5 +1,6 @@
 /** What a change would do to a running deployment, and the commands that revert it. */
 import { directiveName, isShared } from '../../../server/config/shared-directives.ts'
+import { capacityAdvice } from '../../../server/memory/granule.ts'
 import { fromUtf8, utf8 } from '../../../shared/config/split-args.ts'
 import { hashRule } from '../../appliance/access.ts'
 import { commandLine } from '../../hints.ts'
@@ -93,6 +94,10 @@ export async function previewDirectives(
     const rules = ['resetpass', password === '' ? 'nopass' : hashRule(password)]
     reverts.push(...(await previewUser(sessions, 'default', rules)).reverts)
   }
+  const setsLimit = pairs.some(([name]) => directiveName(name!) === 'maxmemory')
+  const least = Math.min(...infos.map(info => Number(info.mem_capacity ?? Infinity)))
+  const advice = setsLimit ? capacityAdvice(setups[0]!.with(others).number('maxmemory'), least) : null
+  if (advice !== null) warn(`Despite this maxmemory, ${advice}`)
   return { hazards, reverts }
 }
 

@@ -1,4 +1,4 @@
-# Five servers of 32 GiB each and five sentinels, on nodes of their own. (A server holds 32 GiB at most.)
+# Five servers of 32 GiB each and five sentinels, on nodes of their own.
 server:
   replicas: 5
   resources:

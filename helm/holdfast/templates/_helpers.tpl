@@ -264,8 +264,8 @@ port {{ .port }}
 {{- end -}}
 
 {{- /*
-For maxmemory: what is given, or three quarters of what the memory limit leaves; 0 without a limit. A server holds
-32 GiB at most, partly filled pages included, so the computed value ends at 30 GiB.
+For maxmemory: what is given, or three quarters of what the memory limit leaves; 0 without a limit. The computed
+value ends at 30 GiB: above 32 GiB small values take more memory (docs/memory.md), so that must be asked for.
 */ -}}
 {{- define "holdfast.maxmemory" -}}
 {{- $limit := dig "limits" "memory" "" (default dict .Values.server.resources) | default "" -}}
@@ -278,8 +278,8 @@ For maxmemory: what is given, or three quarters of what the memory limit leaves;
 {{- end -}}
 {{- if .Values.server.maxmemory -}}
 {{- $given := include "holdfast.bytes" (kindIs "string" .Values.server.maxmemory | ternary (toString .Values.server.maxmemory | lower) .Values.server.maxmemory) | int64 -}}
-{{- if gt $given (include "holdfast.bytes" "32Gi" | int64) -}}
-{{- include "holdfast.refuse" (printf "server.maxmemory: %v is more than the 32 GiB that a server holds" .Values.server.maxmemory) -}}
+{{- if gt $given (include "holdfast.bytes" "200Gi" | int64) -}}
+{{- include "holdfast.refuse" (printf "server.maxmemory: %v is more than the 200 GiB that a server holds" .Values.server.maxmemory) -}}
 {{- end -}}
 {{- if and $limit (gt $given $left) -}}
 {{- include "holdfast.refuse" (printf "server.maxmemory: %v does not fit into server.resources.limits.memory, %v, beside 128Mi of runtime" .Values.server.maxmemory $limit) -}}

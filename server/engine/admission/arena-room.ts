@@ -7,14 +7,15 @@ import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { FoundKeys } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Keyspace } from '../../keyspace/keyspace.ts'
+import { granuleBytes } from '../../memory/reference.ts'
 import { ARENA_FULL, leaves, NoRoom } from '../../memory/reserve.ts'
 import { PAGE_BYTES, SEGMENT_BYTES } from '../../memory/size-classes.ts'
 import { type } from '../../values/type-numbers.ts'
 
 /** What an element takes besides its bytes. */
 const ELEMENT_BYTES = 128
-/** How many times larger a packed value can become in its large form. */
-const UNPACKED = 16
+/** What a byte of a packed value can take in the large form. */
+const UNPACKED_GRANULES = 2
 /** These allocate nothing, and are the way out. */
 const DELETES = new Set(['del', 'unlink', 'flushdb', 'flushall'])
 const found = new FoundKeys()
@@ -77,7 +78,7 @@ function addValues(need: Need, { entry, args }: Queued, keyspace: Keyspace, db: 
     const isLarge = records.isLarge(ref)
     need.passing = Math.max(
       need.passing,
-      isLarge ? Math.min(bytes, arena.roomForLargest()) : UNPACKED * bytes,
+      isLarge ? Math.min(bytes, arena.roomForLargest()) : UNPACKED_GRANULES * granuleBytes() * bytes,
     )
     if (!isLarge || (records.type(ref) !== type.module && records.type(ref) !== type.array)) continue
     seen = (seen ?? new Set<number>()).add(ref)

@@ -1,7 +1,10 @@
 /** Connects the arena, the heap and the command log to the system's memory. */
 
+import { assert } from '../../../shared/bytes/assert.ts'
+import { size } from '../../../shared/health/words.ts'
 import { loadFfi } from '../../../shared/io/ffi.ts'
 import { disableHugePages, returnPages } from '../../../shared/io/libc.ts'
+import { capacity, capacityAdvice, capacityFor, granuleFor, setGranule } from '../../memory/granule.ts'
 import { UNIT_BYTES } from '../../memory/size-classes.ts'
 import type { Node } from '../../node/create-node.ts'
 import { openHeap } from '../heap.ts'
@@ -34,6 +37,28 @@ export function attachMemory(node: Node): void {
   server.heapRoom.heap = openHeap(Math.min(HEAP_MAX, Math.max(HEAP_MIN, mappable / 4)), HEAP_SHARE)
   cron.listeners.push(() => workers.watch(pool))
   if (Number.isFinite(mappable)) shareMapping(node, mappable)
+}
+
+/**
+ * Chooses the granule: after the shared settings are in force, and before the data is loaded. A later
+ * maxmemory that needs another one is kept, since that is how it gets to the next start.
+ */
+export function sizeArena({ server }: Node): void {
+  const { keyspace, logger, settings, store } = server
+  assert(keyspace.arena.reserved === 0, 'the granule is chosen before the first block')
+  const mappable = mappableBytes()
+  setGranule(granuleFor(Math.min(settings.maxmemoryBytes, mappable)))
+  const warn = (): void => {
+    const limit = settings.maxmemoryBytes
+    const advice = capacityAdvice(Math.min(limit, mappable))
+    if (advice !== null) logger.warning(`WARNING: maxmemory is ${limit} bytes, but ${advice}`)
+    else if (capacityFor(limit) < capacity())
+      logger.warning(
+        `WARNING: with this maxmemory, the next start has room for only ${size(capacityFor(limit))} of data.`,
+      )
+  }
+  warn()
+  store.onChange('maxmemory', warn)
 }
 
 /** V8 ends the process if it cannot map memory, so neither data nor connections may take all of it. */

@@ -4,12 +4,11 @@
  * its memory to the system only when the garbage collector finds it.
  */
 import { loadFfi } from '../../../shared/io/ffi.ts'
-import { CHUNK_BYTES } from '../../memory/chunk.ts'
 
-/** The addresses of buffers, valid while these are neither detached nor resized. */
+/** The address and the length of each buffer, valid while these are neither detached nor resized. */
 export function addressesOf(buffers: readonly ArrayBuffer[]): BigInt64Array {
   const { getRawPointer } = loadFfi()
-  return BigInt64Array.from(buffers, getRawPointer)
+  return BigInt64Array.from(buffers.flatMap(buffer => [getRawPointer(buffer), BigInt(buffer.byteLength)]))
 }
 
 /** V8 counts each new buffer as allocated memory, and would collect all garbage for every few chunks. */
@@ -18,6 +17,12 @@ let known = new Map<bigint, ArrayBuffer>()
 /** The arena's chunks at these addresses. They must stay allocated as long as the result is used. */
 export function chunksAt(addresses: BigInt64Array): ArrayBuffer[] {
   const { toArrayBuffer } = loadFfi()
-  known = new Map(Array.from(addresses, at => [at, known.get(at) ?? toArrayBuffer(at, CHUNK_BYTES, false)]))
+  const before = known
+  known = new Map()
+  for (let i = 0; i < addresses.length; i += 2) {
+    const [at, length] = [addresses[i]!, Number(addresses[i + 1])]
+    const chunk = before.get(at)
+    known.set(at, chunk?.byteLength === length ? chunk : toArrayBuffer(at, length, false))
+  }
   return [...known.values()]
 }

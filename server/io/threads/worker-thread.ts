@@ -2,8 +2,9 @@
  * The program of the worker thread, which `workers.ts` starts: one snapshot at a time, and memory to free.
  */
 import { getPriority, setPriority } from 'node:os'
-import { parentPort } from 'node:worker_threads'
+import { parentPort, workerData } from 'node:worker_threads'
 import { loadLibc } from '../../../shared/io/libc.ts'
+import { setGranule } from '../../memory/granule.ts'
 import type { WorkerImage } from '../../persistence/worker-image.ts'
 import { workerWarmUp } from '../../warm-up/worker-warm-up.ts'
 import type { FromWorker, ToWorker } from './messages.ts'
@@ -17,6 +18,8 @@ const PAUSE_MS = 5
 
 // On Linux this changes only this thread's priority; elsewhere it would change the whole process's.
 if (process.platform === 'linux') setPriority(0, Math.max(NICE, getPriority()))
+
+setGranule(workerData as number)
 
 const port = parentPort!
 const warmUpSteps = workerWarmUp()

@@ -14,6 +14,7 @@ import { loadLibc } from '../../../shared/io/libc.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
 import { CHUNK_BYTES } from '../../memory/chunk.ts'
 import type { ChunkPool } from '../../memory/chunk-pool.ts'
+import { granuleBytes } from '../../memory/reference.ts'
 import { withinLimit } from '../process/mapping-limit.ts'
 import { releaseHelpers } from './affinity.ts'
 import type { FromWorker, ToWorker } from './messages.ts'
@@ -127,7 +128,8 @@ class Workers {
   }
 
   private start(): Worker {
-    const thread = startWorker(new URL('./worker-thread.ts', import.meta.url), withinLimit(OPTIONS))
+    const options = withinLimit({ ...OPTIONS, workerData: granuleBytes() })
+    const thread = startWorker(new URL('./worker-thread.ts', import.meta.url), options)
     let started = false
     let failure: Error | null = null
     thread.on('message', (message: FromWorker) => {

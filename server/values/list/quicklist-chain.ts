@@ -63,7 +63,7 @@ export class QuicklistChain {
     words.fill(0, w, w + (ROOT_BYTES >>> 2))
     words[w + DEPTH] = Math.min(depth, DEPTH_MAX)
     words[w + FILL] = storedFill(fill)
-    this.arena.doubles[segmentIndex(root)]![doubleIndex(root) + 2] = ROOT_BYTES
+    this.arena.doubles[segmentIndex(root)]![doubleIndex(root) + 2] = this.arena.goodSize(ROOT_BYTES)
     return root
   }
 

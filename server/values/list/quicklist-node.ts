@@ -170,7 +170,7 @@ export class QuicklistNode {
     words[w + END] = before ? capacity : 0
     words[w + COUNT] = 0
     words[w + STAMP] = 0
-    this.grown += NODE_BYTES + capacity
+    this.grown += arena.goodSize(NODE_BYTES) + capacity
     this.load(ref)
     return ref
   }
@@ -183,7 +183,7 @@ export class QuicklistNode {
     const at = wordIndex(ref)
     const capacity = this.packedLength > 0 ? this.packedLength : arena.goodSize(this.used)
     const body = arena.alloc(capacity)
-    this.grown += NODE_BYTES + arena.goodSize(capacity)
+    this.grown += arena.goodSize(NODE_BYTES) + arena.goodSize(capacity)
     for (let i = 0; i < NODE_BYTES >>> 2; i++) copy[at + i] = words[w + i]!
     copy[at + PREV] = 0
     copy[at + NEXT] = 0
@@ -200,7 +200,7 @@ export class QuicklistNode {
 
   /** Another owner takes over the loaded node, and will free it. */
   disown(): void {
-    this.grown -= NODE_BYTES + this.arena.goodSize(this.words[this.w + CAPACITY]!)
+    this.grown -= this.arena.goodSize(NODE_BYTES) + this.arena.goodSize(this.words[this.w + CAPACITY]!)
   }
 
   /** Frees the loaded node. */

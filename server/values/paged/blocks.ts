@@ -12,7 +12,7 @@
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import type { Arena } from '../../memory/arena.ts'
 import type { Compactor, Mover } from '../../memory/mover.ts'
-import { byteIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
+import { byteIndex, granuleBytes, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { LARGE, readRoot, type ValueOwner, writeRoot } from '../value-owner.ts'
 
 const KIND = 0
@@ -20,7 +20,7 @@ const COUNT = 1
 const DIRECTORY = 2
 const CAPACITY = 3
 const FIRST_FREE = 4
-/** Of all blocks, in units of 8 bytes. */
+/** Of all blocks, in granules; unsigned. */
 const FOOTPRINT = 5
 const ROOT_WORDS = 6
 const ROOT_BYTES = 4 * ROOT_WORDS
@@ -98,7 +98,7 @@ export class Blocks {
   get footprint(): number {
     const { arena, head, headAt } = this
     const directory = arena.goodSize(head[headAt + CAPACITY]! * ENTRY_BYTES)
-    return ROOT_BYTES + directory + 8 * head[headAt + FOOTPRINT]!
+    return arena.goodSize(ROOT_BYTES) + directory + granuleBytes() * (head[headAt + FOOTPRINT]! >>> 0)
   }
 
   /** The memory around the block that was read or edited last. */
@@ -194,7 +194,7 @@ export class Blocks {
 
   remove(n: number): void {
     const { arena, head, headAt, entries, entriesAt } = this
-    head[headAt + FOOTPRINT]! -= arena.goodSize(this.size(n)) >>> 3
+    head[headAt + FOOTPRINT]! -= arena.goodSize(this.size(n)) / granuleBytes()
     if (!this.isKept(n)) arena.free(this.ref(n), this.size(n))
     entries[entriesAt + 2 * n] = 0
     entries[entriesAt + 2 * n + 1] = head[headAt + FIRST_FREE]!
@@ -275,7 +275,7 @@ export class Blocks {
   /** Goes on with a copy of the block; the old one is not freed. */
   private relocate(n: number, size: number): void {
     const [ref, old] = [this.ref(n), this.size(n)]
-    this.head[this.headAt + FOOTPRINT]! -= this.arena.goodSize(old) >>> 3
+    this.head[this.headAt + FOOTPRINT]! -= this.arena.goodSize(old) / granuleBytes()
     this.copyBlock(ref, this.place(n, size), Math.min(old, size))
   }
 
@@ -283,7 +283,7 @@ export class Blocks {
     const ref = this.arena.alloc(size)
     this.entries[this.entriesAt + 2 * n] = ref
     this.entries[this.entriesAt + 2 * n + 1] = size
-    this.head[this.headAt + FOOTPRINT]! += this.arena.goodSize(size) >>> 3
+    this.head[this.headAt + FOOTPRINT]! += this.arena.goodSize(size) / granuleBytes()
     return ref
   }
 

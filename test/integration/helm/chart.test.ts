@@ -296,8 +296,8 @@ test.each<[Values, string]>([
   [{ 'server.resources.limits.memory': '100Mi' }, 'server.resources.limits.memory: 100Mi leaves nothing'],
   [{ 'server.maxmemory': '1gb' }, 'server.maxmemory: 1gb does not fit'],
   [
-    { 'server.maxmemory': '33gb', 'server.resources.limits.memory': '64Gi' },
-    'server.maxmemory: 33gb is more',
+    { 'server.maxmemory': '201gb', 'server.resources.limits.memory': '256Gi' },
+    'server.maxmemory: 201gb is more',
   ],
   [{ 'metrics.podMonitor.enabled': true, 'metrics.serviceMonitor.enabled': true }, 'scraped twice'],
   [{ 'server.quorumWrites': 'receipt', 'server.replicas': 2 }, 'receipt needs 3 servers or more'],

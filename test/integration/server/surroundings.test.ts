@@ -145,7 +145,7 @@ describe('supervised', () => {
         .toContain('The directive dynamic-hz is accepted and has no effect: ')
       await expect
         .poll(() => server.output)
-        .toContain('WARNING: maxmemory is 42949672960 bytes, but data can take 34358689792 ')
+        .toContain('WARNING: maxmemory is 42949672960 bytes, but keys are evicted, or writes refused, from')
     },
   )
 })

@@ -1,0 +1,71 @@
+// Servers with more than 32 GiB. Blank sketches take addresses, but hardly any memory.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { encodeRequest } from '../../../shared/resp/request.ts'
+import { startHoldfast } from '../../support/servers.ts'
+import { ask, at, directory, holdfast, launch, mistake } from '../cli/tool.ts'
+import { info, saved, shutDown } from '../persistence/saving-fixture.ts'
+
+const GIB = 2 ** 30
+/** Of a tool that makes 32 GiB of sketches. */
+const timeoutMs = 600_000
+
+function sketches(gib: number, prefix = 'sketch'): string[][] {
+  return Array.from({ length: gib }, (_, n) => ['CMS.INITBYDIM', `${prefix}:${n}`, `${GIB / 16}`, '4'])
+}
+
+test('a server holds 128 GiB, and a small one reads what it saves from beyond them', async () => {
+  const large = await startHoldfast({ args: ['--maxmemory', '130gb'] })
+  await ask(large, ...sketches(129))
+  expect(Number(await info(large, 'used_memory'))).toBeGreaterThan(129 * GIB)
+  await expect(ask(large, ...sketches(1, 'more'))).rejects.toThrow(/OOM.*maxmemory/)
+  expect(await ask(large, 'CMS.INCRBY sketch:128 a 7', 'CMS.QUERY sketch:128 a')).toEqual([7])
+
+  const pairs = Array.from({ length: 3000 }, (_, n) => [n, `member:${n}`]).flat()
+  const digest = await ask(
+    large,
+    'DEBUG POPULATE 100000',
+    ...['HSET', 'ZADD', 'SADD', 'RPUSH'].map(command => [command, command, ...pairs]),
+    ['XADD', 'stream', '*', ...pairs],
+    ...[2e3, 2e4, 2e5, 2e6, 4e7].map(size => `SETRANGE string:${size} ${size} x`),
+    ...sketches(129).map(([, key]) => `DEL ${key}`),
+    'BGSAVE',
+    'DEBUG DIGEST',
+  )
+  await saved(large)
+  await large.kill9()
+  expect(large.output).not.toMatch(/WARNING: maxmemory|thread failed/)
+  expect(await ask(await startHoldfast({ directory: large.directory }), 'DEBUG DIGEST')).toBe(digest)
+})
+
+test('a shared maxmemory beyond the capacity asks for a restart, which is enough', async () => {
+  const config = 'maxmemory 1gb\nshared-config yes\nappendonly yes\n'
+  const before = await startHoldfast({ config })
+  const { code, err } = await holdfast('config', 'set', 'maxmemory', '40gb', '-u', at(before))
+  expect([code, err]).toEqual([0, expect.stringContaining('from about 32 GiB on. For more, restart')])
+  await expect(ask(before, ...sketches(32))).rejects.toThrow('no room for more data')
+  await shutDown(before, 'NOSAVE')
+
+  const after = await startHoldfast({ config, directory: before.directory })
+  expect(await info(after, 'mem_capacity')).toBe(`${50 * GIB}`)
+  expect(await ask(after, ...sketches(8, 'more'), 'DBSIZE')).toBe(39)
+  expect(await mistake('config', 'set', 'maxmemory', 0, '-u', at(after))).toContain('from starting')
+  await ask(after, 'CONFIG SET maxmemory 0')
+  await expect.poll(() => after.output).toContain('the next start has room for only 32')
+})
+
+test('a tool has the room of its target, or of HOLDFAST_MAXMEMORY', async () => {
+  const file = join(directory, 'large.aof')
+  const requests = [...sketches(33), ['FLUSHALL'], ['SET', 'k', 'v']]
+  writeFileSync(file, Buffer.concat(requests.map(words => encodeRequest(words))))
+  const check = (size: string) =>
+    launch(['check-aof', file], { env: { HOLDFAST_MAXMEMORY: size }, timeoutMs }).ended
+  expect(await check('')).toMatchObject({ code: 1, out: expect.stringContaining('HOLDFAST_MAXMEMORY=') })
+  expect(await check('much')).toMatchObject({ code: 1, out: expect.stringContaining('must be a size') })
+  expect(await check('40gb')).toMatchObject({ code: 0 })
+
+  const large = await startHoldfast({ args: ['--maxmemory', '100gb'] })
+  expect(await launch(['restore', file, at(large)], { timeoutMs }).ended).toMatchObject({ code: 0 })
+  expect(await ask(large, 'GET k')).toBe('v')
+})
