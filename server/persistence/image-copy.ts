@@ -40,7 +40,7 @@ export class ImageCopy implements WrittenImage {
     this.bytesWritten += length
   }
 
-  /** No more bytes follow. That may be found in the middle of a command, so the owner hears of it in a slice. */
+  /** No more bytes follow. That may be found within a command, so the owner hears of it in a slice. */
   end(state: 'whole' | 'lost'): void {
     if (this.state !== 'open') return
     this.state = state
