@@ -35,6 +35,8 @@ export interface Recovery {
 
 /** A victim starts again when writes go on without it, or after this. */
 const mostAbsenceMs = 5000
+/** A replica has caught up if it is behind by no more than this. */
+const mostLagMs = 250
 
 const writesIn = (batches: readonly Batch[]) => batches.reduce((sum, { writes }) => sum + writes, 0)
 
@@ -121,23 +123,21 @@ export class Crashes {
     }
   }
 
-  /** A replica has caught up if it has what the primary had a moment ago. */
   private async missingCopy(): Promise<string | undefined> {
     const { deployment, writer } = this
     expectRunning(deployment.servers)
     const since = now()
     const primary = await findPrimary(deployment)
-    const offsetOf = async ({ connection }: Daemon) =>
-      Number((await connection.info('replication')).master_repl_offset)
-    const wanted = typeof primary === 'string' ? 0 : await offsetOf(primary)
-    await sleep(50)
     if (typeof primary === 'string') return primary
-    for (const server of deployment.servers.filter(server => server !== primary)) {
-      const hasCaughtUp = (await offsetOf(server)) >= wanted
-      const missing = hasCaughtUp ? await this.absence(server) : `${server.host.address} is behind`
-      if (missing !== undefined) return missing
+    const replicas = deployment.servers.filter(server => server !== primary)
+    const absence = (await Promise.all(replicas.map(replica => this.absence(replica)))).find(Boolean)
+    if (absence !== undefined) return absence
+    const wanted = await offsetOf(primary)
+    for (const end = now() + mostLagMs; now() < end; await sleep(20)) {
+      const offsets = await Promise.all(replicas.map(offsetOf))
+      if (Math.min(...offsets) >= wanted && writer.hasWrittenSince(since)) return undefined
     }
-    return writer.hasWrittenSince(since) ? undefined : 'no server takes writes'
+    return writer.hasWrittenSince(since) ? 'a replica is behind' : 'no server takes writes'
   }
 
   /** Reads every server, because one that has continued from its own files may differ from the primary. */
@@ -160,6 +160,10 @@ export class Crashes {
     for (const batch of lost) this.lost.add(batch)
     return { lost: writesIn(lost), defect }
   }
+}
+
+async function offsetOf({ connection }: Daemon): Promise<number> {
+  return Number((await connection.info('replication')).master_repl_offset)
 }
 
 async function fullSyncsOf(servers: readonly Daemon[]): Promise<number> {
