@@ -22,6 +22,7 @@ import { viewedBuffer } from '../../shared/bytes/view.ts'
 import { REDIS_VERSION } from '../../shared/command/version.ts'
 import { systemRandom } from '../../shared/io/system.ts'
 import { Mistake } from '../mistake.ts'
+import { sizeArenas } from './arena-size.ts'
 import { orCannot } from './failure.ts'
 import { KeysByType } from './keys-by-type.ts'
 import type { KeyFilter } from './restore/key-filter.ts'
@@ -161,6 +162,7 @@ export async function readRdb(
 }
 
 function readerFor(contents: Contents, visit: (key: Visited) => void, { db, names }: Selection): RdbReader {
+  sizeArenas()
   const keyspace = new Keyspace(1, systemRandom)
   const { values, limits } = keyspace
   const owner = keyspace.newDetached()

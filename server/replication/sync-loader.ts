@@ -102,7 +102,7 @@ export class SyncLoader {
     while (keyspace.reclaim());
     if (this.fits() || keyspace.keys() === 0) return
     logger.warning(
-      'MASTER <-> REPLICA sync: The old and the new data together exceed maxmemory or 32 GiB, so the old ' +
+      'MASTER <-> REPLICA sync: The old and the new data together exceed the room for data, so the old ' +
         'data is removed now. repl-diskless-load swapdb would keep it.',
     )
     this.flush()
