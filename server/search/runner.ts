@@ -23,13 +23,16 @@ class Job extends Wait {
   waitsSinceUs: number | null = null
   isForgotten = false
   readonly steps: Task<Answer>
-  /** For its own work, and again for the wait for its index; 0 for none. */
-  readonly timeoutMs: number
+  /** For its own work, not for the time in which others are served. */
+  readonly workMaxUs: number
+  readonly waitMaxUs: number
 
-  constructor(client: Client, steps: Task<Answer>, timeoutMs: number) {
+  constructor(client: Client, steps: Task<Answer>, timeoutMs: number | null, defaultMs: number) {
     super(client, Number.POSITIVE_INFINITY)
     this.steps = steps
-    this.timeoutMs = timeoutMs
+    this.workMaxUs = 1000 * ((timeoutMs ?? defaultMs) || Number.POSITIVE_INFINITY)
+    // Applications search right after FT.CREATE, and a few hundred vectors can take longer than the default.
+    this.waitMaxUs = 1000 * (timeoutMs || Number.POSITIVE_INFINITY)
   }
 
   timeoutReply(): string {
@@ -55,8 +58,9 @@ export class Runner {
     this.engine = engine
   }
 
-  run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number): void {
-    const job = new Job(ctx.client, steps, timeoutMs)
+  /** @param timeoutMs the query's TIMEOUT, if it has one; 0 for no limit */
+  run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number | null): void {
+    const job = new Job(ctx.client, steps, timeoutMs, this.engine.server.store.number('search-timeout'))
     const outcome = this.advance(job, ctx.mayWait() ? IN_COMMAND_US : Number.POSITIVE_INFINITY)
     if (outcome === null) {
       this.engine.waiting.begin(job)
@@ -100,7 +104,7 @@ export class Runner {
           step.value(() => this.queue(job))
           return null
         }
-        if (job.timeoutMs === 0 || Math.max(job.spentUs, waitedUs) <= 1000 * job.timeoutMs) continue
+        if (job.spentUs <= job.workMaxUs && waitedUs <= job.waitMaxUs) continue
         this.timeouts++
         return new SearchError(step.value === WAITING ? `${TIMED_OUT}: the index is being built` : TIMED_OUT)
       }

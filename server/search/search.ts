@@ -115,7 +115,7 @@ export class Search {
   /** Runs the steps of a command and replies, maybe after it has returned: so they must not keep `ctx`. */
   run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number | null = null): void {
     this.queries++
-    this.runner.run(ctx, steps, timeoutMs ?? this.server.store.number('search-timeout'))
+    this.runner.run(ctx, steps, timeoutMs)
   }
 
   /** As in Redis, flushing database 0 drops all indexes. A writable replica's own flush only empties them. */

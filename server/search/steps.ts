@@ -3,7 +3,7 @@ import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 
 /** Ends a step that has worked on the index instead of the query: it does not count for the timeout. */
 export const UNTIMED = 'untimed'
-/** The same, for a query whose timeout limits how long it waits, whoever works meanwhile. */
+/** The same, for a query whose TIMEOUT limits how long it waits, whoever works meanwhile. */
 export const WAITING = 'waiting'
 
 /** Other commands may run during a pause, so nothing that was read from the arena is valid after it. */

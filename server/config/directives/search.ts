@@ -7,8 +7,7 @@ export const search = [
     name: 'search-timeout',
     kind: integer(0, 2 ** 31 - 1),
     default: '500',
-    about:
-      'the milliseconds of work or waiting after which [a query](search.md#time) fails; 0 for no limit',
+    about: 'the milliseconds of work after which [a query](search.md#time) fails; 0 for no limit',
   }),
   directive({
     name: 'search-default-dialect',

@@ -42,14 +42,14 @@ test('others are served during a query, and the next request of its client follo
   expect(room.finish()).toBe(`*1\r\n:${DOCUMENTS - 1}\r\n+PONG\r\n`)
 })
 
-test('a query waits for the scan, but no longer than its timeout', () => {
+test('a query waits for the scan, but no longer than its own TIMEOUT', () => {
   const room = new SlowRoom().slow().load('FT.CREATE i SCHEMA n NUMERIC')
   expect(room.info()).toMatchObject({ indexing: 1 })
   for (const command of ['FT.SEARCH', 'FT.AGGREGATE']) {
     expect(room.begin(`${command} i * TIMEOUT 5`)).toBeUndefined()
     expect(parsed(room.finish())).toBe('-Timeout limit was reached: the index is being built')
   }
-  expect(room.begin('FT.SEARCH i * LIMIT 0 0 TIMEOUT 60000')).toBeUndefined()
+  expect(room.begin('FT.SEARCH i * LIMIT 0 0')).toBeUndefined()
   expect(room.pipeline('MULTI', 'FT.SEARCH i * TIMEOUT 5', 'EXEC')).toMatch(
     /\[-Timeout limit was reached: .*\]$/,
   )
@@ -59,7 +59,7 @@ test('a query waits for the scan, but no longer than its timeout', () => {
 test('after FT.ALTER only the queries of new fields wait', () => {
   const room = indexed().load('FT.ALTER i SCHEMA ADD n AS m NUMERIC')
   expect(room.begin('FT.SEARCH i @n:[7] LIMIT 0 0')).toEqual([1])
-  expect(room.begin('FT.SEARCH i @m:[7] LIMIT 0 0 TIMEOUT 0')).toBeUndefined()
+  expect(room.begin('FT.SEARCH i @m:[7] LIMIT 0 0')).toBeUndefined()
   expect(parsed(room.finish())).toEqual([1])
 })
 
@@ -145,7 +145,7 @@ test('a scan that has passed only empty buckets begins again when the database i
   room.load(['DEL', ...room.ask('SCAN 0 COUNT 100')[1]])
   room.load('FT.CREATE i SCHEMA n NUMERIC', 'SWAPDB 0 1', 'SWAPDB 0 1').slow()
   room.node.search.indexes.slice(500)
-  room.load('SWAPDB 0 1').begin('FT.SEARCH i * LIMIT 0 0 TIMEOUT 0')
+  room.load('SWAPDB 0 1').begin('FT.SEARCH i * LIMIT 0 0')
   expect(parsed(room.finish())).toEqual([DOCUMENTS])
 })
 
