@@ -10,6 +10,10 @@ import type { Quorum } from '../quorum/quorum.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Search } from '../search/search.ts'
 
+/** Writes may pile up behind a full sync that takes this long; an idle primary sends nothing after it. */
+const LONG_SYNC_MS = 1000
+const FIRST_READ_MS = 1000
+
 export interface RecoveryParts {
   readonly server: Server
   readonly replication: Replication
@@ -20,6 +24,8 @@ export interface RecoveryParts {
 
 export class Recovery {
   isOver = false
+  private syncBeganAt = Number.POSITIVE_INFINITY
+  private expectsBacklogUntil = 0
   private readonly parts: RecoveryParts
 
   constructor(parts: RecoveryParts) {
@@ -31,6 +37,10 @@ export class Recovery {
 
   review(): void {
     const { replication, server } = this.parts
+    const now = replication.wiring.now()
+    if (replication.link.phase !== 'transfer') this.syncBeganAt = Number.POSITIVE_INFINITY
+    else if (now - this.syncBeganAt >= LONG_SYNC_MS) this.expectsBacklogUntil = now + FIRST_READ_MS
+    else this.syncBeganAt = Math.min(this.syncBeganAt, now)
     if (this.isOver || server.loading) return
     if (replication.isReplica() && (!replication.linkUp() || this.hasLostWrites)) return
     this.isOver = this.findings().next().done === true
@@ -43,8 +53,9 @@ export class Recovery {
   *findings(): Generator<Finding, void> {
     const { persistence, replication, search, server } = this.parts
     if (server.loading) return
-    const { isBehind, missingBytes } = replication.wiring.catchUp
-    if (replication.isReplica() && replication.linkUp() && isBehind) {
+    const { isBehind, isUnknown, missingBytes } = replication.wiring.catchUp
+    const mayBeBehind = isBehind || (isUnknown && replication.wiring.now() < this.expectsBacklogUntil)
+    if (replication.isReplica() && replication.linkUp() && mayBeBehind) {
       const lag = missingBytes > 0 ? `at least ${size(missingBytes)}` : 'still'
       yield { code: 'catching-up', detail: `it is ${lag} behind its primary` }
     }

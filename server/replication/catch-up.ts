@@ -22,6 +22,11 @@ export class CatchUp {
     return this.hasBacklog || this.missingBytes > 0
   }
 
+  /** Neither the primary nor a read has told whether there is a backlog. */
+  get isUnknown(): boolean {
+    return !this.isOver && this.goal === null && !this.hasBacklog
+  }
+
   /** As far as is known. */
   get missingBytes(): number {
     return Math.max(0, (this.goal ?? 0) - this.log.end)

@@ -32,6 +32,7 @@ function restartIndexing(world: World, server: Machine): void {
 
 describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
   const directives = ['appendonly yes', `quorum-writes ${mode}`]
+  const newcomer = mode === 'no' ? '' : ',sync-set-pending'
 
   test('a replica is not ready before it has what it had missed', () => {
     const it = new Trio(`quorum-writes ${mode}`)
@@ -45,6 +46,36 @@ describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
     expect(seen(b)).toEqual({ codes: 'catching-up', ready: false, serving: false })
     it.world.runUntil(() => seen(b).ready || seen(b).serving)
     expect([seen(b), b.node.server.keyspace.keys()]).toEqual([WELL, 50])
+  })
+
+  test.each([0, 50])('nor after a long full sync, during which %i keys were written', count => {
+    const it = new Trio(`quorum-writes ${mode}`)
+    const [a] = it.servers
+    for (let n = 0; n < 20; n++) it.ask(a, `SET old${n} x`)
+    it.ask(a, 'CONFIG SET rdb-key-save-delay 100000')
+    const d = it.add('appendonly no')
+    it.world.run(500)
+    for (let n = 0; n < count; n++) it.ask(a, `SET ${n} x`)
+    it.world.runUntil(() => d.node.replication.linkUp())
+    expect(seen(d)).toEqual({ codes: `catching-up${newcomer}`, ready: false, serving: false })
+    it.world.runUntil(() => seen(d).ready || seen(d).serving, 1500)
+    expect([seen(d).ready, d.node.server.keyspace.keys()]).toEqual([true, 20 + count])
+  })
+
+  test('nor before the data of a full sync is on its disk', () => {
+    const it = new Trio(`quorum-writes ${mode}`)
+    it.ask(it.servers[0], 'SET k v')
+    const d = it.add()
+    d.disk.syncMs = 200
+    it.world.runUntil(() => d.node.replication.linkUp())
+    expect(seen(d)).toEqual({ codes: `aof-incomplete${newcomer}`, ready: false, serving: false })
+    it.world.runUntil(() => seen(d).ready || seen(d).serving)
+    expect(seen(d)).toEqual(WELL)
+    it.isolate(d)
+    d.kill()
+    d.boot()
+    it.world.runUntil(() => d.isReady)
+    expect(d.node.server.keyspace.keys()).toBe(1)
   })
 
   test('an index is waited for after a load, and not after FT.CREATE or SWAPDB', () => {
