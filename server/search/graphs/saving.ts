@@ -22,7 +22,9 @@ export function* saveGraphs(index: Saved, savedAt: number): Pieces {
   const graphs = fields.map(field => store.vectorsOf(field))
   const documents: SavedDocument[] = []
   let bytes = 0
-  for (let id = 0, end = store.documents.blocks.count; id < end && !index.isDropped; id++) {
+  // It takes in what a bulk load adds meanwhile, but has to end.
+  const end = 2 * store.documents.blocks.count
+  for (let id = 0; !index.isDropped && id < Math.min(end, store.documents.blocks.count); id++) {
     const nodes = graphs.map(graph => graph.saved(id))
     if (nodes.some(node => node !== null)) {
       documents.push({ id, key: store.documents.nameOf(id), nodes })

@@ -134,6 +134,19 @@ test('keys change during the save and during the restoration', () => {
   group.expectRight()
 })
 
+test('a save has the vectors that are added while it runs', () => {
+  const group = new Group()
+  const steps = group.a.node.search.saveGraphs()
+  steps.next()
+  for (let n = 0; n < 100; n++) group.put(`late${n}`)
+  const pieces = [...steps].filter(Boolean) as Buffer[]
+  expect(pieces.flatMap(piece => documentsIn(piece, indexAt(group.a).store.graphFields)).length).toBe(
+    COUNT + 100,
+  )
+  group.restartWith(fileOf(pieces))
+  group.expectRight()
+})
+
 test('a damaged file', () => {
   const group = new Group()
   const text = group.a.disk.text(FILE)!
