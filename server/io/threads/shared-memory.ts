@@ -5,10 +5,14 @@
  */
 import { loadFfi } from '../../../shared/io/ffi.ts'
 
-/** The address and the length of each buffer, valid while these are neither detached nor resized. */
+/** Valid while the buffer is neither detached nor resized. */
+export function addressOf(buffer: ArrayBuffer): bigint {
+  return loadFfi().getRawPointer(buffer)
+}
+
+/** For `chunksAt`: the address and the length of each buffer. */
 export function addressesOf(buffers: readonly ArrayBuffer[]): BigInt64Array {
-  const { getRawPointer } = loadFfi()
-  return BigInt64Array.from(buffers.flatMap(buffer => [getRawPointer(buffer), BigInt(buffer.byteLength)]))
+  return BigInt64Array.from(buffers.flatMap(buffer => [addressOf(buffer), BigInt(buffer.byteLength)]))
 }
 
 /** V8 counts each new buffer as allocated memory, and would collect all garbage for every few chunks. */

@@ -9,7 +9,7 @@ import type { HandshakeFailure, HandshakeTerms } from '../../../../shared/io/tls
 import { startWorker } from '../../../../shared/io/typescript-modules.ts'
 import type { Stats } from '../../../engine/stats.ts'
 import { withinLimit } from '../../process/mapping-limit.ts'
-import { addressesOf } from '../../threads/shared-memory.ts'
+import { addressOf } from '../../threads/shared-memory.ts'
 import { Bell, bellMemory } from './bell.ts'
 import { type CertificateNames, Order, Report, type Securing, type Setup } from './protocol.ts'
 import { BYTES, RECORD_MAX, RING_BYTES, RingReader, RingWriter, ringPositions } from './ring.ts'
@@ -80,12 +80,11 @@ export class IoThread implements Carrier {
     this.pool = pool
     // The thread knows only the addresses. The rings keep the memory until it has ended.
     const memory = [new ArrayBuffer(RING_BYTES), new ArrayBuffer(RING_BYTES)] as const
-    const addresses = addressesOf(memory)
     const { port1, port2 } = new MessageChannel()
     const setup: Setup = {
       number,
-      orders: { address: addresses[0]!, positions: ringPositions() },
-      reports: { address: addresses[1]!, positions: ringPositions() },
+      orders: { address: addressOf(memory[0]), positions: ringPositions() },
+      reports: { address: addressOf(memory[1]), positions: ringPositions() },
       bell: bellMemory(),
       mainBell: pool.bellMemory,
       marks: pool.writeOrder.marks,
