@@ -21,6 +21,8 @@ import { SentinelObserver } from './sentinel-observer.ts'
 import { clientTls } from './tls.ts'
 
 const healthyWithinMs = 60_000
+/** Loading takes as long as the data demands. After it, the nodes have at least this long. */
+const afterLoadMs = 20_000
 const restartDelayMs = 5000
 /** A running process that has not replied for this long is reported. */
 const silenceMs = 1500
@@ -98,6 +100,26 @@ export class Supervisor {
     }
   }
 
+  /** Queries would wait. Without saved graphs that can take minutes, so there is no limit. */
+  async awaitIndexes(): Promise<void> {
+    for (let polls = 1; !this.stopping && (await this.conditions()).has('indexing'); polls++) {
+      if (polls === Math.ceil(silenceMs / POLL_MS)) console.log('Building the search indexes ...')
+      await sleep(POLL_MS)
+    }
+  }
+
+  /** The codes that any server reports. */
+  private async conditions(): Promise<Set<string>> {
+    const servers = this.probes.filter(probe => probe.node.kind === 'server')
+    const texts = await Promise.all(servers.map(probe => probe.ask('INFO', 'health')))
+    return new Set(texts.join('\n').match(/(?<=^health_condition\d+:code=)[^,]+/gm))
+  }
+
+  private async isLoading(): Promise<boolean> {
+    const codes = await this.conditions()
+    return !codes.has('sync-refused') && ['loading', 'syncing', 'catching-up'].some(code => codes.has(code))
+  }
+
   private supervise(): undefined {
     for (const process of this.processes) process.onDeath = why => this.died(process, why)
   }
@@ -123,13 +145,15 @@ export class Supervisor {
   }
 
   private async until(limit: number, look: () => Promise<string[]>): Promise<string | undefined> {
-    for (;;) {
+    for (let end = limit; ; ) {
       await sleep(POLL_MS)
       const problems = await look()
       if (this.failedStart !== undefined || this.stopping || problems.length === 0) return this.failedStart
       this.locked = this.probes.find(({ isLockedOut }) => isLockedOut)?.node
       if (this.halted || this.locked) return `Not healthy: ${problems.join(', ')}.`
-      if (performance.now() > limit) {
+      const later = performance.now() + afterLoadMs
+      if (later > end && (await this.isLoading())) end = later
+      if (performance.now() > end) {
         return `Not healthy within ${healthyWithinMs / 1000} s: ${problems.join(', ')}.`
       }
     }

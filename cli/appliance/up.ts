@@ -112,6 +112,7 @@ export async function up(given: Given, words: Words): Promise<void> {
     await stop()
     throw failure
   }
+  if (!stopped) await supervisor.awaitIndexes()
   if (!stopped) await supervisor.awaitHistory()
   if (!stopped) {
     last.save()
