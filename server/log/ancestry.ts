@@ -21,7 +21,7 @@ export interface LoadedEnd {
 }
 
 /** The `end` of the current history. */
-export const OPEN_END: number = 10 ** 15 - 1
+const OPEN_END = 10 ** 15 - 1
 /** So many fit the 1,024 bytes that Redis allows a line of the append only file. */
 const BRANCHES_MAX = 12
 
@@ -59,7 +59,7 @@ export class Ancestry {
     return this.loaded?.offset === end ? this.loaded : null
   }
 
-  /** Those that a new file may name at that end of the log: it lacks the bytes that could prove the others. */
+  /** Those that a new file may name at that end of the log: it lacks the bytes that prove the others. */
   proven(end: number): readonly Branch[] {
     return this.loadedAt(end)?.isUnproven ? this.branches.slice(0, 1) : this.branches
   }

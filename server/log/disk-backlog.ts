@@ -32,7 +32,7 @@ interface Held {
 
 /** With `aof-timestamp-enabled` each second has an extent. */
 export const EXTENTS_MAX = 16_384
-/** A removed file is kept for this long, unless the next rewrite begins sooner, and while it is being read. */
+/** A removed file is kept for this long, unless the next rewrite begins sooner, and while it is read. */
 const KEPT_MS = 600_000
 const READING_MS = 10_000
 /** A replica may never catch up, and old files may keep a name. */

@@ -2,8 +2,8 @@
  * A member that loads its files asks for the history of the leader, so that it does not apply writes that
  * were never committed: only a full sync could take them back.
  *
- * Only a leader whose first entry is committed tells it, and it counts only if its epoch is later than that of
- * our data. Then every majority has a member with later data than ours, so no election depends on what we cut.
+ * Only a leader whose first entry is committed tells it, and it counts only if its epoch is later than our
+ * data's. Then every majority has a member with later data than ours, so no election depends on what we cut.
  */
 import { parseBranches } from '../log/ancestry.ts'
 import type { LeadingHistory } from '../persistence/aof/loaded-log.ts'

@@ -16,7 +16,7 @@ export const TAIL_MAX: number = 64 * 1024
 const TAIL_MIN = 1024
 
 /** `unknown` leaves the decision to PSYNC. */
-export type Compared = { readonly branches: readonly Branch[] } | 'differs' | 'unknown'
+type Compared = { readonly branches: readonly Branch[] } | 'differs' | 'unknown'
 
 /** The replica's side. */
 export class Comparison {
@@ -35,7 +35,7 @@ export class Comparison {
 
   judge(line: string): Compared {
     const { end, tail } = this
-    const [, first, sum, theirs = ''] = /^\+(\d{1,15}) (\w+) (\S+)$/.exec(line) ?? []
+    const [, first, sum, theirs = ''] = /^\+(\d{1,15}) (\w+) (.+)$/.exec(line) ?? []
     const branches = parseBranches(theirs)
     const length = end - Number(first)
     if (commonEnd(this.ours, branches) < end || length < 0 || length > tail.length) return 'unknown'

@@ -1,4 +1,4 @@
-/** The stream of a replica that is further behind than the backlog: read from the files, a piece at a time. */
+/** The stream of a replica that is further behind than the backlog: read from the files in pieces. */
 import type { DiskBacklog } from '../log/disk-backlog.ts'
 
 const PIECE = 1024 * 1024

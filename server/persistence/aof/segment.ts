@@ -34,8 +34,8 @@ export function headerOf(log: CommandLog, db: number): Uint8Array {
 }
 
 /**
- * Writes the origin, offset and history of replicated data into a new file at once, since no command may follow.
- * Returns what was written.
+ * Writes the origin, offset and history of replicated data into a new file at once, since no command may
+ * follow. Returns what was written.
  */
 export function writeFirstLines(
   file: AppendFile,
