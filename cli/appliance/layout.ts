@@ -141,6 +141,8 @@ function serverConfig(port: number, mode: string, more: readonly string[]): stri
     'repl-diskless-sync-delay 0',
     '# Clients wait for a long script, as for any long command; after this they get BUSY, and can kill it.',
     'busy-reply-threshold 25000',
+    '# When thousands of clients connect at once, a shorter queue overflows, and some are reset.',
+    'tcp-backlog 4096',
     ...more,
   ]
   return `${lines.join('\n')}\n`

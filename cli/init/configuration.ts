@@ -43,6 +43,8 @@ function serverLines(plan: Plan, service: Service, secret: Secrets, wishes: read
     'repl-diskless-sync-delay 0',
     '# Clients wait for a long script, as for any long command; after this they get BUSY, and can kill it.',
     'busy-reply-threshold 25000',
+    '# When thousands of clients connect at once, a shorter queue overflows, and some are reset.',
+    'tcp-backlog 4096',
     '# A primary that is stopped hands over first.',
     'shutdown-on-sigterm failover',
     ...(plan.shards > 0 ? clusterLines(plan, service, secret) : replicaLines(plan, service)),

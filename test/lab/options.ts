@@ -81,6 +81,7 @@ export function parseOptions(args: string[]): Options {
       'save ""',
       // As in `holdfast up`.
       'busy-reply-threshold 25000',
+      'tcp-backlog 4096',
       `appendfsync ${oneOf('APPENDFSYNC', given.appendfsync || 'everysec', ['everysec', 'always'])}`,
     ],
     libraries: words(given.libraries, libraries).map(word => oneOf('LIBRARIES', word, libraries)),

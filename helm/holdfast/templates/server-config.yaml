@@ -64,6 +64,7 @@ data:
     {{- end }}
     repl-diskless-sync-delay 0
     busy-reply-threshold 25000
+    tcp-backlog 4096
     shutdown-timeout {{ .Values.server.handoverSeconds }}
     shutdown-on-sigterm failover
     {{- if not (include "holdfast.isCluster" .) }}

@@ -326,6 +326,7 @@
       appendfsync everysec
       repl-diskless-sync-delay 0
       busy-reply-threshold 25000
+      tcp-backlog 4096
       shutdown-timeout 10
       shutdown-on-sigterm failover
       shutdown-successor holdfast-0.holdfast-data.default.svc.cluster.local:6379
