@@ -3,6 +3,7 @@ import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { Server } from '../../engine/server.ts'
 import type { LogFile } from '../../log/confirmation.ts'
 import type { Disk } from '../disk.ts'
+import { savePoints } from '../rdb-saver.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 import { AofFiles } from './aof-files.ts'
 import { type AofPosition, positionOf } from './aof-reload.ts'
@@ -221,7 +222,8 @@ export class Aof implements LogFile, Rewritten {
   }
 
   private stop(): void {
-    const { writer } = this
+    const { server, writer } = this
+    if (savePoints(server).length === 0) server.logger.warning(UNSAVED)
     this.rewriter.abort()
     this.rewriter.dropPayload()
     this.files.dropPrepared()
@@ -382,6 +384,9 @@ export class Aof implements LogFile, Rewritten {
 const WAITING_MAX = 512 * 1024 * 1024
 const TOO_SLOW = 'The disk does not keep up'
 const SOLVED = 'AOF write error looks solved, Redis can write again.'
+const UNSAVED =
+  'The append only file is switched off and there are no save points, so a restart loses data. ' +
+  'To keep snapshots, set save, for example to "3600 1"'
 const CANNOT_BEGIN =
   "Redis needs to enable the AOF but can't trigger a background AOF rewrite operation. Check the above " +
   'logs for more info about the error.'

@@ -364,3 +364,9 @@ describe('replicas', () => {
     expect(await digest(replica)).toBe(await digest(primary))
   })
 })
+
+test('switching the file off without save points logs a warning', async () => {
+  const server = await startHoldfast({ args: ['--appendonly', 'yes', '--save', ''] })
+  await ask(server, 'CONFIG', 'SET', 'appendonly', 'no')
+  await expect.poll(() => server.output).toContain('switched off and there are no save points')
+})
