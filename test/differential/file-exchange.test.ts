@@ -147,3 +147,17 @@ test('redis-server loads the commands that we write', async () =>
 
 test('we load the commands that redis-server writes', async () =>
   expectSameFromCommands(await startRedis({ directory: newDirectory(), args: aof }), startHoldfast))
+
+test('redis-server starts from a full sync that we have kept as the base', async () => {
+  const args = ['--appendonly', 'yes', '--save', '']
+  const primary = await startHoldfast()
+  const replica = await startHoldfast({ directory: newDirectory(), args })
+  await fillAll(primary, false)
+  await ask(replica, 'REPLICAOF', '127.0.0.1', String(primary.port))
+  await expect.poll(() => replica.output).toMatch(/is kept as the AOF base.*terminated with success/s)
+  await ask(primary, 'SET', 'after', 'the sync')
+  await expect.poll(() => ask(replica, 'GET', 'after')).toContain('the sync')
+  const digest = await ask(primary, 'DEBUG', 'DIGEST')
+  await shutDown(replica)
+  expect(await ask(await startRedis({ directory: replica.directory, args }), 'DEBUG', 'DIGEST')).toBe(digest)
+})
