@@ -183,7 +183,8 @@ export class AofWriter implements LogReader {
   tick(): void {
     const { now, steadyNow } = this.server.keyspace.state
     this.replicationLog.onDisk.tick(steadyNow, this.error !== null || this.file.shortage() !== null)
-    const due = this.server.settings.appendfsync === 'everysec' && this.durable < this.written
+    const isBehind = this.durable < this.written || this.synced.size < this.size
+    const due = this.server.settings.appendfsync === 'everysec' && isBehind
     // Only a sync that succeeds ends the error of one that failed, also with `no`.
     if ((due || (this.failures.sync !== null && !this.always)) && !this.rewinding) {
       if (now - this.syncedAt >= SYNC_MS || now < this.syncedAt) {

@@ -43,6 +43,36 @@ test('the replica walks nothing, and never blocks on a sync of its disk', () => 
   expect(finish()).toBe(0)
 })
 
+test.each([
+  ['kill', 'PING'],
+  ['kill', 'RPUSH list c'],
+  ['losePower', 'PING'],
+  ['losePower', 'RPUSH list c'],
+])('it continues from the received base by partial resync: %s after %s', (crash, request) => {
+  const { world, primary, replica, client } = pair()
+  resync(replica)
+  world.runUntil(() => isBack(replica))
+  client.ask(request)
+  world.run(crash === 'kill' ? 10 : 2000)
+  const { stats } = primary.node.server
+  const { syncFull } = stats
+  replica[crash]()
+  client.ask('RPUSH list d')
+  replica.boot()
+  world.runUntil(() => isBack(replica))
+  world.run(100)
+  expect([stats.syncFull, digestOf(replica)]).toEqual([syncFull, digestOf(primary)])
+})
+
+test.each(['PING', 'SET a 2'])('WAITAOF counts the replica once it has the base: after %s', request => {
+  const { world, replica, client } = pair()
+  resync(replica)
+  world.runUntil(() => isBack(replica))
+  client.ask(request)
+  world.run(2000)
+  expect(client.ask('WAITAOF 0 1 100')).toMatch(/:1$/)
+})
+
 test('with save points the save follows the base', () => {
   const { world, replica } = pair('save 3600 1')
   const { aof, saver } = replica.node.persistence
