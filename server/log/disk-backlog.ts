@@ -1,6 +1,7 @@
 /**
  * The incremental files of the append only file as a long backlog: where in them the bytes of the log are.
- * The files are held open, so one that a rewrite has removed can still be read for a while.
+ * The files are held open, so one that a rewrite has removed can still be read. That is done only
+ * for a replica: a killed process frees such a file before it closes its sockets, which delays a failover.
  */
 
 export interface ReadableFile {
@@ -25,20 +26,21 @@ export interface Extent {
 
 interface Held {
   readonly file: ReadableFile
-  /** When it was last seen with a name, and last read; ms. */
-  namedAt: number
+  /** A second rewrite has begun since it was written. */
+  isOld: boolean
   readAt: number
 }
 
 /** With `aof-timestamp-enabled` each second has an extent. */
 export const EXTENTS_MAX = 16_384
-/** A removed file is kept for this long, unless the next rewrite begins sooner, and while it is read. */
-const KEPT_MS = 600_000
+/** A file counts as in use for this long after a read. */
 const READING_MS = 10_000
 /** A replica may never catch up, and old files may keep a name. */
 const FILES_MAX = 4
 
 export class DiskBacklog {
+  /** A replica is away, and may need what a rewrite removes. */
+  isAwaited = false
   /** In order, and without a gap. */
   private extents: Extent[] = []
   private readonly held = new Map<LogPart, Held>()
@@ -56,7 +58,7 @@ export class DiskBacklog {
   /** That file has `length` bytes of the log, from `offset` on, at `position`. */
   add(part: LogPart, position: number, offset: number, length: number): void {
     if (offset !== this.end) this.extents.length = 0
-    const { extents, held, now } = this
+    const { extents, held } = this
     const last = extents.at(-1)
     if (last?.part === part && last.position + last.length === position) {
       last.length += length
@@ -64,8 +66,8 @@ export class DiskBacklog {
     }
     if (extents.push({ part, position, offset, length }) > EXTENTS_MAX) extents.splice(0, EXTENTS_MAX / 2)
     if (held.has(part)) return
-    for (const [older, each] of held) if (older !== last?.part) each.namedAt = Number.NEGATIVE_INFINITY
-    held.set(part, { file: part.reader(), namedAt: now, readAt: Number.NEGATIVE_INFINITY })
+    for (const [older, each] of held) if (older !== last?.part) each.isOld = true
+    held.set(part, { file: part.reader(), isOld: false, readAt: Number.NEGATIVE_INFINITY })
   }
 
   /** Fills `bytes` with the log from `offset` on. */
@@ -94,8 +96,8 @@ export class DiskBacklog {
     let isRead = false
     for (const [i, [, held]] of all.entries()) {
       isRead ||= now - held.readAt < READING_MS
-      if (!held.file.isRemoved()) held.namedAt = now
-      else if (needsRoom || (now - held.namedAt >= KEPT_MS && !isRead)) dropped = Math.max(dropped, i + 1)
+      const isNeeded = !needsRoom && (isRead || (this.isAwaited && !held.isOld))
+      if (!isNeeded && held.file.isRemoved()) dropped = Math.max(dropped, i + 1)
     }
     for (const [part, held] of all.slice(0, dropped)) {
       this.extents = this.extents.filter(each => each.part !== part)

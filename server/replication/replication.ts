@@ -30,6 +30,7 @@ import type { History } from './history.ts'
 import { checkInvariants } from './invariants.ts'
 import { Primary } from './primary.ts'
 import { PrimaryLink } from './primary-link.ts'
+import { RollCall } from './roll-call.ts'
 import { type ReplicationWorld, type Saves, Wiring } from './wiring.ts'
 
 export class Replication {
@@ -43,6 +44,7 @@ export class Replication {
   readonly draining: Draining
   /** Called whenever this server has become a primary or a replica; `isReplica()` returns which. */
   readonly onRole: (() => void)[]
+  private readonly rollCall = new RollCall()
   private secondAt: number
 
   constructor(server: Server) {
@@ -322,6 +324,8 @@ export class Replication {
     const now = this.wiring.now()
     checkInvariants(this.wiring, this.link, this.primary)
     this.link.work()
+    const peers = this.isReplica() || this.server.loading ? null : this.primary.peers
+    this.replicationLog.onDisk.isAwaited = this.rollCall.isAnyMissing(peers, now)
     // A full sync may have been waiting for a delay that is over now.
     if (this.server.keyspace.snapshotRunning || this.primary.fullSync.running) this.wiring.wake()
     if (this.failover.running || this.draining.running) this.wiring.wake()

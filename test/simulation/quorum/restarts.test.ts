@@ -195,6 +195,15 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
   })
 })
 
+test('no removed file stays open while all replicas are there', () => {
+  const it = new Scene('receipt')
+  const starts = () => it.servers.map(({ node }) => node.server.replicationLog.onDisk.start)
+  expect(Math.max(...starts())).toBeLessThan(30_000)
+  for (const server of it.servers) it.ask(server, 'BGREWRITEAOF')
+  it.world.run(1000)
+  expect(Math.min(...starts())).toBeGreaterThan(30_000)
+})
+
 test('a file that a script has made differ from the stream is not sent as the stream', () => {
   const it = new Scene('no')
   const [a, b] = it.servers
