@@ -105,8 +105,8 @@ keepFinds([
     },
   ],
   [
-    'a shutdown goes on when a full sync replaces the file that it is flushing',
-    '10.0.1.1 MASTER <-> REPLICA sync: Finished',
+    'shutdowns with a handover go on when disks are slow',
+    '10.0.1.1 Calling fsync() on the AOF file',
     {
       seed: 1095,
       setup: {

@@ -204,6 +204,22 @@ test('no removed file stays open while all replicas are there', () => {
   expect(Math.min(...starts())).toBeGreaterThan(30_000)
 })
 
+test('a shutdown goes on when a full sync replaces the file that it is flushing', () => {
+  const it = new Scene('no', 'shutdown-on-sigterm failover')
+  const [a, b] = it.servers
+  b.disk.syncMs = 2000
+  it.write(a, 1)
+  b.signal('SIGTERM')
+  b.node.replication.history.renew()
+  it.ask(a, 'CLIENT KILL TYPE replica')
+  it.world.run(1500)
+  b.disk.repair()
+  it.world.run(10_000)
+  expect([b.exitCode, it.count(`${b.host} Calling fsync()`)]).toEqual([0, 2])
+  b.boot()
+  expect(it.settle(a)).toBe(1)
+})
+
 test('a file that a script has made differ from the stream is not sent as the stream', () => {
   const it = new Scene('no')
   const [a, b] = it.servers
