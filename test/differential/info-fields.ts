@@ -36,6 +36,7 @@ export const CONSTANT: Record<string, string> = {
   repl_backlog_size: FIXED,
   tcp_port: FIXED,
   total_system_memory: FIXED,
+  mem_capacity: FIXED,
   used_memory_startup: FIXED,
   cluster_connections: NO_CLUSTER,
   cluster_enabled: NO_CLUSTER,

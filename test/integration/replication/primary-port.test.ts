@@ -69,7 +69,8 @@ test.concurrent('a blocked client of the port gets no error from a plain FAILOVE
 test.concurrent('relays count against maxclients, and end although neither peer does anything', async ({
   expect,
 }) => {
-  const { primary, replica, port } = await startRelay('--maxclients', '5')
+  // The watchdog's thread would open descriptors at a time of its own.
+  const { primary, replica, port } = await startRelay('--maxclients', '5', '--busy-limit', '0')
   const admin = await replica.connect()
   const info = async () => plain(await admin.send('INFO'))
   await expect.poll(info).toMatch(/connected_clients:2\r.*master_link_status:up/s)

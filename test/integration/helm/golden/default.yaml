@@ -262,7 +262,7 @@
       helm.sh/chart: holdfast-0.4.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: aa19d6d08a67930ea89865c050c7df7b4c97a0d757b37a71a41927f18fc7447d
+    servers: 8d54a86a8b7a23a518fcf11334e80017a3010e0c8b98854e49bbcb703c1caad6
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -1024,7 +1024,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: aa19d6d08a67930ea89865c050c7df7b4c97a0d757b37a71a41927f18fc7447d
+            value: 8d54a86a8b7a23a518fcf11334e80017a3010e0c8b98854e49bbcb703c1caad6
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
