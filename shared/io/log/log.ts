@@ -1,21 +1,23 @@
 /**
- * The process's log, based on pino, which handles levels, json and fields; the other formats are line.ts's.
+ * The process's log. Its formats are in json.ts and line.ts.
  * As in Redis, syslog gets the lines in addition to the file or standard output.
  */
 
+import { createRequire } from 'node:module'
 import { isatty } from 'node:tty'
-import { type Logger, pino } from 'pino'
+import type { Logger } from 'pino'
 import { readable } from '../../bytes/text.ts'
 import type { ConfigStore } from '../../config/store.ts'
 import type { Log, LogFormat, LogLevel, RoleLetter, TimestampFormat } from '../../ports/log.ts'
+import type * as Json from './json.ts'
 import { logfmtLine, redisLine, timestamp } from './line.ts'
 import { LogSink } from './sink.ts'
 import { Syslog, type SyslogOptions } from './syslog.ts'
 
-const PINO_LEVELS = { debug: 20, verbose: 30, notice: 40, warning: 50 }
+const LEVELS = { debug: 20, verbose: 30, notice: 40, warning: 50 }
 const ROLE_WORDS: Record<RoleLetter, string> = { M: 'master', S: 'slave', X: 'sentinel', C: 'starting' }
 
-type LevelName = keyof typeof PINO_LEVELS
+type LevelName = keyof typeof LEVELS
 
 export interface LogOptions {
   format: LogFormat
@@ -58,6 +60,7 @@ export function logOptions(
 export class ProcessLog implements Log {
   format: LogFormat
   timestamps: TimestampFormat
+  level: LogLevel
   /** Whether lines go to a terminal: one of the two reasons to show the banner. */
   readonly toTerminal: boolean
   /** The last text logged at level warning: if the process ends, this is the reason. */
@@ -65,7 +68,7 @@ export class ProcessLog implements Log {
   /** Called for every text at levels notice and warning, logged or not. */
   onLine: ((level: 'notice' | 'warning', text: string) => void) | null
   readonly #sink: LogSink
-  readonly #pino: Logger<LevelName, true>
+  #pino: Logger<LevelName, true> | null = null
   readonly #flush: () => void
   readonly #pid: number
   readonly #role: () => RoleLetter
@@ -88,28 +91,9 @@ export class ProcessLog implements Log {
       lines => this.warning(`${lines} log lines were lost: nobody was reading the log`, { lines }),
       stdout,
     )
-    this.#pino = pino(
-      {
-        customLevels: PINO_LEVELS,
-        useOnlyCustomLevels: true,
-        level: pinoLevel(options.level),
-        base: { pid },
-        timestamp: () => `,"time":"${now().toISOString()}"`,
-        mixin: () => ({ role: ROLE_WORDS[role()] }),
-        formatters: { level: label => ({ level: label }) },
-      },
-      this.#sink,
-    )
+    this.level = options.level
     this.#flush = () => this.flush()
     process.on('exit', this.#flush)
-  }
-
-  get level(): LogLevel {
-    return this.#pino.level === 'silent' ? 'nothing' : (this.#pino.level as LevelName)
-  }
-
-  set level(level: LogLevel) {
-    this.#pino.level = pinoLevel(level)
   }
 
   set avoidsDisk(avoids: boolean) {
@@ -143,13 +127,30 @@ export class ProcessLog implements Log {
     this.onLine?.('warning', readable(text))
   }
 
+  #shows(level: LevelName): boolean {
+    return this.level !== 'nothing' && LEVELS[level] >= LEVELS[this.level]
+  }
+
+  #loadJson(): void {
+    try {
+      const { jsonLogger } = createRequire(import.meta.url)('./json.ts') as typeof Json
+      const role = (): string => ROLE_WORDS[this.#role()]
+      this.#pino = jsonLogger(LEVELS, { pid: this.#pid, now: this.#now, role }, this.#sink)
+    } catch (error) {
+      // An upgrade may have removed the file.
+      this.format = 'logfmt'
+      this.warning(`log-format json needs a restart, because its code cannot be loaded: ${error}`)
+    }
+  }
+
   #write(level: LevelName, message: string, fields: Record<string, unknown> | undefined): void {
-    if (!this.#pino.isLevelEnabled(level)) return
+    if (!this.#shows(level)) return
+    if (this.format === 'json' && this.#pino === null) this.#loadJson()
     const text = readable(message)
     const at = this.#now()
     const time = timestamp(at, this.timestamps)
     // Collectors that are set up for Valkey read `timestamp` and `message`.
-    if (this.format === 'json') this.#pino[level]({ ...fields, timestamp: time, message: text }, text)
+    if (this.format === 'json') this.#pino![level]({ ...fields, timestamp: time, message: text }, text)
     else {
       const line = this.format === 'logfmt' ? logfmtLine : redisLine
       this.#sink.write(line({ pid: this.#pid, role: this.#role(), time, level, text }))
@@ -164,7 +165,7 @@ export class ProcessLog implements Log {
 
   /** Text as it is, several lines, at level notice: the banner. Only for a `plain` log. */
   raw(text: string): void {
-    if (this.#pino.isLevelEnabled('notice')) this.#sink.write(text)
+    if (this.#shows('notice')) this.#sink.write(text)
   }
 
   /** Lines are written at once; this waits (at most a second) for a reader that has stalled. */
@@ -176,8 +177,4 @@ export class ProcessLog implements Log {
     process.removeListener('exit', this.#flush)
     this.#sink.close()
   }
-}
-
-function pinoLevel(level: LogLevel): LevelName | 'silent' {
-  return level === 'nothing' ? 'silent' : level
 }
