@@ -55,6 +55,7 @@ export function pauseFor(state: ClusterState, replica: Member): void {
   state.log.notice(`Manual failover requested by replica ${replica.title}.`)
   state.manual = {
     replica,
+    link: replica.inbound,
     endsAt: state.now + state.options.manualFailoverTimeout + PAUSE_MARGIN_MS,
     toldAt: NEVER,
   }
@@ -81,6 +82,10 @@ export function advanceManualFailover(state: ClusterState): void {
     state.log.warning('Manual failover timed out.')
     state.manual = null
     state.election = null
+  } else if (manual.replica !== null && manual.replica.inbound !== manual.link && facts.syncSet.governs) {
+    // If it is elected all the same, it gets every committed write.
+    state.log.warning('Manual failover given up: the connection of the replica has ended.')
+    state.manual = null
   } else if (manual.replica !== null) {
     if (!facts.isPaused() || !facts.syncSet.isCommitted() || now - manual.toldAt < TELL_EVERY_MS) return
     manual.toldAt = now

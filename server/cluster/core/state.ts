@@ -211,7 +211,7 @@ export interface Election {
 
 /** A manual failover, on the primary or on the replica. */
 type ManualFailover =
-  | { readonly replica: Member; readonly endsAt: number; toldAt: number }
+  | { readonly replica: Member; readonly link: Link | null; readonly endsAt: number; toldAt: number }
   | { readonly replica: null; readonly endsAt: number; primaryOffset: number | null; mayStart: boolean }
 
 /** Each change that belongs in nodes.conf has a number; see `saving.ts`. */

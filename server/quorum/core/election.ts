@@ -181,7 +181,7 @@ export class Election {
     const { id } = this.ctx.state
     this.answers.set(id, this.own(false))
     const answers = [...this.answers.values()]
-    const rival = answers.find(({ report }) => report.leading || (report.backs !== '' && report.backs !== id))
+    const rival = answers.find(({ report }) => this.yieldsTo(report))
     if (rival !== undefined && !this.ordered) {
       const leader = rival.report.leading ? rival.link!.address : rival.report.leader
       this.obstacle = 'another server leads or stands for election'
@@ -195,6 +195,16 @@ export class Election {
     const voters = this.intactMembers(answers)
     this.obstacle = this.lackOf(voters)
     return voters.length >= majority(this.set) && this.ctx.failure === null
+  }
+
+  /**
+   * Two candidates have split the votes of an epoch. Each would wait for the other for a lease time, and then
+   * they would meet again. So the one with the lower ID goes on.
+   */
+  private yieldsTo(report: Report): boolean {
+    const { epoch, id } = this.ctx.state
+    const isTie = report.backs === report.id && this.follower.backs === id && report.epoch === epoch
+    return report.leading || (report.backs !== '' && report.backs !== id && !(isTie && id < report.id))
   }
 
   private own(accepted: boolean): Answer {

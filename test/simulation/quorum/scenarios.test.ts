@@ -203,6 +203,8 @@ describe('promotion', () => {
     const it = new Trio()
     const [a, b] = it.servers
     expect(it.ask(b, 'QUORUM ACCEPT-LOSS')).toMatch(/^-ERR the sync set has a leader/)
+    // So that all files have the same.
+    it.world.run(1500)
     for (const server of it.servers) server.losePower()
     for (const server of it.servers) server.boot()
     it.world.run(5000)
