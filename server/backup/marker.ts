@@ -2,7 +2,7 @@
 import { Args } from '../../shared/resp/args.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { mayAppend } from '../engine/admission/may-append.ts'
+import { mayAppend, mayBeReplaced } from '../engine/admission/may-append.ts'
 import type { Server } from '../engine/server.ts'
 import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from '../log/backup-notes.ts'
 import { Appointment, LAG_MAX_MS } from './appointment.ts'
@@ -33,6 +33,9 @@ export interface Member {
   take(mark: Mark, end: number): void
   forget(): void
 }
+
+/** Our sentinels demote a replaced primary within this time. Nothing is archived meanwhile. */
+const FIRST_MARK_MS = 2000
 
 export class Marker {
   readonly appointment: Appointment
@@ -84,6 +87,7 @@ export class Marker {
     const { appointment, held, server } = this
     const { archiver } = this.member
     const { cluster, turns } = this.parts
+    if (mayBeReplaced(server, FIRST_MARK_MS)) return
     const now = turns.nowMs()
     if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.member.forget()
     if (cluster !== null) this.claim(cluster)

@@ -21,8 +21,11 @@ const DEMOTION_MS = 15_000
  * A primary has restarted, and has had neither a write nor a replica since. If it has been replaced, anything
  * in its log would cost it a full sync. So what can wait does.
  */
-export function mayBeReplaced({ confirmation, keyspace: { state }, replicationLog }: Server): boolean {
+export function mayBeReplaced(
+  { confirmation, keyspace: { state }, replicationLog }: Server,
+  withinMs: number = DEMOTION_MS,
+): boolean {
   const loaded = replicationLog.ancestry.loadedAt(replicationLog.end)
   if (loaded === null || state.isReplica) return false
-  return confirmation.replicas.size === 0 && state.steadyNow - loaded.at < DEMOTION_MS
+  return confirmation.replicas.size === 0 && state.steadyNow - loaded.at < withinMs
 }

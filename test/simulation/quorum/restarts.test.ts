@@ -114,7 +114,7 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
   })
 
   test('a former primary continues, although it has missed three promotions', () => {
-    const it = new Scene(mode)
+    const it = new Scene(mode, 'backup-to /backups')
     const [a, b, c] = it.servers
     it.ask(a, 'SET brief 1 PX 500')
     it.world.run(50)
