@@ -783,7 +783,7 @@
           app.kubernetes.io/version: 0.4.0
           app.kubernetes.io/component: server
         annotations:
-          checksum/config: 87f1b9310742ff578ee7478f4d1feac0b9e90c34378f848d006c50c98b5d758d
+          checksum/config: a310c27dd1fb7c22df3b76047275ee0c36cd6644e768b7b87a400ee7d5adc4e1
       spec:
         serviceAccountName: holdfast
         automountServiceAccountToken: false
