@@ -56,7 +56,7 @@ const ofGranule = [
 ]
 
 /** The tests that only render the chart. */
-const ofChart = 'test/integration/helm/{chart,objects,cluster-objects}.test.ts'
+const ofChart = 'test/integration/helm/{chart,objects,cluster-objects,proxy-objects}.test.ts'
 
 /** Whole deployments and installations for which `make test` has no time: `make test SUITE=long`. */
 const long = [

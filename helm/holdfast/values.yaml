@@ -56,6 +56,10 @@ tls:
   existingSecret: ""
   # -- Whether clients need a certificate of that CA.
   clientCertificates: false
+  # -- Further DNS names for the certificate that the chart makes, such as a load balancer's. They count only when it is made.
+  extraNames: []
+  # -- Further IP addresses, likewise.
+  extraAddresses: []
 
 cluster:
   # -- Whether the keys are divided among shards, as in Redis Cluster, without sentinels. A release cannot change this.
@@ -253,7 +257,65 @@ sentinel:
   # -- Further fields of the pods' spec, such as `initContainers`, `dnsConfig`, `schedulerName` or `runtimeClassName`.
   podSpec: {}
 
+proxy:
+  # -- Whether proxies keep the connections of applications open through failovers. Not in cluster mode.
+  enabled: false
+  # -- Number of proxies.
+  replicas: 2
+  # -- Port that clients use.
+  port: 6379
+  # -- Port of probes and metrics: plain HTTP, without the token.
+  controlPort: 9379
+  # -- How many clients each proxy takes. Each is a client of the primary too.
+  maxclients: 10000
+  # -- How long requests wait for a primary, seconds.
+  holdSeconds: 30
+  # -- How long a pod that is terminated still takes connections, seconds. Load balancers must have dropped it by then.
+  leaveSeconds: 5
+  # -- How long it then waits for the replies to requests in flight, seconds.
+  drainSeconds: 10
+  # -- Processor and memory of each proxy.
+  resources:
+    requests:
+      cpu: 100m
+      memory: 128Mi
+    limits:
+      memory: 1Gi
+  # -- How many proxies may be missing at a time when nodes are drained.
+  podDisruptionBudget:
+    enabled: true
+    maxUnavailable: 1
+  # -- `soft`, `hard` or `none`, as for servers.
+  antiAffinity: soft
+  # -- Whether proxies are spread over the zones.
+  topologySpread: true
+  # -- Affinity in place of the above.
+  affinity: {}
+  # -- Labels that nodes must have.
+  nodeSelector: {}
+  # -- Taints that are tolerated.
+  tolerations: []
+  # -- Priority class of the pods.
+  priorityClassName: ""
+  # -- Annotations of the pods.
+  podAnnotations: {}
+  # -- Labels of the pods.
+  podLabels: {}
+  # -- Further fields of the pods' spec, such as `dnsConfig`.
+  podSpec: {}
+
 services:
+  proxy:
+    # -- Type of the Service that leads to the proxies.
+    type: ClusterIP
+    # -- Its port.
+    port: 6379
+    # -- Its port on the nodes (30000 to 32767), for NodePort and LoadBalancer; 0: Kubernetes chooses one.
+    nodePort: 0
+    # -- Its annotations.
+    annotations: {}
+    # -- Further fields of its spec, such as `loadBalancerSourceRanges` or `externalTrafficPolicy`.
+    spec: {}
   primary:
     # -- Type of the Service that always leads to the primary.
     type: ClusterIP
@@ -335,7 +397,7 @@ securityContext:
 networkPolicy:
   # -- Whether traffic is limited: clients to the ports of data, monitoring to the control ports, pods to each other.
   enabled: true
-  # -- Who may connect to servers and sentinels, as NetworkPolicyPeers; empty: everybody.
+  # -- Who may connect to servers, sentinels and proxies, as NetworkPolicyPeers; empty: everybody.
   clients: []
   # -- Who may read metrics; empty: everybody.
   monitoring: []

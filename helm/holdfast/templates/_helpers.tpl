@@ -183,6 +183,20 @@ per rendering, so that all objects have the same; empty when what the cluster ha
 {{- default (printf "%s-tls" (include "holdfast.fullname" .)) .Values.tls.existingSecret -}}
 {{- end -}}
 
+{{- /* The names of a new certificate as JSON. It is made once, so it also has the Services that are not switched on. */ -}}
+{{- define "holdfast.tlsNames" -}}
+{{- $name := include "holdfast.fullname" . -}}
+{{- $namespace := include "holdfast.namespaceName" . -}}
+{{- $domain := printf "%s.svc.%s" $namespace .Values.clusterDomain -}}
+{{- $names := list "localhost" (printf "*.%s" $domain) (printf "*.%s-data.%s" $name $domain) (printf "*.%s-sentinels.%s" $name $domain) -}}
+{{- range $service := list "primary" "replica" "sentinel" "proxy" "cluster" "data" "sentinels" -}}
+{{- range $ending := list "" (printf ".%s" $namespace) (printf ".%s.svc" $namespace) -}}
+{{- $names = append $names (printf "%s-%s%s" $name $service $ending) -}}
+{{- end -}}
+{{- end -}}
+{{- concat $names (default list .Values.tls.extraNames) | toJson -}}
+{{- end -}}
+
 {{- /*
 The data of the TLS Secret as JSON: what the cluster has, else a new CA with a certificate for all names of this
 release. Made once per rendering; empty when what the cluster has cannot be read from here.
@@ -198,10 +212,9 @@ release. Made once per rendering; empty when what the cluster has cannot be read
 {{- end -}}
 {{- if and (not $data) (not .Values.tls.existingSecret) (include "holdfast.seesCluster" .) -}}
 {{- $name := include "holdfast.fullname" . -}}
-{{- $domain := printf "%s.svc.%s" (include "holdfast.namespaceName" .) .Values.clusterDomain -}}
-{{- $names := list "localhost" (printf "*.%s" $domain) (printf "*.%s-data.%s" $name $domain) (printf "*.%s-sentinels.%s" $name $domain) -}}
+{{- $names := include "holdfast.tlsNames" . | fromJsonArray -}}
 {{- $ca := genCA (printf "%s of %s" $name (include "holdfast.namespaceName" .)) 3650 -}}
-{{- $own := genSignedCert $name (list "127.0.0.1") $names 3650 $ca -}}
+{{- $own := genSignedCert $name (concat (list "127.0.0.1") (default list .Values.tls.extraAddresses)) $names 3650 $ca -}}
 {{- $data = dict "ca.crt" ($ca.Cert | b64enc) "tls.crt" ($own.Cert | b64enc) "tls.key" ($own.Key | b64enc) -}}
 {{- end -}}
 {{- $_ := set .Values.tls "made" $data -}}

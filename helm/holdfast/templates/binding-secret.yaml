@@ -2,6 +2,10 @@
 {{- define "holdfast.binding" -}}
 {{- $host := include "holdfast.entryHost" . }}
 {{- $port := include "holdfast.entryPort" . }}
+{{- if include "holdfast.hasProxy" . }}
+{{- $host = include "holdfast.proxyHost" . }}
+{{- $port = int .Values.services.proxy.port | toString }}
+{{- end }}
 {{- $sentinel := printf "%s-sentinel.%s.svc.%s" (include "holdfast.fullname" .) (include "holdfast.namespaceName" .) .Values.clusterDomain }}
 {{- $password := .Values.auth.enabled | ternary (include "holdfast.password64" . | b64dec) "" }}
 {{- $scheme := ternary "rediss" "redis" .Values.tls.enabled }}

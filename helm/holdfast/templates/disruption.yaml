@@ -5,6 +5,9 @@
 {{- if not (include "holdfast.isCluster" .) }}
 {{- $sets = append $sets (dict "root" . "component" "sentinel") }}
 {{- end }}
+{{- if include "holdfast.hasProxy" . }}
+{{- $sets = append $sets (dict "root" . "component" "proxy") }}
+{{- end }}
 {{- range $sets }}
 {{- $part := get $.Values .component }}
 {{- if and $part.podDisruptionBudget.enabled (gt (int $part.replicas) 1) }}
@@ -12,7 +15,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "holdfast.serverSet" . }}{{ eq .component "sentinel" | ternary "-sentinel" "" }}
+  name: {{ include "holdfast.serverSet" . }}{{ if ne .component "server" }}-{{ .component }}{{ end }}
   namespace: {{ include "holdfast.namespace" $ }}
   labels:
     {{- include "holdfast.labels" $ | nindent 4 }}

@@ -22,7 +22,7 @@ spec:
       {{- include "holdfast.selector" . | nindent 6 }}
     {{- if $byPod }}
     matchExpressions:
-      - {key: app.kubernetes.io/component, operator: In, values: [server, sentinel]}
+      - {key: app.kubernetes.io/component, operator: In, values: [server, sentinel{{ if include "holdfast.hasProxy" . }}, proxy{{ end }}]}
     {{- else }}
       holdfast.io/metrics: "yes"
     {{- end }}
@@ -69,6 +69,22 @@ spec:
           name: {{ include "holdfast.authSecret" . | quote }}
           key: {{ include "holdfast.tokenKey" . | quote }}
       {{- end }}
+    {{- if include "holdfast.hasProxy" . }}
+    - port: proxy-control
+      path: /metrics
+      interval: {{ $monitor.interval }}
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_name]
+          targetLabel: instance
+        - targetLabel: job
+          replacement: {{ include "holdfast.fullname" . }}-proxies
+        {{- with $endpoint.relabelings }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with omit $endpoint "relabelings" }}
+      {{- toYaml . | nindent 6 }}
+      {{- end }}
+    {{- end }}
 {{- end }}
 {{- if include "holdfast.wanted" (dict "root" . "value" .Values.metrics.prometheusRule.enabled) }}
 {{- $groups := list }}

@@ -7,7 +7,11 @@
 {{- end }}
 {{- if .Values.networkPolicy.enabled }}
 {{- $isCluster := include "holdfast.isCluster" . | empty | not }}
-{{- range $component := list "server" (ternary "manager" "sentinel" $isCluster) }}
+{{- $components := list "server" (ternary "manager" "sentinel" $isCluster) }}
+{{- if include "holdfast.hasProxy" . }}
+{{- $components = append $components "proxy" }}
+{{- end }}
+{{- range $component := $components }}
 {{- $part := get $.Values $component }}
 {{- $hasBus := and $isCluster (eq $component "server") }}
 {{- if $hasBus }}

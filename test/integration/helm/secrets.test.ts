@@ -3,7 +3,9 @@
  * a tool renders without access, because each rendering would create different ones. The cluster is an HTTP
  * server that has only Secrets, and for the guards of an upgrade the servers of an earlier release.
  */
+
 import { execFile } from 'node:child_process'
+import { X509Certificate } from 'node:crypto'
 import { createServer, type Server } from 'node:http'
 import { promisify } from 'node:util'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -135,6 +137,19 @@ test('they are made once, and what the cluster has stays', async () => {
   for (const name of ['holdfast-auth', 'holdfast-tls', 'holdfast-binding']) {
     expect(find(again, 'Secret', name)).toEqual(find(first, 'Secret', name))
   }
+})
+
+test('the certificate covers the short names of the Services, and those that are added', async () => {
+  const tls = { enabled: true, extraNames: ['cache.example.com'], extraAddresses: ['192.0.2.1'] }
+  const data = dataOf(find(await renderInCluster({ tls }), 'Secret', 'holdfast-tls'))
+  const certificate = new X509Certificate(atob(data['tls.crt']!))
+  const names = ['primary', 'replica', 'sentinel', 'proxy', 'cluster'].flatMap(service =>
+    ['', '.default', '.default.svc', '.default.svc.cluster.local'].map(end => `holdfast-${service}${end}`),
+  )
+  expect([...names, ...tls.extraNames, 'other'].filter(name => !certificate.checkHost(name))).toEqual([
+    'other',
+  ])
+  expect(certificate.checkIP('192.0.2.1')).toBe('192.0.2.1')
 })
 
 test('another password than the one in use is refused, the same one is not', async () => {

@@ -1,0 +1,55 @@
+/* What the objects of the chart's proxy say. */
+import { expect, test } from 'vitest'
+import {
+  binding,
+  find,
+  knownSecrets,
+  monitoring,
+  render,
+  type Values,
+} from '../../support/kubernetes/manifest.ts'
+
+const secure: Values = { ...knownSecrets, 'tls.enabled': true }
+const manifest = render(
+  { ...secure, 'proxy.enabled': true, 'services.proxy.type': 'LoadBalancer' },
+  ...monitoring,
+)
+const own = { 'app.kubernetes.io/component': 'proxy' }
+
+test('applications get the proxy, whose Service opens only their port', () => {
+  expect(binding(manifest).uri).toBe(
+    'rediss://default:of-the-test@holdfast-proxy.default.svc.cluster.local:6379',
+  )
+  expect(find(manifest, 'Service', 'holdfast-proxy').spec).toMatchObject({
+    type: 'LoadBalancer',
+    selector: own,
+    ports: [{ port: 6379 }],
+  })
+  expect(find(manifest, 'PodDisruptionBudget', 'holdfast-proxy').spec).toMatchObject({
+    selector: { matchLabels: own },
+  })
+  expect(find(manifest, 'NetworkPolicy', 'holdfast-proxy').spec).toMatchObject({
+    podSelector: { matchLabels: own },
+  })
+})
+
+test('Prometheus sends its token to no proxy, which has no HTTPS', () => {
+  const { endpoints } = find(manifest, 'ServiceMonitor', 'holdfast').spec as { endpoints: { port: string }[] }
+  expect(endpoints.map(each => [each.port, 'authorization' in each])).toEqual([
+    ['control', true],
+    ['proxy-control', false],
+  ])
+})
+
+test('switching it on restarts no pod', () => {
+  const sets = (objects: typeof manifest) => objects.filter(({ kind }) => kind === 'StatefulSet')
+  expect(sets(manifest)).toEqual(sets(render({ ...secure, proxy: null, 'services.proxy': null })))
+})
+
+test.each<[Values, string]>([
+  [{ 'cluster.enabled': true }, 'does not go with cluster.enabled'],
+  [{ 'proxy.controlPort': 6379 }, 'proxy.controlPort: 6379 is the port of clients, too'],
+  [{ 'services.proxy': null }, 'upgrade with --reset-then-reuse-values'],
+])('the proxy refuses %j', (values, reason) => {
+  expect(() => render({ 'proxy.enabled': true, ...values })).toThrow(reason)
+})
