@@ -68,6 +68,10 @@ spec:
               value: {{ $sentinel.port | quote }}
             - name: HOLDFAST_SERVERS_FILE
               value: /etc/holdfast/config/servers
+            {{- with include "holdfast.follows" . }}
+            - name: HOLDFAST_FOLLOW
+              value: {{ quote . }}
+            {{- end }}
             {{- if $reader }}
             {{- include "holdfast.apiEnvironment" . | nindent 12 }}
             {{- end }}

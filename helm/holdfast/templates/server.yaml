@@ -98,6 +98,9 @@ spec:
             {{- if include "holdfast.backupTo" . }}
             {{- include "holdfast.backupEnvironment" . | trim | nindent 12 }}
             {{- end }}
+            {{- if include "holdfast.follows" . }}
+            {{- include "holdfast.followEnvironment" . | trim | nindent 12 }}
+            {{- end }}
             {{- with $server.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -166,6 +169,9 @@ spec:
             {{- if include "holdfast.backupTo" . }}
             {{- include "holdfast.backupMounts" . | trim | nindent 12 }}
             {{- end }}
+            {{- if include "holdfast.follows" . }}
+            {{- include "holdfast.followMounts" . | trim | nindent 12 }}
+            {{- end }}
             {{- with $server.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -190,6 +196,9 @@ spec:
         {{- end }}
         {{- if include "holdfast.backupTo" . }}
         {{- include "holdfast.backupVolumes" . | trim | nindent 8 }}
+        {{- end }}
+        {{- if include "holdfast.follows" . }}
+        {{- include "holdfast.followVolumes" . | trim | nindent 8 }}
         {{- end }}
         {{- with $server.extraVolumes }}
         {{- toYaml . | nindent 8 }}

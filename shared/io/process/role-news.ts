@@ -1,4 +1,5 @@
 /** The messages about a server's role within its process; see server/io/process/role-channel.ts. */
+import type { OutsidePrimary } from '../../replication/outside-primary.ts'
 import type { Peer } from '../net/conversation.ts'
 
 /** The name of the channel of node:diagnostics_channel. */
@@ -28,4 +29,11 @@ export const START_CHANNEL = 'holdfast.start'
  */
 export interface StartNews {
   confirm: (() => Promise<Peer | null>) | null
+}
+
+/** The name of the channel on which a server asks, once, whether its primary is of another deployment. */
+export const OUTSIDE_CHANNEL = 'holdfast.outside'
+
+export interface OutsideNews {
+  primary: OutsidePrimary | null
 }
