@@ -472,6 +472,25 @@ backup:
     # -- The moment to restore, such as `2026-03-01T14:30:00Z`.
     at: latest
 
+follow:
+  # -- A Redis or Valkey primary that a new release [follows until it takes over](#from-another-chart). No effect on a release that has had a primary of its own.
+  host: ""
+  # -- Its port.
+  port: 6379
+  # -- A user there who may replicate, and run `INFO`, `CONFIG` and `CLIENT`. Empty: `default`.
+  user: ""
+  # -- A Secret with that user's password.
+  existingSecret: ""
+  # -- The password's key in it.
+  secretKey: password
+  tls:
+    # -- Whether that port has TLS.
+    enabled: false
+    # -- A Secret with `ca.crt` and, if it asks for a certificate, `tls.crt` and `tls.key`. Empty: the public authorities.
+    existingSecret: ""
+    # -- The name in its certificate. Empty: `follow.host`.
+    serverName: ""
+
 tests:
   # -- Whether `helm test` has a pod.
   enabled: true

@@ -141,6 +141,12 @@ spec:
           port: 80
     {{- end }}
     {{- end }}
+    {{- if and (eq $component "server") (include "holdfast.follows" $) }}
+    # The server that the release follows.
+    - ports:
+        - protocol: TCP
+          port: {{ int (default 6379 $.Values.follow.port) }}
+    {{- end }}
     {{- with $.Values.networkPolicy.extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
