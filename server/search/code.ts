@@ -1,14 +1,11 @@
 /** What commands use of the query engine. `server/io/search-modules.ts` loads it when it is first needed. */
 
 export { Aggregations } from './aggregate/aggregations.ts'
-export { parseAggregate } from './aggregate/request.ts'
 export { Catalog } from './catalog.ts'
+export { queryLocally } from './cluster/shard-queries.ts'
 export { Shards } from './cluster/shards.ts'
 export { describeIndex, writeDescription } from './describe.ts'
 export type { Index } from './index/index.ts'
 export { Indexes } from './indexes.ts'
-export { writeSearch } from './reply.ts'
-export { parseSearch } from './request.ts'
-export { searchLocally } from './results.ts'
 export { fieldNamed } from './schema/definition.ts'
 export { tagValues } from './tag-values.ts'

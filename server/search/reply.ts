@@ -1,17 +1,56 @@
 /** Writes the reply of FT.SEARCH, whose frame FT.AGGREGATE has too. */
 import { formatDouble17g } from '../../shared/bytes/double.ts'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
+import { JsonText } from '../values/json/text.ts'
+import type { Format } from './fields.ts'
 import type { SearchRequest } from './request.ts'
-import type { Hit, SearchResult } from './results.ts'
+import { type Hit, type SearchResult, scaleOf } from './results.ts'
+
+/** Writes the error, if the client's protocol lacks the types for a format. */
+export function refusesFormat(reply: ReplyWriter, format: Format): boolean {
+  if (format !== 'expanded' || reply.resp3) return false
+  reply.error('EXPAND format is only supported with RESP3')
+  return true
+}
+
+export function writeNumber(reply: ReplyWriter, number: number): void {
+  if (Number.isInteger(number) && Math.abs(number) < 2 ** 63) reply.bigInteger(BigInt(number))
+  else reply.double(number)
+}
+
+/** A text as it is; or, expanded, the JSON in it. */
+export function writeJson(reply: ReplyWriter, text: string, format: Format): void {
+  if (format === 'expanded') writeExpanded(reply, JsonText.of(latin1Bytes(text)), 0)
+  else reply.bulkText(text)
+}
+
+function writeExpanded(reply: ReplyWriter, json: JsonText, at: number): void {
+  const kind = json.kind(at)
+  if (kind === 'null') reply.null()
+  else if (kind === 'string') reply.bulkText(json.string(at))
+  else if (kind === 'boolean') reply.integer(Number(json.source(at) === 'true'))
+  else if (kind === 'number') writeNumber(reply, Number(json.source(at)))
+  else {
+    const children = json.children(at)
+    reply[kind === 'array' ? 'array' : 'map'](children.length)
+    for (const child of children) {
+      writeExpanded(reply, json, child)
+      if (kind === 'object') writeExpanded(reply, json, json.valueOf(child))
+    }
+  }
+}
 
 /** A flat array in RESP2, a map in RESP3. `write` makes `parts` values of a result, with labels in RESP3. */
 export function writeResults<Result>(
   reply: ReplyWriter,
+  format: Format,
   total: number,
   results: readonly Result[],
   parts: number,
   write: (result: Result) => void,
 ): void {
+  if (refusesFormat(reply, format)) return
   if (!reply.resp3) {
     reply.array(1 + parts * results.length)
     reply.integer(total)
@@ -22,7 +61,7 @@ export function writeResults<Result>(
   reply.status('attributes')
   reply.array(0)
   reply.status('format')
-  reply.status('STRING')
+  reply.status(format === 'expanded' ? 'EXPAND' : 'STRING')
   reply.status('results')
   reply.array(results.length)
   for (const result of results) {
@@ -39,10 +78,11 @@ export function writeResults<Result>(
 
 export function writeSearch(reply: ReplyWriter, request: SearchRequest, { total, hits }: SearchResult): void {
   const parts = 1 + Number(request.withScores) + Number(request.withSortKeys) + Number(request.hasContent)
-  writeResults(reply, total, hits, parts, hit => writeHit(reply, request, hit))
+  writeResults(reply, request.format, total, hits, parts, hit => writeHit(reply, request, hit))
 }
 
-function writeHit(reply: ReplyWriter, request: SearchRequest, { key, score, sortKey, fields }: Hit): void {
+function writeHit(reply: ReplyWriter, request: SearchRequest, hit: Hit): void {
+  const { key, score, highest, sortKey, fields } = hit
   const label = (name: string): void => {
     if (reply.resp3) reply.status(name)
   }
@@ -50,7 +90,7 @@ function writeHit(reply: ReplyWriter, request: SearchRequest, { key, score, sort
   reply.bulkText(key)
   if (request.withScores) {
     label('score')
-    reply.double(score)
+    reply.double(score / scaleOf(request.query, highest))
   }
   if (request.withSortKeys) {
     label('sortkey')
@@ -62,6 +102,6 @@ function writeHit(reply: ReplyWriter, request: SearchRequest, { key, score, sort
   reply.map(fields.length)
   for (const [name, value] of fields) {
     reply.bulkText(name)
-    reply.bulkText(value)
+    writeJson(reply, value, request.format)
   }
 }

@@ -1,8 +1,10 @@
 /** Reads a request of FT.SEARCH. Options come in any order. */
 
 import type { Args } from '../../shared/resp/args.ts'
+import { readNames } from './aggregate/step-list.ts'
 import { bytesOf } from './aggregate/value.ts'
 import { notBuilt, quoted, SearchError } from './error.ts'
+import { type Format, formatOf, readExpands } from './fields.ts'
 import { defaultQueryOptions, readQueryOption } from './query/options.ts'
 import { parseQuery } from './query/parse-query.ts'
 import { RESULTS_MAX } from './query/parse-vectors.ts'
@@ -10,7 +12,7 @@ import type { Query } from './query/tree.ts'
 import { type Definition, type Field, fieldNamed } from './schema/definition.ts'
 import { textsOf, Words } from './words.ts'
 
-const NOT_BUILT = ['SUMMARIZE', 'HIGHLIGHT', 'EXPLAINSCORE', 'EXPANDER', 'PAYLOAD', 'WITHPAYLOADS', 'FORMAT']
+const NOT_BUILT = ['SUMMARIZE', 'HIGHLIGHT', 'EXPLAINSCORE', 'EXPANDER', 'PAYLOAD', 'WITHPAYLOADS']
 const RETURNED_MAX = 4096
 
 export interface Window {
@@ -31,8 +33,7 @@ export interface SearchRequest extends Window {
   /** Null: all fields. */
   readonly returned: readonly { readonly name: string; readonly as: string }[] | null
   readonly hasContent: boolean
-  /** Dialects 3 and 4: a JSON field has all values at its path, as an array. */
-  readonly asArrays: boolean
+  readonly format: Format
   readonly withScores: boolean
   readonly withSortKeys: boolean
   /** About what it takes on the heap. */
@@ -48,6 +49,7 @@ export function parseSearch(args: Args, definition: Definition, dialect: number)
   let window: Window = { offset: 0, count: 10 }
   let returned: SearchRequest['returned'] = null
   let sort: Omit<SortBy, 'field'> | null = null
+  let expands = false
   while (!words.done) {
     if (words.take('LIMIT')) window = readWindow(words)
     else if (words.take('RETURN')) returned = readReturned(words)
@@ -56,6 +58,7 @@ export function parseSearch(args: Args, definition: Definition, dialect: number)
     else if (words.take('NOCONTENT')) shown.hasContent = false
     else if (words.take('WITHSCORES')) shown.withScores = true
     else if (words.take('WITHSORTKEYS')) shown.withSortKeys = true
+    else if (words.take('FORMAT')) expands = readExpands(words)
     // The count is exact in any case.
     else if (words.take('WITHCOUNT') || words.take('WITHOUTCOUNT')) continue
     else if (NOT_BUILT.includes(words.peek())) throw notBuilt(`The option ${words.peek()} of FT.SEARCH`)
@@ -71,7 +74,7 @@ export function parseSearch(args: Args, definition: Definition, dialect: number)
     query: { ...parsed, fieldsUsed },
     sortBy,
     returned,
-    asArrays: options.dialect > 2,
+    format: formatOf(definition, options.dialect, expands),
     bytes: bytesOf(texts) + parsed.bytes,
   }
 }
@@ -86,13 +89,9 @@ function readWindow(words: Words): Window {
 function readReturned(outer: Words): SearchRequest['returned'] {
   const list = outer.list()
   if (list.length > RETURNED_MAX) throw outer.bad(`it takes at most ${RETURNED_MAX} words`)
-  const words = new Words(list)
   const returned = new Map<string, { name: string; as: string }>()
-  while (!words.done) {
-    const name = words.text()
-    const as = words.take('AS') ? words.text() : name
-    if (!returned.has(as)) returned.set(as, { name, as })
-  }
+  for (const [name, as] of readNames(list, 'RETURN'))
+    returned.getOrInsert(as ?? name, { name, as: as ?? name })
   return [...returned.values()]
 }
 

@@ -2,17 +2,19 @@
  * Finds the results of FT.SEARCH on this node, as plain data that can be merged with those of other shards.
  */
 import { formatDoubleG } from '../../shared/bytes/double.ts'
-import { partOf } from './aggregate/value.ts'
+import { partOf, plain } from './aggregate/value.ts'
+import { allFields, fieldReader, isNormalised, normalised } from './fields.ts'
 import type { Index } from './index/index.ts'
 import { BYTES_PER_FIELD, checkContent, type Source } from './index/source.ts'
+import { metered, PLANNING, type Profile } from './profile/profile.ts'
 import { Match, Run } from './query/matches.ts'
+import type { Query } from './query/tree.ts'
 import type { SearchRequest, Window } from './request.ts'
+import type { Definition } from './schema/definition.ts'
 import type { Steps } from './steps.ts'
 import { type Entry, numberAt } from './storage/entry.ts'
-import { folded } from './text/unicode.ts'
 import { TopCollector } from './top-collector.ts'
 import type { Visibility } from './visibility.ts'
-import { numberOf } from './words.ts'
 
 /** Texts are sorted by this many bytes. */
 const SORT_KEY_BYTES = 256
@@ -35,6 +37,20 @@ interface Rank {
 export interface Hit extends Readonly<Rank> {
   readonly key: string
   readonly fields: readonly (readonly [name: string, value: string])[]
+  /** The best score of all matches. */
+  highest: number
+}
+
+interface Kept extends Rank {
+  readonly match: Match
+}
+
+type Ranking = Pick<SearchRequest, 'query' | 'sortBy' | 'withScores' | 'bytes'>
+
+interface Scope extends Window {
+  /** Hears of each match with 1, and with -1 if it is gone when its fields are read. */
+  readonly tally?: ((key: string, change: 1 | -1) => void) | null
+  readonly profile?: Profile | undefined
 }
 
 export interface SearchResult {
@@ -43,7 +59,7 @@ export interface SearchResult {
 }
 
 /** Without SORTBY: the best score first, then the nearest, then the oldest. What lacks a sort key is last. */
-export function orderOf({ sortBy }: SearchRequest): (a: Rank, b: Rank) => number {
+export function orderOf({ sortBy }: Ranking): (a: Rank, b: Rank) => number {
   if (sortBy === null) return (a, b) => b.score - a.score || a.distance - b.distance || a.serial - b.serial
   const sign = sortBy.isDescending ? -1 : 1
   return (a, b) => {
@@ -53,81 +69,123 @@ export function orderOf({ sortBy }: SearchRequest): (a: Rank, b: Rank) => number
   }
 }
 
-/** `tally` hears of each match with 1, and with -1 if it is gone when its fields are read. */
+/** Whether scores are shown as shares of the best one. */
+export function isRelative({ options }: Query): boolean {
+  return (options.scorer as string) === 'BM25STD.NORM'
+}
+
+/** What scores are divided by. */
+export function scaleOf(query: Query, highest: number): number {
+  return (isRelative(query) && highest) || 1
+}
+
 export function* searchLocally(
   index: Index,
   request: SearchRequest,
   visibility: Visibility,
-  { offset, count }: Window = request,
-  tally: ((key: string, change: 1 | -1) => void) | null = null,
+  scope: Scope = request,
 ): Steps<SearchResult> {
-  const { query } = request
+  const hits: Hit[] = []
+  const total = yield* bestMatches(
+    index,
+    request,
+    visibility,
+    scope,
+    ({ match, ...rank }, source, highest) => {
+      const fields = request.hasContent ? fieldsOf(request, index.definition, match, source) : []
+      hits.push({ ...rank, key: match.key, fields, highest })
+      return fields.reduce((sum, [name, value]) => sum + name.length + value.length + BYTES_PER_FIELD, 0)
+    },
+  )
+  return { total, hits: hits.reverse() }
+}
+
+/**
+ * Calls `load` for the matches in the scope's window, the last first, and returns the number of all matches.
+ * `load` returns how many bytes it keeps.
+ */
+export function* bestMatches(
+  index: Index,
+  ranking: Ranking,
+  visibility: Visibility,
+  { offset, count, tally, profile }: Scope,
+  load: (kept: Kept, document: Source, highest: number) => number,
+): Steps<number> {
+  const { query } = ranking
   using budget = index.newBudget()
-  budget.take(request.bytes)
-  const run = yield* Run.begin(index, query, visibility, budget)
+  budget.take(ranking.bytes)
+  const run = yield* metered(profile, PLANNING, Run.begin(index, query, visibility, budget))
   const { plan } = run
-  if (
-    count === 0 &&
-    query.root.is === 'all' &&
-    query.nearest === null &&
-    visibility.includesAll &&
-    tally === null
-  ) {
-    return { total: index.store.documents.size, hits: [] }
-  }
-  const top = new TopCollector<Rank & { match?: Match }>(count === 0 ? 0 : offset + count, orderOf(request))
-  const isScored = request.withScores || request.sortBy === null
+  const isAll = query.root.is === 'all' && query.nearest === null && visibility.includesAll
+  if (count === 0 && isAll && !tally) return index.store.documents.size
+  const top = new TopCollector<Rank>(count === 0 ? 0 : offset + count, orderOf(ranking))
+  const isScored = ranking.withScores || ranking.sortBy === null
+  const sortKeyOf = sortKeyReader(run, ranking)
   const rank: Rank = { score: 0, distance: 0, sortKey: null, serial: 0 }
-  let total = 0
-  yield* run.each(entry => {
+  let [total, highest] = [0, 0]
+  const visit = (entry: Entry): void => {
     total++
     tally?.(entry.key, 1)
     if (count === 0) return
     rank.score = isScored ? plan.score(entry) : 0
     rank.distance = query.nearest === null ? 0 : plan.distances[query.nearest.slot]!
-    rank.sortKey = sortKeyOf(run, request, entry)
-    rank.serial = entry.serial
+    rank.sortKey = sortKeyOf(entry)
+    rank.serial = entry.written
+    if (rank.score > highest) highest = rank.score
     if (!top.wants(rank)) return
     const kept = { ...rank, match: new Match(run, entry, rank.score) }
-    const displaced = top.add(kept)
+    const displaced = top.add(kept) as Kept | undefined
     budget.take(bytesOfKept(kept) - (displaced === undefined ? 0 : bytesOfKept(displaced)))
-  })
-  const hits: Hit[] = []
-  while (top.size > offset) {
-    const { match, ...ranked } = top.pop()
-    const source = match!.open()
+  }
+  yield* metered(profile, 'Index', run.each(visit))
+  profile?.count(total)
+  const loadOne = (kept: Kept): number => {
+    const source = kept.match.open()
+    const size = source === null ? 0 : load(kept, source, highest)
     if (source === null) {
       total--
-      tally?.(match!.key, -1)
-    }
-    const fields = source === null || !request.hasContent ? [] : fieldsOf(request, match!, source)
-    const size = fields.reduce((sum, [name, value]) => sum + name.length + value.length + BYTES_PER_FIELD, 0)
+      tally?.(kept.match.key, -1)
+    } else profile?.count(1)
     budget.take(size)
-    if (source !== null) hits.push({ ...ranked, key: match!.key, fields })
-    if (plan.pace.isDue(LOAD_WORK + size / BYTES_PER_UNIT)) yield* index.pause()
+    return size
   }
-  return { total, hits: hits.reverse() }
+  yield* metered(profile, 'Loader', drain(run, top, offset, loadOne))
+  return total
 }
 
-function bytesOfKept({ match, sortKey }: Rank & { match?: Match }): number {
-  return match!.bytes + (typeof sortKey === 'string' ? sortKey.length : 0)
+function* drain(
+  { index, plan }: Run,
+  top: TopCollector<Rank>,
+  left: number,
+  load: (kept: Kept) => number,
+): Steps<void> {
+  while (top.size > left)
+    if (plan.pace.isDue(LOAD_WORK + load(top.pop() as Kept) / BYTES_PER_UNIT)) yield* index.pause()
+}
+
+function bytesOfKept({ match, sortKey }: Kept): number {
+  return match.bytes + (typeof sortKey === 'string' ? sortKey.length : 0)
 }
 
 /** Numbers are in the entry. Texts are read from the key, so SORTABLE takes no memory. */
-function sortKeyOf({ index, plan }: Run, { sortBy, query }: SearchRequest, entry: Entry): SortKey {
-  if (sortBy === null) return null
+function sortKeyReader({ index, plan }: Run, { sortBy, query }: Ranking): (entry: Entry) => SortKey {
+  if (sortBy === null) return () => null
   const { field, name } = sortBy
-  if (field === null) return orNull(plan.distances[query.distances.indexOf(name)]!)
+  if (field === null) return () => orNull(plan.distances[query.distances.indexOf(name)]!)
   const { flags, number, type } = field
-  if (type === 'NUMERIC' && !flags.has('NOINDEX')) {
-    return entry.start(number) < entry.end(number) ? numberAt(entry.words, entry.start(number)) : null
+  if (type === 'NUMERIC' && !flags.has('NOINDEX'))
+    return entry =>
+      entry.start(number) < entry.end(number) ? numberAt(entry.words, entry.start(number)) : null
+  const read = fieldReader(index.definition, name, 'array')
+  const folds = isNormalised(field)
+  return ({ key }) => {
+    const value = index.source.open(key, index.definition) ? (plain(read(index.source)) ?? null) : null
+    const text = String(value)
+    plan.pace.spend(LOAD_WORK + text.length / BYTES_PER_UNIT)
+    if (value === null || type === 'NUMERIC') return typeof value === 'number' ? value : null
+    const start = text.length > SORT_KEY_BYTES ? partOf(text, 0, SORT_KEY_BYTES) : text
+    return folds ? normalised(start) : start
   }
-  const text = index.source.open(entry.key, index.definition) ? index.source.valueAt(field) : null
-  plan.pace.spend(LOAD_WORK + (text?.length ?? 0) / BYTES_PER_UNIT)
-  if (text === null) return null
-  if (type === 'NUMERIC') return orNull(numberOf(text))
-  const start = text.length > SORT_KEY_BYTES ? partOf(text, 0, SORT_KEY_BYTES) : text
-  return flags.has('SORTABLE') && !flags.has('UNF') ? folded(start) : start
 }
 
 function orNull(n: number): number | null {
@@ -136,7 +194,8 @@ function orNull(n: number): number | null {
 
 /** As in Redis, distances and the field that is sorted by come first, unless RETURN lists others. */
 function fieldsOf(
-  { query, returned, sortBy, asArrays }: SearchRequest,
+  { query, returned, sortBy, format }: SearchRequest,
+  definition: Definition,
   match: Match,
   source: Source,
 ): [string, string][] {
@@ -146,15 +205,18 @@ function fieldsOf(
     const distance = match.distances[query.distances.indexOf(name)]
     if (distance !== undefined && Number.isNaN(distance)) return
     const value =
-      distance === undefined ? source.field(name, asArrays) : formatDoubleG(distance, DISTANCE_DIGITS)
+      distance === undefined
+        ? source.field(name, format !== 'first')
+        : formatDoubleG(distance, DISTANCE_DIGITS)
     checkContent((bytes += value?.length ?? 0))
     if (value !== null) fields.set(as, value)
   }
   const first = sortBy === null ? query.distances : [...query.distances, sortBy.name]
   if (returned === null) {
-    if (first.length === 0) return source.all(asArrays)
+    if (first.length === 0) return allFields(source, definition, format)
     for (const name of first) add(name, name)
-    for (const [name, value] of source.all(asArrays)) if (!fields.has(name)) fields.set(name, value)
+    for (const [name, value] of allFields(source, definition, format))
+      if (!fields.has(name)) fields.set(name, value)
   } else {
     for (const name of first)
       if (returned.some(each => each.name === name && each.as === name)) add(name, name)

@@ -6,7 +6,7 @@ export const ftAggregate = searchCommand({
   summary: 'Passes the documents that match a query through steps that compute, filter, group and sort rows.',
   complexity: 'O(N) for N matching documents and each step; O(N log L) for a SORTBY that keeps L rows.',
   syntax:
-    'index query [VERBATIM] [ADDSCORES] [SCORER scorer] [TIMEOUT timeout:integer] ' +
+    'index query [VERBATIM] [ADDSCORES] [WITHCOUNT] [SCORER scorer] [TIMEOUT timeout:integer] ' +
     '[LOAD (count:integer field...)] [APPLY (expression AS name)] [FILTER filter] ' +
     '[GROUPBY (group-count:integer [property...] ' +
     '[REDUCE (function arg-count:integer [arg...] [AS alias])])] ' +
@@ -14,10 +14,5 @@ export const ftAggregate = searchCommand({
     '[cursor=(WITHCURSOR [COUNT read-size:integer] [MAXIDLE idle-time:integer])] ' +
     '[PARAMS (nargs:integer (parameter value)...)] [DIALECT dialect:integer]',
   flags: ['readonly'],
-  run(ctx, args, search) {
-    const index = search.indexes.get(args.text(1))
-    const request = search.code.parseAggregate(args, index.definition, search.defaultDialect)
-    const steps = search.aggregations.locally(index, request, search.visibility(ctx, args), ctx.client.user)
-    search.run(ctx, steps, request.query.options.timeoutMs)
-  },
+  run: (ctx, args, search) => search.code.queryLocally(search, ctx, 'FT.AGGREGATE', args),
 })

@@ -8,9 +8,11 @@ import { ftCreate } from './create.ts'
 import { ftCursor } from './cursor.ts'
 import { ftDrop } from './drop.ts'
 import { ftDropindex } from './dropindex.ts'
+import { ftHybrid } from './hybrid.ts'
 import { inCluster } from './in-cluster.ts'
 import { ftInfo } from './info.ts'
 import { ftList } from './list.ts'
+import { ftProfile } from './profile.ts'
 import { replicatedForms } from './replicated.ts'
 import { ftSearch } from './search.ts'
 import { ftTagvals } from './tagvals.ts'
@@ -25,8 +27,10 @@ export const searchCommands = [
   ftCursor,
   ftDrop,
   ftDropindex,
+  ftHybrid,
   ftInfo,
   ftList,
+  ftProfile,
   ftSearch,
   ftTagvals,
   ...replicatedForms,

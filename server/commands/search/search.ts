@@ -1,4 +1,3 @@
-import { answering } from '../../search/steps.ts'
 import { searchCommand } from './search-command.ts'
 
 export const ftSearch = searchCommand({
@@ -14,15 +13,5 @@ export const ftSearch = searchCommand({
     '[LANGUAGE language] [SCORER scorer] [SORTBY (sortby order=[ASC|DESC])] ' +
     '[LIMIT (offset:integer num:integer)] [PARAMS (nargs:integer (name value)...)] [DIALECT dialect:integer]',
   flags: ['readonly'],
-  run(ctx, args, search) {
-    const { parseSearch, searchLocally, writeSearch } = search.code
-    const index = search.indexes.get(args.text(1))
-    const request = parseSearch(args, index.definition, search.defaultDialect)
-    const steps = searchLocally(index, request, search.visibility(ctx, args))
-    search.run(
-      ctx,
-      answering(steps, (reply, result) => writeSearch(reply, request, result)),
-      request.query.options.timeoutMs,
-    )
-  },
+  run: (ctx, args, search) => search.code.queryLocally(search, ctx, 'FT.SEARCH', args),
 })

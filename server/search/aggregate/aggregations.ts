@@ -2,16 +2,16 @@
  * Runs the aggregations of a server, and keeps those with a cursor between their replies. A cursor is a
  * paused pipeline: it holds what SORTBY and GROUPBY have gathered, and otherwise reads the index as it goes.
  */
+import type { Clock } from '../../../shared/ports/clock.ts'
 import type { Server } from '../../engine/server.ts'
 import { SearchError } from '../error.ts'
 import type { Index } from '../index/index.ts'
 import type { Answer, Steps, Task } from '../steps.ts'
-import type { Visibility } from '../visibility.ts'
 import { Budget, type HeldMemory, SMALL_BYTES } from './budget.ts'
 import { bytesOfNames, writeRows } from './reply.ts'
 import type { Aggregation } from './request.ts'
-import { documentRows, nearestFirst, pull } from './rows.ts'
-import { type Flow, type Run, through } from './stages.ts'
+import { pull } from './rows.ts'
+import type { Flow, Run } from './stages.ts'
 
 const CURSORS_MAX = 1024
 /** What a cursor counts for beyond its request, plan and rows: the documents that it has seen. */
@@ -43,21 +43,13 @@ export class Aggregations {
     this.server = server
   }
 
+  get clock(): Clock {
+    return this.server.parts.clock
+  }
+
   /** Its budget must be disposed of. */
   newRun(): Run {
     return { budget: new Budget(this.held), random: this.server.random, total: null, pause: undefined }
-  }
-
-  /** On the documents of this node. */
-  locally(index: Index, request: Aggregation, visibility: Visibility, user: string): Task<Answer> {
-    // biome-ignore lint/correctness/useYield: nothing is read before the first row is asked for.
-    return this.answer(index, request, user, function* (run) {
-      return through(
-        request.stages,
-        nearestFirst(request, documentRows(index, request, visibility, run), run),
-        run,
-      )
-    })
   }
 
   *answer(index: Index, request: Aggregation, user: string, begin: Begin): Task<Answer> {

@@ -7,10 +7,10 @@ export class Columns {
   /** The properties of the reply, in its order. */
   readonly byName = new Map<string, number>()
   count = 0
-  private readonly supply: (name: string) => void
+  private readonly supply: (name: string) => number | undefined
 
-  /** `supply` may add a property that is asked for and that no stage has made. */
-  constructor(supply: (name: string) => void = () => {}) {
+  /** `supply` may have a column for a property that is asked for and that no stage has made. */
+  constructor(supply: (name: string) => number | undefined = () => undefined) {
     this.supply = supply
   }
 
@@ -22,10 +22,16 @@ export class Columns {
     return this.count++
   }
 
+  /** A new column whose name must be new too. */
+  addOnce(name: string): number {
+    if (this.byName.has(name)) throw new SearchError(`Property ${quoted(name)} specified more than once`)
+    return this.add(name)
+  }
+
   find(name: string): number {
-    if (!this.byName.has(name)) this.supply(name)
-    const column = this.byName.get(name)
+    const column = this.byName.get(name) ?? this.supply(name)
     if (column === undefined) throw new SearchError(`Property ${quoted(name)} not loaded nor in schema`)
+    this.byName.set(name, column)
     return column
   }
 }

@@ -4,14 +4,15 @@
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { notBuilt, SearchError } from '../error.ts'
+import { normalised } from '../fields.ts'
 import { FUNCTIONS } from './functions.ts'
-import { compare, isTrue, type Row, toNumber, type Value } from './value.ts'
+import { compare, isTrue, type Property, plain, type Row, toNumber, type Value } from './value.ts'
 
 export type Expression = (row: Row) => Value
 
 /** What the names in an expression stand for. Both throw for a name that they do not know. */
 export interface Names {
-  column(property: string): number
+  property(name: string): Property
   parameter(name: string): string
 }
 
@@ -187,10 +188,10 @@ class Parser {
 
   private property(): Expression {
     const name = unescaped(this.take().slice(1))
-    const column = this.names.column(name)
+    const { column, isFolded } = this.names.property(name)
     return row => {
       const value = row[column]
-      if (value !== undefined) return value
+      if (value !== undefined) return isFolded ? normalised(value) : value
       throw new SearchError(
         `Could not find the value for a parameter name, consider using EXISTS if applicable for ${name}`,
       )
@@ -211,7 +212,7 @@ class Parser {
     const args = this.arguments(name, builtin.arity)
     const { read } = this
     return row => {
-      const values = args.map(arg => arg(row))
+      const values = args.map(arg => plain(arg(row)))
       for (const value of values) if (typeof value === 'string') read.bytes += value.length
       if (read.bytes <= READ_BYTES_MAX) return builtin.call(values, name)
       throw new SearchError(
@@ -222,7 +223,7 @@ class Parser {
 
   private exists(): Expression {
     if (/^@./s.test(this.token) && /^[ \t-\r]*\)/.test(this.source.slice(this.end))) {
-      const column = this.names.column(unescaped(this.take().slice(1)))
+      const { column } = this.names.property(unescaped(this.take().slice(1)))
       this.take()
       return row => Number((row[column] ?? null) !== null)
     }

@@ -3,7 +3,7 @@ import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
 import { distance } from '../../values/geo/distance.ts'
 import { SearchError } from '../error.ts'
 import { dateOf, dayOfYear, formatTime, parseTime } from './calendar.ts'
-import { formatNumber, isList, partOf, toNumber, type Value } from './value.ts'
+import { formatNumber, isList, partOf, plain, toNumber, type Value } from './value.ts'
 
 interface Builtin {
   /** The least and the greatest number of arguments. */
@@ -57,7 +57,8 @@ function roundedDown(seconds: number): Builtin {
   return ofDate(date => Math.floor(date.getTime() / 1000 / seconds) * seconds)
 }
 
-function printed(value: Value): string {
+function printed(given: Value): string {
+  const value = plain(given)
   if (isList(value)) throw new SearchError('An array cannot be converted to a string')
   return typeof value === 'number' ? formatNumber(value) : (value ?? '(null)')
 }

@@ -1,19 +1,22 @@
 /**
  * Turns the steps of FT.AGGREGATE into what is read from each document, the stages, and the columns of the
  * reply. Departs from Redis: any field of the schema is loaded when a step names it, sortable or not.
+ *
+ * Shards exchange rows without names, so the numbering of columns must stay that of earlier releases:
+ * distances, the score, all LOADs, and then what the other steps add.
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { quoted, SearchError } from '../error.ts'
+import { allFields, type Format, fieldReader, isNormalised, normalised } from '../fields.ts'
 import type { Source } from '../index/source.ts'
 import type { Match } from '../query/matches.ts'
 import type { Query } from '../query/tree.ts'
 import { type Definition, fieldNamed } from '../schema/definition.ts'
-import { numberOf } from '../words.ts'
 import { Columns } from './columns.ts'
 import { compile, type Expression } from './expression.ts'
 import { reducerOf } from './reducers.ts'
 import type { Arrange, SortKey, Stage } from './stages.ts'
-import type { Value } from './value.ts'
+import type { Property, Value } from './value.ts'
 
 /** What SORTBY gives without MAX or LIMIT. */
 const SORTED_ROWS = 10
@@ -24,13 +27,21 @@ export interface Input {
   read(match: Match, document: Source): Value | undefined
 }
 
-export interface Pipeline {
+interface Settings {
   readonly query: Query
   readonly isScored: boolean
+  /** A LIMIT reads on after its last row, to count the rest. */
+  readonly countsAll: boolean
+  readonly format: Format
+}
+
+export interface Pipeline extends Settings {
   /** The first are the distances of the query, in the columns from 0. */
   readonly inputs: readonly Input[]
+  /** The inputs that have the score. */
+  readonly scoreColumns: readonly number[]
   readonly stages: readonly Stage[]
-  /** The number of columns before the first GROUPBY. */
+  /** The number of columns before the first GROUPBY. The last of them has the document's `serial`. */
   readonly width: number
   /** The columns of the reply, by name. */
   readonly outputs: ReadonlyMap<string, number>
@@ -44,48 +55,57 @@ export interface Reduction {
   readonly as: string | null
 }
 
-function withoutAt(name: string): string {
+export type Load = '*' | { readonly name: string; readonly as: string }
+
+export function withoutAt(name: string): string {
   return name.startsWith('@') ? name.slice(1) : name
 }
 
-function orMissing(number: number): number | undefined {
-  return Number.isNaN(number) ? undefined : number
-}
-
 export class PipelineBuilder {
-  private readonly query: Query
+  private readonly settings: Settings
   private readonly definition: Definition
-  private readonly isScored: boolean
   private readonly inputs: Input[] = []
+  private readonly scoreColumns: number[] = []
   private readonly stages: Stage[] = []
-  private readonly first = new Columns(name => this.supply(name))
+  private readonly first = new Columns(name => this.loaded.get(name) ?? this.supply(name))
   private columns = this.first
+  /** The columns of all LOADs, by name. */
+  private readonly loaded = new Map<string, number>()
+  /** Those of sortable fields whose LOAD is still to come. Until then, steps see them normalised. */
+  private readonly unloaded = new Set<number>()
   private allColumn = -1
+  private isAllLoaded = false
   /** The last SORTBY or LIMIT since GROUPBY. */
   private arranged: Arrange | null = null
 
-  constructor(query: Query, definition: Definition, isScored: boolean) {
-    this.query = query
+  /** A document is read once, so its `loads` must be known first. `load` gives each its place as a step. */
+  constructor(settings: Settings, definition: Definition, loads: readonly Load[]) {
+    this.settings = settings
     this.definition = definition
-    this.isScored = isScored
-    for (const name of query.distances) this.input(name, name)
-    if (isScored) this.input('__score', '__score')
+    for (const load of loads) {
+      if (load !== '*') this.loaded.getOrInsertComputed(load.as, () => this.original(load.name))
+      else if (this.allColumn < 0)
+        this.allColumn = this.input((_, document) => allFields(document, definition, settings.format))
+    }
   }
 
-  load(identifier: string, as: string | null): void {
-    const name = withoutAt(identifier)
-    if (!this.columns.byName.has(as ?? name)) this.input(name, as ?? name)
+  get isArranged(): boolean {
+    return this.arranged !== null
   }
 
-  loadAll(): void {
-    if (this.allColumn >= 0) return
-    this.allColumn = this.columns.add(null)
-    this.inputs.push({ column: this.allColumn, read: (_, document) => document.all() })
+  load(load: Load): void {
+    if (load !== '*') this.unloaded.delete(this.columns.find(load.as))
+    else this.isAllLoaded = true
   }
 
-  /** A property, named with or without `@`. */
-  column(property: string): number {
-    return this.columns.find(withoutAt(property))
+  /** The column of a property that the maker of the rows fills in. */
+  computed(name: string): number {
+    return this.columns.addOnce(name)
+  }
+
+  property(name: string): Property {
+    const column = this.columns.find(name)
+    return { column, isFolded: !this.isAllLoaded && this.unloaded.has(column) }
   }
 
   apply(source: string, name: string): void {
@@ -94,26 +114,22 @@ export class PipelineBuilder {
   }
 
   filter(source: string): void {
-    this.stages.push({ does: 'filter', expression: this.compile(source) })
+    this.stages.push({ does: 'filter', expression: this.compile(source), isCounted: this.isArranged })
   }
 
   group(properties: readonly string[], reductions: readonly Reduction[]): void {
     const next = new Columns()
-    const generated = ({ reducer, args }: Reduction): string =>
-      `__generated_alias${lowerCase(reducer + args.map(withoutAt).join(','))}`
-    for (const name of [
-      ...properties.map(withoutAt),
-      ...reductions.map(each => each.as ?? generated(each)),
-    ]) {
-      if (next.byName.has(name)) throw new SearchError(`Property ${quoted(name)} specified more than once`)
-      next.add(name)
-    }
+    const column = (name: string): number => this.columns.find(withoutAt(name))
+    for (const name of properties) next.addOnce(withoutAt(name))
+    for (const { reducer, args, as } of reductions)
+      next.addOnce(as ?? `__generated_alias${lowerCase(reducer + args.map(withoutAt).join(','))}`)
     this.stages.push({
       does: 'group',
-      columns: properties.map(property => this.column(property)),
-      reducers: reductions.map(({ reducer, args }) => reducerOf(reducer, args, name => this.column(name))),
+      columns: properties.map(column),
+      reducers: reductions.map(({ reducer, args }) => reducerOf(reducer, args, column)),
     })
     this.columns = next
+    this.unloaded.clear()
     this.allColumn = -1
     this.arranged = null
   }
@@ -129,27 +145,29 @@ export class PipelineBuilder {
   /** As in Redis, it belongs to the last SORTBY or LIMIT since GROUPBY, and replaces MAX. */
   limit(offset: number, count: number): void {
     const { arranged, stages } = this
-    this.arranged = { does: 'arrange', keys: arranged?.keys ?? [], offset, count }
+    const countsAll = this.settings.countsAll || count === 0 || this.columns !== this.first
+    this.arranged = { does: 'arrange', keys: arranged?.keys ?? [], offset, count, countsAll }
     stages[arranged === null ? stages.length : stages.indexOf(arranged)] = this.arranged
   }
 
+  /** Documents that SORTBY finds equal are in the order of their age, in the direction of its last key. */
   finish(): Pipeline {
-    const { query, isScored, inputs, stages, allColumn } = this
-    return {
-      query,
-      isScored,
-      inputs,
-      stages,
-      allColumn,
-      width: this.first.count,
-      outputs: this.columns.byName,
+    const { inputs, scoreColumns, stages, allColumn } = this
+    const column = this.first.count
+    inputs.push({ column, read: ({ serial }) => serial })
+    for (const [at, stage] of stages.entries()) {
+      if (stage.does === 'group') break
+      if (stage.does === 'arrange' && stage.keys.length > 0)
+        stages[at] = { ...stage, keys: [...stage.keys, { column, sign: stage.keys.at(-1)!.sign }] }
     }
+    const outputs = this.columns.byName
+    return { ...this.settings, inputs, scoreColumns, stages, allColumn, width: column + 1, outputs }
   }
 
   private compile(source: string): Expression {
-    const { parameters } = this.query.options
+    const { parameters } = this.settings.query.options
     return compile(source, {
-      column: name => this.columns.find(name),
+      property: name => this.property(name),
       parameter(name) {
         const value = parameters.get(name)
         if (value === undefined) throw new SearchError(`No such parameter ${quoted(name)}`)
@@ -158,25 +176,40 @@ export class PipelineBuilder {
     })
   }
 
-  private supply(name: string): void {
-    const isInHash = this.allColumn >= 0 && this.definition.on === 'HASH'
-    if (isInHash || name === '__key' || fieldNamed(this.definition, name) !== undefined)
-      this.input(name, name)
-  }
-
-  private input(name: string, as: string): void {
-    this.inputs.push({ column: this.columns.add(as), read: this.readerOf(name) })
-  }
-
-  private readerOf(name: string): Input['read'] {
-    const slot = this.query.distances.indexOf(name)
-    if (slot >= 0) return ({ distances }) => orMissing(distances[slot]!)
-    if (name === '__key') return ({ key }) => key
-    if (name === '__score' && this.isScored) return ({ score }) => score
-    const isNumeric = fieldNamed(this.definition, name)?.type === 'NUMERIC'
-    return (_, document) => {
-      const text = document.field(name) ?? undefined
-      return isNumeric && text !== undefined ? (orMissing(numberOf(text)) ?? text) : text
+  /** For a property that no LOAD names. */
+  private supply(name: string): number | undefined {
+    const { definition, settings } = this
+    const field = fieldNamed(definition, name)
+    const isInHash = this.allColumn >= 0 && definition.on === 'HASH'
+    if (field !== undefined && isNormalised(field) && !isInHash) {
+      const read = fieldReader(definition, name, settings.format)
+      return this.input((_, document) => normalised(read(document)))
     }
+    const isKnown = field !== undefined || name === '__key' || (name === '__score' && settings.isScored)
+    return isKnown || isInHash ? this.original(name) : undefined
+  }
+
+  private original(name: string): number {
+    const { query, isScored, format } = this.settings
+    const slot = query.distances.indexOf(name)
+    if (slot >= 0)
+      return this.input(({ distances }) => (Number.isNaN(distances[slot]) ? undefined : distances[slot]))
+    if (name === '__key') return this.input(({ key }) => key)
+    if (name === '__score' && isScored) {
+      const column = this.input(({ score }) => score)
+      this.scoreColumns.push(column)
+      return column
+    }
+    const read = fieldReader(this.definition, name, format)
+    const column = this.input((_, document) => read(document))
+    const field = fieldNamed(this.definition, name)
+    if (field !== undefined && isNormalised(field)) this.unloaded.add(column)
+    return column
+  }
+
+  private input(read: Input['read']): number {
+    const column = this.first.add(null)
+    this.inputs.push({ column, read })
+    return column
   }
 }

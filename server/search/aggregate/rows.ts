@@ -1,7 +1,10 @@
 /** The two ends of a pipeline: rows from the documents of an index, and rows that are pulled in steps. */
 import type { Index } from '../index/index.ts'
-import { isPause, matchesOf } from '../query/matches.ts'
-import { Pace, type Steps } from '../steps.ts'
+import type { Source } from '../index/source.ts'
+import { metered } from '../profile/profile.ts'
+import { isPause, type Match, matchesOf } from '../query/matches.ts'
+import { isRelative, scaleOf } from '../results.ts'
+import { Pace, type Pause, type Steps } from '../steps.ts'
 import type { Visibility } from '../visibility.ts'
 import type { Pipeline } from './pipeline.ts'
 import { type Flow, type Run, STEP_BYTES, through } from './stages.ts'
@@ -11,30 +14,63 @@ import { bytesOf, type Row } from './value.ts'
 const STEP_WORK = 32
 
 /** A row for each match, in no certain order. */
-export function* documentRows(index: Index, pipeline: Pipeline, visibility: Visibility, run: Run): Flow {
-  for (const match of matchesOf(index, pipeline.query, visibility, pipeline.isScored, run.budget)) {
+export function documentRows(index: Index, pipeline: Pipeline, visibility: Visibility, run: Run): Flow {
+  const matches = matchesOf(index, pipeline.query, visibility, pipeline.isScored, run.budget)
+  return metered(run.profile, 'Loader', loaded(metered(run.profile, 'Index', matches), pipeline, run))
+}
+
+function* loaded(matches: Iterable<Match | Pause>, pipeline: Pipeline, run: Run): Flow {
+  for (const match of matches) {
     const document = isPause(match) ? null : match.open()
     if (isPause(match)) run.pause ??= match
     if (isPause(match) || document === null) {
       yield
       continue
     }
-    const row: Row = []
-    let bytes = 0
-    for (const { column, read } of pipeline.inputs) {
-      row[column] = read(match, document)
-      if ((bytes += bytesOf(row[column])) > STEP_BYTES) run.budget.expectRoom(bytes)
-    }
-    for (; bytes > STEP_BYTES; bytes >>>= 1) yield
+    const row = rowOf(pipeline, match, document, run)
+    for (let bytes = bytesOf(row); bytes > STEP_BYTES; bytes >>>= 1) yield
     yield row
   }
 }
 
-/** For KNN, the nearest of the rows, the very nearest first; otherwise all as they come. */
-export function nearestFirst({ query: { nearest } }: Pipeline, rows: Flow, run: Run): Flow {
-  if (nearest === null) return rows
-  const keys = [{ column: nearest.slot, sign: 1 }]
-  return through([{ does: 'arrange', keys, offset: 0, count: nearest.count }], rows, { ...run })
+export function rowOf({ inputs }: Pipeline, match: Match, document: Source, { budget }: Run): Row {
+  const row: Row = []
+  let bytes = 0
+  for (const { column, read } of inputs) {
+    row[column] = read(match, document)
+    if ((bytes += bytesOf(row[column])) > STEP_BYTES) budget.expectRoom(bytes)
+  }
+  return row
+}
+
+/** Whether `ranked` must see the rows of all documents before the first step can run. */
+export function needsAllRows({ query, isScored }: Pipeline): boolean {
+  return query.nearest !== null || (isScored && isRelative(query))
+}
+
+/** Keeps the nearest rows for KNN, the very nearest first, and makes scores relative if they are to be. */
+export function ranked(pipeline: Pipeline, all: Flow, run: Run): Flow {
+  const { query, isScored, scoreColumns, width } = pipeline
+  const sorted = (rows: Flow, column: number, sign: number, count: number): Flow => {
+    const keys = [
+      { column, sign },
+      { column: width - 1, sign: 1 },
+    ]
+    return through([{ does: 'arrange', keys, offset: 0, count }], rows, { ...run })
+  }
+  const rows = query.nearest === null ? all : sorted(all, query.nearest.slot, 1, query.nearest.count)
+  return isScored && isRelative(query) ? scaled(pipeline, sorted(rows, scoreColumns[0]!, -1, Infinity)) : rows
+}
+
+function* scaled({ query, scoreColumns }: Pipeline, bestFirst: Flow): Flow {
+  let scale: number | undefined
+  for (const row of bestFirst) {
+    for (const column of row === undefined ? [] : scoreColumns) {
+      const score = row![column] as number
+      row![column] = score / (scale ??= scaleOf(query, score))
+    }
+    yield row
+  }
 }
 
 /** The next rows, at most `count`. They are counted in the budget. */

@@ -3,16 +3,27 @@
  * each step that has made no row, so whoever pulls can stop after any small amount of work and go on later:
  * in the next slice, or with the next FT.CURSOR READ.
  */
+import { normalised } from '../fields.ts'
+import { metered, type Profile } from '../profile/profile.ts'
 import type { Pause } from '../steps.ts'
 import { TopCollector } from '../top-collector.ts'
 import type { Expression } from './expression.ts'
 import type { Accumulator, Means, Reducer } from './reducers.ts'
-import { bytesOf, identity, isList, isTrue, type Row, sortOrder, type Value } from './value.ts'
+import {
+  bytesOf,
+  identity,
+  isList,
+  isTrue,
+  type Property,
+  plain,
+  type Row,
+  sortOrder,
+  type Value,
+} from './value.ts'
 
 export type Flow = Generator<Row | undefined, void>
 
-export interface SortKey {
-  readonly column: number
+export interface SortKey extends Property {
   /** -1 for descending. */
   readonly sign: number
 }
@@ -23,6 +34,15 @@ export interface Arrange {
   readonly keys: readonly SortKey[]
   readonly offset: number
   readonly count: number
+  /** Without keys: it reads on after its last row, to count the rest. */
+  readonly countsAll?: boolean
+}
+
+interface Filter {
+  readonly does: 'filter'
+  readonly expression: Expression
+  /** Its rows are already in the total, which those that it drops must leave. */
+  readonly isCounted: boolean
 }
 
 /** Its rows have the values of `columns`, and then one value for each reducer. */
@@ -38,7 +58,7 @@ export interface Group {
 
 export type Stage =
   | { readonly does: 'apply'; readonly column: number; readonly expression: Expression }
-  | { readonly does: 'filter'; readonly expression: Expression }
+  | Filter
   | Arrange
   | Group
 
@@ -47,6 +67,7 @@ export interface Run extends Means {
   total: number | null
   /** Set if the steps since the last pause have worked on the index, and not on the query. */
   pause: Pause
+  profile?: Profile | undefined
 }
 
 /** Making so many bytes of a row counts as one more step. */
@@ -57,18 +78,17 @@ const ACCUMULATOR_BYTES = 96
 
 /** The rows that come out of the stages. */
 export function through(stages: readonly Stage[], source: Flow, run: Run): Flow {
-  let flow = source
-  /** The documents have been read before the first row comes, so counting the rest costs little. */
-  let isGathered = false
-  for (const stage of stages) {
-    if (stage.does === 'apply') flow = apply(flow, stage.column, stage.expression, run)
-    else if (stage.does === 'filter') flow = filter(flow, stage.expression)
-    else if (stage.does === 'group') flow = group(flow, stage, run)
-    else if (stage.keys.length > 0) flow = sort(flow, stage, run)
-    else flow = limit(flow, stage, isGathered || stage.count === 0, run)
-    isGathered ||= stage.does === 'group' || (stage.does === 'arrange' && stage.keys.length > 0)
-  }
-  return flow
+  return stages.reduce((rows, stage) => metered(run.profile, ...begun(stage, rows, run)), source)
+}
+
+/** With its name in a profile. */
+function begun(stage: Stage, rows: Flow, run: Run): [string, Flow] {
+  if (stage.does === 'apply') return ['Projector', apply(rows, stage.column, stage.expression, run)]
+  if (stage.does === 'filter') return ['Filter', filter(rows, stage, run)]
+  if (stage.does === 'group') return ['Grouper', group(rows, stage, run)]
+  return stage.keys.length > 0
+    ? ['Sorter', sort(rows, stage, run)]
+    : ['Pager/Limiter', limit(rows, stage, run)]
 }
 
 function* apply(rows: Flow, column: number, expression: Expression, run: Run): Flow {
@@ -84,45 +104,60 @@ function* apply(rows: Flow, column: number, expression: Expression, run: Run): F
   }
 }
 
-function* filter(rows: Flow, expression: Expression): Flow {
-  for (const row of rows) yield row !== undefined && isTrue(expression(row)) ? row : undefined
+function* filter(rows: Flow, { expression, isCounted }: Filter, run: Run): Flow {
+  for (const row of rows) {
+    const isDropped = row !== undefined && !isTrue(expression(row))
+    if (isDropped && isCounted && run.total !== null) run.total--
+    yield isDropped ? undefined : row
+  }
 }
 
-function* limit(rows: Flow, { offset, count }: Arrange, countsAll: boolean, run: Run): Flow {
+function* limit(rows: Flow, { offset, count, countsAll }: Arrange, run: Run): Flow {
   let seen = 0
   for (const row of rows) {
-    if (row !== undefined) seen++
+    if (row !== undefined) run.total = seen++ === 0 ? 1 : run.total! + 1
     yield seen > offset && seen <= offset + count ? row : undefined
     if (seen >= offset + count && !countsAll) break
   }
-  run.total = seen
+}
+
+interface Sorted {
+  readonly row: Row
+  /** The row as the keys see it. */
+  readonly seen: Row
+  readonly bytes: number
+  /** Equal rows keep the order in which they came. */
+  readonly arrival: number
 }
 
 function* sort(rows: Flow, { keys, offset, count }: Arrange, run: Run): Flow {
-  /** Equal rows keep the order in which they came. */
-  const top = new TopCollector<{ row: Row; arrival: number }>(Infinity, (a, b) => {
+  const top = new TopCollector<Sorted>(Infinity, (a, b) => {
     for (const { column, sign } of keys) {
-      const order = sortOrder(a.row[column], b.row[column], sign)
+      const order = sortOrder(a.seen[column], b.seen[column], sign)
       if (order !== 0) return order
     }
     return a.arrival - b.arrival
   })
-  let seen = 0
+  const folded = new Set(keys.filter(({ isFolded }) => isFolded).map(({ column }) => column))
+  let arrival = 0
   for (const row of rows) {
     yield
     if (row === undefined) continue
-    top.add({ row, arrival: seen++ })
-    run.budget.take(bytesOf(row) - (top.size > offset + count ? bytesOf(top.pop().row) : 0))
+    const seen =
+      folded.size === 0 ? row : row.map((value, at) => (folded.has(at) ? normalised(value) : value))
+    const bytes = bytesOf(row) * (seen === row ? 1 : 2)
+    top.add({ row, seen, bytes, arrival: arrival++ })
+    run.budget.take(bytes - (top.size > offset + count ? top.pop().bytes : 0))
   }
-  run.total = seen
-  const lastFirst: Row[] = []
+  run.total = arrival
+  const lastFirst: Sorted[] = []
   while (top.size > offset) {
-    lastFirst.push(top.pop().row)
+    lastFirst.push(top.pop())
     yield
   }
-  for (let row = lastFirst.pop(); row !== undefined; row = lastFirst.pop()) {
-    run.budget.take(-bytesOf(row))
-    yield row
+  for (let next = lastFirst.pop(); next !== undefined; next = lastFirst.pop()) {
+    run.budget.take(-next.bytes)
+    yield next.row
   }
 }
 
@@ -137,7 +172,7 @@ function* combinations(values: readonly Value[]): Generator<readonly Value[], vo
 function* group(rows: Flow, { columns, reducers, part }: Group, run: Run): Flow {
   const groups = new Map<Value, { values: readonly Value[]; accumulators: Accumulator[] }>()
   const add = (values: readonly Value[], row: Row): void => {
-    const name = values.length === 1 ? values[0]! : identity(values)
+    const name = values.length === 1 ? plain(values[0]!) : identity(values)
     let found = groups.get(name)
     if (found === undefined) {
       run.budget.take(GROUP_BYTES + 2 * bytesOf(values) + reducers.length * ACCUMULATOR_BYTES)

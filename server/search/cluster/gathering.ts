@@ -25,6 +25,9 @@ const PATIENCE_MS = 2000
 const PAUSE_MS = 20
 /** The errors of a node that may soon answer, or be replaced. */
 const PASSING = /^(NOANSWER|TRYAGAIN|LOADING|BUSY|CLUSTERDOWN|MASTERDOWN|NOQUORUM|UNBLOCKED)/
+/** All that release 0.3.0 says about a request that it cannot read. */
+const UNREAD = 'TRYAGAIN it has another definition of the index, or none'
+const TOO_OLD = 'TRYAGAIN it runs Holdfast 0.3.0, and lacks this command, one of its options, or the index'
 
 export interface Surroundings {
   readonly local: Local
@@ -180,7 +183,7 @@ export class Gathering {
     if (part?.claims === null) return
     const why =
       part === null
-        ? peers.reasonOf(outcome as string).replace(/^TRYAGAIN /, '')
+        ? peers.reasonOf(outcome === UNREAD ? TOO_OLD : (outcome as string)).replace(/^TRYAGAIN /, '')
         : 'its slots are changing hands'
     const trouble = `The shard at ${peers.nameOf(node)} cannot answer: ${why}`
     if (typeof outcome === 'string' && !PASSING.test(outcome))
@@ -202,11 +205,16 @@ export class Gathering {
     }
   }
 
+  private get profiles(): string[] {
+    return this.found.flatMap(({ profiles = [] }) => profiles)
+  }
+
   private joined(): Found {
     const { found } = this
     return {
       total: found.reduce((sum, { total, keys }) => sum + total + keys.length, 0),
       items: found.flatMap(({ items }) => items),
+      profiles: this.profiles,
     }
   }
 
@@ -232,6 +240,10 @@ export class Gathering {
         if (pace.isDue()) yield
       }
     }
-    return { total: Math.max(total + counted.size, items.size - keyless), items: [...items.values()] }
+    return {
+      total: Math.max(total + counted.size, items.size - keyless),
+      items: [...items.values()],
+      profiles: this.profiles,
+    }
   }
 }

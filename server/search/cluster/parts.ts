@@ -43,9 +43,9 @@ export class Parts {
       const { index, shardQuery } = parseShardQuery(this.search, Args.ofList(words), dialect)
       if (this.register.originOf(index.name) === origin) return shardQuery
     } catch (error) {
-      if (!(error instanceof SearchError)) throw error
+      throw error instanceof SearchError ? new SearchError(`TRYAGAIN ${error.message}`) : error
     }
-    throw new SearchError('TRYAGAIN it has another definition of the index, or none')
+    throw new SearchError('TRYAGAIN it has another definition of the index')
   }
 
   /** The part is counted in the budget of `run`. */
@@ -65,9 +65,9 @@ export class Parts {
       server.keyspace,
       key => coverage.includes(key) && (allows?.(key) ?? true),
     )
-    const { items } = yield* shardQuery.find(visibility, run, (key, change) => coverage.count(key, change))
+    const found = yield* shardQuery.find(visibility, run, (key, change) => coverage.count(key, change))
     this.expectToServe()
-    return { ...coverage.finish(), items }
+    return { ...found, ...coverage.finish() }
   }
 
   /** ASK. */
@@ -98,7 +98,8 @@ export class Parts {
     try {
       const lists = `"keys":${some(part.keys)},"items":${some(part.items)}`
       hasMore = part.keys.length + part.items.length > 0
-      return `{"claims":${encode(part.claims)},"total":${part.total},"hasMore":${hasMore},${lists}}`
+      const { claims, total, profiles } = part
+      return `${JSON.stringify({ claims, total, hasMore, profiles }).slice(0, -1)},${lists}}`
     } catch (error) {
       // JSON takes six characters for a control character, so a string may be too short for one result.
       if (!(error instanceof RangeError)) throw error

@@ -59,6 +59,8 @@ export interface Part {
   /** The matches that another node may have too. */
   readonly keys: string[]
   readonly items: Item[]
+  /** Of FT.PROFILE, as JSON. */
+  readonly profiles?: readonly string[]
 }
 
 /** The answer to ASK and MORE. Each has some of the part's keys and items. */
@@ -93,6 +95,7 @@ const page = record({
   keys: listOf(text),
   items: pairsOf(Array.isArray, orNull(text)),
   hasMore: flag,
+  profiles: value => value === undefined || listOf(text)(value),
 })
 
 const verbs: Protocol<Verb>['verbs'] = {

@@ -1,98 +1,26 @@
-/** FT.SEARCH, FT.INFO and FT.TAGVALS across shards, and the table of all such commands. */
+/** FT.INFO and FT.TAGVALS across shards, and the table of all such commands. */
 import type { Args } from '../../../shared/resp/args.ts'
-import { bytesOf, type Row } from '../aggregate/value.ts'
+import type { ServerContext } from '../../engine/context.ts'
+import { bytesOf } from '../aggregate/value.ts'
 import { describeIndex, writeDescription } from '../describe.ts'
 import { SearchError } from '../error.ts'
+import { byText, firstOf } from '../first-of.ts'
+import { hybridQuery } from '../hybrid/hybrid-query.ts'
 import type { Index } from '../index/index.ts'
-import { writeSearch } from '../reply.ts'
-import { parseSearch } from '../request.ts'
-import { type Hit, orderOf, searchLocally } from '../results.ts'
+import { profileQuery } from '../profile/profile-query.ts'
 import { fieldNamed } from '../schema/definition.ts'
-import { Pace, type Steps, type Task } from '../steps.ts'
+import { Pace, type Task } from '../steps.ts'
 import { tagValues } from '../tag-values.ts'
-import { TopCollector } from '../top-collector.ts'
 import { aggregateQuery } from './aggregate-query.ts'
 import type { LocalSearch } from './local-search.ts'
 import type { Item } from './protocol.ts'
-import type { Found, Gather, ParseQuery, ShardQuery } from './shard-query.ts'
-
-/** Of a step of a heap, in units of `Pace`. */
-const HEAP_WORK = 4
+import { searchQuery } from './search-query.ts'
+import { alone, type Found, type Gather, type ParseQuery, type ShardQuery } from './shard-query.ts'
 
 function* gathered(search: LocalSearch, gather: Gather): Task<Found> {
   const run = search.aggregations.newRun()
   using _ = run.budget
   return yield* gather(run)
-}
-
-/** The first `count` in the order. */
-function* firstOf<Each>(
-  all: Iterable<Each>,
-  count: number,
-  order: (a: Each, b: Each) => number,
-): Steps<Each[]> {
-  const pace = new Pace()
-  const top = new TopCollector(count, order)
-  for (const each of all) {
-    if (top.wants(each)) top.add(each)
-    if (pace.isDue(HEAP_WORK)) yield
-  }
-  const lastFirst: Each[] = []
-  while (top.size > 0) {
-    lastFirst.push(top.pop())
-    if (pace.isDue(HEAP_WORK)) yield
-  }
-  return lastFirst.reverse()
-}
-
-function byText(a: string, b: string): number {
-  return a < b ? -1 : Number(a > b)
-}
-
-function rowOf({ score, distance, sortKey, serial, fields }: Hit): Row {
-  return [score, distance, sortKey, serial, fields]
-}
-
-function hitOf([key, [score, distance, sortKey, serial, fields]]: Item): Hit {
-  return { key, score, distance, sortKey, serial, fields } as Hit
-}
-
-const searchQuery: ParseQuery = (search, index, args, dialect) => {
-  const request = parseSearch(args, index.definition, dialect)
-  const { query, offset } = request
-  const end = request.count === 0 ? 0 : offset + request.count
-  const order = orderOf(request)
-  return {
-    timeoutMs: query.options.timeoutMs,
-
-    *find(visibility, { budget }, count) {
-      const window = { offset: 0, count: query.nearest?.count ?? end }
-      const { total, hits } = yield* searchLocally(
-        index,
-        request,
-        visibility,
-        window,
-        query.nearest === null ? count : null,
-      )
-      const items = hits.map((hit): Item => [hit.key, rowOf(hit)])
-      for (const [, row] of items) budget.take(bytesOf(row))
-      return { total, items }
-    },
-
-    *answer(gather) {
-      const found = yield* gathered(search, gather)
-      let hits = found.items.map(hitOf)
-      if (query.nearest !== null)
-        hits = yield* firstOf(
-          hits,
-          query.nearest.count,
-          (a, b) => a.distance - b.distance || byText(a.key, b.key),
-        )
-      const total = query.nearest === null ? found.total : hits.length
-      const first = yield* firstOf(hits, end, (a, b) => order(a, b) || byText(a.key, b.key))
-      return reply => writeSearch(reply, request, { total, hits: first.slice(offset) })
-    },
-  }
 }
 
 /** The number of documents and the progress are those of the cluster; all else is the answering node's. */
@@ -158,9 +86,22 @@ const tagsQuery: ParseQuery = (search, index, args) => {
 const QUERIES = new Map<string, { read: ParseQuery; argc: number; missing?: string }>([
   ['FT.SEARCH', { read: searchQuery, argc: 3 }],
   ['FT.AGGREGATE', { read: aggregateQuery, argc: 3 }],
+  ['FT.HYBRID', { read: hybridQuery, argc: 3 }],
+  [
+    'FT.PROFILE',
+    { read: profileQuery({ SEARCH: searchQuery, AGGREGATE: aggregateQuery, HYBRID: hybridQuery }), argc: 5 },
+  ],
   ['FT.INFO', { read: infoQuery, argc: 2, missing: 'Unknown index name' }],
   ['FT.TAGVALS', { read: tagsQuery, argc: 3, missing: 'Unknown Index name' }],
 ])
+
+/** Runs a client's request on the documents of this server. `name` is the command's standard name. */
+export function queryLocally(search: LocalSearch, ctx: ServerContext, name: string, args: Args): void {
+  const { read, missing } = QUERIES.get(name)!
+  const query = read(search, search.indexes.get(args.text(1), missing), args, search.defaultDialect)
+  const caller = { user: ctx.client.user, visibility: search.visibility(ctx, args) }
+  search.run(ctx, query.locally?.(caller) ?? alone(query, caller), query.timeoutMs)
+}
 
 /** `args` begin with the command's standard name. @throws SearchError */
 export function parseShardQuery(

@@ -2,16 +2,14 @@
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Run } from '../aggregate/stages.ts'
 import type { Index } from '../index/index.ts'
+import type { Profile } from '../profile/profile.ts'
 import type { Answer, Steps, Task } from '../steps.ts'
 import type { Visibility } from '../visibility.ts'
 import type { LocalSearch } from './local-search.ts'
-import type { Item } from './protocol.ts'
+import type { Part } from './protocol.ts'
 
 /** Its items are counted in the budget of the run. */
-export interface Found {
-  readonly total: number
-  readonly items: Item[]
-}
+export type Found = Pick<Part, 'total' | 'items' | 'profiles'>
 
 /**
  * Given while slots move. It must hear of each match, and items must have their keys where these matter. A
@@ -31,8 +29,16 @@ export interface Caller {
 export interface ShardQuery {
   /** Null: `search-timeout`. */
   readonly timeoutMs: number | null
+  readonly hasCursor?: boolean
   find(visibility: Visibility, run: Run, count: Count): Steps<Found>
   answer(gather: Gather, caller: Caller): Task<Answer>
+  /** For a server that has all documents, if that has a shorter way than `alone`. */
+  locally?(caller: Caller, profile?: Profile): Task<Answer>
+}
+
+/** Both halves on this server. */
+export function alone(query: ShardQuery, caller: Caller): Task<Answer> {
+  return query.answer(run => query.find(caller.visibility, run, null), caller)
 }
 
 /** @throws SearchError */

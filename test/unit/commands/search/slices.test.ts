@@ -1,6 +1,7 @@
 /* Queries and scans that take long: the clock advances whenever they look at it. */
 
 import { expect, test } from 'vitest'
+import { parseAggregate } from '../../../../server/search/aggregate/request.ts'
 import type { Answer } from '../../../../server/search/steps.ts'
 import { Args } from '../../../../shared/resp/args.ts'
 import { parsed, SearchRoom } from './search-room.ts'
@@ -151,12 +152,12 @@ test('a scan that has passed only empty buckets begins again when the database i
 
 test('a cursor ends if the key patterns change while the rows of other shards are gathered', () => {
   const room = indexed().load('ACL SETUSER u ~* +@all')
-  const { aggregations, code, indexes } = room.node.search
+  const { aggregations, indexes } = room.node.search
   const index = indexes.get('i')
   const words = Args.ofList('FT.AGGREGATE i * WITHCURSOR COUNT 1'.split(' '))
   const steps = aggregations.answer(
     index,
-    code.parseAggregate(words, index.definition, 2),
+    parseAggregate(words, index.definition, 2),
     'u',
     function* () {
       yield

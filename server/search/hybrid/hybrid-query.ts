@@ -1,0 +1,122 @@
+/**
+ * FT.HYBRID. Each shard finds its best documents by text and by vector, and the answering node ranks all of
+ * them twice, fuses the rankings and runs the steps. A single server is its own only shard.
+ */
+import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
+import { bytesOfNames, writeProperties } from '../aggregate/reply.ts'
+import { pull, rowOf } from '../aggregate/rows.ts'
+import { type Flow, type Run, through } from '../aggregate/stages.ts'
+import { bytesOf, type Row } from '../aggregate/value.ts'
+import type { Item } from '../cluster/protocol.ts'
+import type { ParseQuery } from '../cluster/shard-query.ts'
+import { byText, firstOf } from '../first-of.ts'
+import type { Index } from '../index/index.ts'
+import { metered } from '../profile/profile.ts'
+import { refusesFormat } from '../reply.ts'
+import { bestMatches, scaleOf } from '../results.ts'
+import type { Steps } from '../steps.ts'
+import type { Visibility } from '../visibility.ts'
+import { type Branch, type Hybrid, parseHybrid } from './request.ts'
+
+/** Columns beyond the pipeline's width. A row lacks that of a ranking in which its document is not. */
+const [SERIAL, TEXT_SCORE, DISTANCE, FUSED] = [-1, 0, 1, 2]
+
+export const hybridQuery: ParseQuery = (search, index, args, dialect) => {
+  const request = parseHybrid(args, index.definition, dialect)
+  return {
+    timeoutMs: request.query.options.timeoutMs,
+
+    *find(visibility, run) {
+      return { total: 0, items: yield* candidates(index, request, visibility, run) }
+    },
+
+    *answer(gather) {
+      const { clock } = search.aggregations
+      const startUs = clock.monotonicUs()
+      const run = search.aggregations.newRun()
+      using budget = run.budget
+      budget.take(request.bytes)
+      const { items } = yield* gather(run)
+      const merged = metered(run.profile, 'Hybrid Merger', fused(request, items, run))
+      const { rows } = yield* pull(through(request.stages, merged, run), run)
+      budget.expectRoom(bytesOfNames(request, rows.length))
+      const ms = (clock.monotonicUs() - startUs) / 1000
+      return reply => writeHybrid(reply, request, rows, run, ms)
+    },
+  }
+}
+
+function* candidates(index: Index, request: Hybrid, visibility: Visibility, run: Run): Steps<Item[]> {
+  const rows = new Map<string, Row>()
+  for (const isText of [true, false]) {
+    const { query, count } = isText ? request.text : request.vectors
+    const sortBy = isText ? null : { name: query.distances[0]!, field: null, isDescending: false }
+    const scope = { offset: 0, count, profile: run.profile?.branch(isText ? 'SEARCH' : 'VSIM') }
+    const ranking = { query, sortBy, withScores: false, bytes: query.bytes }
+    yield* bestMatches(index, ranking, visibility, scope, ({ match }, document) => {
+      const known = rows.get(match.key)
+      const row = known ?? rowOf(request, match, document, run)
+      const before = known === undefined ? 0 : bytesOf(row)
+      row[request.width + (isText ? TEXT_SCORE : DISTANCE)] = isText ? match.score : match.distances[0]
+      rows.set(match.key, row)
+      run.budget.take(bytesOf(row) - before)
+      return bytesOf(row) - before
+    })
+  }
+  return [...rows]
+}
+
+/** The best first. They leave the budget. */
+function* fused(request: Hybrid, items: readonly Item[], run: Run): Flow {
+  const { text, vectors, metric, width } = request
+  const at = ([, row]: Item, column: number): number => row[width + column] as number
+  const ranked = (column: number, sign: number, count: number): Generator<undefined, Item[]> =>
+    firstOf(
+      items.values().filter(item => at(item, column) !== undefined),
+      count,
+      (a, b) =>
+        sign * (at(a, column) - at(b, column)) || at(a, SERIAL) - at(b, SERIAL) || byText(a[0]!, b[0]!),
+    )
+  function* credit({ share, column }: Branch, best: Item[], scoreOf: (item: Item) => number): Flow {
+    for (const [i, item] of best.entries()) {
+      const [row, score] = [item[1], scoreOf(item)]
+      if (column >= 0) row[column] = score
+      row[width + FUSED] = (at(item, FUSED) ?? 0) + share(score, i + 1)
+      yield
+    }
+  }
+  const byWords = yield* ranked(TEXT_SCORE, -1, text.count)
+  const scale = scaleOf(text.query, byWords.length === 0 ? 0 : at(byWords[0]!, TEXT_SCORE))
+  yield* credit(text, byWords, item => at(item, TEXT_SCORE) / scale)
+  yield* credit(vectors, yield* ranked(DISTANCE, 1, vectors.count), item =>
+    similarity(metric, at(item, DISTANCE)),
+  )
+  for (const [, row] of yield* ranked(FUSED, -1, Infinity)) {
+    for (const column of request.scoreColumns) row[column] = row[width + FUSED]
+    row.length = width
+    run.budget.take(-bytesOf(row))
+    yield row
+  }
+}
+
+/** 1 for an equal vector. Departs from Redis 8.8, whose score for IP rises with the distance. */
+function similarity(metric: Hybrid['metric'], distance: number): number {
+  return metric === 'L2' ? 1 / (1 + distance) : 1 - distance / 2
+}
+
+/** Leaves room for a profile, which has a name only in RESP3. */
+function writeHybrid(reply: ReplyWriter, request: Hybrid, rows: readonly Row[], run: Run, ms: number): void {
+  const more = Number(run.profile !== undefined)
+  if (more === 0 && refusesFormat(reply, request.format)) return
+  if (reply.resp3) reply.map(4 + more)
+  else reply.array(8 + more)
+  reply.status('total_results')
+  reply.integer(run.total ?? rows.length)
+  reply.status('results')
+  reply.array(rows.length)
+  for (const row of rows) writeProperties(reply, request, row)
+  reply.status('warnings')
+  reply.array(0)
+  reply.status('execution_time')
+  reply.double(ms)
+}

@@ -1,0 +1,86 @@
+/** FT.PROFILE: runs another query with a profile on each shard, and one on the node that merges their parts. */
+import { Args } from '../../../shared/resp/args.ts'
+import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
+import { alone, type Gather, type ParseQuery } from '../cluster/shard-query.ts'
+import { SearchError } from '../error.ts'
+import type { Answer } from '../steps.ts'
+import { textsOf, Words } from '../words.ts'
+import { type Figures, Profile } from './profile.ts'
+
+/** `kinds` has the commands that can be profiled, without their `FT.`. */
+export function profileQuery(kinds: Readonly<Record<string, ParseQuery>>): ParseQuery {
+  return (search, index, args, dialect) => {
+    const words = new Words(textsOf(args, 2))
+    const kind = words.oneOf(Object.keys(kinds))
+    const first = words.take('LIMITED') ? 5 : 4
+    if (!words.take('QUERY') || words.done) throw new SearchError('FT.PROFILE needs QUERY, and then a query')
+    const { clock } = search.aggregations
+    const startUs = clock.monotonicUs()
+    const inner = kinds[kind]!(
+      search,
+      index,
+      Args.ofList([kind, index.name, ...textsOf(args, first)]),
+      dialect,
+    )
+    const parsingUs = clock.monotonicUs() - startUs
+    if (inner.hasCursor) throw new SearchError('FT.PROFILE does not support cursor')
+    const answerOf =
+      (results: Answer, Shards: Figures[], Coordinator: Figures): Answer =>
+      reply => {
+        if (kind !== 'HYBRID') writeHead(reply)
+        results(reply)
+        if (reply.resp3) reply.status('Profile')
+        writeFigures(reply, { Shards, Coordinator })
+      }
+
+    return {
+      timeoutMs: inner.timeoutMs,
+
+      *find(visibility, run, count) {
+        const profile = new Profile(clock, parsingUs)
+        const found = yield* inner.find(visibility, { ...run, profile }, count)
+        return { ...found, profiles: [JSON.stringify(profile.figures())] }
+      },
+
+      *answer(gather, caller) {
+        const profile = new Profile(clock, parsingUs)
+        let shards: Figures[] = []
+        const profiled: Gather = function* (run) {
+          const found = yield* gather(run)
+          run.profile = profile
+          shards = found.profiles!.map(json => JSON.parse(json))
+          return found
+        }
+        return answerOf(yield* inner.answer(profiled, caller), shards, profile.figures())
+      },
+
+      *locally(caller) {
+        if (inner.locally === undefined) return yield* alone(this, caller)
+        const profile = new Profile(clock, parsingUs)
+        return answerOf(yield* inner.locally(caller, profile), [profile.figures()], {})
+      },
+    }
+  }
+}
+
+function writeHead(reply: ReplyWriter): void {
+  if (!reply.resp3) return reply.array(2)
+  reply.map(2)
+  reply.status('Results')
+}
+
+/** Times are doubles, and other numbers integers. */
+function writeFigures(reply: ReplyWriter, figures: Figures, isTime = false): void {
+  if (typeof figures === 'string') reply.bulkText(figures)
+  else if (typeof figures === 'number') reply[isTime ? 'double' : 'integer'](figures)
+  else if (Array.isArray(figures)) {
+    reply.array(figures.length)
+    for (const each of figures) writeFigures(reply, each)
+  } else {
+    reply.map(Object.keys(figures).length)
+    for (const [name, each] of Object.entries(figures)) {
+      reply.status(name)
+      writeFigures(reply, each, /time$/i.test(name))
+    }
+  }
+}
