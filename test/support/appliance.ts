@@ -58,17 +58,19 @@ function fields(reply: unknown): Map<string, string> {
 }
 
 /**
- * @param directives further lines for the servers' configuration
+ * @param directives further lines for the servers' configuration, or for that of each
  * @param programs those of another release
  */
 export async function startAppliance(
-  directives = '',
+  directives: string | readonly string[] = '',
   programs?: { server: string; sentinel: string },
 ): Promise<Appliance> {
-  const conf = `repl-diskless-sync-delay 0\n${directives}\n`
-  const primary = await startHoldfast({ config: conf, program: programs?.server })
-  const follow = { config: `${conf}replicaof ${host} ${primary.port}\n`, program: programs?.server }
-  const servers = [primary, ...(await Promise.all([startHoldfast(follow), startHoldfast(follow)]))]
+  const conf = (at: number) =>
+    `repl-diskless-sync-delay 0\n${typeof directives === 'string' ? directives : directives[at]}\n`
+  const primary = await startHoldfast({ config: conf(0), program: programs?.server })
+  const follow = (at: number) =>
+    startHoldfast({ config: `${conf(at)}replicaof ${host} ${primary.port}\n`, program: programs?.server })
+  const servers = [primary, ...(await Promise.all([follow(1), follow(2)]))]
   // Otherwise the sentinels learn of the replicas only with their second INFO, after 10 s.
   await until(
     'the replicas are in sync',

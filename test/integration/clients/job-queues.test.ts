@@ -1,6 +1,6 @@
 /*
  * An appliance carries a Celery and a Sidekiq worker through planned failovers, in which no job is lost, and
- * then through a kill, which can cost only jobs that were on their way to a worker (docs/applications.md).
+ * then through a kill, which can cost only jobs that were on their way to a worker (docs/queues.md).
  * HOLDFAST_HANDOVERS sets the number of planned ones.
  */
 import { expect, onTestFailed, onTestFinished, test } from 'vitest'

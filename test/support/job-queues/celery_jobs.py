@@ -1,4 +1,4 @@
-"""A Celery application with the settings of docs/applications.md. Run as a program, it submits jobs."""
+"""A Celery application with the settings of docs/queues.md. Run as a program, it submits jobs."""
 import json, os, select, sys
 from celery import Celery
 

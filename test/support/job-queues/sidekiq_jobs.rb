@@ -1,4 +1,4 @@
-# A Sidekiq application with the settings of docs/applications.md. Run as a program, it submits jobs.
+# A Sidekiq application with the settings of docs/queues.md. Run as a program, it submits jobs.
 require "json"
 require "sidekiq"
 
