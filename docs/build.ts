@@ -1,6 +1,7 @@
 /**
  * Writes the reference pages of docs/ from the programs' own tables: configuration.md from the directives,
- * commands.md from the commands. Run it with `npm run docs`; `make check` checks that they are up to date.
+ * commands.md from the commands, conditions.md from the conditions of health. Run it with `npm run docs`;
+ * `make check` checks that they are up to date.
  */
 
 import { writeFileSync } from 'node:fs'
@@ -27,6 +28,7 @@ import type { Command } from '../shared/command/command.ts'
 import { type Notation, usageOf } from '../shared/command/usage.ts'
 import type { Directive } from '../shared/config/directive.ts'
 import { tlsDirectives } from '../shared/config/tls.ts'
+import { CONDITIONS } from '../shared/health/conditions.ts'
 import { ABSENT_CATEGORIES, ABSENT_INFO, ABSENT_SENTINEL_INFO, type Absent } from './absent.ts'
 
 const CHAPTERS: readonly [string, readonly Directive[]][] = [
@@ -55,6 +57,7 @@ export function built(): Map<string, string> {
   return new Map([
     ['configuration.md', configuration()],
     ['commands.md', commands()],
+    ['conditions.md', conditions()],
   ])
 }
 
@@ -212,6 +215,31 @@ const NOTATION: Notation = { value: name => name, or: ' | ', choice: text => `<$
 
 function row({ name, syntax = '', summary, since }: AnyCommand, container: string): string[] {
   return [code(`${container}${name} ${usageOf(syntax, NOTATION)}`.trim()), summary, since]
+}
+
+// Conditions
+// ------------------------------------------------------------------------------------------------------
+
+function conditions(): string {
+  const rows = Object.entries(CONDITIONS).map(([name, condition]) => {
+    const { severity, cause, remedy, unready, sheds, alert } = condition
+    const advice = remedy
+      .replace(/"(holdfast [^"]*)"/g, '`$1`')
+      .replace(/"Stops[^"]*" in the runbook/, '[the runbook](runbook.md#stops-that-need-an-operator)')
+    const more = alert === undefined ? '' : ` [More](runbook.md#${alert.toLowerCase()}).`
+    const probes = [unready && '`/readyz`', sheds && '`/servingz`'].filter(Boolean).join(', ')
+    return [code(name), severity, cause, advice + more, probes]
+  })
+  return `# Conditions
+
+${GENERATED}
+
+\`holdfast status\`, the topology pages, \`INFO health\` and the metric \`holdfast_condition\` use these codes. *By role* is
+critical on a primary, and a warning on a replica. The last column has the [probes](operations.md#monitoring) that a
+condition can fail; \`/readyz\` also fails whenever a primary answers writes with an error.
+
+${table(['code', 'severity', 'cause', 'remedy', 'probes'], rows)}
+`
 }
 
 if (import.meta.main) {

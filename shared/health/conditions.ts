@@ -1,6 +1,6 @@
 /**
  * Everything that can be wrong with a deployment, by its code. INFO, the probes, `holdfast status`, the
- * pages, the metrics, the alerts and the table in docs/runbook.md are made from these rows.
+ * pages, the metrics, the alerts and docs/conditions.md are made from these rows.
  *
  * A condition is critical if writes fail or may be lost, or if a failover would not work.
  */

@@ -7,7 +7,7 @@ import { built } from '../../docs/build.ts'
 
 const root = join(import.meta.dirname, '../..')
 
-test('configuration.md and commands.md are fresh: else say `npm run docs`', () => {
+test('the generated pages are fresh: else say `npm run docs`', () => {
   for (const [name, text] of built()) {
     const committed = readFileSync(join(root, 'docs', name), 'utf8')
     expect(committed === text, `docs/${name} is fresh`).toBe(true)

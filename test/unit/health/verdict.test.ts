@@ -1,8 +1,6 @@
 /* The verdict on a deployment, from what an observer has heard. */
-import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { certificateFindings } from '../../../shared/health/certificates.ts'
-import { CONDITIONS } from '../../../shared/health/conditions.ts'
 import { deploymentVerdict } from '../../../shared/health/deployment.ts'
 
 const DAY_MS = 86_400_000
@@ -149,20 +147,4 @@ test.each([
 ])('a certificate, or its CA, with %i ms left', (expiresAt, codes) => {
   for (const role of ['server', 'client', 'issuer'])
     expect(certificateFindings({ [role]: { expiresAt } }, 0).map(({ code }) => code)).toEqual(codes)
-})
-
-test('the runbook has each row of the table, and no other', () => {
-  const runbook = readFileSync(new URL('../../../docs/runbook.md', import.meta.url), 'utf8')
-  const written = runbook.split('\n## ').find(section => section.startsWith('Conditions\n'))
-  const rows = Object.entries(CONDITIONS).map(
-    ([code, { severity, cause, remedy, unready, sheds, alert }]) => {
-      const probes = [unready && '`/readyz`', sheds && '`/servingz`'].filter(Boolean).join(', ')
-      const more = alert === undefined ? '' : ` [More](#${alert.toLowerCase()}).`
-      const plain = remedy
-        .replace(/"(holdfast [^"]*)"/g, '`$1`')
-        .replace(/"(Stops[^"]*)" in the runbook/, '[stops](#stops-that-need-an-operator)')
-      return `| \`${code}\` | ${severity} | ${cause} | ${plain}${more} | ${probes} |`
-    },
-  )
-  expect(written?.match(/^\| `.*/gm)).toEqual(rows)
 })
