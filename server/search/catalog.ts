@@ -143,14 +143,14 @@ export class Catalog {
   private keysOf(index: Index): string[] {
     const { definition, source } = index
     const keys: string[] = []
-    if (index.isBuilding) {
+    this.indexes.settle()
+    if (index.isBehind) {
       this.server.keyspace.databases[0]!.table.each(ref => {
         const key = source.candidateKey(ref)
         if (key !== null && index.covers(key)) keys.push(key)
       })
       return keys.filter(key => source.open(key, definition))
     }
-    this.indexes.settle()
     const { documents } = index.store
     for (let id = 0; id < documents.blocks.count; id++) if (documents.has(id)) keys.push(documents.nameOf(id))
     return keys

@@ -190,7 +190,7 @@ export class Indexes implements KeyChanges, Surroundings {
   // ------------------------------------------------------------------------------------------
 
   get hasWork(): boolean {
-    return !this.server.loading && (this.changed.size > 0 || this.all.some(index => index.isBuilding))
+    return !this.server.loading && (this.changed.size > 0 || this.all.some(index => index.isBehind))
   }
 
   /** True while there is more to do. */
@@ -205,7 +205,7 @@ export class Indexes implements KeyChanges, Surroundings {
     }
     // The newest first, since whoever has defined it is about to use it.
     for (const index of this.all.toReversed()) {
-      while (index.isBuilding) {
+      while (index.isBehind) {
         index.build()
         if (clock.monotonicUs() >= until) return true
       }

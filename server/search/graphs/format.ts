@@ -5,7 +5,9 @@
  *   piece     version | checksum of the rest | label (8) | time of the save (a double) | documents
  *   document  ID | length of the key | key | a node for each HNSW field
  *   node      number of levels, 0 without a vector | checksum of the vector | a list for each level
- *   list      number of links | number of those to lower IDs | for each of these: ID | length (a float)
+ *   list      number of links | number of those to earlier documents | for each: ID | length (a float)
+ *
+ * A key with several vectors in a field is as many documents in a row, in one piece.
  */
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'

@@ -10,7 +10,8 @@ interface Restored {
   readonly store: Store
   covers(key: string): boolean
   /** Makes the store agree with a key. */
-  read(key: string, placer?: Placer): void
+  read(key: string, placer: Placer): Generator<undefined, void>
+  refresh(key: string): void
 }
 
 /** By label, the pieces of the latest save among those of several files. */
@@ -46,14 +47,14 @@ export class Restoration {
     const { store } = index
     const loaders = fields.map(field => store.vectorsOf(field).newLoader())
     for (const piece of this.pieces!) {
-      for (const { id: savedId, key, nodes } of documentsIn(piece, fields)) {
+      for (const [key, saved] of Map.groupBy(documentsIn(piece, fields), ({ key }) => key)) {
         yield
         if (!index.covers(key) || store.documents.find(key) >= 0) continue
-        index.read(key, (field, id, vector) => {
+        yield* index.read(key, (field, id, vector, ordinal) => {
           const n = fields.findIndex(({ number }) => number === field.number)
           if (n < 0) return false
-          const node = nodes[n]
-          if (!node || !store.vectorsOf(field).restore(id, vector, loaders[n]!, savedId, node))
+          const node = saved[ordinal]?.nodes[n]
+          if (!node || !store.vectorsOf(field).restore(id, vector, loaders[n]!, saved[ordinal]!.id, node))
             outdated.add(key)
           return true
         })
@@ -63,7 +64,7 @@ export class Restoration {
     for (const loader of loaders) yield* loader.repair()
     this.pieces = null
     for (const key of outdated) {
-      index.read(key)
+      index.refresh(key)
       yield
     }
   }

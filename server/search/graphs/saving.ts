@@ -24,11 +24,20 @@ export function* saveGraphs(index: Saved, savedAt: number): Pieces {
   let bytes = 0
   // It takes in what a bulk load adds meanwhile, but has to end.
   const end = 2 * store.documents.blocks.count
+  // A document's first vectors are saved under its ID, and further ones under numbers from `end` on.
+  const further = new Map<number, number[]>()
+  const savedIdOf = (id: number, ordinal: number): number =>
+    ordinal === 0 ? id : (further.get(id)?.[ordinal - 1] ?? -1)
+  let next = end
   for (let id = 0; !index.isDropped && id < Math.min(end, store.documents.blocks.count); id++) {
-    const nodes = graphs.map(graph => graph.saved(id))
-    if (nodes.some(node => node !== null)) {
-      documents.push({ id, key: store.documents.nameOf(id), nodes })
+    for (let ordinal = 0; !index.isDropped; ordinal++) {
+      const nodes = graphs.map(graph => graph.saved(id, ordinal, savedIdOf))
+      if (nodes.every(node => node === null)) break
+      if (ordinal === 1) further.set(id, [])
+      further.get(id)?.push(next++)
+      documents.push({ id: savedIdOf(id, ordinal), key: store.documents.nameOf(id), nodes })
       bytes += bytesOfDocument(documents.at(-1)!)
+      if ((ordinal + 1) % IDS_PER_STEP === 0) yield
     }
     if (bytes >= PIECE_BYTES) {
       bytes = 0

@@ -4,15 +4,19 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { LATITUDE_MAX, LONGITUDE_MAX, scoreOf } from '../../values/geo/position.ts'
 import type { Kind } from '../../values/json/text.ts'
 import { quoted, SearchError } from '../error.ts'
-import type { Definition, Field, FieldType } from '../schema/definition.ts'
+import type { Field, FieldType } from '../schema/definition.ts'
 import { numberOf } from '../words.ts'
 import { vectorOfJson } from './json-vector.ts'
 import type { Source } from './source.ts'
+import type { Store } from './store.ts'
 
-/** Of the indexed values of one document, which is indexed at once. */
+/** Of the indexed values of one document. */
 const INDEXED_BYTES_MAX = 16 * 2 ** 20
+const VECTORS_MAX = 65_536
 /** A text of short, distinct words grows most: each becomes a term with a list of its own. */
 const GROWTH_MAX = 32
+/** What a node of a graph takes for each of its `M` links, on all levels. */
+const LINK_BYTES = 32
 
 /** The JSON values that a type takes, alone or in arrays. */
 const KINDS: Readonly<Partial<Record<FieldType, readonly Kind[]>>> = {
@@ -26,12 +30,15 @@ export type Value =
   | { readonly is: 'missing' }
   | { readonly is: 'texts'; readonly texts: readonly string[] }
   | { readonly is: 'numbers'; readonly numbers: readonly number[] }
-  /** Whether it has the right size, and only finite elements, is for the store to say. */
-  | { readonly is: 'vector'; readonly bytes: Uint8Array }
+  | { readonly is: 'vectors'; readonly vectors: readonly Uint8Array[] }
 
 export interface Content {
   readonly score: number
   readonly due: number
+  readonly language: string
+  /** The size of its values, and the number of its vectors. */
+  readonly bytes: number
+  readonly vectors: number
   /** A generous estimate of the bytes that it takes in an index. */
   readonly footprint: number
   /** For each field. */
@@ -41,13 +48,16 @@ export interface Content {
 const MISSING: Value = { is: 'missing' }
 
 /** @throws SearchError */
-export function contentOf(source: Source, definition: Definition): Content {
-  let bytes = 0
-  const values = definition.fields.map(field => {
+export function contentOf(source: Source, store: Store): Content {
+  const { definition } = store
+  let [bytes, vectors, links] = [0, 0, 0]
+  const values = definition.fields.map((field): Value => {
     if (field.type === 'VECTOR') {
-      const value = vectorIn(source, field)
-      if (value.is === 'vector' && (bytes += value.bytes.length) > INDEXED_BYTES_MAX) throw tooLarge()
-      return value
+      const found = vectorsIn(source, field)
+      for (const vector of found) if ((bytes += vector.length) > INDEXED_BYTES_MAX) throw tooLarge()
+      vectors += found.length
+      links += found.length * field.vector!.links
+      return found.length === 0 ? MISSING : { is: 'vectors', vectors: found }
     }
     const texts = field.flags.has('NOINDEX') ? null : textsOf(source, field)
     if (texts === null) return MISSING
@@ -55,11 +65,19 @@ export function contentOf(source: Source, definition: Definition): Content {
     if (bytes > INDEXED_BYTES_MAX) throw tooLarge()
     return fieldValue(texts, field)
   })
+  for (const field of definition.fields) {
+    const value = values[field.number]!
+    if (value.is === 'vectors' && !value.vectors.every(vector => store.vectorsOf(field).accepts(vector)))
+      throw notVector(field)
+  }
   const { scoreField } = definition
   const score = scoreField === null ? Number.NaN : numberOf(source.valueAt(scoreField) ?? '')
   return {
     values,
-    footprint: bytes * GROWTH_MAX,
+    language: definition.language,
+    bytes,
+    vectors,
+    footprint: bytes * GROWTH_MAX + links * LINK_BYTES,
     score: Number.isFinite(score) ? score : definition.score,
     due: source.due,
   }
@@ -91,22 +109,29 @@ function textsOf(source: Source, field: Field): string[] | null {
   return texts
 }
 
-function vectorIn(source: Source, field: Field): Value {
+/** In JSON, each match of the path is a vector or an array of vectors. Nulls are passed over. */
+function vectorsIn(source: Source, field: Field): Uint8Array[] {
   if (field.jsonPath === null) {
     const text = source.hashField(field.path)
-    return text === null ? MISSING : { is: 'vector', bytes: latin1Bytes(text) }
+    return text === null ? [] : [latin1Bytes(text)]
   }
   const { json } = source
-  const [at, second] = source.select(field.jsonPath)
-  if (second !== undefined) throw unfit(field, 'a path with several matches, which is not supported')
-  if (at === undefined || json.kind(at) === 'null') return MISSING
-  if (json.end(at) - at > INDEXED_BYTES_MAX) throw tooLarge()
-  const bytes = vectorOfJson(json.source(at), field.vector!)
-  if (bytes === null) throw notVector(field)
-  return { is: 'vector', bytes }
+  const vectors: Uint8Array[] = []
+  let bytes = 0
+  for (const at of source.select(field.jsonPath)) {
+    if ((bytes += json.end(at) - at) > INDEXED_BYTES_MAX) throw tooLarge()
+    const value: unknown = JSON.parse(json.source(at))
+    for (const elements of Array.isArray(value) && Array.isArray(value[0]) ? value : [value]) {
+      if (elements === null) continue
+      const vector = vectorOfJson(elements, field.vector!)
+      if (vector === null) throw notVector(field)
+      if (vectors.push(vector) > VECTORS_MAX) throw unfit(field, `more than ${VECTORS_MAX} vectors`)
+    }
+  }
+  return vectors
 }
 
-export function notVector(field: Field): SearchError {
+function notVector(field: Field): SearchError {
   return unfit(
     field,
     `it takes ${field.vector!.dimensions} finite numbers of the type ${field.vector!.elementType}`,

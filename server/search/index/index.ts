@@ -17,12 +17,20 @@ import type { Definition } from '../schema/definition.ts'
 import { type Pause, type Steps, UNTIMED, WAITING } from '../steps.ts'
 import { Entry } from '../storage/entry.ts'
 import type { Linguist } from '../text/language.ts'
-import { contentOf } from './content.ts'
+import { Backlog } from './backlog.ts'
+import { type Content, contentOf } from './content.ts'
+import { Revision, type Work } from './revision.ts'
 import type { Source } from './source.ts'
 import { type Placer, Store } from './store.ts'
 
 /** A step of the scan visits buckets until it has a key, but no more than this. */
 const BUCKETS_PER_STEP = 16
+/** A command indexes a document of up to these sizes whole, and takes this many steps for a larger one. */
+const SMALL = { contentBytes: 32 * 1024, entryBytes: 64 * 1024, vectors: 32 }
+const STEPS_IN_COMMAND = 256
+
+/** The groups that a word is in. */
+type Synonyms = Iterable<readonly [group: string, words: Iterable<string>]>
 
 /** What all indexes of a node share. */
 export interface Surroundings {
@@ -32,6 +40,7 @@ export interface Surroundings {
   readonly held: HeldMemory
   /** Looks at the keys that have changed. */
   settle(): void
+  synonymsOf?(index: string, word: string): Synonyms
   /** What the last load has brought under that label. */
   loadedGraphs(label: bigint): readonly Buffer[] | undefined
 }
@@ -55,6 +64,7 @@ export class Index {
   readonly name: string
   readonly store: Store
   readonly source: Source
+  readonly backlog: Backlog = new Backlog(key => this.read(key))
   /** Whether its scan restores what clients have already seen, as after a load. */
   isRebuilding = false
   /** Its memory may be gone. */
@@ -86,6 +96,11 @@ export class Index {
 
   get isBuilding(): boolean {
     return this.scan !== null
+  }
+
+  /** Whether there are keys that it has yet to read. */
+  get isBehind(): boolean {
+    return this.isBuilding || !this.backlog.isEmpty
   }
 
   /** Whether its scan has yet to begin. */
@@ -123,6 +138,10 @@ export class Index {
     this.scan = newScan()
   }
 
+  synonymsOf(word: string): Synonyms {
+    return this.surroundings.synonymsOf?.(this.name, word) ?? []
+  }
+
   covers(key: string): boolean {
     return this.definition.prefixes.some(prefix => key.startsWith(prefix))
   }
@@ -147,41 +166,76 @@ export class Index {
   /** A key that it covers may have changed. */
   refresh(key: string): void {
     this.takeGraphs()
-    if (!this.restoration?.defers(key)) this.read(key)
+    if (this.restoration?.defers(key)) return
+    this.change(key, this.backlog.has(key) ? null : this.contentAt(key))
   }
 
+  /** It reads no key, so it may be called in the middle of a command. */
   remove(key: string): void {
-    if (!this.restoration?.defers(key)) this.store.remove(key)
+    if (!this.restoration?.defers(key)) this.change(key, null)
   }
 
   /** Makes the index agree with a key that it covers. */
-  read(key: string, placer?: Placer): void {
-    const { definition, source, store } = this
+  read(key: string, placer?: Placer): Work {
+    return this.revise(key, this.store.documents.find(key), this.contentAt(key), placer)
+  }
+
+  private change(key: string, content: Content | null): void {
+    const id = this.store.documents.find(key)
+    const work = this.revise(key, id, content)
+    if (this.backlog.has(key) || this.isLarge(id, content)) this.backlog.add(key, work, STEPS_IN_COMMAND)
+    else while (!work.next().done);
+  }
+
+  /** Whether a document is, or will be. */
+  private isLarge(id: number, content: Content | null): boolean {
+    const { store } = this
+    if (content !== null && (content.bytes > SMALL.contentBytes || content.vectors > SMALL.vectors))
+      return true
+    if (id < 0) return false
+    return (
+      store.documents.blocks.size(id) > SMALL.entryBytes ||
+      this.definition.fields.some(field => field.vector && store.vectorsOf(field).countOf(id) > SMALL.vectors)
+    )
+  }
+
+  private *revise(key: string, id: number, content: Content | null, placer?: Placer): Work {
+    if (content === null) {
+      if (id >= 0) yield* new Revision(this.store, key, id).remove()
+      return
+    }
+    // Once others begin to take the room that it may need, it no longer pauses.
+    for (const _ of new Revision(this.store, key, id).put(content, placer))
+      if (this.surroundings.keyspace.arena.allows(content.footprint)) yield
+  }
+
+  /** Null if the key makes no document. */
+  private contentAt(key: string): Content | null {
+    const { source } = this
     try {
-      if (source.open(key, definition)) this.put(key, placer)
-      else store.remove(key)
+      if (!source.open(key, this.definition)) return null
+      const content = contentOf(source, this.store)
+      if (!this.surroundings.keyspace.arena.allows(content.footprint)) throw new SearchError(ARENA_FULL)
+      return content
     } catch (error) {
       if (!(error instanceof SearchError)) throw error
       this.failures++
       this.lastFailure = { key, error: error.message }
-      store.remove(key)
+      return null
+    } finally {
+      this.lapsed = Math.max(this.lapsed, source.lapsed)
     }
-    this.lapsed = Math.max(this.lapsed, source.lapsed)
   }
 
-  private put(key: string, placer?: Placer): void {
-    const content = contentOf(this.source, this.definition)
-    if (!this.surroundings.keyspace.arena.allows(content.footprint)) throw new SearchError(ARENA_FULL)
-    this.store.put(key, content, placer)
-  }
-
-  /** One step of the scan, with at most one document. */
+  /** One step of the backlog, and one of the scan with at most one document. */
   build(): void {
+    if (!this.backlog.isEmpty) this.backlog.step()
+    if (this.scan === null) return
     this.takeGraphs()
     if (this.restoration?.steps.next().done === false) return
     this.restoration = null
     const { keyspace } = this.surroundings
-    const scan = this.scan!
+    const { scan } = this
     const visit = (ref: number): void => {
       scan.passed++
       const key = this.source.candidateKey(ref)
@@ -221,13 +275,24 @@ export class Index {
     const entry = new Entry(documents)
     const { now } = keyspace.state
     this.surroundings.settle()
+    if (!this.backlog.isEmpty) yield* this.awaitBacklog(pause)
     for (
       let id = dues.first();
       id >= 0 && hasPassed(entry.open(id).due, Math.min(now, keyspace.state.now));
       id = dues.first()
     ) {
       this.refresh(entry.key)
+      yield* this.awaitBacklog(pause)
       yield* this.pause(UNTIMED)
+    }
+  }
+
+  /** Not for the keys that are written meanwhile, or it might never end. */
+  private *awaitBacklog(pause: Pause): Steps<void> {
+    const { backlog } = this
+    for (const { given } = backlog; backlog.ended < given; ) {
+      backlog.step()
+      yield* this.pause(pause)
     }
   }
 

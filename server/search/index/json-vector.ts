@@ -20,9 +20,8 @@ const WRITERS: Record<VectorField['elementType'], (view: DataView, index: number
   UINT8: (view, index, n) => n === (n & 0xff) && view.setUint8(index, n),
 }
 
-/** Null unless the text is an array of as many fit numbers as the field has dimensions. */
-export function vectorOfJson(text: string, { elementType, dimensions }: VectorField): Uint8Array | null {
-  const elements: unknown = JSON.parse(text)
+/** Null unless the value is an array of as many fit numbers as the field has dimensions. */
+export function vectorOfJson(elements: unknown, { elementType, dimensions }: VectorField): Uint8Array | null {
   if (!Array.isArray(elements) || elements.length !== dimensions) return null
   const bytes = new Uint8Array(vectorBytes(elementType, dimensions))
   const view = new DataView(bytes.buffer)

@@ -1,7 +1,4 @@
-/**
- * The structures of one index, and how a document enters, changes and leaves them. A change touches only the
- * rows that differ, and a removal leaves nothing behind, so there is no garbage to collect.
- */
+/** The structures of one index. A `Revision` changes them. */
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import type { Arena } from '../../memory/arena.ts'
@@ -9,13 +6,11 @@ import { Blocks } from '../../values/paged/blocks.ts'
 import { levelFor } from '../../values/vectors/graph.ts'
 import { VectorIndex } from '../../values/vectors/vector-index.ts'
 import type { Definition, Field } from '../schema/definition.ts'
-import { Entry, GAP, numberAt, type Section, sectionOfNumbers } from '../storage/entry.ts'
+import { Entry } from '../storage/entry.ts'
 import { NamedBlocks } from '../storage/named-blocks.ts'
 import { NumberRows } from '../storage/number-rows.ts'
-import { NO_TERM, SOUNDS, STEMS, TermDictionary, tagSpace, WORDS } from '../storage/terms.ts'
+import { TermDictionary } from '../storage/terms.ts'
 import type { Linguist } from '../text/language.ts'
-import { tagsOf, tokensOf } from '../text/tokens.ts'
-import { type Content, notVector, type Value } from './content.ts'
 
 /** No key has these blocks, so nothing asks for their kind. */
 const NO_KIND = -1
@@ -26,15 +21,17 @@ export function hasPhonetics({ fields }: Definition): boolean {
 }
 
 /** Returns whether it has taken care of a document's vector. */
-export type Placer = (field: Field, id: number, vector: Uint8Array) => boolean
+export type Placer = (field: Field, id: number, vector: Uint8Array, ordinal: number) => boolean
 
 export class Store {
   /** May be replaced by one with further fields. */
   definition: Definition
   /** Counts the changes. Numbers of documents and terms are used again, and this tells their users apart. */
   clock = 0
-  /** The words in the TEXT fields of all documents. */
-  tokens = 0
+  /** The sum of the documents' lengths. */
+  length = 0
+  /** That of the index, and then those that documents have had. */
+  readonly languages: string[]
   readonly documents: NamedBlocks
   readonly terms: TermDictionary
   /** The documents that expire, or have an indexed field that does, by that time. */
@@ -43,12 +40,14 @@ export class Store {
   readonly blocks: Readonly<Record<'documents' | 'terms' | 'leaves' | 'vectors', Blocks>>
   private readonly numbers: NumberRows[] = []
   private readonly vectors: VectorIndex[] = []
-  private readonly entry: Entry
+  /** For any use that does not pause. */
+  readonly entry: Entry
 
   constructor(arena: Arena, definition: Definition, linguist: Linguist) {
     const create = (): Blocks => new Blocks(arena).create(NO_KIND)
     const [documents, terms, leaves] = [create(), create(), create()]
     this.definition = definition
+    this.languages = [definition.language]
     this.linguist = linguist
     this.blocks = { documents, terms, leaves, vectors: create() }
     this.documents = new NamedBlocks(documents, leaves)
@@ -89,120 +88,14 @@ export class Store {
     ))
   }
 
-  /** @throws SearchError before anything has changed */
-  put(key: string, { score, due, values }: Content, placer?: Placer): void {
-    const { definition, documents, entry } = this
-    for (const field of definition.fields) {
-      const value = values[field.number]!
-      if (value.is === 'vector' && !this.vectorsOf(field).accepts(value.bytes)) throw notVector(field)
-    }
-    const written = ++this.clock
-    const sections = definition.fields.map(field => this.sectionOf(field, values[field.number]!))
-    let tokens = 0
-    for (const { type, number } of definition.fields)
-      if (type === 'TEXT') for (const term of sections[number] ?? []) if (term !== GAP) tokens++
-    let id = documents.find(key)
-    let [serial, old] = [written, [] as Section[]]
-    if (id < 0) id = documents.add(key, Entry.bytesFor(sections))
-    else {
-      serial = entry.open(id).serial
-      old = this.retire(id)
-      documents.resize(id, key, Entry.bytesFor(sections))
-    }
-    entry.open(id).write({ serial, written, due, score, tokens }, sections)
-    this.tokens += tokens
-    if (due !== Number.POSITIVE_INFINITY) this.dues.add(due, id)
-    this.changeRows(id, old, sections)
-    this.changeVectors(id, values, placer)
+  numberOfLanguage(language: string): number {
+    const number = this.languages.indexOf(language)
+    return number < 0 ? this.languages.push(language) - 1 : number
   }
 
-  remove(key: string): void {
-    const id = this.documents.find(key)
-    if (id < 0) return
-    this.clock++
-    this.changeRows(id, this.retire(id), [])
-    this.changeVectors(id, [])
-    this.documents.remove(id)
-  }
-
-  /** Takes back what the head of an entry has added, and returns its sections. */
-  private retire(id: number): Section[] {
-    const entry = this.entry.open(id)
-    this.tokens -= entry.tokens
-    if (entry.due !== Number.POSITIVE_INFINITY) this.dues.remove(entry.due, id)
-    return this.definition.fields.map(({ number }) => entry.section(number))
-  }
-
-  private sectionOf(field: Field, value: Value): Section {
-    if (value.is === 'missing') return null
-    if (value.is === 'vector') return []
-    if (value.is === 'numbers') return sectionOfNumbers(value.numbers)
-    const terms: number[] = []
-    value.texts.forEach((text, n) => {
-      if (field.type === 'TAG') {
-        for (const tag of tagsOf(text, field)) terms.push(this.termOf(tagSpace(field.number), tag))
-        return
-      }
-      if (n > 0) terms.push(GAP)
-      const isEmpty = text === '' && field.flags.has('INDEXEMPTY')
-      for (const word of isEmpty ? [''] : tokensOf(text, this.definition.stopWords))
-        terms.push(this.termOf(WORDS, word))
-    })
-    return terms
-  }
-
-  private termOf(space: string, text: string): number {
-    const { clock, definition, linguist, terms } = this
-    const found = terms.find(space, text)
-    if (found !== NO_TERM) return found
-    const term = terms.add(space, text, clock)
-    if (space !== WORDS) return term
-    const stem = linguist.stem(text, definition.language)
-    if (stem !== text) terms.link(term, STEMS, stem, clock)
-    const sound = hasPhonetics(definition) ? linguist.sound(text) : ''
-    if (sound !== '') terms.link(term, SOUNDS, sound, clock)
-    return term
-  }
-
-  private changeRows(id: number, old: readonly Section[], now: readonly Section[]): void {
-    let haveTermsChanged = false
-    for (const { number, type } of this.definition.fields) {
-      const [before, after] = [old[number] ?? [], now[number] ?? []]
-      if (before.length === after.length && before.every((word, n) => word === after[n])) continue
-      if (type === 'TEXT' || type === 'TAG') haveTermsChanged = true
-      else {
-        const numbers = this.numbersOf(number)
-        for (let at = 0; at < before.length; at += 2) numbers.remove(numberAt(before, at), id)
-        for (let at = 0; at < after.length; at += 2) numbers.add(numberAt(after, at), id)
-      }
-    }
-    if (!haveTermsChanged) return
-    const left = this.termsIn(old)
-    for (const term of this.termsIn(now)) if (!left.delete(term)) this.terms.join(term, id)
-    for (const term of left) this.terms.leave(term, id)
-  }
-
-  private changeVectors(id: number, values: readonly Value[], placer?: Placer): void {
-    for (const field of this.definition.fields) {
-      if (field.vector === null) continue
-      const value = values[field.number]
-      if (value?.is !== 'vector') this.vectorsOf(field).remove(id)
-      else if (!placer?.(field, id, value.bytes))
-        this.vectorsOf(field).set(id, value.bytes, levelFor(this.drawBits(), field.vector.links))
-    }
-  }
-
-  /** As good as random for clients, who do not know the hash function's key. */
-  private drawBits(): number {
-    clockBytes.view.setFloat64(0, this.clock)
-    return hashBytes(clockBytes, 0, clockBytes.length)
-  }
-
-  private termsIn(sections: readonly Section[]): Set<number> {
-    const terms = new Set<number>()
-    for (const { number, type } of this.definition.fields)
-      if (type === 'TEXT' || type === 'TAG') for (const term of sections[number] ?? []) terms.add(term)
-    terms.delete(GAP)
-    return terms
+  /** For a new node of a graph. As good as random for clients, who do not know the hash function's key. */
+  drawLevel({ vector }: Field): number {
+    clockBytes.view.setFloat64(0, ++this.clock)
+    return levelFor(hashBytes(clockBytes, 0, clockBytes.length), vector!.links)
   }
 }

@@ -3,37 +3,43 @@
  * among which all its matches are. So a query reads the candidates of its most selective clause and tests
  * them: its time grows with those, however many documents the other clauses match.
  */
-import type { Steps } from '../steps.ts'
 import type { Entry } from '../storage/entry.ts'
-import type { Range } from '../storage/rows.ts'
+import { among, type Candidates, EVERY_DOCUMENT } from './candidates.ts'
 
-/** Rows, numbers of documents, or steps that find such numbers if they are needed. */
-export type Part = Range | readonly number[] | (() => Steps<readonly number[]>)
-
-export interface Candidates {
-  /** About how many; a document may be among them more than once. */
-  readonly count: number
-  /** Null: all documents. */
-  readonly parts: readonly Part[] | null
-}
-
-export const EVERY_DOCUMENT: Candidates = { count: Number.POSITIVE_INFINITY, parts: null }
-
-export function inRanges(parts: readonly Range[]): Candidates {
-  return { count: parts.reduce((sum, { rows, from, to }) => sum + rows.estimate(from, to), 0), parts }
-}
+/** What scorers tell apart. `all` matches every document, and `none` no document. */
+type Kind = 'term' | 'and' | 'or' | 'all' | 'none' | 'filter'
 
 export abstract class Clause {
-  abstract readonly candidates: Candidates
+  readonly kind: Kind
+  readonly candidates: Candidates
+  weight = 1
+  /** How often the document has a term. For a filter, 1 if it counts in scores at all. */
+  frequency = 0
 
-  abstract test(entry: Entry): boolean
-
-  /** After a `test` that was true: what it adds to the score. */
-  score(_entry: Entry): number {
-    return 0
+  constructor(kind: Kind, candidates: Candidates) {
+    this.kind = kind
+    this.candidates = candidates
   }
 
-  /** After a `test` that was true: where its words are, in order; null if it is not about words. */
+  weigh(weight: number): this {
+    this.weight *= weight
+    return this
+  }
+
+  /** The further methods tell about the last test, if that was true. */
+  abstract test(entry: Entry): boolean
+
+  /** The clause that is scored in its place. */
+  scored(): Clause {
+    return this
+  }
+
+  /** Of `and` and `or`: the parts that its score is made of. */
+  matching(): readonly Clause[] {
+    return []
+  }
+
+  /** Where its words are, in order; null if it is not about words. */
   positions(): readonly number[] | null {
     return null
   }
@@ -41,16 +47,28 @@ export abstract class Clause {
 
 /** A clause that only admits documents. */
 export class Filter extends Clause {
-  readonly candidates: Candidates
   private readonly admits: (entry: Entry) => boolean
 
-  constructor(candidates: Candidates, admits: (entry: Entry) => boolean) {
-    super()
-    this.candidates = candidates
+  constructor(
+    candidates: Candidates,
+    admits: (entry: Entry) => boolean,
+    frequency = 0,
+    kind: Kind = 'filter',
+  ) {
+    super(kind, candidates)
     this.admits = admits
+    this.frequency = frequency
   }
 
   test(entry: Entry): boolean {
     return this.admits(entry)
   }
+}
+
+export function everything(weight: number, frequency: number): Clause {
+  return new Filter(EVERY_DOCUMENT, () => true, frequency, 'all').weigh(weight)
+}
+
+export function nothing(): Clause {
+  return new Filter(among(0, []), () => false, 0, 'none')
 }

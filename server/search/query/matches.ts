@@ -8,14 +8,12 @@ import type { Source } from '../index/source.ts'
 import type { Pause, Steps } from '../steps.ts'
 import { Entry } from '../storage/entry.ts'
 import { IdSet } from '../storage/id-set.ts'
-import { batchesOf } from '../storage/rows.ts'
 import type { Visibility } from '../visibility.ts'
+import { readCandidates } from './candidates.ts'
 import { nearestOf } from './nearest.ts'
 import { Plan } from './plan.ts'
 import type { Query } from './tree.ts'
 
-/** Finding the place of a range, in units of `Pace`. */
-const SEEK_WORK = 8
 const PREFETCHED = 64
 const MATCH_BYTES = 96
 const DISTANCE_BYTES = 8
@@ -27,17 +25,15 @@ export class Match {
   readonly score: number
   /** As `Query.distances` names them; NaN for none. */
   readonly distances: readonly number[]
-  /** Rises in the order in which documents entered the index. */
+  /** Rises in the order in which documents were last written. */
   readonly serial: number
-  private readonly written: number
   private readonly run: Run
 
   constructor(run: Run, entry: Entry, score: number) {
     this.key = entry.key
     this.score = score
     this.distances = [...run.plan.distances]
-    this.serial = entry.serial
-    this.written = entry.written
+    this.serial = entry.written
     this.run = run
   }
 
@@ -51,13 +47,22 @@ export class Match {
     const { index, plan } = this.run
     index.checkAlive()
     const { documents } = index.store
+    if (index.backlog.has(this.key)) return null
     if (index.store.clock !== plan.since) {
       const id = documents.find(this.key)
       if (id < 0) return null
       const entry = new Entry(documents).open(id)
-      if (entry.written !== this.written && !plan.test(entry)) return null
+      if (entry.written !== this.serial && !plan.test(entry)) return null
     }
     return index.source.open(this.key, index.definition) ? index.source : null
+  }
+
+  /** After an `open` that has succeeded: see `Plan.wordsIn`. */
+  words(): Set<string> {
+    const { index, plan } = this.run
+    const { documents } = index.store
+    const entry = new Entry(documents).open(documents.find(this.key))
+    return plan.test(entry) ? plan.wordsIn(entry) : new Set()
   }
 }
 
@@ -110,8 +115,8 @@ export class Run {
   private *eachAdmitted(visit: (entry: Entry) => void): Steps<void> {
     const { index, plan } = this
     const { documents } = index.store
-    const { parts } = plan.root.candidates
-    if (parts === null) {
+    const { candidates } = plan.root
+    if (candidates.parts === null) {
       for (let id = 0, end = documents.blocks.count; id < end; id++) {
         if (this.admits(id)) visit(this.entry)
         if (plan.pace.isDue()) yield* index.pause()
@@ -119,17 +124,15 @@ export class Run {
       return
     }
     const seen = new IdSet(documents.blocks.count)
-    for (const part of parts) {
-      for (const ids of 'rows' in part
-        ? batchesOf(part)
-        : [typeof part === 'function' ? yield* part() : part]) {
-        for (let n = 0; n < ids.length; n++) {
-          if (n % PREFETCHED === 0) documents.prefetch(ids, n, n + PREFETCHED)
-          if (seen.add(ids[n]!) && this.admits(ids[n]!)) visit(this.entry)
-          if (plan.pace.isDue()) yield* index.pause()
-        }
-      }
-      if (plan.pace.isDue(SEEK_WORK)) yield* index.pause()
+    yield* readCandidates(plan, candidates, ids => this.eachOf(ids, seen, visit))
+  }
+
+  private *eachOf(ids: readonly number[], seen: IdSet, visit: (entry: Entry) => void): Steps<void> {
+    const { index, plan } = this
+    for (let n = 0; n < ids.length; n++) {
+      if (n % PREFETCHED === 0) index.store.documents.prefetch(ids, n, n + PREFETCHED)
+      if (seen.add(ids[n]!) && this.admits(ids[n]!)) visit(this.entry)
+      if (plan.pace.isDue()) yield* index.pause()
     }
   }
 

@@ -1,111 +1,177 @@
-/** Finds all words of a query in a document, in one pass over its TEXT fields. */
+/** Finds all terms of a query in a document, in one pass over its TEXT fields, or over one TAG field. */
 import { SearchError } from '../error.ts'
+import { frequencyIn } from '../index/census.ts'
 import type { Field } from '../schema/definition.ts'
 import { type Entry, GAP } from '../storage/entry.ts'
-import { type Candidates, Clause } from './clause.ts'
-import type { WordScore } from './scoring.ts'
+import { type Candidates, unionOf } from './candidates.ts'
+import { Clause } from './clause.ts'
+import { positionsOf } from './operators.ts'
+import type { Plan } from './plan.ts'
+import { merged } from './proximity.ts'
 
 /** As in Redis, this many positions lie between two values of an array, so that no phrase spans them. */
 const GAP_POSITIONS = 100
 const FILTER_MASK = 1023
 /** Of all words of a query in one document, which is tested at once. */
 const OCCURRENCES_MAX = 2 ** 23
+/** This many words of an entry are a unit of `Pace`. */
+export const WORDS_PER_UNIT = 32
+export const ANY_LANGUAGE = -1
 
-/** One word of the query, with everything that it stands for. */
-export class Word extends Clause {
-  readonly candidates: Candidates
-  /** Of the pass that last found it: its number, the sum of the fields' weights, and the positions. */
-  pass = 0
-  frequency = 0
-  found: number[] = []
+/** What has a frequency and a rarity of its own. A `word` may also be a group of synonyms. */
+export interface Form {
+  readonly is: 'word' | 'stem' | 'sound' | 'tag'
+  readonly text: string
+  /** By the numbers of the fields: where it matches. As in Redis, its frequency is that in all fields. */
+  readonly isIn: readonly boolean[]
+}
+
+export class Term extends Clause {
+  readonly form: Form
+  readonly rarity: number
+  /** The list that it is in, and its place there. */
+  list: TermList | null = null
+  rank = 0
+  /** The last passes that have counted it, and that have found it where it matches. */
+  private counted = 0
+  private pass = 0
+  private found: number[] | null = null
   private readonly occurrences: Occurrences
-  private readonly scoreOf: WordScore
 
-  constructor(occurrences: Occurrences, candidates: Candidates, scoreOf: WordScore) {
-    super()
+  constructor(occurrences: Occurrences, form: Form, candidates: Candidates, rarity: number) {
+    super('term', candidates)
     this.occurrences = occurrences
-    this.candidates = candidates
-    this.scoreOf = scoreOf
+    this.form = form
+    this.rarity = rarity
   }
 
   test(entry: Entry): boolean {
     return this.occurrences.find(entry) === this.pass
   }
 
-  override score(entry: Entry): number {
-    return this.scoreOf(this.frequency, entry)
+  override positions(): readonly number[] | null {
+    return this.found
   }
 
-  override positions(): readonly number[] {
-    return this.found
+  /** Returns whether this occurrence matches. */
+  note(pass: number, field: Field, position: number): boolean {
+    const { is, isIn } = this.form
+    if (is === 'stem' ? field.flags.has('NOSTEM') : is === 'sound' && !field.isPhonetic) return false
+    const before = this.counted === pass && is !== 'tag' ? this.frequency : 0
+    this.frequency = before + frequencyIn(field, is === 'stem')
+    this.counted = pass
+    if (!isIn[field.number]) return false
+    if (this.pass === pass) this.found?.push(position)
+    else {
+      this.pass = pass
+      if (is !== 'tag') this.found = [position]
+      this.list?.note(pass, this)
+    }
+    return true
+  }
+}
+
+/** A union of terms. The pass tells it which of them a document has, so there may be very many. */
+export class TermList extends Clause {
+  private pass = 0
+  private found: Term[] = []
+  private readonly occurrences: Occurrences
+  private readonly isPattern: boolean
+
+  /** As in Redis, only the first of the terms of a pattern that a document has counts for its score. */
+  constructor(occurrences: Occurrences, terms: readonly Term[], isPattern: boolean) {
+    super('or', unionOf(terms.map(term => term.candidates)))
+    this.occurrences = occurrences
+    this.isPattern = isPattern
+    terms.forEach((term, rank) => {
+      term.list = this
+      term.rank = rank
+    })
+  }
+
+  test(entry: Entry): boolean {
+    return this.occurrences.find(entry) === this.pass
+  }
+
+  override matching(): readonly Clause[] {
+    const { found } = this
+    if (found.length === 1) return found
+    if (found.some((term, n) => n > 0 && term.rank < found[n - 1]!.rank))
+      found.sort((a, b) => a.rank - b.rank)
+    return this.isPattern ? [found[0]!] : found
+  }
+
+  override positions(): readonly number[] | null {
+    return merged(positionsOf(this.found))
+  }
+
+  note(pass: number, term: Term): void {
+    if (this.pass === pass) this.found.push(term)
+    else this.found = [term]
+    this.pass = pass
   }
 }
 
 interface Sought {
-  readonly word: Word
-  /** By the numbers of the fields. */
-  readonly isIn: readonly boolean[]
+  readonly term: Term
+  /** Of the documents in which the word stands for this term. */
+  readonly language: number
+  readonly next: Sought | undefined
 }
 
 export class Occurrences {
+  private readonly plan: Plan
   private readonly fields: readonly Field[]
-  private readonly isMeant: (term: number, entry: Entry) => boolean
-  private readonly sought = new Map<number, Sought[]>()
-  /** By a term's low bits: whether it may be sought. */
-  private filter: Uint8Array | null = null
+  /** By the numbers of words or tags in the dictionary. */
+  private readonly sought = new Map<number, Sought>()
+  /** By a word's low bits: whether it may be sought. */
+  private readonly filter = new Uint8Array(FILTER_MASK + 1)
   private pass = 0
   /** The entry of the last pass, by the time when it was written. */
   private written = -1
 
-  /** `isMeant`: whether a term of an entry is still the one that had its number when the query began. */
-  constructor(fields: readonly Field[], isMeant: (term: number, entry: Entry) => boolean) {
-    this.fields = fields.filter(({ type }) => type === 'TEXT')
-    this.isMeant = isMeant
+  constructor(plan: Plan, fields: readonly Field[]) {
+    this.plan = plan
+    this.fields = fields
   }
 
-  get isEmpty(): boolean {
-    return this.filter === null
-  }
-
-  seek(term: number, word: Word, isIn: readonly boolean[]): void {
-    this.filter ??= new Uint8Array(FILTER_MASK + 1)
-    this.filter[term & FILTER_MASK] = 1
-    const others = this.sought.get(term)
-    if (others === undefined) this.sought.set(term, [{ word, isIn }])
-    else others.push({ word, isIn })
+  seek(word: number, term: Term, language: number): void {
+    this.filter[word & FILTER_MASK] = 1
+    this.sought.set(word, { term, language, next: this.sought.get(word) })
   }
 
   /** Makes the pass over an entry, unless it was the last one. Returns its number. */
   find(entry: Entry): number {
-    if (entry.written === this.written) return this.pass
+    if (entry.written !== this.written) this.scan(entry, null)
+    return this.pass
+  }
+
+  /** Makes a pass, and tells `hear` of each occurrence that matches. */
+  scan(entry: Entry, hear: ((word: number, term: Term) => void) | null): void {
     this.written = entry.written
     const pass = ++this.pass
-    const { filter } = this
-    if (filter === null) return pass
-    const { words } = entry
-    let [position, occurrences] = [0, 0]
-    for (const { number, weight } of this.fields) {
-      for (let at = entry.start(number), end = entry.end(number); at < end; at++) {
-        const term = words[at]!
-        position += term === GAP ? GAP_POSITIONS : 1
-        const sought = filter[term & FILTER_MASK] === 0 ? undefined : this.sought.get(term)
-        if (sought === undefined || !this.isMeant(term, entry)) continue
-        if ((occurrences += sought.length) > OCCURRENCES_MAX) throw tooMany()
-        for (const { word, isIn } of sought) if (isIn[number]) note(word, pass, position, weight)
+    const { filter, plan } = this
+    const { language, words } = entry
+    let position = 0
+    let occurrences = 0
+    for (const field of this.fields) {
+      const end = entry.end(field.number)
+      let at = entry.start(field.number)
+      plan.pace.spend((end - at) / WORDS_PER_UNIT)
+      for (; at < end; at++) {
+        const word = words[at]!
+        position += word === GAP ? GAP_POSITIONS - 1 : 1
+        if (filter[word & FILTER_MASK] === 0) continue
+        let sought = this.sought.get(word)
+        if (sought === undefined || !plan.isMeant(word, entry)) continue
+        for (; sought !== undefined; sought = sought.next) {
+          if (++occurrences > OCCURRENCES_MAX) throw tooMany()
+          if (sought.language !== ANY_LANGUAGE && sought.language !== language) continue
+          if (sought.term.note(pass, field, position)) hear?.(word, sought.term)
+        }
       }
     }
-    return pass
-  }
-}
-
-function note(word: Word, pass: number, position: number, weight: number): void {
-  if (word.pass !== pass) {
-    word.pass = pass
-    word.frequency = weight
-    word.found = [position]
-  } else if (word.found.at(-1) !== position) {
-    word.frequency += weight
-    word.found.push(position)
+    plan.pace.spend(occurrences / WORDS_PER_UNIT)
   }
 }
 

@@ -1,26 +1,53 @@
-/** The clauses that combine others. */
+/** The clauses that combine others. As in Redis, parts that decide nothing are left out, also of scores. */
 import { SearchError } from '../error.ts'
 import type { Entry } from '../storage/entry.ts'
-import { type Candidates, Clause, EVERY_DOCUMENT } from './clause.ts'
-import { areInOrder, areNear } from './proximity.ts'
+import { EVERY_DOCUMENT, intersectionOf, unionOf } from './candidates.ts'
+import { Clause, everything, Filter, nothing } from './clause.ts'
+import { areInOrder, areNear, merged } from './proximity.ts'
 import type { AndNode } from './tree.ts'
 
 /** Finding positions that are near each other takes a time of their number times that of the parts. */
 const NEAR_MAX = 256
 
-function positionsOf(parts: readonly Clause[]): (readonly number[])[] {
+export function positionsOf(parts: readonly Clause[]): (readonly number[])[] {
   return parts.map(part => part.positions()).filter(each => each !== null)
 }
 
-function merged(lists: (readonly number[])[]): readonly number[] | null {
-  return lists.length <= 1 ? (lists[0] ?? null) : [...new Set(lists.flat())].sort((a, b) => a - b)
+export function intersection(given: readonly Clause[], node: AndNode): Clause {
+  if (given.length > NEAR_MAX && (node.isInOrder || node.slop !== Number.POSITIVE_INFINITY))
+    throw new SearchError(
+      `ERR A phrase, or a group with a slop or an order, may have at most ${NEAR_MAX} parts`,
+    )
+  if (given.some(({ kind }) => kind === 'none')) return nothing()
+  const parts = given.filter(({ kind }) => kind !== 'all')
+  return parts.length > 1 ? new And(parts, node) : (parts[0] ?? given.at(-1)!)
+}
+
+export function union(given: readonly Clause[]): Clause {
+  const parts = given.filter(({ kind }) => kind !== 'none')
+  return parts.length > 1 ? new Or(parts) : (parts[0] ?? nothing())
+}
+
+export function negation(part: Clause): Clause {
+  if (part.kind === 'none') return everything(1, 0)
+  return part.kind === 'all' ? nothing() : new Filter(EVERY_DOCUMENT, entry => !part.test(entry))
+}
+
+export function optional(part: Clause): Clause {
+  return part.kind === 'none' ? everything(0, 1) : part.kind === 'all' ? part : new Optional(part)
+}
+
+/** The less, the more likely it is to fail. */
+function chanceOf(part: Clause): number {
+  return part.candidates.count / (part.kind === 'and' ? part.matching().length : 1)
 }
 
 export class And extends Clause {
-  readonly candidates: Candidates
   private readonly parts: readonly Clause[]
   /** The parts in the order in which they are likely to fail. */
   private readonly tested: readonly Clause[]
+  /** Outside a phrase, one word may stand for two parts in a row. */
+  private readonly step: 0 | 1
   private readonly slop: number
   private readonly isInOrder: boolean
   /**
@@ -29,16 +56,11 @@ export class And extends Clause {
    */
   private lists: (readonly number[])[] | null = null
 
-  constructor(parts: readonly Clause[], { slop, isInOrder }: AndNode) {
-    super()
-    if (parts.length > NEAR_MAX && (isInOrder || slop !== Number.POSITIVE_INFINITY)) {
-      throw new SearchError(
-        `ERR A phrase, or a group with a slop or an order, may have at most ${NEAR_MAX} parts`,
-      )
-    }
+  constructor(parts: readonly Clause[], { slop, isInOrder, isPhrase }: AndNode) {
+    super('and', intersectionOf(parts.map(part => part.candidates)))
     this.parts = parts
-    this.tested = parts.toSorted((a, b) => a.candidates.count - b.candidates.count || 0)
-    this.candidates = this.tested[0]!.candidates
+    this.tested = parts.toSorted((a, b) => chanceOf(a) - chanceOf(b) || 0)
+    this.step = isPhrase ? 1 : 0
     this.slop = slop
     this.isInOrder = isInOrder
   }
@@ -48,13 +70,11 @@ export class And extends Clause {
     for (const part of this.tested) if (!part.test(entry)) return false
     if (!this.isInOrder && this.slop === Number.POSITIVE_INFINITY) return true
     this.lists = positionsOf(this.parts)
-    return (this.isInOrder ? areInOrder : areNear)(this.lists, this.slop)
+    return this.isInOrder ? areInOrder(this.lists, this.slop, this.step) : areNear(this.lists, this.slop)
   }
 
-  override score(entry: Entry): number {
-    let sum = 0
-    for (const part of this.parts) sum += part.score(entry)
-    return sum
+  override matching(): readonly Clause[] {
+    return this.isInOrder ? this.parts : this.tested
   }
 
   override positions(): readonly number[] | null {
@@ -64,49 +84,37 @@ export class And extends Clause {
   }
 }
 
-export class Or extends Clause {
-  readonly candidates: Candidates
+class Or extends Clause {
   private readonly parts: readonly Clause[]
-  private readonly takesBest: boolean
-  private matching: Clause[] = []
+  private found: Clause[] = []
 
-  /** `takesBest`: its score is that of its best part, not their sum. */
-  constructor(parts: readonly Clause[], takesBest: boolean) {
-    super()
-    const count = parts.reduce((sum, { candidates }) => sum + candidates.count, 0)
-    const isOfAll = parts.some(({ candidates }) => candidates.parts === null)
-    this.candidates = isOfAll
-      ? EVERY_DOCUMENT
-      : { count, parts: parts.flatMap(part => part.candidates.parts!) }
+  constructor(parts: readonly Clause[]) {
+    super('or', unionOf(parts.map(part => part.candidates)))
     this.parts = parts
-    this.takesBest = takesBest
   }
 
   test(entry: Entry): boolean {
-    this.matching = this.parts.filter(part => part.test(entry))
-    return this.matching.length > 0
+    this.found = this.parts.filter(part => part.test(entry))
+    return this.found.length > 0
   }
 
-  override score(entry: Entry): number {
-    let score = 0
-    for (const part of this.matching)
-      score = this.takesBest ? Math.max(score, part.score(entry)) : score + part.score(entry)
-    return score
+  override matching(): readonly Clause[] {
+    return this.found
   }
 
   override positions(): readonly number[] | null {
-    return merged(positionsOf(this.matching))
+    return merged(positionsOf(this.found))
   }
 }
 
 /** Matches everything, and raises the score of what its part matches. */
-export class Optional extends Clause {
-  readonly candidates: Candidates = EVERY_DOCUMENT
+class Optional extends Clause {
   private readonly part: Clause
+  private readonly absent = everything(0, 1)
   private matches = false
 
   constructor(part: Clause) {
-    super()
+    super('filter', EVERY_DOCUMENT)
     this.part = part
   }
 
@@ -115,32 +123,16 @@ export class Optional extends Clause {
     return true
   }
 
-  override score(entry: Entry): number {
-    return this.matches ? this.part.score(entry) : 0
-  }
-}
-
-export class Weighted extends Clause {
-  readonly candidates: Candidates
-  private readonly part: Clause
-  private readonly weight: number
-
-  constructor(part: Clause, weight: number) {
-    super()
-    this.candidates = part.candidates
-    this.part = part
-    this.weight = weight
+  override weigh(weight: number): this {
+    this.part.weigh(weight)
+    return this
   }
 
-  test(entry: Entry): boolean {
-    return this.part.test(entry)
-  }
-
-  override score(entry: Entry): number {
-    return this.weight * this.part.score(entry)
+  override scored(): Clause {
+    return this.matches ? this.part.scored() : this.absent
   }
 
   override positions(): readonly number[] | null {
-    return this.part.positions()
+    return this.matches ? this.part.positions() : null
   }
 }

@@ -3,7 +3,16 @@ import { notBuilt, quoted, SearchError } from '../error.ts'
 import { readLanguage } from '../text/language.ts'
 import type { Words } from '../words.ts'
 
-const SCORERS = ['BM25STD', 'BM25', 'TFIDF', 'TFIDF.DOCNORM', 'DISMAX', 'DOCSCORE'] as const
+const SCORERS = [
+  'BM25STD',
+  'BM25STD.NORM',
+  'BM25STD.TANH',
+  'BM25',
+  'TFIDF',
+  'TFIDF.DOCNORM',
+  'DISMAX',
+  'DOCSCORE',
+] as const
 export type Scorer = (typeof SCORERS)[number]
 
 export interface QueryOptions {
@@ -16,6 +25,9 @@ export interface QueryOptions {
   /** Null: that of the index. */
   language: string | null
   scorer: Scorer
+  tanhFactor: number
+  /** False if tags only filter. */
+  scoresTags: boolean
   slop: number
   isInOrder: boolean
   /** Null: all. */
@@ -34,6 +46,8 @@ export function defaultQueryOptions(dialect: number): QueryOptions {
     keepsStopWords: false,
     language: null,
     scorer: 'BM25STD',
+    tanhFactor: 4,
+    scoresTags: true,
     slop: Number.POSITIVE_INFINITY,
     isInOrder: false,
     inFields: null,
@@ -51,6 +65,7 @@ export function readQueryOption(words: Words, options: QueryOptions): boolean {
   else if (words.take('NOSTOPWORDS')) options.keepsStopWords = true
   else if (words.take('LANGUAGE')) options.language = readLanguage(words)
   else if (words.take('SCORER')) options.scorer = readScorer(words)
+  else if (words.take('BM25STD_TANH_FACTOR')) options.tanhFactor = words.count(1, 10_000)
   else if (words.take('SLOP')) options.slop = slopOf(words.count(-1))
   else if (words.take('INORDER')) options.isInOrder = true
   else if (words.take('INFIELDS')) options.inFields = words.list()

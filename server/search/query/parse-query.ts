@@ -11,7 +11,7 @@
  *
  * A clause that has only stop words is null: it is left out, as if it had not been written.
  */
-import { notBuilt, quoted, SearchError } from '../error.ts'
+import { quoted, SearchError } from '../error.ts'
 import { type Definition, type Field, type FieldType, fieldNamed } from '../schema/definition.ts'
 import type { Pattern } from '../text/patterns.ts'
 import { normalTag, tokensOf, wordEnd } from '../text/tokens.ts'
@@ -44,9 +44,6 @@ type Scope = readonly Field[]
 export function parseQuery(text: string, definition: Definition, options: QueryOptions): Query {
   if (text.length > QUERY_BYTES_MAX)
     throw new SearchError(`ERR A query may have at most ${QUERY_BYTES_MAX} bytes`)
-  // These are dialect 2 with JSON values as arrays. A command that gives such values passes 2.
-  if (options.dialect > 2 && definition.on === 'JSON')
-    throw notBuilt(`DIALECT ${options.dialect} on an index of JSON in this command`)
   return new Parser(text, definition, options).query()
 }
 
@@ -202,7 +199,14 @@ class Parser {
     this.count()
     for (const field of fields) this.use(field)
     const expands = isExact && !isVerbatim
-    return { is: 'word', pattern, fields, usesStem: expands, usesSound: expands }
+    return {
+      is: 'word',
+      pattern,
+      fields,
+      namesFields: fields !== this.everywhere,
+      usesStem: expands,
+      usesSound: expands,
+    }
   }
 
   private phrase(text: string, scope: Scope): Node | null {
@@ -210,7 +214,9 @@ class Parser {
     const parts = words
       .map(word => this.word({ is: 'exact', text: word }, scope, true))
       .filter(part => part !== null)
-    return parts.length > 1 ? { is: 'and', parts, slop: 0, isInOrder: true } : (parts[0] ?? null)
+    return parts.length > 1
+      ? { is: 'and', parts, slop: 0, isInOrder: true, isPhrase: true }
+      : (parts[0] ?? null)
   }
 
   private missing(): Node {

@@ -11,29 +11,21 @@ import type { Field } from '../schema/definition.ts'
 import { Pace, type Steps } from '../steps.ts'
 import { type Entry, GAP, numberAt } from '../storage/entry.ts'
 import { type Interval, isInside } from '../storage/number-rows.ts'
-import { batchesOf } from '../storage/rows.ts'
-import { NO_TERM, SOUNDS, STEMS, tagSpace, WORDS } from '../storage/terms.ts'
-import { commonPrefix, matcherOf, type Pattern } from '../text/patterns.ts'
-import { type Candidates, type Clause, EVERY_DOCUMENT, Filter, inRanges } from './clause.ts'
-import { Occurrences, Word } from './occurrences.ts'
-import { And, Optional, Or, Weighted } from './operators.ts'
+import { among, EVERY_DOCUMENT, inRanges } from './candidates.ts'
+import { type Clause, everything, Filter, nothing } from './clause.ts'
+import { ELEMENT_BYTES, Expansion, TERM_WORK } from './expansion.ts'
+import { type Explanation, explanationOf } from './explanation.ts'
+import { WORDS_PER_UNIT } from './occurrences.ts'
+import { intersection, negation, optional, union } from './operators.ts'
 import { Scoring } from './scoring.ts'
-import type { CircleNode, Node, Query, VectorQuery, WithinNode, WordNode } from './tree.ts'
+import type { CircleNode, Node, Query, VectorQuery, WithinNode } from './tree.ts'
 
-/** The terms that the words, tags and patterns of one query may stand for. */
-const TERMS_MAX = 200_000
-/** Looking up a term or a key, in units of `Pace`. */
-const TERM_WORK = 8
-/** This many words of an entry are as much work as the rest of it. */
-const WORDS_PER_UNIT = 32
+/** In units of `Pace`. */
 const VECTOR_BYTES_PER_UNIT = 256
-const TEXT_BYTES_PER_UNIT = 256
 /** Searching a graph for a range is taken to be as much work as testing this many documents. */
 const GRAPH_CANDIDATES = 4096
-/** On the heap: a clause, a term with its range of rows, and an element of an array. */
+/** On the heap. */
 const CLAUSE_BYTES = 512
-const TERM_BYTES = 384
-const ELEMENT_BYTES = 8
 
 export class Plan {
   readonly pace = new Pace()
@@ -46,14 +38,12 @@ export class Plan {
   readonly index: Index
   private readonly store: Store
   readonly query: Query
-  private readonly occurrences: Occurrences
-  private readonly scoring: Scoring
+  private readonly expansion: Expansion
+  readonly scoring: Scoring
   private readonly budget: Budget
   private held = 0
   /** The index's clock when the query began. */
   readonly since: number
-  private terms = 0
-  private hasWords = false
   /** The numbers of the fields whose words or tags it negates. */
   private readonly negated = new Set<number>()
   private negations = 0
@@ -65,8 +55,8 @@ export class Plan {
     this.budget = budget
     this.since = index.store.clock
     this.distances = query.distances.map(() => Number.NaN)
-    this.occurrences = new Occurrences(index.definition.fields, this.isMeant)
-    this.scoring = new Scoring(query.options.scorer, index.store)
+    this.expansion = new Expansion(this)
+    this.scoring = new Scoring(query.options, index.store)
   }
 
   static *of(index: Index, query: Query, budget: Budget): Steps<Plan> {
@@ -74,6 +64,8 @@ export class Plan {
     yield* index.catchUp(query.fieldsUsed)
     const plan = new Plan(index, query, budget)
     plan.root = yield* plan.clauseOf(query.root)
+    // Before KNN, `*` only says that there is no filter.
+    if (query.nearest !== null && plan.root.kind === 'all') plan.root.frequency = 0
     return plan
   }
 
@@ -89,14 +81,25 @@ export class Plan {
 
   /** Whether a document matches. */
   test(entry: Entry): boolean {
-    this.pace.spend(this.clauses + (this.occurrences.isEmpty ? 0 : entry.tokens / WORDS_PER_UNIT))
+    this.pace.spend(this.clauses)
     if (this.distances.length > 0) this.distances.fill(Number.NaN)
     return !(entry.written > this.since && this.mayBeExcluded(entry)) && this.root.test(entry)
   }
 
-  /** After a `test` that was true. Without words in the query, a document has its own score. */
+  /** After a `test` that was true, like the next two. */
   score(entry: Entry): number {
-    return this.hasWords ? this.scoring.ofDocument(this.root.score(entry), entry) : entry.score
+    return this.scoring.ofDocument(this.root, entry)
+  }
+
+  explain(entry: Entry): Explanation {
+    return explanationOf(this.scoring, this.root, entry)
+  }
+
+  /** The words of the document that have made it match, or raised its score. */
+  wordsIn(entry: Entry): Set<string> {
+    const clauses = new Set<Clause>([this.root.scored()])
+    for (const clause of clauses) for (const part of clause.matching()) clauses.add(part.scored())
+    return this.expansion.wordsIn(entry, term => clauses.has(term.list ?? term))
   }
 
   vectorOf({ field, vector }: VectorQuery): Uint8Array {
@@ -106,8 +109,9 @@ export class Plan {
   }
 
   /** A term may end during a pause, and another get its number. */
-  private readonly isMeant = (term: number, entry: Entry): boolean =>
-    entry.written <= this.since || this.store.terms.birthOf(term) <= this.since
+  isMeant(term: number, entry: Entry): boolean {
+    return entry.written <= this.since || this.store.terms.birthOf(term) <= this.since
+  }
 
   /**
    * A term that is newer than the query is in none of its clauses, although a negated one may stand for it.
@@ -122,35 +126,41 @@ export class Plan {
     return false
   }
 
-  private *clauseOf(node: Node): Steps<Clause> {
+  /** Of several weights for one clause, the outermost holds. */
+  private *clauseOf(node: Node, given?: number): Steps<Clause> {
+    const weight = given ?? 1
     this.clauses++
     this.hold(CLAUSE_BYTES)
     if (this.pace.isDue(TERM_WORK)) yield* this.index.pause()
     switch (node.is) {
       case 'all':
-        return new Filter(EVERY_DOCUMENT, () => true)
+        return everything(weight, 1)
       case 'none':
-        return new Filter(inRanges([]), () => false)
+        return nothing()
       case 'and':
-        return new And(yield* this.clausesOf(node.parts), node)
+        return intersection(yield* this.clausesOf(node.parts), node).weigh(weight)
       case 'or':
-        return new Or(yield* this.clausesOf(node.parts), this.query.options.scorer === 'DISMAX')
+        return union(yield* this.clausesOf(node.parts)).weigh(weight)
       case 'not': {
-        const { hasWords } = this
         this.negations++
         const part = yield* this.clauseOf(node.part)
         this.negations--
-        this.hasWords = hasWords
-        return new Filter(EVERY_DOCUMENT, entry => !part.test(entry))
+        return negation(part).weigh(weight)
       }
       case 'optional':
-        return new Optional(yield* this.clauseOf(node.part))
+        return optional(yield* this.clauseOf(node.part)).weigh(weight)
       case 'weighted':
-        return new Weighted(yield* this.clauseOf(node.part), node.weight)
+        return yield* this.clauseOf(node.part, given ?? node.weight)
       case 'word':
-        return yield* this.word(node)
+        if (this.negations > 0) for (const { number } of node.fields) this.negated.add(number)
+        return yield* this.expansion.word(node, weight)
       case 'tag':
-        return yield* this.tag(node.field, node.patterns)
+        if (this.negations > 0) this.negated.add(node.field.number)
+        return yield* this.expansion.tags(
+          node.field,
+          node.patterns,
+          this.query.options.scoresTags ? weight : 0,
+        )
       case 'range':
         return this.numbers(node.field, [node.interval], n => isInside(n, node.interval))
       case 'circle':
@@ -170,56 +180,16 @@ export class Plan {
     return clauses
   }
 
-  private *word({ pattern, fields, usesStem, usesSound }: WordNode): Steps<Clause> {
-    const { linguist, definition } = this.store
-    if (this.negations > 0) for (const { number } of fields) this.negated.add(number)
-    const stemmed = usesStem ? fields.filter(({ flags }) => !flags.has('NOSTEM')) : []
-    const sounded = usesSound ? fields.filter(({ isPhonetic }) => isPhonetic) : []
-    const forms: [terms: number[], fields: readonly Field[]][] = [
-      [yield* this.termsOf(WORDS, pattern), fields],
-    ]
-    if (stemmed.length > 0) {
-      const stem = linguist.stem(pattern.text, this.query.options.language ?? definition.language)
-      const itself = yield* this.termsOf(WORDS, { is: 'exact', text: stem })
-      forms.push([[...itself, ...this.wordsWith(STEMS, stem)], stemmed])
-    }
-    if (sounded.length > 0) forms.push([this.wordsWith(SOUNDS, linguist.sound(pattern.text)), sounded])
-    const candidates = yield* this.membersOf(new Set(forms.flatMap(([terms]) => terms)))
-    const word = new Word(this.occurrences, candidates, this.scoring.ofWord(candidates.count))
-    for (const [terms, where] of forms) {
-      const isIn: boolean[] = []
-      for (const { number } of where) isIn[number] = true
-      this.hold(ELEMENT_BYTES * isIn.length)
-      for (const term of terms) this.occurrences.seek(term, word, isIn)
-    }
-    this.hasWords = true
-    return word
-  }
-
-  private *tag({ number }: Field, patterns: readonly Pattern[]): Steps<Clause> {
-    const terms = new Set<number>()
-    if (this.negations > 0) this.negated.add(number)
-    for (const pattern of patterns)
-      for (const term of yield* this.termsOf(tagSpace(number), pattern)) terms.add(term)
-    return new Filter(yield* this.membersOf(terms), entry => {
-      const [start, end] = [entry.start(number), entry.end(number)]
-      this.pace.spend((end - start) / WORDS_PER_UNIT)
-      for (let at = start; at < end; at++) {
-        if (terms.has(entry.words[at]!) && this.isMeant(entry.words[at]!, entry)) return true
-      }
-      return false
-    })
-  }
-
   /** The values in `intervals` are candidates. */
   private numbers({ number }: Field, intervals: readonly Interval[], admits: (n: number) => boolean): Clause {
     const rows = this.store.numbersOf(number)
-    return new Filter(inRanges(intervals.map(interval => rows.range(interval))), entry => {
+    const test = (entry: Entry): boolean => {
       const [start, end] = [entry.start(number), entry.end(number)]
       this.pace.spend((end - start) / WORDS_PER_UNIT)
       for (let at = start; at < end; at += 2) if (admits(numberAt(entry.words, at))) return true
       return false
-    })
+    }
+    return new Filter(inRanges(intervals.map(interval => rows.range(interval))), test, 1)
   }
 
   private circle({ field, longitude, latitude, metres }: CircleNode): Clause {
@@ -249,9 +219,9 @@ export class Plan {
     }
     const count = algorithm === 'HNSW' ? Math.min(vectors.size, GRAPH_CANDIDATES) : vectors.size
     this.measuresVectors = true
-    return new Filter({ count, parts: [search] }, entry => {
+    return new Filter(among(count, [search]), entry => {
       const distance = vectors.distance(entry.id, vector)
-      this.pace.spend(vector.length / VECTOR_BYTES_PER_UNIT)
+      this.pace.spend((vectors.countOf(entry.id) * vector.length) / VECTOR_BYTES_PER_UNIT)
       if (distance <= radius && slot >= 0) this.distances[slot] = distance
       return distance <= radius
     })
@@ -266,50 +236,6 @@ export class Plan {
       if (id >= 0) ids.push(id)
       if (this.pace.isDue(TERM_WORK)) yield* this.index.pause()
     }
-    return new Filter({ count: ids.length, parts: [ids] }, entry => wanted.has(entry.key))
-  }
-
-  // Terms ---------------------------------------------------------------------------------------------------
-
-  private *termsOf(space: string, pattern: Pattern): Steps<number[]> {
-    const { terms } = this.store
-    if (this.pace.isDue(TERM_WORK)) yield* this.index.pause()
-    if (pattern.is === 'exact') return [terms.find(space, pattern.text)].filter(term => term !== NO_TERM)
-    const matches = matcherOf(pattern)
-    const found: number[] = []
-    for (const batch of terms.walk(space, commonPrefix(pattern))) {
-      for (const [term, text] of batch) {
-        if (matches(text)) found.push(term)
-        this.pace.spend(text.length / TEXT_BYTES_PER_UNIT)
-      }
-      this.checkTerms(found.length)
-      if (this.pace.isDue(batch.length)) yield* this.index.pause()
-    }
-    return found
-  }
-
-  /** The words that have this stem or sound. */
-  private wordsWith(space: string, text: string): number[] {
-    const { terms } = this.store
-    const term = terms.find(space, text)
-    return term === NO_TERM ? [] : [...batchesOf(terms.members(term))].flat()
-  }
-
-  private *membersOf(terms: ReadonlySet<number>): Steps<Candidates> {
-    this.checkTerms(terms.size)
-    this.terms += terms.size
-    this.hold(TERM_BYTES * terms.size)
-    const parts = [...terms].map(term => this.store.terms.members(term))
-    let count = 0
-    for (const term of terms) {
-      count += this.store.terms.memberCount(term)
-      if (this.pace.isDue()) yield* this.index.pause()
-    }
-    return { count, parts }
-  }
-
-  private checkTerms(more: number): void {
-    if (this.terms + more <= TERMS_MAX) return
-    throw new SearchError(`ERR The words, tags and patterns of a query may match at most ${TERMS_MAX} terms`)
+    return new Filter(among(ids.length, [ids]), entry => wanted.has(entry.key))
   }
 }

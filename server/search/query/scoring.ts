@@ -1,75 +1,112 @@
-/**
- * What a word of the query adds to a document's score. A word with its other forms, or a pattern with all
- * that it matches, counts as one term; Redis adds up a score for each.
- */
+/** The scorers of Redis, over the clauses that a document has just matched. */
 import type { Store } from '../index/store.ts'
-import { type Entry, GAP } from '../storage/entry.ts'
-import type { Scorer } from './options.ts'
+import type { Entry } from '../storage/entry.ts'
+import type { Clause } from './clause.ts'
+import type { Term } from './occurrences.ts'
+import { positionsOf } from './operators.ts'
+import type { QueryOptions, Scorer } from './options.ts'
+import { gapBetween } from './proximity.ts'
 
-/** `frequency` is the sum of the fields' weights over the word's occurrences. */
-export type WordScore = (frequency: number, entry: Entry) => number
-
-/** The usual constants of Okapi BM25. */
-const K1 = 1.2
+/** The usual constants of Okapi BM25. Redis has them, and the scores of documents, in single precision. */
+const K1 = Math.fround(1.2)
+const K1_PLUS_1 = Math.fround(K1 + 1)
 const B = 0.75
 
+/** How a scorer values a clause. */
+const FORMULAS = {
+  BM25STD: 'BM25STD',
+  'BM25STD.NORM': 'BM25STD',
+  'BM25STD.TANH': 'BM25STD',
+  BM25: 'BM25',
+  TFIDF: 'TFIDF',
+  'TFIDF.DOCNORM': 'TFIDF',
+  DISMAX: 'DISMAX',
+  DOCSCORE: 'DOCSCORE',
+} as const
+
 export class Scoring {
-  private readonly scorer: Scorer
-  private readonly store: Store
-  /** Of the entry that was written at that time. */
-  private highest = { written: -1, frequency: 0 }
+  readonly options: QueryOptions
+  readonly formula: (typeof FORMULAS)[Scorer]
+  readonly meanLength: number
+  private readonly documents: number
 
-  constructor(scorer: Scorer, store: Store) {
-    this.scorer = scorer
-    this.store = store
+  constructor(options: QueryOptions, { documents, length }: Store) {
+    this.options = options
+    this.formula = FORMULAS[options.scorer]
+    this.documents = documents.size
+    this.meanLength = length / Math.max(1, documents.size)
   }
 
-  /** For a word that about `holders` documents have. */
-  ofWord(holders: number): WordScore {
-    const { store } = this
-    const documents = Math.max(1, store.documents.size)
-    const having = Math.min(Math.max(1, holders), documents)
-    const rarity = Math.floor(Math.log2(1 + (documents + 1) / having))
-    switch (this.scorer) {
-      // What Redis had under this name ignores the length of the document itself.
-      case 'BM25': {
-        const damping = Math.fround(K1) * (0.5 + (0.5 * store.tokens) / documents)
-        return frequency => (rarity * frequency) / (frequency + damping)
-      }
-      case 'BM25STD': {
-        const idf = Math.log(1 + (documents - having + 0.5) / (having + 0.5))
-        const mean = Math.max(1, store.tokens) / documents
-        return (frequency, { tokens }) =>
-          (idf * frequency * (K1 + 1)) / (frequency + K1 * (1 - B + (B * tokens) / mean))
-      }
-      case 'TFIDF':
-        return (frequency, entry) => (rarity * frequency) / this.highestFrequency(entry)
-      case 'TFIDF.DOCNORM':
-        return (frequency, { tokens }) => (rarity * frequency) / tokens
-      case 'DISMAX':
+  /** The inverse document frequency of a term that so many documents have. */
+  rarityOf(holders: number): number {
+    const { documents } = this
+    if (this.formula !== 'BM25STD') return Math.floor(Math.log2(1 + (documents + 1) / holders))
+    return Math.log(1 + (Math.max(0, documents - holders) + 0.5) / (holders + 0.5))
+  }
+
+  ofDocument(root: Clause, entry: Entry): number {
+    const own = Math.fround(entry.score)
+    switch (this.formula) {
       case 'DOCSCORE':
-        return frequency => frequency
-    }
-  }
-
-  /** The score of a document to which the words of a query have added `sum`. */
-  ofDocument(sum: number, { score }: Entry): number {
-    return this.scorer === 'DOCSCORE' ? score : this.scorer === 'DISMAX' ? sum : sum * score
-  }
-
-  /** Of any word of the document; at least 1. */
-  private highestFrequency(entry: Entry): number {
-    if (this.highest.written === entry.written) return this.highest.frequency
-    const frequencies = new Map<number, number>()
-    let frequency = 1
-    for (const { type, number, weight } of this.store.definition.fields) {
-      for (const term of (type === 'TEXT' ? entry.section(number) : null) ?? []) {
-        if (term === GAP) continue
-        frequencies.set(term, (frequencies.get(term) ?? 0) + weight)
-        frequency = Math.max(frequency, frequencies.get(term)!)
+        return own
+      case 'DISMAX':
+        return this.ofClause(root, entry)
+      case 'BM25':
+        return (own * this.ofClause(root, entry)) / slopOf(root)
+      case 'TFIDF':
+        return entry.length === 0 ? 0 : (own * this.ofClause(root, entry)) / this.normOf(entry) / slopOf(root)
+      case 'BM25STD': {
+        const { scorer, tanhFactor } = this.options
+        const sum = this.ofClause(root, entry)
+        // In an index without words the formula gives no number, and Redis ranks all documents alike.
+        const score = Number.isNaN(sum) ? own : own * sum
+        return scorer === 'BM25STD.TANH' ? Math.tanh((1 / tanhFactor) * score) : score
       }
     }
-    this.highest = { written: entry.written, frequency }
-    return frequency
   }
+
+  /** What TFIDF is divided by. */
+  normOf(entry: Entry): number {
+    return this.options.scorer === 'TFIDF' ? entry.peak : entry.length
+  }
+
+  ofClause(given: Clause, entry: Entry): number {
+    const clause = given.scored()
+    const { kind, weight, frequency } = clause
+    if (kind === 'and' || kind === 'or') return weight * this.ofParts(clause, entry)
+    const rarity = kind === 'term' ? (clause as Term).rarity : 1
+    const product = weight * rarity * frequency
+    switch (this.formula) {
+      case 'BM25STD':
+        if (kind === 'filter' || product === 0) return 0
+        return (product * K1_PLUS_1) / (frequency + K1 * (1 - B + (B * entry.length) / this.meanLength))
+      // What Redis has under this name ignores the length of the document itself.
+      case 'BM25':
+        return product / (frequency + K1 * (0.5 + 0.5 * this.meanLength))
+      case 'TFIDF':
+        return product
+      default:
+        return weight * frequency
+    }
+  }
+
+  ofParts(clause: Clause, entry: Entry): number {
+    const takesBest = this.formula === 'DISMAX' && clause.kind === 'or'
+    let all = 0
+    for (const part of clause.matching()) {
+      const score = this.ofClause(part, entry)
+      all = takesBest ? Math.max(all, score) : all + score
+    }
+    return all
+  }
+}
+
+/** How far apart the outermost parts of a query are in the document; at least 1. */
+export function slopOf(root: Clause): number {
+  const parts = root.scored().matching()
+  if (parts.length <= 1) return 1
+  const lists = positionsOf(parts)
+  let squares = 0
+  for (let n = 1; n < lists.length; n++) squares += gapBetween(lists[n - 1]!, lists[n]!) ** 2
+  return squares === 0 ? parts.length - 1 : Math.floor(Math.sqrt(squares))
 }

@@ -9,7 +9,9 @@ export interface WordNode {
   readonly pattern: Pattern
   /** The TEXT fields that it may be in. */
   readonly fields: readonly Field[]
-  /** Whether other words with its stem match, and those with its sound in PHONETIC fields. */
+  /** Whether the query names them. */
+  readonly namesFields: boolean
+  /** Whether its synonyms and the words with its stem match, and those with its sound in PHONETIC fields. */
   readonly usesStem: boolean
   readonly usesSound: boolean
 }
@@ -20,6 +22,8 @@ export interface AndNode {
   /** How many other words may stand between those of the parts. */
   readonly slop: number
   readonly isInOrder: boolean
+  /** Whether it was written in quotes. */
+  readonly isPhrase?: boolean
 }
 
 export interface CircleNode {

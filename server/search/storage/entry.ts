@@ -2,21 +2,21 @@
  * What an index keeps of one document: enough to test any query on it, to score it, and to find its rows
  * again when the key has changed. A flyweight over the documents' blocks, valid until the index changes.
  *
- *   block    length of the key | fields | serial | written | due | score (four doubles) | tokens |
- *            where each field's section ends, inverted if it is missing | sections | key
+ *   block    length of the key | fields and language | serial | written | due | score (four doubles) |
+ *            length | peak | where each field's section ends, inverted if it is missing | sections | key
  *
  *   section  TEXT: its terms in order, with GAP between two values. TAG: its terms.
  *            NUMERIC, GEO: doubles, for GEO the score of each position. VECTOR: nothing.
  */
 import type { NamedBlocks } from './named-blocks.ts'
 
-const [FIELDS, TOKENS, ENDS] = [1, 10, 11]
+const [FIELDS, LENGTH, PEAK, ENDS] = [1, 10, 11, 12]
 /** In doubles. */
 const [SERIAL, WRITTEN, DUE, SCORE] = [1, 2, 3, 4]
 export const GAP = -1
 
 /** The words of a field; null if the document lacks it. */
-export type Section = readonly number[] | null
+export type Section = ArrayLike<number> | null
 
 interface Head {
   /** The index's clock when the document entered it, and when it last changed. */
@@ -25,8 +25,22 @@ interface Head {
   /** When the key or one of its indexed fields expires, ms since 1970; Infinity for never. */
   readonly due: number
   readonly score: number
-  /** The number of words in its TEXT fields. */
-  readonly tokens: number
+  /** The words in its TEXT fields, and the frequency of the most frequent term; both by the fields' weights. */
+  readonly length: number
+  readonly peak: number
+  /** As `Store.languages` numbers it. */
+  readonly language: number
+}
+
+/** Of a document that is entering or leaving. It is newer than every query, so none finds it. */
+export const HIDDEN: Head = {
+  serial: Number.POSITIVE_INFINITY,
+  written: Number.POSITIVE_INFINITY,
+  due: Number.POSITIVE_INFINITY,
+  score: 0,
+  length: 0,
+  peak: 0,
+  language: 0,
 }
 
 const double = new Float64Array(1)
@@ -74,17 +88,18 @@ export class Entry implements Head {
   }
 
   /** The open block has the size for these sections. */
-  write({ serial, written, due, score, tokens }: Head, sections: readonly Section[]): void {
+  write({ serial, written, due, score, length, peak, language }: Head, sections: readonly Section[]): void {
     const { words, doubles, at } = this
-    words[at + FIELDS] = sections.length
-    words[at + TOKENS] = tokens
+    words[at + FIELDS] = sections.length | (language << 16)
+    words[at + LENGTH] = length
+    words[at + PEAK] = peak
     doubles[(at >>> 1) + SERIAL] = serial
     doubles[(at >>> 1) + WRITTEN] = written
     doubles[(at >>> 1) + DUE] = due
     doubles[(at >>> 1) + SCORE] = score
     let end = ENDS + sections.length
     sections.forEach((section, field) => {
-      if (section !== null) for (const word of section) words[at + end++] = word
+      if (section !== null) for (let n = 0; n < section.length; n++) words[at + end++] = section[n]!
       words[at + ENDS + field] = section === null ? ~end : end
     })
   }
@@ -109,13 +124,21 @@ export class Entry implements Head {
     return this.doubles[(this.at >>> 1) + SCORE]!
   }
 
-  get tokens(): number {
-    return this.words[this.at + TOKENS]!
+  get length(): number {
+    return this.words[this.at + LENGTH]!
+  }
+
+  get peak(): number {
+    return this.words[this.at + PEAK]!
+  }
+
+  get language(): number {
+    return this.words[this.at + FIELDS]! >>> 16
   }
 
   /** Fewer than the schema has, until the scan after an FT.ALTER comes here. */
   private get fieldCount(): number {
-    return this.words[this.at + FIELDS]!
+    return this.words[this.at + FIELDS]! & 0xffff
   }
 
   has(field: number): boolean {
@@ -133,9 +156,6 @@ export class Entry implements Head {
 
   /** A copy. */
   section(field: number): Section {
-    if (!this.has(field)) return null
-    const section: number[] = []
-    for (let at = this.start(field), end = this.end(field); at < end; at++) section.push(this.words[at]!)
-    return section
+    return this.has(field) ? this.words.slice(this.start(field), this.end(field)) : null
   }
 }

@@ -117,8 +117,9 @@ export class Rows {
     const { width, words, leaf } = this
     const end = this.at + this.countOf(leaf) * width
     ;[this.a, this.b, this.c] = to
+    const endsHere = this.compare(words, end - width) < 0
     for (let at = this.at + this.slot * width; at < end; at += width) {
-      if (this.compare(words, at) < 0) return null
+      if (endsHere && this.compare(words, at) < 0) return null
       found.push(words[at + width - 1]!)
     }
     if (leaf + 1 === this.leafCount) return null

@@ -38,8 +38,9 @@ export class Linguist {
     this.load = load
   }
 
-  stem(word: string, language: string): string {
-    if (word.length < STEMMED_MIN || word.length > WORD_MAX) return word
+  /** A word of fewer than `least` bytes is its own stem. */
+  stem(word: string, language: string, least: number = STEMMED_MIN): string {
+    if (word.length < least || word.length > WORD_MAX) return word
     return encoded(this.load().stem(decoded(word), language))
   }
 

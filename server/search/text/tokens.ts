@@ -4,6 +4,8 @@ import type { Field } from '../schema/definition.ts'
 import { folded } from './unicode.ts'
 
 const BACKSLASH = 0x5c
+const PIECE_BYTES = 1024
+const BETWEEN_WORDS = /(?<!\\)[^\w\\\x80-\xff]/g
 const IN_WORD = Uint8Array.from({ length: 256 }, (_, c) =>
   Number(c > 0x7f || /\w/.test(String.fromCharCode(c))),
 )
@@ -49,4 +51,13 @@ export function normalTag(tag: string, { flags }: Field): string {
 export function tagsOf(text: string, field: Field): string[] {
   const tags = field.separator === '' ? [text] : text.split(field.separator).map(trim)
   return tags.filter(tag => tag !== '' || field.flags.has('INDEXEMPTY')).map(tag => normalTag(tag, field))
+}
+
+/** A long text is split piece by piece. The one that begins `at` ends at this separator, or with the text. */
+export function pieceEnd(text: string, at: number, { type, separator }: Field): number {
+  const least = at + PIECE_BYTES
+  if (least >= text.length || (type === 'TAG' && separator === '')) return text.length
+  BETWEEN_WORDS.lastIndex = least
+  const end = type === 'TAG' ? text.indexOf(separator, least) : (BETWEEN_WORDS.exec(text)?.index ?? -1)
+  return end < 0 ? text.length : end
 }

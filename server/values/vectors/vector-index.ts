@@ -1,6 +1,7 @@
 /**
  * Vectors under the caller's integer IDs: a FLAT index, or with a graph an HNSW index. A search of the graph
  * cannot pause, so its work is bounded. What it cannot answer within that bound, a scan answers in slices.
+ * An ID may have several vectors, told apart by their *ordinals* from 0. It is as near as the nearest of them.
  */
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import type { Blocks } from '../paged/blocks.ts'
@@ -9,6 +10,7 @@ import { Column } from './column.ts'
 import { Graph } from './graph.ts'
 import { GraphLoader, type SavedNode } from './graph-loader.ts'
 import { Heap, type Neighbor } from './heap.ts'
+import { NodeLists } from './node-lists.ts'
 import { Points } from './points.ts'
 import { Space, type VectorFormat } from './space.ts'
 
@@ -37,8 +39,8 @@ const ID_BYTES = 256
 /** The first number of candidates for a range. */
 const RANGE_EF = 32
 
-/** The second word in a row of `ids`. */
-const CHECKSUM = 1
+/** The words that follow the ID in a row of `ids`. */
+const [ORDINAL, CHECKSUM] = [1, 2]
 
 const beam = new Beam()
 
@@ -55,9 +57,9 @@ export class VectorIndex {
   private readonly points: Points
   private readonly graph: Graph | null
   private readonly efConstruction: number
-  /** For each node its ID, and in a graph the checksum of its vector; for each ID its node plus 1, or 0. */
+  /** For each node its ID and ordinal, and in a graph the checksum of its vector. */
   private readonly ids: Column
-  private readonly nodes: Column
+  private readonly nodes: NodeLists
 
   /** Adds its blocks to `blocks`, which must stay open on the same root. */
   constructor(blocks: Blocks, shape: VectorFormat, options: GraphOptions | null) {
@@ -65,8 +67,8 @@ export class VectorIndex {
     this.points = new Points(blocks, Column.create(blocks), this.space)
     this.graph = options === null ? null : new Graph(blocks, Graph.create(blocks), this.points, options.m)
     this.efConstruction = options === null ? 0 : Math.max(options.efConstruction, options.m)
-    this.ids = new Column(blocks, Column.create(blocks), options === null ? 4 : 8)
-    this.nodes = new Column(blocks, Column.create(blocks), 4)
+    this.ids = new Column(blocks, Column.create(blocks), options === null ? 8 : 12)
+    this.nodes = new NodeLists(blocks)
   }
 
   get size(): number {
@@ -78,29 +80,49 @@ export class VectorIndex {
     return this.space.accepts(vector)
   }
 
-  has(id: number): boolean {
-    return this.nodeOf(id) >= 0
+  countOf(id: number): number {
+    return this.nodes.countOf(id)
   }
 
-  /** Adds or replaces a vector that it `accepts`. Every ID up to the greatest takes 4 bytes. */
-  set(id: number, vector: Uint8Array, level: number): void {
-    if (this.holds(id, vector)) return
-    this.remove(id)
+  /**
+   * Replaces a vector of an ID, or adds its next one, which the index `accepts`; false if it was there. Every
+   * ID up to the greatest takes 4 bytes.
+   */
+  set(id: number, vector: Uint8Array, level: number, ordinal = 0): boolean {
+    if (ordinal < this.countOf(id)) {
+      const old = this.nodes.get(id, ordinal)
+      if (this.points.vector(old).equals(vector)) return false
+      this.removeNode(old)
+    }
     this.space.setQuery(vector)
     if (this.graph === null) this.points.pushQuery()
     else this.graph.insert(level, this.efConstruction)
-    this.register(id, this.graph && checksumOf(vector))
+    this.register(id, ordinal, this.graph && checksumOf(vector))
+    return true
   }
 
-  /** The place of an ID in the graph; null if it has no vector. */
-  saved(id: number): SavedNode | null {
+  /**
+   * The place of a vector in the graph; null if there is none. `savedIdOf` names the vectors that precede it
+   * by ID and ordinal, or gives -1.
+   */
+  saved(
+    id: number,
+    ordinal = 0,
+    savedIdOf: (id: number, ordinal: number) => number = other => other,
+  ): SavedNode | null {
+    if (ordinal >= this.countOf(id)) return null
     const { links } = this.graph!
-    const node = this.nodeOf(id)
-    if (node < 0) return null
+    const node = this.nodes.get(id, ordinal)
     const lists = []
     for (let level = 0, top = links.levelOf(node); level <= top; level++) {
-      const all = links.neighbors(node, level).map(({ id, distance }) => ({ id: this.ids.get(id), distance }))
-      lists.push({ degree: all.length, earlier: all.filter(other => other.id < id) })
+      const all = links.neighbors(node, level)
+      const earlier: Neighbor[] = []
+      for (const { id: other, distance } of all) {
+        const [otherId, otherOrdinal] = [this.ids.get(other), this.ids.get(other, ORDINAL)]
+        const savedId = (otherId - id || otherOrdinal - ordinal) < 0 ? savedIdOf(otherId, otherOrdinal) : -1
+        if (savedId >= 0) earlier.push({ id: savedId, distance })
+      }
+      lists.push({ degree: all.length, earlier })
     }
     return { checksum: this.ids.get(node, CHECKSUM), lists }
   }
@@ -110,42 +132,56 @@ export class VectorIndex {
     return new GraphLoader(this.graph!, this.efConstruction)
   }
 
-  /** `set` for a new ID, at a saved place. It does nothing and returns false if that was another vector's. */
+  /** Adds the next vector of an ID at a saved place; or returns false, if that was another vector's. */
   restore(id: number, vector: Uint8Array, loader: GraphLoader, savedId: number, saved: SavedNode): boolean {
     if (checksumOf(vector) !== saved.checksum) return false
     this.space.setQuery(vector)
     loader.append(savedId, saved)
-    this.register(id, saved.checksum)
+    this.register(id, this.countOf(id), saved.checksum)
     return true
   }
 
   /** Gives the newest node its ID. */
-  private register(id: number, checksum: number | null): void {
+  private register(id: number, ordinal: number, checksum: number | null): void {
     const node = this.ids.push()
     this.changes++
     this.ids.set(node, 0, id)
     if (checksum !== null) this.ids.set(node, CHECKSUM, checksum)
-    while (this.nodes.length <= id) this.nodes.push()
-    this.nodes.set(id, 0, node + 1)
+    this.ids.set(node, ORDINAL, ordinal)
+    this.nodes.set(id, ordinal, node)
   }
 
+  /** Removes the last vector of an ID; false if it has none. */
   remove(id: number): boolean {
-    const node = this.nodeOf(id)
-    if (node < 0) return false
+    const count = this.countOf(id)
+    if (count === 0) return false
+    this.removeNode(this.nodes.get(id, count - 1))
+    this.nodes.pop(id)
+    return true
+  }
+
+  /** The last node takes its number. */
+  private removeNode(node: number): void {
+    const last = this.size - 1
     this.changes++
-    this.nodes.set(this.ids.get(this.size - 1), 0, node + 1)
-    this.nodes.set(id, 0, 0)
+    this.nodes.set(this.ids.get(last), this.ids.get(last, ORDINAL), node)
     this.ids.remove(node)
     if (this.graph === null) this.points.remove(node)
     else this.graph.remove(node)
-    return true
   }
 
   /** From a vector that it `accepts`; NaN if the ID has none. */
   distance(id: number, vector: Uint8Array): number {
-    if (!this.has(id)) return Number.NaN
+    const count = this.countOf(id)
+    if (count === 0) return Number.NaN
     this.space.setQuery(vector)
-    return this.points.distance(this.nodeOf(id))
+    return this.leastDistance(id, count)
+  }
+
+  private leastDistance(id: number, count: number): number {
+    let least = Number.POSITIVE_INFINITY
+    for (let n = 0; n < count; n++) least = Math.min(least, this.points.distance(this.nodes.get(id, n)))
+    return least
   }
 
   /** The nearest IDs, the nearest first; approximate if there is a graph. It may pause as `scan` does. */
@@ -185,11 +221,11 @@ export class VectorIndex {
     let next = from
     for (let bytes = 0; next < end && bytes < SLICE_BYTES; next++, bytes += ID_BYTES) {
       const id = among === null ? next : among[next]!
-      const node = this.nodeOf(id)
-      if (node < 0 || (filter !== null && !filter(id))) continue
-      const distance = this.points.distance(node)
+      const vectors = this.countOf(id)
+      if (vectors === 0 || (filter !== null && !filter(id))) continue
+      const distance = this.leastDistance(id, vectors)
       if (distance <= radius) found.offer(id, distance, count)
-      bytes += this.space.pointBytes
+      bytes += vectors * this.space.pointBytes
     }
     return next
   }
@@ -205,18 +241,20 @@ export class VectorIndex {
       graph.begin(beam, ef)
       if (!graph.advance(beam, accepts, EFFORT) || beam.found.size < ef) return null
       const within = beam.found.drain().filter(({ distance }) => distance <= radius)
+      const nearest = new Map<number, Neighbor>()
+      for (const { id: node, distance } of within) {
+        const id = ids.get(node)
+        if (nearest.size < count && !nearest.has(id)) nearest.set(id, { id, distance })
+      }
       // A range is taken as complete when half of the candidates lie outside it.
-      if (within.length >= count || 2 * within.length <= ef)
-        return within.slice(0, count).map(({ id, distance }) => ({ id: ids.get(id), distance }))
+      if (nearest.size < count && 2 * within.length > ef) continue
+      // The search may have passed by the nearest vector of an ID.
+      for (const id of nearest.keys()) {
+        const vectors = this.countOf(id)
+        if (vectors > 1) nearest.set(id, { id, distance: this.leastDistance(id, vectors) })
+      }
+      return [...nearest.values()].sort((a, b) => a.distance - b.distance)
     }
     return null
-  }
-
-  private holds(id: number, vector: Uint8Array): boolean {
-    return this.has(id) && this.points.vector(this.nodeOf(id)).equals(vector)
-  }
-
-  private nodeOf(id: number): number {
-    return id < this.nodes.length ? this.nodes.get(id) - 1 : -1
   }
 }

@@ -96,7 +96,7 @@ class Subject extends SearchRoom {
     const tags = ({ g }: Document): string[] => g?.toLowerCase().split(',') ?? []
     const family = FAMILIES.find(each => each.includes(word))!
     const leaves: Clause[] = [
-      [word, ({ t, u }) => words(t).some(each => family.includes(each)) || words(u).includes(word)],
+      [word, ({ t, u }) => words(t).some(each => family.includes(each)) || words(u).some(each => each === word || each === family[0])],
       [`@t:"${word} ${next}"`, ({ t }) => ` ${t} `.includes(` ${word} ${next} `)],
       random.pick([
         [`@u:${word.slice(0, 3)}*`, ({ u }) => words(u).some(each => each.startsWith(word.slice(0, 3)))],

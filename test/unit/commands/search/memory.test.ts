@@ -1,7 +1,8 @@
 /* Small requests and documents that would otherwise take much of the JavaScript heap, or much time. */
 
 import { expect, test, vi } from 'vitest'
-import { EVERY_DOCUMENT, Filter } from '../../../../server/search/query/clause.ts'
+import { EVERY_DOCUMENT } from '../../../../server/search/query/candidates.ts'
+import { Filter } from '../../../../server/search/query/clause.ts'
 import { And } from '../../../../server/search/query/operators.ts'
 import { SearchRoom } from './search-room.ts'
 
