@@ -6,6 +6,7 @@ import { COMMANDS, ERRORS, KEYSPACE, LATENCIES } from './calls.ts'
 import { CERTIFICATES } from './certificates.ts'
 import { CLIENTS } from './clients.ts'
 import { CLUSTER } from './cluster.ts'
+import { FAILOVERS } from './failovers.ts'
 import { HEALTH } from './health.ts'
 import { MEMORY } from './memory.ts'
 import { MODULES } from './modules.ts'
@@ -38,5 +39,6 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Latencystats', usual: false, fields: LATENCIES },
   { title: 'Cluster', usual: true, fields: CLUSTER },
   { title: 'Keyspace', usual: true, fields: KEYSPACE },
+  { title: 'Failovers', usual: 'byName', fields: [FAILOVERS] },
   { title: 'Debug', usual: 'byName', fields: DEBUG },
 ]

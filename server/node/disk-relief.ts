@@ -94,6 +94,7 @@ export class DiskRelief {
       mostMembers(leader.set, id => better.some(peer => peer === leader.contacts.get(id)?.feed))
     const task = (governs ? canElect : better.length > 0) ? this.handOver(better, ATTEMPT_MS) : null
     if (task === null) return
+    replication.wiring.failovers.leavesDisk()
     const names = better.map(({ ip, port }) => nameOf({ host: ip, port })).join(', ')
     log.warning(
       `Handing over, because the disk has taken ${Math.round(progress.diskLatencyMs)} ms. Faster: ${names}.`,

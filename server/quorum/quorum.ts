@@ -217,6 +217,7 @@ export class Quorum {
     const request = { ...sent, from: { ...sent.from, host: sent.from.host || seen } }
     assert(!this.isStepping, 'no action runs a command')
     client.name = MEMBER_NAME
+    if (sent.kind === 'take-over') this.replication.wiring.failovers.planned()
     this.askers.set(client.id, answered)
     this.handle({ type: 'request', asked: { request, connection: client.id, seen }, isDiskWaiting })
   }
@@ -409,6 +410,7 @@ export class Quorum {
   private takeOffsets(beat: Heartbeat): void {
     const { commit } = this.server.confirmation
     if (this.replication.history.id !== beat.replid) return
+    this.replication.wiring.failovers.heartbeat()
     commit.advance(beat.commit)
     this.replication.wiring.catchUp.hear(beat.end)
     if (governs(beat.set)) this.retention.keepFrom(beat.needed ?? beat.commit)
@@ -421,6 +423,7 @@ export class Quorum {
     const { confirmation, pauses } = server
     this.state = state
     this.set = set
+    if (state === 'leader') replication.wiring.failovers.gotLease()
     if (state !== 'forming' && state !== 'outsider') founding.endCount()
     else if (before === 'pending' && this.leader === null) founding.beginCount()
     this.displaced.review(this.protocol.ctx.state.intact || state === 'off', replication.isReplica())

@@ -92,6 +92,7 @@ export class Failover {
     if (!this.asked) this.primary.requestAcks()
     this.asked = true
     const { wiring } = this
+    wiring.failovers.planned()
     const late = wiring.now() >= this.deadline
     if (this.state === 'failover-in-progress') {
       if (late && !this.force) this.undo('Failover target did not answer in time')

@@ -9,6 +9,7 @@
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
+import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
@@ -210,7 +211,7 @@ export class PrimaryLink {
       send: bytes => this.send(bytes),
       historyChanged: () => this.around.historyChanged(),
       transfers: () => (this.phase = 'transfer'),
-      continued: () => this.connected(),
+      continued: () => this.connected(true),
       loaded: streamDb => this.loaded(streamDb),
       failed: (reason, retryMs) => (reason === null ? this.retry(retryMs) : this.fail(reason, retryMs)),
       refused: reason => this.refused(reason),
@@ -234,8 +235,12 @@ export class PrimaryLink {
       logger.warning(
         `Master closed the connection during the handshake${reason === null ? '' : `: ${reason}`}`,
       )
-    }
+    } else this.noteLoss(true)
     this.retry()
+  }
+
+  private noteLoss(isClosed: boolean): void {
+    this.wiring.failovers.linkLost(hostAndPort(this.host, this.port), this.lastIo, isClosed)
   }
 
   /** Ends this link and schedules the next attempt, with a delay that depends on how it ended. */
@@ -272,6 +277,7 @@ export class PrimaryLink {
     this.streamDb = client.db
     this.downSince = client.cutAt || this.wiring.now()
     this.record.lost(this.downSince)
+    this.noteLoss(false)
     this.guard.lost(this.lastIo)
     if (client.has(clientState.multi)) gates.discard(client)
     engine.disconnected(client)
@@ -309,14 +315,14 @@ export class PrimaryLink {
   private loaded(streamDb: number): void {
     const { gates, saves } = this.wiring
     this.streamDb = streamDb
-    this.connected()
+    this.connected(false)
     gates.refresh()
     saves.replaced('a full sync')
   }
 
   // The stream ----------------------------------------------------------------------------------------------
 
-  private connected(): void {
+  private connected(hasContinued: boolean): void {
     const { gates, server } = this.wiring
     const client = server.clients.add(
       this.transport!,
@@ -334,6 +340,7 @@ export class PrimaryLink {
     this.connecting = null
     this.phase = 'connected'
     this.record.established(this.wiring.now())
+    this.wiring.failovers.linked(hostAndPort(this.host, this.port), hasContinued)
     this.payloadRefused = false
     this.failures = 0
     this.guard.continued(this.address)

@@ -225,6 +225,7 @@ export class Replication {
     draining.demoted()
     this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => draining.spares(client))
     if (!this.isReplica()) {
+      this.wiring.failovers.demoted()
       this.link.streamDb = this.streamDb()
       server.logger.notice(
         'Before turning into a replica, using my own master parameters to synthesize a cached master: I ' +
@@ -263,6 +264,7 @@ export class Replication {
           `${history.secondOffset}. New replication ID is ${history.id}`,
       )
     } else history.renew()
+    this.wiring.failovers.promoted(this.wiring.consensus.governs)
     // They reconnect, continue from their offset, and learn the new ID.
     this.primary.dropAll()
     replicationLog.selected = -1

@@ -16,6 +16,7 @@ import type { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
 import { CatchUp } from './catch-up.ts'
 import { type Consensus, NO_CONSENSUS } from './consensus.ts'
+import { FailoverLog } from './failover-log.ts'
 import { History } from './history.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
 
@@ -75,6 +76,7 @@ export class Wiring {
   readonly server: Server
   readonly history: History
   readonly catchUp: CatchUp
+  readonly failovers: FailoverLog
   engine!: Engine
   gates!: Gates
   world!: ReplicationWorld
@@ -90,6 +92,7 @@ export class Wiring {
     this.server = server
     this.history = new History(server.random, server.replicationLog.ancestry)
     this.catchUp = new CatchUp(server.replicationLog)
+    this.failovers = new FailoverLog(server.keyspace.state, this.history)
   }
 
   /** The turn's time, ms; see `KeyspaceState.steadyNow`. All times of replication are by this clock. */

@@ -86,6 +86,7 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
     reply.error("ERR PSYNC FAILOVER can't be sent to a replica that has diverged.")
     return false
   }
+  replication.wiring.failovers.planned()
   replication.promote()
   server.logger.notice(`MASTER MODE enabled (failover request from '${describeClient(client, ctx.now, 0)}')`)
   return true

@@ -78,6 +78,8 @@ export class Role implements Facts {
 
   /** After each step of the core. Within a transaction or script nothing changes before its end. */
   check(): void {
+    const { manual, myself } = this.state
+    if (manual !== null && !myself.primary?.isFailing) this.replication.wiring.failovers.planned()
     if (!this.isStarted || this.isScheduled || !this.isDue) return
     this.isScheduled = true
     const run = (): void => {
