@@ -5,6 +5,7 @@ import type { NodeContext } from '../../../subsystems.ts'
 import { memoryDoctor } from './memory-doctor.ts'
 import { memoryMallocStats } from './memory-malloc-stats.ts'
 import { memoryPurge } from './memory-purge.ts'
+import { memoryScan } from './memory-scan.ts'
 import { memoryStats } from './memory-stats.ts'
 import { memoryUsage } from './memory-usage.ts'
 
@@ -23,5 +24,6 @@ export const memory = command<NodeContext>({
     memoryPurge,
     memoryUsage,
     memoryStats,
+    memoryScan,
   ],
 })
