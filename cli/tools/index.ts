@@ -11,6 +11,7 @@ import { addStatusFlags, run, tool } from './subcommand.ts'
 export function addTools(program: Command): void {
   const tools = [
     addStatus,
+    addDoctor,
     addFailover,
     addRelocate,
     addSettings,
@@ -31,6 +32,21 @@ function addStatus(program: Command): void {
     .argument('[target]', 'sentinels, or nodes of a cluster, of Holdfast, Redis or Valkey')
     .action((target, flags) => run(async () => (await import('./status/status.ts')).status(target, flags)))
   addTargetFlags(addStatusFlags(command))
+}
+
+function addDoctor(program: Command): void {
+  const summary = 'tell why it is slow: slow commands, big and hot keys, memory and failovers, with remedies'
+  const command = tool(
+    program,
+    'doctor',
+    summary,
+    '0 at most notes, 2 worse findings, 1 nobody could be asked',
+  )
+    .argument('[target]', 'sentinels, a server, or a node of a cluster')
+    .option('--scan <seconds>', 'the longest time for the scan of the keys', seconds, 10)
+    .option('--json', 'print JSON')
+    .action((target, flags) => run(async () => (await import('./doctor.ts')).doctor(target, flags)))
+  addTargetFlags(command)
 }
 
 function addFailover(program: Command): void {

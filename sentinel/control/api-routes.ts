@@ -6,11 +6,14 @@ import { byName, flag, integer, list, number, orNull, shape, text } from '../../
 import { STATE } from '../../shared/control/api.ts'
 import { configView } from '../../shared/control/config-view.ts'
 import { dataRefusal } from '../../shared/control/data-access.ts'
+import { diagnosisRoute } from '../../shared/control/diagnosis-route.ts'
 import type { EventLog, LoggedEvent } from '../../shared/control/event-log.ts'
 import { eventRoutes } from '../../shared/control/event-routes.ts'
 import type { InternalClient } from '../../shared/control/internal-client.ts'
+import { ProblemError } from '../../shared/control/problem.ts'
 import { seriesRoute } from '../../shared/control/series-route.ts'
 import { VERDICT, verdictAnswer } from '../../shared/control/verdict-answer.ts'
+import type { Master } from '../core/types.ts'
 import type { Subject } from '../info/subject.ts'
 import { sentinelTopology } from '../info/topology.ts'
 import type { SentinelSampler } from './sampler.ts'
@@ -71,6 +74,17 @@ function isAboutTopology({ text }: LoggedEvent): boolean {
   return /^[+-](?!set |script-)[a-z-]+ /.test(text)
 }
 
+/** The only master needs no name. */
+function masterNamed({ sentinel }: Subject, name = ''): Master {
+  const { masters } = sentinel.state
+  const master = name === '' && masters.size === 1 ? [...masters.values()][0] : masters.get(name)
+  if (master !== undefined) return master
+  throw new ProblemError(
+    404,
+    `master must be one of those that are monitored: ${[...masters.keys()].join(', ')}`,
+  )
+}
+
 export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
   const { look, access, internalClient, events, sampler } = api
   app.get(
@@ -86,6 +100,7 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
     async () => sentinelTopology(look()),
   )
   seriesRoute(app, sampler)
+  diagnosisRoute(app, access, name => sampler.examinees(masterNamed(look(), name)))
   app.get(
     '/health',
     {

@@ -4,6 +4,7 @@
  */
 
 import type { ConnectionOptions } from 'node:tls'
+import type { Examinee } from '../../shared/control/examine.ts'
 import { ANSWER_MS, Sampler, type Source } from '../../shared/control/sampler.ts'
 import { deploymentVerdict } from '../../shared/health/deployment.ts'
 import { parseInfo } from '../../shared/health/fields.ts'
@@ -20,6 +21,7 @@ import type { Subject } from '../info/subject.ts'
 
 export class SentinelSampler extends Sampler {
   private readonly sentinel: Sentinel
+  private readonly secure: () => ConnectionOptions | null
 
   /** @param secure returns the current options for TLS with the servers; null: without TLS */
   constructor(sentinel: Sentinel, secure: () => ConnectionOptions | null) {
@@ -29,6 +31,14 @@ export class SentinelSampler extends Sampler {
       ),
     )
     this.sentinel = sentinel
+    this.secure = secure
+  }
+
+  examinees(master: Master): Examinee[] {
+    return [master.primary, ...master.replicas.values()].map(instance => ({
+      where: addressOf(instance),
+      open: answerMs => Conversation.open(instance, answerMs, loginOf(master), this.secure()),
+    }))
   }
 
   /** By the name of the master. */
@@ -64,9 +74,12 @@ function sourceOf(master: Master, instance: Instance, secure: () => ConnectionOp
   return {
     address: addressOf(instance),
     overheard: { info: instance.info, at: instance.infoRefresh },
-    open: () =>
-      Conversation.open(instance, ANSWER_MS, [master.authUser ?? '', master.authPass ?? ''], secure()),
+    open: () => Conversation.open(instance, ANSWER_MS, loginOf(master), secure()),
   }
+}
+
+function loginOf({ authUser, authPass }: Master): [user: string, password: string] {
+  return [authUser ?? '', authPass ?? '']
 }
 
 function addressOf({ host, port }: Instance): string {

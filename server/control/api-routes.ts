@@ -158,7 +158,7 @@ export function serverRoutes(app: FastifyInstance, api: ServerApi): void {
   if (cluster !== null) {
     clusterRoute(app, cluster, look)
     clusterEventsRoute(app, api.clusterEvents!)
-    peerRoutes(app, { cluster, store: look().server.store, internalClient, secure: api.peerTls })
+    peerRoutes(app, { access, cluster, store: look().server.store, internalClient, secure: api.peerTls })
   }
   // The log can quote any request, and whatever a script writes to it.
   eventRoutes(app, { events, access, config: like('monitor') })

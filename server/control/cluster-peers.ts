@@ -6,10 +6,12 @@ import type { ConnectionOptions } from 'node:tls'
 import type { FastifyInstance } from 'fastify'
 import { utf8 } from '../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
+import type { Access } from '../../shared/control/access.ts'
 import { actionRoute } from '../../shared/control/action-route.ts'
 import { byName, flag, orNull, shape, text } from '../../shared/control/answers.ts'
 import { STATE } from '../../shared/control/api.ts'
 import { runCommand } from '../../shared/control/console.ts'
+import { diagnosisRoute } from '../../shared/control/diagnosis-route.ts'
 import type { InternalClient } from '../../shared/control/internal-client.ts'
 import { ProblemError } from '../../shared/control/problem.ts'
 import { ANSWER_MS, type Channel, Sampler, type Source } from '../../shared/control/sampler.ts'
@@ -26,6 +28,7 @@ import { clusterVerdict } from './cluster-verdict.ts'
 const ACTION_MS = 3000
 
 interface Peers {
+  readonly access: Access
   readonly cluster: Cluster
   readonly store: ConfigStore
   readonly internalClient: InternalClient
@@ -45,6 +48,9 @@ export function peerRoutes(app: FastifyInstance, peers: Peers): void {
   const sampler = new Sampler(() => members().map(node => sourceOf(peers, node)))
   app.addHook('onClose', async () => sampler.close())
   seriesRoute(app, sampler)
+  diagnosisRoute(app, peers.access, () =>
+    members().map(node => ({ where: nameOf(node), open: answerMs => open(peers, node, answerMs) })),
+  )
   const schema = {
     summary: 'What each node has last said about itself, by host:port; null where it has said nothing.',
     tags: ['state'],

@@ -81,6 +81,10 @@ export function refusal(
     : { status: 401, detail: 'the token is not that of control-token', challenge: 'Bearer' }
 }
 
+export function hasToken({ token }: Access, authorization = ''): boolean {
+  return token() !== '' && sameToken(authorization, token())
+}
+
 /** Compares digests, so that the time reveals neither length nor content. */
 function sameToken(header: string, wanted: string): boolean {
   const given = /^bearer +(.*)$/i.exec(header)?.[1]

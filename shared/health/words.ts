@@ -17,6 +17,22 @@ export function roughly(seconds: number): string {
   return seconds < 172_800 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} days`
 }
 
+/** `0.4 µs`, `12 ms`, `5.0 s`. */
+export function duration(usec: number): string {
+  const [n, unit] = usec < 1000 ? [usec, 'µs'] : usec < 1e6 ? [usec / 1000, 'ms'] : [usec / 1e6, 's']
+  return usec === 0 ? '0 ms' : `${n.toFixed(n < 10 ? 1 : 0)} ${unit}`
+}
+
+export function percent(share: number): string {
+  return `${Math.round(100 * share)} %`
+}
+
+const EXCERPT_MAX = 100
+
+export function excerpt(text: string): string {
+  return text.length > EXCERPT_MAX ? `${text.slice(0, EXCERPT_MAX)}...` : text
+}
+
 export function shellWord(word: string): string {
   return /^[\w./+:,@=-][\w./~+:,@=-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 }

@@ -11,6 +11,7 @@ import {
   SLOT_COUNT,
   toldOf,
 } from './cluster.ts'
+import { WhySlow } from './diagnosis.tsx'
 import { AskToken } from './dialogs.tsx'
 import type { Latest } from './history.ts'
 import { bytes, timeOfDay } from './numbers.ts'
@@ -76,6 +77,7 @@ function Page() {
             colours={cluster.shards.flatMap((shard, at) => membersOf(shard).map(() => at))}
             events={events}
           />
+          <WhySlow primaries={cluster.shards.map(({ primary }) => primary.id).join()} />
           <Timeline
             events={events}
             note={events.length === 0 ? 'none since this node started' : 'as this node saw them'}

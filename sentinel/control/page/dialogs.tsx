@@ -7,6 +7,14 @@ type Submitted = TargetedSubmitEvent<HTMLFormElement>
 
 const tokenIn = (form: HTMLFormElement): string => String(new FormData(form).get('token') ?? '')
 
+const keepingToken =
+  (onGiven: () => void) =>
+  (event: Submitted): void => {
+    event.preventDefault()
+    keepToken(tokenIn(event.currentTarget))
+    onGiven()
+  }
+
 function TokenField() {
   return (
     <label>
@@ -18,17 +26,23 @@ function TokenField() {
 
 /** Shown instead of the page while the sentinel or node requires a token. */
 export function AskToken({ who, why, onGiven }: { who: string; why: string; onGiven: () => void }) {
-  const given = (event: Submitted): void => {
-    event.preventDefault()
-    keepToken(tokenIn(event.currentTarget))
-    onGiven()
-  }
   return (
-    <form class="panel ask" onSubmit={given}>
+    <form class="panel ask" onSubmit={keepingToken(onGiven)}>
       <h2>This {who} wants a token</h2>
       <p>{why}.</p>
       <TokenField />
       <button type="submit">Show the topology</button>
+    </form>
+  )
+}
+
+/** Shown in place of the data that a page without the token lacks. */
+export function Unlock({ onGiven }: { onGiven: () => void }) {
+  return (
+    <form class="unlock" onSubmit={keepingToken(onGiven)}>
+      <span>Big and hot keys, arguments and clients need a control-token, or "holdfast doctor".</span>
+      <input name="token" type="password" aria-label="control-token" autoComplete="off" required />
+      <button type="submit">Show keys</button>
     </form>
   )
 }

@@ -2,6 +2,7 @@
 import { render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { count } from '../../../shared/health/words.ts'
+import { WhySlow } from './diagnosis.tsx'
 import { AskToken } from './dialogs.tsx'
 import { type Told, told } from './event-words.ts'
 import type { Latest, Plotted } from './history.ts'
@@ -110,6 +111,7 @@ function View({ master, verdict, set, plotted, latest, events, own, onFailOver }
       <Servers master={master} verdict={verdict} now={latest} addresses={addresses} onFailOver={onFailOver} />
       {set !== undefined && <QuorumWrites set={set} />}
       <Plots plotted={plotted} addresses={addresses} colours={[...addresses.keys()]} events={about} />
+      <WhySlow key={master.name} master={master.name} primaries={master.address} />
       <div class="below">
         <Timeline
           events={about}

@@ -1,4 +1,5 @@
 /** Fetches the data of the page: queries with the token, and the stream of events. */
+import type { Diagnosis } from '../../../shared/health/diagnosis.ts'
 import type { Cluster, ClusterEvent, Reports } from './cluster.ts'
 import type { LoggedEvent } from './event-words.ts'
 import type { SeriesByServer } from './history.ts'
@@ -12,6 +13,8 @@ export const STALE_MS = 5000
 
 const API = '../api/v1'
 const PATIENCE_MS = 4000
+/** The longest scan, and servers that are slow to answer. */
+const DIAGNOSIS_MS = 150_000
 const RETRY_MS = 1000
 const KEY = 'control-token'
 
@@ -45,14 +48,14 @@ function headers(): Record<string, string> {
   return value === '' ? {} : { authorization: `Bearer ${value}` }
 }
 
-async function ask<Answer>(path: string, options: RequestInit = {}): Promise<Answer> {
+async function ask<Answer>(path: string, options: RequestInit = {}, edit = shortenPods): Promise<Answer> {
   const signal = AbortSignal.timeout(PATIENCE_MS)
   const answer = await fetch(`${API}${path}`, {
-    ...options,
     signal,
+    ...options,
     headers: { ...options.headers, ...headers() },
   })
-  const body = JSON.parse(shortenPods(await answer.text()))
+  const body = JSON.parse(edit(await answer.text()))
   if (!answer.ok) throw new Refused(answer.status, body.detail)
   return body as Answer
 }
@@ -72,6 +75,12 @@ export const askClusterVerdict = (): Promise<Verdict> => ask('/cluster/health')
 export const askSyncSets = (): Promise<Record<string, SyncSet>> => ask('/sync-sets')
 
 export const askSeries = (since: number): Promise<SeriesByServer> => ask(`/series?since=${since}`)
+
+/** Its text stays as it is: a key may look like the name of a pod. */
+export function askDiagnosis(master: string, seconds: number): Promise<Diagnosis> {
+  const path = `/diagnosis?master=${encodeURIComponent(master)}&seconds=${seconds}`
+  return ask(path, { signal: AbortSignal.timeout(DIAGNOSIS_MS) }, text => text)
+}
 
 function act(name: string, given: object): Promise<unknown> {
   const body = JSON.stringify(given)

@@ -35,6 +35,8 @@ test('the page shows the figures of all nodes and earlier events, and fails over
   await shown('.slots h2').toContain('3,000 keys')
   await shown('.timeline').toContain(`has taken over from ${at(dead)}`)
   await shown('.timeline').toContain(`${at(dead)} answers again`)
+  await shown('[aria-label="Memory by prefix"]').toMatch(/3,000\s.*100 %\s+key:/)
+  await shown('.findings').toContain(`took over from ${at(dead)}`)
   const [, heir] = await last.replicas()
   const keys = (await ask(heir.url, 'DBSIZE')).toLocaleString('en-US')
   await shown(`[data-address="${at(heir)}"]`).toMatch(
@@ -48,6 +50,7 @@ test('the page shows the figures of all nodes and earlier events, and fails over
   await shown('.timeline').toContain(`${at(heir)} has taken over`)
   expect(await last.primary()).toBe(heir)
   await shown('h1').toBe('All is well')
+  await shown('[aria-label=Failovers]').toContain('planned handover')
   await shoot('light')
 
   const promote = async (replica: string, token = 's3cret') => {

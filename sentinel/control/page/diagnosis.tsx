@@ -1,0 +1,134 @@
+/** "Why is it slow?": the findings and figures of `holdfast doctor`. */
+import { useEffect, useState } from 'preact/hooks'
+import { printable } from '../../../shared/bytes/printable.ts'
+import type { Diagnosis } from '../../../shared/health/diagnosis.ts'
+import { type Table, tablesOf } from '../../../shared/health/diagnosis-tables.ts'
+import { Unlock } from './dialogs.tsx'
+import { timeOfDay } from './numbers.ts'
+import { shortenPods } from './pod-names.ts'
+import { askDiagnosis, token } from './source.ts'
+
+const PERIOD_MS = 30_000
+const SCAN_S = { usual: 2, long: 60 }
+const ADDRESSES = ['server', 'from', 'to']
+/** The columns whose text may be long. */
+const WRAPPED = ['request', 'key', 'prefix', 'cause', 'client']
+
+/** Examines at once, and then periodically while the page is visible. The result of a long scan stays. */
+function useDiagnosis(master: string, primaries: string) {
+  const [wish, setWish] = useState({ seconds: SCAN_S.usual })
+  const [diagnosis, setDiagnosis] = useState<Diagnosis | null>(null)
+  const [failure, setFailure] = useState('')
+  const [isBusy, setBusy] = useState(true)
+  useEffect(() => {
+    let isCurrent = true
+    let timer = 0
+    setBusy(true)
+    void askDiagnosis(master, wish.seconds)
+      .catch((error: Error) => error)
+      .then(answer => {
+        if (!isCurrent) return
+        setBusy(false)
+        setFailure(answer instanceof Error ? answer.message : '')
+        if (!(answer instanceof Error)) setDiagnosis(answer)
+        if (wish.seconds === SCAN_S.usual)
+          timer = setInterval(() => document.hidden || setWish({ ...wish }), PERIOD_MS)
+      })
+    return () => {
+      isCurrent = false
+      clearInterval(timer)
+    }
+  }, [wish, primaries, token()])
+  return { diagnosis, failure, isBusy, again: (seconds: number) => setWish({ seconds }) }
+}
+
+/** `primaries` is any text that a failover changes. */
+export function WhySlow({ master = '', primaries }: { master?: string; primaries: string }) {
+  const { diagnosis, failure, isBusy, again } = useDiagnosis(master, primaries)
+  const asOf = diagnosis === null ? '' : `as of ${timeOfDay(new Date(diagnosis.at))}`
+  return (
+    <section class="panel diagnosis" aria-busy={isBusy}>
+      <header>
+        <h2>
+          Why is it slow? <small>{isBusy ? 'examining the servers …' : asOf}</small>
+        </h2>
+        {diagnosis?.scanned.isCutShort && (
+          <button type="button" class="quiet" disabled={isBusy} onClick={() => again(SCAN_S.long)}>
+            Scan for up to a minute
+          </button>
+        )}
+        <button type="button" class="quiet" disabled={isBusy} onClick={() => again(SCAN_S.usual)}>
+          Examine again
+        </button>
+      </header>
+      {failure !== '' && <p class="problem">The last examination failed: {failure}</p>}
+      {diagnosis !== null && (
+        <>
+          <Findings diagnosis={diagnosis} />
+          {!diagnosis.showsData && <Unlock onGiven={() => again(SCAN_S.usual)} />}
+          <div class="figures">
+            {tablesOf(diagnosis).map(table => (
+              <Figures key={table.title} table={table} />
+            ))}
+          </div>
+        </>
+      )}
+    </section>
+  )
+}
+
+function Findings({ diagnosis: { findings, gaps } }: { diagnosis: Diagnosis }) {
+  return (
+    <>
+      {findings.length === 0 && <p>Nothing stands out in these figures.</p>}
+      <ol class="findings" aria-label="Findings, the worst first">
+        {findings.map(({ severity, facts, remedy }, at) => (
+          <li key={at} class={severity === 'critical' ? 'bad' : severity}>
+            <b>{severity}</b> {printable(facts)}
+            <p>{remedy}</p>
+          </li>
+        ))}
+      </ol>
+      {gaps.length > 0 && (
+        <p class="gaps">
+          <b>This answer is partial.</b> {shortenPods(gaps.join(' '))}
+        </p>
+      )}
+    </>
+  )
+}
+
+function Figures({ table: { title, note, columns, rows } }: { table: Table }) {
+  const isWide = columns.length > 5 || columns.includes('when')
+  return (
+    <section class={isWide ? 'wide' : ''} aria-label={title}>
+      <h3>
+        {title} <small>{note}</small>
+      </h3>
+      {rows.length === 0 ? (
+        <small>none found</small>
+      ) : (
+        <table>
+          <thead>
+            <tr>
+              {columns.map(column => (
+                <th key={column}>{column}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map((row, n) => (
+              <tr key={n}>
+                {columns.map((column, at) => (
+                  <td key={column} class={WRAPPED.includes(column) ? 'wrapped' : ''}>
+                    {ADDRESSES.includes(column) ? shortenPods(row[at]!) : printable(row[at]!)}
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </section>
+  )
+}

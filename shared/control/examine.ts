@@ -1,0 +1,240 @@
+/**
+ * Measures servers for `diagnose`, on behalf of a page or of `holdfast doctor`. It sends only brief commands,
+ * and leaves nothing running if it is interrupted. What fails becomes a gap in the result.
+ */
+import { setImmediate as nextRound, setTimeout as sleep } from 'node:timers/promises'
+import { lowerCase } from '../bytes/ascii.ts'
+import {
+  addPrefix,
+  type Examination,
+  type Examinations,
+  type HotKey,
+  heaviest,
+  type KeyScan,
+  type Prefix,
+  type SlowCall,
+} from '../health/examination.ts'
+import { type Fields, keyCount, linesOf, parseInfo, parsePairs, product } from '../health/fields.ts'
+import { count } from '../health/words.ts'
+import type { Channel } from './sampler.ts'
+
+/** Rates and hot keys are those of this time. */
+const SAMPLE_S = 1
+/** HOTKEYS counts one call in so many. The odd number also tells our sessions from an operator's. */
+const HOT_RATIO = 3
+/** A smaller share may be the error of the sketch. */
+const HOT_SHARE_MIN = 0.02
+const BUSY_RETRY_MS = 20
+/** How many servers are asked, and scanned, at a time: the process that asks may have clients too. */
+const AT_ONCE = { asked: 16, scanned: 4 }
+const KEPT = { slow: 128, keys: 10, prefixes: 1000 }
+
+export interface Examinee {
+  /** host:port */
+  readonly where: string
+  open(answerMs: number): Promise<Channel>
+}
+
+interface Wishes {
+  readonly showsData: boolean
+  /** The limit on the scan of the keys. */
+  readonly scanMs: number
+  /** How long a busy server is waited for. */
+  readonly patienceMs: number
+}
+
+/** Rejects for an error reply too. */
+type Ask = <Reply>(...words: string[]) => Promise<Reply>
+
+interface Visit {
+  readonly found: Examination
+  readonly ask: Ask
+  countsHotKeys: boolean
+}
+
+export async function examine(examinees: readonly Examinee[], wishes: Wishes): Promise<Examinations> {
+  const { showsData, scanMs, patienceMs } = wishes
+  const channels: Channel[] = []
+  const visits: Visit[] = []
+  const silent: { where: string; reason: string }[] = []
+  try {
+    await inLanes(examinees, AT_ONCE.asked, async ({ where, open }) => {
+      try {
+        const channel = await open(patienceMs)
+        channels.push(channel)
+        visits.push(await begin(where, patiently(channel, patienceMs), showsData))
+      } catch (error) {
+        silent.push({ where, reason: reasonOf(error) })
+      }
+    })
+    visits.sort((a, b) => byAddress(a.found, b.found))
+    await sleep(SAMPLE_S * 1000)
+    await inLanes(visits, AT_ONCE.asked, finish)
+    const chosen = showsData ? oneOfEachShard(visits) : []
+    const eachMs = scanMs / Math.ceil(chosen.length / AT_ONCE.scanned)
+    await inLanes(chosen, AT_ONCE.scanned, visit => orGap(visit, 'big keys', () => scanKeys(visit, eachMs)))
+    return { servers: visits.map(({ found }) => found), silent: silent.sort(byAddress), showsData }
+  } finally {
+    for (const channel of channels) channel.close()
+  }
+}
+
+const byAddress = (a: { where: string }, b: { where: string }): number => (a.where < b.where ? -1 : 1)
+
+const reasonOf = (error: unknown): string => (error as Error).message.replace(/[. ]+$/, '')
+
+async function inLanes<T>(all: readonly T[], lanes: number, work: (each: T) => Promise<void>): Promise<void> {
+  const left = all.values()
+  const lane = async (): Promise<void> => {
+    for (const each of left) await work(each)
+  }
+  await Promise.all(Array.from({ length: lanes }, lane))
+}
+
+function patiently(channel: Channel, patienceMs: number): Ask {
+  return async <Reply>(...words: string[]) => {
+    for (const until = performance.now() + patienceMs; ; await sleep(BUSY_RETRY_MS)) {
+      const answer = await channel.ask(...words).catch((error: Error) => error)
+      if (!(answer instanceof Error)) return answer as Reply
+      if (!answer.message.startsWith('BUSY ') || performance.now() > until) throw answer
+    }
+  }
+}
+
+async function orGap({ found }: Visit, what: string, work: () => Promise<void>): Promise<void> {
+  try {
+    await work()
+  } catch (error) {
+    const reason = reasonOf(error)
+    const isLacking = /^ERR unknown (sub)?command/i.test(reason)
+    found.gaps.push(`no ${what}: ${isLacking ? `${product(found.info)} lacks the command` : reason}`)
+  }
+}
+
+async function infoOf(ask: Ask): Promise<Fields> {
+  const texts = await Promise.all([ask('INFO', 'all'), ask('INFO', 'failovers')])
+  return parseInfo(texts.join('\n'))
+}
+
+/** The requests leave together, because each round trip may have to wait for a slow command. */
+async function begin(where: string, ask: Ask, showsData: boolean): Promise<Visit> {
+  const slow = ask<SlowEntry[]>('SLOWLOG', 'GET', String(KEPT.slow))
+  const session = showsData ? hotSession(ask) : null
+  const [info] = await Promise.all([infoOf(ask), Promise.allSettled([slow, session])])
+  const found: Examination = { where, before: info, info, slow: [], hot: [], scan: null, gaps: [] }
+  const visit = { found, ask, countsHotKeys: false }
+  if (info.failovers === undefined) found.gaps.push(`no failovers: ${product(info)} records none`)
+  await orGap(visit, 'slow commands', async () => {
+    found.slow = (await slow).map(entry => slowCall(entry, info, showsData))
+  })
+  if (session !== null) await orGap(visit, 'hot keys', async () => countHotKeys(visit, await session))
+  return visit
+}
+
+async function finish(visit: Visit): Promise<void> {
+  const { found, ask } = visit
+  await Promise.all([
+    orGap(visit, 'rates', async () => {
+      found.info = await infoOf(ask)
+    }),
+    orGap(visit, 'hot keys', async () => {
+      if (visit.countsHotKeys) found.hot = hotKeys(await hotSession(ask))
+    }),
+  ])
+}
+
+type SlowEntry = [id: number, seconds: number, usec: number, words: string[], address: string, name: string]
+
+function slowCall(
+  [, seconds, usec, words, address, name]: SlowEntry,
+  info: Fields,
+  showsData: boolean,
+): SlowCall {
+  const at = seconds * 1000
+  if (showsData) return { at, usec, words, client: name ? `${address} (${name})` : address }
+  // The name that rename-command has given is a secret too.
+  const known = [words.slice(0, 1), words.slice(0, 2)].find(
+    some => info[`cmdstat_${lowerCase(some.join('|'))}`] !== undefined,
+  )
+  return { at, usec, words: known ?? ['?'], client: '' }
+}
+
+/** The fields of HOTKEYS GET; none before the first session. */
+type HotSession = ReadonlyMap<unknown, unknown>
+
+async function hotSession(ask: Ask): Promise<HotSession> {
+  const [flat = []] = (await ask<unknown[][] | null>('HOTKEYS', 'GET')) ?? []
+  return new Map(flat.flatMap((name, at) => (at % 2 === 0 ? [[name, flat[at + 1]]] : [])))
+}
+
+/** A server has one session. One that runs is read, and the results of an operator's are left alone. */
+async function countHotKeys(visit: Visit, session: HotSession): Promise<void> {
+  if (session.get('tracking-active') !== 1) {
+    const isOurs =
+      session.get('sample-ratio') === HOT_RATIO &&
+      Math.round(Number(session.get('collection-duration-ms')) / 1000) === SAMPLE_S
+    if (session.size > 0 && !isOurs) throw new Error('it keeps an earlier measurement until HOTKEYS RESET')
+    const start = `HOTKEYS START METRICS 2 CPU NET DURATION ${SAMPLE_S} SAMPLE ${HOT_RATIO}`
+    await visit.ask(...start.split(' ')).catch((error: Error) => {
+      if (!error.message.includes('already in progress')) throw error
+    })
+  }
+  visit.countsHotKeys = true
+}
+
+function hotKeys(session: HotSession): HotKey[] {
+  const shares = (list: string, total: string): Map<string, number> => {
+    const counts = Object.entries(parsePairs(session.get(list)))
+    const listed = counts.reduce((sum, [, n]) => sum + Number(n), 0)
+    const sampled = Math.max(1, listed, Number(session.get(total)) / Number(session.get('sample-ratio')))
+    return new Map(counts.map(([key, n]) => [key, Number(n) / sampled]))
+  }
+  const time = shares('by-cpu-time-us', 'all-commands-all-slots-us')
+  const traffic = shares('by-net-bytes', 'net-bytes-all-commands-all-slots')
+  return [...new Set([...time.keys(), ...traffic.keys()])]
+    .map(key => ({ key, timeShare: time.get(key) ?? 0, trafficShare: traffic.get(key) ?? 0 }))
+    .filter(({ timeShare, trafficShare }) => Math.max(timeShare, trafficShare) >= HOT_SHARE_MIN)
+}
+
+/** A replica is preferred: it has the same keys, and fewer clients. */
+function oneOfEachShard(visits: readonly Visit[]): Visit[] {
+  const current = visits.filter(({ found: { info } }) => info.master_link_status !== 'down')
+  const fitness = ({ found: { info, gaps } }: Visit): number =>
+    Number(info.role !== 'master') - 2 * gaps.length
+  const shards = Map.groupBy(current, ({ found }) => found.info.master_replid)
+  return [...shards.values()].flatMap(shard => heaviest(shard, fitness, 1))
+}
+
+type Step = [
+  cursor: string,
+  keys: number,
+  bytes: number,
+  biggest: [key: string, type: string, bytes: number][],
+  prefixes: [prefix: string, keys: number, bytes: number][],
+]
+
+/** The databases take turns, so that a large one hides no other. */
+async function scanKeys({ found, ask }: Visit, limitMs: number): Promise<void> {
+  const scan: KeyScan = { isComplete: false, keys: 0, bytes: 0, biggest: [], prefixes: [] }
+  const turns = linesOf(found.info, /^db(\d+)$/).map(([db]) => ({ db, cursor: '0' }))
+  const sums = new Map<string, Prefix>()
+  const ranked = (): Prefix[] => heaviest(sums.values(), ({ bytes }) => bytes)
+  for (const until = performance.now() + limitMs; turns.length > 0; await nextRound()) {
+    const { db, cursor } = turns.shift()!
+    const [next, keys, bytes, biggest, prefixes] = await ask<Step>('MEMORY', 'SCAN', db, cursor)
+    if (next !== '0') turns.push({ db, cursor: next })
+    scan.keys += keys
+    scan.bytes += bytes
+    const more = biggest.map(([key, type, bytes]) => ({ db: Number(db), key, type, bytes }))
+    scan.biggest = heaviest([...scan.biggest, ...more], ({ bytes }) => bytes, KEPT.keys)
+    for (const [prefix, keys, bytes] of prefixes) addPrefix(sums, { prefix, keys, bytes })
+    if (sums.size > 2 * KEPT.prefixes)
+      for (const { prefix } of ranked().slice(KEPT.prefixes)) sums.delete(prefix)
+    if (performance.now() > until) break
+  }
+  found.scan = { ...scan, isComplete: turns.length === 0, prefixes: ranked() }
+  if (turns.length > 0)
+    found.gaps.push(
+      `only ${count(scan.keys, 'key')} of ${count(keyCount(found.info), 'key')} scanned in time`,
+    )
+}

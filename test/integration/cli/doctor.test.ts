@@ -1,0 +1,55 @@
+/* `holdfast doctor` on real servers. */
+import { beforeAll, expect, test } from 'vitest'
+import { type ServerProcess, startHoldfast, startRedis } from '../../support/servers.ts'
+import { ask, at, holdfast, mistake } from './tool.ts'
+
+const KEY = 'cart:\x1b[2J"holdfast status"'
+let server: ServerProcess
+
+const diagnosis = async (of: ServerProcess, ...flags: string[]) =>
+  JSON.parse((await holdfast('doctor', at(of), '--json', ...flags)).out)
+
+beforeAll(async () => {
+  server = await startHoldfast({ config: 'maxmemory 40mb\nenable-debug-command yes\n' })
+  await ask(server, 'DEBUG POPULATE 5000 user', 'SELECT 3', ['HSET', KEY, 'field', 'x'.repeat(6e6)])
+})
+
+test('names a slow command with its client, and then a big key, as text', async () => {
+  await ask(server, 'SLOWLOG RESET', 'CLIENT SETNAME shop', 'DEBUG SLEEP 1.01')
+  const { code, out } = await holdfast('doctor', at(server), '--scan', '60')
+  expect(out).toMatch(
+    /critical: DEBUG blocked .*\(shop\) sent: DEBUG SLEEP 1.01\n {2}remedy: .*warning: The hash/s,
+  )
+  expect(out).toContain('"cart:\\x1b[2J"holdfast status"" in database 3')
+  expect(out).toMatch(/5,000 .* user:\n/)
+  expect(out).not.toContain('\x1b')
+  expect(out).not.toContain('partial')
+  expect(code).toBe(2)
+})
+
+test("reads an operator's measurement of hot keys, and never discards it", async () => {
+  await ask(server, 'HOTKEYS START METRICS 1 NET', 'GET user:1')
+  expect((await diagnosis(server)).hotKeys).toMatchObject([{ key: 'user:1', trafficShare: 1 }])
+  await ask(server, 'HOTKEYS STOP')
+  const { gaps } = await diagnosis(server, '--scan', '0.000001')
+  expect(gaps).toEqual([expect.stringMatching(/until HOTKEYS RESET; only .* of 5,001 keys scanned in time/)])
+  expect(String(await ask(server, 'HOTKEYS GET'))).toContain('user:1')
+})
+
+test('MEMORY SCAN refuses bad arguments, and a user who may not read all keys', async () => {
+  for (const db of ['16', '-1', 'x'])
+    await expect(ask(server, `MEMORY SCAN ${db} 0`)).rejects.toThrow('DB index')
+  await expect(ask(server, 'MEMORY SCAN 0 x')).rejects.toThrow('invalid cursor')
+  const asUser = ask(server, 'ACL SETUSER app on >pw ~app:* +@all', 'AUTH app pw', 'MEMORY SCAN 0 0')
+  await expect(asUser).rejects.toThrow('needs read access to all keys')
+})
+
+test('says what another server cannot tell, and fails if none answers', async () => {
+  const redis = await startRedis()
+  await ask(redis, 'SET a b')
+  const { gaps, commands } = await diagnosis(redis)
+  expect(gaps).toEqual([expect.stringMatching(/no failovers: .*no big keys: Redis [\d.]+ lacks the command/)])
+  expect(commands).toContainEqual(expect.objectContaining({ command: 'set', calls: 1 }))
+  await redis.kill9()
+  expect(await mistake('doctor', at(redis))).toContain('Cannot connect')
+})
