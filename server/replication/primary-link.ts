@@ -9,6 +9,7 @@
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
+import type { OutsidePrimary } from '../../shared/replication/outside-primary.ts'
 import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
@@ -40,6 +41,8 @@ export class PrimaryLink {
   phase: LinkPhase
   host: string
   port: number
+  /** Set while our primary belongs to another deployment. */
+  outside: OutsidePrimary | null = null
   /** Our primary as a client, once we have its data. */
   client: Client | null
   /** Database selected in the stream; kept when the link is lost. */
@@ -122,6 +125,7 @@ export class PrimaryLink {
   follow(host: string, port: number): void {
     this.hangUp()
     this.guard.released()
+    if (host !== this.outside?.host) this.outside = null
     this.host = host
     this.port = port
     this.phase = 'connect'
@@ -146,6 +150,7 @@ export class PrimaryLink {
   leave(): void {
     this.hangUp()
     this.guard.released()
+    this.outside = null
     this.phase = 'none'
     this.host = ''
     this.port = 0
@@ -192,7 +197,8 @@ export class PrimaryLink {
     this.lastIo = this.wiring.now()
     server.logger.notice(this.announcement.replace('%', `${this.host}:${this.port}`))
     server.logger.notice('MASTER <-> REPLICA sync started')
-    this.connecting = world.connect(this.host, this.port, events)
+    const { host, port } = this.outside?.via ?? this
+    this.connecting = world.connect(host, port, events)
   }
 
   /** `host port` of our primary. */
