@@ -123,6 +123,9 @@ function addRestore(program: Command): void {
     .option('--with-users', 'also restore the users, and the settings that are safe to take over')
     .option('--dry-run', 'check everything, say what would happen, and change nothing')
     .option('--skip-unsupported', 'leave out keys of types that Holdfast lacks')
+    .addOption(
+      new Option('--rdb-version-check <how>', 'relaxed tries later versions').choices(['strict', 'relaxed']),
+    )
     .option('-q, --quiet', 'print only errors')
     .action((file, target, flags) =>
       run(async () => (await import('./restore/restore.ts')).restore(file, target, flags)),
