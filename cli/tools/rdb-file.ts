@@ -7,7 +7,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../../server/engine/metadata/format.ts'
 import { entriesOfIndex } from '../../server/engine/metadata/redis-indexes.ts'
 import { Keyspace } from '../../server/keyspace/keyspace.ts'
-import { RdbError } from '../../server/rdb/rdb-error.ts'
+import { isBeyondUs, RdbError } from '../../server/rdb/rdb-error.ts'
 import { ValueBuilder } from '../../server/rdb/read/build-value.ts'
 import type { RdbEntry } from '../../server/rdb/read/rdb-codec.ts'
 import { ByteSlice } from '../../server/rdb/read/rdb-cursor.ts'
@@ -105,6 +105,8 @@ export class OpenFile implements Disposable {
   readonly path: string
   readonly size: number
   readonly isCopy: boolean
+  /** Whether `readRdb` tries a later version than it knows. */
+  isRelaxed = false
   private readonly fd: number
 
   /** @param copy the descriptor of a file that holds the contents, to read instead */
@@ -144,7 +146,7 @@ export async function readRdb(
   selection: Selection = { db: undefined, names: null },
 ): Promise<Contents> {
   const contents = new Contents()
-  const reader = readerFor(contents, visit, selection)
+  const reader = readerFor(contents, visit, selection, file.isRelaxed)
   try {
     while (!reader.done) {
       const piece = file.read(contents.length)
@@ -161,7 +163,12 @@ export async function readRdb(
   return contents
 }
 
-function readerFor(contents: Contents, visit: (key: Visited) => void, { db, names }: Selection): RdbReader {
+function readerFor(
+  contents: Contents,
+  visit: (key: Visited) => void,
+  { db, names }: Selection,
+  isRelaxed: boolean,
+): RdbReader {
   sizeArenas()
   const keyspace = new Keyspace(1, systemRandom)
   const { values, limits } = keyspace
@@ -215,6 +222,7 @@ function readerFor(contents: Contents, visit: (key: Visited) => void, { db, name
   const codecs = valueCodecs(new ValueBuilder(owner, values, limits), collection, () => {})
   const reader: RdbReader = new RdbReader(handler, {
     codecs,
+    isRelaxed,
     onUnsupported: found => contents.unsupported.add(found.type, `"${found.key}"`, visited.db),
     onIgnored: what => contents.ignored.size < IGNORED_MAX && contents.ignored.add(what),
     onIndex: index => {
@@ -242,5 +250,5 @@ export function damageText(path: string, { damage, lastKey }: Contents): string 
   const { fault, message, offset } = damage!
   if (fault === 'signature' || (fault === 'short' && offset === 0)) return `${path} is not an RDB file.`
   const after = lastKey === null || fault === 'checksum' ? '' : `, after the key ${keyText(lastKey)}`
-  return `${path} ${fault === 'version' ? 'cannot be read' : 'is damaged'}: ${message}${after}.`
+  return `${path} ${isBeyondUs(damage!) ? 'cannot be read' : 'is damaged'}: ${message}${after}.`
 }

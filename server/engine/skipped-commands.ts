@@ -7,10 +7,12 @@ import type { Args } from '../../shared/resp/args.ts'
 import { errors } from '../../shared/resp/errors.ts'
 
 const NAME_MAX = 64
+const OF_PATH_HASH = /^ph(m?set|del(prefix)?)$/i
 
 /** Whether an unknown command belongs to a type that we lack. The commands of modules have a dot. */
 export function isOfModule(args: Args): boolean {
-  return args.text(0, NAME_MAX).includes('.')
+  const name = args.text(0, NAME_MAX)
+  return name.includes('.') || OF_PATH_HASH.test(name)
 }
 
 /**

@@ -22,6 +22,7 @@ import { AofError } from '../persistence/aof/aof-error.ts'
 import { AofLoader, MAGICS } from '../persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest } from '../persistence/aof/manifest.ts'
 import { cutOff } from '../persistence/files/cut-off.ts'
+import { isBeyondUs } from '../rdb/rdb-error.ts'
 import { sizeOfflineArenas } from './offline-arena.ts'
 
 const CHECK_USAGE =
@@ -215,7 +216,7 @@ function lacksRoom({ message }: AofError): boolean {
 
 /** Whether the file is sound, but has a version, a type or a command that only Redis or Valkey knows. */
 function isForeign({ image, isUnsupported, message }: AofError): boolean {
-  if (image !== null) return image.fault === 'unsupported' || image.fault === 'version'
+  if (image !== null) return isBeyondUs(image)
   return isUnsupported || isAbsent(lowerCase(/^unknown command '(.*?)'/.exec(message)?.[1] ?? ''))
 }
 

@@ -28,6 +28,10 @@ export function fileTarget(server: Server): Target {
   ]
 }
 
+export function triesLaterVersions({ store }: Server): boolean {
+  return store.text('rdb-version-check') === 'relaxed'
+}
+
 /** Whether `auto` stands for Valkey. */
 export function keepsValkeyDialect({ store, startedOnValkeyFiles }: Server): boolean {
   return startedOnValkeyFiles && store.text('rdb-dialect') === 'auto'

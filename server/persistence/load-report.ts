@@ -11,7 +11,11 @@ type Warn = { warning(text: string): void }
 
 const SKIP = 'Remove such keys at the source, or set skip-unsupported-keys to yes to load the others.'
 /** What to do about sound data that this server cannot store. */
-const ADVICE: Partial<Record<RdbFault, string>> = { unsupported: SKIP, room: ROOM_ADVICE }
+const ADVICE: Partial<Record<RdbFault, string>> = {
+  unsupported: SKIP,
+  later: 'Remove such keys at the source; they cannot be skipped.',
+  room: ROOM_ADVICE,
+}
 
 /** For an RDB stream; `what` names it. */
 export function reportRdb(log: Warn, what: string, error: RdbError): void {
@@ -34,6 +38,7 @@ export function reportStream(log: Warn, error: RdbError): void {
     log.warning(ADVICE[error.fault]!)
     return
   }
+  if (error.fault === 'version') log.warning(`The data of the master cannot be loaded: ${error.message}`)
   const lines = redisLines(error)
   const last = lines.pop()!
   for (const line of lines) log.warning(line)

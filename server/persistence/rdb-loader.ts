@@ -21,6 +21,7 @@ import { type RdbHandler, RdbReader } from '../rdb/read/rdb-reader.ts'
 import { valueCodecs } from '../rdb/read/value-codecs.ts'
 import { GRAPH_FIELD } from '../rdb/search/graph-field.ts'
 import { hasPassed } from '../values/has-passed.ts'
+import { triesLaterVersions } from './file-dialect.ts'
 import type { StreamPlace } from './rdb-start.ts'
 import { SkippedKeys } from './skipped-keys.ts'
 
@@ -97,6 +98,7 @@ export class RdbLoader implements RdbHandler {
     this.builder = new ValueBuilder(this.detached, server.keyspace.values, server.keyspace.limits)
     this.reader = new RdbReader(this, {
       checksum: server.store.bool('rdbchecksum') && !server.debug.skipChecksums,
+      isRelaxed: triesLaterVersions(server),
       onUnsupported: server.store.bool('skip-unsupported-keys')
         ? found => this.skipped.add(found, this.db.index)
         : undefined,

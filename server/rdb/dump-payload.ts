@@ -19,9 +19,11 @@ import { writeBlocks } from './paged/write-paged.ts'
 import { RdbError } from './rdb-error.ts'
 import {
   isKnownForm,
+  isKnownVersion,
+  lackedType,
   OPCODE_KEY_META,
   TYPE_MODULE_2,
-  VERSION_MAX,
+  VERSION_TEMPLATES,
   VERSION_VALKEY,
   VERSION_WRITTEN,
 } from './rdb-format.ts'
@@ -106,14 +108,24 @@ export function* dumpBlocks(meta: number, blocks: Blocks, sink: RdbSink): Genera
 
 /**
  * Whether `bytes[off, off + len)` is a payload of a version that we support, with the right checksum.
- * Otherwise RESTORE replies "DUMP payload version or checksum are wrong". The checksum can be ignored.
+ * Otherwise RESTORE replies "DUMP payload version or checksum are wrong". The checksum can be ignored, and
+ * with `isRelaxed` the version.
  */
-export function verifyDumpPayload(bytes: Uint8Array, off: number, len: number, checksum = true): boolean {
+export function verifyDumpPayload(
+  bytes: Uint8Array,
+  off: number,
+  len: number,
+  checksum = true,
+  isRelaxed = false,
+): boolean {
   if (len < FOOTER) return false
   const footer = off + len - FOOTER
   const version = versionAt(bytes, footer)
-  if (version > VERSION_MAX && version !== VERSION_VALKEY) return false
+  if (!isRelaxed && !isKnownVersion(version)) return false
   if (!checksum) return true
+  // Redis 8.10 passes HIMPORT on as a RESTORE without a checksum.
+  const mayLackIt = version >= VERSION_TEMPLATES && version < VERSION_VALKEY
+  if (mayLackIt && bytes.subarray(footer + 2, footer + FOOTER).every(byte => byte === 0)) return true
   const crc = new Crc64()
   crc.update(bytes, off, len - 8)
   return crc.matches(bytes, footer + 2)
@@ -150,12 +162,13 @@ export function dumpMetadata(
   })
 }
 
-/** The name of the value's type if it is one that Redis has and this server lacks; otherwise null. */
+/** The name of the value's type if it is one that a peer has and this server lacks; otherwise null. */
 export function unsupportedType(bytes: Uint8Array, off: number, len: number): string | null {
   try {
     const [size] = dumpMetadata(bytes, off, len)
     const type = dumpType(bytes, off + size, len - size)
-    if (type !== TYPE_MODULE_2) return null
+    if (len - size <= FOOTER) return null
+    if (type !== TYPE_MODULE_2) return lackedType(bytes[off + size]!, dumpVersion(bytes, off, len))
     const id = readDumpPayload(bytes, off + size, len - size, cursor => cursor.length64())
     return typeOfModule(id) === undefined ? moduleName(id) : null
   } catch (error) {

@@ -20,8 +20,14 @@ export function portableLibraries(payload: Uint8Array): Uint8Array {
 }
 
 /** The code of each library in `bytes[off, off + length)`, or an error text without its error code. */
-export function readLibraries(bytes: Uint8Array, off: number, length: number): Uint8Array[] | string {
-  if (!verifyDumpPayload(bytes, off, length)) return 'DUMP payload version or checksum are wrong'
+export function readLibraries(
+  bytes: Uint8Array,
+  off: number,
+  length: number,
+  isRelaxed: boolean,
+): Uint8Array[] | string {
+  if (!verifyDumpPayload(bytes, off, length, true, isRelaxed))
+    return 'DUMP payload version or checksum are wrong'
   const codes: Uint8Array[] = []
   const end = length - FOOTER
   const cursor = RdbCursor.over(bytes, off, end)

@@ -3,7 +3,8 @@
 /**
  * How Redis reports it: the stream is not RDB (`signature`) or has an unknown version; it is truncated; its
  * checksum is wrong; it contains an unknown type, or more databases than the server has; it is valid, but has
- * a key that this server cannot store, or more data than it has room for; anything else.
+ * a key that this server cannot store, or more data than it has room for; it has a type of a later
+ * release, whose end cannot be found; anything else.
  */
 export type RdbFault =
   | 'signature'
@@ -14,6 +15,7 @@ export type RdbFault =
   | 'databases'
   | 'unsupported'
   | 'room'
+  | 'later'
   | 'corrupt'
 
 export class RdbError extends Error {
@@ -30,6 +32,11 @@ export class RdbError extends Error {
     this.fault = fault
     this.words = words
   }
+}
+
+/** Whether the stream may be sound, and only this release cannot read it. */
+export function isBeyondUs({ fault }: RdbError): boolean {
+  return fault === 'unsupported' || fault === 'version' || fault === 'later'
 }
 
 /** Redis's text for data in more databases than the server has. */
@@ -50,6 +57,7 @@ export function redisLines({ fault, words, offset }: RdbError): string[] {
     case 'databases':
     case 'unsupported':
     case 'room':
+    case 'later':
       return [words]
     case 'short':
       return [

@@ -1,13 +1,14 @@
 /**
- * The constants of the RDB format, versions 1 to 14, with Redis's names. A file consists of `REDIS` and four
+ * The constants of the RDB format, versions 1 to 15, with Redis's names. A file consists of `REDIS` and four
  * digits of version, then opcodes and entries (type byte, key, value), the EOF opcode and, since version 5, a
  * CRC64. Valkey's own versions begin at 80, with `VALKEY` and three digits.
  */
 
 export const MAGIC = 'REDIS'
 export const MAGIC_VALKEY = 'VALKEY'
+/** Valkey 9.2 can compress a file as a whole, which then begins with this, a version and a codec. */
+export const MAGIC_COMPRESSED = 'VCS'
 export const VERSION_MIN = 1
-export const VERSION_MAX = 14
 /** The version to write: the oldest with everything that Redis 7.0 supports, so that it can read the file. */
 export const VERSION_WRITTEN = 10
 /** Redis 7.2 and Valkey 8: when the consumers of streams were active. */
@@ -18,11 +19,18 @@ export const VERSION_FIELD_EXPIRY = 12
 export const VERSION_IDEMPOTENCY = 13
 /** Redis 8.8: XNACK, and arrays. */
 export const VERSION_NACK = 14
+/** Redis 8.10: hash templates. It is only read. */
+export const VERSION_TEMPLATES = 15
 /** The version of Valkey 9. */
 export const VERSION_VALKEY = 80
+/** Valkey 9.2: path hashes. It is only read. */
+const VERSION_PATH_HASH = 81
 /** From this version on, a file ends with a checksum. */
 export const CHECKSUM_SINCE = 5
 
+/** After version 15: the next key must not be evicted. */
+export const OPCODE_KEY_NOEVICT = 241
+export const OPCODE_HASH_TEMPLATE = 242
 /** The same number is the metadata of a key in Redis, and a running import of slots in Valkey. */
 export const OPCODE_KEY_META = 243
 export const OPCODE_SLOT_INFO = 244
@@ -96,11 +104,18 @@ export const TYPE_HASH_METADATA = 24
 export const TYPE_HASH_LISTPACK_EX = 25
 /** The arrays of Redis 8.8. */
 export const TYPE_ARRAY = 28
+/** The hashes with a template of Redis 8.10. */
+export const TYPE_HASH_TMPL_LP = 29
+export const TYPE_HASH_TMPL_LP_REF = 30
+export const TYPE_HASH_TMPL_ARRAY = 31
+export const TYPE_HASH_TMPL_ARRAY_REF = 32
+/** What TYPE calls Valkey's type 23. */
+export const PATH_HASH = 'pathhash'
 /** Kinds of nodes in TYPE_LIST_QUICKLIST_2. */
 export const NODE_PLAIN = 1
 export const NODE_PACKED = 2
 
-/** The names of all types, by number. */
+/** The names of the types up to version 14, by number. */
 const TYPE_NAMES: readonly string[] = [
   'string',
   'list',
@@ -133,12 +148,33 @@ const TYPE_NAMES: readonly string[] = [
   'array',
 ]
 
-/** Whether the version uses this type byte for the form that we know. */
-export function isKnownForm(type: number, version: number): boolean {
-  return version >= VERSION_VALKEY ? type <= TYPE_HASH_2 : type !== TYPE_HASH_2
+const EXPIRING_SET = 'set with members that expire'
+
+/** Whether we know all that this version, or one of its line before it, may contain. */
+export function isKnownVersion(version: number): boolean {
+  return version <= (version >= VERSION_VALKEY ? VERSION_PATH_HASH : VERSION_TEMPLATES)
 }
 
-/** The name of a value type, or '' when no version of the format has it. */
+/** The name of a type that this version has or may have, and we lack; otherwise null. */
+export function lackedType(type: number, version: number): string | null {
+  const isValkey = version >= VERSION_VALKEY
+  const beyond = type - 1 - (isValkey ? TYPE_HASH_2 : TYPE_HASH_TMPL_ARRAY_REF)
+  if (beyond < 0) return null
+  if (version === VERSION_PATH_HASH && beyond === 0) return PATH_HASH
+  if (version === VERSION_TEMPLATES && beyond === 0) return 'gcra'
+  if (isKnownVersion(version)) return null
+  const names = isValkey ? [PATH_HASH, EXPIRING_SET] : ['bitmap', EXPIRING_SET, EXPIRING_SET, 'gcra']
+  return names[beyond] ?? `${type} of RDB version ${version}`
+}
+
+/** Whether the version uses this type byte for the form that we know. */
+export function isKnownForm(type: number, version: number): boolean {
+  if (version >= VERSION_VALKEY) return type <= TYPE_HASH_2
+  const hasTemplate = type >= TYPE_HASH_TMPL_LP && type <= TYPE_HASH_TMPL_ARRAY_REF
+  return hasTemplate ? version >= VERSION_TEMPLATES : type !== TYPE_HASH_2
+}
+
+/** The name of a value type, or '' when no such version has it. */
 export function typeName(type: number): string {
   return TYPE_NAMES[type] ?? ''
 }

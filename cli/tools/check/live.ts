@@ -88,7 +88,12 @@ async function checkProcess(session: Session, withKeys: boolean, findings: Findi
   // This payload ends with the version of RDB that the server writes.
   const payload = await read<Buffer>('the version of RDB', 7, ['FUNCTION', 'DUMP'], true)
   if (payload !== null && !verifyDumpPayload(payload, 0, payload.length, false)) {
-    findings.add('blocker', 'version', where, `Holdfast cannot read the version of RDB of ${product(info)}.`)
+    findings.add(
+      'blocker',
+      'version',
+      where,
+      `Holdfast cannot read the version of RDB of ${product(info)}; 'rdb-version-check relaxed' tries it.`,
+    )
   }
   for (const library of parseRows(await read('the functions', 7, ['FUNCTION', 'LIST']))) {
     if (lowerCase(library.engine ?? '') === 'lua') continue

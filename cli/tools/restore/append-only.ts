@@ -22,6 +22,7 @@ const DATABASES = 1024
 interface Options {
   readonly untilMs: number
   readonly skipsUnsupported: boolean
+  readonly isRelaxed?: boolean
   readonly quiet: boolean
 }
 
@@ -47,6 +48,7 @@ export async function writeAppendOnly(path: string, sink: RdbSink, options: Opti
   const engine = scratchEngine({
     databases: String(DATABASES),
     'skip-unsupported-keys': skipsUnsupported ? 'yes' : 'no',
+    'rdb-version-check': options.isRelaxed ? 'relaxed' : 'strict',
   })
   const loaders: AofLoader[] = []
   let done = 0

@@ -7,6 +7,7 @@ export interface RestoreFlags extends BackupsFlags {
   readonly withUsers?: boolean
   readonly dryRun?: boolean
   readonly skipUnsupported?: boolean
+  readonly rdbVersionCheck?: 'strict' | 'relaxed'
 }
 
 export function isSelection({ match, onlyDb }: RestoreFlags): boolean {

@@ -42,6 +42,7 @@ function kindOf(path: string): 'append-only' | 'file' | null {
 /** With a flag for backups, a single argument is the target. */
 export function originOf(first: string | undefined, second: string | undefined, flags: RestoreFlags): Origin {
   const { at, beforeFlush, from, quiet = false, skipUnsupported: skipsUnsupported = false } = flags
+  const isRelaxed = flags.rdbVersionCheck === 'relaxed'
   const untilMs = at === undefined ? LATEST : readTime(at)
   const kind = first === undefined ? null : kindOf(first)
   if (kind === 'append-only' && !beforeFlush && from === undefined) {
@@ -50,7 +51,12 @@ export function originOf(first: string | undefined, second: string | undefined, 
       const { writeAppendOnly } = await import('./append-only.ts')
       let metadata: Entry[] = []
       const file = await temporaryFile(path, async sink => {
-        metadata = await writeAppendOnly(path, sink, { untilMs: pin.untilMs, skipsUnsupported, quiet })
+        metadata = await writeAppendOnly(path, sink, {
+          untilMs: pin.untilMs,
+          skipsUnsupported,
+          isRelaxed,
+          quiet,
+        })
       })
       return { file, metadata, ...(untilMs !== LATEST && { pin }) }
     }
@@ -73,7 +79,7 @@ export function originOf(first: string | undefined, second: string | undefined, 
     isWhole: false,
     isBuilt: false,
     path: first,
-    open: async () => ({ file: await openInput(first) }),
+    open: async () => ({ file: Object.assign(await openInput(first), { isRelaxed }) }),
   }
 }
 

@@ -4,6 +4,7 @@ import { command, oneKey } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { CLOCK_MASK } from '../../keyspace/records.ts'
+import { triesLaterVersions } from '../../persistence/file-dialect.ts'
 import {
   dumpMetadata,
   dumpType,
@@ -14,7 +15,7 @@ import {
   WRONG_FOOTER,
 } from '../../rdb/dump-payload.ts'
 import { RdbError, redisLines } from '../../rdb/rdb-error.ts'
-import { TYPE_STRING, VERSION_WRITTEN } from '../../rdb/rdb-format.ts'
+import { TYPE_STRING, VERSION_NACK, VERSION_WRITTEN } from '../../rdb/rdb-format.ts'
 import type { ByteSlice } from '../../rdb/read/rdb-cursor.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { type } from '../../values/type-numbers.ts'
@@ -78,7 +79,8 @@ export const restore = command<NodeContext>({
     if (was !== null) ctx.overwrites(db, args, 1, was, is)
     // An array has no older form.
     const isPortable =
-      is === type.array || dumpVersion(args.buf, args.off[3]!, args.len[3]!) <= VERSION_WRITTEN
+      dumpVersion(args.buf, args.off[3]!, args.len[3]!) <=
+      (is === type.array ? VERSION_NACK : VERSION_WRITTEN)
     if (!isPortable) logRestored(ctx, args, expires ? at : -1)
     else if (expires && !options.absolute) logAbsolute(ctx, args, at)
     reply.ok()
@@ -139,7 +141,7 @@ function readValue(
   const { buf } = args
   let off = args.off[3]!
   let len = args.len[3]!
-  if (!verifyDumpPayload(buf, off, len, !ctx.server.debug.skipChecksums)) {
+  if (!verifyDumpPayload(buf, off, len, !ctx.server.debug.skipChecksums, triesLaterVersions(ctx.server))) {
     return refuse(ctx, WRONG_FOOTER)
   }
   const lacked = unsupportedType(buf, off, len)

@@ -1,10 +1,12 @@
 /** FUNCTION: manages libraries of functions. */
+
 import { matchGlob } from '../../../shared/bytes/glob.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
 import { helpCommand, subcommandSyntax } from '../../../shared/command/help.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
+import { triesLaterVersions } from '../../persistence/file-dialect.ts'
 import { portableLibraries } from '../../rdb/function-payload.ts'
 import { flagNames } from '../../scripting/flags.ts'
 import type { Policy } from '../../scripting/functions/functions.ts'
@@ -217,7 +219,13 @@ const restore = command<NodeContext>({
       return reply.error(`ERR Wrong restore policy given, value should be either ${known}.`)
     }
     const { functions } = ctx.node.scripting
-    const wrong = functions.restore(args.buf, args.off[2]!, args.len[2]!, policy)
+    const wrong = functions.restore(
+      args.buf,
+      args.off[2]!,
+      args.len[2]!,
+      policy,
+      triesLaterVersions(ctx.server),
+    )
     if (wrong !== null) return reply.error(`ERR ${wrong}`)
     ctx.dirty++
     ctx

@@ -50,7 +50,7 @@ export const persistence = [
     name: 'rdb-version-check',
     kind: oneOf(['strict', 'relaxed']),
     default: 'strict',
-    ignored: 'every known version is read, and none other',
+    about: '`relaxed` also reads later versions of Redis and Valkey, until it meets a type that is not known',
   }),
   directive({ name: 'stop-writes-on-bgsave-error', kind: bool(), default: 'yes' }),
   directive({

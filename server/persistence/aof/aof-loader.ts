@@ -49,7 +49,7 @@ export interface AofEnd {
 }
 
 /** The possible beginnings: an RDB image (the second form is Valkey 9's), an annotation, a command. */
-export const MAGICS: readonly string[] = ['REDIS', 'VALKE']
+export const MAGICS: readonly string[] = ['REDIS', 'VALKE', 'VCS\x01\x01', 'VCS\x01\x02']
 const MAGIC_BYTES = 5
 
 const nowhere: Transport = {

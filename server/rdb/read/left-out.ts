@@ -5,17 +5,17 @@
 import { printable } from '../../../shared/bytes/printable.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { moduleName, moduleVersion } from '../paged/module-id.ts'
-import { TYPE_MODULE, TYPE_MODULE_2, typeName } from '../rdb-format.ts'
+import { PATH_HASH, TYPE_MODULE, TYPE_MODULE_2, typeName } from '../rdb-format.ts'
 import { INDEX_TYPE, type RedisIndex, readIndexes } from '../search/index-definitions.ts'
 import type { RdbValueRun } from './rdb-codec.ts'
 import type { ByteSlice, RdbCursor } from './rdb-cursor.ts'
-import { KeptModuleRun, type KeyMetaRun, ModuleRun } from './skip-values.ts'
+import { KeptModuleRun, type KeyMetaRun, ModuleRun, PathHashRun } from './skip-values.ts'
 
 /** A key that this server cannot store as it is. */
 export interface Unsupported {
   /** The beginning of its name, safe to print. */
   readonly key: string
-  /** `array`, the name of a module's type, or `metadata` and the name of its class. */
+  /** `pathhash`, the name of a module's type, or `metadata` and the name of its class. */
   readonly type: string
   /** Only a module's metadata is unsupported: the key itself is loaded. */
   readonly isMetadata: boolean
@@ -60,6 +60,19 @@ export class LeftOut {
       cursor.fail(`the key '${this.shownKey()}' has the module type ${name} in a pre-release form`, at, words)
     this.unsupported(name, false, at, words)
     return new ModuleRun()
+  }
+
+  /** The same for a type of a later Redis or Valkey. */
+  laterValue(name: string, at: number): RdbValueRun {
+    if (name !== PATH_HASH)
+      this.cursor.fail(
+        `the key '${this.shownKey()}' has the unsupported type ${name}`,
+        at,
+        undefined,
+        'later',
+      )
+    this.unsupported(name, false, at)
+    return new PathHashRun()
   }
 
   /** Drops the metadata of the current key, if that is allowed. */
@@ -118,7 +131,7 @@ export class LeftOut {
     return len > KEY_SHOWN_MAX ? `${escaped}...` : escaped
   }
 
-  private ignore(what: string): void {
+  ignore(what: string): void {
     this.options.onIgnored?.(what)
   }
 }

@@ -1,4 +1,5 @@
 /** The interface between the RDB reader and the readers of values. */
+import type { FieldNames } from './field-names.ts'
 import type { RdbCursor } from './rdb-cursor.ts'
 
 /** The entry whose value a codec is about to read. `key` is a copy that the codec may keep. */
@@ -8,6 +9,8 @@ export interface RdbEntry {
   readonly expireAtMs: number
   readonly idleSeconds: number
   readonly freq: number
+  /** The hash templates of its file, by ID; a payload has none. */
+  readonly templates?: ReadonlyMap<number, FieldNames>
 }
 
 /** Reads one value. May be suspended between elements, after `cursor.commit()`. */

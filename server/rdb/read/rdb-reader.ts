@@ -1,7 +1,7 @@
 /**
  * Parses an RDB stream that arrives in pieces of any size (a file, a full sync) and calls a handler for its
  * contents. Memory use is bounded by the largest string, or by the largest element for types whose codec
- * reads element by element. Supports versions 1 to 14, Valkey's 80 and all opcodes; `left-out.ts` deals with
+ * reads element by element. Supports versions 1 to 15, and Valkey's 80 and 81; `left-out.ts` deals with
  * what cannot be stored or is of no use here.
  *
  * The handler is called only for complete entries, so never for a corrupt one. Errors are `RdbError` with a
@@ -13,6 +13,7 @@ import type { Crc64 } from '../../../shared/bytes/crc64.ts'
 import {
   CHECKSUM_SINCE,
   isKnownForm,
+  lackedType,
   OPCODE_AUX,
   OPCODE_EOF,
   OPCODE_EXPIRETIME,
@@ -20,16 +21,20 @@ import {
   OPCODE_FREQ,
   OPCODE_FUNCTION_PRE_GA,
   OPCODE_FUNCTION2,
+  OPCODE_HASH_TEMPLATE,
   OPCODE_IDLE,
   OPCODE_KEY_META,
+  OPCODE_KEY_NOEVICT,
   OPCODE_MODULE_AUX,
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
   OPCODE_SLOT_INFO,
   TYPE_STRING,
   typeName,
+  VERSION_TEMPLATES,
   VERSION_VALKEY,
 } from '../rdb-format.ts'
+import { FieldNames } from './field-names.ts'
 import { LeftOut, type LeftOutOptions } from './left-out.ts'
 import type { RdbTypeCodec, RdbValueRun } from './rdb-codec.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
@@ -61,10 +66,14 @@ export interface RdbReaderOptions extends LeftOutOptions {
   readonly codecs?: ReadonlyMap<number, RdbTypeCodec>
   /** Whether to compare the checksum at the end; true by default. */
   readonly checksum?: boolean
+  /** Whether to try a later version than we know: `rdb-version-check relaxed`. */
+  readonly isRelaxed?: boolean
 }
 
 /** The most bytes that are copied into the window at a time. */
 const PIECE = 64 * 1024
+/** They are kept on the heap. */
+const TEMPLATES_MAX = 2 ** 22
 const NO_CODECS: ReadonlyMap<number, RdbTypeCodec> = new Map()
 
 export class RdbReader {
@@ -78,6 +87,8 @@ export class RdbReader {
   private readonly cursor: RdbCursor = new RdbCursor()
   private readonly checksum: StreamChecksum
   private readonly leftOut: LeftOut
+  private readonly isRelaxed: boolean
+  private readonly templates = new Map<number, FieldNames>()
   private readonly key = new ByteSlice()
   private readonly value = new ByteSlice()
   private expireAtMs = -1
@@ -91,6 +102,7 @@ export class RdbReader {
     this.handler = handler
     this.codecs = options.codecs ?? NO_CODECS
     this.checksum = new StreamChecksum(this.cursor, options.checksum ?? true)
+    this.isRelaxed = options.isRelaxed ?? false
     this.leftOut = new LeftOut(this.cursor, this.key, options)
   }
 
@@ -154,13 +166,13 @@ export class RdbReader {
     if (this.run !== null) {
       if (this.run.advance(cursor)) this.run = null
     } else if (this.version === 0) {
-      this.version = readVersion(cursor)
+      this.version = readVersion(cursor, this.isRelaxed)
       this.handler.header(this.version)
     } else {
       const at = cursor.offset()
       const opcode = cursor.byte()
       if (opcode === TYPE_STRING) this.readString(at)
-      else if (opcode < OPCODE_KEY_META) this.openEntry(opcode, at)
+      else if (opcode < OPCODE_KEY_NOEVICT) this.openEntry(opcode, at)
       else this.readOpcode(opcode, at)
     }
   }
@@ -185,10 +197,11 @@ export class RdbReader {
   private openEntry(type: number, at: number): void {
     const cursor: RdbCursor = this.cursor
     const codec = isKnownForm(type, this.version) ? this.codecs.get(type) : undefined
-    if (codec === undefined && typeName(type) === '') this.unknown(type, at)
+    const lacked = codec === undefined ? lackedType(type, this.version) : null
+    if (codec === undefined && lacked === null && typeName(type) === '') this.unknown(type, at)
     cursor.string(this.key)
     if (codec === undefined || codec.takesModule?.(cursor.peekLength64()) === false) {
-      this.run = this.leftOut.value(type, at)
+      this.run = lacked === null ? this.leftOut.value(type, at) : this.leftOut.laterValue(lacked, at)
       this.forgetAttributes()
       return
     }
@@ -199,6 +212,7 @@ export class RdbReader {
       expireAtMs: this.expireAtMs,
       idleSeconds: this.idleSeconds,
       freq: this.freq,
+      templates: this.templates,
     })
     this.forgetAttributes()
   }
@@ -249,11 +263,15 @@ export class RdbReader {
         this.run = this.leftOut.moduleAux(cursor.length64())
         return
       case OPCODE_KEY_META:
-        if (this.version === VERSION_VALKEY) this.leftOut.slotImport()
+        if (this.version >= VERSION_VALKEY) this.leftOut.slotImport()
         else {
           this.meta = new KeyMetaRun()
           this.run = this.meta
         }
+        return
+      case OPCODE_HASH_TEMPLATE:
+      case OPCODE_KEY_NOEVICT:
+        this.readLaterOpcode(opcode, at)
         return
       case OPCODE_EOF:
         this.readEnd()
@@ -270,10 +288,28 @@ export class RdbReader {
     }
   }
 
+  /** Those that only Redis has, from 8.10 on. */
+  private readLaterOpcode(opcode: number, at: number): void {
+    const { cursor, templates, version } = this
+    const since = VERSION_TEMPLATES + (opcode === OPCODE_KEY_NOEVICT ? 1 : 0)
+    if (version < since || version >= VERSION_VALKEY) this.unknown(opcode, at)
+    if (opcode === OPCODE_KEY_NOEVICT) {
+      this.leftOut.ignore('the marks that protect keys from eviction (BLESS)')
+      return
+    }
+    const id = cursor.length()
+    const names = new FieldNames(cursor, cursor.length())
+    if (templates.has(id)) cursor.fail(`a second hash template ${id}`, at)
+    if (templates.size === TEMPLATES_MAX) cursor.fail(`more than ${TEMPLATES_MAX} hash templates`, at)
+    templates.set(id, names)
+    this.run = names
+  }
+
   private readEnd(): void {
     const { cursor } = this
     if (this.version >= CHECKSUM_SINCE) this.checksum.compare()
     cursor.commit()
+    this.templates.clear()
     this.done = true
     this.handler.end()
   }

@@ -27,7 +27,14 @@ const value = /* @__PURE__ */ new Slice()
 
 type Bytes = ByteSlice | Slice
 
-function add(cursor: RdbCursor, reading: Reading, f: Bytes, v: Bytes, expiry: number, at: number): void {
+export function addField(
+  cursor: RdbCursor,
+  reading: Reading,
+  f: Bytes,
+  v: Bytes,
+  expiry: number,
+  at: number,
+): void {
   const { hashes } = reading.builder.values
   let isNew: boolean
   if (expiry === 0) isNew = hashes.set(f.bytes, f.off, f.len, v.bytes, v.off, v.len, false)
@@ -42,7 +49,7 @@ function readField(cursor: RdbCursor, reading: Reading): void {
   const at = cursor.offset()
   cursor.string(reading.element)
   cursor.string(reading.other)
-  add(cursor, reading, reading.element, reading.other, 0, at)
+  addField(cursor, reading, reading.element, reading.other, 0, at)
 }
 
 function readTimedField(cursor: RdbCursor, reading: Reading): void {
@@ -51,7 +58,7 @@ function readTimedField(cursor: RdbCursor, reading: Reading): void {
   const expiry = ahead === 0 ? 0 : validTime(cursor, reading.earliest + ahead - 1, at)
   cursor.string(reading.element)
   cursor.string(reading.other)
-  add(cursor, reading, reading.element, reading.other, expiry, at)
+  addField(cursor, reading, reading.element, reading.other, expiry, at)
 }
 
 /** Valkey's form: the expiry comes last, and is -1 for none. */
@@ -61,7 +68,7 @@ function readFieldAndTime(cursor: RdbCursor, reading: Reading): void {
   cursor.string(reading.other)
   const expiry = cursor.int64LE()
   const time = expiry === -1 ? 0 : validTime(cursor, Math.min(expiry, COMMAND_TIME_MAX), at)
-  add(cursor, reading, reading.element, reading.other, time, at)
+  addField(cursor, reading, reading.element, reading.other, time, at)
 }
 
 function addZipmap(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: number): void {
@@ -72,7 +79,7 @@ function addZipmap(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: n
     const found = zipmap.next(field, value)
     if (found === CORRUPT) cursor.fail('corrupt zipmap', at, 'Zipmap integrity check failed.')
     if (found === AT_END) return
-    add(cursor, reading, field, value, 0, at)
+    addField(cursor, reading, field, value, 0, at)
   }
 }
 
@@ -89,7 +96,7 @@ function addZiplist(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: 
     field.set(name, 0, name.length)
     if (ziplist.next(other) !== ENTRY)
       cursor.fail('corrupt ziplist', at, 'Hash ziplist integrity check failed.')
-    add(cursor, reading, field, other, 0, at)
+    addField(cursor, reading, field, other, 0, at)
   }
 }
 
@@ -113,7 +120,7 @@ function addListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice, at:
     const behind = lpNext(bytes, p)
     lpRead(bytes, p, field)
     lpRead(bytes, behind, value)
-    add(cursor, reading, field, value, 0, at)
+    addField(cursor, reading, field, value, 0, at)
     p = lpNext(bytes, behind)
   }
 }
@@ -127,7 +134,7 @@ function addTimedListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice
     const third = lpNext(bytes, second)
     lpRead(bytes, p, field)
     lpRead(bytes, second, value)
-    add(cursor, reading, field, value, validTime(cursor, lpInteger(bytes, third), at), at)
+    addField(cursor, reading, field, value, validTime(cursor, lpInteger(bytes, third), at), at)
     p = lpNext(bytes, third)
   }
 }

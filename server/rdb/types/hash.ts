@@ -18,6 +18,7 @@ import {
   TYPE_HASH_ZIPLIST,
   TYPE_HASH_ZIPMAP,
 } from '../rdb-format.ts'
+import { templateCodecs } from '../read/hash-templates.ts'
 import {
   listpackHash,
   plainHash,
@@ -87,8 +88,9 @@ export const storedHash: StoredType = {
 }
 
 export const hashOnMainThread: OnMainThread = {
-  codecs: (reading, onValue) =>
-    formCodecs(reading, onValue, [
+  codecs: (reading, onValue) => [
+    ...templateCodecs(reading, onValue),
+    ...formCodecs(reading, onValue, [
       [TYPE_HASH, plainHash],
       [TYPE_HASH_ZIPMAP, zipmapHash],
       [TYPE_HASH_ZIPLIST, ziplistHash],
@@ -97,6 +99,7 @@ export const hashOnMainThread: OnMainThread = {
       [TYPE_HASH_METADATA, timedHash],
       [TYPE_HASH_LISTPACK_EX, timedListpackHash],
     ]),
+  ],
   walk(tools, owner, head) {
     const { hashes } = tools.values
     hashes.open(owner)

@@ -97,8 +97,8 @@ export class Functions {
   }
 
   /** FUNCTION RESTORE of a payload; returns an error text, or null. Restores everything or nothing. */
-  restore(bytes: Uint8Array, off: number, length: number, policy: Policy): string | null {
-    const codes = readLibraries(bytes, off, length)
+  restore(bytes: Uint8Array, off: number, length: number, policy: Policy, isRelaxed = false): string | null {
+    const codes = readLibraries(bytes, off, length, isRelaxed)
     if (typeof codes === 'string') return codes
     return this.take(codes, policy)
   }

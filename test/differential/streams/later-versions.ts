@@ -47,6 +47,13 @@ export const changes: Change[] = [
       !ours.includes('wrong number of arguments'),
   },
   {
+    reason: 'Valkey 9.2 added MOVE REPLACE',
+    covers: (request, theirs, ours) =>
+      request.startsWith('MOVE ') &&
+      theirs.includes('wrong number of arguments') &&
+      ours === '-ERR syntax error',
+  },
+  {
     reason: '7.4 added HSCAN NOVALUES, Valkey 8 ZSCAN NOSCORES',
     covers: (request, theirs, ours) =>
       /^(HSCAN .* NOVALUES|ZSCAN .* NOSCORES)\b/.test(request) &&

@@ -87,8 +87,8 @@ test('a file of Valkey 9.1', () => {
   expect(load(room, Buffer.from(hex, 'hex'), { dropExpired: true }).keys).toBe(3)
   expect(room.say('MGET a b')).toBe('["1" "text"]')
   expect(room.say('HPEXPIRETIME h FIELDS 2 f g')).toBe('[:1900000000000 :-1]')
-  const another = Buffer.from(hex.replace('3830', '3831'), 'hex')
-  expect(() => load(room, another, { dropExpired: true })).toThrow("can't handle RDB format version '081'")
+  const another = Buffer.from(hex.replace('3830', '3832'), 'hex')
+  expect(() => load(room, another, { dropExpired: true })).toThrow("can't handle RDB format version '082'")
 })
 
 describe('the place in history', () => {

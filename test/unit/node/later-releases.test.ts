@@ -1,0 +1,156 @@
+/* The files, payloads and streams of Redis 8.10 and Valkey 9.2, and of what comes after them. */
+import { expect, test } from 'vitest'
+import { RdbLoader } from '../../../server/persistence/rdb-loader.ts'
+import { RdbError } from '../../../server/rdb/rdb-error.ts'
+import { request } from '../../simulation/world/client.ts'
+import { listpack, string } from '../rdb/old-forms.ts'
+import { payload, ValueRoom } from '../rdb/value-room.ts'
+import { NodeGroup } from './group.ts'
+
+type Part = number | string | Buffer
+
+/** A number is a byte, and all else a string of RDB. */
+const bytes = (...parts: Part[]): Buffer =>
+  Buffer.concat(parts.map(part => (typeof part === 'number' ? Buffer.of(part) : string(part))))
+const file = (header: string, ...parts: Part[]): string =>
+  header + bytes(...parts, 255).latin1Slice() + '\0'.repeat(8)
+const unsummed = (version: number, ...parts: Part[]): string =>
+  bytes(...parts, version, 0).latin1Slice() + '\0'.repeat(8)
+
+const LONG = 'x'.repeat(300)
+const TEMPLATES = file(
+  'REDIS0015',
+  ...[242, 0, 2, 0xc0, 7, 'name'],
+  ...[242, 9, 1, 'only'],
+  ...[30, 'packed', listpack(0, 41, 'Ada')],
+  ...[32, 'plain', 0, 0xc0, 42, LONG],
+  ...[30, 'other', listpack(9, '')],
+)
+const PAYLOADS: Part[][] = [
+  [29, 0, listpack(7, 'name'), listpack(5, 41, 'Ada')],
+  [29, 1, 2, '7', 'name', listpack(5, 41, 'Ada')],
+  [31, 0, listpack(7, 'name'), 0xc0, 41, 'Ada'],
+  [31, 1, 2, 0xc0, 7, 'name', '41', 'Ada'],
+]
+const ADA = '*4\r\n$1\r\n7\r\n$2\r\n41\r\n$4\r\nname\r\n$3\r\nAda'
+const PATHS: Part[] = [23, 'tree', 2, 'a', 2, 'f', 'v', 'g', 'w', 'ab', 1, 'f', 'v', 0, 'k', 'v']
+
+/** Byte by byte, as a slow link brings it. */
+function loaded(text: string, config = ''): (line: string) => string | null {
+  const group = new NodeGroup(config)
+  const { server } = group.a.node
+  const loader = new RdbLoader(server, server.keyspace.databases, { dropExpired: false })
+  for (const byte of Buffer.from(text, 'latin1')) loader.push(Buffer.of(byte), 0, 1)
+  loader.finish()
+  return line => group.ask(group.a, ...line.split(' '))
+}
+
+function startedFrom(aof: string, config = ''): NodeGroup {
+  const group = new NodeGroup(`appendonly yes\n${config}`)
+  group.a.kill()
+  group.a.disk.install('/appendonlydir/appendonly.aof.manifest', 'file theirs seq 1 type b\n')
+  group.a.disk.install('/appendonlydir/theirs', aof)
+  group.a.boot()
+  return group
+}
+
+test('hashes with templates load as ordinary ones', () => {
+  const ask = loaded(TEMPLATES)
+  expect(['HGETALL packed', 'HGET plain 7', 'HSTRLEN plain name', 'HEXISTS other only'].map(ask)).toEqual([
+    ADA,
+    '$2\r\n42',
+    ':300',
+    ':1',
+  ])
+})
+
+test.each<[string, string]>([
+  ['unknown template 1', file('REDIS0015', 242, 0, 1, 'f', 32, 'k', 1, 'v')],
+  ['2 values for the 1 fields', file('REDIS0015', 242, 0, 1, 'f', 30, 'k', listpack(0, 1, 2))],
+  ['is no number', file('REDIS0015', 242, 0, 1, 'f', 30, 'k', listpack('x', 1))],
+  ['a field is twice', file('REDIS0015', 242, 0, 2, 'f', 'f', 32, 'k', 0, 'v', 'w')],
+  ['a second hash template 0', file('REDIS0015', 242, 0, 1, 'f', 242, 0, 1, 'g')],
+  ['without fields', file('REDIS0015', 242, 0, 0)],
+  ['unknown RDB opcode or type 242', file('VALKEY081', 242, 0, 1, 'f')],
+  ["the key 'tree' has the unsupported type pathhash", file('VALKEY081', ...PATHS)],
+  ["'0016' without 'rdb-version-check relaxed'", file('REDIS0016')],
+  ["save it there with 'rdbcompression yes'", 'VCS\x01\x01\x00\x01\x04\x22\x4d\x18'],
+])('refused: %s', (words, text) => {
+  expect(() => loaded(text)).toThrow(words)
+})
+
+test('RESTORE takes each form without a checksum', () => {
+  const group = new NodeGroup()
+  const replica = group.replica('b')
+  for (const [at, parts] of PAYLOADS.entries()) {
+    expect(group.ask(group.a, 'RESTORE', `k${at}`, '0', unsummed(15, ...parts))).toBe('+OK')
+    group.world.run(50)
+    expect(group.ask(replica, 'HGETALL', `k${at}`)).toBe(ADA)
+  }
+  const restore = (text: string) => group.ask(group.a, 'RESTORE', 'k', '0', text)
+  expect(restore(unsummed(10, 0, 'v'))).toContain('checksum are wrong')
+  expect(restore(`${unsummed(15, 0, 'v').slice(0, -1)}x`)).toContain('checksum are wrong')
+  expect(restore(unsummed(15, 32, 0, 'v'))).toBe('-ERR Bad data format')
+  expect(restore(payload(bytes(23, 0), 81).latin1Slice())).toContain('the type pathhash is not supported')
+})
+
+test('no damage to a payload crashes or leaks', () => {
+  const room = new ValueRoom()
+  for (const whole of PAYLOADS.map(parts => bytes(...parts))) {
+    for (let at = 1; at < whole.length; at++) {
+      expect(room.restore(payload(whole.subarray(0, at), 15))).toBe(false)
+      for (const byte of [0, 1, 2, 0x3f, 0x80, 0x81, 0xc3, 0xff])
+        room.restore(payload(whole.with(at, byte), 15))
+    }
+  }
+  expect(room.leaked()).toBe(0)
+})
+
+test('an append only file of Redis 8.10', () => {
+  const commands = [
+    ['RESTORE', 'imported', '0', unsummed(15, ...PAYLOADS[0]!), 'REPLACE'],
+    ...['RPUSH l a b c', 'LMOVEM l m LEFT RIGHT EXACTLY 2 BULK'].map(line => line.split(' ')),
+  ]
+  const group = startedFrom(TEMPLATES + commands.map(words => request(words)).join(''))
+  for (const key of ['packed', 'imported']) expect(group.ask(group.a, 'HGETALL', key)).toBe(ADA)
+  expect(group.ask(group.a, 'LLEN', 'm')).toBe(':2')
+})
+
+test('path hashes and their commands can be skipped', () => {
+  const [text, skips] = [file('VALKEY081', ...PATHS), 'skip-unsupported-keys yes']
+  expect(loaded(text, skips)('KEYS *')).toBe('*1\r\n$1\r\nk')
+  const commands = ['PHSET tree a FIELDS 1 f v', 'phdelprefix tree a', 'APPEND k w']
+  const group = startedFrom(text + commands.map(line => request(line.split(' '))).join(''), skips)
+  expect(group.ask(group.a, 'GET', 'k')).toBe('$2\r\nvw')
+})
+
+test('rdb-version-check relaxed reads on until it meets a type that it does not know', () => {
+  const relaxed = 'rdb-version-check relaxed\nskip-unsupported-keys yes'
+  for (const text of [file('REDIS0016', 241, 0, 'k', 'v'), file('VALKEY099', 0, 'k', 'v')])
+    expect(loaded(text, relaxed)('GET k')).toBe('$1\r\nv')
+  expect(() => loaded(file('VALKEY082', 24, 's', 0), relaxed)).toThrow(
+    "'s' has the unsupported type set with",
+  )
+  expect(() => loaded(file('REDIS0020', 50, 's', 0), relaxed)).toThrow('type 50 of RDB version 20')
+  expect(() => loaded(file('REDIS0080'), relaxed)).toThrow(RdbError)
+  const group = new NodeGroup()
+  const strict = group.replica('b')
+  const restore = () => group.ask(group.a, 'RESTORE', 'k', '0', payload(bytes(0, 'v'), 16).latin1Slice())
+  expect(restore()).toContain('version or checksum')
+  group.ask(group.a, 'CONFIG', 'SET', 'rdb-version-check', 'relaxed')
+  expect(restore()).toBe('+OK')
+  group.world.run(50)
+  expect(group.ask(strict, 'GET', 'k')).toBe('$1\r\nv')
+})
+
+test('MOVE REPLACE overwrites, and the stream goes on in the database that it was in', () => {
+  const group = new NodeGroup()
+  const replica = group.replica('b')
+  const lines = ['RPUSH k old', 'MOVE k 1', 'SET k new', 'MOVE k 1', 'MOVE k 1 REPLACE', 'MOVE k 1 REPLACE']
+  const replies = [...lines, 'MOVE k 1 X', 'SET k 0', 'SWAPDB 0 1'].map(line =>
+    group.ask(group.a, ...line.split(' ')),
+  )
+  expect(replies.slice(3, 7)).toEqual([':0', ':1', ':0', '-ERR syntax error'])
+  group.world.run(50)
+  for (const server of [group.a, replica]) expect(group.ask(server, 'GET', 'k')).toBe('$3\r\nnew')
+})
