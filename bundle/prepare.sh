@@ -7,5 +7,6 @@ if [ ! -d node_modules/rolldown ]; then
     'globally from git, clone it and run "./install.sh --global".' >&2
   exit 1
 fi
+sh bundle/check-node.sh
 npm run --silent link-node
 node bundle/main.ts

@@ -62,5 +62,6 @@ function whyNotPackaged(): string {
   }
   const { error, status, stdout, stderr } = spawnSync(node, ['-v'], { encoding: 'utf8' })
   if (status === 0) return `${node} (${stdout.split('\n')[0]}) does not have that either`
-  return `${node} does not run here: ${error?.message ?? stderr.split('\n')[0]}`
+  const needs = process.platform === 'linux' ? ' (it needs glibc 2.28 or later, and libatomic)' : ''
+  return `${node} does not run here${needs}: ${error?.message ?? stderr.split('\n')[0]}`
 }

@@ -1,0 +1,20 @@
+#!/bin/sh
+# Builds this checkout, writes its npm tarball into the given absolute directory, and prints the file's name.
+#
+# npm 12 refuses git URLs and skips install scripts, and many users switch them off in any version. So the
+# package is built here and has no scripts.
+set -eu
+cd "$(dirname -- "$0")/.."
+draft=$(mktemp -d)
+trap 'rm -rf "$draft"' EXIT
+trap 'exit 130' HUP INT TERM
+
+[ node_modules/.package-lock.json -nt package-lock.json ] || sh bundle/dependencies.sh >&2
+sh bundle/check-node.sh
+PATH=$PWD/node_modules/.bin:$PATH node bundle/main.ts
+# A running server may be writing its compiled code to dist/node_modules.
+tar -cf "$draft/files.tar" --exclude node_modules dist LICENSE README.md package.json
+cd "$draft"
+tar -xf files.tar
+npm pkg delete scripts devDependencies --loglevel=error
+npm pack --loglevel=error --pack-destination "$1"
