@@ -1,0 +1,43 @@
+# The two suites of .ci/run, side by side.
+name: tests
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: tests-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    name: ${{ matrix.suite || 'short' }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ['', long]
+    container:
+      # The tests compare with the Redis 7.0 and the clients of Debian 12.
+      image: node:24-bookworm
+      # They make namespaces, use io_uring, and wait for orphaned processes to be reaped.
+      options: --privileged --init --shm-size=1g
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The long suite builds the last release.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Let git trust the checkout
+        run: chown -R root:root .
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: make test SUITE=${{ matrix.suite }}
