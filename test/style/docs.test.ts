@@ -1,6 +1,6 @@
-// The reference pages in docs/ are up to date with the tables, and all links lead to something that exists.
+// The generated pages are up to date, all links lead to something that exists, and the manual stays short.
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { built } from '../../docs/build.ts'
@@ -37,4 +37,12 @@ test('every link from one page to another leads to a file, and to a heading of i
       .map(([link]) => `${page}: ${link}`),
   )
   expect(broken).toEqual([])
+})
+
+test('the manual has at most 65,000 words by `wc -w`, without the generated pages', () => {
+  const exclude = [...built().keys()].map(name => `docs/${name}`)
+  const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root, exclude })
+  expect(pages).toContain('docs/internals/quorum.md')
+  const words = pages.flatMap(page => readFileSync(join(root, page), 'utf8').match(/\S+/g))
+  expect(words.length).toBeLessThanOrEqual(65_000)
 })
