@@ -14,7 +14,10 @@ sh bundle/check-node.sh
 PATH=$PWD/node_modules/.bin:$PATH node bundle/main.ts
 # A running server may be writing its compiled code to dist/node_modules.
 tar -cf "$draft/files.tar" --exclude node_modules dist LICENSE README.md package.json
+# The build reads .git itself, and finds no commit in a linked work tree or among packed refs.
+commit=$(git --git-dir=.git rev-parse --short=8 HEAD 2>/dev/null) || commit=
 cd "$draft"
 tar -xf files.tar
+[ -z "$commit" ] || (cd dist && npm pkg set commit="$commit" --loglevel=error)
 npm pkg delete scripts devDependencies --loglevel=error
 npm pack --loglevel=error --pack-destination "$1"
