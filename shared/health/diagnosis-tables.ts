@@ -109,5 +109,6 @@ function windowOf(backup: BackupRow | null): string {
   if (backup === null) return 'none: backup-to is not set'
   const { ageSeconds, windowSeconds } = backup
   if (ageSeconds === null) return 'none yet: waiting for a snapshot'
-  return `${windowSeconds ? `from ${roughly(windowSeconds)} ago ` : ''}up to ${ageSeconds.toFixed(1)} s ago`
+  const start = windowSeconds === null ? 'a time not known yet' : `${roughly(windowSeconds)} ago`
+  return `from ${start} up to ${ageSeconds.toFixed(1)} s ago`
 }

@@ -52,6 +52,7 @@ const MORE_MEMORY = 'Delete or expire keys, run "holdfast config set maxmemory <
 /** By the name of the command; the first that matches counts. */
 const FOR_SLOW: readonly [RegExp, string][] = [
   [/^(EVAL|FCALL)/, 'Split the script into short calls: no other client is served while it runs.'],
+  [OF_NODES, 'It needs little work, so look for a lack of CPU, swapping or a slow disk on the host.'],
   [/^KEYS$/, 'Use SCAN.'],
   [/^DEL$/, 'Use UNLINK.'],
   [/^FLUSH/, 'Add ASYNC.'],
@@ -119,9 +120,13 @@ function* ofConditions({ servers, silent }: Examinations): Symptoms {
 
 function* ofSlowCommands({ slow }: Figures, now: number): Symptoms {
   const recent = slow.filter(({ isRecent }) => isRecent)
+  let blamesHost = false
   for (const [name, calls] of Map.groupBy(recent, ({ words }) => upperCase(words[0] ?? ''))) {
     const { usec, server, at, client, words } = calls[0]!
-    if (usec < SLOW_USEC.warning && OF_NODES.test(name)) continue
+    if (OF_NODES.test(name)) {
+      if (blamesHost || usec < SLOW_USEC.warning) continue
+      blamesHost = true
+    }
     const total = duration(sum(calls, each => each.usec))
     const sentences = [
       `${name} blocked ${server} for ${duration(usec)}, ${ago(at, now)}.`,
