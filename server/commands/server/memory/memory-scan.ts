@@ -14,7 +14,7 @@ import type { Records } from '../../../keyspace/records.ts'
 import { cursorText, readCursor } from '../../keys/scan-cursor.ts'
 import { gatherScan } from '../../keys/scan-options.ts'
 
-const STEP_KEYS = 1000
+const STEP_KEYS = 250
 const BIGGEST = 10
 const PREFIXES = 100
 const PREFIX_BYTES = 64
@@ -27,7 +27,7 @@ export const memoryScan = command<ServerContext>({
   group: 'server',
   since: '7.2.4',
   arity: 4,
-  summary: 'Measures about 1,000 keys, and tells the biggest and the sums by prefix.',
+  summary: 'Measures about 250 keys, and tells the biggest and the sums by prefix.',
   complexity: 'O(1)',
   syntax: 'db:integer cursor:integer',
   details: [
