@@ -5,6 +5,9 @@
 import { wordsOf } from '../../shared/bytes/ascii.ts'
 
 const data = `
+hash-min-template-entries hash-max-template-entries hash-rdb-load-min-template-entries
+hash-rdb-load-max-template-entries hash-rdb-load-template-disassembly-threshold backup-sealed-ttl
+backupdirname forkless-infrastructure-enabled forkless-policy reported-redis-version
 repl-mptcp rdma-bind rdma-port rdma-rx-size rdma-completion-vector databases maxmemory maxmemory-policy
 maxmemory-samples maxmemory-eviction-tenacity lfu-log-factor lfu-decay-time lazyfree-lazy-eviction
 lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush
@@ -72,7 +75,8 @@ busy-reply-threshold/lua-time-limit hz dynamic-hz io-threads io-threads-do-reads
 prefetch-batch-max-size min-io-threads-avoid-copy-reply lua-enable-deprecated-api lua-enable-insecure-api
 extended-redis-compatibility debug-context io-threads-always-active lookahead slowlog-entry-max-argc
 slowlog-entry-max-string-len min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded
-search-timeout search-default-dialect
+search-timeout search-default-dialect search-on-timeout search-default-scorer search-bm25std-tanh-factor
+search-min-prefix search-max-prefix-expansions search-max-search-results search-max-aggregate-results
 `
 
 /** Values that Redis's own files contain or that it writes itself: no warning is logged for them. */

@@ -3,8 +3,10 @@
  * after a failover. All others are a node's own. None of these is secret, and a valid value cannot be
  * refused, so every server can take what another has taken.
  */
+
 import { lowerCase, wordsOf } from '../../shared/bytes/ascii.ts'
 import { dataStructures } from './directives/data-structures.ts'
+import { search } from './directives/search.ts'
 import { directives } from './table.ts'
 
 export const SHARED_DIRECTIVES: ReadonlySet<string> = new Set([
@@ -19,8 +21,10 @@ export const SHARED_DIRECTIVES: ReadonlySet<string> = new Set([
     commandlog-large-request-max-len commandlog-reply-larger-than commandlog-large-reply-max-len
     latency-monitor-threshold latency-tracking latency-tracking-info-percentiles cluster-node-timeout
     cluster-require-full-coverage cluster-allow-reads-when-down cluster-allow-pubsubshard-when-down
-    cluster-preferred-endpoint-type search-timeout search-default-dialect`),
-  ...dataStructures.filter(each => !each.immutable && each.ignored === null).map(({ name }) => name),
+    cluster-preferred-endpoint-type`),
+  ...[...dataStructures, ...search]
+    .filter(each => !each.immutable && each.ignored === null)
+    .map(({ name }) => name),
 ])
 
 /** The first name of a directive; '' for an unknown one. */

@@ -42,6 +42,8 @@ export class Catalog {
         throw new SearchError(`ERR There may be at most ${INDEXES_MAX} indexes`)
     }
     this.define(name, [words])
+    // Release 0.3.0 drops an index without them.
+    indexes.lexicon.dropSynonyms(name)
     if (!isReplayed(server)) this.beginScan(name, indexes.get(name).definition.skipsInitialScan)
   }
 
@@ -51,7 +53,7 @@ export class Catalog {
     words: string[],
     { ifNew, skipsScan }: { ifNew: boolean; skipsScan: boolean },
   ): void {
-    const name = this.resolve(nameOrAlias, UNKNOWN)
+    const name = this.resolve(nameOrAlias)
     const parts = [...partsOf(this.server.metadata.get('index', name)!), words]
     if (ifNew && repeatsField(parts)) return
     const old = isReplayed(this.server) ? null : this.indexes.get(name)
@@ -63,6 +65,7 @@ export class Catalog {
   drop(nameOrAlias: string): void {
     const name = this.resolve(nameOrAlias, 'Unknown Index name')
     for (const alias of this.aliasesOf(name)) store(this.server, 'index-alias', alias, null)
+    this.indexes.lexicon.dropSynonyms(name)
     store(this.server, 'index', name, null)
   }
 
@@ -83,7 +86,9 @@ export class Catalog {
     throw new SearchError('NOPERM No permissions to access a key')
   }
 
-  deleteKeys(ctx: ServerContext, keys: readonly string[]): void {
+  /** Returns how many there were. */
+  deleteKeys(ctx: ServerContext, keys: readonly string[]): number {
+    const before = ctx.dirty
     const { keyspace, settings } = this.server
     const db = keyspace.databases[0]!
     for (const name of keys) {
@@ -94,6 +99,7 @@ export class Catalog {
       ctx.logAs(deletion(settings.lazyfreeLazyServerDel))?.bytes(key)
       ctx.events.changed(0, key, 0, key.length, 'g', 'del')
     }
+    return ctx.dirty - before
   }
 
   aliasesOf(name: string): string[] {
@@ -121,7 +127,8 @@ export class Catalog {
     store(this.server, 'index-alias', alias, null)
   }
 
-  private resolve(nameOrAlias: string, missing: string): string {
+  /** The name of an index, also of one that cannot be used. */
+  resolve(nameOrAlias: string, missing: string = UNKNOWN): string {
     const name = this.indexes.resolve(nameOrAlias)
     if (name === undefined) throw new SearchError(missing)
     return name

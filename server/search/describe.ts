@@ -4,7 +4,7 @@
  */
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import type { Index } from './index/index.ts'
-import { type Definition, FIELD_FLAGS, type Field } from './schema/definition.ts'
+import { DEFAULT_PLACES, type Definition, FIELD_FLAGS, type Field, type Place } from './schema/definition.ts'
 import { Pace, type Steps } from './steps.ts'
 import type { Visibility } from './visibility.ts'
 
@@ -98,13 +98,19 @@ function* countSeen(index: Index, visibility: Visibility): Steps<number> {
   return count
 }
 
-function describeKeys({ on, prefixes, language, score, scoreField }: Definition): Description {
+function describeKeys(definition: Definition): Description {
+  const { on, prefixes, filter, language, score } = definition
+  const named = (name: string, place: Place | null): Record<string, string> =>
+    place === null || Object.values<Place>(DEFAULT_PLACES).includes(place) ? {} : { [name]: place.path }
   return pairs({
     key_type: on,
     prefixes,
+    ...(filter === null ? {} : { filter: filter.text }),
     ...(language === 'english' ? {} : { default_language: language }),
+    ...named('language_field', definition.languageField),
     default_score: { double: score },
-    ...(scoreField === null ? {} : { score_field: scoreField.path }),
+    ...named('score_field', definition.scoreField),
+    ...named('payload_field', definition.payloadField),
     indexes_all: 'false',
   })
 }

@@ -16,6 +16,7 @@ import { latestSaves } from './graphs/restoration.ts'
 import { Index, type Surroundings } from './index/index.ts'
 import { Source } from './index/source.ts'
 import { hasPhonetics } from './index/store.ts'
+import { Lexicon } from './lexicon.ts'
 import { Prefixes } from './prefixes.ts'
 import type { Definition } from './schema/definition.ts'
 import { parseDefinition } from './schema/parse-definition.ts'
@@ -36,6 +37,7 @@ export class Indexes implements KeyChanges, Surroundings {
   all: Index[] = []
   readonly keyspace: Keyspace
   readonly linguist: Linguist
+  readonly lexicon: Lexicon
   readonly source: Source
   readonly held: HeldMemory = { bytes: 0 }
   private readonly server: Server
@@ -52,6 +54,7 @@ export class Indexes implements KeyChanges, Surroundings {
     this.keyspace = server.keyspace
     this.linguist = new Linguist(loadLanguages)
     this.source = new Source(server.keyspace, patterns)
+    this.lexicon = new Lexicon(server)
     this.wake = wake
     server.keyspace.compaction.others = mover => this.compact(mover)
   }
@@ -70,6 +73,10 @@ export class Indexes implements KeyChanges, Surroundings {
     const { index } = this.known.get(resolved)!
     if (index instanceof SearchError) throw index
     return index
+  }
+
+  synonymsOf(index: string, word: string): [group: string, words: string[]][] {
+    return this.lexicon.synonymsOf(index, word)
   }
 
   // Definitions

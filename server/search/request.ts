@@ -5,6 +5,7 @@ import { readNames } from './aggregate/step-list.ts'
 import { bytesOf } from './aggregate/value.ts'
 import { notBuilt, quoted, SearchError } from './error.ts'
 import { type Format, formatOf, readExpands } from './fields.ts'
+import { Highlighting } from './highlight/options.ts'
 import { defaultQueryOptions, readQueryOption } from './query/options.ts'
 import { parseQuery } from './query/parse-query.ts'
 import { RESULTS_MAX } from './query/parse-vectors.ts'
@@ -12,7 +13,7 @@ import type { Query } from './query/tree.ts'
 import { type Definition, type Field, fieldNamed } from './schema/definition.ts'
 import { textsOf, Words } from './words.ts'
 
-const NOT_BUILT = ['SUMMARIZE', 'HIGHLIGHT', 'EXPLAINSCORE', 'EXPANDER', 'PAYLOAD', 'WITHPAYLOADS']
+const NOT_BUILT = ['EXPLAINSCORE', 'EXPANDER', 'PAYLOAD', 'WITHPAYLOADS']
 const RETURNED_MAX = 4096
 
 export interface Window {
@@ -32,6 +33,7 @@ export interface SearchRequest extends Window {
   readonly sortBy: SortBy | null
   /** Null: all fields. */
   readonly returned: readonly { readonly name: string; readonly as: string }[] | null
+  readonly highlighting: Highlighting
   readonly hasContent: boolean
   readonly format: Format
   readonly withScores: boolean
@@ -49,6 +51,7 @@ export function parseSearch(args: Args, definition: Definition, dialect: number)
   let window: Window = { offset: 0, count: 10 }
   let returned: SearchRequest['returned'] = null
   let sort: Omit<SortBy, 'field'> | null = null
+  const highlighting = new Highlighting()
   let expands = false
   while (!words.done) {
     if (words.take('LIMIT')) window = readWindow(words)
@@ -62,7 +65,7 @@ export function parseSearch(args: Args, definition: Definition, dialect: number)
     // The count is exact in any case.
     else if (words.take('WITHCOUNT') || words.take('WITHOUTCOUNT')) continue
     else if (NOT_BUILT.includes(words.peek())) throw notBuilt(`The option ${words.peek()} of FT.SEARCH`)
-    else if (!readQueryOption(words, options)) throw words.unknown()
+    else if (!highlighting.read(words, definition) && !readQueryOption(words, options)) throw words.unknown()
   }
   if (returned?.length === 0) shown.hasContent = false
   const parsed = parseQuery(args.text(2), definition, { ...options, dialect: Math.min(options.dialect, 2) })
@@ -74,6 +77,7 @@ export function parseSearch(args: Args, definition: Definition, dialect: number)
     query: { ...parsed, fieldsUsed },
     sortBy,
     returned,
+    highlighting,
     format: formatOf(definition, options.dialect, expands),
     bytes: bytesOf(texts) + parsed.bytes,
   }

@@ -1,9 +1,11 @@
 /**
  * Finds the results of FT.SEARCH on this node, as plain data that can be merged with those of other shards.
  */
+
 import { formatDoubleG } from '../../shared/bytes/double.ts'
 import { partOf, plain } from './aggregate/value.ts'
 import { allFields, fieldReader, isNormalised, normalised } from './fields.ts'
+import { Highlighter, type Rarities, raritiesOf } from './highlight/highlighter.ts'
 import type { Index } from './index/index.ts'
 import { BYTES_PER_FIELD, checkContent, type Source } from './index/source.ts'
 import { metered, PLANNING, type Profile } from './profile/profile.ts'
@@ -86,6 +88,7 @@ export function* searchLocally(
   scope: Scope = request,
 ): Steps<SearchResult> {
   const hits: Hit[] = []
+  const highlighted: [fields: [string, string][], Rarities][] = []
   const total = yield* bestMatches(
     index,
     request,
@@ -93,10 +96,16 @@ export function* searchLocally(
     scope,
     ({ match, ...rank }, source, highest) => {
       const fields = request.hasContent ? fieldsOf(request, index.definition, match, source) : []
+      if (request.highlighting.isWanted) highlighted.push([fields, raritiesOf(index, match.words())])
       hits.push({ ...rank, key: match.key, fields, highest })
       return fields.reduce((sum, [name, value]) => sum + name.length + value.length + BYTES_PER_FIELD, 0)
     },
   )
+  if (highlighted.length > 0) {
+    using budget = index.newBudget()
+    const highlighter = new Highlighter(request.highlighting, index.definition, budget)
+    for (const [fields, rarities] of highlighted) yield* highlighter.apply(fields, rarities)
+  }
   return { total, hits: hits.reverse() }
 }
 

@@ -14,7 +14,7 @@ import type * as Code from './code.ts'
 import { SearchError } from './error.ts'
 import { Runner } from './runner.ts'
 import type { Answer, Task } from './steps.ts'
-import { isReplayed, store } from './stored.ts'
+import { isReplayed, SEARCH_KINDS, store } from './stored.ts'
 import type { Languages } from './text/language.ts'
 import { allowedKeys, Visibility } from './visibility.ts'
 
@@ -118,11 +118,11 @@ export class Search {
     this.runner.run(ctx, steps, timeoutMs)
   }
 
-  /** As in Redis, flushing database 0 drops all indexes. A writable replica's own flush only empties them. */
+  /** As in Redis, flushing database 0 drops all definitions. A writable replica's own flush keeps them. */
   dropAll(): void {
     const { server } = this
     if (server.keyspace.state.isReplica && !isReplayed(server)) return
-    for (const kind of ['index-alias', 'index'] as const)
+    for (const kind of SEARCH_KINDS.toReversed())
       for (const [name] of server.metadata.entries(kind)) store(server, kind, name, null)
   }
 }

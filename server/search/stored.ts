@@ -3,10 +3,16 @@
  * arrays of strings with one character per byte: first those of FT.CREATE after the name, then those of each
  * FT.ALTER after SCHEMA ADD. So the stored form lasts as long as the commands do. An alias is its index's
  * name.
+ *
+ * Each word of a group of synonyms or of a dictionary is an entry without a value, named by the JSON array
+ * `[index, group, word]` or `[dictionary, word]`. So what two shards add at the same time is all kept.
  */
 import { KINDS } from '../engine/metadata/kinds.ts'
 import type { Server } from '../engine/server.ts'
 import { SearchError } from './error.ts'
+
+export const SEARCH_KINDS = ['index', 'index-alias', 'index-synonym', 'dictionary-word'] as const
+export type SearchKind = (typeof SEARCH_KINDS)[number]
 
 export type Parts = readonly (readonly string[])[]
 
@@ -14,10 +20,22 @@ export function storedForm(parts: Parts): string {
   return JSON.stringify(parts)
 }
 
+function isPart(part: unknown): part is string[] {
+  return Array.isArray(part) && part.every(word => typeof word === 'string')
+}
+
+/** What the name of a word's entry consists of; null if it is malformed. */
+export function pathOf(kind: SearchKind, name: string): string[] | null {
+  try {
+    const path: unknown = JSON.parse(name)
+    return isPart(path) && path.length === (kind === 'index-synonym' ? 3 : 2) ? path : null
+  } catch {
+    return null
+  }
+}
+
 /** @throws SearchError */
 export function partsOf(stored: string): Parts {
-  const isPart = (part: unknown): boolean =>
-    Array.isArray(part) && part.every(word => typeof word === 'string')
   try {
     const parts: unknown = JSON.parse(stored)
     if (Array.isArray(parts) && parts.length > 0 && parts.every(isPart)) return parts
@@ -35,12 +53,7 @@ export function isReplayed({ keyspace, loading }: Server): boolean {
  * whoever replays those makes the change for itself.
  * @throws SearchError
  */
-export function store(
-  server: Server,
-  kind: 'index' | 'index-alias',
-  name: string,
-  value: string | null,
-): void {
+export function store(server: Server, kind: SearchKind, name: string, value: string | null): void {
   const { metadata } = server
   if (isReplayed(server)) {
     const { version } = KINDS[kind]

@@ -7,6 +7,10 @@ import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { quoted, SearchError } from './error.ts'
 
+export const NO_VALUE = 'Expected an argument, but none provided'
+const NO_NUMBER = 'Could not convert argument to expected type'
+const OUT_OF_BOUNDS = 'Value is outside acceptable bounds'
+
 const KEYWORD_MAX = 32
 const NUMBER_MAX = 512
 /** A request is read at once, into texts, maps and sets on the JavaScript heap. */
@@ -66,7 +70,7 @@ export class Words {
   }
 
   text(): string {
-    if (this.done) throw this.bad('a value is missing')
+    if (this.done) throw this.bad(NO_VALUE)
     return this.words[this.at++]!
   }
 
@@ -82,22 +86,21 @@ export class Words {
     const word = this.text()
     const number = numberOf(word)
     if (number >= least && number <= most) return number
-    throw this.bad(
-      `${quoted(word)} is ${Number.isNaN(number) ? 'no number' : `not from ${least} to ${most}`}`,
-    )
+    if (Number.isNaN(number)) throw this.bad(NO_NUMBER)
+    throw this.bad(most >= Number.MAX_SAFE_INTEGER ? OUT_OF_BOUNDS : `${OUT_OF_BOUNDS} (${least} to ${most})`)
   }
 
   /** An integer. */
   count(least = 0, most: number = Number.MAX_SAFE_INTEGER): number {
     const count = this.number(least, most)
-    if (!Number.isInteger(count)) throw this.bad(`${count} is no integer`)
+    if (!Number.isInteger(count)) throw this.bad(NO_NUMBER)
     return count
   }
 
   /** A count, and that many words. */
   list(): string[] {
     const count = this.count()
-    if (count > this.words.length - this.at) throw this.bad(`fewer than ${count} values follow`)
+    if (count > this.words.length - this.at) throw this.bad(NO_VALUE)
     return this.words.slice(this.at, (this.at += count))
   }
 

@@ -25,6 +25,7 @@ function isChange({ name }: CommandEntry, args: Args): boolean {
       return false
     case 'acl|setuser':
       return args.text(2, NAME_MAX) !== NODE_USER
+    case 'ft.config|set':
     case 'acl|deluser':
     case 'acl|load':
     case 'script|load':

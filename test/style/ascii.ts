@@ -1,11 +1,12 @@
 /*
  * Text holds bytes, one per character, and JavaScript's ideas of case and white space damage those above
  * 0x7F. So the source uses shared/bytes/ascii.ts. The topology page is exempt: its text is Unicode.
- * So is the file that decodes the words of search indexes.
+ * So are the files that decode the words of search indexes, and suggestions.
  */
 import { lineOf, type Node, type Source, type Violation, walk } from './source.ts'
 
-const exempt = /^(shared\/bytes\/ascii\.ts$|server\/search\/text\/unicode\.ts$|sentinel\/control\/page\/)/
+const exempt =
+  /^(shared\/bytes\/ascii\.ts$|server\/.*\/(text\/unicode|suggestion)\.ts$|sentinel\/control\/page\/)/
 const methods = /^(to(Locale)?(Lower|Upper)Case|trim(Start|End|Left|Right)|localeCompare|normalize)$/
 /** `\s`, `\S` or a Unicode property, after any number of escaped backslashes. */
 const unicodeClass = /(?<!\\)(?:\\\\)*(\\[sSpP])/

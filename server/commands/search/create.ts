@@ -9,6 +9,7 @@ export const ftCreate = searchCommand({
   complexity: 'O(K) for K keys in the database, which are scanned in the background.',
   syntax:
     'index [ON data-type] [PREFIX (count:integer prefix...)] [LANGUAGE language] [SCORE score:double] ' +
+    '[FILTER filter] ["LANGUAGE_FIELD" language-field] ["PAYLOAD_FIELD" payload-field] ' +
     '["SCORE_FIELD" score-field] [STOPWORDS (stop-count:integer [stopword...])] [SKIPINITIALSCAN] ' +
     'SCHEMA (field [AS alias] field-type=(TEXT|TAG|NUMERIC|GEO|VECTOR) [option...])...',
   flags: ['write', 'denyoom'],

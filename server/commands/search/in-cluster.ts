@@ -6,7 +6,15 @@ import { isReplayed } from '../../search/stored.ts'
 import { checkRequestSize } from '../../search/words.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
-const QUERIES = ['FT.AGGREGATE', 'FT.HYBRID', 'FT.INFO', 'FT.PROFILE', 'FT.SEARCH', 'FT.TAGVALS']
+const QUERIES = [
+  'FT.AGGREGATE',
+  'FT.HYBRID',
+  'FT.INFO',
+  'FT.PROFILE',
+  'FT.SEARCH',
+  'FT.SPELLCHECK',
+  'FT.TAGVALS',
+]
 
 export function inCluster(command: Command<NodeContext>): Command<NodeContext> {
   const { name, run } = command

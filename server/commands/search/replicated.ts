@@ -2,6 +2,7 @@
  * The forms in which a Redis 8 primary sends changes of definitions. They do nothing where the plain commands
  * would fail because the change has been made. Some builds of Redis send them with the prefix `_FT.`.
  */
+
 import type { Command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { ftAliasadd } from './aliasadd.ts'
@@ -9,9 +10,12 @@ import { ftAliasdel } from './aliasdel.ts'
 import { ftAliasupdate } from './aliasupdate.ts'
 import { alterIndex, ftAlter } from './alter.ts'
 import { ftCreate } from './create.ts'
+import { ftDictadd } from './dictadd.ts'
+import { ftDictdel } from './dictdel.ts'
 import { ftDrop } from './drop.ts'
 import { ftDropindex } from './dropindex.ts'
 import { searchCommand } from './search-command.ts'
+import { ftSynupdate } from './synupdate.ts'
 
 type Plain = Command<NodeContext>
 type IsDone = (search: NodeContext['node']['search'], name: string) => boolean
@@ -46,5 +50,5 @@ const forms: Plain[] = [
 export const replicatedForms: Plain[] = [
   ...forms,
   ...forms.map(form => ({ ...form, name: `_${form.name}` })),
-  formOf(ftAliasupdate, '_FT.ALIASUPDATE'),
+  ...[ftAliasupdate, ftDictadd, ftDictdel, ftSynupdate].map(plain => formOf(plain, `_${plain.name}`)),
 ]

@@ -22,6 +22,8 @@ export type Kind =
   | 'script'
   | 'index'
   | 'index-alias'
+  | 'index-synonym'
+  | 'dictionary-word'
   | 'index-stamp'
 
 export const KINDS: Readonly<Record<Kind, KindRow>> = {
@@ -41,9 +43,11 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   user: { version: 1, isOfShard: false },
   setting: { version: 1, isOfShard: false },
   script: { version: 1, isOfShard: false },
-  /** These two: server/search/stored.ts */
+  /** These four: server/search/stored.ts */
   index: { version: 1, isOfShard: false },
   'index-alias': { version: 1, isOfShard: false },
+  'index-synonym': { version: 1, isOfShard: false },
+  'dictionary-word': { version: 1, isOfShard: false },
   /** server/search/cluster/register.ts. They would overrule the indexes of the node's next cluster. */
   'index-stamp': { version: 1, isOfShard: true },
 }

@@ -17,6 +17,10 @@ export interface LocalSearch {
   run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number | null): void
 }
 
-export function changesDefinitions({ group, flags }: Pick<Command<never>, 'group' | 'flags'>): boolean {
-  return group === 'search' && flags.includes('write')
+export function changesDefinitions({
+  group,
+  flags,
+  keys,
+}: Pick<Command<never>, 'group' | 'flags' | 'keys'>): boolean {
+  return group === 'search' && flags.includes('write') && keys === undefined
 }

@@ -1,4 +1,5 @@
 /** FT.INFO and FT.TAGVALS across shards, and the table of all such commands. */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { bytesOf } from '../aggregate/value.ts'
@@ -9,6 +10,7 @@ import { hybridQuery } from '../hybrid/hybrid-query.ts'
 import type { Index } from '../index/index.ts'
 import { profileQuery } from '../profile/profile-query.ts'
 import { fieldNamed } from '../schema/definition.ts'
+import { spellcheckQuery } from '../spellcheck.ts'
 import { Pace, type Task } from '../steps.ts'
 import { tagValues } from '../tag-values.ts'
 import { aggregateQuery } from './aggregate-query.ts'
@@ -91,6 +93,7 @@ const QUERIES = new Map<string, { read: ParseQuery; argc: number; missing?: stri
     'FT.PROFILE',
     { read: profileQuery({ SEARCH: searchQuery, AGGREGATE: aggregateQuery, HYBRID: hybridQuery }), argc: 5 },
   ],
+  ['FT.SPELLCHECK', { read: spellcheckQuery, argc: 3 }],
   ['FT.INFO', { read: infoQuery, argc: 2, missing: 'Unknown index name' }],
   ['FT.TAGVALS', { read: tagsQuery, argc: 3, missing: 'Unknown Index name' }],
 ])

@@ -2,6 +2,7 @@
  * Reads the keys that documents come from. It has flyweights of its own, and leaves no trace: a read is no
  * use of the key, and what has expired is passed over, not deleted.
  */
+
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Keyspace } from '../../keyspace/keyspace.ts'
 import { Records } from '../../keyspace/records.ts'
@@ -18,7 +19,9 @@ import { type, typeOf } from '../../values/type-numbers.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import { Values } from '../../values/values.ts'
 import { SearchError } from '../error.ts'
+import type { Condition } from '../schema/condition.ts'
 import { type Definition, fieldNamed, type Place } from '../schema/definition.ts'
+import { numberOf } from '../words.ts'
 
 /** Of the fields that are read from one document at once, with what each takes on the heap. */
 const CONTENT_BYTES_MAX = 256 * 2 ** 20
@@ -62,8 +65,13 @@ export class Source {
     return latin1(records.bytes, records.keyAt, records.keyLength)
   }
 
-  /** False unless the key is alive, and of the definition's type. It is open until the data changes. */
+  /** False unless the key is a document by this definition. It is open until the data changes. */
   open(key: string, definition: Definition): boolean {
+    return this.openKey(key, definition) && this.meets(definition.filter, key)
+  }
+
+  /** False unless the key is alive, and of the definition's type. */
+  openKey(key: string, definition: Definition): boolean {
     const { keyspace, owner, records, values } = this
     const ref = keyspace.databases[0]!.table.peek(latin1Bytes(key))
     this.lapsed = 0
@@ -80,6 +88,24 @@ export class Source {
     if (typeOf(records.meta) !== jsonType.number || openPaged(values, owner) !== jsonType) return false
     this.json = values.documents.open(owner)
     return true
+  }
+
+  /** Whether a condition, if there is one, holds for the open key. */
+  meets(condition: Condition | null, key: string): boolean {
+    return condition?.holds(name => (name === '__key' ? key : this.property(name))) ?? true
+  }
+
+  private property(name: string): string | number | undefined {
+    const { definition } = this
+    const field = fieldNamed(definition, name) ?? definition.fields.find(({ path }) => path === name)
+    const text = field === undefined ? this.field(name) : this.valueAt(field)
+    return text === null ? undefined : field?.type === 'NUMERIC' ? numberOf(text) : text
+  }
+
+  /** As in Redis, only hashes have one. */
+  payload(): string | null {
+    const { on, payloadField } = this.definition
+    return on === 'HASH' ? this.valueAt(payloadField!) : null
   }
 
   /** The value of a field of the open hash. */
@@ -130,21 +156,21 @@ export class Source {
     return asArray ? this.arrayAt(jsonPath) : this.valueAt({ path: name, jsonPath })
   }
 
-  /** The fields of a hash; a JSON document as the one field `$`. */
+  /** The fields of a hash, without its score, language and payload; a JSON document as the one field `$`. */
   all(asArray = false): [name: string, value: string][] {
     if (this.definition.on === 'JSON')
       return [['$', asArray ? `[${this.json.source(0)}]` : this.json.source(0)]]
     const { hashes } = this.values
     const { element, value } = hashes
+    const { scoreField, languageField, payloadField } = this.definition
     const fields: [string, string][] = []
     let bytes = 0
     for (let next = hashes.walk(0); next >= 0; next = hashes.walk(next)) {
       if (this.hasFieldExpired) continue
       checkContent((bytes += element.len + value.len + BYTES_PER_FIELD))
-      fields.push([
-        latin1(element.bytes, element.off, element.len),
-        latin1(value.bytes, value.off, value.len),
-      ])
+      const name = latin1(element.bytes, element.off, element.len)
+      if (name === scoreField!.path || name === languageField!.path || name === payloadField!.path) continue
+      fields.push([name, latin1(value.bytes, value.off, value.len)])
     }
     return fields
   }

@@ -1,5 +1,7 @@
 /** What FT.CREATE and FT.ALTER say about an index. Texts hold bytes, as Latin-1. */
+
 import type { Path } from '../../values/json/path.ts'
+import type { Condition } from './condition.ts'
 
 export const FIELD_TYPES = ['TEXT', 'TAG', 'NUMERIC', 'GEO', 'VECTOR'] as const
 export type FieldType = (typeof FIELD_TYPES)[number]
@@ -10,6 +12,13 @@ export interface Place {
   /** Null in an index of hashes. */
   readonly jsonPath: Path | null
 }
+
+/** The fields in which FT.ADD puts these. An index of hashes reads them unless it names others. */
+export const DEFAULT_PLACES = {
+  SCORE_FIELD: { path: '__score', jsonPath: null },
+  LANGUAGE_FIELD: { path: '__language', jsonPath: null },
+  PAYLOAD_FIELD: { path: '__payload', jsonPath: null },
+} as const
 
 /** The options that FT.INFO lists by their names, in its order. */
 export const FIELD_FLAGS = [
@@ -59,7 +68,12 @@ export interface Definition {
   readonly prefixes: readonly string[]
   readonly language: string
   readonly score: number
+  /** Where a document has a score, a language and a payload of its own. */
   readonly scoreField: Place | null
+  readonly languageField: Place | null
+  readonly payloadField: Place | null
+  /** Keys for which it does not hold are no documents. */
+  readonly filter: Condition | null
   readonly stopWords: ReadonlySet<string>
   readonly hasOwnStopWords: boolean
   readonly skipsInitialScan: boolean

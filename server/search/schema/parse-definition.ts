@@ -3,14 +3,16 @@ import { notBuilt, SearchError } from '../error.ts'
 import type { Parts } from '../stored.ts'
 import { readLanguage, STOP_WORDS } from '../text/language.ts'
 import { folded } from '../text/unicode.ts'
-import { Words } from '../words.ts'
-import type { Definition, Field } from './definition.ts'
+import { numberOf, Words } from '../words.ts'
+import { Condition } from './condition.ts'
+import { DEFAULT_PLACES, type Definition, type Field, type Place } from './definition.ts'
 import { placeOf, readField } from './parse-field.ts'
 
 const FIELDS_MAX = 1024
 const PREFIXES_MAX = 1024
 const HINTS = ['NOFREQS', 'NOFIELDS', 'NOOFFSETS', 'NOHL', 'MAXTEXTFIELDS']
-const NOT_BUILT = ['FILTER', 'LANGUAGE_FIELD', 'PAYLOAD_FIELD', 'TEMPORARY']
+/** Redis passes over these too. */
+const OBSOLETE = ['ASYNC', 'NOSCOREIDX']
 
 /** @throws SearchError */
 export function parseDefinition([created = [], ...added]: Parts): Definition {
@@ -35,7 +37,8 @@ function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> 
   let prefixes: string[] = []
   let language = 'english'
   let score = 1
-  let scorePath: string | null = null
+  let filter: Condition | null = null
+  const paths = new Map<string, string>()
   let stopWords: Set<string> | null = null
   let skipsInitialScan = false
   const hints = new Set<string>()
@@ -44,25 +47,41 @@ function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> 
     if (words.take('ON')) on = words.oneOf(['HASH', 'JSON'])
     else if (words.take('PREFIX')) prefixes = words.list()
     else if (words.take('LANGUAGE')) language = readLanguage(words)
-    else if (words.take('SCORE')) score = words.number(0, 1)
-    else if (words.take('SCORE_FIELD')) scorePath = words.text()
+    else if (words.take('SCORE')) score = readScore(words)
+    else if (words.peek() in DEFAULT_PLACES) paths.set(words.keyword(), words.text())
+    else if (words.take('FILTER')) filter = new Condition(words.text(), true)
     else if (words.take('STOPWORDS')) stopWords = new Set(words.list().map(folded))
     else if (words.take('SKIPINITIALSCAN')) skipsInitialScan = true
     else if (words.take('INDEXALL')) words.oneOf(['ENABLE', 'DISABLE'])
     else if (HINTS.includes(words.peek())) hints.add(words.keyword())
-    else if (NOT_BUILT.includes(words.peek())) throw notBuilt(`The option ${words.peek()} of an index`)
+    else if (OBSOLETE.includes(words.peek())) words.keyword()
+    else if (words.take('TEMPORARY')) throw notBuilt('The option TEMPORARY of an index')
     else throw words.unknown()
   }
   if (prefixes.length > PREFIXES_MAX) throw new SearchError(`An index is limited to ${PREFIXES_MAX} prefixes`)
+  if (hints.has('NOOFFSETS')) hints.add('NOHL')
+  const place = (option: keyof typeof DEFAULT_PLACES): Place | null => {
+    const path = paths.get(option)
+    return path !== undefined ? placeOf(path, on) : on === 'HASH' ? DEFAULT_PLACES[option] : null
+  }
   return {
     on,
     prefixes: prefixes.length === 0 ? [''] : prefixes,
     language,
     score,
-    scoreField: scorePath === null ? null : placeOf(scorePath, on),
+    scoreField: place('SCORE_FIELD'),
+    languageField: place('LANGUAGE_FIELD'),
+    payloadField: place('PAYLOAD_FIELD'),
+    filter,
     stopWords: stopWords ?? STOP_WORDS,
     hasOwnStopWords: stopWords !== null,
     skipsInitialScan,
     hints: HINTS.filter(hint => hints.has(hint)),
   }
+}
+
+function readScore(words: Words): number {
+  const score = numberOf(words.text())
+  if (score >= 0 && score <= 1) return score
+  throw new SearchError('Invalid score: it must be from 0 to 1')
 }

@@ -39,6 +39,7 @@ export function placeOf(path: string, on: Definition['on']): Place {
 export function readField(words: Words, on: Definition['on'], number: number): Field {
   const place = placeOf(words.text(), on)
   const name = words.take('AS') ? words.text() : place.path
+  if (words.done) throw new SearchError(`Field ${quoted(name)} does not have a type`)
   if (words.peek() === 'GEOSHAPE') throw notBuilt('The field type GEOSHAPE')
   if (!isType(words.peek())) throw new SearchError(`Invalid field type for field ${quoted(name)}`)
   const type = words.keyword() as FieldType
@@ -56,9 +57,12 @@ export function readField(words: Words, on: Definition['on'], number: number): F
     else break
   }
   if (flags.has('NOINDEX') && flags.has('INDEXMISSING')) {
-    throw new SearchError(`Field ${quoted(name)} cannot have both NOINDEX and INDEXMISSING`)
+    throw new SearchError(
+      `Field cannot be defined with both \`NOINDEX\` and \`INDEXMISSING\` ${quoted(name)}`,
+    )
   }
-  if (type === 'NUMERIC' && flags.has('SORTABLE')) flags.add('UNF')
+  const keepsCase = type === 'NUMERIC' || on === 'JSON' || flags.has('CASESENSITIVE')
+  if (keepsCase && flags.has('SORTABLE')) flags.add('UNF')
   return { ...place, ...options, number, name, type, flags, vector }
 }
 

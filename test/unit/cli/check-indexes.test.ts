@@ -9,7 +9,7 @@ test.each([
   ['default_score 1', 'TEXT WEIGHT 1 SORTABLE', null],
   ['default_language german', `${VECTOR} HNSW`, null],
   ['default_score 1', 'VECTOR', null],
-  ['filter @age>3', 'TAG SEPARATOR ,', 'The option FILTER of an index is not supported.'],
+  ['filter nosuch(@age)', 'TAG SEPARATOR ,', "Unknown function name 'nosuch'."],
   ['default_score 1', `${VECTOR} SVS-VAMANA`, 'The vector algorithm SVS-VAMANA is not supported.'],
 ])('%s, %s', (option, field, why) => {
   const definition = ['key_type', 'HASH', 'prefixes', ['a:'], ...option.split(' ')]

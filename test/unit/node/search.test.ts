@@ -126,7 +126,7 @@ test('a replica follows the commands of a Redis primary, and keeps a definition 
   const definitions = [
     'FT._CREATEIFNX i SCHEMA t TAG',
     '_FT._ALTERIFNX i SCHEMA ADD n NUMERIC',
-    '_FT._CREATEIFNX odd FILTER @n>1 SCHEMA t TAG',
+    '_FT._CREATEIFNX odd TEMPORARY 10 SCHEMA t TAG',
     'FT._ALIASADDIFNX old odd',
     '_FT.ALIASUPDATE now i',
     'FT._ALIASDELIFX old',
@@ -134,7 +134,7 @@ test('a replica follows the commands of a Redis primary, and keeps a definition 
   ]
   group.world.run(500)
   group.logAsRedis(...definitions, ...definitions)
-  const unusable = '-ERR The index cannot be used: The option FILTER of an index is not supported'
+  const unusable = '-ERR The index cannot be used: The option TEMPORARY of an index is not supported'
   const state = () => [
     group.found(b, '@n:[1]', 'now'),
     group.found(b, '*', 'odd'),
@@ -143,4 +143,41 @@ test('a replica follows the commands of a Redis primary, and keeps a definition 
   expect(state()).toEqual(['k1', unusable, null])
   group.say(b, 'DEBUG LOADAOF')
   expect(state()).toEqual(['k1', unusable, null])
+})
+
+test('synonyms, dictionaries, suggestions and old documents reach replicas and files', () => {
+  const group = new Group().run(
+    'FT.CREATE i SCHEMA t TEXT',
+    'FT.DICTADD d x y',
+    'FT.SUGADD s tea 1',
+    'EXPIRE s 999',
+  )
+  const b = group.replica('b')
+  group.run(
+    'FT.SYNUPDATE i g cup',
+    'FT.DICTDEL d x',
+    'FT.SUGADD s tea 3 INCR',
+    'FT.ADD i k 1 FIELDS u x',
+    'FT.ADD i k 1 REPLACE FIELDS t cup',
+    'SAVE',
+  )
+  const state = (server: Machine) =>
+    ['FT.SYNDUMP i', 'FT.DICTDUMP d', 'FT.SUGGET s  WITHSCORES', 'HGETALL k'].map(line =>
+      group.say(server, line),
+    )
+  const expected = [['cup', ['g']], ['y'], ['tea', '2'], ['t', 'cup']]
+  expect(state(b)).toEqual(expected)
+  expect(group.say(b, 'TTL s')).toBeGreaterThan(0)
+  group.logAsRedis('_FT.SYNUPDATE i h cup', '_FT.DICTADD d z', '_FT.DICTDEL d y', 'FT.SUGDEL s tea')
+  group.run()
+  expect(state(b)).toEqual([['cup', ['g', 'h']], ['z'], [], ['t', 'cup']])
+  group.restart(group.a)
+  expect(state(group.a)).toEqual(expected)
+})
+
+test('FT.CONFIG is CONFIG under other names', () => {
+  const group = new Group().run('FT.CONFIG SET timeout 70')
+  expect(group.say(group.a, 'CONFIG GET search-timeout')).toEqual(['search-timeout', '70'])
+  expect(group.say(group.a, 'FT.CONFIG GET TIMEOUT')).toEqual([['TIMEOUT', '70']])
+  expect(group.say(group.a, 'FT.CONFIG SET maxmemory 1')).toBe('-Invalid option')
 })

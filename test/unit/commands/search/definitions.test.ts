@@ -20,14 +20,17 @@ test.each([
   ['k SCHEMA t TAG u AS t TEXT', 'Duplicate field in schema - t'],
   ['k SCHEMA t TAG SEPARATOR ab', 'Bad arguments for SEPARATOR: a separator is a single byte'],
   ['k ON JSON SCHEMA $[ TAG', 'Invalid JSONPath `$[`'],
-  ['k FILTER @n>1 SCHEMA t TAG', 'ERR The option FILTER of an index is not supported'],
+  ['k TEMPORARY 10 SCHEMA t TAG', 'ERR The option TEMPORARY of an index is not supported'],
   ['k SCHEMA s GEOSHAPE', 'ERR The field type GEOSHAPE is not supported'],
   ['k SCHEMA v VECTOR SVS-VAMANA 0', 'ERR The vector algorithm SVS-VAMANA is not supported'],
   [
     'k SCHEMA v VECTOR FLAT 2 DIM 2',
     'Missing mandatory parameter: a vector field needs TYPE, DIM and DISTANCE_METRIC',
   ],
-  ['k SCHEMA v VECTOR FLAT 2 DIM 40000', 'Bad arguments for DIM: `40000` is not from 1 to 32768'],
+  [
+    'k SCHEMA v VECTOR FLAT 2 DIM 40000',
+    'Bad arguments for DIM: Value is outside acceptable bounds (1 to 32768)',
+  ],
 ])('FT.CREATE %s is refused', (words, error) => {
   const room = filled()
   expect([room.ask(`FT.CREATE ${words}`), room.ask('FT._LIST')]).toEqual([`-${error}`, ['i']])

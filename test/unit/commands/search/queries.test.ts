@@ -122,13 +122,13 @@ test.each([
 })
 
 test.each([
-  ['HIGHLIGHT', 'ERR The option HIGHLIGHT of FT.SEARCH is not supported'],
+  ['HIGHLIGHT FIELDS 1 x', 'No such property `x`'],
   ['SCORER HAMMING', 'ERR The scorer `HAMMING` is not supported'],
   ['LANGUAGE chinese', 'ERR The language `chinese` is not supported'],
   ['SORTBY none', 'Property `none` not loaded nor in schema'],
   ['LIMIT 0 1000001', 'LIMIT exceeds maximum of 1000000'],
-  ['LIMIT 0', 'Bad arguments for LIMIT: a value is missing'],
-  ['RETURN 2 a', 'Bad arguments for RETURN: fewer than 2 values follow'],
+  ['LIMIT 0', 'Bad arguments for LIMIT: Expected an argument, but none provided'],
+  ['RETURN 2 a', 'Bad arguments for RETURN: Expected an argument, but none provided'],
   ['PARAMS 4 a 1 a 2', 'Duplicate parameter `a`'],
   ['OTHER', 'Unknown argument `OTHER`'],
 ])('%s is refused', (options, error) => {

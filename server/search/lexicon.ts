@@ -1,0 +1,117 @@
+/** The synonyms of all indexes, and the dictionaries of FT.SPELLCHECK. It follows the metadata. */
+import type { Server } from '../engine/server.ts'
+import { SearchError } from './error.ts'
+import { isReplayed, pathOf, type SearchKind, store } from './stored.ts'
+import { folded } from './text/unicode.ts'
+
+const WORD_BYTES_MAX = 1024
+/** A query for a word looks at all its groups. */
+const GROUPS_MAX = 4096
+
+/** Sets by their names; none is empty. */
+class Sets extends Map<string, Set<string>> {
+  put(name: string, member: string, isIn: boolean): void {
+    const members = this.getOrInsertComputed(name, () => new Set())
+    if (isIn) members.add(member)
+    else members.delete(member)
+    if (members.size === 0) this.delete(name)
+  }
+}
+
+export class Lexicon {
+  private readonly server: Server
+  private readonly dictionaries = new Sets()
+  /** By index. */
+  private readonly synonyms = new Map<string, { readonly byWord: Sets; readonly byGroup: Sets }>()
+
+  constructor(server: Server) {
+    this.server = server
+    this.follow('dictionary-word', ([name, word], isIn) => this.dictionaries.put(name!, word!, isIn))
+    this.follow('index-synonym', ([index, group, word], isIn) => {
+      const { byWord, byGroup } = this.synonyms.getOrInsertComputed(index!, () => ({
+        byWord: new Sets(),
+        byGroup: new Sets(),
+      }))
+      byWord.put(word!, group!, isIn)
+      byGroup.put(group!, word!, isIn)
+      if (byWord.size === 0) this.synonyms.delete(index!)
+    })
+  }
+
+  dictionary(name: string): ReadonlySet<string> | undefined {
+    return this.dictionaries.get(name)
+  }
+
+  /** Returns how many are new. @throws SearchError */
+  addWords(dictionary: string, words: readonly string[]): number {
+    return this.add(
+      'dictionary-word',
+      [dictionary],
+      words.filter(word => word !== ''),
+    )
+  }
+
+  /** Returns how many it had. @throws SearchError */
+  deleteWords(dictionary: string, words: readonly string[]): number {
+    const known = [...new Set(words)].filter(word => this.dictionary(dictionary)?.has(word))
+    for (const word of known) store(this.server, 'dictionary-word', JSON.stringify([dictionary, word]), null)
+    return known.length
+  }
+
+  /** Each word of an index's synonyms, with its groups. */
+  groupsByWord(index: string): ReadonlyMap<string, ReadonlySet<string>> {
+    return this.synonyms.get(index)?.byWord ?? new Map()
+  }
+
+  synonymsOf(index: string, word: string): [group: string, words: string[]][] {
+    const synonyms = this.synonyms.get(index)
+    return Array.from(synonyms?.byWord.get(word) ?? [], group => [group, [...synonyms!.byGroup.get(group)!]])
+  }
+
+  /** @throws SearchError */
+  addSynonyms(index: string, group: string, words: readonly string[]): void {
+    const members = words.map(folded)
+    for (const word of members) {
+      const groups = this.groupsByWord(index).get(word)
+      if (groups !== undefined && groups.size >= GROUPS_MAX && !groups.has(group) && !isReplayed(this.server))
+        throw new SearchError(`Maximum group IDs per term limit reached: ${GROUPS_MAX}`)
+    }
+    this.add('index-synonym', [index, group], members)
+  }
+
+  dropSynonyms(index: string): void {
+    for (const [word, groups] of this.groupsByWord(index))
+      for (const group of groups)
+        store(this.server, 'index-synonym', JSON.stringify([index, group, word]), null)
+  }
+
+  /** All or none. */
+  private add(kind: SearchKind, list: readonly string[], words: readonly string[]): number {
+    const { server } = this
+    if (!isReplayed(server) && [...list, ...words].some(text => text.length > WORD_BYTES_MAX))
+      throw new SearchError(`ERR A word or name may have at most ${WORD_BYTES_MAX} bytes`)
+    const added: string[] = []
+    try {
+      for (const word of words) {
+        const name = JSON.stringify([...list, word])
+        if (server.metadata.get(kind, name) !== undefined) continue
+        store(server, kind, name, '')
+        added.push(name)
+      }
+    } catch (error) {
+      for (const name of added) store(server, kind, name, null)
+      throw error
+    }
+    return added.length
+  }
+
+  private follow(kind: SearchKind, put: (path: string[], isIn: boolean) => void): void {
+    const { metadata } = this.server
+    const look = (name: string): void => {
+      const path = pathOf(kind, name)
+      if (path !== null) put(path, metadata.get(kind, name) !== undefined)
+    }
+    for (const [name] of metadata.entries(kind)) look(name)
+    metadata.listen(kind, names => names.forEach(look))
+  }
+}

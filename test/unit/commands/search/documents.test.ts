@@ -1,0 +1,42 @@
+/* Which keys are documents, what they say about themselves, and the old commands that write them. */
+import { expect, test } from 'vitest'
+import { SearchRoom } from './search-room.ts'
+
+test('a key enters and leaves an index with its FILTER', () => {
+  const room = new SearchRoom().load(
+    'HSET a stock 5',
+    'HSET b stock 0',
+    'HSET c stock none',
+    'HSET old stock 1',
+    'FT.CREATE i FILTER @stock>0&&@__key!="old" SCHEMA t TEXT',
+  )
+  expect(room.found('*')).toBe('a')
+  expect(room.load('HINCRBY a stock -5', 'HSET b stock 2').found('*')).toBe('b')
+  expect(room.load('FT.DROPINDEX i DD').ask('KEYS *').sort()).toEqual(['a', 'c', 'old'])
+  expect(room.ask('FT.CREATE i FILTER @a> SCHEMA t TEXT')).toMatch(/^-Syntax error/)
+})
+
+test('a FILTER of JSON compares the numbers of its schema as numbers', () => {
+  const room = new SearchRoom().load(
+    'FT.CREATE i ON JSON FILTER @x<@y SCHEMA $.x AS x NUMERIC $.y AS y NUMERIC',
+    'JSON.SET a $ {"x":9,"y":10}',
+    'JSON.SET b $ {"x":10,"y":9}',
+    'JSON.SET c $ {"y":1}',
+  )
+  expect(room.found('*')).toBe('a')
+})
+
+test('FT.ADD writes a hash, and replaces one only if it is told to', () => {
+  const room = new SearchRoom().load(
+    'FT.CREATE i SCHEMA t TEXT n NUMERIC',
+    'FT.ADD i a 0.5 FIELDS t x n 1',
+    'FT.ADD i b 1 FIELDS t x',
+  )
+  expect(room.find('x')).toBe('b a')
+  expect(room.ask('FT.ADD i a 1 FIELDS t y')).toBe('-Document already exists')
+  expect(room.ask('FT.ADD i a 1 REPLACE FIELDS t')).toMatch(/pairs/)
+  expect(room.ask('FT.ADD i a 1 REPLACE IF @n>1 FIELDS t y')).toBe('NOADD')
+  room.load('FT.ADD i a 1 REPLACE PARTIAL IF @n==1 FIELDS t y', 'FT.ADD i b 1 REPLACE FIELDS n 2')
+  expect(room.ask('FT.MGET i a b c')).toEqual([['t', 'y', 'n', '1'], ['n', '2'], null])
+  expect([room.ask('FT.DEL i a'), room.ask('FT.DEL i a'), room.ask('FT.GET i a')]).toEqual([1, 0, null])
+})
