@@ -22,6 +22,7 @@ import { Parts } from './parts.ts'
 import { type Ask, type Change, decode, encode, type Purge, SEARCH_PROTOCOL, type Verb } from './protocol.ts'
 import { Register } from './register.ts'
 import { parseShardQuery } from './shard-queries.ts'
+import type { Gather, ShardQuery } from './shard-query.ts'
 
 /** The bus notices a node that is down much sooner. This is for one that hears it, and does not answer us. */
 const SILENCE_MS = 30_000
@@ -94,15 +95,25 @@ export class Shards {
     search.run(ctx, shardQuery.answer(gather, caller), shardQuery.timeoutMs)
   }
 
-  /** Another node's request, whose rights have been checked. @throws SearchError */
-  answer(ctx: ServerContext, verb: Verb, json: string): void {
+  /** For a query that needs no index, and leaves the caller's rights to the answering node. */
+  gatherKeys(words: readonly string[], shardQuery: ShardQuery): Gather {
+    const query = { words, dialect: 1, origin: 'none', keys: null }
+    return run => new Gathering(this, query, shardQuery, run).gather({ checkAlive() {} })
+  }
+
+  /**
+   * Another node's request, whose rights have been checked.
+   * @param ofKeys reads the queries of `gatherKeys`
+   * @throws SearchError
+   */
+  answer(ctx: ServerContext, verb: Verb, json: string, ofKeys?: (ask: Ask) => ShardQuery | null): void {
     const { client, reply, server } = ctx
     const { parts, register, search } = this
     const body = decode(json, SEARCH_PROTOCOL.verbs[verb].request)
     if (body === null) throw new SearchError(`ERR REPLCONF SEARCH-${verb}: not a request of a node`)
     switch (verb) {
       case 'ASK': {
-        const shardQuery = parts.read(body as Ask)
+        const shardQuery = ofKeys?.(body as Ask) ?? parts.read(body as Ask)
         return search.run(ctx, parts.answer(client, body as Ask, shardQuery), shardQuery.timeoutMs)
       }
       case 'MORE':
