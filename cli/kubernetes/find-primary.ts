@@ -32,6 +32,7 @@ export async function askSentinel(pod: Sentinels, sentinel: Peer): Promise<Named
     // Between the promotion and the end of a failover, this command returns the new primary, and SENTINEL
     // MASTER the old one.
     const address = await conversation.ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', pod.primaryName)
+    if (address instanceof Error) throw address
     const fields = await conversation.ask('SENTINEL', 'MASTER', pod.primaryName)
     if (fields instanceof Error) throw fields
     if (!Array.isArray(address) || !Array.isArray(fields)) throw new Error('it watches no such primary')

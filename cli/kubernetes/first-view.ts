@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Peer } from '../../shared/io/net/conversation.ts'
 import { askSentinel, samePeer } from './find-primary.ts'
-import { askServer, type LastPrimary, RUNNING } from './last-primary.ts'
+import { askServer, isOutside, type LastPrimary, RUNNING } from './last-primary.ts'
 import type { Pod } from './pod.ts'
 
 const RETRY_MS = 200
@@ -48,7 +48,10 @@ export function choosePrimary(
   answers: readonly (LastPrimary | null)[],
   waitedMs: number,
 ): Peer | null | 'wait' {
-  const heard = answers.filter(answer => answer !== null)
+  const all = answers.filter(answer => answer !== null)
+  // A release that follows an outside server has no primary until its takeover has begun.
+  const heard = all.map(each => (isOutside(each.primary) ? { primary: null, since: 0 } : each))
+  if (all.some(each => isOutside(each.primary)) && heard.every(each => each.primary === null)) return 'wait'
   const running = heard.filter(({ since }) => since === RUNNING)
   const votes = ({ primary }: LastPrimary) =>
     primary === null ? 0 : running.filter(other => samePeer(other.primary!, primary)).length

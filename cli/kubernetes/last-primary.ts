@@ -13,6 +13,7 @@ import { writeFileLater } from '../../shared/io/disk/small-files.ts'
 import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
+import { writePrivate } from './volume.ts'
 
 export interface LastPrimary {
   /** null: the volume is new. */
@@ -23,6 +24,9 @@ export interface LastPrimary {
 
 /** What a running server says is later than any note. */
 export const RUNNING = Number.MAX_SAFE_INTEGER
+
+/** Before the name of a primary outside the release (follow/). No tool can dial it with our password. */
+export const OUTSIDE = 'outside/'
 
 const FILE = 'last-primary'
 const WAITING = 'WAITING for the sentinels; last primary:'
@@ -40,15 +44,37 @@ function parseNote(text: string): LastPrimary {
   return { primary: { host, port: Number(port) }, since: Number(since) }
 }
 
+export function isOutside(primary: Pick<Peer, 'host'> | null): boolean {
+  return primary?.host.startsWith(OUTSIDE) ?? false
+}
+
+export function hasNote(pod: Pod): boolean {
+  return readNote(pod) !== ''
+}
+
+function noteOf({ host, port }: Peer): string {
+  return `${host} ${port} ${Date.now()}\n`
+}
+
+/** Notes this pod as the primary, and waits for the disk. */
+export function noteNow(pod: Pod): void {
+  writePrivate(join(pod.dataDirectory, FILE), [noteOf(pod)], 0o644)
+}
+
+/** Whether this is the reply of `showingNote`. */
+export function isWaiting(error: Error): boolean {
+  return error.message.startsWith(WAITING)
+}
+
 /** Returns a function that notes the primary if it has changed. A failover does not wait for the disk. */
 export function primaryNotes(pod: Pod, log: (text: string) => void): (primary: Peer) => void {
   const path = join(pod.dataDirectory, FILE)
   let last = parseNote(readNote(pod)).primary
   let written = Promise.resolve()
   return primary => {
-    if (last !== null && samePeer(last, primary)) return
+    if (isOutside(primary) || (last !== null && samePeer(last, primary))) return
     last = primary
-    const note = `${primary.host} ${primary.port} ${Date.now()}\n`
+    const note = noteOf(primary)
     written = written
       .then(() => writeFileLater(path, Buffer.from(note)))
       .catch((error: Error) => log(`The primary could not be noted: ${error.message}`))
@@ -78,7 +104,7 @@ export async function askServer(pod: Pod, server: Peer): Promise<LastPrimary | n
   const answer: Answer = await Conversation.open(server, ANSWER_WITHIN_MS, login, pod.secure)
     .then(conversation => conversation.ask('ROLE').finally(() => conversation.close()))
     .catch((error: Error) => error)
-  if (answer instanceof Error && answer.message.startsWith(WAITING)) return parseNote(answer.message)
+  if (answer instanceof Error && isWaiting(answer)) return parseNote(answer.message)
   if (!Array.isArray(answer)) return null
   const [role, host, port] = answer
   return { primary: role === 'master' ? server : { host: String(host), port: Number(port) }, since: RUNNING }

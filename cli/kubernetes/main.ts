@@ -2,7 +2,7 @@
  * The program of the chart's pods: `main.ts server`, `main.ts sentinel`, and `main.ts check` for helm test.
  * `main.ts password` changes the password of a running set, and `main.ts primary-last` prepares an upgrade.
  * In cluster mode the pods run `main.ts cluster-node` and `main.ts manager`. `main.ts restore` fills a new
- * release from a backup.
+ * release from a backup, and `main.ts take-over` ends its following of an outside server.
  *
  * It writes the pod's configuration, asks the sentinels for the role of a server, and then becomes the server
  * or the sentinel in the same process. So the pod's first process handles the signals itself, and no shell,
@@ -10,6 +10,7 @@
  */
 import { subscribe } from 'node:diagnostics_channel'
 import { text } from 'node:stream/consumers'
+import type { Peer } from '../../shared/io/net/conversation.ts'
 import {
   ROLE_CHANNEL,
   type RoleNews,
@@ -35,19 +36,28 @@ import { followRole } from './services.ts'
 const FAILURES = new Map([
   ['password', 'No new password'],
   ['restore', 'The restore has failed'],
+  ['take-over', 'The takeover has failed'],
 ])
 
 function log(text: string): void {
   console.log(`${process.pid}:K ${new Date().toISOString()} * ${text}`)
 }
 
-async function startServer(endpoints: Endpoints | null): Promise<void> {
-  const pod = readPod(process.env)
+/** The server to follow; null when this pod is the primary. */
+async function primaryToFollow(pod: Pod): Promise<Peer | null> {
   log(`Asking the sentinels who is the primary of '${pod.primaryName}'`)
   const primary = await awaitPrimary(pod)
   const own = samePeer(primary, pod)
   log(`The primary is ${primary.host}:${primary.port} (epoch ${primary.epoch})${own ? ': this pod' : ''}`)
-  const config = renderServer(pod, own ? null : primary)
+  return own ? null : primary
+}
+
+async function startServer(endpoints: Endpoints | null): Promise<void> {
+  const pod = readPod(process.env)
+  const source = process.env.HOLDFAST_FOLLOW
+    ? await (await import('./follow/following.ts')).followSource(pod, process.env, log)
+    : null
+  const config = renderServer(pod, source ?? (await primaryToFollow(pod)))
   if (process.env.HOLDFAST_ROLE_LABEL) followRole(process.env, pod, endpoints, log)
   const note = primaryNotes(pod, log)
   subscribe(ROLE_CHANNEL, news => note((news as RoleNews).follows ?? pod))
@@ -60,7 +70,7 @@ async function startServer(endpoints: Endpoints | null): Promise<void> {
       return other
     }
   })
-  void awaitArrival(pod, 'REPLICAS', foundWithinMs(process.env), log)
+  if (source === null) void awaitArrival(pod, 'REPLICAS', foundWithinMs(process.env), log)
   void awaitNewName(pod.host, endpoints, foundWithinMs(process.env))
   // Included, so that the sentinels' CONFIG REWRITE finds no file: it would block the server during a
   // failover, and make the passwords readable for all, in a file that the next start replaces anyway.
@@ -86,6 +96,8 @@ async function startNode(endpoints: Endpoints | null): Promise<void> {
 
 async function startSentinel(): Promise<void> {
   const pod = readPod(process.env)
+  if (process.env.HOLDFAST_FOLLOW && !hasState(pod))
+    await (await import('./follow/following.ts')).awaitTakeover(pod, process.env, log)
   const servers = readServers(process.env)
   if (hasState(pod)) {
     forgetRemovedSentinels(pod)
@@ -130,12 +142,15 @@ async function run(role = ''): Promise<void> {
   else if (role === 'check') process.exitCode = (await check(process.env, log)) ? 0 : 1
   else if (role === 'primary-last') log(await makePrimaryLast(process.env))
   else if (role === 'restore') await (await import('./restore.ts')).restoreRelease(process.env, log)
+  else if (role === 'take-over')
+    await (await import('./follow/take-over.ts')).takeOver(process.env, process.argv.slice(3), log)
   else if (role === 'password') {
     const read = process.env.HOLDFAST_CLUSTER_SECRET_FILE ? readOwnPod : readPod
     await changePassword(read(process.env), await text(process.stdin))
     log('All take the new password, and the old one still counts')
   } else {
-    const known = 'server, sentinel, cluster-node, manager, check, restore, primary-last or password'
+    const known =
+      'server, sentinel, cluster-node, manager, check, restore, take-over, primary-last or password'
     throw new Error(`unknown command '${role}': use ${known}`)
   }
 }

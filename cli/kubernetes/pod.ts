@@ -104,6 +104,12 @@ export function readServers(env: NodeJS.ProcessEnv): Peer[] {
   return wordsOf(utf8(readEdited(path))).map(text => peerOf(text, path))
 }
 
+/** The first argument of a directive in the mounted configuration. */
+export function configured(pod: OwnPod, directive: string): string | undefined {
+  const lines = readEdited(pod.configPath).split('\n')
+  return lines.map(line => splitArgs(line)).findLast(words => words?.[0] === directive)?.[1]
+}
+
 /** How long a new pod waits to be found (arrival.ts); 0 if that is not set. */
 export function foundWithinMs({ HOLDFAST_FOUND_WITHIN_SECONDS: text = '0' }: NodeJS.ProcessEnv): number {
   if (/^\d{1,9}$/.test(text)) return Number(text) * 1000

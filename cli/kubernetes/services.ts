@@ -12,6 +12,7 @@ import { SERVING_CHANNEL, type ServingNews } from '../../shared/io/process/servi
 import { Api } from './api.ts'
 import type { Endpoints } from './endpoints.ts'
 import { answers, FormerPrimary } from './former-primary.ts'
+import { isOutside } from './last-primary.ts'
 import { type Pod, required } from './pod.ts'
 import { RoleLabel } from './role-label.ts'
 import { awaitSuccessor } from './succession.ts'
@@ -53,7 +54,8 @@ export function followRole(
   subscribe(ROLE_CHANNEL, message => {
     const news = message as RoleNews
     follows = news.follows
-    own.hear(news.role)
+    // Each pod relays the primary's Service to a primary outside.
+    own.hear(isOutside(follows) ? 'primary' : news.role)
     former.hear(news)
   })
   subscribe(DEMOTION_CHANNEL, news => {

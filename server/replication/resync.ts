@@ -2,7 +2,9 @@
  * What a replica does on a new connection until the stream begins: the handshake, and then a partial
  * resynchronization, or a full one with its payload.
  */
+
 import type { Lineage } from '../../shared/replication/lineage.ts'
+import type { OutsidePrimary } from '../../shared/replication/outside-primary.ts'
 import { Comparison } from './comparison.ts'
 import { Handshake, shown, type Verdict } from './handshake.ts'
 import { IncomingSync } from './incoming-sync.ts'
@@ -17,6 +19,7 @@ const LINE_MAX = 1024
 
 /** What a resynchronization reads from the link. */
 interface LinkFacts {
+  readonly outside: OutsidePrimary | null
   readonly address: string
   readonly failover: boolean
   readonly guard: LineageGuard
@@ -48,17 +51,17 @@ export class Resync {
   constructor(wiring: Wiring, link: LinkFacts, events: ResyncEvents) {
     const { server, history } = wiring
     const { store, replicationLog, logger } = server
-    const { address, failover, guard } = link
+    const { address, failover, guard, outside } = link
     this.wiring = wiring
     this.link = link
     this.events = events
     const accepts = (primary: Lineage): boolean => !guard.objects(address, primary)
     const compares = replicationLog.end > 0 || replicationLog.ancestry.loadedAt(0) !== null
     const options = {
-      user: store.text('masteruser'),
-      password: store.text('masterauth'),
-      announceIp: store.text('replica-announce-ip'),
-      port: wiring.ownPort(),
+      user: outside?.user ?? store.text('masteruser'),
+      password: outside?.password ?? store.text('masterauth'),
+      announceIp: outside ? '' : store.text('replica-announce-ip'),
+      port: outside ? 0 : wiring.ownPort(),
       replid: history.known ? history.id : '?',
       offset: replicationLog.end + 1,
       comparison: wiring.hasPlace && compares && !failover ? new Comparison(replicationLog) : undefined,

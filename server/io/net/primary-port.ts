@@ -17,6 +17,8 @@ import { Relay } from './relay.ts'
 
 /** A load balancer has followed a failover this long after it was told. */
 const FOLLOWED_MS = 3000
+/** No load balancer will lead to the primary of another deployment, so a relay to it lasts. */
+const LONGEST_TIMER_MS = 2 ** 31 - 1
 
 export class PrimaryPort {
   private readonly replication: Replication
@@ -62,18 +64,19 @@ export class PrimaryPort {
 
   /** Resolves when the process can end without leaving a load balancer's clients unserved. */
   async drain(): Promise<void> {
-    await this.followed
+    await (this.replication.link.outside ? sleep(FOLLOWED_MS) : this.followed)
     this.endRelays()
     await Promise.all([...this.relays].map(relay => relay.closed))
   }
 
   private relay(client: Socket): void {
     const { link, server } = this.replication
-    const to = { host: link.host, port: link.port, source: server.store.path('bind-source-addr') }
+    const { host, port } = link.outside?.via ?? link
+    const to = { host, port, source: server.store.path('bind-source-addr') }
     const relay = new Relay(
       client,
       dial(to, null, () => {}),
-      FOLLOWED_MS,
+      link.outside ? LONGEST_TIMER_MS : FOLLOWED_MS,
     )
     this.relays.add(relay)
     void relay.closed.then(() => this.relays.delete(relay))

@@ -5,6 +5,8 @@
  */
 import { channel } from 'node:diagnostics_channel'
 import {
+  OUTSIDE_CHANNEL,
+  type OutsideNews,
   ROLE_CHANNEL,
   type RoleNews,
   START_CHANNEL,
@@ -20,6 +22,9 @@ const starts = channel(START_CHANNEL)
  * does not wait for that: it takes no write unless it is elected, and the election may need its vote.
  */
 export async function confirmRole(replication: Replication): Promise<void> {
+  const outside: OutsideNews = { primary: null }
+  channel(OUTSIDE_CHANNEL).publish(outside)
+  replication.link.outside = outside.primary
   if (replication.isReplica() || replication.wiring.consensus.governs || !starts.hasSubscribers) return
   const news: StartNews = { confirm: null }
   starts.publish(news)

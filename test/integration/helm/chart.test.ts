@@ -294,6 +294,8 @@ describe('a wrong value is named by its path', () => {
 
 test.each<[Values, string]>([
   [{ 'server.resources.limits.memory': '100Mi' }, 'server.resources.limits.memory: 100Mi leaves nothing'],
+  [{ 'follow.host': 'redis' }, 'follow.existingSecret is empty'],
+  [{ 'follow.host': 'redis', 'cluster.enabled': true }, 'a cluster cannot follow'],
   [{ 'server.maxmemory': '1gb' }, 'server.maxmemory: 1gb does not fit'],
   [
     { 'server.maxmemory': '201gb', 'server.resources.limits.memory': '256Gi' },

@@ -1,0 +1,182 @@
+/**
+ * `main.ts take-over`, in the first server's pod: ends the following (following.ts) without losing a write.
+ *
+ * 1. The source takes no more writes, and all servers catch up. A failure up to here is undone.
+ * 2. The other servers turn to this one. That starts the sentinels, so from here on there is no way back.
+ * 3. This pod notes itself as the primary, and only then becomes it.
+ *
+ * A run that was killed can be repeated at any point.
+ */
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseInfo } from '../../../shared/health/fields.ts'
+import { Conversation, type Peer } from '../../../shared/io/net/conversation.ts'
+import { findPrimary, samePeer } from '../find-primary.ts'
+import { askServer, isOutside, noteNow } from '../last-primary.ts'
+import { type Pod, readPod, readServers } from '../pod.ts'
+import { type Ask, endPause, pauseWrites, refuseWrites } from './fence.ts'
+import { readSource, type Source } from './source.ts'
+
+type Log = (text: string) => void
+type Info = ReturnType<typeof parseInfo>
+
+interface Contact extends Peer {
+  readonly ask: Ask
+  info(): Promise<Info>
+}
+
+const ANSWER_WITHIN_MS = 5000
+const CAUGHT_UP_WITHIN_MS = 5000
+const LINKED_WITHIN_MS = 2000
+const POLL_MS = 5
+/** By then the relays have ended (server/io/net/relay.ts). */
+const RELAYS_END_MS = 2000
+
+export async function takeOver(env: NodeJS.ProcessEnv, args: readonly string[], log: Log): Promise<void> {
+  const unknown = args.find(arg => arg !== '--force')
+  if (unknown !== undefined) throw new Error(`unknown argument '${unknown}': there is only --force`)
+  if (!env.HOLDFAST_FOLLOW) throw new Error('this release has no follow.host')
+  const pod = readPod(env)
+  const isForced = args.length > 0
+  const all = readServers(env)
+  const at = all.findIndex(server => samePeer(server, pod))
+  // In one pod only, so that the lock excludes a second run.
+  if (at < 0 || (at > 0 && !isForced)) throw new Error(`run it in the pod of ${all[0]!.host}`)
+  const servers = [all[at]!, ...all.toSpliced(at, 1)]
+  const own = (await askServer(pod, pod))?.primary ?? null
+  if (own === null) throw new Error('the server of this pod has not started; its log says why')
+  if (isOutside(own)) {
+    const lock = createServer().listen(`\0holdfast-take-over-${pod.port}`)
+    await once(lock, 'listening').catch(() => Promise.reject(new Error('another one is running')))
+    const run = new Takeover(pod, log)
+    await run.perform(servers, isForced ? null : readSource(env)).finally(() => {
+      run.close()
+      lock.close()
+    })
+  }
+  log(`The release has taken over, and its primary is ${(await findPrimary(pod, log)).host}`)
+}
+
+class Takeover {
+  private readonly pod: Pod
+  private readonly log: Log
+  private readonly conversations: Conversation[] = []
+  /** A closed terminal must not leave the source without writes. */
+  private readonly stay = (): void => {}
+
+  constructor(pod: Pod, log: Log) {
+    this.pod = pod
+    this.log = log
+    process.on('SIGINT', this.stay).on('SIGHUP', this.stay)
+  }
+
+  close(): void {
+    for (const conversation of this.conversations) conversation.close()
+    process.off('SIGINT', this.stay).off('SIGHUP', this.stay)
+  }
+
+  /** @param source null: it is not asked, and what the servers have must do */
+  async perform(peers: readonly Peer[], source: Source | null): Promise<void> {
+    const { serverUser: user = '', password, secure } = this.pod
+    const servers: Contact[] = []
+    for (const peer of peers) servers.push(await this.contact({ ...peer, user, password, secure }))
+    const infos = await Promise.all(servers.map(server => server.info()))
+    // The sentinels have finished an earlier run.
+    if (infos.some(({ role }) => role === 'master')) return
+    const isBegun = infos.some(info => !isOutside({ host: info.master_host! }))
+    if (source === null || isBegun) {
+      if (!isBegun) requireData(servers, infos)
+      return this.promote(servers)
+    }
+    const old = await this.contact(source)
+    try {
+      await catchUp(old, servers)
+      await pauseWrites(old.ask)
+      await catchUp(old, servers)
+    } catch (error) {
+      await this.undo(source)
+      throw error
+    }
+    await this.promote(servers)
+    await sleep(RELAYS_END_MS)
+    await refuseWrites(old.ask).then(
+      () =>
+        this.log(`${source.host}:${source.port} refuses writes until it restarts (min-replicas-to-write)`),
+      (error: Error) => this.log(`The writes of the source stay paused until it restarts: ${error.message}`),
+    )
+  }
+
+  /** On a new connection, because the failure may have been that of the first. */
+  private async undo(source: Source): Promise<void> {
+    try {
+      await endPause((await this.contact(source)).ask)
+    } catch (error) {
+      this.log(`If the writes of the source are paused, send it CLIENT UNPAUSE: ${(error as Error).message}`)
+    }
+  }
+
+  private async promote([own, ...others]: readonly Contact[]): Promise<void> {
+    const { pod } = this
+    await Promise.all(others.map(({ ask }) => ask('REPLICAOF', pod.host, String(pod.port))))
+    // Once linked, they guard their data if this server restarts with less.
+    await obstacleAfter(LINKED_WITHIN_MS, others, info => (info.master_link_status === 'up' ? null : 'down'))
+    noteNow(pod)
+    await own!.ask('REPLICAOF', 'NO', 'ONE')
+  }
+
+  private async contact({ host, port, user, password, secure }: Source): Promise<Contact> {
+    const fail = (error: Error): never => {
+      throw new Error(`${host}:${port}: ${error.message}`)
+    }
+    const talk = await Conversation.open({ host, port }, ANSWER_WITHIN_MS, [user, password], secure).catch(
+      fail,
+    )
+    this.conversations.push(talk)
+    const ask: Ask = (...words) =>
+      talk.ask(...words).then(answer => (answer instanceof Error ? fail(answer) : answer), fail)
+    return { host, port, ask, info: async () => parseInfo(String(await ask('INFO'))) }
+  }
+}
+
+/** Waits until the servers have all that the source has now. */
+async function catchUp(source: Contact, servers: readonly Contact[]): Promise<void> {
+  const { role, master_replid: id, master_repl_offset: end } = await source.info()
+  if (role !== 'master') throw new Error(`${source.host}:${source.port} is no primary`)
+  const obstacle = await obstacleAfter(CAUGHT_UP_WITHIN_MS, servers, info => {
+    if (info.master_link_status !== 'up') return 'has no link to the source, or is still copying; see its log'
+    if (info.master_replid !== id) return 'follows another server behind that address'
+    // After a full sync its files have the data only when that has ended.
+    if (info.aof_rewrite_in_progress === '1') return 'is still writing its append only file'
+    const behind = Number(end) - Number(info.slave_repl_offset)
+    return behind > 0 ? `is ${behind} bytes behind` : null
+  })
+  if (obstacle !== null) throw new Error(obstacle)
+}
+
+/** Without the source, this server must not replace better copies. */
+function requireData(servers: readonly Contact[], infos: readonly Info[]): void {
+  const hasKeys = (info: Info): boolean => Object.keys(info).some(name => /^db\d+$/.test(name))
+  if (infos[0]!.loading === '1' || infos[0]!.master_sync_in_progress === '1')
+    throw new Error('this server is still loading')
+  const offset = (info: Info): number => (hasKeys(info) ? Number(info.slave_repl_offset) : -1)
+  if (infos[0]!.master_link_status === 'up') return
+  const best = infos.reduce((a, b) => (offset(b) > offset(a) ? b : a))
+  if (best === infos[0]) return
+  const { host } = servers[infos.indexOf(best)]!
+  throw new Error(`${host} has more data than this server: run it in that pod`)
+}
+
+/** Asks until `judge` has nothing against any server, or the time is over. */
+async function obstacleAfter(
+  ms: number,
+  servers: readonly Contact[],
+  judge: (info: Info) => string | null,
+): Promise<string | null> {
+  for (const deadline = performance.now() + ms; ; await sleep(POLL_MS)) {
+    const found = await Promise.all(servers.map(async server => judge(await server.info())))
+    const at = found.findIndex(each => each !== null)
+    if (at < 0) return null
+    if (performance.now() > deadline) return `${servers[at]!.host} ${found[at]}`
+  }
+}

@@ -1,0 +1,222 @@
+/* The pods' program follows a real Redis and takes over: the chart's configuration, on loopback. */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { Conversation } from '../../../shared/io/net/conversation.ts'
+import { Journal } from '../../kube/journal.ts'
+import { asArguments, Certificates } from '../../support/certificates.ts'
+import { freePorts } from '../../support/free-port.ts'
+import { knownSecrets, render } from '../../support/kubernetes/manifest.ts'
+import { node, program } from '../../support/programs.ts'
+import { type ServerProcess, startRedis } from '../../support/servers.ts'
+
+const MAIN = join(dirname(program('cli', 'bundle')), '../kubernetes/main.js')
+const PASSWORD = 'of-the-shop'
+const SERVERS = [0, 1, 2]
+const SENTINELS = [3, 4, 5]
+const ALL = [...SERVERS, ...SENTINELS]
+
+describe.each([
+  ['the defaults, and a takeover that was interrupted', false],
+  ['TLS of two authorities, quorum writes and backups', true],
+])('%s', (_, hasAll) => {
+  const files = new Certificates()
+  const secure = hasAll ? files.shown('client') : null
+  const pods = new Map<number, ChildProcess>()
+  const logs = ALL.map(() => '')
+  let base: number
+  let redis: ServerProcess
+  let journal: Journal
+
+  const portOf = (pod: number): number => base + 3 * pod
+  const addresses = (some: number[]): string[] => some.map(pod => `127.0.0.1:${portOf(pod)}`)
+  const open = (port: number) =>
+    Conversation.open(
+      { host: '127.0.0.1', port },
+      60_000,
+      ['', PASSWORD],
+      port === redis.port ? null : secure,
+    )
+  const ask = (port: number, line: string): Promise<string> =>
+    open(port)
+      .then(talk => talk.ask(...line.split(' ')).finally(() => talk.close()))
+      .then(String, String)
+  const roles = () => Promise.all(SERVERS.map(pod => ask(portOf(pod), 'ROLE')))
+  const follows = expect.stringMatching(/^slave,outside\/127.0.0.1,\d+,connected/)
+
+  function launch(pod: number, ...args: string[]): ChildProcess {
+    mkdirSync(files.path(`data-${pod}`), { recursive: true })
+    const env = {
+      ...{ POD_NAME: '127', HOLDFAST_DOMAIN: '0.0.1', POD_NAMESPACE: 'test', HOLDFAST_BIND: '127.0.0.1' },
+      HOLDFAST_PORT: String(portOf(pod)),
+      HOLDFAST_CONFIG: files.path(`${pod}.conf`),
+      HOLDFAST_DATA: files.path(`data-${pod}`),
+      HOLDFAST_PRIMARY_NAME: 'mymaster',
+      HOLDFAST_SENTINELS: addresses(SENTINELS).join(),
+      HOLDFAST_SERVERS_FILE: files.path('servers'),
+      HOLDFAST_PASSWORD_FILE: files.path('password'),
+      HOLDFAST_SERVER_USER: 'holdfast-node',
+      HOLDFAST_FOLLOW: `127.0.0.1:${hasAll ? portOf(6) : redis.port}`,
+      HOLDFAST_FOLLOW_USER: 'mover',
+      HOLDFAST_FOLLOW_PASSWORD_FILE: files.path('mover'),
+      ...(hasAll && {
+        HOLDFAST_TLS_FOLDER: files.path('own'),
+        HOLDFAST_FOLLOW_TLS_FOLDER: files.path('old'),
+        HOLDFAST_FOLLOW_TLS_NAME: 'stranger',
+      }),
+    }
+    const child = spawn(node, [MAIN, ...args], { env })
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => (logs[pod] += chunk))
+    return child
+  }
+
+  function start(...some: number[]): void {
+    for (const pod of some) pods.set(pod, launch(pod, SERVERS.includes(pod) ? 'server' : 'sentinel'))
+  }
+
+  async function kill(...some: number[]): Promise<void> {
+    await Promise.all(some.map(pod => pods.get(pod)?.kill('SIGKILL') && once(pods.get(pod)!, 'close')))
+  }
+
+  async function takeOver(pod = 0): Promise<string> {
+    const child = launch(pod, 'take-over')
+    const [said, [code]] = await Promise.all([child.stdout!.toArray(), once(child, 'close')])
+    return `${code} ${said.join('')}`
+  }
+
+  /** Like the primary's Service, it leads to any pod, which relays. */
+  async function connect() {
+    const talk = await open(portOf(1) + 2)
+    const add = async (key: string, member: string): Promise<void> => {
+      const answer = await talk.ask('SADD', key, member)
+      if (answer instanceof Error) throw answer
+    }
+    return { add, close: () => talk.close() }
+  }
+
+  async function expectAllWrites(): Promise<void> {
+    const { acknowledged } = journal
+    await expect.poll(() => journal.acknowledged).toBeGreaterThan(acknowledged + 10)
+    const members = async (key: string): Promise<string[]> => {
+      let found = ''
+      await expect.poll(async () => (found = await ask(portOf(1) + 2, `SMEMBERS ${key}`))).toMatch(/^[\d,]*$/)
+      return found.match(/\d+/g) ?? []
+    }
+    expect(await journal.lost(members)).toEqual([])
+  }
+
+  function writeConfigs(): void {
+    const manifest = render({
+      ...knownSecrets,
+      'server.sharedConfig': 'yes',
+      'server.config': { 'warm-up': 'no' },
+      ...(hasAll && {
+        tls: { enabled: true, existingSecret: 'own', clientCertificates: true },
+        'server.quorumWrites': 'receipt',
+        'backup.to': files.path('backups'),
+        'server.extraVolumeMounts': [{ name: 'backups', mountPath: files.path('backups') }],
+      }),
+    })
+    const texts = Object.assign(
+      {},
+      ...manifest.filter(({ kind }) => kind === 'ConfigMap').map(map => map.data),
+    )
+    for (const pod of ALL) {
+      const text: string = texts[SERVERS.includes(pod) ? 'server.conf' : 'sentinel.conf']
+      const own = text
+        .replace(/^((?:tls-)?port) [1-9]\d+/m, `$1 ${portOf(pod)}`)
+        .replace(/^(control-port) \d+/m, `$1 ${portOf(pod) + 1}`)
+        .replace(/^(primary-port) \d+/m, `$1 ${portOf(pod) + 2}`)
+        .replace(/holdfast-0\.[\w.-]+([ :])6379/, (_, between) => `127.0.0.1${between}${base}`)
+      files.write(`${pod}.conf`, own)
+    }
+  }
+
+  beforeAll(async () => {
+    base = await freePorts(19)
+    files.write('password', PASSWORD)
+    writeFileSync(files.path('mover'), 'sésame')
+    files.write('servers', addresses(SERVERS).join('\n'))
+    files.link('own', { 'ca.crt': 'ca.crt', 'tls.crt': 'server.crt', 'tls.key': 'server.key' })
+    files.link('old', { 'ca.crt': 'other-ca.crt', 'tls.crt': 'stranger.crt', 'tls.key': 'stranger.key' })
+    mkdirSync(files.path('backups'))
+    writeConfigs()
+    const args = asArguments({
+      requirepass: PASSWORD,
+      'repl-diskless-sync-delay': 0,
+      'tls-port': portOf(6),
+      'tls-cert-file': files.path('stranger.crt'),
+      'tls-key-file': files.path('stranger.key'),
+      'tls-ca-cert-file': files.path('other-ca.crt'),
+    })
+    redis = await startRedis({ args })
+    await ask(redis.port, 'ACL SETUSER mover on >sésame +psync +replconf +ping +info +config')
+    await ask(redis.port, 'DEBUG POPULATE 10000')
+    journal = new Journal('relayed', connect)
+  })
+
+  afterEach(({ task }) => {
+    if (task.result?.state === 'fail') for (const pod of ALL) console.log(pod, logs[pod]!.slice(-3000))
+  })
+
+  afterAll(async () => {
+    await kill(...ALL)
+    await journal.stop()
+    files.remove()
+  })
+
+  test('all servers follow and relay, under no address that a sentinel could use', async () => {
+    start(...ALL)
+    await expect.poll(roles).toEqual([follows, follows, follows])
+    await expectAllWrites()
+    expect((await ask(redis.port, 'INFO replication')).match(/,port=0,/g)).toHaveLength(3)
+    const relay = { host: '127.0.0.1', port: base + 2 }
+    if (hasAll)
+      await expect(Conversation.open(relay, 60_000, ['', PASSWORD], files.shown(null))).rejects.toThrow()
+    else expect((await fetch(`http://127.0.0.1:${portOf(3) + 1}/servingz`)).status).toBe(200)
+  })
+
+  test('a takeover that cannot succeed changes nothing, and a restarted pod follows again', async () => {
+    expect(await takeOver()).toMatch(/^1 .*NOPERM/s)
+    await ask(redis.port, 'ACL SETUSER mover +client')
+    await ask(redis.port, 'ACL SETUSER mover -psync')
+    for (const line of ['CLIENT KILL TYPE replica', 'CLIENT PAUSE 3600000 WRITE']) await ask(redis.port, line)
+    expect(await takeOver()).toMatch(/^1 .*has no link to the source/)
+    expect(await ask(redis.port, 'SET unpaused 1')).toBe('OK')
+    await ask(redis.port, 'ACL SETUSER mover +psync')
+    await kill(2)
+    expect(await takeOver()).toMatch(/^1 .*ECONNREFUSED/)
+    expect(await takeOver(1)).toMatch(/^1 .*run it in the pod of/)
+    start(2)
+    await expect.poll(roles).toEqual([follows, follows, follows])
+    await expectAllWrites()
+  })
+
+  test('the takeover loses no write, and can be typed twice', async () => {
+    if (!hasAll) await ask(redis.port, 'CLIENT PAUSE 3600000 WRITE')
+    for (const _ of [1, 2]) expect(await takeOver()).toMatch(/^0 .*has taken over/s)
+    await expectAllWrites()
+    expect(await ask(redis.port, 'SET late 1')).toContain('NOREPLICAS')
+    if (!hasAll) return
+    await expect.poll(() => ask(base, 'INFO quorum')).toContain('quorum_members_online:3')
+    await expect
+      .poll(() => String(readdirSync(files.path('backups'), { recursive: true })))
+      .toMatch(/snapshot/)
+  })
+
+  test('no pod follows again, not even one that starts alone without its volume', async () => {
+    await expect.poll(async () => String(await roles()).match(/connected/g)).toHaveLength(2)
+    await kill(...ALL)
+    await ask(redis.port, 'CONFIG RESETSTAT')
+    for (const pod of [2, ...SENTINELS]) rmSync(files.path(`data-${pod}`), { recursive: true })
+    logs[2] = ''
+    start(2, ...SENTINELS)
+    await expect.poll(() => logs[2]).toContain('Waiting to learn whether the release has taken over')
+    start(0, 1)
+    await expectAllWrites()
+    await expect.poll(() => ask(portOf(2), 'GET key:9999')).toBe('value:9999')
+    expect(await ask(redis.port, 'INFO stats')).toMatch(/sync_full:0\s+sync_partial_ok:0/)
+  })
+})

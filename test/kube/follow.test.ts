@@ -1,0 +1,72 @@
+/* A new release follows a Redis outside Kubernetes and takes over, while an application writes to its Service. */
+import { afterAll, expect, test } from 'vitest'
+import { type ServerProcess, startRedis } from '../support/servers.ts'
+import { openClient } from './applications.ts'
+import { Journal } from './journal.ts'
+import { endpointsOf, OWN_ADDRESS, until } from './kubernetes.ts'
+import { useRelease } from './release.ts'
+
+const PASSWORD = 'of-the-shop'
+const release = useRelease('follow', {
+  'auth.existingSecret': 'shop',
+  'follow.host': OWN_ADDRESS,
+  'follow.existingSecret': 'old',
+  'server.quorumWrites': 'receipt',
+})
+let redis: ServerProcess
+let journal: Journal
+
+afterAll(() => journal?.stop())
+
+async function allRelay(): Promise<void> {
+  const isReady = (pods: { readyAt: number }[]) => pods.filter(({ readyAt }) => readyAt > 0).length >= 6
+  await until('all pods are ready', () => release.pods(), isReady)
+  await until(
+    'all relay',
+    async () => (await endpointsOf(release.namespace, 'holdfast-primary')).length === 3,
+  )
+}
+
+async function expectAllWrites(scenario: string): Promise<void> {
+  const wanted = journal.acknowledged + 40
+  await until('writes are acknowledged', async () => journal.acknowledged >= wanted)
+  const lost = await until('the keys are read', async () => {
+    const client = await openClient(release, 'service')
+    return journal.lost(key => client.smembers(key)).finally(() => client.disconnect())
+  })
+  console.log(scenario, JSON.stringify(journal.take()))
+  expect(lost).toEqual([])
+}
+
+test('the Service leads to the old server, also while a pod is replaced', async () => {
+  redis = await startRedis({ args: ['--bind', '127.0.0.1', OWN_ADDRESS, '--requirepass', PASSWORD] })
+  for (const name of ['shop', 'old']) await release.createSecret(name, { password: PASSWORD })
+  release.values = { ...release.values, 'follow.port': redis.port }
+  await release.install()
+  await allRelay()
+  journal = new Journal('Service', async () => {
+    const client = await openClient(release, 'service')
+    return { add: (key, member) => client.sadd(key, member), close: () => client.disconnect() }
+  })
+  await expectAllWrites('following')
+  await release.kubectl('delete pod holdfast-0')
+  await allRelay()
+  await expectAllWrites('a pod is replaced')
+})
+
+test('the takeover loses no write, and can be typed twice', async () => {
+  const command = 'exec holdfast-0 -c server -- node /app/kubernetes/main.js take-over'
+  for (const _ of [1, 2]) expect(await release.kubectl(command)).toContain('has taken over')
+  await release.settled()
+  await expectAllWrites('takeover')
+  await release.helm('test')
+})
+
+test('with the same values, and without the old Secret, no pod follows again', async () => {
+  redis.takeNews()
+  await release.kubectl('delete secret old')
+  await release.deleteWithVolumes('holdfast-0')
+  await release.settled()
+  await expectAllWrites('a volume is lost')
+  expect(redis.takeNews()).not.toContain('asks for synchronization')
+})
