@@ -11,7 +11,7 @@ import { type Dialect, dialectFor, TARGETS } from '../../server/rdb/dialect.ts'
 import type { Image } from '../../server/rdb/write/image.ts'
 import { rdbForm } from '../../server/rdb/write/rdb-image.ts'
 import { type RdbSink, RdbWriter } from '../../server/rdb/write/rdb-writer.ts'
-import { REDIS_VERSION } from '../../shared/command/version.ts'
+import { COMMON_VERSION } from '../../shared/command/version.ts'
 import { sizeArenas } from '../tools/arena-size.ts'
 
 export const ANY_FEATURES: Dialect = dialectFor(TARGETS.auto, {
@@ -45,7 +45,7 @@ export function beginRdb(sink: RdbSink, only?: Server): RdbWriter {
   const dialect = only ? dialectFor(TARGETS.auto, featuresInUse(only.keyspace)) : ANY_FEATURES
   const writer = new RdbWriter(sink, { dialect, compression: false })
   writer.header()
-  writer.aux('redis-ver', REDIS_VERSION)
+  writer.aux('redis-ver', COMMON_VERSION)
   return writer
 }
 

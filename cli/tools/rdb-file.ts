@@ -19,7 +19,7 @@ import type { ValueOwner } from '../../server/values/value-owner.ts'
 import type { Values } from '../../server/values/values.ts'
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
-import { REDIS_VERSION } from '../../shared/command/version.ts'
+import { COMMON_VERSION } from '../../shared/command/version.ts'
 import { systemRandom } from '../../shared/io/system.ts'
 import { Mistake } from '../mistake.ts'
 import { sizeArenas } from './arena-size.ts'
@@ -241,7 +241,7 @@ export function keyText(key: Uint8Array): string {
 /** The program that wrote a file, such as `Valkey 9.1.0`. */
 export function writerOf({ aux }: Contents): string {
   if (aux.has('valkey-ver')) return `Valkey ${aux.get('valkey-ver')}`
-  if (aux.get('redis-ver') === REDIS_VERSION) return `Holdfast or Redis ${REDIS_VERSION}`
+  if (aux.get('redis-ver') === COMMON_VERSION) return `Holdfast or Redis ${COMMON_VERSION}`
   return aux.has('redis-ver') ? `Redis ${aux.get('redis-ver')}` : 'an unknown program'
 }
 

@@ -45,6 +45,10 @@ export class ServerHost implements CommandHost {
     this.tracking = server.tracking
   }
 
+  get version(): string {
+    return this.server.store.text('reported-redis-version')
+  }
+
   role(): string {
     return this.gates.admission.isReplica() ? 'replica' : 'master'
   }

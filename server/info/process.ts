@@ -1,6 +1,5 @@
 /** INFO server and cpu: the process, its build and its configuration. */
 
-import { REDIS_VERSION } from '../../shared/command/version.ts'
 import { fromUtf8 } from '../../shared/config/split-args.ts'
 import {
   counter,
@@ -21,7 +20,7 @@ const DAY = 86400
 const uptime = ({ server, wallMs }: Subject): number => Math.floor((wallMs - server.startedAt) / 1000)
 
 export const SERVER: readonly InfoField<Subject>[] = [
-  field('redis_version', () => REDIS_VERSION),
+  field('redis_version', s => s.server.store.text('reported-redis-version')),
   field('redis_git_sha1', s => s.process.commit),
   field('redis_git_dirty', () => 0),
   field('redis_build_id', s => s.process.buildId),
@@ -70,7 +69,7 @@ export const SERVER: readonly InfoField<Subject>[] = [
   metricOnly(() => 1, gauge('redis_up', 'Whether the instance answers.')),
   information('redis_instance_info', 'Information about the instance, as labels.', s => ({
     role: s.replication.isReplica() ? 'slave' : 'master',
-    redis_version: REDIS_VERSION,
+    redis_version: s.server.store.text('reported-redis-version'),
     redis_build_id: s.process.buildId,
     redis_mode: s.context.host.mode,
     os: s.process.os,

@@ -3,7 +3,7 @@
  * come the stream's header and auxiliary fields, as Redis writes them; then the walk begins, and the pause
  * for that is measured: it is what Redis reports as fork time. The walk then continues slice by slice.
  */
-import { REDIS_VERSION } from '../../shared/command/version.ts'
+import { COMMON_VERSION } from '../../shared/command/version.ts'
 import { fieldOf, METADATA_FIELD } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
 import { Snapshot } from '../keyspace/snapshot/snapshot.ts'
@@ -53,7 +53,7 @@ export function openRdb(
   const { keyspace } = server
   const writer = new RdbWriter(sink, { ...rdbOptions(server, dialect), ...(byWorker && { checksum: false }) })
   writer.header()
-  writer.aux('redis-ver', REDIS_VERSION)
+  writer.aux('redis-ver', COMMON_VERSION)
   writer.aux('redis-bits', '64')
   writer.aux('ctime', String(Math.floor(keyspace.state.now / 1000)))
   writer.aux('used-mem', String(server.usedMemory()))

@@ -32,6 +32,10 @@ export class Runner implements ScriptWorld {
     this.calls = new CommandCalls(engine, gates)
   }
 
+  get version(): string {
+    return this.engine.server.store.text('reported-redis-version')
+  }
+
   /**
    * Runs a job with the request's keys, which are `keys` arguments from 3 on, and the arguments after them.
    */

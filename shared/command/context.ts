@@ -46,6 +46,8 @@ export interface SharedUsers {
 export interface CommandHost {
   /** `standalone`, `sentinel` or `cluster`, for HELLO. */
   readonly mode: string
+  /** For HELLO, if it can be configured. */
+  readonly version?: string
   /** Number of databases; their indexes begin with 0. */
   readonly databases: number
   /** `master` or `replica`, for HELLO; empty in a sentinel, whose HELLO has no role. */

@@ -1,6 +1,5 @@
 /** LOLWUT: only the version, as Redis replies when it has no picture for it. */
 import { command } from '../../../shared/command/command.ts'
-import { REDIS_VERSION } from '../../../shared/command/version.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 
@@ -12,9 +11,9 @@ export const lolwut = command<ServerContext>({
   summary: 'Prints the version that this server reports to clients.',
   syntax: '[VERSION version:integer]',
   flags: ['readonly', 'fast'],
-  run({ reply }, args) {
+  run({ reply, server }, args) {
     if (args.argc >= 3 && args.is(1, 'VERSION') && args.int64(2) === null)
       return reply.error(errors.notInteger)
-    reply.verbatim('txt', `Redis ver. ${REDIS_VERSION}\n`)
+    reply.verbatim('txt', `Redis ver. ${server.store.text('reported-redis-version')}\n`)
   },
 })

@@ -1,9 +1,11 @@
 /** The frequency of background work, threads, and Holdfast's own directives. */
 
+import { REDIS_VERSION } from '../../../shared/command/version.ts'
 import { type Directive, type DirectiveFlag, directive } from '../../../shared/config/directive.ts'
 import { bool, integer, memory, oneOf, text } from '../../../shared/config/kinds.ts'
 import { addresses, baseName } from '../kinds.ts'
 import { QUORUM_MODES } from '../settings.ts'
+import { laterReleases } from './later-releases.ts'
 
 const STAYS = 'a connection stays with its I/O thread, whatever the load'
 const COPIES = 'a reply is always copied'
@@ -103,9 +105,23 @@ export const advanced = [
     default: 'no',
     ignored: 'names and versions are those of Redis in any case',
   }),
+  ...laterReleases,
 ]
 
+function checkVersion(given: string): string | null {
+  const isValid =
+    /^\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(given) && given.split('.').every(part => Number(part) < 256)
+  return isValid ? null : 'a version has three numbers below 256, such as 7.2.4'
+}
+
 export const holdfast = [
+  directive({
+    name: 'reported-redis-version',
+    kind: text({ check: checkVersion }),
+    default: REDIS_VERSION,
+    flags: ['immutable'],
+    about: 'the version in INFO, HELLO and scripts, by which libraries choose their commands',
+  }),
   directive({
     name: 'control-port',
     kind: integer(0, 65535),

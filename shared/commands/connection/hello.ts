@@ -91,7 +91,7 @@ function replyServerInfo({ client, reply, host }: CommandContext): void {
   reply.bulkText('server')
   reply.bulkText('redis')
   reply.bulkText('version')
-  reply.bulkText(REDIS_VERSION)
+  reply.bulkText(host.version ?? REDIS_VERSION)
   reply.bulkText('proto')
   reply.integer(client.resp3 ? 3 : 2)
   reply.bulkText('id')

@@ -87,12 +87,12 @@ test.each([
   const { status, stderr } = run(config(text))
   expect(status).toBe(1)
   expect(stderr).toContain(
-    `*** FATAL CONFIG FILE ERROR (Redis 7.2.4) ***\nReading the configuration file, at line ${line}\n>>> '${shown}'\n${reason}\n`,
+    `*** FATAL CONFIG FILE ERROR (Redis 8.8.0) ***\nReading the configuration file, at line ${line}\n>>> '${shown}'\n${reason}\n`,
   )
 })
 
 test('--version and --help', () => {
-  expect(run('--version')).toMatchObject({ status: 0, stdout: expect.stringMatching(/^Redis server v=7\./) })
+  expect(run('--version')).toMatchObject({ status: 0, stdout: expect.stringMatching(/^Redis server v=8\./) })
   expect(run('--help')).toMatchObject({ status: 1, stderr: expect.stringMatching(/^Usage: /) })
 })
 

@@ -205,7 +205,7 @@ test('ioredis, node-redis and redis-py greet the server and read INFO', async ()
     [null, 2],
     [null, '2'],
   ])
-  expect(await ioredis.info('server')).toContain('redis_version:7.2.4')
+  expect(await ioredis.info('server')).toContain('redis_version:8.8.0')
   const nodeRedis = createClient({ url: `redis://127.0.0.1:${port}`, RESP: 3 })
   await nodeRedis.connect()
   expect(await nodeRedis.get('a')).toBe('2')
@@ -224,5 +224,5 @@ test('ioredis, node-redis and redis-py greet the server and read INFO', async ()
     '  len(r.client_list()), r.config_get("maxclients")["maxclients"], r.time()[0] > 1700000000]))',
   ]
   const out = execFileSync('/usr/bin/python3', ['-c', script.join('\n')], { encoding: 'utf8' })
-  expect(JSON.parse(out)).toEqual(['7.2.4', 1, 1, 'default', 1, expect.any(Number), '10000', true])
+  expect(JSON.parse(out)).toEqual(['8.8.0', 1, 1, 'default', 1, expect.any(Number), '10000', true])
 })

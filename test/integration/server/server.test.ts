@@ -37,7 +37,7 @@ describe('start', () => {
       .map(line => line.replace(/^\d+:(.) \d\d \w{3} \d{4} \d\d:\d\d:\d\d\.\d{3} /, '$1 '))
     expect(words[0]).toBe('C * oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo')
     expect(words[1]).toMatch(
-      new RegExp(`^C \\* Redis version=7\\.2\\.4, bits=64, .*pid=${pid}, just started$`),
+      new RegExp(`^C \\* Redis version=8\\.8\\.0, bits=64, .*pid=${pid}, just started$`),
     )
     expect(words[2]).toBe('C * Configuration loaded')
     expect(words).toContain(`M * Running mode=standalone, port=${port}.`)
@@ -76,7 +76,7 @@ describe('start', () => {
     const version = launch(['--version'])
     expect(await version.end()).toBe(0)
     expect(version.stdout).toMatch(
-      /^Redis server v=7\.2\.4 sha=[0-9a-f]{8}:0 malloc=\S+ bits=64 build=\S+\n$/,
+      /^Redis server v=8\.8\.0 sha=[0-9a-f]{8}:0 malloc=\S+ bits=64 build=\S+\n$/,
     )
     const help = launch(['--help'])
     expect(await help.end()).toBe(1)
@@ -89,7 +89,7 @@ describe('what it refuses to start with', () => {
     const server = launch(['-'], 'port 7\nnonsense yes\n')
     expect(await server.end()).toBe(1)
     expect(server.stderr).toBe(
-      '\n*** FATAL CONFIG FILE ERROR (Redis 7.2.4) ***\n' +
+      '\n*** FATAL CONFIG FILE ERROR (Redis 8.8.0) ***\n' +
         "Reading the configuration file, at line 2\n>>> 'nonsense yes'\n" +
         'Bad directive or wrong number of arguments\n',
     )

@@ -154,3 +154,18 @@ test('MOVE REPLACE overwrites, and the stream goes on in the database that it wa
   group.world.run(50)
   for (const server of [group.a, replica]) expect(group.ask(server, 'GET', 'k')).toBe('$3\r\nnew')
 })
+
+test.each([
+  ['', '8.8.0', 0x080800],
+  ['reported-redis-version 7.4.1', '7.4.1', 0x070401],
+])('clients are told one version, and files keep theirs: "%s"', (config, version, number) => {
+  const group = new NodeGroup(config)
+  const ask = (...words: string[]) => group.ask(group.a, ...words)
+  expect(ask('INFO', 'server')).toContain(`redis_version:${version}`)
+  for (const words of [['HELLO'], ['LOLWUT'], ['EVAL', 'return redis.REDIS_VERSION', '0']])
+    expect(ask(...words)).toContain(version)
+  expect(ask('EVAL', 'return redis.REDIS_VERSION_NUM', '0')).toBe(`:${number}`)
+  ask('SAVE')
+  group.restart(group.a)
+  expect(group.a.log).toContain('produced by version 7.2.4')
+})

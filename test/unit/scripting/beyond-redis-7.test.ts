@@ -36,7 +36,7 @@ test('a function keeps its variables, however much memory it uses', () => {
   room.raw(['FUNCTION', 'FLUSH'])
 })
 
-test('a script that asks for the version of Valkey gets the one that is reported for Redis', () => {
+test('a script that asks for the version of Valkey gets the one with which Valkey began', () => {
   const code =
     "return table.concat({server.SERVER_NAME, server.VALKEY_VERSION, server.VALKEY_VERSION_NUM}, ' ')"
   expect(run(code)).toBe('$21\r\nholdfast 7.2.4 459268\r\n')

@@ -1,6 +1,6 @@
 /** The members of the table `redis`, which is `server` as well. The texts of errors are Redis's. */
 import { Sha1, sha1Into } from '../../../../shared/bytes/sha1.ts'
-import { REDIS_VERSION } from '../../../../shared/command/version.ts'
+import { COMMON_VERSION, REDIS_VERSION } from '../../../../shared/command/version.ts'
 import type { Members } from '../library/library.ts'
 import { none, spend } from '../runtime/machine.ts'
 import { toInt, toNumber } from '../runtime/number-parse.ts'
@@ -70,18 +70,19 @@ export function basicMembers(world: ScriptWorld): Members {
     return none()
   }
 
-  const number = REDIS_VERSION.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
+  const { version = REDIS_VERSION } = world
+  const numberOf = (text: string): number =>
+    text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
   return {
     log,
     LOG_DEBUG: 0,
     LOG_VERBOSE: 1,
     LOG_NOTICE: 2,
     LOG_WARNING,
-    REDIS_VERSION,
-    REDIS_VERSION_NUM: number,
-    // Valkey began with this version of Redis, so a script that asks for either gets the same features.
-    VALKEY_VERSION: REDIS_VERSION,
-    VALKEY_VERSION_NUM: number,
+    REDIS_VERSION: version,
+    REDIS_VERSION_NUM: numberOf(version),
+    VALKEY_VERSION: COMMON_VERSION,
+    VALKEY_VERSION_NUM: numberOf(COMMON_VERSION),
     SERVER_NAME: 'holdfast',
   }
 }

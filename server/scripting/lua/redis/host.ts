@@ -23,6 +23,8 @@ export interface Registration {
 
 /** What a running script can request. */
 export interface ScriptWorld {
+  /** The version of Redis, if not the default one. */
+  readonly version?: string
   /** Runs a command; `protocol` is that of the reply, 2 or 3. */
   call(args: Args, protocol: number): CommandReply
   /** Whether the user may run a command; null when there is no such command. */
