@@ -49,12 +49,12 @@ export const search = [
     name: 'search-max-search-results',
     kind: integer(-1, 2 ** 31),
     default: '1000000',
-    ignored: 'the limit is fixed',
+    about: 'the last place that the `LIMIT` of `FT.SEARCH` may reach; -1 for any',
   }),
   directive({
     name: 'search-max-aggregate-results',
     kind: integer(-1, 2 ** 31),
     default: '2147483648',
-    ignored: 'only memory limits an aggregation',
+    about: 'the greatest `LIMIT` of `FT.AGGREGATE`; -1 or the default for any',
   }),
 ]
