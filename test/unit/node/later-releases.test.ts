@@ -167,5 +167,5 @@ test.each([
   expect(ask('EVAL', 'return redis.REDIS_VERSION_NUM', '0')).toBe(`:${number}`)
   ask('SAVE')
   group.restart(group.a)
-  expect(group.a.log).toContain('produced by version 7.2.4')
+  expect(group.a.log).toContain('Loading RDB produced by version 7.2.4')
 })
