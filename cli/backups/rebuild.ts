@@ -1,9 +1,11 @@
 /** Makes one RDB stream of a whole deployment at a moment. It needs the memory of one shard at a time. */
+
 import { UNSHARDED } from '../../server/backup/layout.ts'
 import { readClaim, type SlotState } from '../../server/backup/slot-claim.ts'
 import type { Entry } from '../../server/engine/metadata/format.ts'
 import type { Database } from '../../server/keyspace/database.ts'
 import type { RdbSink } from '../../server/rdb/write/rdb-writer.ts'
+import { SEARCH_KINDS } from '../../server/search/stored.ts'
 import { keySlot } from '../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { slotsText } from '../cluster/view.ts'
@@ -154,7 +156,7 @@ async function load<H extends Helpers>(
  */
 function withIndexesOf(earlier: readonly Entry[], metadata: readonly Entry[]): Entry[] {
   const keyOf = ({ kind, name }: Entry): string => `${kind} ${name}`
-  const definitions = earlier.filter(({ kind }) => kind === 'index' || kind === 'index-alias')
+  const definitions = earlier.filter(({ kind }) => SEARCH_KINDS.some(each => each === kind))
   return [...new Map([...metadata, ...definitions].map(entry => [keyOf(entry), entry])).values()]
 }
 

@@ -5,7 +5,7 @@
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../../server/engine/metadata/format.ts'
-import { entriesOfIndex } from '../../server/engine/metadata/redis-indexes.ts'
+import { searchEntries } from '../../server/engine/metadata/redis-indexes.ts'
 import { Keyspace } from '../../server/keyspace/keyspace.ts'
 import { isBeyondUs, RdbError } from '../../server/rdb/rdb-error.ts'
 import { ValueBuilder } from '../../server/rdb/read/build-value.ts'
@@ -225,9 +225,7 @@ function readerFor(
     isRelaxed,
     onUnsupported: found => contents.unsupported.add(found.type, `"${found.key}"`, visited.db),
     onIgnored: what => contents.ignored.size < IGNORED_MAX && contents.ignored.add(what),
-    onIndex: index => {
-      for (const entry of entriesOfIndex(index)) contents.metadata.push(entry)
-    },
+    ...searchEntries(entry => contents.metadata.push(entry)),
   })
   return reader
 }

@@ -149,11 +149,11 @@ export class Peers<Verb extends string> {
     if (!link.idle) link.since += workMs
   }
 
-  /** A plain OK stands for true. */
+  /** A plain OK stands for true, and an integer for itself. */
   private answerIn(reply: Reply, verb: Verb): Answer<never> {
     if (isError(reply)) return reply
     const { decode, verbs } = this.protocol
-    const text = reply === 'OK' ? 'true' : reply
+    const text = reply === 'OK' ? 'true' : typeof reply === 'number' ? String(reply) : reply
     const value = typeof text === 'string' ? decode<never>(text, verbs[verb].answer) : null
     return value === null ? { error: `${NO_ANSWER} its reply is malformed` } : { value }
   }

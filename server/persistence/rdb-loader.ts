@@ -7,7 +7,7 @@ import type { Crc64 } from '../../shared/bytes/crc64.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { FunctionLibraries } from '../engine/above.ts'
 import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../engine/metadata/format.ts'
-import { entriesOfIndex } from '../engine/metadata/redis-indexes.ts'
+import { searchEntries } from '../engine/metadata/redis-indexes.ts'
 import type { Server } from '../engine/server.ts'
 import type { Database } from '../keyspace/database.ts'
 import type { DetachedRecord } from '../keyspace/detached-record.ts'
@@ -103,9 +103,7 @@ export class RdbLoader implements RdbHandler {
         ? found => this.skipped.add(found, this.db.index)
         : undefined,
       onIgnored: what => this.ignore(what),
-      onIndex: index => {
-        for (const entry of entriesOfIndex(index)) this.metadata.push(entry)
-      },
+      ...searchEntries(entry => this.metadata.push(entry)),
       codecs: valueCodecs(
         this.builder,
         entry => this.collection(entry),

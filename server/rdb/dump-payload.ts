@@ -29,6 +29,7 @@ import {
 } from './rdb-format.ts'
 import { ByteSlice, RdbCursor, SHORT } from './read/rdb-cursor.ts'
 import { KeyMetaRun } from './read/skip-values.ts'
+import { isSuggestions } from './search/read-suggestions.ts'
 import { BUFFER_SIZE, type RdbSink, RdbWriter } from './write/rdb-writer.ts'
 import { rdbType, ValueWriter } from './write/write-value.ts'
 
@@ -170,7 +171,7 @@ export function unsupportedType(bytes: Uint8Array, off: number, len: number): st
     if (len - size <= FOOTER) return null
     if (type !== TYPE_MODULE_2) return lackedType(bytes[off + size]!, dumpVersion(bytes, off, len))
     const id = readDumpPayload(bytes, off + size, len - size, cursor => cursor.length64())
-    return typeOfModule(id) === undefined ? moduleName(id) : null
+    return typeOfModule(id) === undefined && !isSuggestions(id) ? moduleName(id) : null
   } catch (error) {
     if (error instanceof RdbError) return null
     throw error

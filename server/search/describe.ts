@@ -67,7 +67,7 @@ export function* describeIndex(index: Index, visibility: Visibility): Steps<Desc
     hash_indexing_failures: failures,
     indexing: Number(index.isBuilding),
     percent_indexed: { double: index.progress },
-    number_of_uses: index.uses,
+    number_of_uses: ++index.uses,
     cleaning: 0,
     gc_stats: pairs({
       ...zeros('bytes_collected total_ms_run total_cycles average_cycle_time_ms last_run_time_ms', {
@@ -122,7 +122,10 @@ function describeField({ path, name, type, flags, weight, separator, vector }: F
   if (vector !== null) {
     described.set('algorithm', vector.algorithm).set('data_type', vector.elementType)
     described.set('dim', vector.dimensions).set('distance_metric', vector.metric)
-    if (vector.algorithm === 'HNSW')
+    if (vector.isVamana) {
+      described.set('algorithm', 'SVS-VAMANA').set('graph_max_degree', 2 * vector.links)
+      described.set('construction_window_size', vector.efConstruction).set('compression', 'NO_COMPRESSION')
+    } else if (vector.algorithm === 'HNSW')
       described.set('M', vector.links).set('ef_construction', vector.efConstruction)
   }
   return { pairs: described, flags: FIELD_FLAGS.filter(flag => flags.has(flag)) }

@@ -34,6 +34,12 @@ function patternText({ is, text }: Pattern): string {
   return `${upperCase(is)}{${stars[is]}}`
 }
 
+/** Redis shows a tag of several words so, though it seeks them as one. */
+function tagOutline(pattern: Pattern): Outline {
+  const words = pattern.is === 'exact' ? pattern.text.split(' ') : []
+  return words.length > 1 && !words.includes('') ? block('INTERSECT ', words) : patternText(pattern)
+}
+
 function scopeText(fields: readonly Field[]): string {
   return `@${fields.map(({ name }) => name).join('|') || 'NULL'}:`
 }
@@ -122,7 +128,7 @@ class Explainer {
           ? this.word(node, scope, weight)
           : scope + patternText(node.pattern) + after
       case 'tag':
-        return block(`TAG:@${node.field.name} `, node.patterns.map(patternText), after)
+        return block(`TAG:@${node.field.name} `, node.patterns.map(tagOutline), after)
       case 'range': {
         const { min, max, excludesMin, excludesMax } = node.interval
         const below = (isOpen: boolean): string => (isOpen ? '<' : '<=')
@@ -153,14 +159,16 @@ class Explainer {
     const { name, definition, store } = this.index
     const { text } = pattern
     const own = scope + patternText(pattern) + (weight === 1 ? '' : ` => {$weight: ${short(weight)};}`)
+    const stemming = fields.filter(({ flags }) => !flags.has('NOSTEM'))
     if (!usesStem || text === '') return own
     const forms = Array.from(this.lexicon.groupsByWord(name).get(text) ?? [], group => `${scope}~${group}`)
     if (usesSound && fields.some(field => field.isPhonetic))
       forms.push(`${scope}<${store.linguist.sound(text)}`)
     const stem = store.linguist.stem(text, this.query.options.language ?? definition.language, 0)
-    const stemmed = scope && scopeText(fields.filter(({ flags }) => !flags.has('NOSTEM')))
-    forms.push(`${stemmed}+${stem}`)
-    if (stem !== text) forms.push(stemmed + stem)
+    const stemmed = scope && scopeText(stemming)
+    if (scope === '' || stemming.length > 0)
+      forms.push(`${stemmed}+${stem}`, ...(stem === text ? [] : [stemmed + stem]))
+    if (forms.length === 0) return own
     this.budget.take(bytesOf(forms))
     return block(`${scope}UNION `, [own, ...forms.map(form => `${form}(expanded)`)])
   }

@@ -1,4 +1,5 @@
 /** The synonyms of all indexes, and the dictionaries of FT.SPELLCHECK. It follows the metadata. */
+import { KIND_BYTES_MAX } from '../engine/metadata/metadata.ts'
 import type { Server } from '../engine/server.ts'
 import { SearchError } from './error.ts'
 import { isReplayed, pathOf, type SearchKind, store } from './stored.ts'
@@ -7,6 +8,9 @@ import { folded } from './text/unicode.ts'
 const WORD_BYTES_MAX = 1024
 /** A query for a word looks at all its groups. */
 const GROUPS_MAX = 4096
+/** In a cluster each word has a stamp, which outlives it. Those of the indexes must always fit. */
+const STAMP_BYTES_MAX = KIND_BYTES_MAX / 4
+const FULL = `ERR Synonyms and dictionaries may take at most ${KIND_BYTES_MAX} bytes each`
 
 /** Sets by their names; none is empty. */
 class Sets extends Map<string, Set<string>> {
@@ -90,19 +94,29 @@ export class Lexicon {
     const { server } = this
     if (!isReplayed(server) && [...list, ...words].some(text => text.length > WORD_BYTES_MAX))
       throw new SearchError(`ERR A word or name may have at most ${WORD_BYTES_MAX} bytes`)
-    const added: string[] = []
-    try {
-      for (const word of words) {
-        const name = JSON.stringify([...list, word])
-        if (server.metadata.get(kind, name) !== undefined) continue
-        store(server, kind, name, '')
-        added.push(name)
-      }
-    } catch (error) {
-      for (const name of added) store(server, kind, name, null)
-      throw error
-    }
+    // Before the names are made, which repeat that of the list.
+    if (!isReplayed(server) && words.length * JSON.stringify(list).length > KIND_BYTES_MAX)
+      throw new SearchError(FULL)
+    const names = [...new Set(words)].map(word => JSON.stringify([...list, word]))
+    const added = names.filter(name => server.metadata.get(kind, name) === undefined)
+    if (added.length > 0 && !isReplayed(server)) this.checkRoom(kind, added)
+    for (const name of added) store(server, kind, name, '')
     return added.length
+  }
+
+  private checkRoom(kind: SearchKind, names: readonly string[]): void {
+    const { keyspace, metadata } = this.server
+    if (metadata.bytesWith(kind, names) > KIND_BYTES_MAX) throw new SearchError(FULL)
+    const unstamped = names.filter(name => metadata.get('index-stamp', `${kind} ${name}`) === undefined)
+    if (
+      keyspace.state.bySlot &&
+      unstamped.length > 0 &&
+      metadata.bytesWith('index-stamp', unstamped) > STAMP_BYTES_MAX
+    )
+      throw new SearchError(
+        `ERR In a cluster, synonyms and dictionaries may take at most ${STAMP_BYTES_MAX} bytes, ` +
+          'with the words that were deleted in the last 30 days',
+      )
   }
 
   private follow(kind: SearchKind, put: (path: string[], isIn: boolean) => void): void {

@@ -1,7 +1,7 @@
 /** The search indexes of a file or a backup, which are defined again by the commands that made them. */
 import type { Entry } from '../../../server/engine/metadata/format.ts'
 import { SearchError } from '../../../server/search/error.ts'
-import { partsOf } from '../../../server/search/stored.ts'
+import { partsOf, pathOf, type SearchKind } from '../../../server/search/stored.ts'
 import { readable } from '../../../shared/bytes/text.ts'
 import type { Wire } from '../connect/wire.ts'
 import { sentence } from '../failure.ts'
@@ -9,20 +9,41 @@ import { warn } from '../output.ts'
 
 export interface StoredIndex {
   readonly name: string
-  /** FT.CREATE, and then each FT.ALTER and FT.ALIASADD. */
+  /** FT.CREATE, and then each FT.ALTER, FT.ALIASADD and FT.SYNUPDATE. For a dictionary, FT.DICTADD. */
   readonly requests: readonly (readonly string[])[]
+}
+
+const WORDS_PER_REQUEST = 1000
+
+/** The requests that add the words of this kind, by index or dictionary. */
+function additions(metadata: readonly Entry[], kind: SearchKind): Map<string, string[][]> {
+  const paths = metadata
+    .filter(each => each.kind === kind && each.version === 1)
+    .map(({ name }) => pathOf(kind, name))
+    .filter(path => path !== null)
+  const requests: string[][] = []
+  for (const list of Map.groupBy(paths, path => JSON.stringify(path.slice(0, -1))).values()) {
+    const names = list[0]!.slice(0, -1)
+    const head =
+      kind === 'index-synonym' ? ['FT.SYNUPDATE', ...names, 'SKIPINITIALSCAN'] : ['FT.DICTADD', ...names]
+    while (list.length > 0)
+      requests.push([...head, ...list.splice(0, WORDS_PER_REQUEST).map(path => path.at(-1)!)])
+  }
+  return Map.groupBy(requests, ([, name]) => name!)
 }
 
 export function indexesIn(metadata: readonly Entry[]): StoredIndex[] {
   const readableOf = (kind: string) => metadata.filter(each => each.kind === kind && each.version === 1)
   const aliases = Map.groupBy(readableOf('index-alias'), ({ value }) => value)
-  return readableOf('index').flatMap(({ name, value }) => {
+  const synonyms = additions(metadata, 'index-synonym')
+  const indexes = readableOf('index').flatMap(({ name, value }) => {
     try {
       const [created, ...added] = partsOf(value)
       const requests = [
         ['FT.CREATE', name, ...created!],
         ...added.map(fields => ['FT.ALTER', name, 'SCHEMA', 'ADD', ...fields]),
         ...(aliases.get(name) ?? []).map(alias => ['FT.ALIASADD', alias.name, name]),
+        ...(synonyms.get(name) ?? []),
       ]
       return [{ name, requests }]
     } catch (error) {
@@ -31,6 +52,10 @@ export function indexesIn(metadata: readonly Entry[]): StoredIndex[] {
       return []
     }
   })
+  return [
+    ...indexes,
+    ...Array.from(additions(metadata, 'dictionary-word'), ([name, requests]) => ({ name, requests })),
+  ]
 }
 
 /**
@@ -51,12 +76,13 @@ export async function restoreIndexes(
 async function define(wire: Wire, indexes: readonly StoredIndex[], created: Set<string>): Promise<void> {
   if (indexes.length > 0) await wire.ask('SELECT', '0')
   for (const { name, requests } of indexes) {
-    for (const [at, words] of requests.entries()) {
+    for (const words of requests) {
       const error = await wire.errorOf(...words.map(word => Buffer.from(word, 'latin1')))
+      const what = words[0] === 'FT.DICTADD' ? 'dictionary' : 'index'
       const why = error?.split(', with args')[0]
       if (why !== undefined && !why.includes('Index already exists'))
-        warn(sentence(`${wire.where} refused ${words[0]} for the index ${readable(name)}: ${why}`))
-      if (at > 0) continue
+        warn(sentence(`${wire.where} refused ${words[0]} for the ${what} ${readable(name)}: ${why}`))
+      if (words[0] !== 'FT.CREATE') continue
       if (error !== null) break
       created.add(name)
     }

@@ -66,6 +66,11 @@ export class Metadata {
     return entries.filter(each => each.version === KINDS[kind].version).map(each => [each.name, each.value])
   }
 
+  /** What the entries of a kind would count for with further ones of these names, without their values. */
+  bytesWith(kind: Kind, names: readonly string[]): number {
+    return names.reduce((sum, name) => sum + bytesOf({ name, value: '' }), this.groups.get(kind)?.bytes ?? 0)
+  }
+
   /** On a primary. Returns null, or the error for a value that is too large; then nothing has changed. */
   set(kind: Kind, name: string, value: string): string | null {
     assert(!this.host.isReplica(), 'only a primary changes metadata')

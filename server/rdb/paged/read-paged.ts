@@ -1,8 +1,10 @@
 /** Reads a paged value with the `load` of its descriptor. */
+
 import { moduleType, nativeType } from '../../values/paged/module-type.ts'
 import type { ItemReader, PagedType, Source } from '../../values/paged/paged-type.ts'
 import { pagedTypes } from '../../values/paged/paged-types.ts'
 import type { Slice } from '../../values/slice.ts'
+import { sortedType } from '../../values/sorted-set/sorted-type.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import {
@@ -17,19 +19,23 @@ import {
 import type { ValueBuilder } from '../read/build-value.ts'
 import type { RdbEntry, RdbTypeCodec, RdbValueRun } from '../read/rdb-codec.ts'
 import { ByteSlice, type RdbCursor, SHORT } from '../read/rdb-cursor.ts'
+import type { Reading } from '../read/value-reading.ts'
+import { isSuggestions, readSuggestions, SUGGESTIONS_TYPE } from '../search/read-suggestions.ts'
 import { moduleName, moduleVersion, typeOfModule } from './module-id.ts'
+
+type Loader = Pick<PagedType, 'name' | 'native' | 'load'>
 
 class PagedSource implements Source, ItemReader {
   readonly version: number
   readonly owner: ValueOwner
   readonly values: Values
   private readonly cursor: RdbCursor
-  private readonly type: PagedType
+  private readonly type: Loader
   private readonly reused = new ByteSlice()
   /** What is left of the string from `beginString`, if that is compressed or an integer. */
   private decoded: Uint8Array | null = null
 
-  constructor(cursor: RdbCursor, { bench, values }: ValueBuilder, type: PagedType, version: number) {
+  constructor(cursor: RdbCursor, { bench, values }: ValueBuilder, type: Loader, version: number) {
     this.cursor = cursor
     this.owner = bench
     this.values = values
@@ -176,4 +182,43 @@ export function pagedCodecs(
     codecs.set(type.native.rdbType, { open: entry => open(entry, () => [type, type.versions[0]]) })
   }
   return codecs
+}
+
+/** `pagedCodecs`, and the one type of a module that is no paged value here. */
+export function moduleCodecs(
+  reading: Reading,
+  onValue: (entry: RdbEntry) => void,
+): Map<number, RdbTypeCodec> {
+  const codecs = pagedCodecs(reading.builder, onValue)
+  const paged = codecs.get(TYPE_MODULE_2)!
+  return codecs.set(TYPE_MODULE_2, {
+    takesModule: id => paged.takesModule!(id) || isSuggestions(id),
+    open(entry) {
+      let run: RdbValueRun | undefined
+      return {
+        advance(cursor) {
+          run ??= isSuggestions(cursor.peekLength64()) ? suggestionsRun(cursor, entry) : paged.open(entry)
+          return run.advance(cursor)
+        },
+      }
+    },
+  })
+
+  function suggestionsRun(cursor: RdbCursor, entry: RdbEntry): RdbValueRun {
+    const { builder } = reading
+    const loader: Loader = { name: SUGGESTIONS_TYPE, load: readSuggestions }
+    const loading = new PagedSource(cursor, builder, loader, moduleVersion(cursor.length64())).whole()
+    cursor.commit()
+    builder.begin(sortedType, entry.key, 0, entry.key.length, entry.expireAtMs, 0)
+    return {
+      advance() {
+        builder.resume()
+        if (loading.next().done !== true) throw SHORT
+        if (builder.length() === 0) return reading.passOver(cursor, cursor.offset(), entry)
+        builder.finish()
+        onValue(entry)
+        return true
+      },
+    }
+  }
 }

@@ -2,14 +2,20 @@
  * Decides about contents of an RDB stream that this server cannot store or has no use for: each is refused,
  * or skipped and reported.
  */
-import { printable } from '../../../shared/bytes/printable.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { moduleName, moduleVersion } from '../paged/module-id.ts'
 import { PATH_HASH, TYPE_MODULE, TYPE_MODULE_2, typeName } from '../rdb-format.ts'
-import { INDEX_TYPE, type RedisIndex, readIndexes } from '../search/index-definitions.ts'
+import {
+  DICTIONARY_TYPE,
+  INDEX_TYPE,
+  type RedisDictionary,
+  type RedisIndex,
+  readDictionaries,
+  readIndexes,
+} from '../search/index-definitions.ts'
 import type { RdbValueRun } from './rdb-codec.ts'
 import type { ByteSlice, RdbCursor } from './rdb-cursor.ts'
-import { KeptModuleRun, type KeyMetaRun, ModuleRun, PathHashRun } from './skip-values.ts'
+import { KeptModuleRun, type KeyMetaRun, type ModuleItem, ModuleRun, PathHashRun } from './skip-values.ts'
 
 /** A key that this server cannot store as it is. */
 export interface Unsupported {
@@ -28,6 +34,7 @@ export interface LeftOutOptions {
   readonly onIgnored?: (what: string) => void
   /** Takes the search indexes that Redis has saved; without it they are skipped. */
   readonly onIndex?: (index: RedisIndex) => void
+  readonly onDictionary?: (dictionary: RedisDictionary) => void
 }
 
 const KEY_SHOWN_MAX = 200
@@ -81,22 +88,24 @@ export class LeftOut {
     else this.unsupported(`metadata ${required}`, true, at)
   }
 
-  /** Begins to read a module's auxiliary data, of which only search indexes are kept. */
+  /** Begins to read a module's auxiliary data, of which only search indexes and dictionaries are kept. */
   moduleAux(id: bigint): RdbValueRun {
-    const { onIndex } = this.options
+    const { onIndex, onDictionary } = this.options
     const [name, version] = [moduleName(id), moduleVersion(id)]
-    if (name !== INDEX_TYPE || onIndex === undefined) {
-      this.ignore(`the auxiliary data of the module type ${name}`)
-      return new ModuleRun()
-    }
-    return new KeptModuleRun(items => {
-      const indexes = items && readIndexes(items, version)
-      if (indexes === null) this.ignore(`its search indexes, whose form (${name} ${version}) is not known`)
-      for (const index of indexes ?? []) {
-        if (index.hasSynonyms) this.ignore(`the synonyms of the search index ${printable(index.name)}`)
-        onIndex(index)
-      }
-    })
+    const keep = <Each>(
+      what: string,
+      read: (items: ModuleItem[], version: number) => Each[] | null,
+      take: (each: Each) => void,
+    ): RdbValueRun =>
+      new KeptModuleRun(items => {
+        const all = items && read(items, version)
+        if (all === null) this.ignore(`its ${what}, whose form (${name} ${version}) is not known`)
+        for (const each of all ?? []) take(each)
+      })
+    if (name === INDEX_TYPE && onIndex) return keep('search indexes', readIndexes, onIndex)
+    if (name === DICTIONARY_TYPE && onDictionary) return keep('dictionaries', readDictionaries, onDictionary)
+    this.ignore(`the auxiliary data of the module type ${name}`)
+    return new ModuleRun()
   }
 
   /** Skips the name of an import, and its ranges of slots. */

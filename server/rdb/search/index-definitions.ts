@@ -1,19 +1,24 @@
 /**
  * Reads the definitions of search indexes that Redis 8 and Redis Stack save before the keys, as auxiliary
  * data of the module type `ft_index0`. Each becomes the arguments of an FT.CREATE that makes such an index;
- * whether this server can build it is not decided here.
+ * whether this server can build it is not decided here. The dictionaries of FT.SPELLCHECK follow the keys.
  */
 import type { ModuleItem } from '../read/skip-values.ts'
 
 export const INDEX_TYPE = 'ft_index0'
+export const DICTIONARY_TYPE = 'scdtype00'
 
 export interface RedisIndex {
   readonly name: string
   /** The arguments of FT.CREATE after the name. */
   readonly words: readonly string[]
   readonly aliases: readonly string[]
-  /** They are no part of FT.CREATE, and are left out. */
-  readonly hasSynonyms: boolean
+  readonly synonyms: readonly (readonly [group: string, word: string])[]
+}
+
+export interface RedisDictionary {
+  readonly name: string
+  readonly words: readonly string[]
 }
 
 /** The first version with each change of the layout. */
@@ -116,16 +121,35 @@ class Items {
 /** Null for a version or a layout that is not known. */
 export function readIndexes(all: readonly ModuleItem[], version: number): RedisIndex[] | null {
   if (version < since.paths || version > VERSION_MAX) return null
-  const items = new Items(all, version)
+  return readAll(new Items(all, version), readIndex)
+}
+
+/** Null for a version or a layout that is not known. */
+export function readDictionaries(all: readonly ModuleItem[], version: number): RedisDictionary[] | null {
+  return version === 1 ? readAll(new Items(all, version), readDictionary) : null
+}
+
+function readAll<Each>(items: Items, read: (items: Items) => Each): Each[] | null {
   try {
     // Whether the data precedes the keys or follows them.
     items.skip(1)
-    const indexes = items.isDone ? [] : items.list(() => readIndex(items))
-    return items.isDone ? indexes : null
+    const all = items.isDone ? [] : items.list(() => read(items))
+    return items.isDone ? all : null
   } catch (error) {
     if (error instanceof Unreadable) return null
     throw error
   }
+}
+
+function readDictionary(items: Items): RedisDictionary {
+  const name = items.text()
+  const scored = items.list(() => [items.text(), items.number()] as const)
+  return { name, words: scored.map(([word]) => word) }
+}
+
+function readSynonym(items: Items): RedisIndex['synonyms'] {
+  const word = items.text()
+  return items.list(() => [items.text(), word])
 }
 
 function readIndex(items: Items): RedisIndex {
@@ -141,7 +165,7 @@ function readIndex(items: Items): RedisIndex {
         items.list(() => items.text()),
       ),
     )
-  if (has(indexBit.synonyms)) items.list(() => [items.text(), items.list(() => items.text())])
+  const synonyms = has(indexBit.synonyms) ? items.list(() => readSynonym(items)).flat() : []
   const timeoutMs = items.number()
   if (has(indexBit.temporary)) words.push('TEMPORARY', String(Math.ceil(timeoutMs / 1000)))
   if (!has(indexBit.offsets)) words.push('NOOFFSETS')
@@ -149,7 +173,7 @@ function readIndex(items: Items): RedisIndex {
   if (!has(indexBit.fields)) words.push('NOFIELDS')
   if (!has(indexBit.counts)) words.push('NOFREQS')
   const aliases = items.list(() => items.text())
-  return { name, words: [...words, 'SCHEMA', ...schema], aliases, hasSynonyms: has(indexBit.synonyms) }
+  return { name, words: [...words, 'SCHEMA', ...schema], aliases, synonyms }
 }
 
 function counted(option: string, words: readonly string[]): string[] {

@@ -7,7 +7,7 @@ import { moduleType, nativeType } from '../../values/paged/module-type.ts'
 import type { ValueType } from '../../values/value-type.ts'
 import { type Features, NO_FEATURES } from '../dialect.ts'
 import { PagedWalk } from '../paged/paged-walk.ts'
-import { pagedCodecs } from '../paged/read-paged.ts'
+import { moduleCodecs } from '../paged/read-paged.ts'
 import { writePaged } from '../paged/write-paged.ts'
 import { TYPE_ARRAY, TYPE_MODULE_2 } from '../rdb-format.ts'
 import type { OnMainThread, StoredType } from './stored-type.ts'
@@ -19,7 +19,7 @@ export const storedArray: StoredType = storedPaged(nativeType(arrayType), TYPE_A
 })
 
 export const pagedOnMainThread: OnMainThread = {
-  codecs: ({ builder }, onValue) => pagedCodecs(builder, onValue),
+  codecs: moduleCodecs,
   walk: (tools, owner, head) => new PagedWalk(tools, owner, head),
 }
 

@@ -8,7 +8,7 @@ import type { Cluster } from '../../cluster/cluster.ts'
 import type { Local } from '../../peers/local.ts'
 import { verbIn } from '../../peers/peers.ts'
 import type { Search } from '../search.ts'
-import { isReplayed } from '../stored.ts'
+import { isReplayed, SEARCH_KINDS } from '../stored.ts'
 import { changesDefinitions } from './local-search.ts'
 import type { Verb } from './protocol.ts'
 import type { Shards } from './shards.ts'
@@ -43,7 +43,7 @@ export class ClusterSearch {
     this.cluster = cluster
     this.search = search
     const { server, replication } = node
-    for (const kind of ['index', 'index-alias', 'index-stamp'] as const) {
+    for (const kind of [...SEARCH_KINDS, 'index-stamp'] as const) {
       server.metadata.listen(kind, (names, isWhole) => {
         this.hasEntries = true
         if (isWhole || isReplayed(server) || replication.isReplica()) this.unstamped.clear()

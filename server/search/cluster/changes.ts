@@ -32,6 +32,12 @@ interface Surroundings {
   readonly antiEntropy: AntiEntropy<Change>
 }
 
+/** Without both, the reply is OK. */
+interface Outcome {
+  error: string | null
+  count: number | null
+}
+
 /** FT.DROPINDEX with DD, and FT.DROP without KEEPDOCS. Clients send an empty argument for none. */
 function deletesDocuments([name, , ...rest]: readonly string[]): boolean {
   const options = rest.filter(word => word !== '').map(upperCase)
@@ -47,7 +53,7 @@ export class Changes {
     this.around = around
   }
 
-  /** `name` is the command's standard name; `plain` runs it on this node and replies OK or an error. */
+  /** `name` is the command's standard name; `plain` runs it on this node and replies in one line. */
   run(ctx: ServerContext, name: string, args: Args, plain: () => void): void {
     const { register, antiEntropy } = this.around
     const { isReplica } = ctx.server.keyspace.state
@@ -58,12 +64,11 @@ export class Changes {
       return isReplica ? plain() : antiEntropy.spread(register.record(plain))
     }
     if (deletesDocuments(words)) return this.dropWithDocuments(ctx, args)
-    if (isReplica) return replyAfter(ctx, done => this.forward(words, done))
-    let error: string | null = null
-    const changes = register.record(() => {
-      error = this.errorOf(ctx, plain)
-    })
-    replyAfter(ctx, done => antiEntropy.spread(changes, failure => done(error ?? failure)))
+    const outcome: Outcome = { error: null, count: null }
+    const result = (): number | null => outcome.count
+    if (isReplica) return replyAfter(ctx, done => this.forward(words, done, outcome), result)
+    const changes = register.record(() => this.capture(ctx, plain, outcome))
+    replyAfter(ctx, done => antiEntropy.spread(changes, failure => done(outcome.error ?? failure)), result)
   }
 
   /** PURGE: deletes the documents of this shard. A key that is on its way would survive at the other end. */
@@ -117,13 +122,14 @@ export class Changes {
     )
   }
 
-  private errorOf({ reply }: ServerContext, plain: () => void): string | null {
+  private capture({ reply }: ServerContext, plain: () => void, outcome: Outcome): void {
     const captured = (this.captured ??= new Captured()).take(reply, false, plain)
     const line = latin1(captured.bytes, 0, captured.length - 2)
-    return line.startsWith('-') ? line.slice(1) : null
+    if (line.startsWith('-')) outcome.error = line.slice(1)
+    if (line.startsWith(':')) outcome.count = Number(line.slice(1))
   }
 
-  private forward(words: readonly string[], done: Done): void {
+  private forward(words: readonly string[], done: Done, outcome?: Outcome): void {
     const { local, map, peers } = this.around
     const { primary } = map.topology.myself
     if (primary === null) return done(NEW_PRIMARY)
@@ -131,6 +137,7 @@ export class Changes {
       `Indexes are changed by the primary ${peers.nameOf(primary)}: ${peers.reasonOf(error)}`
     peers.ask(primary, 'CHANGE', words, changed => {
       if ('error' in changed) return afterForwarding(local, changed, explain, done)
+      if (outcome && typeof changed.value === 'number') outcome.count = changed.value
       peers.ask<number>(primary, 'OFFSET', true, offset =>
         'error' in offset ? done(null) : afterForwarding(local, offset, explain, done),
       )

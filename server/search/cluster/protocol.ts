@@ -1,4 +1,5 @@
 /** What the nodes of a cluster ask each other about search. */
+
 import { stamp } from '../../catalog/stamp.ts'
 import { versions } from '../../catalog/stamped-map.ts'
 import { NodeFlag } from '../../cluster/cluster-node.ts'
@@ -17,6 +18,7 @@ import {
   word,
 } from '../../peers/schema.ts'
 import type { Row } from '../aggregate/value.ts'
+import { SEARCH_KINDS, type SearchKind } from '../stored.ts'
 
 export type Verb = 'ASK' | 'MORE' | 'VERSIONS' | 'MERGE' | 'PURGE' | 'CHANGE' | 'OFFSET'
 
@@ -68,11 +70,9 @@ export interface Page extends Part {
   readonly hasMore: boolean
 }
 
-export const DEFINITION_KINDS = ['index', 'index-alias'] as const
-
-/** The last change of an index or an alias. */
+/** The last change of an index, an alias, a synonym or a dictionary's word. */
 export interface Change {
-  readonly kind: (typeof DEFINITION_KINDS)[number]
+  readonly kind: SearchKind
   readonly name: string
   /** As in the metadata; null if it was dropped. */
   readonly value: string | null
@@ -86,7 +86,7 @@ export interface Purge {
 }
 
 const keyRules = orNull(listOf(text))
-const changes = listOf(record({ kind: oneOf(DEFINITION_KINDS), name: text, value: orNull(text), stamp }))
+const changes = listOf(record({ kind: oneOf(SEARCH_KINDS), name: text, value: orNull(text), stamp }))
 const words: Schema = value => listOf(text)(value) && (value as string[]).length >= 2
 
 const page = record({
@@ -117,7 +117,7 @@ const verbs: Protocol<Verb>['verbs'] = {
   MERGE: { request: changes, answer: changes },
   PURGE: { request: record({ index: text, keys: keyRules }), answer: flag },
   /** A replica passes on a command, and then asks for the offset of the log. */
-  CHANGE: { request: words, answer: flag },
+  CHANGE: { request: words, answer: value => flag(value) || count(value) },
   OFFSET: { request: flag, answer: count },
 }
 

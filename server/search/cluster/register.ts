@@ -1,5 +1,5 @@
 /**
- * The catalog's map for indexes and aliases. It mirrors the metadata: the values are those that a single
+ * The catalog's map for what search stores. It mirrors the metadata: the values are those that a single
  * server has too, and the kind `index-stamp` has the stamp of each last change, which outlives a drop. So a
  * promoted replica goes on where its primary stopped.
  */
@@ -10,8 +10,8 @@ import { DIGITS, stampOf, timeOf } from '../../catalog/stamp.ts'
 import { keyOf, StampedMap, type Topic, topicOf } from '../../catalog/stamped-map.ts'
 import type { Topology } from '../../cluster/topology.ts'
 import type { Local } from '../../peers/local.ts'
-import { partsOf, store } from '../stored.ts'
-import { type Change, DEFINITION_KINDS } from './protocol.ts'
+import { partsOf, SEARCH_KINDS, store } from '../stored.ts'
+import type { Change } from './protocol.ts'
 
 const UNSTAMPED = '0'.repeat(2 * DIGITS)
 /** A drop is remembered for so long. A shard that was away for longer brings the index back. */
@@ -35,7 +35,7 @@ export class Register extends StampedMap<Change> {
     this.topology = topology
     this.unstamped = unstamped
     const { metadata } = local.server
-    for (const kind of [...DEFINITION_KINDS, 'index-stamp'] as const) {
+    for (const kind of [...SEARCH_KINDS, 'index-stamp'] as const) {
       const mirror = (name: string): void =>
         this.mirror(kind === 'index-stamp' ? name : keyOf({ kind, name }))
       for (const [name] of metadata.entries(kind)) mirror(name)
@@ -109,7 +109,7 @@ export class Register extends StampedMap<Change> {
   private mirror(key: string): void {
     const { metadata } = this.local.server
     const topic = topicOf<Change['kind']>(key)
-    if (!DEFINITION_KINDS.includes(topic.kind)) return
+    if (!SEARCH_KINDS.includes(topic.kind)) return
     const value = metadata.get(topic.kind, topic.name) ?? null
     const stamp = metadata.get('index-stamp', keyOf(topic))?.match(/^[0-9a-f]{24}$/)?.[0]
     this.put(topic, value === null && !stamp ? undefined : { ...topic, value, stamp: stamp ?? UNSTAMPED })

@@ -53,6 +53,8 @@ export const METRICS = ['L2', 'IP', 'COSINE'] as const
 
 export interface VectorField {
   readonly algorithm: 'FLAT' | 'HNSW'
+  /** It was asked for as SVS-VAMANA, Redis's other graph. */
+  readonly isVamana: boolean
   readonly elementType: (typeof ELEMENT_TYPES)[number]
   readonly dimensions: number
   readonly metric: (typeof METRICS)[number]

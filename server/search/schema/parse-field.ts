@@ -83,8 +83,9 @@ function readSeparator(words: Words): string {
 }
 
 function readVector(outer: Words): VectorField {
-  if (outer.peek() === 'SVS-VAMANA') throw notBuilt('The vector algorithm SVS-VAMANA')
-  const algorithm = outer.oneOf(['FLAT', 'HNSW'])
+  const asked = outer.oneOf(['FLAT', 'HNSW', 'SVS-VAMANA'])
+  const isVamana = asked === 'SVS-VAMANA'
+  const algorithm = isVamana ? 'HNSW' : asked
   const words = new Words(outer.list())
   const isGraph = algorithm === 'HNSW'
   const graph = { links: 16, efConstruction: 200, efRuntime: 10 }
@@ -97,9 +98,14 @@ function readVector(outer: Words): VectorField {
     else if (words.take('DISTANCE_METRIC')) metric = words.oneOf(METRICS)
     // Memory is taken as vectors come.
     else if (words.take('INITIAL_CAP') || words.take('BLOCK_SIZE')) words.count()
-    else if (isGraph && words.take('M')) graph.links = words.count(2, LINKS_MAX)
-    else if (isGraph && words.take('EF_CONSTRUCTION')) graph.efConstruction = words.count(1, EF_MAX)
-    else if (isGraph && words.take('EF_RUNTIME')) graph.efRuntime = words.count(1, EF_MAX)
+    else if (asked === 'HNSW' && words.take('M')) graph.links = words.count(2, LINKS_MAX)
+    // The lowest layer of HNSW has twice its links.
+    else if (isVamana && words.take('GRAPH_MAX_DEGREE')) graph.links = words.count(4, 2 * LINKS_MAX) >>> 1
+    else if (isVamana && words.take('COMPRESSION')) throw notBuilt('COMPRESSION of vectors')
+    else if (isGraph && words.take(isVamana ? 'CONSTRUCTION_WINDOW_SIZE' : 'EF_CONSTRUCTION'))
+      graph.efConstruction = words.count(1, EF_MAX)
+    else if (isGraph && words.take(isVamana ? 'SEARCH_WINDOW_SIZE' : 'EF_RUNTIME'))
+      graph.efRuntime = words.count(1, EF_MAX)
     // The search for a range widens by itself.
     else if (isGraph && words.take('EPSILON')) words.number(0)
     else throw words.unknown()
@@ -107,5 +113,5 @@ function readVector(outer: Words): VectorField {
   if (elementType === undefined || dimensions === undefined || metric === undefined) {
     throw new SearchError('Missing mandatory parameter: a vector field needs TYPE, DIM and DISTANCE_METRIC')
   }
-  return { algorithm, elementType, dimensions, metric, ...graph }
+  return { algorithm, isVamana, elementType, dimensions, metric, ...graph }
 }

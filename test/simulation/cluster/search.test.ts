@@ -275,3 +275,33 @@ test('a shard that refuses our login is named, and only nodes may ask for parts'
   expect(shards.say(a, 'FT.SEARCH i *')).toEqual([0])
   expect(a.log.join()).toContain(`the primary ${b.host}:${PORT} takes no indexes`)
 })
+
+test('synonyms and dictionaries reach all shards, and corrections come from all', () => {
+  const cluster = new Searched(1, 4)
+  const [primary, replica] = [cluster.servers[0]!, cluster.servers.at(-1)!]
+  expect(cluster.say(primary, 'FT.CREATE i SCHEMA t TEXT', 'FT.DICTADD d cut cub')).toEqual(['OK', 2])
+  expect(cluster.say(replica, 'FT.SYNUPDATE i g mug cup', 'FT.DICTDEL d cub', 'FT.DICTADD d cut')).toEqual([
+    'OK',
+    1,
+    0,
+  ])
+  for (const [key, word] of Object.entries({ a: 'cup', b: 'cup', c: 'cue', d: 'jug' }))
+    cluster.demand(cluster.owner(key)!, `FT.ADD i ${key} 1 FIELDS t ${word}`)
+  cluster.world.run(100)
+  for (const server of cluster.servers) {
+    const replies = cluster.say(
+      server,
+      'FT.SYNDUMP i',
+      'FT.SPELLCHECK i cux|jug TERMS INCLUDE d',
+      'FT.SEARCH i jug HIGHLIGHT',
+    )
+    expect(replies.map(reply => reply.flat(3).join(' '))).toEqual([
+      'mug g cup g',
+      'TERM cux 0.5 cup 0.25 cue 0 cut',
+      '1 d t <b>jug</b>',
+    ])
+  }
+  expect(cluster.say(replica, 'FT.SUGADD s tea 1')).toMatch(/^-MOVED/)
+  cluster.say(primary, 'FLUSHALL')
+  cluster.until(() => cluster.say(replica, 'FT.DICTDUMP d').length === 0)
+})

@@ -10,7 +10,7 @@ test.each([
   ['default_language german', `${VECTOR} HNSW`, null],
   ['default_score 1', 'VECTOR', null],
   ['filter nosuch(@age)', 'TAG SEPARATOR ,', "Unknown function name 'nosuch'."],
-  ['default_score 1', `${VECTOR} SVS-VAMANA`, 'The vector algorithm SVS-VAMANA is not supported.'],
+  ['default_score 1', `${VECTOR} IVF`, 'Bad arguments for VECTOR: `IVF` is none of FLAT, HNSW, SVS-VAMANA.'],
 ])('%s, %s', (option, field, why) => {
   const definition = ['key_type', 'HASH', 'prefixes', ['a:'], ...option.split(' ')]
   const attributes = [`identifier type attribute b type ${field}`.split(' ')]

@@ -1,10 +1,12 @@
 /* The search indexes that Redis has saved: their layouts, a load, and a full sync. */
+
 import { expect, test } from 'vitest'
 import type { RedisIndex } from '../../../server/rdb/search/index-definitions.ts'
 import { request, requests } from '../../simulation/world/client.ts'
 import { Life } from '../../simulation/world/life.ts'
+import { parsed } from '../commands/search/search-room.ts'
 import { read } from '../rdb/recorder.ts'
-import { productsIndex, rdbWithIndexes, SHAPES_INDEX } from '../rdb/redis-indexes.ts'
+import { productsIndex, rdbWithIndexes, rdbWithModule, SHAPES_INDEX } from '../rdb/redis-indexes.ts'
 import { NodeGroup } from './group.ts'
 
 function contentsOf(bytes: Buffer) {
@@ -22,8 +24,8 @@ test.each([19, 20, 21, 22, 23, 24, 25, 26, 27])('version %i', version => {
     `price NUMERIC shop GEO NOINDEX flat VECTOR FLAT 6 ${vector} ` +
     `graph VECTOR HNSW ${version < 25 ? `12 ${graph}` : `14 ${graph} EPSILON 0.01`}`
   expect(contentsOf(rdbWithIndexes(version, productsIndex(version)))).toEqual({
-    indexes: [{ name: 'products', words, aliases: ['shop'], hasSynonyms: true }],
-    ignored: ['the synonyms of the search index products'],
+    indexes: [{ name: 'products', words, aliases: ['shop'], synonyms: [['drinks', 'tee']] }],
+    ignored: [],
   })
 })
 
@@ -89,4 +91,41 @@ test('so does a full sync from Redis, whose stream goes on with its commands', (
   const replica = group.replica('b', 'redis')
   world.run(200)
   expect(group.ask(replica, 'FT.SEARCH', 'shop', '@new:{x}', 'NOCONTENT')).toBe(FOUND)
+})
+
+function answersAfterLoading(file: Buffer, ...lines: string[]) {
+  const group = new NodeGroup()
+  group.a.disk.install('/dump.rdb', file.latin1Slice())
+  group.restart(group.a)
+  return lines.map(line => parsed(`${group.ask(group.a, ...line.split(' '))}\r\n`))
+}
+
+test('synonyms and dictionaries are loaded', () => {
+  const dictionary = rdbWithModule('scdtype00', 1, [
+    2,
+    1,
+    'd\0',
+    2,
+    'x\0',
+    { double: 1 },
+    'y\0',
+    { double: 2 },
+  ])
+  expect(answersAfterLoading(dictionary, 'FT.DICTDUMP d')).toEqual([['x', 'y']])
+  expect(answersAfterLoading(rdbWithIndexes(26, productsIndex(26)), 'FT.SYNDUMP shop')).toEqual([
+    ['tee', ['drinks']],
+  ])
+})
+
+test.each([
+  [0, 3, ['Tea2', null]],
+  [1, 0, []],
+  [1, 3, ['Tea2', 'p2']],
+  [2, 60_000, ['Tea59999', 'p59999']],
+])('suggestions of version %i are loaded: %i', (version, count, best) => {
+  const entries = Array.from({ length: count }, (_, n) =>
+    [`Tea${n}\0`, { double: n + 1 }, `p${n}\0`, 0].slice(0, 2 + version),
+  )
+  const file = rdbWithModule('trietype0', version, [count, ...entries.flat()], 's')
+  expect(answersAfterLoading(file, 'FT.SUGLEN s', 'FT.SUGGET s t MAX 1 WITHPAYLOADS')).toEqual([count, best])
 })

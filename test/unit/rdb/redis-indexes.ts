@@ -5,11 +5,10 @@ import {
   MODULE_OPCODE_STRING,
   MODULE_OPCODE_UINT,
   OPCODE_MODULE_AUX,
+  TYPE_MODULE_2,
 } from '../../../server/rdb/rdb-format.ts'
 import { stream } from './recorder.ts'
 
-/** The nine letters of `ft_index0`. */
-const TYPE = Buffer.from('ft_index0AAA', 'base64url').readBigUInt64BE()
 const USUAL_FLAGS = 0x73
 
 type Item = number | string | { double: number }
@@ -47,10 +46,16 @@ export const SHAPES_INDEX: Item[] = [
 ]
 
 export function rdbWithIndexes(version: number, ...indexes: Item[][]): Buffer {
+  return rdbWithModule('ft_index0', version, [1, indexes.length, ...indexes.flat()])
+}
+
+/** Auxiliary data, or the value of a key. */
+export function rdbWithModule(type: string, version: number, items: Item[], key?: string): Buffer {
   return stream(writer => {
-    writer.byte(OPCODE_MODULE_AUX)
-    writer.length64(TYPE | BigInt(version))
-    for (const item of [1, indexes.length, ...indexes.flat()]) {
+    writer.byte(key === undefined ? OPCODE_MODULE_AUX : TYPE_MODULE_2)
+    if (key !== undefined) writer.text(key)
+    writer.length64(Buffer.from(`${type}AAA`, 'base64url').readBigUInt64BE() | BigInt(version))
+    for (const item of items) {
       if (typeof item === 'object') {
         writer.length(MODULE_OPCODE_DOUBLE)
         writer.binaryDouble(item.double)
