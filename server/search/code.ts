@@ -2,6 +2,7 @@
 
 export { Aggregations } from './aggregate/aggregations.ts'
 export { Catalog } from './catalog.ts'
+export { asSearch, seriesQuery } from './cluster/series-query.ts'
 export { queryLocally } from './cluster/shard-queries.ts'
 export { Shards } from './cluster/shards.ts'
 export { describeIndex, writeDescription } from './describe.ts'

@@ -20,13 +20,16 @@ import { typeOf } from '../../values/type-numbers.ts'
 import type { Values } from '../../values/values.ts'
 
 /** The series that the database has looked up last, opened in `values`; null for another type. */
-function opened(values: Values, db: Database): Series | null {
+export function opened(values: Values, db: Database): Series | null {
   const isSeries = typeOf(db.records.meta) === seriesType.number && openPaged(values, db) === seriesType
   return isSeries ? values.series.open() : null
 }
 
+/** What a read needs of its context; a query across shards keeps it beyond the command. */
+export type Reader = Pick<ServerContext, 'client' | 'db' | 'server'>
+
 /** The series that `key` names as its other end, in the keyspace's second flyweights. */
-function otherEnd(ctx: ServerContext, key: string, other: string, to: 'read' | 'write'): Series | null {
+function otherEnd(ctx: Reader, key: string, other: string, to: 'read' | 'write'): Series | null {
   const { db, server } = ctx
   const name = latin1Bytes(other)
   // A file of a standalone server may have a rule between slots.
@@ -43,14 +46,14 @@ export function feeds(ctx: ServerContext, key: string, destination: string): boo
 }
 
 /** The source of the series `key`, if its rule counts. */
-export function sourceOf(ctx: ServerContext, key: string, series: Series): Series | null {
+export function sourceOf(ctx: Reader, key: string, series: Series): Series | null {
   const { source } = series.rules
   const other = source === null ? null : otherEnd(ctx, key, source, 'read')
   return other?.rules.destinations.includes(key) ? other : null
 }
 
 /** The bucket that the series' source has not completed yet (LATEST). */
-export function latestOf(ctx: ServerContext, key: string, series: Series): Sample | null {
+export function latestOf(ctx: Reader, key: string, series: Series): Sample | null {
   const rules = sourceOf(ctx, key, series)?.rules
   return rules === undefined ? null : openBucket(rules.at(rules.destinations.indexOf(key)))
 }

@@ -1,4 +1,5 @@
-import { RANGES_COMPLEXITY, RANGES_SYNTAX, replyRanges } from './reply-ranges.ts'
+import { runLabelQuery } from './label-query.ts'
+import { RANGES_COMPLEXITY, RANGES_SYNTAX, readRanges } from './reply-ranges.ts'
 import { seriesCommand } from './series-command.ts'
 
 export const tsMrevrange = seriesCommand({
@@ -9,6 +10,6 @@ export const tsMrevrange = seriesCommand({
   syntax: RANGES_SYNTAX,
   flags: ['readonly'],
   run(ctx, args) {
-    replyRanges(ctx, args, true)
+    runLabelQuery(ctx, 'TS.MREVRANGE', args, readRanges(args, true))
   },
 })

@@ -1,5 +1,7 @@
+import type { Args } from '../../../shared/resp/args.ts'
 import { readMatchers } from './label-options.ts'
-import { MATCHING_COMPLEXITY, Matching } from './matching.ts'
+import { type LabelQuery, runLabelQuery } from './label-query.ts'
+import { MATCHING_COMPLEXITY } from './matching.ts'
 import { seriesCommand } from './series-command.ts'
 
 export const tsQueryindex = seriesCommand({
@@ -10,8 +12,26 @@ export const tsQueryindex = seriesCommand({
   syntax: 'matcher...',
   flags: ['readonly'],
   run(ctx, args) {
-    const { buf, off, len, argc } = new Matching(ctx, args, readMatchers(args, 1, args.argc), 'omit').names
-    ctx.reply.set(argc)
-    for (let i = 0; i < argc; i++) ctx.reply.bulk(buf, off[i]!, len[i]!)
+    runLabelQuery(ctx, 'TS.QUERYINDEX', args, readQueryindex(args))
   },
 })
+
+export function readQueryindex(args: Args): LabelQuery {
+  return {
+    matchers: readMatchers(args, 1, args.argc),
+    ifDenied: 'omit',
+    needsLabels: false,
+    collect: () => ({ labels: [] }),
+    reply({ reply }, { names: { buf, off, len, argc } }) {
+      reply.set(argc)
+      for (let i = 0; i < argc; i++) reply.bulk(buf, off[i]!, len[i]!)
+    },
+    answer:
+      ({ keys }) =>
+      reply => {
+        reply.set(keys.length)
+        for (const key of keys) reply.bulkText(key)
+        return false
+      },
+  }
+}

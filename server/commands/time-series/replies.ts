@@ -20,8 +20,6 @@ const NUMBER_MAX = 3 + Math.max(DOUBLE_TEXT_MAX, VALUE_TEXT_MAX)
 /** Where a command collects its result. */
 export const result: Rows = new Rows()
 
-const last = new Float64Array(2)
-
 /** Writes the rows in `numbers[from, to)`. In RESP2 a value is a simple string. */
 function writeRows(reply: ReplyWriter, numbers: Float64Array, from: number, to: number, width: number): void {
   const { resp3 } = reply
@@ -43,13 +41,24 @@ function writeRows(reply: ReplyWriter, numbers: Float64Array, from: number, to: 
   }
 }
 
-/** Writes `latest`, or else the last sample of the series. */
-export function writeLast(reply: ReplyWriter, series: Series, latest: Sample | null): void {
+/** Adds `latest`, or else the last sample of the series, if it has one. */
+export function addLast(series: Series, latest: Sample | null, rows: Rows): void {
   const { end, lastValue } = series.chunks.last()
-  if (latest === null && end.count === 0) return reply.array(0)
-  last[0] = latest === null ? end.time : latest.time
-  last[1] = latest === null ? lastValue : latest.value
-  writeRows(reply, last, 0, 2, 2)
+  if (latest === null && end.count === 0) return
+  const at = rows.extend(2)
+  rows.numbers[at] = latest === null ? end.time : latest.time
+  rows.numbers[at + 1] = latest === null ? lastValue : latest.value
+}
+
+/** Writes what `addLast` has added. */
+export function writeRow(reply: ReplyWriter, { numbers, length }: Rows): void {
+  if (length === 0) reply.array(0)
+  else writeRows(reply, numbers, 0, 2, 2)
+}
+
+export function writeLast(reply: ReplyWriter, series: Series, latest: Sample | null): void {
+  addLast(series, latest, result.clear())
+  writeRow(reply, result)
 }
 
 /** `labels` are names and values in turn. In RESP2 each is an array of two. */
@@ -91,7 +100,7 @@ export function replySections(ctx: NodeContext, sections: readonly Section[], wi
   result.clear()
 }
 
-class SectionWriter implements Producer {
+export class SectionWriter implements Producer {
   private readonly numbers: Float64Array
   private readonly sections: readonly Section[]
   private readonly width: number

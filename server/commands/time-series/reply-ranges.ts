@@ -1,7 +1,8 @@
 /** TS.MRANGE and TS.MREVRANGE. */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
-import type { NodeContext } from '../../subsystems.ts'
+import { PIECE_ELEMENTS } from '../../engine/replies/large-replies.ts'
+import type { Found } from '../../search/cluster/series-query.ts'
 import type { Aggregate } from '../../values/time-series/aggregator.ts'
 import { refusal } from '../../values/time-series/limits.ts'
 import { type Query, widthOf } from '../../values/time-series/query.ts'
@@ -10,10 +11,10 @@ import { reduce } from '../../values/time-series/reduce.ts'
 import { Rows } from '../../values/time-series/rows.ts'
 import type { Series } from '../../values/time-series/series.ts'
 import { readMatchers, readShown, SHOWN_SYNTAX, type Shown, shownLabels } from './label-options.ts'
-import { latestOf } from './links.ts'
-import { MATCHING_COMPLEXITY, Matching } from './matching.ts'
+import { foundHere, type LabelQuery } from './label-query.ts'
+import { MATCHING_COMPLEXITY, type Matching } from './matching.ts'
 import { aggregateNamed, QUERY_SYNTAX, readQuery } from './query-options.ts'
-import { replySections, result, type Section, writeLabels } from './replies.ts'
+import { replySections, result, type Section, SectionWriter, writeLabels } from './replies.ts'
 import { find, wrongArity } from './series-command.ts'
 
 const GROUPING_SYNTAX = '[grouping=(GROUPBY group REDUCE reducer)]'
@@ -30,15 +31,13 @@ interface Grouping {
 interface Request {
   readonly query: Query
   readonly shown: Shown
-  readonly matching: Matching
-  /** Adds the rows of the series with this index in `matching`, and returns it. */
-  collect(index: number, query: Query, rows: Rows): Series
+  readonly found: Found
 }
 
 /** The rows of one group's series. */
 const members = new Rows()
 
-export function replyRanges(ctx: NodeContext, args: Args, isReversed: boolean): void {
+export function readRanges(args: Args, isReversed: boolean): LabelQuery {
   const query = readQuery(args, 1, isReversed)
   const filter = find(args, 'FILTER', 3)
   if (filter < 0) throw refusal('missing FILTER argument')
@@ -50,19 +49,44 @@ export function replyRanges(ctx: NodeContext, args: Args, isReversed: boolean): 
   const matchers = readMatchers(args, filter + 1, end)
   const grouping = groupBy < 0 ? null : readGrouping(args, groupBy, query)
   const isLatest = find(args, 'LATEST', 3) >= 0
-  const matching = new Matching(ctx, args, matchers, 'refuse')
-  const collect: Request['collect'] = (index, asked, rows) => {
+  // The direction and the count apply to a group, not to its series.
+  const asked = grouping === null ? query : { ...query, isReversed: false, count: Number.POSITIVE_INFINITY }
+  function collect(matching: Matching, index: number, rows: Rows): Series {
     const series = matching.read(index)
-    readRange(series, asked, isLatest ? latestOf(ctx, matching.keys[index]!, series) : null, rows)
+    readRange(series, asked, isLatest ? matching.latest(index, series) : null, rows)
     return series
   }
-  const request = { query, shown, matching, collect }
-  result.clear()
-  const { reply } = ctx
-  const sections = grouping === null ? eachSeries(request) : eachGroup(request, grouping, reply.resp3)
-  if (reply.resp3) reply.map(sections.length)
-  else reply.array(sections.length)
-  replySections(ctx, sections, widthOf(query))
+  function sectionsOf(found: Found, resp3: boolean): Section[] {
+    const request = { query, shown, found }
+    result.clear()
+    return grouping === null ? eachSeries(request) : eachGroup(request, grouping, resp3)
+  }
+  return {
+    matchers,
+    ifDenied: 'refuse',
+    needsLabels: shown.length > 0 || grouping !== null,
+    collect,
+    reply(ctx, matching) {
+      const sections = sectionsOf(foundHere(matching, collect), ctx.reply.resp3)
+      writeCount(ctx.reply, sections)
+      replySections(ctx, sections, widthOf(query))
+    },
+    answer(found, resp3) {
+      const sections = sectionsOf(found, resp3)
+      const writer = new SectionWriter(result.take(), sections, widthOf(query))
+      result.clear()
+      let pieces = 0
+      return reply => {
+        if (pieces++ === 0) writeCount(reply, sections)
+        return writer.write(reply, PIECE_ELEMENTS)
+      }
+    },
+  }
+}
+
+function writeCount(reply: ReplyWriter, { length }: readonly Section[]): void {
+  if (reply.resp3) reply.map(length)
+  else reply.array(length)
 }
 
 function readGrouping(args: Args, at: number, query: Query): Grouping {
@@ -74,33 +98,32 @@ function readGrouping(args: Args, at: number, query: Query): Grouping {
   return { label: args.text(at + 1), reducer }
 }
 
-function eachSeries({ query, shown, matching, collect }: Request): Section[] {
+function eachSeries({ query, shown, found }: Request): Section[] {
   const lists = { aggregators: query.aggregation?.aggregates ?? [] }
-  return matching.keys.map((key, index) => {
-    const labels = shownLabels(shown, collect(index, query, result))
+  return found.keys.map((key, index) => {
+    const labels = shownLabels(shown, found.collect(index, result))
     return section(key, labels, lists)
   })
 }
 
 function eachGroup(
-  { query, shown, matching, collect }: Request,
+  { query, shown, found }: Request,
   { label, reducer }: Grouping,
   resp3: boolean,
 ): Section[] {
-  const groups = Map.groupBy(matching.keys.keys(), index => labelValue(matching.read(index).labels, label))
-  const whole = { ...query, isReversed: false, count: Number.POSITIVE_INFINITY }
+  const groups = Map.groupBy(found.keys.keys(), index => labelValue(found.read(index).labels, label))
   const values = [...groups.keys()].filter(value => value !== null).sort()
   return values.map(value => {
     const indexes = groups.get(value)!
     const bounds = [0]
     members.clear()
     for (const index of indexes) {
-      collect(index, whole, members)
+      found.collect(index, members)
       bounds.push(members.length)
     }
     reduce(members.numbers, bounds, reducer, query, result)
     members.clear()
-    const sources = indexes.map(index => matching.keys[index]!)
+    const sources = indexes.map(index => found.keys[index]!)
     const origin = resp3 && shown === 'all' ? [] : ['__reducer__', reducer, '__source__', sources.join(',')]
     const labels = shownLabels(shown, { labels: [label, value, ...origin] })
     return section(`${label}=${value}`, labels, { reducers: [reducer], sources })

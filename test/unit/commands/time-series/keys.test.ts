@@ -193,9 +193,7 @@ describe('the index of labels', () => {
     room.node.routing.flush(slot)
     expect(room.say('TS.MGET FILTER room=1')).toBe('[["b" [] []]]')
     topology.setOwner(0, new ClusterNode('f'.repeat(40), NodeFlag.primary))
-    expect(found(room)).toMatch(
-      /^-ERR TSDB: queries by label are not supported in a cluster of several shards/,
-    )
+    expect(room.given('MULTI; TS.QUERYINDEX room=1').say('EXEC')).toContain('asks all shards')
   })
 })
 
