@@ -35,6 +35,8 @@ export class Plan {
   /** The number of its clauses, and whether any is about vectors. */
   clauses = 0
   measuresVectors = false
+  /** Whether a pattern has more terms than `search-max-prefix-expansions`. */
+  isTruncated = false
   readonly index: Index
   private readonly store: Store
   readonly query: Query
@@ -128,10 +130,16 @@ export class Plan {
 
   /** Of several weights for one clause, the outermost holds. */
   private *clauseOf(node: Node, given?: number): Steps<Clause> {
-    const weight = given ?? 1
     this.clauses++
     this.hold(CLAUSE_BYTES)
     if (this.pace.isDue(TERM_WORK)) yield* this.index.pause()
+    const clause = yield* this.made(node, given)
+    this.query.onClause?.(node, clause)
+    return clause
+  }
+
+  private *made(node: Node, given?: number): Steps<Clause> {
+    const weight = given ?? 1
     switch (node.is) {
       case 'all':
         return everything(weight, 1)

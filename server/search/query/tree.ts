@@ -2,6 +2,7 @@
 import type { Field } from '../schema/definition.ts'
 import type { Interval } from '../storage/number-rows.ts'
 import type { Pattern } from '../text/patterns.ts'
+import type { Clause } from './clause.ts'
 import type { QueryOptions } from './options.ts'
 
 export interface WordNode {
@@ -77,6 +78,8 @@ export interface Query {
   readonly options: QueryOptions
   /** About the most that its tree takes on the heap. */
   readonly bytes: number
+  /** For FT.PROFILE: hears of each clause of its plan, last of the root. */
+  readonly onClause?: (node: Node, clause: Clause) => void
 }
 
 export const ALL: Node = { is: 'all' }
