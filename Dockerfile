@@ -24,6 +24,7 @@ COPY cli ./cli
 COPY shared ./shared
 COPY server ./server
 COPY sentinel ./sentinel
+COPY proxy ./proxy
 COPY LICENSE ./
 RUN node bundle/main.ts
 

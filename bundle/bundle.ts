@@ -14,7 +14,7 @@ import { licensesOf } from './licenses.ts'
 const root = join(import.meta.dirname, '..')
 const dist = join(root, 'dist')
 /** Everything that determines the result; for a directory, every file below it. */
-const INGREDIENTS = ['package-lock.json', 'LICENSE', 'bundle', 'cli', 'server', 'sentinel', 'shared']
+const INGREDIENTS = ['package-lock.json', 'LICENSE', 'bundle', 'cli', 'server', 'sentinel', 'proxy', 'shared']
 /** Parts of earlier bundles are kept for this long, for running servers that load them later. */
 const KEPT_MS = 24 * 3600 * 1000
 /** Where the programs keep their compiled code. */

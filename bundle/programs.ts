@@ -17,6 +17,8 @@ const BUNDLES: Record<string, string> = {
   'server/boot.ts': 'server/boot.js',
   'sentinel/main.ts': 'sentinel/main.js',
   'sentinel/boot.ts': 'sentinel/boot.js',
+  'proxy/main.ts': 'proxy/main.js',
+  'proxy/boot.ts': 'proxy/boot.js',
   'cli/main.ts': 'cli/main.js',
   'cli/server.ts': 'cli/server.js',
   'cli/sentinel.ts': 'cli/sentinel.js',
@@ -38,7 +40,7 @@ const FOR_NODE_20 = [...COMMANDS, 'cli/library/index.ts']
  * All that these load at the start is in one file, also what their later parts use. A name from another file
  * is a getter, which V8 often cannot inline; a request would pass dozens of them.
  */
-const IN_ONE_PIECE = ['server/boot.ts', 'sentinel/boot.ts']
+const IN_ONE_PIECE = ['server/boot.ts', 'sentinel/boot.ts', 'proxy/boot.ts']
 
 /** Makes Node run the sources; a bundle uses its counterpart instead. */
 const SOURCES_FORM = 'shared/io/typescript-modules.ts'

@@ -7,7 +7,8 @@ import { runNode } from './run-node.ts'
 
 void launch(async args => {
   const [subcommand, ...rest] = args
-  if (subcommand === 'server' || subcommand === 'sentinel') return runNode(subcommand, rest)
+  if (subcommand === 'server' || subcommand === 'sentinel' || subcommand === 'proxy')
+    return runNode(subcommand, rest)
   await import('../shared/io/typescript-modules.ts')
   await (await import('./program.ts')).run(args)
 })

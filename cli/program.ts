@@ -43,10 +43,14 @@ function holdfast(): Command {
 
 /** main.ts starts these without coming here; they are declared for the help. */
 function addNodes(program: Command): void {
-  for (const kind of ['server', 'sentinel'] as const) {
+  for (const kind of ['server', 'sentinel', 'proxy'] as const) {
     program
       .command(kind)
-      .description(`run a ${kind}; takes the arguments of redis-${kind}`)
+      .description(
+        kind === 'proxy'
+          ? 'run a proxy: one address that follows the primary'
+          : `run a ${kind}; takes the arguments of redis-${kind}`,
+      )
       .argument('[arguments...]', 'a configuration file, then --directive value ..., then - to read stdin')
       .allowUnknownOption()
       .action(args => runNode(kind, args))

@@ -79,6 +79,7 @@ export class Closing {
     const { engine } = this
     const { server } = engine
     if (engine.nested.suspends(client)) return server.outsideScript(() => this.disconnected(client))
+    client.link?.disconnected()
     this.postponed.disconnected(client)
     engine.waiting.disconnected(client)
     engine.largeReplies.disconnected(client)

@@ -23,6 +23,7 @@ import { demandRoom } from './admission/arena-room.ts'
 import type { Gates } from './admission/gates.ts'
 import { MANY_ARGUMENTS } from './admission/heap-room.ts'
 import { mayBeReplaced } from './admission/may-append.ts'
+import { refuse } from './admission/refuse.ts'
 import { arityError, isHttp, unknownCommand } from './admission/unknown-command.ts'
 import { CallObserver } from './call-observer.ts'
 import { CallTimer } from './call-timer.ts'
@@ -35,6 +36,7 @@ import { Lookahead } from './lookahead.ts'
 import { connectMetadata } from './metadata/host.ts'
 import { Nested } from './nested.ts'
 import { Propagation } from './propagation.ts'
+import { ProxyLinks } from './proxied/proxy-links.ts'
 import { LargeReplies } from './replies/large-replies.ts'
 import { nextRequest, type Router } from './router.ts'
 import type { Server } from './server.ts'
@@ -45,7 +47,7 @@ import { Postponed } from './waiting/postponed.ts'
 import { Waiting } from './waiting/waiting.ts'
 
 const { closeAfterReply, closed, blocked, postponed, replying } = clientState
-const { replySkip, replySkipNext, multi, master, tracking } = clientState
+const { replySkip, replySkipNext, master, proxied, tracking } = clientState
 /** While one of these is set, the connection's further requests stay unread. */
 const STOP = closeAfterReply | closed | blocked | postponed | replying
 const DOOMED = clientState.dirtyExec | clientState.dirtyCas
@@ -66,6 +68,7 @@ export class Engine<Parts extends object = object> {
   readonly nested: Nested
   readonly closing: Closing
   readonly lookahead: Lookahead
+  readonly proxyLinks: ProxyLinks
   private readonly gates: Gates
   private readonly router: Router | null
   private readonly reply: ReplyWriter
@@ -85,6 +88,7 @@ export class Engine<Parts extends object = object> {
     this.keyWaits = new KeyWaits(server, this, this.waiting)
     this.postponed = new Postponed(server, this.waiting, (client, args) => this.retry(client, args))
     this.largeReplies = new LargeReplies(server, client => this.resume(client))
+    this.proxyLinks = new ProxyLinks(server, this.propagation, this.waiting)
     this.nested = new Nested(this)
     this.gates = gates
     this.router = server.router
@@ -206,6 +210,7 @@ export class Engine<Parts extends object = object> {
       if (this.keyWaits.ready) this.keyWaits.serve()
       if ((client.state & STOP) !== 0) break
     }
+    client.link?.seal()
     reply.finish()
     clients.current = null
     if ((client.state & (closeAfterReply | closed)) === closeAfterReply) {
@@ -228,11 +233,13 @@ export class Engine<Parts extends object = object> {
         return
       }
     }
+    if ((state & proxied) !== 0 && client.link!.takes(args)) return
     if (this.router !== null) nextRequest(client)
     if ((state & tracking) !== 0) this.server.tracking.begins(client)
     const request =
       (state & clientState.debugging) === 0 ? args : this.server.scripts.debugRequest(client, args)
     this.executeGuarded(client, request === args ? entry : this.find(request), request)
+    if ((state & proxied) !== 0) client.link!.endPart()
   }
 
   /** The command that a request names, or its subcommand; null when there is none. */
@@ -260,7 +267,7 @@ export class Engine<Parts extends object = object> {
     if (muted) reply.mute()
     const refusal = entry === null ? unknownCommand(this.commands, args) : arityError(entry, args)
     if (entry === null && isHttp(args)) this.closing.endHttp(client)
-    else if (refusal !== null) this.refuse(client, entry, args, refusal)
+    else if (refusal !== null) refuse(this.server, client, entry, args, refusal)
     else this.pass(client, entry!, args, false)
     if (client.has(master) && reply.errors !== before) {
       this.server.divergence.failed('primary', entry, args, reply.lastError)
@@ -280,7 +287,10 @@ export class Engine<Parts extends object = object> {
     const { clients } = this.server
     // The client hears of the keys that the checks have evicted before it gets its reply.
     if (clients.own.length > 0) clients.settle()
-    if (verdict === 'run') {
+    const { link } = client
+    if (link?.turnsAway(verdict, again)) this.postponed.add(client, args, false)
+    else if (verdict === 'run') {
+      link?.runs(entry)
       const { state } = this.server.keyspace
       state.noTouch = client.has(clientState.noTouch)
       if (this.router?.stats.enabled) this.router.stats.call(this, client, entry, args, again)
@@ -293,21 +303,7 @@ export class Engine<Parts extends object = object> {
       if (!client.has(DOOMED)) enqueue(client, entry, args)
       this.reply.status('QUEUED')
     } else if (typeof verdict === 'string') this.postponed.add(client, args, verdict === 'throttle')
-    else this.refuse(client, entry, args, verdict.error)
-  }
-
-  private refuse(client: Client, entry: CommandEntry | null, args: Args, error: string): void {
-    const { monitors } = this.server
-    if (entry?.name === 'exec') {
-      if (monitors.size > 0) monitors.feed(client, entry, args)
-      this.gates.discard(client)
-      // A client finds the way to the right server by the error's first word.
-      if (!/^(REDIRECT|MOVED|ASK|TRYAGAIN|CROSSSLOT|CLUSTERDOWN) /.test(error))
-        error = `EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`
-    } else if (client.has(multi)) client.set(clientState.dirtyExec)
-    if (entry !== null) entry.rejected++
-    this.reply.error(error)
-    this.server.stats.error(error)
+    else refuse(this.server, client, entry, args, verdict.error)
   }
 
   /** Runs a command that passed every check, and logs what it changed. */
@@ -429,16 +425,20 @@ export class Engine<Parts extends object = object> {
   enter(client: Client): Client | null {
     const { clients } = this.server
     const before = clients.current
+    before?.link?.seal()
     this.reply.finish()
     if (client.outLength > 0) this.send()
     clients.current = client
     this.reply.resp3 = client.resp3
+    client.link?.beginPart()
     return before
   }
 
   /** Switches back to the client that was current before `enter`. */
   leave(before: Client | null): void {
     const { clients } = this.server
+    clients.current?.link?.endPart()
+    clients.current?.link?.seal()
     if (clients.own.length > 0) clients.settle()
     this.reply.finish()
     clients.current = before
@@ -470,6 +470,7 @@ export class Engine<Parts extends object = object> {
 
   /** See `Runner`. */
   answer(client: Client, reply: Uint8Array): void {
+    client.link?.answered(reply)
     if (!client.has(SILENCED)) {
       this.server.clients.queue(client, reply)
       this.router?.stats.answered(client, reply.length)

@@ -62,10 +62,12 @@ export class ServerHost implements CommandHost {
   close(client: Client, now: boolean): void {
     const { dismissals } = this.engine.waiting
     const { current } = this.server.clients
+    const isBySentinel = current !== null && isSentinel(current)
     // A sentinel means applications, which should ask it again. This would cost the new primary its lease.
-    if (client.name === MEMBER_NAME && current !== null && isSentinel(current)) return
+    if (client.name === MEMBER_NAME && isBySentinel) return
     const fed = client.class() === 'master' || client.class() === 'replica'
-    if (now && dismissals.replaceKills && !fed) dismissals.add(client)
+    const dismisses = client.link === null ? dismissals.replaceKills : isBySentinel
+    if (now && dismisses && !fed) dismissals.add(client)
     else this.server.close(client, now)
   }
 

@@ -4,8 +4,10 @@
  * transaction.
  */
 
+import { withView } from '../../shared/bytes/view.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
+import { encodeRequest } from '../../shared/resp/request.ts'
 import type { KeyLog } from '../keyspace/key-events.ts'
 import { CommandBuffer } from '../log/command-buffer.ts'
 import type { ServerContext } from './context.ts'
@@ -15,6 +17,9 @@ import type { Server } from './server.ts'
 export function deletion(lazy: boolean): 'UNLINK' | 'DEL' {
   return lazy ? 'UNLINK' : 'DEL'
 }
+
+const MULTI = withView(encodeRequest(['MULTI']))
+const EXEC = withView(encodeRequest(['EXEC']))
 
 const TO_FILE = 1
 const TO_REPLICAS = 2
@@ -26,12 +31,12 @@ export class Propagation implements KeyLog {
   /** Who gets the changes for now (redis.set_repl), as bits. */
   targets: number
   private readonly server: Server
-  /** A command that is being encoded here, and the SELECT, MULTI or EXEC around commands. */
+  /** A command that is being encoded here, and the SELECT before it. */
   private readonly encoded: CommandBuffer
   private readonly framing: CommandBuffer
   private grown: boolean
-  /** State inside EXEC: nothing logged yet, one command held back, or MULTI logged. */
-  private transaction: 'none' | 'open' | 'held' | 'logged'
+  /** State inside EXEC: nothing logged yet (`open`, `batch`), one command held back, or MULTI logged. */
+  private transaction: 'none' | 'open' | 'batch' | 'held' | 'logged'
   /**
    * The first command of a transaction and its database: if it stays the only one, MULTI and EXEC are left
    * out.
@@ -126,6 +131,11 @@ export class Propagation implements KeyLog {
     this.transaction = 'open'
   }
 
+  /** Like `begin`, but even one command gets its MULTI, because a record will follow it. */
+  beginBatch(): void {
+    this.transaction = 'batch'
+  }
+
   commit(): void {
     const was = this.transaction
     this.transaction = 'none'
@@ -169,7 +179,7 @@ export class Propagation implements KeyLog {
   /** Logs what must precede a command in this database: MULTI, the command that was held back, SELECT. */
   private select(db: number): void {
     const was = this.transaction
-    if (was === 'open' || was === 'held') {
+    if (was !== 'none' && was !== 'logged') {
       this.transaction = 'logged'
       this.mark('MULTI')
       if (was === 'held') this.emit(this.heldDb, this.held)
@@ -183,7 +193,8 @@ export class Propagation implements KeyLog {
   private mark(name: 'MULTI' | 'EXEC'): void {
     const { replicationLog } = this.server
     replicationLog.openAt = name === 'MULTI' ? replicationLog.end : -1
-    this.framing.command(name).moveTo(replicationLog)
+    const bytes = name === 'MULTI' ? MULTI : EXEC
+    replicationLog.append(bytes, 0, bytes.length)
     this.grown = true
   }
 }

@@ -22,6 +22,7 @@ import type { Settings } from '../config/settings.ts'
 import { Keyspace } from '../keyspace/keyspace.ts'
 import { CommandLog } from '../log/command-log.ts'
 import { Confirmation } from '../log/confirmation.ts'
+import { SessionTable } from '../log/session-table.ts'
 import { ARENA_FULL } from '../memory/reserve.ts'
 import { CallLogs } from '../observability/call-log.ts'
 import { HotKeys } from '../observability/hot-keys.ts'
@@ -100,6 +101,7 @@ export class Server {
   readonly links: ServerLinks
   readonly keyspace: Keyspace
   readonly metadata: Metadata
+  readonly sessionTable: SessionTable = new SessionTable()
   readonly replicationLog: CommandLog
   readonly confirmation: Confirmation
   readonly reply: ReplyWriter

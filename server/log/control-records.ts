@@ -6,13 +6,15 @@
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { Args } from '../../shared/resp/args.ts'
 
-const PREFIXES = {
+export const PREFIXES = {
   /** A command that other servers lack (optional-commands.ts). */
   command: 'holdfast ',
   /** A change of the metadata (engine/metadata/format.ts). */
   metadata: 'holdfast-metadata ',
   /** A note for backups (backup-notes.ts). */
   backup: 'holdfast-backup ',
+  /** The replies that a proxy may lack (session-table.ts). */
+  proxy: 'holdfast-proxy ',
 } as const
 
 type ControlKind = keyof typeof PREFIXES

@@ -19,6 +19,7 @@ import { FileDisk } from '../persistence/files/file-disk.ts'
 import { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import { watchDirectives } from '../quorum/directives.ts'
 import { Quorum } from '../quorum/quorum.ts'
+import { governs } from '../quorum/sync-set.ts'
 import { watchSentinels } from '../replication/known-sentinels.ts'
 import { Replication } from '../replication/replication.ts'
 import { alarm } from '../scheduler/alarm.ts'
@@ -134,6 +135,13 @@ export function createNode(
   const quorum = new Quorum(replication, { files, bootId: ports.process.bootId, after, outsideScript })
   replication.wiring.consensus = quorum.stream
   watchDirectives(quorum)
+  engine.proxyLinks.reign = {
+    setId() {
+      const { set } = quorum.core.ctx.state
+      return governs(set) ? set.id : ''
+    },
+    historyId: () => replication.history.id,
+  }
   const local: Local = {
     server,
     replication,
@@ -157,6 +165,7 @@ export function createNode(
     () => aof.tick(),
     () => search.cron(),
     () => graphFile.cron(),
+    () => engine.proxyLinks.cron(),
   )
 
   const sessions = new Sessions(engine, turns, replication, network.descriptors)

@@ -1,7 +1,9 @@
 /** Writes the beginning and the end of an image file, in either form; see `ImageFile`. */
+
 import { requestOf } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
+import { PREFIXES } from '../log/control-records.ts'
 import { mayLogEval } from '../log/renamed-commands.ts'
 import type { ImageSink } from '../rdb/write/image.ts'
 import { rdbForm } from '../rdb/write/rdb-image.ts'
@@ -126,6 +128,12 @@ function commandImage(server: Server): Opening {
       const request = requestOf({ does: 'SET', ...entry })
       writer.request(2, 'PING')
       writer.bytes(request.buf, request.off[1]!, request.len[1]!)
+    }
+    const sessions = server.sessionTable.snapshot()
+    if (sessions !== null) {
+      const record = Buffer.from(PREFIXES.proxy + sessions, 'latin1')
+      writer.request(2, 'PING')
+      writer.bytes(record, 0, record.length)
     }
     for (const code of server.scripts.functions().codes()) {
       writer.request(3, 'FUNCTION')

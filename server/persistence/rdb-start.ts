@@ -3,11 +3,13 @@
  * come the stream's header and auxiliary fields, as Redis writes them; then the walk begins, and the pause
  * for that is measured: it is what Redis reports as fork time. The walk then continues slice by slice.
  */
+
 import { COMMON_VERSION } from '../../shared/command/version.ts'
 import { fieldOf, METADATA_FIELD } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
 import { Snapshot } from '../keyspace/snapshot/snapshot.ts'
 import type { SnapshotWorker } from '../keyspace/snapshot/snapshot-worker.ts'
+import { SESSIONS_FIELD } from '../log/session-table.ts'
 import { KeyDelay } from '../rdb/key-delay.ts'
 import type { ImageForm } from '../rdb/write/image.ts'
 import { type RdbSink, RdbWriter, type RdbWriterOptions } from '../rdb/write/rdb-writer.ts'
@@ -72,6 +74,8 @@ export function openRdb(
   const log = server.replicationLog
   if (aofBase && log.replicated) writer.aux('aof-offset', String(log.end))
   for (const entry of server.metadata.all()) writer.aux(METADATA_FIELD, fieldOf(entry))
+  const sessions = server.sessionTable.snapshot()
+  if (sessions !== null) writer.aux(SESSIONS_FIELD, sessions)
   for (const code of server.scripts.functions().codes()) writer.functionLibrary(code)
   return writer
 }

@@ -9,7 +9,7 @@
  *   settling   The clients have been dismissed. One that was told this address just before, and sends such a
  *              request now, is dismissed too.
  *
- * The clients of `primary-port` are dismissed after every demotion, because that port promises a primary.
+ * The clients of `primary-port` and of proxies are dismissed after every demotion: both promise a primary.
  */
 
 import { type Client, clientState } from '../../shared/client/client.ts'
@@ -39,7 +39,7 @@ export class Draining {
   private readonly role: Role
   /** The end of the address at which the clients of `primary-port` arrive; null without that port. */
   private readonly primaryPort: string | null
-  /** Whether that port may have clients of this server, which is a replica. */
+  /** Whether that port or a proxy may have clients of this server, which is a replica. */
   private strays: boolean
   /** When draining ends at the latest, or settling does. */
   private until: number
@@ -99,13 +99,13 @@ export class Draining {
 
   /** This server becomes a replica. */
   demoted(): void {
-    this.strays = this.primaryPort !== null
+    this.strays = this.primaryPort !== null || this.wiring.engine.proxyLinks.open.size > 0
     if (this.phase === 'draining') this.stopDraining()
   }
 
   /** Whether a blocked client will be dismissed, and so must not get an error for the change of role. */
   spares(client: Client): boolean {
-    return this.phase === 'switching' || this.usesPrimaryPort(client)
+    return this.phase === 'switching' || this.expectsPrimary(client)
   }
 
   /** At the end of a turn. */
@@ -114,7 +114,7 @@ export class Draining {
     if (this.phase === 'draining' && this.drained()) this.stopDraining()
     if (this.phase === 'settling' && wiring.now() >= this.until) this.end()
     if (!role.isReplica() || role.changing()) return
-    if (this.strays) this.dismiss(client => this.usesPrimaryPort(client))
+    if (this.strays) this.dismiss(client => this.expectsPrimary(client))
     this.strays = false
     // A sentinel ends its pause when the other sentinels know the new primary; if it dies before, the pause
     // expires. Either way, the end of the pause ends the switch.
@@ -151,7 +151,7 @@ export class Draining {
 
   /** See `Pauses.postpones`. */
   private postpones(client: Client, entry: CommandEntry, flags: number): boolean {
-    if (this.phase === 'none' && this.primaryPort === null) return false
+    if (this.phase === 'none' && this.primaryPort === null && client.link === null) return false
     const { role, wiring } = this
     const { waiting } = wiring.engine
     if (this.phase === 'draining') {
@@ -160,7 +160,7 @@ export class Draining {
       return true
     }
     if (!role.isReplica()) return false
-    const stray = this.usesPrimaryPort(client)
+    const stray = this.expectsPrimary(client)
     if (!stray && (this.phase === 'none' || !this.needsPrimary(client, entry, flags))) return false
     if (stray ? !role.changing() : this.phase === 'settling') waiting.dismissals.add(client)
     return true
@@ -179,7 +179,8 @@ export class Draining {
     return (writes || refused) && isApplication(client)
   }
 
-  private usesPrimaryPort(client: Client): boolean {
+  private expectsPrimary(client: Client): boolean {
+    if (client.link !== null) return true
     return this.primaryPort !== null && client.laddr.endsWith(this.primaryPort) && isApplication(client)
   }
 }

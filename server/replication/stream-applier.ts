@@ -12,7 +12,7 @@ import type { Args } from '../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
 import { type Change, MALFORMED, readRequest } from '../engine/metadata/format.ts'
 import { type Note, readNote } from '../log/backup-notes.ts'
-import { controlKind } from '../log/control-records.ts'
+import { controlBody, controlKind } from '../log/control-records.ts'
 import { unwrapOptional } from '../log/optional-commands.ts'
 import { shown } from './handshake.ts'
 import type { Wiring } from './wiring.ts'
@@ -42,6 +42,7 @@ export class StreamApplier {
     this.client = client
     this.tail = []
     this.changes = []
+    wiring.server.sessionTable.discard()
   }
 
   /** Log offset after the last byte that arrived. */
@@ -97,10 +98,12 @@ export class StreamApplier {
       const control = controlKind(parser.args)
       if (control === 'metadata') wrong = this.note(readRequest(parser.args))
       else if (control === 'backup') this.notes.push([readNote(parser.args), this.fed - parser.unparsed()])
+      else if (control === 'proxy') server.sessionTable.stage(controlBody(parser.args, control))
       else this.run(unwrapOptional(parser.args), isChecked)
       if (wrong !== null || server.divergence.command !== null) break
       if (client.has(clientState.multi)) continue
       if (this.changes.length > 0) server.metadata.apply(this.changes.splice(0))
+      server.sessionTable.commit()
       applied = this.fed - parser.unparsed()
     }
     parser.retain()

@@ -8,8 +8,10 @@
  *   flush-before-load       when the payload begins
  *   swapdb                  never
  */
+
 import type { Server } from '../engine/server.ts'
 import type { Database } from '../keyspace/database.ts'
+import { SESSIONS_FIELD } from '../log/session-table.ts'
 import { reportStream } from '../persistence/load-report.ts'
 import { RdbLoader } from '../persistence/rdb-loader.ts'
 import { dropDatabases, freshDatabases, replaceData } from '../persistence/replace-data.ts'
@@ -84,6 +86,7 @@ export class SyncLoader {
     if (this.flushed) server.setLoading(false)
     replaceData(server, this.fresh)
     server.metadata.replace(this.image.metadata)
+    server.sessionTable.replace(this.image.auxiliary.get(SESSIONS_FIELD))
   }
 
   /** Abandons the load and frees what was built. */
@@ -125,6 +128,7 @@ export class SyncLoader {
     this.beforeFlush()
     server.keyspace.state.events.asOneFlush(() => server.keyspace.flushAll())
     server.metadata.forgetShard()
+    server.sessionTable.replace()
     this.onFlush()
   }
 }

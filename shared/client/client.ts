@@ -47,6 +47,8 @@ export const clientState = {
   /** Its next request may use a slot that this node imports (ASKING), and its current one. */
   asking: 16777216,
   asked: 33554432,
+  /** It comes through `holdfast proxy`, and has a `link`. */
+  proxied: 67108864,
 } as const
 
 /** The client is waiting, in a command or for the end of a pause; Redis counts both as blocked. */
@@ -83,6 +85,29 @@ export type ClientClass = 'normal' | 'replica' | 'pubsub' | 'master'
 /** A command queued by MULTI. */
 export type Queued = { entry: CommandEntry; args: Args }
 
+/** What a server tells the link of a client that comes through a proxy (server/engine/proxied). */
+export interface ProxiedClient {
+  /** Whether the proxy is on this machine, and its client too. */
+  readonly isLocal: boolean
+  /** A request begins. True if it was the proxy's own, and is done with. */
+  takes(args: Args): boolean
+  /** Whether the request is left to the next primary, after this verdict of the checks. */
+  turnsAway(verdict: string | { error: string }, isWaiting: boolean): boolean
+  /** Its command is about to run. */
+  runs(entry: CommandEntry): void
+  /** What the server writes between these two calls belongs to its reply. */
+  beginPart(): void
+  endPart(): void
+  /** Its wait has ended with this reply. */
+  answered(reply: Uint8Array): void
+  /** The server turns to something else. */
+  seal(): void
+  /** It will be closed for a change of role; and its last reply has been sent. */
+  moves(): void
+  sayFarewell(): void
+  disconnected(): void
+}
+
 export class Client {
   readonly id: number
   readonly transport: Transport
@@ -118,6 +143,7 @@ export class Client {
   tracking: TrackingMode | null
   /** Used by replication for its state of this connection. */
   replication: unknown
+  link: ProxiedClient | null
   /** Bytes queued by commands of other connections, sent at the end of the turn. */
   out: Uint8Array
   outLength: number
@@ -171,6 +197,7 @@ export class Client {
     this.shardChannels = null
     this.tracking = null
     this.replication = null
+    this.link = null
     this.out = EMPTY
     this.outLength = 0
     this.softLimitSince = 0

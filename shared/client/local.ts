@@ -2,5 +2,6 @@
 import type { Client } from './client.ts'
 
 export function isLocal(client: Client): boolean {
+  if (client.link !== null) return client.link.isLocal
   return client.unixSocket || client.addr.startsWith('127.0.0.1:') || client.addr.startsWith('[::1]:')
 }

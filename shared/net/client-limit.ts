@@ -2,10 +2,13 @@
  * `maxclients`. It counts the clients, and the connections that are not clients yet: those in a TLS
  * handshake, and those that wait for the start of the server.
  */
-import type { Clients } from '../client/clients.ts'
 import type { ConfigStore } from '../config/store.ts'
 import type { DescriptorLimit } from '../ports/network.ts'
 import { Lobby } from './lobby.ts'
+
+interface Clients {
+  readonly byId: { readonly size: number }
+}
 
 export class ClientLimit {
   /** For the connections that have no place. */

@@ -24,7 +24,7 @@ export const TIMESTAMP_FORMATS = ['legacy', 'iso8601', 'milliseconds'] as const
 export type TimestampFormat = (typeof TIMESTAMP_FORMATS)[number]
 
 /**
- * The role in a log line: M master, S slave, X sentinel, C a process that is still starting (in Redis also a
- * forked child).
+ * The role in a log line: M master, S slave, X sentinel, P proxy, C a process that is still starting (in
+ * Redis also a forked child).
  */
-export type RoleLetter = 'M' | 'S' | 'X' | 'C'
+export type RoleLetter = 'M' | 'S' | 'X' | 'P' | 'C'

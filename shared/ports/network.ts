@@ -7,6 +7,8 @@ export interface ConnectionEvents {
   data(chunk: Uint8Array, n: number): void
   /** Bytes have begun to wait for the peer, which was not known yet when they were sent. */
   stalled?(): void
+  /** The peer has closed its side. Without this, the connection then counts as closed. */
+  ended?(): void
   /** The connection is closed; called once. */
   closed(): void
 }

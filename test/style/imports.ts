@@ -50,6 +50,7 @@ const floors: Record<string, string[][]> = {
     ['warm-up'],
     ['io'],
   ],
+  proxy: [['config'], ['core'], ['control'], ['io']],
   sentinel: [['core'], ['config'], ['engine'], ['info'], ['commands'], ['node'], ['control'], ['io']],
 }
 
@@ -72,6 +73,7 @@ const directions = [
   { from: 'shared/', only: ['shared/'] },
   { from: 'server/', only: ['server/', 'shared/'] },
   { from: 'sentinel/', only: ['sentinel/', 'shared/'] },
+  { from: 'proxy/', only: ['proxy/', 'shared/'] },
   { from: 'server/memory/', only: ['server/memory/', 'shared/bytes/'] },
   { from: 'server/values/', only: ['server/memory/', 'server/values/', 'shared/'] },
   { from: 'server/rdb/', only: ['server/memory/', 'server/values/', 'server/rdb/', 'shared/'] },

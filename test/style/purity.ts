@@ -31,7 +31,7 @@ const bannedMembers = new Set(['Date.now', 'Math.random'])
 export function touchesTheWorld(path: string): boolean {
   const directories = path.split('/').slice(0, -1)
   if (directories[0] === 'cli' || directories.includes('io') || directories.includes('control')) return true
-  return /^(server|sentinel)\/(main|boot)\.ts$/.test(path)
+  return /^(server|sentinel|proxy)\/(main|boot)\.ts$/.test(path)
 }
 
 export function purity(source: Source): Violation[] {

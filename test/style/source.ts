@@ -39,7 +39,7 @@ export interface Violation {
   what: string
 }
 
-export const roots = ['shared', 'server', 'sentinel', 'cli']
+export const roots = ['shared', 'server', 'sentinel', 'proxy', 'cli']
 
 export function parseSource(path: string, text: string): Source {
   const ast = parseAst(text, { lang: 'ts' }) as unknown as Node

@@ -43,6 +43,7 @@ export class Dismissals {
   add(client: Client): void {
     if (client.has(closed) || this.deadlines.has(client)) return
     this.endWait(client)
+    client.link?.moves()
     client.set(closeAfterReply)
     const latest = this.server.keyspace.state.steadyNow + REPLIES_MS
     this.deadlines.set(client, { latest, current: latest })
@@ -62,6 +63,7 @@ export class Dismissals {
       }
       if (!client.has(closed | replying)) {
         client.drain()
+        client.link?.sayFarewell()
         client.set(closed)
         client.transport.end(true)
       }

@@ -5,6 +5,7 @@
 
 import { orMissing } from '../../../shared/disk/attempt.ts'
 import { FileError, type OpenFile } from '../../../shared/ports/files.ts'
+import { SESSIONS_FIELD } from '../../log/session-table.ts'
 import { noteWriter } from '../../persistence/file-dialect.ts'
 import { NOT_REGULAR } from '../../persistence/files/append-files.ts'
 import { isInvalid, reportRdb } from '../../persistence/load-report.ts'
@@ -38,6 +39,7 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
     if (unkept !== null) throw fatal(unkept)
     persistence.loaded(loader)
     server.metadata.replace(loader.metadata)
+    server.sessionTable.replace(loader.auxiliary.get(SESSIONS_FIELD))
     persistence.load = null
     persistence.startedFromSnapshot = true
     server.logger.notice(`DB loaded from disk: ${secondsSince(context, load.startedAt)} seconds`)

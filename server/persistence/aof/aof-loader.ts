@@ -17,8 +17,9 @@ import type { Engine } from '../../engine/engine.ts'
 import { type Change, MALFORMED, readRequest } from '../../engine/metadata/format.ts'
 import { pushCopy } from '../../engine/queued-copy.ts'
 import { isOfModule } from '../../engine/skipped-commands.ts'
-import { controlKind } from '../../log/control-records.ts'
+import { controlBody, controlKind } from '../../log/control-records.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
+import { SESSIONS_FIELD } from '../../log/session-table.ts'
 import { DOES_NOT_FIT, isLackOfRoom, ROOM_ADVICE } from '../../memory/reserve.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
 import { noteWriter } from '../file-dialect.ts'
@@ -101,6 +102,7 @@ export class AofLoader implements EntryTaker {
     this.image = null
     this.skippedCommands = 0
     this.engine = engine
+    server.sessionTable.discard()
     this.client = new Client(0, nowhere, '', '', false, server.keyspace.state.now)
     this.client.set(clientState.master)
     this.head = ''
@@ -204,6 +206,7 @@ export class AofLoader implements EntryTaker {
       this.reach(this.reader.at)
       image.takeLibraries()
       this.engine.server.metadata.replace(image.metadata)
+      this.engine.server.sessionTable.replace(image.auxiliary.get(SESSIONS_FIELD))
     }
     return taken
   }
@@ -237,8 +240,12 @@ export class AofLoader implements EntryTaker {
   takeCommand(args: Args, end: number): void {
     this.done = this.offset === this.log?.cutAt && this.queue === null
     if (this.done) return
-    if (controlKind(args) === 'metadata') this.changes.push(readRequest(args) ?? this.refuse(MALFORMED))
+    const control = controlKind(args)
+    const { sessionTable } = this.engine.server
+    if (control === 'metadata') this.changes.push(readRequest(args) ?? this.refuse(MALFORMED))
+    else if (control === 'proxy') sessionTable.stage(controlBody(args, control))
     else this.take(unwrapOptional(args))
+    if (this.queue === null) sessionTable.commit()
     if (this.changes.length > 0 && this.queue === null)
       this.engine.server.metadata.apply(this.changes.splice(0))
     this.place = null

@@ -50,6 +50,7 @@ export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPos
   keyspace.state.events.asOneFlush(() => keyspace.flushAll())
   engine.server.scripts.functions().adopt(null)
   engine.server.metadata.replace([])
+  engine.server.sessionTable.replace()
   let loader: AofLoader | null = null
   let name = ''
   try {

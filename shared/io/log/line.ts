@@ -6,7 +6,13 @@ import type { RoleLetter, TimestampFormat } from '../../ports/log.ts'
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
 const MARKS = { debug: '.', verbose: '-', notice: '*', warning: '#' }
-const LOGFMT_ROLES: Record<RoleLetter, string> = { M: 'primary', S: 'replica', X: 'sentinel', C: 'starting' }
+const LOGFMT_ROLES: Record<RoleLetter, string> = {
+  M: 'primary',
+  S: 'replica',
+  X: 'sentinel',
+  P: 'proxy',
+  C: 'starting',
+}
 
 export interface Line {
   readonly pid: number

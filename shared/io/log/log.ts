@@ -15,7 +15,13 @@ import { LogSink } from './sink.ts'
 import { Syslog, type SyslogOptions } from './syslog.ts'
 
 const LEVELS = { debug: 20, verbose: 30, notice: 40, warning: 50 }
-const ROLE_WORDS: Record<RoleLetter, string> = { M: 'master', S: 'slave', X: 'sentinel', C: 'starting' }
+const ROLE_WORDS: Record<RoleLetter, string> = {
+  M: 'master',
+  S: 'slave',
+  X: 'sentinel',
+  P: 'proxy',
+  C: 'starting',
+}
 
 type LevelName = keyof typeof LEVELS
 

@@ -63,6 +63,8 @@ export class Connection extends HoldingConnection implements Accepted {
    * the connection counts as closed, so that no element is popped for a client that no longer waits for it.
    */
   private leave(): void {
+    this.greeting?.flush()
+    if (this.events?.ended !== undefined) return this.events.ended()
     this.gone()
     this.whenReleased(() => closeAfterPeer(this.socket))
   }

@@ -1,0 +1,147 @@
+/** The composition root of the proxy: reads the configuration, and connects the proxy to the system. */
+import { rmSync } from 'node:fs'
+import { resolve } from 'node:path'
+import type { TLSSocket } from 'node:tls'
+import { type CommandLine, parseCommandLine } from '../shared/config/command-line.ts'
+import { ConfigError, formatConfigError } from '../shared/config/error.ts'
+import { readConfig } from '../shared/config/parse.ts'
+import { fromUtf8 } from '../shared/config/split-args.ts'
+import type { ConfigStore } from '../shared/config/store.ts'
+import { readBuild } from '../shared/io/build.ts'
+import { configFiles, readStdin } from '../shared/io/disk/config-files.ts'
+import { logOptions, openLog, type ProcessLog } from '../shared/io/log/log.ts'
+import { Descriptors } from '../shared/io/net/descriptors.ts'
+import { ListeningSockets } from '../shared/io/net/listening-sockets.ts'
+import { Daemon } from '../shared/io/process/daemon.ts'
+import { writePidFile } from '../shared/io/process/process-marks.ts'
+import { Supervision } from '../shared/io/process/supervision.ts'
+import { systemClock, systemRandom } from '../shared/io/system.ts'
+import { SystemTimers } from '../shared/io/timers.ts'
+import { Handshakes } from '../shared/io/tls/handshakes.ts'
+import { Tls } from '../shared/io/tls/tls.ts'
+import { ClientLimit } from '../shared/net/client-limit.ts'
+import { createStore } from './config/directives.ts'
+import type { Logins } from './core/ports.ts'
+import { ProxyNode } from './core/proxy.ts'
+import { dialler } from './io/dialler.ts'
+import { watchLogins } from './io/logins.ts'
+
+const READY = 'Ready to accept connections'
+const FULL = Buffer.from('-ERR max number of clients reached\r\n')
+const USAGE = `Usage: holdfast proxy [file] [--directive value ...] [-]
+
+One address for applications. It follows the primary through the sentinels, and keeps connections
+open through a failover.
+
+  --sentinels host:port ...   the sentinels (required)
+  --primary-name name         the primary's name there, if they monitor several
+  --port 6379, --bind ...     where to listen; TLS has the directives of a server
+  --hold-timeout 30000        how long clients wait for a primary, in ms
+  --control-port port         /healthz, /readyz and /metrics
+
+Its own logins are HOLDFAST_USER and HOLDFAST_PASSWORD, and for the sentinels
+HOLDFAST_SENTINEL_USER and HOLDFAST_SENTINEL_PASSWORD. Clients log in as they do on a server.`
+
+interface Loaded {
+  readonly store: ConfigStore
+  readonly log: ProcessLog
+  readonly logins: () => Logins
+}
+
+export async function start(argv: string[]): Promise<void> {
+  const line = parseCommandLine(argv)
+  const { version, commit } = readBuild()
+  if (line.action === 'run') await run(load(line))
+  else if (line.action === 'version') console.log(`holdfast ${version} (${commit})`)
+  else if (line.action === 'help' && argv.length === 1) console.log(USAGE)
+  else {
+    console.error(USAGE)
+    process.exitCode = 1
+  }
+}
+
+function load({ configFile, stdin, options }: CommandLine & { action: 'run' }): Loaded {
+  try {
+    const store = createStore()
+    const file = configFile === null ? null : fromUtf8(resolve(configFile))
+    store.load(readConfig({ file, stdin: stdin ? readStdin() : null, options }, configFiles))
+    return { store, log: openLog({ ...logOptions(store), role: () => 'P' }), logins: watchLogins(store) }
+  } catch (error) {
+    if (!(error instanceof ConfigError)) console.error((error as Error).message)
+    else if (error.unreadable || error.place === null) console.error(error.reason)
+    else process.stderr.write(formatConfigError(error, readBuild().redisVersion))
+    process.exit(1)
+  }
+}
+
+async function run({ store, log, logins }: Loaded): Promise<void> {
+  const daemon = new Daemon(() => log.lastWarning)
+  const supervision = new Supervision(store.text('supervised'), log)
+  const tls = new Tls(store, log)
+  log.notice(`Holdfast proxy ${readBuild().version} is starting`)
+  if (!tls.renew()) fail(log, 'Failed to configure TLS. Check logs for more info.')
+  const proxy = new ProxyNode(store, {
+    clock: systemClock,
+    timers: new SystemTimers(),
+    random: systemRandom,
+    log,
+    logins,
+    dial: dialler(tls),
+    exit: code => process.exit(code),
+  })
+  const sockets = socketsOf(proxy, store, tls, log)
+  const control = store.number('control-port') > 0 ? await import('./control/control.ts') : null
+  const problem = (await sockets.open()) ?? (await control?.openControl(proxy, store))
+  if (problem) fail(log, problem)
+  const pidfile = store.path('pidfile') && writePidFile(store, log)
+  if (pidfile !== '') process.on('exit', () => rmSync(pidfile, { force: true }))
+  const drain = (): void => {
+    if (proxy.isDraining) return
+    supervision.stopping()
+    sockets.close()
+    proxy.drain()
+  }
+  process
+    .on('SIGTERM', drain)
+    .on('SIGINT', drain)
+    .on('SIGHUP', () => {})
+  proxy.start()
+  log.notice(READY)
+  supervision.ready(READY)
+  daemon.ready()
+}
+
+function socketsOf(proxy: ProxyNode, store: ConfigStore, tls: Tls, log: ProcessLog): ListeningSockets {
+  const planned = 2 * (store.list('sentinels').length + store.list('bind').length)
+  const descriptors = new Descriptors(planned, store.number('control-port') > 0)
+  // Each client takes two.
+  const wanted = 2 * store.number('maxclients')
+  const room = Math.floor(
+    descriptors.fit(wanted, { debug() {}, verbose() {}, notice() {}, warning() {} }) / 2,
+  )
+  if (room === 0) fail(log, descriptors.shortage(wanted))
+  if (2 * room < wanted) log.warning(`maxclients is reduced to ${room}; for more, raise 'ulimit -n'`)
+  store.put('maxclients', [String(room)])
+  const limit = new ClientLimit(
+    store,
+    { byId: proxy.sessions },
+    descriptors,
+    () => proxy.stats.closed.refused++,
+  )
+  return new ListeningSockets({
+    store,
+    log,
+    handshakes: new Handshakes(store, log, tls, limit),
+    accept(connection, unixPath) {
+      if (!limit.reached(connection.fd))
+        return proxy.accept(connection, unixPath, (connection.socket as TLSSocket).authorized === true)
+      limit.onRejected()
+      connection.refuse(FULL)
+    },
+  })
+}
+
+function fail(log: ProcessLog, reason: string): never {
+  log.warning(reason)
+  process.exit(1)
+}

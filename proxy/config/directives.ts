@@ -1,0 +1,74 @@
+/** The directives of a proxy. Those that a server has too mean the same. */
+import { type Directive, directive } from '../../shared/config/directive.ts'
+import { bool, integer, list, octal, oneOf, text } from '../../shared/config/kinds.ts'
+import { logDirectives } from '../../shared/config/log.ts'
+import { ConfigStore } from '../../shared/config/store.ts'
+import { tlsDirectives } from '../../shared/config/tls.ts'
+import { LOG_LEVELS } from '../../shared/ports/log.ts'
+
+export interface Address {
+  readonly host: string
+  readonly port: number
+}
+
+export const NO_CLUSTER = 'The proxy does not support cluster mode: a cluster client finds its nodes itself'
+
+const addresses = list({
+  word: 'addresses',
+  parse: argv => argv.flatMap(each => each.split(/[ ,]/)).filter(Boolean),
+  lines: () => [],
+})
+
+const TEXTS = ['primary-name', 'masteruser', 'sentinel-user', 'logins-from', 'unixsocket', 'pidfile']
+const SECRETS = ['masterauth', 'sentinel-pass']
+
+const directives: readonly Directive[] = [
+  directive({ name: 'sentinels', kind: addresses, default: '' }),
+  ...TEXTS.map(name => directive({ name, kind: text(), default: '' })),
+  ...SECRETS.map(name => directive({ name, kind: text(), default: '', flags: ['sensitive'] })),
+  directive({ name: 'hold-timeout', kind: integer(1), default: '30000' }),
+  directive({ name: 'drain-timeout', kind: integer(0), default: '10000' }),
+  directive({ name: 'port', kind: integer(0, 65535), default: '6379' }),
+  directive({ name: 'bind', kind: addresses, default: '* -::*' }),
+  directive({ name: 'unixsocketperm', kind: octal(0o777), default: '0' }),
+  directive({ name: 'tcp-backlog', kind: integer(0), default: '511' }),
+  directive({ name: 'tcp-keepalive', kind: integer(0), default: '300' }),
+  directive({ name: 'maxclients', kind: integer(1), default: '10000' }),
+  ...tlsDirectives,
+  directive({ name: 'control-port', kind: integer(0, 65535), default: '0' }),
+  directive({ name: 'control-bind', kind: addresses, default: '127.0.0.1' }),
+  directive({ name: 'loglevel', kind: oneOf(LOG_LEVELS), default: 'notice' }),
+  directive({ name: 'logfile', kind: text({ keepEmpty: true }), default: '' }),
+  ...logDirectives,
+  directive({ name: 'supervised', kind: oneOf(['upstart', 'systemd', 'auto', 'no']), default: 'no' }),
+  directive({ name: 'cluster-enabled', kind: bool(), default: 'no' }),
+  // The code for sockets and TLS reads these, which a proxy cannot switch on.
+  directive({ name: 'primary-port', kind: integer(0, 0), default: '0' }),
+  directive({ name: 'timeout', kind: integer(0, 0), default: '0' }),
+  directive({ name: 'control-tls', kind: bool(), default: 'no' }),
+]
+
+export function createStore(): ConfigStore {
+  const store = new ConfigStore(directives)
+  store.checkAtEnd(() => {
+    if (store.bool('cluster-enabled')) return NO_CLUSTER
+    if (store.bool('control-tls')) return "A proxy's control port has no TLS"
+    if (store.given('tls-auth-clients-user')) return 'Set tls-auth-clients-user on the servers instead'
+    const given = store.list('sentinels').filter(Boolean)
+    if (given.length === 0) return 'A proxy needs its sentinels: --sentinels host:port [host:port ...]'
+    const wrong = given.find(each => readAddress(each) === null)
+    return wrong === undefined ? null : `'${wrong}' among the sentinels is not host:port`
+  })
+  return store
+}
+
+export function sentinelsOf(store: ConfigStore): Address[] {
+  return store.list('sentinels').map(each => readAddress(each)!)
+}
+
+function readAddress(given: string): Address | null {
+  const [, inBrackets, host = inBrackets, digits = '26379'] =
+    /^(?:\[(.+)\]|([^:/@]+))(?::(\d+))?$/.exec(given) ?? []
+  const port = Number(digits)
+  return host === undefined || port < 1 || port > 65535 ? null : { host, port }
+}

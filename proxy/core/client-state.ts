@@ -1,0 +1,132 @@
+/** What a client has set on its connection, as far as the replies show, and how to set it on another. */
+import { upperCase } from '../../shared/bytes/ascii.ts'
+import type { Args } from '../../shared/resp/args.ts'
+import type { Words } from '../../shared/resp/request.ts'
+import type { Notable } from './notable.ts'
+
+/** The most that is kept of a client's scripts; the oldest go first. */
+const SCRIPTS_MAX = 256
+const SCRIPT_BYTES_MAX = 1 << 20
+const SWITCHES = ['SETNAME', 'NO-EVICT', 'NO-TOUCH', 'QUORUM', 'IMPORT-SOURCE']
+const SURVIVES_RESET = /^(LIB-|IMPORT-SOURCE)/
+
+export class ClientState {
+  isResp3 = false
+  isWatching = false
+  subscribed = 0
+  /** The sources that it has sent, and now takes for cached. */
+  readonly scripts: Set<string> = new Set()
+  private scriptBytes = 0
+  private login: Words | null = null
+  private readonly settings = new Map<string, Words>()
+  /** Each may add prefixes. */
+  private readonly tracking = new Map<string, readonly string[]>()
+  /** The last CLIENT CACHING, which applies to the next request. */
+  private caching: Notable | null = null
+  /** The names, by the command that subscribes. */
+  private readonly subscriptions = new Map<string, Set<string>>()
+
+  get isTracking(): boolean {
+    return this.tracking.size > 0
+  }
+
+  /** Tracking with REDIRECT rests on the ID of a connection, which another server does not know. */
+  get isMovable(): boolean {
+    if (this.subscriptions.get('SUBSCRIBE')?.has('__redis__:invalidate')) return false
+    return ![...this.tracking.values()].flat().some(word => /^redirect$/i.test(word))
+  }
+
+  /** The requests that restore it after that many of the client's; each has one reply. */
+  requests(answered: number): Words[] {
+    return [
+      ...this.settings.values(),
+      ...(this.isResp3 ? [['HELLO', '3']] : []),
+      ...this.tracking.values(),
+      ...[...this.subscriptions].flatMap(([verb, names]) => [...names].map(name => [verb, name])),
+      ...(this.caching?.number === answered ? [this.caching.words] : []),
+    ]
+  }
+
+  logins(): Words[] {
+    return this.login === null ? [] : [this.login]
+  }
+
+  /** The number of replies to a request about subscriptions that succeeds. */
+  confirmations({ name, words }: Notable): number {
+    return words.length - 1 || this.namesOf(name).size || 1
+  }
+
+  /** The request has succeeded. */
+  apply(request: Notable): void {
+    const { kind, name, words } = request
+    if (kind === 'subscription') this.subscribe(request)
+    else if (name === 'AUTH') this.login = words
+    else if (name === 'HELLO') this.hello(words)
+    else if (name === 'CLIENT') this.client(request)
+    else if (name === 'RESET') this.reset()
+    else if (kind === 'setting') this.settings.set(name === 'READWRITE' ? 'READONLY' : name, words)
+    else if (name.endsWith('WATCH')) this.isWatching = name === 'WATCH'
+  }
+
+  noteScript(args: Args): void {
+    const { scripts } = this
+    const at = args.is(0, 'SCRIPT') ? 2 : 1
+    if (at === 2 && args.argc > 1 && args.is(1, 'FLUSH')) {
+      scripts.clear()
+      this.scriptBytes = 0
+    }
+    if (args.argc < 3 || (at === 2 && !args.is(1, 'LOAD')) || args.len[at]! > SCRIPT_BYTES_MAX) return
+    const source = args.text(at)
+    if (scripts.has(source)) return
+    this.scriptBytes += source.length
+    for (const oldest of scripts.add(source)) {
+      if (scripts.size <= SCRIPTS_MAX && this.scriptBytes <= SCRIPT_BYTES_MAX) break
+      scripts.delete(oldest)
+      this.scriptBytes -= oldest.length
+    }
+  }
+
+  private namesOf(command: string): Set<string> {
+    return this.subscriptions.getOrInsertComputed(command.replace('UN', ''), () => new Set())
+  }
+
+  private subscribe({ name, words }: Notable): void {
+    const names = this.namesOf(name)
+    this.subscribed -= names.size
+    if (words.length === 1) names.clear()
+    for (const each of words.slice(1)) names[name.includes('UN') ? 'delete' : 'add'](each)
+    this.subscribed += names.size
+  }
+
+  private hello(words: readonly string[]): void {
+    if (words.length > 1) this.isResp3 = words[1] === '3'
+    for (let i = 2; i < words.length; i++) {
+      if (upperCase(words[i]!) === 'AUTH') this.login = ['AUTH', words[++i]!, words[++i]!]
+      // Its user may not be allowed CLIENT SETNAME.
+      else this.settings.set('SETNAME', ['HELLO', '2', 'SETNAME', words[++i]!])
+    }
+  }
+
+  private client(request: Notable): void {
+    const { words } = request
+    const [sub = '', first = ''] = words.slice(1, 3).map(upperCase)
+    if (SWITCHES.includes(sub) && words.length > 2) this.settings.set(sub, words)
+    else if (sub === 'SETINFO') this.settings.set(first, words)
+    else if (sub === 'CACHING') this.caching = request
+    else if (sub === 'TRACKING' && first === 'OFF') this.tracking.clear()
+    else if (sub === 'TRACKING') {
+      this.tracking.delete(words.join())
+      this.tracking.set(words.join(), words)
+    }
+  }
+
+  private reset(): void {
+    this.isResp3 = false
+    this.isWatching = false
+    this.subscribed = 0
+    this.login = null
+    this.tracking.clear()
+    this.subscriptions.clear()
+    for (const name of this.settings.keys()) if (!SURVIVES_RESET.test(name)) this.settings.delete(name)
+  }
+}

@@ -1,0 +1,71 @@
+/** The few requests that a proxy has to understand. It only counts the others. */
+import type { Args } from '../../shared/resp/args.ts'
+
+/**
+ * - `setting`, `subscription`, `transaction`: they change the state of the connection
+ * - `opaque`: from here on replies can no longer be matched with requests
+ */
+export type Kind = 'setting' | 'subscription' | 'transaction' | 'blocking' | 'script' | 'quit' | 'opaque'
+
+export interface Notable {
+  /** Among the requests of its client, from 1. */
+  readonly number: number
+  readonly kind: Kind
+  /** In upper case. */
+  readonly name: string
+  readonly words: readonly string[]
+}
+
+const NAMES: Record<Kind, string> = {
+  setting: 'AUTH HELLO SELECT CLIENT RESET READONLY READWRITE',
+  subscription: 'SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE',
+  transaction: 'MULTI EXEC DISCARD WATCH UNWATCH',
+  blocking:
+    'BLPOP BRPOP BRPOPLPUSH BLMOVE BLMOVEM BLMPOP BZPOPMIN BZPOPMAX BZMPOP XREAD XREADGROUP WAIT WAITAOF',
+  script: 'EVAL EVAL_RO SCRIPT',
+  quit: 'QUIT',
+  opaque: 'MONITOR SYNC PSYNC REPLCONF PROXY',
+}
+
+const KINDS = new Map<string, Kind>()
+/** Spares nearly all other requests the making of a string. */
+const CANDIDATES = new Uint8Array(1 << 14)
+for (const [kind, names] of Object.entries(NAMES)) {
+  for (const name of names.split(' ')) {
+    KINDS.set(name, kind as Kind)
+    CANDIDATES[sketch(Buffer.from(name), 0, name.length)] = 1
+  }
+}
+
+function sketch(buf: Uint8Array, at: number, length: number): number {
+  return ((length & 15) << 10) | ((buf[at]! & 31) << 5) | (buf[at + length - 1]! & 31)
+}
+
+export function kindOf(args: Args): Kind | undefined {
+  if (CANDIDATES[sketch(args.buf, args.off[0]!, args.len[0]!)] === 0) return undefined
+  const name = args.keyword(0)
+  if (name === 'CLIENT' && args.argc === 3 && args.is(1, 'REPLY') && !args.is(2, 'ON')) return 'opaque'
+  if (name === 'SCRIPT' && args.argc === 3 && args.is(1, 'DEBUG') && !args.is(2, 'NO')) return 'opaque'
+  return KINDS.get(name)
+}
+
+/** The words of a blocking request that has waited already. */
+export function withRestOfTimeout({ name, words }: Notable, waitedMs: number): readonly string[] {
+  const at = placeOfTimeout(name, words)
+  const unitMs = name.startsWith('B') ? 1000 : 1
+  const isValid = (unitMs === 1 ? /^[1-9]\d{0,11}$/ : /^\d{0,9}(\.\d+)?$/).test(words[at] ?? '')
+  if (!isValid || !(Number(words[at]) > 0)) return words
+  return words.with(at, String(Math.max(1, Math.ceil(Number(words[at]) * unitMs - waitedMs)) / unitMs))
+}
+
+/** 0 if it has none. */
+function placeOfTimeout(name: string, words: readonly string[]): number {
+  if (name.endsWith('MPOP')) return 1
+  if (name.startsWith('BLMOVE')) return 5
+  if (!name.startsWith('XREAD')) return words.length - 1
+  for (let i = 1; i < words.length && !/^streams$/i.test(words[i]!); i++) {
+    if (/^block$/i.test(words[i]!)) return i + 1
+    if (/^group$/i.test(words[i]!)) i += 2
+  }
+  return 0
+}

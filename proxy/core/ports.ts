@@ -1,0 +1,25 @@
+/** Everything that a proxy gets from the outside. */
+import type { Clock } from '../../shared/ports/clock.ts'
+import type { DialEvents } from '../../shared/ports/dial.ts'
+import type { Log } from '../../shared/ports/log.ts'
+import type { Random } from '../../shared/ports/random.ts'
+import type { Timers } from '../../shared/ports/timers.ts'
+import type { Transport } from '../../shared/ports/transport.ts'
+import type { Address } from '../config/directives.ts'
+
+export type Logins = Readonly<Record<'server' | 'sentinel', readonly [user: string, password: string]>>
+
+export interface ProxyPorts {
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly random: Random
+  readonly log: Log
+  /**
+   * Like `Network.dial`, but the transport never keeps the caller's buffer.
+   * @param isAnonymous with TLS, the proxy shows no certificate
+   */
+  dial(to: Address, events: DialEvents, isAnonymous?: boolean): Transport
+  /** The proxy's own, which may change while it runs. */
+  logins(): Logins
+  exit(code: number): void
+}

@@ -1,0 +1,159 @@
+/** A whole proxy over ports: its sessions, and when those without a server try again. */
+import type { ConfigStore } from '../../shared/config/store.ts'
+import type { Accepted } from '../../shared/ports/network.ts'
+import { type Address, sentinelsOf } from '../config/directives.ts'
+import type { ProxyPorts } from './ports.ts'
+import { Sentinels } from './sentinels.ts'
+import { type Hub, Session } from './session.ts'
+import { Stats } from './stats.ts'
+
+const TICK_MS = 100
+const RETRY_MS = 10
+/** How long requests wait for other sessions' subscriptions and scripts, which they may need. */
+const PRECEDENCE_MS = 100
+const WARN_AGAIN_MS = 60_000
+
+export class ProxyNode implements Hub {
+  readonly ports: ProxyPorts
+  readonly stats: Stats = new Stats()
+  readonly sentinels: Sentinels
+  readonly usesTls: boolean
+  readonly sessions: Set<Session> = new Set()
+  /** Those that are not live. */
+  readonly waiting: Set<Session> = new Set()
+  primary: Address | null = null
+  isDraining = false
+  private readonly store: ConfigStore
+  private readonly parked = new Set<Session>()
+  private readonly restored = new Set<Session>()
+  /** Those that go first, and are not restored yet. */
+  private readonly preceding = new Set<Session>()
+  private readonly toFlush: Session[] = []
+  private readonly warned = new Set<string>()
+  /** Accepted connections that are not closed yet, with or without a session. */
+  private open = 0
+  private isRetryDue = false
+  /** Whether the primary has taken a session since the last retry. */
+  private isServing = false
+  /** When the sentinels last took the primary for up. */
+  private upAt: number
+  private ticks = 0
+
+  constructor(store: ConfigStore, ports: ProxyPorts) {
+    this.store = store
+    this.ports = ports
+    this.usesTls = store.bool('tls-replication')
+    this.upAt = this.now()
+    this.sentinels = new Sentinels(sentinelsOf(store), store.text('primary-name'), ports, {
+      moved: () => this.moved(),
+      restarted: () => {
+        for (const session of this.sessions) session.nudge()
+      },
+    })
+  }
+
+  start(): void {
+    this.ports.timers.every(TICK_MS, () => this.tick())
+    this.ports.timers.every(WARN_AGAIN_MS, () => this.warned.clear())
+    this.tick()
+  }
+
+  now(): number {
+    return this.ports.clock.monotonicUs() / 1000
+  }
+
+  /** @param isCertified the client has shown a valid certificate */
+  accept(client: Accepted, unixPath: string | null, isCertified: boolean): void {
+    const session = new Session(this, client, {
+      addr: unixPath === null ? client.addr : `${unixPath}:0`,
+      names: { CN: client.certificateNames('CN'), URI: client.certificateNames('URI') },
+      isRemote: unixPath === null && client.remoteHost !== '127.0.0.1' && client.remoteHost !== '::1',
+      lacksCertificate: this.usesTls && !isCertified,
+    })
+    const keepaliveS = this.store.number('tcp-keepalive')
+    if (unixPath === null && keepaliveS > 0) client.keepAlive(keepaliveS * 1000)
+    this.stats.connections++
+    this.open++
+    this.sessions.add(session)
+    client.onClose(() => this.open--)
+    client.open(session)
+    if (this.isDraining) session.drain()
+    else if (this.primary === null) this.changed(session)
+    else session.connect()
+  }
+
+  /** The process ends when all connections have closed, or after `drain-timeout`. */
+  drain(): void {
+    this.isDraining = true
+    this.ports.log.notice(`Draining ${this.sessions.size} connections`)
+    this.ports.timers.after(this.store.number('drain-timeout'), () => this.ports.exit(0))
+    for (const session of this.sessions) session.drain()
+  }
+
+  /** Writes that follow each other wake a sleeping peer once; between reads, each would. */
+  flushSoon(session: Session): void {
+    if (this.toFlush.push(session) === 1) this.ports.timers.soon(this.flush)
+  }
+
+  private readonly flush = (): void => {
+    for (const session of this.toFlush) session.flush()
+    this.toFlush.length = 0
+  }
+
+  changed(session: Session): void {
+    const { phase } = session
+    const keep = (set: Set<Session>, isIn: boolean): unknown =>
+      isIn ? set.add(session) : set.delete(session)
+    const isWaiting = phase !== 'live' && phase !== 'closed'
+    keep(this.sessions, phase !== 'closed')
+    keep(this.waiting, isWaiting)
+    keep(this.parked, phase === 'parked')
+    keep(this.restored, phase === 'restored')
+    keep(this.preceding, isWaiting && phase !== 'restored' && session.goesFirst)
+    if (phase === 'parked') this.retrySoon()
+    if (phase !== 'restored') return
+    this.isServing = this.parked.size > 0
+    if (this.preceding.size === 0) this.release()
+    else if (this.restored.size === 1) this.ports.timers.after(PRECEDENCE_MS, () => this.release())
+  }
+
+  private release(): void {
+    for (const session of this.restored) session.goLive()
+  }
+
+  /** One session at a time asks, so that a server in an election is not flooded. The others follow it. */
+  private retrySoon(): void {
+    if (this.isRetryDue || this.parked.size === 0) return
+    this.isRetryDue = true
+    this.ports.timers.after(RETRY_MS, () => {
+      for (const session of this.parked) {
+        session.connect()
+        if (!this.isServing) break
+      }
+      this.isRetryDue = this.isServing = false
+      this.retrySoon()
+    })
+  }
+
+  private moved(): void {
+    if (this.primary !== null) this.stats.primaryChanges++
+    this.primary = this.sentinels.primary
+    this.upAt = this.now()
+    for (const session of this.sessions) session.moved()
+  }
+
+  private tick(): void {
+    const now = this.now()
+    const holdMs = this.store.number('hold-timeout')
+    this.sentinels.tick(this.parked.size > 0)
+    if (!this.sentinels.isDown) this.upAt = now
+    const sessions = ++this.ticks % 10 === 0 ? this.sessions : this.waiting
+    for (const session of sessions) session.tick(now, holdMs, now - this.upAt >= holdMs)
+    if (this.isDraining && this.open === 0) this.ports.exit(0)
+  }
+
+  warn(text: string): void {
+    if (!this.warned.has(text)) this.ports.log.warning(text)
+    this.warned.add(text)
+  }
+}

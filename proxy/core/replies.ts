@@ -1,0 +1,189 @@
+/**
+ * What a server sends for one client: tells replies from messages, matches them with the requests, and notes
+ * what they have set. A reply goes to the client only when it is complete, unless it is large.
+ */
+import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
+import { latin1 } from '../../shared/bytes/text.ts'
+import type { Transport } from '../../shared/ports/transport.ts'
+import { FAREWELL, RECORDED_REPLY_MAX } from '../../shared/resp/proxy-protocol.ts'
+import type { ClientState } from './client-state.ts'
+import type { Notable } from './notable.ts'
+import { ReplyFramer } from './reply-framer.ts'
+import type { Requests } from './requests.ts'
+
+const [ERROR, ARRAY, PUSH, AT] = Buffer.from('-*>@')
+const HEAD_BYTES = 32
+const MESSAGE = /^\*[34]\r\n\$[78]\r\n[ps]?message\r/
+const CONFIRMATION = /^>3\r\n\$\d+\r\n[ps]?(un)?subscribe\r/
+const NOT_PRIMARY = /^-(READONLY You|LOADING |MASTERDOWN |UNBLOCKED force|NOREPLICAS No quorum)/
+
+/**
+ * Why the server's bytes were not read to their end.
+ * - `farewell`: what it has not answered has not run
+ * - `refusal`: a server without PROXY has not run the next request, and may have run later ones
+ */
+type Stop = 'farewell' | 'refusal' | 'quit'
+
+export class Replies {
+  readonly bytes: ByteQueue = new ByteQueue()
+  /** So many of the next replies answer the proxy's own requests; they go to `own`. */
+  awaitedOwn = 0
+  own: string[] = []
+  /** Whether errors are the only sign that the server is no longer the primary. */
+  mindsErrors = false
+  /** Whether EXEC has to refuse the open transaction, and the number of errors in it. */
+  isDoomed = false
+  private refusedInMulti = 0
+  /** The client has a part of a reply. */
+  isTorn = false
+  /** Counted from the first of `bytes`: what may leave, the start of the current value, what is scanned. */
+  private ready = 0
+  private valueAt = 0
+  private scanned = 0
+  /** The first bytes of the current value, if they have left. */
+  private head: string | null = null
+  private confirmed = 0
+  /** The settings in the open transaction, by their places in the reply of EXEC. */
+  private readonly queued = new Map<number, Notable>()
+  private framer = new ReplyFramer()
+  private readonly requests: Requests
+  private readonly state: ClientState
+
+  constructor(requests: Requests, state: ClientState) {
+    this.requests = requests
+    this.state = state
+  }
+
+  add(chunk: Uint8Array, n: number): Stop | null {
+    const { bytes, framer, requests } = this
+    bytes.append(chunk, 0, n)
+    while (this.scanned < bytes.length) {
+      if (requests.answered + 1 >= requests.opaqueFrom && requests.sent >= requests.opaqueFrom)
+        return this.passAll()
+      this.scanned = framer.scan(bytes.buf, bytes.start + this.scanned, bytes.end) - bytes.start
+      if (!framer.isComplete) break
+      const stop = this.take()
+      if (stop !== null) return stop
+      this.head = null
+      this.valueAt = this.scanned
+      if (this.confirmed > 0) continue
+      this.ready = this.scanned
+      this.isTorn = false
+    }
+    if (this.head !== null || this.scanned - this.valueAt > RECORDED_REPLY_MAX) {
+      this.head ??= this.text(HEAD_BYTES)
+      this.isTorn = true
+      this.ready = this.valueAt = this.scanned
+    }
+    return null
+  }
+
+  private passAll(): null {
+    const { bytes } = this
+    const last = bytes.end - FAREWELL.length
+    if (last >= bytes.start + this.ready && latin1(bytes.buf, last, FAREWELL.length) === FAREWELL)
+      bytes.end = last
+    this.ready = this.valueAt = this.scanned = bytes.length
+    return null
+  }
+
+  /** The beginning of the current value. */
+  private text(most: number): string {
+    const { buf, start } = this.bytes
+    return this.head ?? latin1(buf, start + this.valueAt, Math.min(most, this.scanned - this.valueAt))
+  }
+
+  private take(): Stop | null {
+    const { bytes, requests, state } = this
+    const type = this.head === null ? bytes.buf[bytes.start + this.valueAt] : this.head.charCodeAt(0)
+    if (type === AT) return 'farewell'
+    if (type === PUSH && !CONFIRMATION.test(this.text(HEAD_BYTES))) return null
+    if (type === ARRAY && state.subscribed > 0 && !state.isResp3 && MESSAGE.test(this.text(HEAD_BYTES)))
+      return null
+    if (this.awaitedOwn > 0) return this.takeOwn()
+    if (type === ERROR && this.mindsErrors && NOT_PRIMARY.test(this.text(HEAD_BYTES))) return 'refusal'
+    // Such as the error for a request that is too long, before its end.
+    if (requests.answered === requests.sent) return this.loseTrack()
+    const { next } = requests
+    if (type === ERROR && requests.multi > 0) {
+      this.refusedInMulti++
+      this.isDoomed ||= next?.name !== 'MULTI' && next?.name !== 'WATCH'
+    }
+    if (next !== undefined) {
+      if (next.kind === 'subscription' && type !== ERROR && requests.multi === 0) {
+        if (++this.confirmed < state.confirmations(next)) return null
+        this.confirmed = 0
+      }
+      if (requests.multi > 0) this.noteInMulti(next, type === ERROR)
+      else if (type !== ERROR && next.name === 'MULTI') requests.beginMulti()
+      else if (type !== ERROR) state.apply(next)
+    }
+    requests.answer(next)
+    if (next?.kind !== 'quit' || type === ERROR) return null
+    this.ready = this.scanned
+    return 'quit'
+  }
+
+  private takeOwn(): null {
+    const { bytes } = this
+    this.own.push(this.text(512))
+    this.awaitedOwn--
+    bytes.buf.copyWithin(bytes.start + this.valueAt, bytes.start + this.scanned, bytes.end)
+    bytes.end -= this.scanned - this.valueAt
+    this.scanned = this.valueAt
+    return null
+  }
+
+  private loseTrack(): null {
+    this.requests.opaqueFrom = 0
+    return null
+  }
+
+  private noteInMulti(request: Notable, isError: boolean): void {
+    const { requests, state } = this
+    const { kind, name, number } = request
+    if (isError && !(name === 'EXEC' && this.text(HEAD_BYTES).startsWith('-EXECABORT'))) return
+    if (name === 'EXEC' || name === 'DISCARD' || name === 'RESET') {
+      if (name === 'RESET') state.apply(request)
+      if (this.queued.size > 0) this.applyQueued()
+      requests.multi = this.refusedInMulti = 0
+      state.isWatching = this.isDoomed = false
+    } else if (kind === 'setting') this.queued.set(number - requests.multi - 1 - this.refusedInMulti, request)
+    // Its confirmations will not fit the length that the reply of EXEC states.
+    else if (kind === 'subscription') this.loseTrack()
+  }
+
+  /** The current value has ended the transaction. */
+  private applyQueued(): void {
+    const { buf, start } = this.bytes
+    const end = start + this.scanned
+    const framer = new ReplyFramer()
+    if (this.head !== null) return void this.loseTrack()
+    for (let i = 0, at = buf.indexOf(10, start + this.valueAt) + 1; at < end; i++) {
+      const request = this.queued.get(i)
+      if (request !== undefined && buf[at] !== ERROR) this.state.apply(request)
+      at = framer.scan(buf, at, end)
+    }
+    this.queued.clear()
+  }
+
+  /** The server's connection has ended: forgets what is incomplete. */
+  cut(): void {
+    this.bytes.end = this.bytes.start + this.ready
+    this.valueAt = this.scanned = this.ready
+    this.confirmed = this.awaitedOwn = 0
+    this.own = []
+    this.framer = new ReplyFramer()
+  }
+
+  sendTo(client: Transport): void {
+    const { bytes, ready } = this
+    if (ready === 0) return
+    const isFree = client.send(bytes.buf, bytes.start, bytes.start + ready)
+    bytes.drop(ready)
+    if (!isFree) bytes.renew()
+    this.ready = 0
+    this.valueAt -= ready
+    this.scanned -= ready
+  }
+}

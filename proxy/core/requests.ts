@@ -1,0 +1,179 @@
+/**
+ * The requests of one client, from their arrival until their replies. Their bytes go to the server unchanged
+ * and as they come, so its limits and errors apply. A *place* is an offset into all that the client has sent.
+ */
+import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
+import type { Args } from '../../shared/resp/args.ts'
+import { ANY_COMMAND } from '../../shared/resp/proxy-protocol.ts'
+import { BAD, REQUEST, RequestParser } from '../../shared/resp/request-parser.ts'
+import type { ClientState } from './client-state.ts'
+import { type Kind, kindOf, type Notable } from './notable.ts'
+
+/**
+ * Beyond this many bytes, what has been sent is not kept. To stop reading instead would hang a client that
+ * writes its whole pipeline before it reads.
+ */
+const KEPT_MAX = 16 << 20
+/** Beyond so many requests in flight, or bytes of notable ones, the connection becomes opaque. */
+const IN_FLIGHT_MAX = 1 << 20
+const NOTABLE_BYTES_MAX = 16 << 20
+const DOUBTS_MAX = 128
+const CONTAINERS = /^(acl|client|config|function|script|slowlog|memory|xinfo)$/
+
+export class Requests {
+  /** How many are complete, how many of those the server may have, and how many it has answered. */
+  count = 0
+  sent = 0
+  answered = 0
+  /** The number of the first one whose replies cannot be told apart. */
+  opaqueFrom: number = Number.POSITIVE_INFINITY
+  /** The number of the open MULTI, after which they are kept; 0 without one. */
+  multi = 0
+  readonly bytes: ByteQueue = new ByteQueue()
+  /** The places of the first byte that is kept, is unsent, is unanswered, and follows MULTI. */
+  private keptAt = 0
+  private sentAt = 0
+  private answeredAt = 0
+  private multiAt = 0
+  /** Whether the bytes so far, and those sent, end between two requests. */
+  private isWhole = true
+  isSentWhole = true
+  /** The end of each request in flight, at its number modulo the length. */
+  private ends = new Float64Array(8)
+  private readonly notables = new Map<number, Notable>()
+  private notableBytes = 0
+  private readonly parser = new RequestParser()
+  private readonly state: ClientState
+
+  constructor(state: ClientState) {
+    this.state = state
+    this.parser.maxBulk = 2 ** 30
+  }
+
+  get unsentBytes(): number {
+    return this.keptAt + this.bytes.length - this.sentAt
+  }
+
+  /** The first one without a reply, if it is notable. */
+  get next(): Notable | undefined {
+    return this.notables.size === 0 ? undefined : this.notables.get(this.answered + 1)
+  }
+
+  /** Whether all are kept that another server may need. */
+  get areKept(): boolean {
+    return this.neededAt >= this.keptAt
+  }
+
+  private get neededAt(): number {
+    return this.multi > 0 ? this.multiAt : this.answeredAt
+  }
+
+  add(chunk: Uint8Array, n: number): void {
+    const { bytes, parser } = this
+    bytes.append(chunk, 0, n)
+    this.isWhole = false
+    if (this.count >= this.opaqueFrom) return
+    const end = this.keptAt + bytes.length
+    parser.feed(chunk, n)
+    while (this.count < this.opaqueFrom) {
+      const found = parser.next()
+      if (found === BAD) this.opaqueFrom = ++this.count
+      if (found !== REQUEST) break
+      if (this.count - this.answered === this.ends.length) this.grow()
+      this.ends[++this.count & (this.ends.length - 1)] = end - parser.unparsed()
+      const kind = kindOf(parser.args)
+      if (kind !== undefined) this.note(kind, parser.args)
+    }
+    parser.retain()
+    this.isWhole = parser.heldBytes() === 0
+  }
+
+  private grow(): void {
+    const ends = new Float64Array(2 * this.ends.length)
+    ends.set(this.ends)
+    ends.set(this.ends, this.ends.length)
+    this.ends = ends
+    if (ends.length > IN_FLIGHT_MAX) this.opaqueFrom = this.count + 1
+  }
+
+  private note(kind: Kind, args: Args): void {
+    if (kind === 'script') return this.state.noteScript(args)
+    if (kind === 'opaque' || this.notableBytes + args.extent() > NOTABLE_BYTES_MAX) {
+      this.opaqueFrom = this.count
+      return
+    }
+    const words: string[] = []
+    if (kind !== 'transaction') for (let i = 0; i < args.argc; i++) words.push(args.text(i))
+    for (const word of words) this.notableBytes += word.length + 8
+    this.notables.set(this.count, { number: this.count, kind, name: args.keyword(0), words })
+  }
+
+  /** The last `unsentBytes` have gone to the server. */
+  markSent(): void {
+    this.sentAt = this.keptAt + this.bytes.length
+    this.sent = this.count
+    this.isSentWhole = this.isWhole
+    if (this.bytes.length > KEPT_MAX || this.sent >= this.opaqueFrom) this.dropTo(this.sentAt)
+  }
+
+  /** The next one, which is about to be answered, has begun a transaction. */
+  beginMulti(): void {
+    this.multi = this.answered + 1
+    this.multiAt = this.ends[this.multi & (this.ends.length - 1)]!
+  }
+
+  answer(notable: Notable | undefined): void {
+    this.answeredAt = this.ends[++this.answered & (this.ends.length - 1)]!
+    if (this.multi === 0) this.dropTo(this.answeredAt)
+    if (notable === undefined) return
+    this.notables.delete(notable.number)
+    for (const word of notable.words) this.notableBytes -= word.length + 8
+  }
+
+  private dropTo(place: number): void {
+    if (place <= this.keptAt) return
+    this.bytes.drop(place - this.keptAt)
+    this.keptAt = place
+  }
+
+  /** Those without a reply have not run, or may run again. */
+  rewind(): void {
+    this.sent = this.answered
+    this.sentAt = this.answeredAt
+    this.isSentWhole = true
+  }
+
+  /** After `rewind`: the first one has been sent in other words. */
+  skip(): void {
+    this.sentAt = this.ends[++this.sent & (this.ends.length - 1)]!
+  }
+
+  /** The answered requests after MULTI. */
+  openTransaction(): Uint8Array {
+    return this.between(this.neededAt, this.answeredAt)
+  }
+
+  private between(from: number, to: number): Uint8Array {
+    const { buf, start } = this.bytes
+    return buf.subarray(start + from - this.keptAt, start + to - this.keptAt)
+  }
+
+  /** See `Attachment`. The commands of an open transaction may have run with an EXEC that is in flight. */
+  doubts(): Record<string, number> {
+    if (this.sent === this.answered) return {}
+    if (!this.areKept) return { [ANY_COMMAND]: this.sent }
+    const found = new Map<string, number>()
+    const parser = new RequestParser()
+    const bytes = this.between(this.neededAt, this.sentAt)
+    parser.feed(bytes, bytes.length)
+    for (let number = (this.multi || this.answered) + 1; parser.next() === REQUEST; number++) {
+      const { args } = parser
+      const name = lowerCase(args.text(0, 64))
+      const sub = args.argc > 1 && CONTAINERS.test(name) ? `|${lowerCase(args.text(1, 16))}` : ''
+      const fits = found.size < DOUBTS_MAX && /^[\w.|-]{1,63}$/.test(name + sub)
+      found.set(fits ? name + sub : ANY_COMMAND, Math.max(number, this.answered + 1))
+    }
+    return Object.fromEntries(found)
+  }
+}

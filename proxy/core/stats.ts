@@ -1,0 +1,29 @@
+/** What a proxy counts. */
+
+/** Why a client's connection has ended; docs/proxy.md explains each. */
+export type CloseReason =
+  | 'client'
+  | 'server'
+  | 'unknown-outcome'
+  | 'hold-timeout'
+  | 'state'
+  | 'refused'
+  | 'drain'
+
+export class Stats {
+  connections = 0
+  requests = 0
+  primaryChanges = 0
+  resumptions = 0
+  recoveredReplies = 0
+  resentRequests = 0
+  readonly closed: Record<CloseReason, number> = {
+    client: 0,
+    server: 0,
+    'unknown-outcome': 0,
+    'hold-timeout': 0,
+    state: 0,
+    refused: 0,
+    drain: 0,
+  }
+}

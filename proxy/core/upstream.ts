@@ -1,0 +1,156 @@
+/** One connection to a server for one client: dials, attaches, and then passes bytes both ways. */
+import { copyBytes } from '../../shared/bytes/copy.ts'
+import { digits, writeInteger } from '../../shared/bytes/integer.ts'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { viewedBuffer } from '../../shared/bytes/view.ts'
+import type { Transport } from '../../shared/ports/transport.ts'
+import { type Attachment, RECORDED_SESSION_MAX } from '../../shared/resp/proxy-protocol.ts'
+import { isError, type Reply } from '../../shared/resp/reply.ts'
+import { ReplyParser, ReplyProtocolError } from '../../shared/resp/reply-parser.ts'
+import { encodeRequest, type Words } from '../../shared/resp/request.ts'
+import type { Address } from '../config/directives.ts'
+import type { ProxyPorts } from './ports.ts'
+
+const SCRATCH = viewedBuffer(128 * 1024)
+const ACK_BYTES = SCRATCH.write('*2\r\n$5\r\nPROXY\r\n$')
+const LOOPBACK = /^(127\.|\[::1\]|\[::ffff:127\.)/
+const WOULD_BE_LOCAL =
+  'DENIED This server cannot be told who a client is, and would take a remote one for local, like the proxy'
+
+/** The reply to PROXY ATTACH. */
+export interface Welcome {
+  readonly ticket: string
+  readonly isBelieved: boolean
+  readonly mayGoOn: boolean
+  readonly replies: Uint8Array
+}
+
+/** None follows `lost`, `refused`, `killed` or `close`. */
+export interface UpstreamEvents {
+  /** Null from a server without PROXY: Redis, or an earlier release. */
+  attached(welcome: Welcome | null): void
+  received(chunk: Uint8Array, n: number): void
+  /** Null if the server has just closed it. */
+  lost(reason: string | null): void
+  /** The server would not take this client. */
+  refused(error: string): void
+  /** It has closed the session's last connection on purpose. */
+  killed(): void
+}
+
+export class Upstream {
+  readonly address: Address
+  transport: Transport
+  isOpen = false
+  knowsProxies = true
+  private isClosed = false
+  private isAnonymous = false
+  private isLoopback = false
+  /** Null once it is attached. */
+  private parser: ReplyParser | null = null
+  private readonly ports: ProxyPorts
+  private readonly wish: Attachment
+  private readonly events: UpstreamEvents
+
+  constructor(ports: ProxyPorts, address: Address, wish: Attachment, events: UpstreamEvents) {
+    this.address = address
+    this.ports = ports
+    this.wish = wish
+    this.events = events
+    this.transport = this.dial()
+  }
+
+  private dial(): Transport {
+    const isCurrent = (): boolean => !this.isClosed && transport === this.transport
+    this.parser = new ReplyParser(
+      { replyBytes: 2 * RECORDED_SESSION_MAX },
+      reply => isCurrent() && this.parser !== null && this.answered(reply),
+    )
+    const transport: Transport = this.ports.dial(
+      this.address,
+      {
+        opened: (_transport, _addr, laddr) => {
+          this.isOpen = true
+          this.isLoopback = LOOPBACK.test(laddr)
+          this.ask([['PROXY', 'ATTACH', JSON.stringify(this.wish)]])
+        },
+        data: (chunk, n) => {
+          if (!isCurrent()) return
+          if (this.parser === null) this.events.received(chunk, n)
+          else this.parse(chunk, n)
+        },
+        closed: reason => isCurrent() && this.events.lost(reason),
+      },
+      this.isAnonymous,
+    )
+    return transport
+  }
+
+  private parse(chunk: Uint8Array, n: number): void {
+    try {
+      this.parser!.feed(chunk, n)
+    } catch (error) {
+      if (!(error instanceof ReplyProtocolError)) throw error
+      if (!this.isClosed) this.events.lost(`Protocol error: ${error.message}`)
+    }
+  }
+
+  private answered(reply: Reply): void {
+    const { events, wish } = this
+    this.parser = null
+    if (Array.isArray(reply)) {
+      const [ticket, isBelieved, mayGoOn, replies] = reply
+      return events.attached({
+        ticket: String(ticket),
+        isBelieved: isBelieved === 1,
+        mayGoOn: mayGoOn === 1,
+        replies: latin1Bytes(String(replies)),
+      })
+    }
+    const error = isError(reply) ? reply.error : 'An unexpected reply'
+    if (error.startsWith('CLOSED')) return events.killed()
+    // A session that has had a place waits for one.
+    if (error.startsWith('DENIED') || (error.startsWith('ERR max number') && wish.answered === 0))
+      return events.refused(error)
+    if (!/^(ERR unknown command|NOAUTH)/.test(error)) return events.lost(error)
+    if (wish.isRemote && this.isLoopback) return events.refused(WOULD_BE_LOCAL)
+    if (wish.lacksCertificate && !this.isAnonymous) {
+      // Only its handshake can say whether this server would take the client.
+      this.isAnonymous = true
+      this.transport.destroy()
+      this.transport = this.dial()
+      return
+    }
+    this.knowsProxies = false
+    events.attached(null)
+  }
+
+  ask(requests: readonly Words[], more: Uint8Array = Buffer.alloc(0)): void {
+    const bytes = Buffer.concat([...requests.map(encodeRequest), more])
+    if (bytes.length > 0) this.transport.send(bytes, 0, bytes.length)
+  }
+
+  /** Sends `buf[from, to)`, and before it in the same write how many replies have arrived. */
+  sendWithAck(answered: number, buf: Uint8Array, from: number, to: number): void {
+    const at = endLine(
+      writeInteger(SCRATCH, endLine(writeInteger(SCRATCH, ACK_BYTES, digits(answered))), answered),
+    )
+    const n = Math.min(to - from, SCRATCH.length - at)
+    copyBytes(buf, from, SCRATCH, at, n)
+    this.transport.send(SCRATCH, 0, at + n)
+    if (from + n < to) this.transport.send(buf, from + n, to)
+  }
+
+  /** @param now whether unsent bytes are dropped */
+  close(now: boolean): void {
+    this.isClosed = true
+    if (now) this.transport.destroy()
+    else this.transport.end()
+  }
+}
+
+function endLine(at: number): number {
+  SCRATCH[at] = 13
+  SCRATCH[at + 1] = 10
+  return at + 2
+}

@@ -1,0 +1,101 @@
+/** The connections of proxies on this server, and the records that they add to the log. */
+import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
+import { digits, writeInteger } from '../../../shared/bytes/integer.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import type { ProxiedClient } from '../../../shared/client/client.ts'
+import { PREFIXES } from '../../log/control-records.ts'
+import { addItem, ITEM_BYTES, NO_SESSION, type Replies } from '../../log/session-table.ts'
+import { mayAppend } from '../admission/may-append.ts'
+import type { Propagation } from '../propagation.ts'
+import type { Server } from '../server.ts'
+import type { Waiting } from '../waiting/waiting.ts'
+
+const BEFORE_LENGTH = latin1Bytes('*2\r\n$4\r\nPING\r\n$')
+const AFTER_LENGTH = latin1Bytes(`\r\n${PREFIXES.proxy}`)
+const KILLED_MAX = 65_536
+
+/** Who leads: the IDs of the sync set ('' unless one governs) and of this epoch's history. */
+interface Reign {
+  setId(): string
+  historyId(): string
+}
+
+interface Link extends ProxiedClient {
+  readonly attempt: number
+  isStale(): boolean
+  dismiss(): void
+  /** Nothing more of it runs. */
+  fence(): void
+}
+
+export class ProxyLinks {
+  /** Set by `createNode`. */
+  reign!: Reign
+  readonly server: Server
+  readonly propagation: Propagation
+  readonly waiting: Waiting
+  /** By the IDs of their sessions. */
+  readonly open: Map<string, Link> = new Map()
+  /** The sessions that this server has closed on purpose, until their proxies ask. */
+  readonly killed: Set<string> = new Set()
+  private readonly record = new ByteQueue()
+  private announcedIn = ''
+  private checkedIn = ''
+
+  constructor(server: Server, propagation: Propagation, waiting: Waiting) {
+    this.server = server
+    this.propagation = propagation
+    this.waiting = waiting
+  }
+
+  /** Lets blocked connections, too, begin to record when quorum writes do. */
+  cron(): void {
+    const setId = this.reign.setId()
+    if (setId === this.checkedIn || this.server.busy !== null) return
+    this.checkedIn = setId
+    for (const link of this.open.values()) if (link.isStale()) link.dismiss()
+  }
+
+  noteKilled(id: string): void {
+    const { killed } = this
+    if (killed.add(id).size > KILLED_MAX) killed.delete(killed.values().next().value!)
+  }
+
+  /** Makes sure that the tables of all members reach back to this offset, even if no session ever writes. */
+  announce(): void {
+    const historyId = this.reign.historyId()
+    const isDue = historyId !== this.announcedIn || !Number.isFinite(this.server.sessionTable.completeFrom)
+    if (isDue && this.logEnd(NO_SESSION)) this.announcedIn = historyId
+  }
+
+  /** The session's entry is no longer needed. */
+  end(id: string): void {
+    if (this.server.sessionTable.entries.has(id)) this.logEnd(id)
+  }
+
+  private logEnd(id: string): boolean {
+    const { server, propagation } = this
+    if (!mayAppend(server) || !server.replicationLog.active || propagation.inTransaction) return false
+    this.log(id, 0, null, 0)
+    propagation.wake()
+    return true
+  }
+
+  /** Logs the first `size` bytes of the replies, and enters them into our own table. */
+  log(id: string, acked: number, replies: Replies | null, size: number): void {
+    const { record } = this
+    const { replicationLog, sessionTable } = this.server
+    const length = PREFIXES.proxy.length + ITEM_BYTES + size
+    record.append(BEFORE_LENGTH, 0, BEFORE_LENGTH.length)
+    const lengthAt = record.extend(digits(length))
+    writeInteger(record.buf, lengthAt, length)
+    record.append(AFTER_LENGTH, 0, AFTER_LENGTH.length)
+    const itemAt = record.end
+    addItem(record, id, replicationLog.end, acked, replies?.first ?? 0, size)
+    if (replies !== null) record.append(replies.bytes.buf, replies.bytes.start, replies.bytes.start + size)
+    sessionTable.apply(record.buf, itemAt, record.end, id)
+    record.append(AFTER_LENGTH, 0, 2)
+    replicationLog.append(record.buf, 0, record.end)
+    record.drop(record.end)
+  }
+}

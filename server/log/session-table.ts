@@ -1,0 +1,168 @@
+/**
+ * For each session of a proxy: the number of its last request that is in the log, and the replies up to that
+ * one which the proxy may lack. The table follows from the control records of the kind `proxy`, so all
+ * servers have the same at the same offset, except for what each has had to forget.
+ *
+ * A record is a list of items. Each has the session's ID, the log offset, the number of replies that the
+ * proxy has acknowledged, the number of its first reply (0 ends the session), and the size of its replies,
+ * which follow. A snapshot holds one record without replies.
+ */
+import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
+import { latin1 } from '../../shared/bytes/text.ts'
+import { viewOf } from '../../shared/bytes/view.ts'
+import { RECORDED_SESSION_MAX } from '../../shared/resp/proxy-protocol.ts'
+
+export const SESSIONS_FIELD = 'holdfast-proxy'
+export const ID_BYTES = 12
+export const ITEM_BYTES: number = ID_BYTES + 28
+/** An item with this ID only says that the table is complete from its offset on. */
+export const NO_SESSION: string = '\0'.repeat(ID_BYTES)
+/** In place of the length of a reply that is not recorded. */
+export const MISSING = 0xffff
+
+const SESSIONS_MAX = 65_536
+const TABLE_BYTES_MAX = 64 << 20
+
+/** The replies to consecutive requests, each after its length in two bytes. */
+export class Replies {
+  readonly bytes: ByteQueue = new ByteQueue()
+  /** The numbers of their requests; without replies, `first` is `last + 1`. */
+  first = 1
+  last = 0
+  /** In the table: the log offset of the last record. */
+  offset = 0
+
+  /** Drops those up to a number, and the oldest ones beyond the limit. */
+  trim(upTo: number): void {
+    const { bytes } = this
+    if (upTo >= this.last) return this.restart(this.last)
+    for (; this.first <= upTo || bytes.length > RECORDED_SESSION_MAX; this.first++)
+      bytes.drop(sizeAt(bytes.buf, bytes.start))
+  }
+
+  restart(last: number): void {
+    this.bytes.drop(this.bytes.length)
+    this.first = last + 1
+    this.last = last
+  }
+
+  /** Those after a number, up to the first that is missing. */
+  after(answered: number): Uint8Array[] {
+    const { buf, start } = this.bytes
+    const found: Uint8Array[] = []
+    if (this.first > answered + 1) return found
+    for (let n = this.first, at = start; n <= this.last; n++, at += sizeAt(buf, at)) {
+      if (n <= answered) continue
+      if (buf.view.getUint16(at) === MISSING) break
+      found.push(buf.subarray(at + 2, at + sizeAt(buf, at)))
+    }
+    return found
+  }
+}
+
+function sizeAt(buf: Uint8Array, at: number): number {
+  const length = (buf[at]! << 8) | buf[at + 1]!
+  return length === MISSING ? 2 : 2 + length
+}
+
+/** Adds the head of an item; `size` bytes of replies must follow. */
+export function addItem(
+  to: ByteQueue,
+  id: string,
+  offset: number,
+  acked: number,
+  first: number,
+  size: number,
+): void {
+  const at = to.extend(ITEM_BYTES) + ID_BYTES
+  const { buf } = to
+  for (let i = 0; i < ID_BYTES; i++) buf[at - ID_BYTES + i] = id.charCodeAt(i)
+  buf.view.setFloat64(at, offset)
+  buf.view.setFloat64(at + 8, acked)
+  buf.view.setFloat64(at + 16, first)
+  buf.view.setUint32(at + 24, size)
+}
+
+export class SessionTable {
+  /** A session without an entry has no record after this offset. Before it, nothing is known. */
+  completeFrom: number = Number.POSITIVE_INFINITY
+  readonly entries: Map<string, Replies> = new Map()
+  private bytes = 0
+  /** The records of a transaction that has not ended. */
+  private readonly staged = new ByteQueue()
+
+  /** Takes the table of a snapshot, which may have none. */
+  replace(field = ''): void {
+    this.completeFrom = Number.POSITIVE_INFINITY
+    this.entries.clear()
+    this.bytes = 0
+    this.discard()
+    this.apply(Buffer.from(field, 'latin1'), 0, field.length)
+  }
+
+  /** The record for a snapshot; null if no proxy has been here. */
+  snapshot(): string | null {
+    if (this.completeFrom === Number.POSITIVE_INFINITY) return null
+    const record = new ByteQueue()
+    addItem(record, NO_SESSION, this.completeFrom, 0, 0, 0)
+    for (const [id, { offset, last }] of this.entries) addItem(record, id, offset, last, last + 1, 0)
+    return latin1(record.buf, 0, record.end)
+  }
+
+  /** For a reader of the log: a record counts only with the `commit` at the end of its transaction. */
+  stage(record: Uint8Array): void {
+    this.staged.append(record, 0, record.length)
+  }
+
+  commit(): void {
+    const { staged } = this
+    if (staged.end === 0) return
+    this.apply(staged.buf, 0, staged.end)
+    this.discard()
+  }
+
+  discard(): void {
+    this.staged.drop(this.staged.length)
+  }
+
+  /** A malformed record leaves nothing known. `knownId` saves reading that of a single item. */
+  apply(buf: Uint8Array, from: number, to: number, knownId?: string): void {
+    const view = viewOf(buf)
+    for (let at = from; at < to; ) {
+      const start = at + ITEM_BYTES
+      const end = start > to ? start : start + view.getUint32(start - 4)
+      if (end > to) return this.replace()
+      const id = knownId ?? latin1(buf, at, ID_BYTES)
+      const offset = view.getFloat64(at + ID_BYTES)
+      const first = view.getFloat64(at + ID_BYTES + 16)
+      let entry = this.entries.get(id)
+      if (entry === undefined) this.entries.set(id, (entry = new Replies()))
+      this.bytes -= entry.bytes.buf.length
+      if (first !== entry.last + 1) entry.restart(first - 1)
+      entry.trim(view.getFloat64(at + ID_BYTES + 8))
+      entry.bytes.append(buf, start, end)
+      entry.offset = offset
+      for (at = start; at < end; at += sizeAt(buf, at)) entry.last++
+      if (at !== end) return this.replace()
+      entry.trim(0)
+      if (first === 0) this.entries.delete(id)
+      else this.bytes += entry.bytes.buf.length
+      if (offset < this.completeFrom) this.completeFrom = offset
+    }
+    if (this.entries.size > SESSIONS_MAX || this.bytes > TABLE_BYTES_MAX) this.evict()
+  }
+
+  /** The sessions that have not written for longest lose their replies, or their entries. */
+  private evict(): void {
+    const kept = this.entries.size > SESSIONS_MAX ? SESSIONS_MAX * 0.75 : SESSIONS_MAX
+    for (const [id, entry] of [...this.entries].sort((a, b) => a[1].offset - b[1].offset)) {
+      if (this.entries.size > kept) {
+        this.entries.delete(id)
+        this.completeFrom = Math.max(this.completeFrom, entry.offset)
+      } else if (this.bytes <= TABLE_BYTES_MAX / 2) return
+      this.bytes -= entry.bytes.buf.length
+      entry.restart(entry.last)
+      entry.bytes.renew()
+    }
+  }
+}

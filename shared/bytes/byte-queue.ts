@@ -1,0 +1,54 @@
+/** Bytes that are added at one end and dropped at the other, and always lie in one piece. */
+import { copyBytes } from './copy.ts'
+import { viewedBuffer } from './view.ts'
+
+const EMPTY = viewedBuffer(0)
+
+export class ByteQueue {
+  /** The bytes are `buf[start, end)`. Adding may move them. */
+  buf: Buffer & { view: DataView } = EMPTY
+  start = 0
+  end = 0
+
+  get length(): number {
+    return this.end - this.start
+  }
+
+  append(bytes: Uint8Array, from: number, to: number): void {
+    const at = this.extend(to - from)
+    copyBytes(bytes, from, this.buf, at, to - from)
+  }
+
+  /** Adds `n` bytes for the caller to fill in; returns their place. */
+  extend(n: number): number {
+    if (this.end + n > this.buf.length) {
+      const needed = 2 * this.length + n
+      this.moveTo(needed <= this.buf.length ? this.buf : viewedBuffer(needed + (n >> 1) + 64))
+    }
+    this.end += n
+    return this.end - n
+  }
+
+  drop(n: number): void {
+    this.start += n
+    if (this.start === this.end) this.start = this.end = 0
+  }
+
+  /** Lets go of the buffer, which is too large or has a new owner. */
+  renew(): void {
+    this.moveTo(this.length === 0 ? EMPTY : viewedBuffer(this.length))
+  }
+
+  /** Gives back most of the memory that a burst has left unused. */
+  shrink(): void {
+    if (this.buf.length > 4096 + 8 * this.length) this.renew()
+  }
+
+  private moveTo(buf: ByteQueue['buf']): void {
+    const { length } = this
+    copyBytes(this.buf, this.start, buf, 0, length)
+    this.buf = buf
+    this.start = 0
+    this.end = length
+  }
+}

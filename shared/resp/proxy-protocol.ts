@@ -1,0 +1,35 @@
+/** What a proxy and a server agree on; docs/internals/proxy.md describes the conversation. */
+
+/** The largest reply that a primary records, and that a proxy holds back until it is complete. Bytes. */
+export const RECORDED_REPLY_MAX = 64_000
+/** The most bytes of replies that a server keeps for one session. */
+export const RECORDED_SESSION_MAX: number = 1 << 20
+
+/** The argument of PROXY ATTACH, as JSON. Texts hold bytes, as Latin-1. */
+export interface Attachment {
+  /** Whoever knows it owns the session. Logs and files have only its hash. */
+  readonly secret: string
+  /** Counts the session's connections, so that a late request cannot replace a newer one. */
+  readonly attempt: number
+  /** The proxy's own login, without which `addr` and `names` are not believed. */
+  readonly user: string
+  readonly password: string
+  readonly addr: string
+  /** Those in the client's certificate, by the values of `tls-auth-clients-user`. */
+  readonly names: Readonly<Record<string, readonly string[]>>
+  /** These two can only take rights away. */
+  readonly isRemote: boolean
+  readonly lacksCertificate: boolean
+  /** What the server has answered to the last attachment; '' if it did not record. */
+  readonly ticket: string
+  /** The number of requests whose replies the proxy has. */
+  readonly answered: number
+  /** The commands that may have run since, in lower case, each with the number of its last request. */
+  readonly doubts: Readonly<Record<string, number>>
+}
+
+/** Among `doubts`: any command. */
+export const ANY_COMMAND = '*'
+
+/** The last bytes of a server that has answered all that it has run, and serves the session no longer. */
+export const FAREWELL = '@holdfast-proxy moved\r\n'
