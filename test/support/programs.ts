@@ -9,7 +9,7 @@ const root = join(import.meta.dirname, '../..')
 
 export const node = join(root, 'node_modules/.bin/node')
 
-export type Program = 'server' | 'sentinel' | 'cli'
+export type Program = 'server' | 'sentinel' | 'proxy' | 'cli'
 export type Form = 'bundle' | 'sources'
 
 const chosen: Form = process.env.FORM === 'sources' ? 'sources' : 'bundle'

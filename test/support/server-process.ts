@@ -10,10 +10,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { fixedSentinel } from './fixed-sentinel.ts'
 import { freePort } from './free-port.ts'
 import { type Oracle, oracleProgram } from './oracles.ts'
 import preparePrograms, { ioThreads, ioUring, node, program } from './programs.ts'
 import { RawClient } from './raw-client.ts'
+import { show } from './reply.ts'
 import { countStart } from './starts.ts'
 
 /** `redis` is Debian's Redis 7.0. */
@@ -46,6 +48,12 @@ const keptOutputChars = 256 * 1024
  */
 const subject: Maker = process.env.SUBJECT === 'redis-server' ? 'redis' : 'holdfast'
 
+/**
+ * With PROXY=yes, `connect` reaches each Holdfast server through a proxy. With PROXY=quorum that server also
+ * gets two replicas and quorum writes, so that it records its replies.
+ */
+const through = process.env.PROXY ?? ''
+
 /** Tests start hundreds of servers and measure the time of none. */
 const warmUp = process.env.VITEST === undefined ? [] : ['--warm-up', 'no']
 
@@ -70,6 +78,9 @@ export class ServerProcess {
   private exit: Promise<void> = Promise.resolve()
   /** Wall-clock ms when it was last started. */
   spawnedAt = 0
+  /** What PROXY has added to it; the proxy comes first. */
+  readonly companions: ServerProcess[] = []
+  private readonly isProxy: boolean
   private said = ''
   private news = ''
 
@@ -90,6 +101,8 @@ export class ServerProcess {
     if (!sentinel && maker === 'holdfast') own.push(...warmUp, ...ioUring)
     if (!sentinel && maker === 'holdfast' && !options.config?.includes('io-threads')) own.push(...ioThreads)
     if (sentinel && maker !== 'holdfast' && maker !== 'redis') own.push('--sentinel')
+    this.isProxy = options.program === program('proxy')
+    if (this.isProxy) own.length = own.indexOf('--dir')
     this.args = [...(hasConfig ? [this.configPath] : []), ...own, ...(options.args ?? [])]
   }
 
@@ -147,7 +160,7 @@ export class ServerProcess {
   }
 
   connect(options: { resp3?: boolean; patienceMs?: number } = {}): Promise<RawClient> {
-    return RawClient.connect({ port: this.port, ...options })
+    return RawClient.connect({ port: (this.companions[0] ?? this).port, ...options })
   }
 
   /** Resolves when the process has ended in any way. */
@@ -157,6 +170,7 @@ export class ServerProcess {
 
   /** Ends it with SIGTERM, with SIGKILL after a few seconds, and removes its directory. */
   async stop(): Promise<void> {
+    await Promise.all(this.companions.splice(0).map(each => each.stop()))
     if (this.isRunning) {
       const child = this.child as ChildProcess
       child.kill('SIGCONT')
@@ -205,7 +219,8 @@ export class ServerProcess {
     while (performance.now() < deadline) {
       if (!this.isRunning || this.child?.pid === undefined) break
       try {
-        const client = await this.connect()
+        const client = await RawClient.connect({ port: this.port })
+        if (this.isProxy && this.said.includes('Ready to accept')) return client.close()
         const reply = await client.send('PING')
         client.close()
         if (reply.kind !== 'error' || !reply.text.startsWith('LOADING')) return
@@ -239,8 +254,43 @@ async function launch(maker: Maker, sentinel: boolean, options: ProcessOptions):
   }
 }
 
-export function startHoldfast(options: ProcessOptions = {}): Promise<ServerProcess> {
-  return launch(subject, false, options)
+export async function startHoldfast(options: ProcessOptions = {}): Promise<ServerProcess> {
+  const server = await launch(subject, false, options)
+  if (through === '' || /cluster-enabled|replicaof/.test(`${options.args} ${options.config}`)) return server
+  const replicas = through === 'quorum' ? await addSyncSet(server) : []
+  server.companions.push(await startProxy([await fixedSentinel(server.port)]), ...replicas)
+  return server
+}
+
+async function addSyncSet(primary: ServerProcess): Promise<ServerProcess[]> {
+  const settings = ['quorum-writes', 'receipt', 'quorum-lease', '10000', 'quorum-timeout', '60000']
+  const args = [
+    ...settings.map((word, i) => (i % 2 ? word : `--${word}`)),
+    '--replicaof',
+    '127.0.0.1',
+    `${primary.port}`,
+  ]
+  const client = await primary.connect()
+  await client.send('CONFIG', 'SET', 'repl-diskless-sync-delay', 0, ...settings)
+  const replicas = await Promise.all([1, 2].map(() => launch('holdfast', false, { args })))
+  for (
+    let tries = 0;
+    !show(await client.send('INFO', 'quorum')).includes('quorum_members_online:3');
+    tries++
+  ) {
+    if (tries === 1200) throw new Error(`no sync set\n${primary.output}`)
+    await sleep(100)
+  }
+  client.close()
+  return replicas
+}
+
+export function startProxy(
+  sentinelPorts: readonly number[],
+  options: ProcessOptions = {},
+): Promise<ServerProcess> {
+  const args = ['--sentinels', ...sentinelPorts.map(port => `127.0.0.1:${port}`), ...(options.args ?? [])]
+  return launch('holdfast', false, { ...options, args, program: program('proxy') })
 }
 
 export function startRedis(options: ProcessOptions = {}): Promise<ServerProcess> {

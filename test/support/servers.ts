@@ -9,6 +9,7 @@ export {
   type ProcessOptions,
   ServerProcess,
   startHoldfast,
+  startProxy,
   startRedis,
   startSentinel,
   startServer,
