@@ -2,7 +2,7 @@
 import { JsonError } from '../values/json/limits.ts'
 import { type Path, parsePath } from '../values/json/path.ts'
 import type { JsonText } from '../values/json/text.ts'
-import type { Scalar, Value } from './aggregate/value.ts'
+import { formatNumber, isSelection, type Scalar, type Selection } from './aggregate/value.ts'
 import { SearchError } from './error.ts'
 import type { Source } from './index/source.ts'
 import { type Definition, type Field, fieldNamed } from './schema/definition.ts'
@@ -12,7 +12,7 @@ import { numberOf, type Words } from './words.ts'
 /** What a reply has of a JSON path: its first value, the text of an array of all, or that array in RESP3. */
 export type Format = 'first' | 'array' | 'expanded'
 
-export type FieldReader = (document: Source) => Value | undefined
+type FieldReader = (document: Source) => Scalar | Selection | undefined
 
 /** After FORMAT: whether it is EXPAND. */
 export function readExpands(words: Words): boolean {
@@ -43,13 +43,6 @@ export function normalised<Any>(value: Any): Any | string {
   return encoded(text.replace(/\p{Changes_When_Casefolded}/gu, each => each.toUpperCase().toLowerCase()))
 }
 
-/** All fields, except those of a hash that say how to index it. */
-export function allFields(document: Source, definition: Definition, format: Format): [string, string][] {
-  const all = document.all(format !== 'first')
-  const { scoreField } = definition
-  return scoreField === null ? all : all.filter(([name]) => name !== scoreField.path)
-}
-
 /** For a name in the schema, any field of a hash, or a JSON path. Numbers become numbers. */
 export function fieldReader(definition: Definition, name: string, format: Format): FieldReader {
   const field = fieldNamed(definition, name)
@@ -69,6 +62,24 @@ export function fieldReader(definition: Definition, name: string, format: Format
     if (format === 'first') return scalarAt(json, at)
     const first = json.kind(at) === 'array' ? json.first(at) : at
     return first < 0 ? undefined : { first: scalarAt(json, first), json: document.field(name, true)! }
+  }
+}
+
+/**
+ * A field as FT.SEARCH returns it by name. As in Redis, `1.50` becomes `1.5`; but a number that would lose
+ * digits stays as it was written.
+ */
+export function textReader(
+  definition: Definition,
+  name: string,
+  format: Format,
+): (document: Source) => string | null {
+  const read = fieldReader(definition, name, format)
+  return document => {
+    const value = read(document) ?? null
+    if (typeof value !== 'number') return isSelection(value) ? value.json : value
+    const text = formatNumber(value)
+    return Number(text) === value && Math.abs(value) < 2 ** 53 ? text : document.field(name)
   }
 }
 

@@ -3,9 +3,10 @@ import { formatDouble17g } from '../../shared/bytes/double.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import { JsonText } from '../values/json/text.ts'
+import { isList, type Value } from './aggregate/value.ts'
 import type { Format } from './fields.ts'
 import type { SearchRequest } from './request.ts'
-import { type Hit, type SearchResult, scaleOf } from './results.ts'
+import { type Hit, isRelative, type SearchResult, scaleOf } from './results.ts'
 
 /** Writes the error, if the client's protocol lacks the types for a format. */
 export function refusesFormat(reply: ReplyWriter, format: Format): boolean {
@@ -77,12 +78,30 @@ export function writeResults<Result>(
 }
 
 export function writeSearch(reply: ReplyWriter, request: SearchRequest, { total, hits }: SearchResult): void {
-  const parts = 1 + Number(request.withScores) + Number(request.withSortKeys) + Number(request.hasContent)
+  const { withScores, withPayloads, withSortKeys, hasContent } = request
+  const parts = 1 + Number(withScores) + Number(withPayloads) + Number(withSortKeys) + Number(hasContent)
   writeResults(reply, request.format, total, hits, parts, hit => writeHit(reply, request, hit))
 }
 
+function writeScore(reply: ReplyWriter, { query, explains }: SearchRequest, hit: Hit): void {
+  const score = hit.score / scaleOf(query, hit.highest)
+  if (!explains) return reply.double(score)
+  reply.array(2)
+  reply.double(score)
+  if (!isRelative(query)) return writeExplanation(reply, hit.explanation!)
+  const [share, own, best] = [score, hit.score, hit.highest].map(each => each.toFixed(2))
+  const summary = `Final BM25STD.NORM: ${share} = Original Score: ${own} / Max Score: ${best}`
+  writeExplanation(reply, [summary, hit.explanation![1]!])
+}
+
+function writeExplanation(reply: ReplyWriter, explanation: Value): void {
+  if (!isList(explanation)) return reply.bulkText(explanation as string)
+  reply.array(explanation.length)
+  for (const part of explanation) writeExplanation(reply, part)
+}
+
 function writeHit(reply: ReplyWriter, request: SearchRequest, hit: Hit): void {
-  const { key, score, highest, sortKey, fields } = hit
+  const { key, payload, sortKey, fields } = hit
   const label = (name: string): void => {
     if (reply.resp3) reply.status(name)
   }
@@ -90,7 +109,12 @@ function writeHit(reply: ReplyWriter, request: SearchRequest, hit: Hit): void {
   reply.bulkText(key)
   if (request.withScores) {
     label('score')
-    reply.double(score / scaleOf(request.query, highest))
+    writeScore(reply, request, hit)
+  }
+  if (request.withPayloads) {
+    label('payload')
+    if (payload === null) reply.null()
+    else reply.bulkText(payload)
   }
   if (request.withSortKeys) {
     label('sortkey')

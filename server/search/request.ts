@@ -1,19 +1,19 @@
 /** Reads a request of FT.SEARCH. Options come in any order. */
 
 import type { Args } from '../../shared/resp/args.ts'
-import { readNames } from './aggregate/step-list.ts'
+import { readLimit, readNames } from './aggregate/step-list.ts'
 import { bytesOf } from './aggregate/value.ts'
 import { notBuilt, quoted, SearchError } from './error.ts'
 import { type Format, formatOf, readExpands } from './fields.ts'
 import { Highlighting } from './highlight/options.ts'
 import { defaultQueryOptions, readQueryOption } from './query/options.ts'
 import { parseQuery } from './query/parse-query.ts'
-import { RESULTS_MAX } from './query/parse-vectors.ts'
 import type { Query } from './query/tree.ts'
 import { type Definition, type Field, fieldNamed } from './schema/definition.ts'
 import { textsOf, Words } from './words.ts'
 
-const NOT_BUILT = ['EXPLAINSCORE', 'EXPANDER', 'PAYLOAD', 'WITHPAYLOADS']
+const NOT_BUILT = ['EXPANDER', 'PAYLOAD']
+const SWITCHES = ['NOCONTENT', 'WITHSCORES', 'EXPLAINSCORE', 'WITHPAYLOADS', 'WITHSORTKEYS']
 const RETURNED_MAX = 4096
 
 export interface Window {
@@ -37,43 +37,53 @@ export interface SearchRequest extends Window {
   readonly hasContent: boolean
   readonly format: Format
   readonly withScores: boolean
+  readonly explains: boolean
+  readonly withPayloads: boolean
   readonly withSortKeys: boolean
   /** About what it takes on the heap. */
   readonly bytes: number
 }
 
 /** @throws SearchError */
-export function parseSearch(args: Args, definition: Definition, dialect: number): SearchRequest {
+export function parseSearch(
+  args: Args,
+  definition: Definition,
+  dialect: number,
+  resultsMax = Infinity,
+): SearchRequest {
   const texts = textsOf(args, 3)
   const words = new Words(texts)
   const options = defaultQueryOptions(dialect)
-  const shown = { hasContent: true, withScores: false, withSortKeys: false }
+  const switches = new Set<string>()
   let window: Window = { offset: 0, count: 10 }
   let returned: SearchRequest['returned'] = null
   let sort: Omit<SortBy, 'field'> | null = null
   const highlighting = new Highlighting()
   let expands = false
   while (!words.done) {
-    if (words.take('LIMIT')) window = readWindow(words)
+    if (words.take('LIMIT')) window = readLimit(words, resultsMax)
     else if (words.take('RETURN')) returned = readReturned(words)
     else if (words.take('SORTBY'))
       sort = { name: words.text(), isDescending: !words.take('ASC') && words.take('DESC') }
-    else if (words.take('NOCONTENT')) shown.hasContent = false
-    else if (words.take('WITHSCORES')) shown.withScores = true
-    else if (words.take('WITHSORTKEYS')) shown.withSortKeys = true
+    else if (SWITCHES.includes(words.peek())) switches.add(words.keyword())
     else if (words.take('FORMAT')) expands = readExpands(words)
     // The count is exact in any case.
     else if (words.take('WITHCOUNT') || words.take('WITHOUTCOUNT')) continue
-    else if (NOT_BUILT.includes(words.peek())) throw notBuilt(`The option ${words.peek()} of FT.SEARCH`)
-    else if (!highlighting.read(words, definition) && !readQueryOption(words, options)) throw words.unknown()
+    else if (!highlighting.read(words, definition) && !readQueryOption(words, options)) throw refusal(words)
   }
-  if (returned?.length === 0) shown.hasContent = false
-  const parsed = parseQuery(args.text(2), definition, { ...options, dialect: Math.min(options.dialect, 2) })
+  if (switches.has('EXPLAINSCORE') && !switches.has('WITHSCORES'))
+    throw new SearchError('EXPLAINSCORE must be accompanied with WITHSCORES')
+  const parsed = parseQuery(args.text(2), definition, options)
   const sortBy = sort === null ? null : resolved(sort, parsed, definition)
   const fieldsUsed = Math.max(parsed.fieldsUsed, (sortBy?.field?.number ?? -1) + 1)
   return {
-    ...window,
-    ...shown,
+    offset: window.offset,
+    count: Math.min(window.count, resultsMax - window.offset),
+    hasContent: !switches.has('NOCONTENT') && returned?.length !== 0,
+    withScores: switches.has('WITHSCORES'),
+    explains: switches.has('EXPLAINSCORE'),
+    withPayloads: switches.has('WITHPAYLOADS'),
+    withSortKeys: switches.has('WITHSORTKEYS'),
     query: { ...parsed, fieldsUsed },
     sortBy,
     returned,
@@ -83,11 +93,11 @@ export function parseSearch(args: Args, definition: Definition, dialect: number)
   }
 }
 
-function readWindow(words: Words): Window {
-  const [offset, count] = [words.count(), words.count()]
-  if (count > RESULTS_MAX) throw new SearchError(`LIMIT exceeds maximum of ${RESULTS_MAX}`)
-  if (offset > RESULTS_MAX) throw new SearchError(`OFFSET exceeds maximum of ${RESULTS_MAX}`)
-  return { offset, count }
+function refusal(words: Words): SearchError {
+  if (words.peek() === 'ADDSCORES') return new SearchError('ADDSCORES is not supported on FT.SEARCH')
+  return NOT_BUILT.includes(words.peek())
+    ? notBuilt(`The option ${words.peek()} of FT.SEARCH`)
+    : words.unknown()
 }
 
 function readReturned(outer: Words): SearchRequest['returned'] {

@@ -2,17 +2,17 @@
  * Finds the results of FT.SEARCH on this node, as plain data that can be merged with those of other shards.
  */
 
-import { formatDoubleG } from '../../shared/bytes/double.ts'
-import { partOf, plain } from './aggregate/value.ts'
-import { allFields, fieldReader, isNormalised, normalised } from './fields.ts'
+import { bytesOf, partOf, plain } from './aggregate/value.ts'
+import { fieldReader, isNormalised, normalised } from './fields.ts'
 import { Highlighter, type Rarities, raritiesOf } from './highlight/highlighter.ts'
 import type { Index } from './index/index.ts'
-import { BYTES_PER_FIELD, checkContent, type Source } from './index/source.ts'
+import { BYTES_PER_FIELD, type Source } from './index/source.ts'
 import { metered, PLANNING, type Profile } from './profile/profile.ts'
+import type { Explanation } from './query/explanation.ts'
 import { Match, Run } from './query/matches.ts'
 import type { Query } from './query/tree.ts'
 import type { SearchRequest, Window } from './request.ts'
-import type { Definition } from './schema/definition.ts'
+import { returnedFields } from './returned.ts'
 import type { Steps } from './steps.ts'
 import { type Entry, numberAt } from './storage/entry.ts'
 import { TopCollector } from './top-collector.ts'
@@ -23,7 +23,6 @@ const SORT_KEY_BYTES = 256
 /** In units of `Pace`: finding a key, and this many bytes of what is read from it. */
 const LOAD_WORK = 8
 const BYTES_PER_UNIT = 256
-const DISTANCE_DIGITS = 12
 
 type SortKey = number | string | null
 
@@ -41,13 +40,16 @@ export interface Hit extends Readonly<Rank> {
   readonly fields: readonly (readonly [name: string, value: string])[]
   /** The best score of all matches. */
   highest: number
+  readonly explanation: Explanation | null
+  readonly payload: string | null
 }
 
 interface Kept extends Rank {
   readonly match: Match
+  readonly explanation: Explanation | null
 }
 
-type Ranking = Pick<SearchRequest, 'query' | 'sortBy' | 'withScores' | 'bytes'>
+type Ranking = Pick<SearchRequest, 'query' | 'sortBy' | 'withScores' | 'explains' | 'bytes'>
 
 interface Scope extends Window {
   /** Hears of each match with 1, and with -1 if it is gone when its fields are read. */
@@ -60,7 +62,7 @@ export interface SearchResult {
   readonly hits: readonly Hit[]
 }
 
-/** Without SORTBY: the best score first, then the nearest, then the oldest. What lacks a sort key is last. */
+/** Without SORTBY: the best score first, then the nearest, then the oldest write. What lacks a sort key is last. */
 export function orderOf({ sortBy }: Ranking): (a: Rank, b: Rank) => number {
   if (sortBy === null) return (a, b) => b.score - a.score || a.distance - b.distance || a.serial - b.serial
   const sign = sortBy.isDescending ? -1 : 1
@@ -73,7 +75,7 @@ export function orderOf({ sortBy }: Ranking): (a: Rank, b: Rank) => number {
 
 /** Whether scores are shown as shares of the best one. */
 export function isRelative({ options }: Query): boolean {
-  return (options.scorer as string) === 'BM25STD.NORM'
+  return options.scorer === 'BM25STD.NORM'
 }
 
 /** What scores are divided by. */
@@ -88,6 +90,7 @@ export function* searchLocally(
   scope: Scope = request,
 ): Steps<SearchResult> {
   const hits: Hit[] = []
+  const fieldsOf = returnedFields(request, index.definition)
   const highlighted: [fields: [string, string][], Rarities][] = []
   const total = yield* bestMatches(
     index,
@@ -95,10 +98,14 @@ export function* searchLocally(
     visibility,
     scope,
     ({ match, ...rank }, source, highest) => {
-      const fields = request.hasContent ? fieldsOf(request, index.definition, match, source) : []
+      const fields = fieldsOf(match, source)
+      const payload = request.withPayloads ? source.payload() : null
       if (request.highlighting.isWanted) highlighted.push([fields, raritiesOf(index, match.words())])
-      hits.push({ ...rank, key: match.key, fields, highest })
-      return fields.reduce((sum, [name, value]) => sum + name.length + value.length + BYTES_PER_FIELD, 0)
+      hits.push({ ...rank, key: match.key, fields, highest, payload })
+      return fields.reduce(
+        (sum, [name, value]) => sum + name.length + value.length + BYTES_PER_FIELD,
+        payload?.length ?? 0,
+      )
     },
   )
   if (highlighted.length > 0) {
@@ -120,7 +127,7 @@ export function* bestMatches(
   { offset, count, tally, profile }: Scope,
   load: (kept: Kept, document: Source, highest: number) => number,
 ): Steps<number> {
-  const { query } = ranking
+  const query = profile?.watch(ranking.query) ?? ranking.query
   using budget = index.newBudget()
   budget.take(ranking.bytes)
   const run = yield* metered(profile, PLANNING, Run.begin(index, query, visibility, budget))
@@ -142,7 +149,8 @@ export function* bestMatches(
     rank.serial = entry.written
     if (rank.score > highest) highest = rank.score
     if (!top.wants(rank)) return
-    const kept = { ...rank, match: new Match(run, entry, rank.score) }
+    const explanation = ranking.explains ? plan.explain(entry) : null
+    const kept = { ...rank, explanation, match: new Match(run, entry, rank.score) }
     const displaced = top.add(kept) as Kept | undefined
     budget.take(bytesOfKept(kept) - (displaced === undefined ? 0 : bytesOfKept(displaced)))
   }
@@ -172,8 +180,8 @@ function* drain(
     if (plan.pace.isDue(LOAD_WORK + load(top.pop() as Kept) / BYTES_PER_UNIT)) yield* index.pause()
 }
 
-function bytesOfKept({ match, sortKey }: Kept): number {
-  return match.bytes + (typeof sortKey === 'string' ? sortKey.length : 0)
+function bytesOfKept({ match, sortKey, explanation }: Kept): number {
+  return match.bytes + bytesOf(explanation) + (typeof sortKey === 'string' ? sortKey.length : 0)
 }
 
 /** Numbers are in the entry. Texts are read from the key, so SORTABLE takes no memory. */
@@ -199,37 +207,4 @@ function sortKeyReader({ index, plan }: Run, { sortBy, query }: Ranking): (entry
 
 function orNull(n: number): number | null {
   return Number.isNaN(n) ? null : n
-}
-
-/** As in Redis, distances and the field that is sorted by come first, unless RETURN lists others. */
-function fieldsOf(
-  { query, returned, sortBy, format }: SearchRequest,
-  definition: Definition,
-  match: Match,
-  source: Source,
-): [string, string][] {
-  const fields = new Map<string, string>()
-  let bytes = 0
-  const add = (name: string, as: string): void => {
-    const distance = match.distances[query.distances.indexOf(name)]
-    if (distance !== undefined && Number.isNaN(distance)) return
-    const value =
-      distance === undefined
-        ? source.field(name, format !== 'first')
-        : formatDoubleG(distance, DISTANCE_DIGITS)
-    checkContent((bytes += value?.length ?? 0))
-    if (value !== null) fields.set(as, value)
-  }
-  const first = sortBy === null ? query.distances : [...query.distances, sortBy.name]
-  if (returned === null) {
-    if (first.length === 0) return allFields(source, definition, format)
-    for (const name of first) add(name, name)
-    for (const [name, value] of allFields(source, definition, format))
-      if (!fields.has(name)) fields.set(name, value)
-  } else {
-    for (const name of first)
-      if (returned.some(each => each.name === name && each.as === name)) add(name, name)
-    for (const { name, as } of returned) if (!fields.has(as)) add(name, as)
-  }
-  return [...fields]
 }

@@ -3,7 +3,7 @@ import { type Command, command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { SearchError } from '../../search/error.ts'
+import { quoted, SearchError } from '../../search/error.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { searchCommand } from './search-command.ts'
 
@@ -22,9 +22,11 @@ const read = searchCommand({
   flags: ['readonly'],
   tips: ['nondeterministic_output', 'request_policy:special'],
   run(ctx, args, search) {
-    if (args.argc !== 4 && !(args.argc === 6 && args.is(4, 'COUNT'))) throw new SearchError(errors.syntax)
+    if (args.argc > 4 && !args.is(4, 'COUNT'))
+      throw new SearchError(`Unknown argument ${quoted(args.text(4))}`)
+    if (args.argc !== 4 && args.argc !== 6) throw new SearchError(errors.syntax)
     const count = args.argc === 6 ? args.integer(5) : 0
-    if (!(count >= 0)) throw new SearchError('Bad value for COUNT')
+    if (!(count >= 0)) throw new SearchError(`Bad value for COUNT: ${quoted(args.text(5))}`)
     const index = search.indexes.get(args.text(2))
     const { steps, timeoutMs } = search.aggregations.read(index, idOf(args), ctx.client.user, count)
     search.run(ctx, steps, timeoutMs)
@@ -45,6 +47,17 @@ const remove = searchCommand({
   },
 })
 
+const collect = searchCommand({
+  name: 'GC',
+  arity: -3,
+  summary: 'Closes now the cursors that have outlived their MAXIDLE, and counts them.',
+  complexity: 'O(N) for N cursors.',
+  syntax: 'index [cursor-id:integer]',
+  flags: ['readonly'],
+  tips: ['nondeterministic_output'],
+  run: ({ reply }, _, { aggregations }) => reply.integer(aggregations.cron()),
+})
+
 export const ftCursor: Command<NodeContext> = command<NodeContext>({
   name: 'FT.CURSOR',
   group: 'search',
@@ -53,5 +66,5 @@ export const ftCursor: Command<NodeContext> = command<NodeContext>({
   summary: 'Reads or closes the cursor of an aggregation.',
   complexity: 'That of the subcommand.',
   flags: [],
-  subcommands: [remove, helpCommand({ group: 'search', since: '8.0.0' }), read],
+  subcommands: [remove, collect, helpCommand({ group: 'search', since: '8.0.0' }), read],
 })

@@ -13,6 +13,7 @@ import type { Aggregation } from './request.ts'
 import { pull } from './rows.ts'
 import type { Flow, Run } from './stages.ts'
 
+const UNLIMITED = 2 ** 31
 const CURSORS_MAX = 1024
 /** What a cursor counts for beyond its request, plan and rows: the documents that it has seen. */
 const CURSOR_BYTES = SMALL_BYTES
@@ -45,6 +46,12 @@ export class Aggregations {
 
   get clock(): Clock {
     return this.server.parts.clock
+  }
+
+  /** The greatest LIMIT of a command. */
+  resultsMax(command: 'search' | 'aggregate'): number {
+    const most = this.server.store.number(`search-max-${command}-results`)
+    return most < 0 || most >= UNLIMITED ? Infinity : most
   }
 
   /** Its budget must be disposed of. */
@@ -114,11 +121,14 @@ export class Aggregations {
     ])
   }
 
-  cron(): void {
+  /** Returns the number of cursors that it has closed. */
+  cron(): number {
+    const { size } = this.cursors
     const now = this.now()
     for (const cursor of this.cursors.values())
       if (cursor.expiresAt <= now || (cursor.index.isDropped && cursor.expiresAt !== Infinity))
         this.close(cursor)
+    return size - this.cursors.size
   }
 
   /** After an error or a lost client some rows are gone, so the cursor is closed too. */
@@ -131,9 +141,13 @@ export class Aggregations {
       run.budget.expectRoom(bytesOfNames(request, rows.length))
       run.budget.take(-bytes)
       hasMore = rows.length === count
+      // As in Redis, a reply counts the rows that were read for it, and SORTBY reads all for the first.
+      const last = request.stages.findLast(stage => stage.does === 'group' || stage.does === 'arrange')
+      const total = last?.does === 'arrange' && last.keys.length > 0 ? (run.total ?? 0) : rows.length
+      run.total = null
       return reply => {
         reply.array(2)
-        writeRows(reply, request, rows, rows.length)
+        writeRows(reply, request, rows, total)
         reply.integer(hasMore ? cursor.id : 0)
       }
     } finally {

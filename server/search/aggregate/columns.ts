@@ -28,9 +28,13 @@ export class Columns {
     return this.add(name)
   }
 
-  find(name: string): number {
+  /** `missing` makes the error of a quoted name. */
+  find(
+    name: string,
+    missing = (name: string): string => `Property ${name} not loaded nor in schema`,
+  ): number {
     const column = this.byName.get(name) ?? this.supply(name)
-    if (column === undefined) throw new SearchError(`Property ${quoted(name)} not loaded nor in schema`)
+    if (column === undefined) throw new SearchError(missing(quoted(name)))
     this.byName.set(name, column)
     return column
   }

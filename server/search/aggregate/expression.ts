@@ -3,17 +3,21 @@
  * weakest binding to the strongest: `||`, `&&`, `!`, comparisons, `+ -`, `* / %`, `^`, signs.
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
-import { notBuilt, SearchError } from '../error.ts'
+import { SearchError } from '../error.ts'
 import { normalised } from '../fields.ts'
 import { FUNCTIONS } from './functions.ts'
 import { compare, isTrue, type Property, plain, type Row, toNumber, type Value } from './value.ts'
 
 export type Expression = (row: Row) => Value
 
-/** What the names in an expression stand for. Both throw for a name that they do not know. */
+/** What the names in an expression stand for. An unknown name throws. */
 export interface Names {
   property(name: string): Property
   parameter(name: string): string
+  /** A column with the words for which the document has matched; -1 if rows are not documents. */
+  matchedWords?(): number
+  /** A missing property is null instead of an error, and no comparison with it holds. */
+  readonly isLenient?: boolean
 }
 
 /** A row passes through an expression in one step, and both parsing and evaluation are recursive. */
@@ -21,6 +25,7 @@ const TOKENS_MAX = 2048
 const DEPTH_MAX = 128
 /** Of the texts that the functions of one expression are given for one row. */
 const READ_BYTES_MAX = 16 * 2 ** 20
+const MATCHED_TERMS_MAX = 100
 
 const NUMBER = String.raw`(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?`
 const NAME = String.raw`[@$]?(?:[\w\x80-\xff]|\\.)+`
@@ -33,6 +38,7 @@ interface Operator {
 }
 
 const NOT_LEVEL = 3
+const COMPARISON_LEVEL = 4
 const POWER_LEVEL = 7
 
 function numeric(value: Value): number {
@@ -47,12 +53,13 @@ function arithmetic(level: number, compute: (x: number, y: number) => number): O
 
 function comparison(holds: (order: number) => boolean, needsOrder = true): Operator {
   return {
-    level: 4,
+    level: COMPARISON_LEVEL,
     join: (left, right) => row => {
       const a = left(row)
       const b = right(row)
       const order = compare(a, b)
-      if (needsOrder && Number.isNaN(order)) return Number(holds(numeric(a) - numeric(b)))
+      if (needsOrder && Number.isNaN(order) && (toNumber(a) === undefined || toNumber(b) === undefined))
+        throw new SearchError('Error converting string or array to a number for a comparison')
       return Number(holds(order))
     },
   }
@@ -100,6 +107,8 @@ class Parser {
   private depth = 0
   /** While the compiled expression runs. */
   private readonly read = { bytes: 0 }
+  /** The operands that are a property which may be missing, with their columns. */
+  private readonly optional = new Map<Expression, number>()
 
   constructor(source: string, names: Names) {
     this.source = source
@@ -149,10 +158,17 @@ class Parser {
       if (operator === undefined || operator.level <= level) break
       this.take()
       // Only powers group to the right.
-      left = operator.join(left, this.binary(Math.min(operator.level, POWER_LEVEL - 1)))
+      left = this.joined(operator, left, this.binary(Math.min(operator.level, POWER_LEVEL - 1)))
     }
     this.depth--
     return left
+  }
+
+  private joined({ level, join }: Operator, left: Expression, right: Expression): Expression {
+    const whole = join(left, right)
+    const columns = [left, right].flatMap(operand => this.optional.get(operand) ?? [])
+    if (level !== COMPARISON_LEVEL || columns.length === 0) return whole
+    return row => (columns.some(column => row[column] === undefined) ? 0 : whole(row))
   }
 
   private operand(): Expression {
@@ -189,6 +205,11 @@ class Parser {
   private property(): Expression {
     const name = unescaped(this.take().slice(1))
     const { column, isFolded } = this.names.property(name)
+    if (this.names.isLenient) {
+      const operand: Expression = row => row[column] ?? null
+      this.optional.set(operand, column)
+      return operand
+    }
     return row => {
       const value = row[column]
       if (value !== undefined) return isFolded ? normalised(value) : value
@@ -200,9 +221,10 @@ class Parser {
 
   private call(): Expression {
     const name = lowerCase(this.take())
+    if (/^\w/.test(this.token)) this.fail()
     if (!this.skips('(')) throw new SearchError(`Unknown symbol '${name}'`)
     if (name === 'exists') return this.exists()
-    if (name === 'matched_terms') throw notBuilt('The function matched_terms')
+    if (name === 'matched_terms') return this.matchedTerms()
     if (name === 'case') {
       const [condition, then, otherwise] = this.arguments(name, [3, 3])
       return row => (isTrue(condition!(row)) ? then! : otherwise!)(row)
@@ -218,6 +240,18 @@ class Parser {
       throw new SearchError(
         `The functions of an expression may read at most ${READ_BYTES_MAX} bytes of a row`,
       )
+    }
+  }
+
+  private matchedTerms(): Expression {
+    const [most] = this.arguments('matched_terms', [0, 1])
+    const column = this.names.matchedWords?.() ?? -1
+    return row => {
+      const words = (row[column] ?? []) as string[]
+      const count = toNumber(most?.(row)) ?? 0
+      return words.length === 0
+        ? null
+        : words.slice(0, Math.min(count >= 1 ? count : Infinity, MATCHED_TERMS_MAX))
     }
   }
 
@@ -238,7 +272,8 @@ class Parser {
       args.push(this.binary(0))
     }
     if (args.length >= least && args.length <= most) return args
-    const wanted = least === most ? least : most === Infinity ? `at least ${least}` : `${least} to ${most}`
+    const wanted =
+      least === most ? least : most === Infinity ? `at least ${least}` : `between ${least} and ${most}`
     throw new SearchError(`Function '${name}' expects ${wanted} arguments, but got ${args.length}`)
   }
 }

@@ -7,7 +7,7 @@
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { quoted, SearchError } from '../error.ts'
-import { allFields, type Format, fieldReader, isNormalised, normalised } from '../fields.ts'
+import { type Format, fieldReader, isNormalised, normalised } from '../fields.ts'
 import type { Source } from '../index/source.ts'
 import type { Match } from '../query/matches.ts'
 import type { Query } from '../query/tree.ts'
@@ -61,6 +61,10 @@ export function withoutAt(name: string): string {
   return name.startsWith('@') ? name.slice(1) : name
 }
 
+function missingInExpression(name: string): string {
+  return `Property not loaded nor in pipeline: ${name}`
+}
+
 export class PipelineBuilder {
   private readonly settings: Settings
   private readonly definition: Definition
@@ -85,7 +89,7 @@ export class PipelineBuilder {
     for (const load of loads) {
       if (load !== '*') this.loaded.getOrInsertComputed(load.as, () => this.original(load.name))
       else if (this.allColumn < 0)
-        this.allColumn = this.input((_, document) => allFields(document, definition, settings.format))
+        this.allColumn = this.input((_, document) => document.all(settings.format !== 'first'))
     }
   }
 
@@ -103,8 +107,8 @@ export class PipelineBuilder {
     return this.columns.addOnce(name)
   }
 
-  property(name: string): Property {
-    const column = this.columns.find(name)
+  property(name: string, missing?: (name: string) => string): Property {
+    const column = this.columns.find(name, missing)
     return { column, isFolded: !this.isAllLoaded && this.unloaded.has(column) }
   }
 
@@ -167,7 +171,8 @@ export class PipelineBuilder {
   private compile(source: string): Expression {
     const { parameters } = this.settings.query.options
     return compile(source, {
-      property: name => this.property(name),
+      property: name => this.property(name, missingInExpression),
+      matchedWords: () => (this.columns === this.first ? this.input(match => [...match.words()]) : -1),
       parameter(name) {
         const value = parameters.get(name)
         if (value === undefined) throw new SearchError(`No such parameter ${quoted(name)}`)

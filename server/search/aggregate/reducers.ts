@@ -104,7 +104,7 @@ class Moments extends OfValues implements Accumulator {
   result(): Value {
     const { statistic, count, sum } = this
     if (statistic === 'STDDEV') return count > 1 ? Math.sqrt(this.squares / (count - 1)) : 0
-    return { SUM: sum, MIN: this.min, MAX: this.max, AVG: sum / count }[statistic]
+    return { SUM: count === 0 ? Number.NaN : sum, MIN: this.min, MAX: this.max, AVG: sum / count }[statistic]
   }
 }
 
@@ -275,7 +275,8 @@ export function reducerOf(given: string, args: readonly string[], column: (name:
   const second = args[1] === '' ? Number.NaN : (toNumber(args[1]) ?? Number.NaN)
   switch (name) {
     case 'COUNT':
-      return args.length === 0 ? () => new Count() : bad('none')
+      if (args.length > 0) throw new SearchError('Count accepts 0 values only')
+      return () => new Count()
     case 'SUM':
     case 'MIN':
     case 'MAX':

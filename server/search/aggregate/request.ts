@@ -28,11 +28,16 @@ export interface Aggregation extends Pipeline {
 }
 
 /** @throws SearchError */
-export function parseAggregate(args: Args, definition: Definition, dialect: number): Aggregation {
+export function parseAggregate(
+  args: Args,
+  definition: Definition,
+  dialect: number,
+  rowsMax = Infinity,
+): Aggregation {
   const texts = textsOf(args, 3)
   const words = new Words(texts)
   const options = defaultQueryOptions(dialect)
-  const steps = new StepList(words)
+  const steps = new StepList(words, rowsMax)
   let [isScored, countsAll, expands] = [false, false, false]
   let cursor: CursorOptions | null = null
   while (!words.done) {
@@ -44,7 +49,7 @@ export function parseAggregate(args: Args, definition: Definition, dialect: numb
     else if (NOT_BUILT.includes(words.peek())) throw notBuilt(`The option ${words.peek()} of FT.AGGREGATE`)
     else if (!steps.read() && !readQueryOption(words, options)) throw words.unknown()
   }
-  const query = parseQuery(args.text(2), definition, { ...options, dialect: Math.min(options.dialect, 2) })
+  const query = parseQuery(args.text(2), definition, options)
   const settings = { query, isScored, countsAll, format: formatOf(definition, options.dialect, expands) }
   const given = [...query.distances, ...(isScored ? ['__score'] : [])].map(name => ({ name, as: name }))
   const builder = new PipelineBuilder(settings, definition, [...given, ...steps.loads])

@@ -15,7 +15,8 @@ const STEP_WORK = 32
 
 /** A row for each match, in no certain order. */
 export function documentRows(index: Index, pipeline: Pipeline, visibility: Visibility, run: Run): Flow {
-  const matches = matchesOf(index, pipeline.query, visibility, pipeline.isScored, run.budget)
+  const query = run.profile?.watch(pipeline.query) ?? pipeline.query
+  const matches = matchesOf(index, query, visibility, pipeline.isScored, run.budget)
   return metered(run.profile, 'Loader', loaded(metered(run.profile, 'Index', matches), pipeline, run))
 }
 

@@ -115,7 +115,7 @@ function* filter(rows: Flow, { expression, isCounted }: Filter, run: Run): Flow 
 function* limit(rows: Flow, { offset, count, countsAll }: Arrange, run: Run): Flow {
   let seen = 0
   for (const row of rows) {
-    if (row !== undefined) run.total = seen++ === 0 ? 1 : run.total! + 1
+    if (row !== undefined) run.total = seen++ === 0 ? 1 : (run.total ?? 0) + 1
     yield seen > offset && seen <= offset + count ? row : undefined
     if (seen >= offset + count && !countsAll) break
   }

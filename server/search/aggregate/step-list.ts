@@ -25,17 +25,27 @@ export function readNames(list: readonly string[], option: string): [name: strin
   return names
 }
 
+/** After LIMIT. */
+export function readLimit(words: Words, most: number): { offset: number; count: number } {
+  const [offset, count] = [words.count(0, Infinity), words.count(0, Infinity)]
+  if (count > most) throw new SearchError(`LIMIT exceeds maximum of ${most}`)
+  if (offset > most) throw new SearchError(`OFFSET exceeds maximum of ${most}`)
+  return { offset, count }
+}
+
 export class StepList {
   readonly loads: Load[] = []
   isSorted = false
   private readonly steps: Step[] = []
   private readonly words: Words
+  private readonly rowsMax: number
   /** FT.HYBRID demands the `@` before a property, and its LOAD comes first wherever it stands. */
   private readonly isHybrid: boolean
   private isGrouped = false
   private expressionBytes = 0
 
-  constructor(words: Words, isHybrid = false) {
+  constructor(words: Words, rowsMax: number, isHybrid = false) {
+    this.rowsMax = rowsMax
     this.words = words
     this.isHybrid = isHybrid
   }
@@ -72,7 +82,7 @@ export class StepList {
       return builder => builder.filter(text)
     }
     if (!words.take('LIMIT')) return null
-    const [offset, count] = [words.count(), words.count()]
+    const { offset, count } = readLimit(words, this.rowsMax)
     return builder => builder.limit(offset, count)
   }
 
@@ -93,6 +103,7 @@ export class StepList {
   private load(): Step {
     const { words, isHybrid } = this
     if (this.isGrouped && !isHybrid) throw words.bad('it cannot follow GROUPBY')
+    if (/^[^*\d]/.test(words.peek())) throw words.bad('Expected number of fields or `*`')
     const loads: Load[] = words.take('*')
       ? ['*']
       : readNames(words.list(), 'LOAD').map(([name, as]) => ({

@@ -26,7 +26,7 @@ function* chained(first: Flow, second: Flow): Flow {
 }
 
 export const aggregateQuery: ParseQuery = (search, index, args, dialect) => {
-  const request = parseAggregate(args, index.definition, dialect)
+  const request = parseAggregate(args, index.definition, dialect, search.aggregations.resultsMax('aggregate'))
   const { stages, query, width } = request
   const boundary = stages.findIndex(({ does }) => does === 'group' || does === 'arrange')
   const early = needsAllRows(request) ? [] : boundary < 0 ? stages : stages.slice(0, boundary)

@@ -8,7 +8,16 @@ import type { Item } from './protocol.ts'
 import type { ParseQuery } from './shard-query.ts'
 
 /** Release 0.3.0 sends and reads the first five. */
-const PARTS = ['score', 'distance', 'sortKey', 'serial', 'fields', 'highest'] as const
+const PARTS = [
+  'score',
+  'distance',
+  'sortKey',
+  'serial',
+  'fields',
+  'highest',
+  'explanation',
+  'payload',
+] as const
 
 function rowOf(hit: Hit): Row {
   return PARTS.map(name => hit[name])
@@ -21,7 +30,7 @@ function hitOf([key, row]: Item): Hit {
 }
 
 export const searchQuery: ParseQuery = (search, index, args, dialect) => {
-  const request = parseSearch(args, index.definition, dialect)
+  const request = parseSearch(args, index.definition, dialect, search.aggregations.resultsMax('search'))
   const { query, offset, count } = request
   const { nearest } = query
   const end = count === 0 ? 0 : offset + count

@@ -18,7 +18,7 @@ import type { Steps } from '../steps.ts'
 import type { Visibility } from '../visibility.ts'
 import { type Branch, type Hybrid, parseHybrid } from './request.ts'
 
-/** Columns beyond the pipeline's width. A row lacks that of a ranking in which its document is not. */
+/** Columns beyond the pipeline's width. An item has either a score or a distance. */
 const [SERIAL, TEXT_SCORE, DISTANCE, FUSED] = [-1, 0, 1, 2]
 
 export const hybridQuery: ParseQuery = (search, index, args, dialect) => {
@@ -46,52 +46,61 @@ export const hybridQuery: ParseQuery = (search, index, args, dialect) => {
   }
 }
 
+/**
+ * An item for each ranking that a document is in, with a letter before the key. A key may move between the
+ * two searches, and then different shards have its items.
+ */
 function* candidates(index: Index, request: Hybrid, visibility: Visibility, run: Run): Steps<Item[]> {
-  const rows = new Map<string, Row>()
+  const items: Item[] = []
   for (const isText of [true, false]) {
     const { query, count } = isText ? request.text : request.vectors
     const sortBy = isText ? null : { name: query.distances[0]!, field: null, isDescending: false }
     const scope = { offset: 0, count, profile: run.profile?.branch(isText ? 'SEARCH' : 'VSIM') }
-    const ranking = { query, sortBy, withScores: false, bytes: query.bytes }
+    const ranking = { query, sortBy, withScores: false, explains: false, bytes: query.bytes }
     yield* bestMatches(index, ranking, visibility, scope, ({ match }, document) => {
-      const known = rows.get(match.key)
-      const row = known ?? rowOf(request, match, document, run)
-      const before = known === undefined ? 0 : bytesOf(row)
+      const row = rowOf(request, match, document, run)
       row[request.width + (isText ? TEXT_SCORE : DISTANCE)] = isText ? match.score : match.distances[0]
-      rows.set(match.key, row)
-      run.budget.take(bytesOf(row) - before)
-      return bytesOf(row) - before
+      items.push([(isText ? 't' : 'v') + match.key, row])
+      run.budget.take(bytesOf(row))
+      return bytesOf(row)
     })
   }
-  return [...rows]
+  return items
 }
 
-/** The best first. They leave the budget. */
+/** A row for each document, the best first. They leave the budget. */
 function* fused(request: Hybrid, items: readonly Item[], run: Run): Flow {
   const { text, vectors, metric, width } = request
   const at = ([, row]: Item, column: number): number => row[width + column] as number
-  const ranked = (column: number, sign: number, count: number): Generator<undefined, Item[]> =>
+  const documents = new Map<string, Row>()
+  const ranked = (
+    all: IteratorObject<Item>,
+    column: number,
+    sign: number,
+    count: number,
+  ): Generator<undefined, Item[]> =>
     firstOf(
-      items.values().filter(item => at(item, column) !== undefined),
+      all.filter(item => at(item, column) !== undefined),
       count,
       (a, b) =>
         sign * (at(a, column) - at(b, column)) || at(a, SERIAL) - at(b, SERIAL) || byText(a[0]!, b[0]!),
     )
   function* credit({ share, column }: Branch, best: Item[], scoreOf: (item: Item) => number): Flow {
     for (const [i, item] of best.entries()) {
-      const [row, score] = [item[1], scoreOf(item)]
+      const row = documents.getOrInsert(item[0]!.slice(1), item[1])
+      const score = scoreOf(item)
       if (column >= 0) row[column] = score
-      row[width + FUSED] = (at(item, FUSED) ?? 0) + share(score, i + 1)
+      row[width + FUSED] = ((row[width + FUSED] as number | undefined) ?? 0) + share(score, i + 1)
       yield
     }
   }
-  const byWords = yield* ranked(TEXT_SCORE, -1, text.count)
+  const byWords = yield* ranked(items.values(), TEXT_SCORE, -1, text.count)
   const scale = scaleOf(text.query, byWords.length === 0 ? 0 : at(byWords[0]!, TEXT_SCORE))
   yield* credit(text, byWords, item => at(item, TEXT_SCORE) / scale)
-  yield* credit(vectors, yield* ranked(DISTANCE, 1, vectors.count), item =>
+  yield* credit(vectors, yield* ranked(items.values(), DISTANCE, 1, vectors.count), item =>
     similarity(metric, at(item, DISTANCE)),
   )
-  for (const [, row] of yield* ranked(FUSED, -1, Infinity)) {
+  for (const [, row] of yield* ranked(documents.entries(), FUSED, -1, Infinity)) {
     for (const column of request.scoreColumns) row[column] = row[width + FUSED]
     row.length = width
     run.budget.take(-bytesOf(row))

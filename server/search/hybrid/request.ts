@@ -1,4 +1,4 @@
-/** Reads a request of FT.HYBRID: SEARCH, VSIM and COMBINE in this order, and then steps and options. */
+/** Reads a request of FT.HYBRID: SEARCH, VSIM, and then steps and options. */
 import type { Args } from '../../../shared/resp/args.ts'
 import { type Load, type Pipeline, PipelineBuilder } from '../aggregate/pipeline.ts'
 import { StepList } from '../aggregate/step-list.ts'
@@ -51,11 +51,11 @@ interface Combine {
 export function parseHybrid(args: Args, definition: Definition, dialect: number): Hybrid {
   const texts = textsOf(args, 2)
   const words = new Words(texts)
-  const options = defaultQueryOptions(Math.max(2, dialect))
+  const options = { ...defaultQueryOptions(Math.max(2, dialect)), scoresTags: false }
   const search = readSearch(words, options)
   const vsim = readVsim(words, definition)
-  const { window, shares, scoreAs } = readCombine(words)
-  const { steps, expands, isUnsorted } = readRest(words, options)
+  const { combine, steps, expands, isUnsorted } = readRest(words, options)
+  const { window, shares, scoreAs } = combine
 
   const query = parseQuery(search.text, definition, options)
   refuseVectors(query, 'SEARCH')
@@ -114,7 +114,6 @@ function byScore(alpha: number | undefined, beta: number | undefined): Combine['
 }
 
 function readCombine(words: Words): Combine {
-  if (!words.take('COMBINE')) return { window: WINDOW, shares: byPlace(RRF_CONSTANT), scoreAs: null }
   const method = words.oneOf(['RRF', 'LINEAR'])
   const own = method === 'RRF' ? ['CONSTANT'] : ['ALPHA', 'BETA']
   const clause = new Clause(words, method, [...own, 'WINDOW', 'YIELD_SCORE_AS'])
@@ -131,17 +130,19 @@ function readCombine(words: Words): Combine {
 function readRest(
   words: Words,
   options: QueryOptions,
-): { steps: StepList; expands: boolean; isUnsorted: boolean } {
-  const steps = new StepList(words, true)
+): { combine: Combine; steps: StepList; expands: boolean; isUnsorted: boolean } {
+  const steps = new StepList(words, RESULTS_MAX, true)
+  let combine: Combine = { window: WINDOW, shares: byPlace(RRF_CONSTANT), scoreAs: null }
   let [expands, isUnsorted] = [false, false]
   while (!words.done) {
-    if (words.take('NOSORT')) isUnsorted = true
+    if (words.take('COMBINE')) combine = readCombine(words)
+    else if (words.take('NOSORT')) isUnsorted = true
     else if (words.take('FORMAT')) expands = readExpands(words)
     else if (['PARAMS', 'TIMEOUT'].includes(words.peek())) readQueryOption(words, options)
     else if (!steps.read()) throw refusal(words)
   }
   if (isUnsorted && steps.isSorted) throw new SearchError('NOSORT is not allowed with SORTBY')
-  return { steps, expands, isUnsorted }
+  return { combine, steps, expands, isUnsorted }
 }
 
 function refusal(words: Words, place = ''): SearchError {

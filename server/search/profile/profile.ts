@@ -1,5 +1,7 @@
 /** The figures of FT.PROFILE. Times are those of the query's own steps, without the pauses between them. */
 import type { Clock } from '../../../shared/ports/clock.ts'
+import type { Query } from '../query/tree.ts'
+import { ClauseCounts } from './clause-counts.ts'
 
 /** As in the reply. It passes between nodes as JSON. */
 export type Figures = string | number | readonly Figures[] | { readonly [name: string]: Figures }
@@ -10,12 +12,13 @@ interface Meter {
   us: number
 }
 
-/** The meter of planning, which is reported apart from those that rows pass. */
+/** For steps that only make a plan. No rows pass them. */
 export const PLANNING = 'Plan'
 
 export class Profile {
-  /** What the index has done; null on a node that only merges. */
-  iterators: (() => Figures) | null = null
+  /** Null on a node that only merges. */
+  private clauses: ClauseCounts | null = null
+  private planningUs = 0
   private readonly clock: Clock
   private readonly parsingUs: number
   private readonly meters: Meter[] = []
@@ -33,6 +36,19 @@ export class Profile {
     return this.branches.getOrInsert(name, new Profile(this.clock, this.parsingUs))
   }
 
+  /** The query to run in its place. What the running meter has when its plan is made, was planning. */
+  watch(query: Query): Query {
+    const clauses = (this.clauses = new ClauseCounts(query, this.clock))
+    const onClause: Query['onClause'] = (node, clause) => {
+      clauses.watch(node, clause)
+      if (node !== query.root) return
+      const meter = this.switchTo(this.running)!
+      this.planningUs = meter.us
+      meter.us = 0
+    }
+    return { ...query, onClause }
+  }
+
   /** See `metered`. */
   meter<Step, Result>(type: string, steps: Generator<Step, Result>): Generator<Step, Result> {
     const meter = { type, rows: 0, us: 0 }
@@ -48,14 +64,14 @@ export class Profile {
   figures(): Record<string, Figures> {
     if (this.branches.size > 0)
       return Object.fromEntries(this.branches.entries().map(([name, each]) => [name, each.figures()]))
-    const { meters, parsingUs, iterators } = this
+    const { meters, parsingUs, planningUs, clauses } = this
     return {
-      'Total profile time': meters.reduce((sum, { us }) => sum + us, parsingUs) / 1000,
+      'Total profile time': meters.reduce((sum, { us }) => sum + us, parsingUs + planningUs) / 1000,
       'Parsing time': parsingUs / 1000,
       'Workers queue time': 0,
-      'Pipeline creation time': (meters.find(({ type }) => type === PLANNING)?.us ?? 0) / 1000,
+      'Pipeline creation time': planningUs / 1000,
       Warning: ['None'],
-      ...(iterators && { 'Iterators profile': iterators() }),
+      ...(clauses && { 'Iterators profile': clauses.figures() }),
       'Result processors profile': meters
         .filter(({ type }) => type !== PLANNING)
         .map(({ type, us, rows }) => ({ Type: type, Time: us / 1000, 'Results processed': rows })),

@@ -21,7 +21,7 @@ const number = fc.integer({ min: -20, max: 20 })
 test.each<[string, (xs: number[]) => number]>([
   ['COUNT', xs => xs.length],
   ['COUNT_DISTINCT x', xs => new Set(xs).size],
-  ['SUM x', sum],
+  ['SUM x', xs => (xs.length === 0 ? Number.NaN : sum(xs))],
   ['MIN x', xs => Math.min(...xs)],
   ['MAX x', xs => Math.max(...xs)],
   ['AVG x', xs => sum(xs) / xs.length],

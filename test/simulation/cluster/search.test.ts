@@ -18,6 +18,9 @@ const QUERIES = [
   'FT.AGGREGATE i * LOAD 1 none APPLY 1/(@n-3) AS x SORTBY 2 @x DESC MAX 2',
   `FT.AGGREGATE i *=>[KNN\t3\t@v\t$q] GROUPBY 0 REDUCE SUM 1 n ${NEAR}`,
   'FT.TAGVALS i g',
+  'FT.AGGREGATE i @g:{a} WITHCOUNT LIMIT 0 2',
+  'FT.HYBRID i SEARCH @g:{a} SCORER DOCSCORE VSIM @v $q KNN 2 K 30 COMBINE LINEAR 2 WINDOW 30 ' +
+    `SORTBY 1 @n LIMIT 0 99 PARAMS 2 q ${floats(81.25)}`,
 ]
 /** A third of the documents are in one slot, which the tests move. */
 const KEYS = Array.from({ length: 36 }, (_, n) => (n % 3 === 0 ? `d{moving}${n}` : `d${n}`))
@@ -25,7 +28,9 @@ const SLOT = slotOf('moving')
 /** Requests are split at blanks, and these vectors have no such byte. */
 const writeOf = (key: string, n: number) => `HSET ${key} g ${'abcd'[n % 4]} n ${n} v ${floats(n + 64.375)}`
 const single = new SearchRoom().load(CREATE, ...KEYS.map(writeOf))
-const EXPECTED = QUERIES.map(query => single.ask(query))
+const EXPECTED = QUERIES.map(query => single.ask(query)).map(reply =>
+  reply.at(-2) === 'execution_time' ? reply.with(-1, expect.any(String)) : reply,
+)
 
 class Searched extends Shards {
   constructor(seed: number, servers: number, ...directives: string[]) {
@@ -235,6 +240,10 @@ test('key patterns, pages, cursors, transactions, and dropping documents', () =>
   const [, ...seen] = shards.say(replica!, 'AUTH few x', 'FT.SEARCH i * LIMIT 0 0', 'FT.INFO i')
   const allowed = KEYS.filter(key => /^d[12]/.test(key)).length
   expect([seen[0], objectOf(seen[1]).num_docs]).toEqual([[allowed], allowed])
+
+  const [counted, [, profiles]] = shards.say(a!, 'FT.PROFILE i SEARCH QUERY @n:[0\t9] LIMIT 0 0')
+  const found = profiles.map(each => objectOf(each)['Result processors profile'][0].at(-1))
+  expect([counted, found.length, found[0] + found[1] + found[2]]).toEqual([[10], 3, 10])
 
   const large = 'x'.repeat(20_000)
   const [first, id] = shards.say(a!, `FT.AGGREGATE i * APPLY $x AS x WITHCURSOR COUNT 30 PARAMS 2 x ${large}`)

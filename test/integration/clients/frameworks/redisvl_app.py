@@ -8,6 +8,7 @@ from redisvl.extensions.router import Route, SemanticRouter
 from redisvl.index import SearchIndex
 from redisvl.query import AggregateHybridQuery, CountQuery, FilterQuery, TextQuery, VectorQuery, VectorRangeQuery
 from redisvl.query.filter import Num, Tag
+from redisvl.query.hybrid import HybridQuery
 from redisvl.utils.vectorize import CustomVectorizer
 
 url, phase = sys.argv[1:]
@@ -57,6 +58,18 @@ for storage, algorithm in (("hash", "hnsw"), ("json", "flat")):
     expect(names(TextQuery("bowls", "name", stopwords=None, **shown)), ["dog and cat bowl"])
     hybrid = AggregateHybridQuery("bowl", "name", cat, "embedding", alpha=0.3, stopwords=None, **shown)
     expect(names(hybrid), ["dog and cat bowl", "cat basket", "green tea"])
+
+    def fused(**options):
+        return names(HybridQuery("bowl", "name", cat, "embedding", stopwords=None, **shown, **options))
+
+    expect(fused()[-1], "green tea")
+    expect(fused(combination_method="RRF", vector_search_method="KNN", filter_expression=cheap), ["dog and cat bowl"])
+    linear = {"combination_method": "LINEAR", "yield_text_score_as": "t", "yield_combined_score_as": "both"}
+    expect(fused(linear_alpha=0.9, **linear), ["dog and cat bowl", "cat basket", "green tea"])
+    near = {"vector_search_method": "RANGE", "range_radius": 0.1, "yield_vsim_score_as": "v"}
+    expect(fused(linear_alpha=0.1, num_results=2, **linear, **near), ["cat basket", "dog and cat bowl"])
+    results, profile = client.ft(index.name).profile(TextQuery("tea", "name", stopwords=None, **shown))
+    expect((results.total, profile.info[0]), (1, b"Shards"))
     if not is_before:
         index.delete()
         expect(client.keys(f"product-{storage}:*"), [])
