@@ -1,4 +1,4 @@
-/** The fields of a document as results have them: typed for steps, normalised if sortable, and in a format. */
+/** The fields of a document as results have them: typed, normalised if sortable, and in a format. */
 import { JsonError } from '../values/json/limits.ts'
 import { type Path, parsePath } from '../values/json/path.ts'
 import type { JsonText } from '../values/json/text.ts'

@@ -62,7 +62,7 @@ export interface SearchResult {
   readonly hits: readonly Hit[]
 }
 
-/** Without SORTBY: the best score first, then the nearest, then the oldest write. What lacks a sort key is last. */
+/** Without SORTBY: by score, then by distance, then the oldest write. What lacks a sort key is last. */
 export function orderOf({ sortBy }: Ranking): (a: Rank, b: Rank) => number {
   if (sortBy === null) return (a, b) => b.score - a.score || a.distance - b.distance || a.serial - b.serial
   const sign = sortBy.isDescending ? -1 : 1

@@ -15,7 +15,7 @@ type Method =
   | { readonly count: number; readonly efRuntime?: number | undefined }
   | { readonly radius: number }
 
-export interface Vsim {
+interface Vsim {
   readonly field: Field
   readonly parameter: string
   readonly method: Method

@@ -2,7 +2,9 @@
 import type { Clock } from '../../../shared/ports/clock.ts'
 import type { Clause } from '../query/clause.ts'
 import type { Node, Query } from '../query/tree.ts'
-import type { Figures } from './profile.ts'
+
+/** As in the reply. It passes between nodes as JSON. */
+export type Figures = string | number | readonly Figures[] | { readonly [name: string]: Figures }
 
 const TYPES: Readonly<Record<Exclude<Node['is'], 'weighted'>, string>> = {
   all: 'WILDCARD',

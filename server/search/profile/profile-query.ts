@@ -1,11 +1,12 @@
-/** FT.PROFILE: runs another query with a profile on each shard, and one on the node that merges their parts. */
+/** FT.PROFILE: runs another query with a profile on each shard, and one on the node that merges them. */
 import { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { alone, type Gather, type ParseQuery } from '../cluster/shard-query.ts'
 import { SearchError } from '../error.ts'
 import type { Answer } from '../steps.ts'
 import { textsOf, Words } from '../words.ts'
-import { type Figures, Profile } from './profile.ts'
+import type { Figures } from './clause-counts.ts'
+import { Profile } from './profile.ts'
 
 /** `kinds` has the commands that can be profiled, without their `FT.`. */
 export function profileQuery(kinds: Readonly<Record<string, ParseQuery>>): ParseQuery {

@@ -1,10 +1,7 @@
 /** The figures of FT.PROFILE. Times are those of the query's own steps, without the pauses between them. */
 import type { Clock } from '../../../shared/ports/clock.ts'
 import type { Query } from '../query/tree.ts'
-import { ClauseCounts } from './clause-counts.ts'
-
-/** As in the reply. It passes between nodes as JSON. */
-export type Figures = string | number | readonly Figures[] | { readonly [name: string]: Figures }
+import { ClauseCounts, type Figures } from './clause-counts.ts'
 
 interface Meter {
   readonly type: string
