@@ -13,7 +13,7 @@ import { type } from '../values/type-numbers.ts'
 import type { HeldMemory } from './aggregate/budget.ts'
 import { SearchError } from './error.ts'
 import { latestSaves } from './graphs/restoration.ts'
-import { Index, type Surroundings } from './index/index.ts'
+import { Index, type Settings, type Surroundings } from './index/index.ts'
 import { Source } from './index/source.ts'
 import { hasPhonetics } from './index/store.ts'
 import { Lexicon } from './lexicon.ts'
@@ -38,6 +38,7 @@ export class Indexes implements KeyChanges, Surroundings {
   readonly keyspace: Keyspace
   readonly linguist: Linguist
   readonly lexicon: Lexicon
+  readonly settings: Settings
   readonly source: Source
   readonly held: HeldMemory = { bytes: 0 }
   private readonly server: Server
@@ -51,6 +52,7 @@ export class Indexes implements KeyChanges, Surroundings {
   /** `wake` asks for slices. */
   constructor(server: Server, loadLanguages: () => Languages, patterns: Patterns, wake: () => void) {
     this.server = server
+    this.settings = server.store
     this.keyspace = server.keyspace
     this.linguist = new Linguist(loadLanguages)
     this.source = new Source(server.keyspace, patterns)

@@ -1,6 +1,8 @@
 /** The query engine. Redis 8 has these under the same names. */
+import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { directive } from '../../../shared/config/directive.ts'
-import { integer, oneOf, text } from '../../../shared/config/kinds.ts'
+import { integer, oneOf } from '../../../shared/config/kinds.ts'
+import { SCORERS } from '../../search/scorers.ts'
 
 export const search = [
   directive({
@@ -23,27 +25,27 @@ export const search = [
   }),
   directive({
     name: 'search-default-scorer',
-    kind: text(),
+    kind: oneOf(SCORERS.map(lowerCase), Object.fromEntries(SCORERS.map(name => [lowerCase(name), name]))),
     default: 'BM25STD',
-    ignored: 'a query without SCORER uses BM25STD',
+    about: 'the [scorer](search.md#scores) of a query that names none',
   }),
   directive({
     name: 'search-bm25std-tanh-factor',
     kind: integer(1, 10_000),
     default: '4',
-    ignored: 'a query names its own factor',
+    about: 'what `BM25STD.TANH` divides scores by',
   }),
   directive({
     name: 'search-min-prefix',
     kind: integer(1),
     default: '1',
-    ignored: 'a prefix may have any length',
+    about: 'a prefix, suffix or infix of fewer bytes matches nothing',
   }),
   directive({
     name: 'search-max-prefix-expansions',
     kind: integer(1, 2n ** 63n - 1n),
     default: '200000',
-    ignored: 'a pattern finds all its words, or the query fails',
+    about: 'if below the default, a pattern stands only for its first so many words or tags',
   }),
   directive({
     name: 'search-max-search-results',

@@ -3,12 +3,14 @@ import { trim } from '../../../shared/bytes/ascii.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { LATITUDE_MAX, LONGITUDE_MAX, scoreOf } from '../../values/geo/position.ts'
 import type { Kind } from '../../values/json/text.ts'
-import { quoted, SearchError } from '../error.ts'
+import { SearchError } from '../error.ts'
 import type { Field, FieldType } from '../schema/definition.ts'
+import { languageNamed } from '../text/language.ts'
 import { numberOf } from '../words.ts'
 import { vectorOfJson } from './json-vector.ts'
 import type { Source } from './source.ts'
 import type { Store } from './store.ts'
+import { unfit } from './unfit.ts'
 
 /** Of the indexed values of one document. */
 const INDEXED_BYTES_MAX = 16 * 2 ** 20
@@ -67,14 +69,16 @@ export function contentOf(source: Source, store: Store): Content {
   })
   for (const field of definition.fields) {
     const value = values[field.number]!
-    if (value.is === 'vectors' && !value.vectors.every(vector => store.vectorsOf(field).accepts(vector)))
-      throw notVector(field)
+    if (value.is !== 'vectors') continue
+    for (const vector of value.vectors)
+      if (!store.vectorsOf(field).accepts(vector)) throw unfit.blob(field, vector.length)
   }
-  const { scoreField } = definition
+  const { languageField, scoreField } = definition
+  const named = languageField && source.valueAt(languageField)
   const score = scoreField === null ? Number.NaN : numberOf(source.valueAt(scoreField) ?? '')
   return {
     values,
-    language: definition.language,
+    language: (named && languageNamed(named)) || definition.language,
     bytes,
     vectors,
     footprint: bytes * GROWTH_MAX + links * LINK_BYTES,
@@ -102,7 +106,7 @@ function textsOf(source: Source, field: Field): string[] | null {
     for (const at of json.kind(value) === 'array' ? json.children(value) : [value]) {
       const kind = json.kind(at)
       if (kind === 'null') continue
-      if (!KINDS[field.type]!.includes(kind)) throw unfit(field, `a JSON ${kind}`)
+      if (!KINDS[field.type]!.includes(kind)) throw unfit.kind(field, kind)
       texts.push(kind === 'string' ? json.string(at) : json.source(at))
     }
   }
@@ -124,42 +128,30 @@ function vectorsIn(source: Source, field: Field): Uint8Array[] {
     for (const elements of Array.isArray(value) && Array.isArray(value[0]) ? value : [value]) {
       if (elements === null) continue
       const vector = vectorOfJson(elements, field.vector!)
-      if (vector === null) throw notVector(field)
-      if (vectors.push(vector) > VECTORS_MAX) throw unfit(field, `more than ${VECTORS_MAX} vectors`)
+      if (vector === null) throw unfit.array(field, elements)
+      if (vectors.push(vector) > VECTORS_MAX) throw unfit.vectors(field, VECTORS_MAX)
     }
   }
   return vectors
 }
 
-function notVector(field: Field): SearchError {
-  return unfit(
-    field,
-    `it takes ${field.vector!.dimensions} finite numbers of the type ${field.vector!.elementType}`,
-  )
-}
-
 function fieldValue(texts: string[], field: Field): Value {
   if (field.type === 'TEXT' || field.type === 'TAG') return { is: 'texts', texts }
   const numbers = texts.map(text => {
-    const number = field.type === 'GEO' ? positionOf(text) : numberOf(text)
-    if (Number.isNaN(number)) throw unfit(field, quoted(text))
+    const number = field.type === 'GEO' ? positionOf(text, field) : numberOf(text)
+    if (Number.isNaN(number)) throw unfit.number(field, text)
     return number
   })
   return { is: 'numbers', numbers }
 }
 
-/** The score of "longitude,latitude", or NaN. */
-function positionOf(text: string): number {
+/** The score of "longitude,latitude". */
+function positionOf(text: string, field: Field): number {
   const [longitude = Number.NaN, latitude = Number.NaN, more] = trim(text)
     .split(/ *[, ] */, 3)
     .map(numberOf)
-  return more === undefined && isOnEarth(longitude, latitude) ? scoreOf(longitude, latitude) : Number.NaN
-}
-
-export function isOnEarth(longitude: number, latitude: number): boolean {
-  return Math.abs(longitude) <= LONGITUDE_MAX && Math.abs(latitude) <= LATITUDE_MAX
-}
-
-function unfit({ type, name }: Field, what: string): SearchError {
-  return new SearchError(`Invalid value for the ${type} field ${quoted(name)}: ${what}`)
+  if (more !== undefined || Number.isNaN(longitude + latitude)) throw unfit.position(field, text)
+  if (Math.abs(longitude) > LONGITUDE_MAX || Math.abs(latitude) > LATITUDE_MAX)
+    throw unfit.coordinates(field, longitude, latitude)
+  return scoreOf(longitude, latitude)
 }

@@ -9,7 +9,7 @@ import { ARENA_FULL } from '../../memory/reserve.ts'
 import type { Pieces } from '../../rdb/search/graph-field.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 import { Budget, type HeldMemory } from '../aggregate/budget.ts'
-import { SearchError } from '../error.ts'
+import { SearchError, UnfitValue } from '../error.ts'
 import { labelOf } from '../graphs/format.ts'
 import { Restoration } from '../graphs/restoration.ts'
 import { saveGraphs } from '../graphs/saving.ts'
@@ -29,6 +29,12 @@ const BUCKETS_PER_STEP = 16
 const SMALL = { contentBytes: 32 * 1024, entryBytes: 64 * 1024, vectors: 32 }
 const STEPS_IN_COMMAND = 256
 
+/** The values of directives. */
+export interface Settings {
+  number(name: string): number
+  text(name: string): string
+}
+
 /** The groups that a word is in. */
 type Synonyms = Iterable<readonly [group: string, words: Iterable<string>]>
 
@@ -38,9 +44,10 @@ export interface Surroundings {
   readonly linguist: Linguist
   readonly source: Source
   readonly held: HeldMemory
+  readonly settings: Settings
   /** Looks at the keys that have changed. */
   settle(): void
-  synonymsOf?(index: string, word: string): Synonyms
+  synonymsOf(index: string, word: string): Synonyms
   /** What the last load has brought under that label. */
   loadedGraphs(label: bigint): readonly Buffer[] | undefined
 }
@@ -73,6 +80,8 @@ export class Index {
   /** Attempts to index a document that had an unfit value, and the last of them. */
   failures = 0
   lastFailure: { readonly key: string; readonly error: string } | null = null
+  /** The same by the number of the field. */
+  readonly fieldFailures: Map<number, { count: number; key: string; error: string }> = new Map()
   /** The fields before this one know all documents; -1 until the first scan has ended. */
   private completeFields = -1
   /** The latest expiry for which it has left something out. */
@@ -92,6 +101,10 @@ export class Index {
 
   get definition(): Definition {
     return this.store.definition
+  }
+
+  get settings(): Settings {
+    return this.surroundings.settings
   }
 
   get isBuilding(): boolean {
@@ -139,7 +152,7 @@ export class Index {
   }
 
   synonymsOf(word: string): Synonyms {
-    return this.surroundings.synonymsOf?.(this.name, word) ?? []
+    return this.surroundings.synonymsOf(this.name, word)
   }
 
   covers(key: string): boolean {
@@ -221,6 +234,10 @@ export class Index {
       if (!(error instanceof SearchError)) throw error
       this.failures++
       this.lastFailure = { key, error: error.message }
+      if (error instanceof UnfitValue) {
+        const count = 1 + (this.fieldFailures.get(error.field)?.count ?? 0)
+        this.fieldFailures.set(error.field, { count, ...this.lastFailure })
+      }
       return null
     } finally {
       this.lapsed = Math.max(this.lapsed, source.lapsed)

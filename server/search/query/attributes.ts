@@ -1,6 +1,6 @@
 /** The attributes that follow a clause, as in `=>{$weight: 2; $slop: 1}`. Each must be used. */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
-import { notBuilt, quoted, SearchError } from '../error.ts'
+import { quoted, SearchError } from '../error.ts'
 import { numberOf } from '../words.ts'
 import type { Scanner } from './scanner.ts'
 
@@ -9,6 +9,10 @@ const NUMERAL = /[-+]?[\d.]+(?:e[-+]?\d+)?(?![\w\\])/iy
 
 export class Attributes {
   private readonly values = new Map<string, string>()
+
+  get isEmpty(): boolean {
+    return this.values.size === 0
+  }
 
   /** Reads all that come next. */
   read(scanner: Scanner): this {
@@ -31,6 +35,7 @@ export class Attributes {
   text(name: string): string | undefined {
     const value = this.values.get(name)
     this.values.delete(name)
+    if (value === '') throw invalid(name, value)
     return value
   }
 
@@ -51,10 +56,11 @@ export class Attributes {
 
   /** Refuses those that were not asked for. */
   end(): void {
-    for (const name of this.values.keys()) throw notBuilt(`The attribute ${quoted(name)} at this place`)
+    for (const name of this.values.keys())
+      throw new SearchError(`Invalid attribute ${name.slice(0, 128)} at this place`)
   }
 }
 
 function invalid(name: string, text: string): SearchError {
-  return new SearchError(`Invalid value ${quoted(text)} for the attribute ${quoted(name)}`)
+  return new SearchError(`Invalid value (${text.slice(0, 128)}) for ${quoted(name)}`)
 }

@@ -114,12 +114,23 @@ export class Expansion {
 
   private *pattern(space: string, pattern: Pattern, isIn: Form['isIn']): Steps<Clause> {
     const { index, pace } = this.plan
-    const matches = matcherOf(pattern)
+    const isAffix = pattern.is !== 'fuzzy' && pattern.is !== 'wildcard'
+    if (isAffix && pattern.text !== '' && pattern.text.length < index.settings.number('search-min-prefix'))
+      return nothing()
+    const most = index.settings.number('search-max-prefix-expansions')
+    const matches = matcherOf(pattern, space !== WORDS)
+    const findsEmpty = this.plan.query.options.dialect > 1
     const found: (Term | undefined)[] = []
     for (const batch of this.store.terms.walk(space, commonPrefix(pattern))) {
       for (const [word, text] of batch) {
-        if (matches(text)) found.push(this.exact(space, text, isIn, word))
         pace.spend(text.length / TEXT_BYTES_PER_UNIT)
+        if (!matches(text) || (text === '' && !findsEmpty)) continue
+        // Results are only left out on request: at the general limit, the query fails.
+        if (found.length === most && most < TERMS_MAX) {
+          this.plan.isTruncated = true
+          return this.listOf(space, found, true)
+        }
+        found.push(this.exact(space, text, isIn, word))
       }
       if (pace.isDue(batch.length)) yield* index.pause()
     }

@@ -12,8 +12,14 @@ function fixed(n: number): string {
 }
 
 export function explanationOf(scoring: Scoring, root: Clause, entry: Entry): Explanation {
-  const { formula, options } = scoring
+  const { formula, scorer, tanhFactor, payload } = scoring
   if (formula === 'DOCSCORE') return `Document's score is ${fixed(entry.score)}`
+  if (formula === 'HAMMING') {
+    const bits = scoring.differingBits(entry)
+    if (!Number.isFinite(bits)) return 'Payloads provided to scorer vary in length'
+    const result = `Result is (1 / count + 1) = ${fixed(1 / (1 + bits))}`
+    return `String length is ${payload.length}. Bit count is ${bits}. ${result}`
+  }
   const inner = ofClause(scoring, root, entry)
   if (formula === 'DISMAX') return inner
   const sum = scoring.ofClause(root, entry)
@@ -22,11 +28,11 @@ export function explanationOf(scoring: Scoring, root: Clause, entry: Entry): Exp
   if (formula === 'BM25') return [`${product} / slop ${slopOf(root)}`, [inner]]
   if (formula === 'TFIDF') {
     if (entry.score === 0) return 'Document score is 0'
-    if (entry.length === 0) return `Document ${options.scorer === 'TFIDF' ? 'max frequency' : 'length'} is 0`
+    if (entry.length === 0) return `Document ${scorer === 'TFIDF' ? 'max frequency' : 'length'} is 0`
     return [`${product} / norm ${scoring.normOf(entry)} / slop ${slopOf(root)}`, [inner]]
   }
-  if (options.scorer !== 'BM25STD.TANH') return [product, [inner]]
-  const stretched = `stretch factor 1/${options.tanhFactor} * Final BM25 ${fixed(sum * entry.score)}`
+  if (scorer !== 'BM25STD.TANH') return [product, [inner]]
+  const stretched = `stretch factor 1/${tanhFactor} * Final BM25 ${fixed(sum * entry.score)}`
   return [`Final Normalized BM25 : tanh(${stretched})`, [[product, [inner]]]]
 }
 

@@ -96,8 +96,10 @@ export class TermList extends Clause {
   override matching(): readonly Clause[] {
     const { found } = this
     if (found.length === 1) return found
-    if (found.some((term, n) => n > 0 && term.rank < found[n - 1]!.rank))
-      found.sort((a, b) => a.rank - b.rank)
+    // In the order of the list, so that equal sums are rounded alike.
+    if (found.length === 2) {
+      if (found[0]!.rank > found[1]!.rank) found.reverse()
+    } else found.sort((a, b) => a.rank - b.rank)
     return this.isPattern ? [found[0]!] : found
   }
 

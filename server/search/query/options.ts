@@ -1,19 +1,9 @@
 /** The options of a request that decide what its query matches, and how matches are scored. */
-import { notBuilt, quoted, SearchError } from '../error.ts'
+import { quoted, SearchError } from '../error.ts'
+import { SCORERS, type Scorer } from '../scorers.ts'
 import { readLanguage } from '../text/language.ts'
-import type { Words } from '../words.ts'
-
-const SCORERS = [
-  'BM25STD',
-  'BM25STD.NORM',
-  'BM25STD.TANH',
-  'BM25',
-  'TFIDF',
-  'TFIDF.DOCNORM',
-  'DISMAX',
-  'DOCSCORE',
-] as const
-export type Scorer = (typeof SCORERS)[number]
+import { numberOf, type Words } from '../words.ts'
+import { type OptionFilter, readFilter } from './option-filters.ts'
 
 export interface QueryOptions {
   dialect: number
@@ -24,8 +14,11 @@ export interface QueryOptions {
   keepsStopWords: boolean
   /** Null: that of the index. */
   language: string | null
-  scorer: Scorer
-  tanhFactor: number
+  /** Null: `search-default-scorer`, and `search-bm25std-tanh-factor`. */
+  scorer: Scorer | null
+  tanhFactor: number | null
+  /** What HAMMING compares the payloads of documents with. */
+  payload: string
   /** False if tags only filter. */
   scoresTags: boolean
   slop: number
@@ -33,8 +26,7 @@ export interface QueryOptions {
   /** Null: all. */
   inFields: string[] | null
   inKeys: string[] | null
-  /** FILTER and GEOFILTER: a field, and what a query would have between brackets. */
-  readonly filters: { readonly field: string; readonly bounds: string }[]
+  readonly filters: OptionFilter[]
 }
 
 export function defaultQueryOptions(dialect: number): QueryOptions {
@@ -45,8 +37,9 @@ export function defaultQueryOptions(dialect: number): QueryOptions {
     isVerbatim: false,
     keepsStopWords: false,
     language: null,
-    scorer: 'BM25STD',
-    tanhFactor: 4,
+    scorer: null,
+    tanhFactor: null,
+    payload: '',
     scoresTags: true,
     slop: Number.POSITIVE_INFINITY,
     isInOrder: false,
@@ -59,19 +52,20 @@ export function defaultQueryOptions(dialect: number): QueryOptions {
 /** Takes the next option if it is one of these. */
 export function readQueryOption(words: Words, options: QueryOptions): boolean {
   if (words.take('PARAMS')) readParameters(words, options.parameters)
-  else if (words.take('DIALECT')) options.dialect = words.count(1, 4)
+  else if (words.take('DIALECT')) options.dialect = readDialect(words)
   else if (words.take('TIMEOUT')) options.timeoutMs = words.count()
   else if (words.take('VERBATIM')) options.isVerbatim = true
   else if (words.take('NOSTOPWORDS')) options.keepsStopWords = true
   else if (words.take('LANGUAGE')) options.language = readLanguage(words)
   else if (words.take('SCORER')) options.scorer = readScorer(words)
   else if (words.take('BM25STD_TANH_FACTOR')) options.tanhFactor = words.count(1, 10_000)
+  else if (words.take('PAYLOAD')) options.payload = words.text()
   else if (words.take('SLOP')) options.slop = slopOf(words.count(-1))
   else if (words.take('INORDER')) options.isInOrder = true
   else if (words.take('INFIELDS')) options.inFields = words.list()
   else if (words.take('INKEYS')) options.inKeys = words.list()
-  else if (words.take('FILTER')) options.filters.push(readFilter(words, 2))
-  else if (words.take('GEOFILTER')) options.filters.push(readFilter(words, 4))
+  else if (words.take('FILTER')) options.filters.push(readFilter(words, 'NUMERIC'))
+  else if (words.take('GEOFILTER')) options.filters.push(readFilter(words, 'GEO'))
   else return false
   return true
 }
@@ -82,7 +76,7 @@ export function slopOf(given: number): number {
 
 function readParameters(words: Words, parameters: Map<string, string>): void {
   const list = words.list()
-  if (list.length % 2 !== 0) throw words.bad('each parameter needs a name and a value')
+  if (list.length % 2 !== 0) throw new SearchError('Parameters must be specified in PARAM VALUE pairs')
   for (let n = 0; n < list.length; n += 2) {
     if (parameters.has(list[n]!)) throw new SearchError(`Duplicate parameter ${quoted(list[n]!)}`)
     parameters.set(list[n]!, list[n + 1]!)
@@ -90,10 +84,14 @@ function readParameters(words: Words, parameters: Map<string, string>): void {
 }
 
 function readScorer(words: Words): Scorer {
-  if (!SCORERS.includes(words.peek() as Scorer)) throw notBuilt(`The scorer ${quoted(words.text())}`)
+  if (!SCORERS.includes(words.peek() as Scorer))
+    throw new SearchError(`No such scorer ${words.text().slice(0, 128)}`)
   return words.oneOf(SCORERS)
 }
 
-function readFilter(words: Words, count: number): QueryOptions['filters'][number] {
-  return { field: words.text(), bounds: Array.from({ length: count }, () => words.text()).join(' ') }
+function readDialect(words: Words): number {
+  if (words.done) throw new SearchError('Need an argument for DIALECT')
+  const dialect = numberOf(words.text())
+  if ([1, 2, 3, 4].includes(dialect)) return dialect
+  throw new SearchError('DIALECT requires a non negative integer >=1 and <= 4')
 }

@@ -11,12 +11,17 @@
  *
  * A clause that has only stop words is null: it is left out, as if it had not been written.
  */
+import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { LATITUDE_MAX } from '../../values/geo/position.ts'
 import { quoted, SearchError } from '../error.ts'
 import { type Definition, type Field, type FieldType, fieldNamed } from '../schema/definition.ts'
 import type { Pattern } from '../text/patterns.ts'
 import { normalTag, tokensOf, wordEnd } from '../text/tokens.ts'
 import { folded } from '../text/unicode.ts'
+import { numberOf } from '../words.ts'
 import { Attributes } from './attributes.ts'
+import { Groups } from './groups.ts'
+import { bracketedOf, type OptionFilter } from './option-filters.ts'
 import { type QueryOptions, slopOf } from './options.ts'
 import { type Bracketed, comparedWith, readBracketed, readTags, readWordPattern } from './parse-values.ts'
 import { VectorParser } from './parse-vectors.ts'
@@ -35,7 +40,7 @@ const NUMERAL = /(?:-\d+(?:\.\d+)?|\d+\.\d+)(?![\w\\*\x80-\xff])/y
 const COMPARISON = /[\0- ]*(?:==|!=|<=|>=|<|>)/y
 const IS_MISSING = /ismissing[\0- ]*\((?=[\0- ]*@)/iy
 const VECTOR_RANGE = /[\0- ]*VECTOR_RANGE\b/iy
-const KNN = /=>[\0- ]*\[[\0- ]*KNN\b/iy
+const NEAREST = /=>[\0- ]*\[/y
 
 /** The TEXT fields that words are sought in. */
 type Scope = readonly Field[]
@@ -50,6 +55,7 @@ export function parseQuery(text: string, definition: Definition, options: QueryO
 class Parser {
   private readonly scanner: Scanner
   private readonly vectors: VectorParser
+  private readonly groups: Groups
   private readonly definition: Definition
   private readonly options: QueryOptions
   private readonly stopWords: ReadonlySet<string>
@@ -63,6 +69,7 @@ class Parser {
     const inFields = options.inFields && new Set(options.inFields)
     this.scanner = new Scanner(text, options)
     this.vectors = new VectorParser(this.scanner, definition)
+    this.groups = new Groups(options)
     this.definition = definition
     this.options = options
     this.stopWords = options.keepsStopWords ? NO_STOP_WORDS : definition.stopWords
@@ -74,7 +81,7 @@ class Parser {
   query(): Query {
     const { scanner, options, vectors } = this
     const parts = [(scanner.skip() === '' ? null : this.expression(this.everywhere)) ?? NONE]
-    const hasNearest = !scanner.isFirstDialect && scanner.match(KNN) !== null
+    const hasNearest = !scanner.isFirstDialect && scanner.match(NEAREST) !== null
     const nearest = hasNearest ? vectors.nearest(() => this.typedField('VECTOR')!) : null
     if (scanner.skip() !== '') throw scanner.error()
     for (const filter of options.filters) parts.push(this.filter(filter))
@@ -101,18 +108,15 @@ class Parser {
     const { scanner } = this
     const found = [part()]
     while (scanner.skip() === '|' && scanner.take('|')) found.push(part())
-    const parts = found.filter(each => each !== null)
-    return parts.length > 1 ? { is: 'or', parts } : (parts[0] ?? null)
+    return this.groups.of('or', found)
   }
 
   /** Clauses that must all match, while `goesOn` is true for the character that begins the next one. */
   private sequence(part: () => Node | null, goesOn: (next: string) => boolean = () => true): Node | null {
-    const { options, scanner } = this
+    const { scanner } = this
     const found = [part()]
     while (!['', ')', '|', '='].includes(scanner.skip()) && goesOn(scanner.next)) found.push(part())
-    const parts = found.filter(each => each !== null)
-    if (parts.length <= 1) return parts[0] ?? null
-    return { is: 'and', parts, slop: options.slop, isInOrder: options.isInOrder }
+    return this.groups.of('and', found)
   }
 
   private unary(scope: Scope): Node | null {
@@ -139,6 +143,7 @@ class Parser {
     const part = this.scanner.isFirstDialect
       ? this.sequence(rest, next => !'-~"'.includes(next))
       : this.unary(scope)
+    if (is === 'not' && part?.is === 'not') return part.part
     return part === null ? null : { is, part }
   }
 
@@ -150,6 +155,7 @@ class Parser {
 
   private attributed(node: Node | null): Node | null {
     const attributes = new Attributes().read(this.scanner)
+    if (attributes.isEmpty) return node
     const weight = attributes.number('weight', 0)
     const slop = attributes.number('slop', -1)
     const isInOrder = attributes.flag('inorder')
@@ -157,13 +163,7 @@ class Parser {
     attributes.end()
     if (node === null) return null
     let part = usesSound === undefined ? node : withSound(node, usesSound)
-    if (part.is === 'and') {
-      part = {
-        ...part,
-        slop: slop === undefined ? part.slop : slopOf(slop),
-        isInOrder: isInOrder ?? part.isInOrder,
-      }
-    }
+    part = withNearness(part, slop, isInOrder)
     return weight === undefined ? part : { is: 'weighted', part, weight }
   }
 
@@ -179,8 +179,13 @@ class Parser {
       return node
     }
     if (next === '@') return this.aboutField()
-    if (next === '"' || next === "'") return this.phrase(scanner.inQuotes(), scope)
-    if (next === '*' && text[at + 1] !== '$' && wordEnd(text, at + 1) === at + 1 && scanner.take('*'))
+    if (scanner.isAtQuote && !scanner.isAtQuotedPrefix) return this.phrase(scanner.inQuotes(), scope)
+    if (
+      next === '*' &&
+      !/[$"']/.test(text.charAt(at + 1)) &&
+      wordEnd(text, at + 1) === at + 1 &&
+      scanner.take('*')
+    )
       return ALL
     if (!scanner.isFirstDialect && scanner.match(IS_MISSING) !== null) return this.missing()
     return this.word(readWordPattern(scanner), scope)
@@ -195,15 +200,21 @@ class Parser {
     const pattern = { ...given, text: folded(given.text) }
     const isExact = pattern.is === 'exact'
     if (isExact && this.stopWords.has(pattern.text)) return null
-    if (pattern.text === '' && !fields.some(({ flags }) => flags.has('INDEXEMPTY'))) throw notEmpty()
+    const namesFields = fields !== this.everywhere
+    if (
+      pattern.text === '' &&
+      (namesFields || !isExact) &&
+      !fields.some(({ flags }) => flags.has('INDEXEMPTY'))
+    )
+      throw notEmpty()
     this.count()
     for (const field of fields) this.use(field)
-    const expands = isExact && !isVerbatim
+    const expands = isExact && !isVerbatim && !Number.isFinite(numberOf(pattern.text))
     return {
       is: 'word',
       pattern,
       fields,
-      namesFields: fields !== this.everywhere,
+      namesFields,
       usesStem: expands,
       usesSound: expands,
     }
@@ -223,13 +234,19 @@ class Parser {
     const field = this.typedField(null)!
     this.scanner.expect(')')
     if (field.flags.has('INDEXMISSING')) return { is: 'missing', field }
-    throw new SearchError(`'ismissing' requires field '${field.name}' to be defined with 'INDEXMISSING'`)
+    throw new SearchError(
+      `'ismissing' requires defining the field with 'INDEXMISSING': ${quoted(field.name)}`,
+    )
   }
 
   private aboutField(): Node | null {
     const { scanner } = this
     const names: { at: number; name: string }[] = []
-    do names.push({ at: scanner.at++, name: scanner.word() })
+    do
+      names.push({
+        at: scanner.at++,
+        name: names.length > 0 && scanner.isAtQuote ? scanner.inQuotes() : scanner.word(),
+      })
     while (scanner.next === '|')
     const first = (type: FieldType): Field | null => {
       if (names.length > 1) throw scanner.error()
@@ -255,7 +272,9 @@ class Parser {
     }
     const fields = new Set(names.map(({ name, at }) => this.fieldOf(name, 'TEXT', at)))
     const scope = this.everywhere.filter(field => fields.has(field))
-    return scanner.isFirstDialect ? this.alternatives(() => this.unary(scope)) : this.unary(scope)
+    return this.groups.closed(
+      scanner.isFirstDialect ? this.alternatives(() => this.unary(scope)) : this.unary(scope),
+    )
   }
 
   private tags(field: Field | null, given: readonly Pattern[]): Node {
@@ -268,12 +287,18 @@ class Parser {
     }
   }
 
-  private filter({ field, bounds }: QueryOptions['filters'][number]): Node {
-    const scanner = new Scanner(bounds, this.options)
-    const bracketed = readBracketed(scanner)
+  private filter(filter: OptionFilter): Node {
+    const bracketed = bracketedOf(filter, this.options)
+    const field = fieldNamed(this.definition, filter.field)
     this.count()
-    if (scanner.next !== '') throw scanner.error()
-    return bounded(bracketed, type => this.fieldOf(field, type, -1))
+    if (field?.type === filter.type) return bounded(bracketed, () => this.use(field))
+    if (this.scanner.isFirstDialect) return NONE
+    const name = filter.field.slice(0, 128)
+    throw new SearchError(
+      field === undefined
+        ? `Unknown Field '${name}'`
+        : `Field is not a ${lowerCase(filter.type)} field, field: ${name}`,
+    )
   }
 
   // Fields --------------------------------------------------------------------------------------------------
@@ -286,15 +311,13 @@ class Parser {
     return this.fieldOf(scanner.word(), type, at)
   }
 
-  /** Null only in dialect 1. `at` is the place of its `@`, or -1 outside the query. */
+  /** Null only in dialect 1. `at` is the place of its `@`. */
   private fieldOf(name: string, type: FieldType | null, at: number): Field | null {
     const field = fieldNamed(this.definition, name)
     if (field !== undefined && (type === null || field.type === type)) return this.use(field)
     if (this.scanner.isFirstDialect) return null
     const what = field === undefined ? 'Unknown field' : `Expected a ${type} field`
-    throw new SearchError(
-      at < 0 ? `${what} ${quoted(name)}` : `${what} at offset ${at} near ${name.slice(0, 128)}`,
-    )
+    throw new SearchError(`${what} at offset ${at} near ${name.slice(0, 128)}`)
   }
 
   private use(field: Field): Field {
@@ -305,10 +328,20 @@ class Parser {
 
 function bounded(bracketed: Bracketed, fieldOf: (type: FieldType) => Field | null): Node {
   const field = fieldOf('interval' in bracketed ? 'NUMERIC' : 'GEO')
-  if (field === null) return NONE
+  if (field === null || ('latitude' in bracketed && Math.abs(bracketed.latitude) > LATITUDE_MAX)) return NONE
   return 'interval' in bracketed
     ? { is: 'range', field, ...bracketed }
     : { is: 'circle', field, ...bracketed }
+}
+
+function withNearness(node: Node, slop: number | undefined, isInOrder: boolean | undefined): Node {
+  if (node.is === 'weighted') return { ...node, part: withNearness(node.part, slop, isInOrder) }
+  if (node.is !== 'and') return node
+  return {
+    ...node,
+    slop: slop === undefined ? node.slop : slopOf(slop),
+    isInOrder: isInOrder ?? node.isInOrder,
+  }
 }
 
 function withSound(node: Node, usesSound: boolean): Node {

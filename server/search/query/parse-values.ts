@@ -1,7 +1,6 @@
 /** Reads what a query asks of one field: a pattern for a word, tags, a range, a circle. */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { quoted, SearchError } from '../error.ts'
-import { isOnEarth } from '../index/content.ts'
 import type { Interval } from '../storage/number-rows.ts'
 import type { Pattern } from '../text/patterns.ts'
 import type { Scanner } from './scanner.ts'
@@ -10,11 +9,12 @@ import type { CircleNode } from './tree.ts'
 const EDITS_MAX = 3
 /** These are compared with every word of the dictionary. */
 const INEXACT_BYTES_MAX = 256
-const METRES: ReadonlyMap<string, number> = new Map(
+export const METRES: ReadonlyMap<string, number> = new Map(
   Object.entries({ m: 1, km: 1000, ft: 0.3048, mi: 1609.34 }),
 )
-/** In a tag, a backslash before a letter or digit is itself. */
-const TAG_ESCAPE = /\\([^0-9A-Za-z\x80-\xff])/g
+/** In a tag, a parameter or quotes, a backslash before a letter or digit is itself. */
+const ESCAPE = /\\([^0-9A-Za-z\x80-\xff])/g
+const BEFORE_PIECE = /[\0- ]+(?=[^\0- |{}*])/y
 
 function inexact(pattern: Pattern): Pattern {
   if (pattern.is === 'prefix' || pattern.text.length <= INEXACT_BYTES_MAX) return pattern
@@ -28,17 +28,22 @@ function affixed(text: string, hasStart: boolean, hasEnd: boolean): Pattern {
 
 /** `w'a?c*'`, if that is next. */
 function readWildcard(scanner: Scanner): Pattern | null {
-  if (scanner.isFirstDialect || !scanner.text.startsWith("w'", scanner.at)) return null
+  const quote = scanner.text[scanner.at + 1]
+  if (scanner.isFirstDialect || scanner.next !== 'w' || (quote !== "'" && quote !== '"')) return null
   const inside = ++scanner.at + 1
-  if (!scanner.text.includes("'", inside)) {
+  if (!scanner.text.includes(quote, inside)) {
     scanner.at--
     return null
   }
   if (scanner.text[inside] !== '$') return inexact({ is: 'wildcard', text: scanner.inQuotes() })
   scanner.at = inside
   const text = scanner.value()
-  scanner.expect("'")
+  scanner.expect(quote)
   return inexact({ is: 'wildcard', text })
+}
+
+function readWord(scanner: Scanner): string {
+  return scanner.next === '$' || scanner.isAtQuote ? scanner.value().replace(ESCAPE, '$1') : scanner.word()
 }
 
 /** `word`, `pre*`, `*fix`, `*in*`, `%fuzzy%` or a wildcard. */
@@ -48,12 +53,12 @@ export function readWordPattern(scanner: Scanner): Pattern {
   let distance = 0
   while (distance < EDITS_MAX && scanner.take('%')) distance++
   if (distance > 0) {
-    const text = scanner.skipBlanks().value()
+    const text = readWord(scanner.skipBlanks())
     scanner.expect('%'.repeat(distance))
     return inexact({ is: 'fuzzy', text, distance })
   }
   const hasStart = scanner.take('*')
-  return affixed(scanner.value(), hasStart, scanner.take('*'))
+  return affixed(readWord(scanner), hasStart, scanner.take('*'))
 }
 
 /** After `{`. */
@@ -68,19 +73,19 @@ export function readTags(scanner: Scanner): Pattern[] {
 /** Departs from Redis: punctuation without a backslash is part of the tag, unless it has a meaning here. */
 function readTag(scanner: Scanner): Pattern {
   const hasStart = scanner.take('*')
-  const { next } = scanner
-  const isQuoted = next === '"' || (next === "'" && !scanner.isFirstDialect)
-  const text =
-    next === '$'
-      ? scanner.value()
-      : (isQuoted ? scanner.inQuotes() : plainTag(scanner)).replace(TAG_ESCAPE, '$1')
-  return affixed(text, hasStart, scanner.take('*'))
+  const pieces: string[] = []
+  do {
+    if (scanner.next === '$') pieces.push(scanner.value())
+    else pieces.push((scanner.isAtQuote ? scanner.inQuotes() : plainTag(scanner)).replace(ESCAPE, '$1'))
+  } while (scanner.match(BEFORE_PIECE) !== null)
+  return affixed(pieces.join(' '), hasStart, scanner.take('*'))
 }
 
 function plainTag(scanner: Scanner): string {
   const { text, at: start } = scanner
   let end = start
   for (let at = start; at < text.length && !'|{}*'.includes(text[at]!); at++) {
+    if (at > end && scanner.hasParameterAt(at)) break
     if (text[at] === '\\' && at + 1 < text.length) end = ++at + 1
     else if (text[at]! > ' ') end = at + 1
   }
@@ -94,6 +99,7 @@ export type Bracketed = { readonly interval: Interval } | Omit<CircleNode, 'is' 
 export function readBracketed(scanner: Scanner): Bracketed {
   const isAtEnd = (): boolean => ['', ']'].includes(scanner.skipToNumber())
   const first = scanner.bound()
+  if (first.isExcluded && isAtEnd()) throw scanner.error()
   const second = isAtEnd() ? first : scanner.bound()
   if (isAtEnd()) {
     return {
@@ -105,12 +111,16 @@ export function readBracketed(scanner: Scanner): Bracketed {
       },
     }
   }
-  const [longitude, latitude, radius] = [first.value, second.value, scanner.number()]
-  scanner.skipToNumber()
-  const unit = scanner.value()
+  const { at } = scanner
+  const radius = scanner.number()
+  if (isAtEnd()) throw scanner.error(at)
+  return circleOf(first.value, second.value, radius, scanner.value())
+}
+
+export function circleOf(longitude: number, latitude: number, radius: number, unit: string): Bracketed {
   const metres = METRES.get(lowerCase(unit))
   if (metres === undefined) throw new SearchError(`Invalid GeoFilter unit ${quoted(unit)}`)
-  if (!isOnEarth(longitude, latitude)) throw new SearchError('Invalid GeoFilter lat/lon')
+  if (Math.abs(longitude) > 180 || Math.abs(latitude) > 90) throw new SearchError('Invalid GeoFilter lat/lon')
   if (!(radius > 0 && Number.isFinite(radius))) throw new SearchError('Invalid GeoFilter radius')
   return { longitude, latitude, metres: radius * metres }
 }

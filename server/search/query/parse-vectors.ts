@@ -9,9 +9,12 @@ import type { Nearest, WithinNode } from './tree.ts'
 
 /** The most results of a search, as in Redis. */
 export const RESULTS_MAX = 1_000_000
+const KNN = /[\0- ]*KNN\b/iy
+const UNFIT = 'Error parsing vector similarity query: '
 
 export class VectorParser {
   readonly distances: string[] = []
+  private readonly named: { slot: number }[] = []
   private readonly scanner: Scanner
   private readonly definition: Definition
 
@@ -24,24 +27,37 @@ export class VectorParser {
   within(field: Field): WithinNode {
     const { scanner } = this
     const radius = scanner.number()
-    if (radius < 0) throw new SearchError('The radius of a vector range must not be negative')
+    if (radius < 0) throw new SearchError(`${UNFIT}negative radius (${radius}) given in a range query`)
     const vector = this.vector(field)
     scanner.expect(']')
     const attributes = new Attributes().read(scanner)
     // The search of a graph widens by itself.
     if (field.vector!.algorithm === 'HNSW') attributes.number('epsilon', 0)
+    // A distance is no part of a score.
+    attributes.number('weight', 0)
     const name = attributes.text('yield_distance_as')
     attributes.end()
-    return { is: 'within', field, vector, radius, slot: name === undefined ? -1 : this.slotOf(name) }
+    const node = {
+      is: 'within' as const,
+      field,
+      vector,
+      radius,
+      slot: name === undefined ? -1 : this.slotOf(name),
+    }
+    if (name !== undefined) this.named.push(node)
+    return node
   }
 
-  /** After `=>[KNN`. `readField` reads `@name`. */
+  /** After `=>[`. `readField` reads `@name`. */
   nearest(readField: () => Field): Nearest {
     const { scanner } = this
+    if (scanner.match(KNN) === null)
+      throw scanner.error(scanner.at, 'Syntax error: Expecting Vector Similarity command')
     const count = scanner.number()
-    if (!Number.isInteger(count) || count < 0 || count > RESULTS_MAX) {
-      throw new SearchError(`KNN takes a number of neighbours from 0 to ${RESULTS_MAX}`)
-    }
+    if (count > RESULTS_MAX)
+      throw new SearchError(`${UNFIT}query KNN K parameter is too large, must not exceed ${RESULTS_MAX}`)
+    if (!Number.isInteger(count) || count < 0)
+      throw new SearchError(`Invalid numeric value (${count}) for KNN`)
     const field = readField()
     const vector = this.vector(field)
     const attributes = new Attributes()
@@ -54,7 +70,10 @@ export class VectorParser {
     // Hints for how Redis should find the same neighbours.
     for (const hint of ['hybrid_policy', 'batch_size', 'shard_k_ratio']) attributes.text(hint)
     attributes.end()
-    return { field, vector, count, efRuntime: Math.floor(efRuntime), slot: this.slotOf(name) }
+    // Replies have this distance before those of ranges.
+    this.distances.unshift(...this.distances.splice(this.slotOf(name)))
+    for (const range of this.named) range.slot++
+    return { field, vector, count, efRuntime: Math.floor(efRuntime), slot: 0 }
   }
 
   private vector(field: Field): string {
@@ -64,14 +83,15 @@ export class VectorParser {
     const expected = vectorBytes(field.vector!.elementType, field.vector!.dimensions)
     if (vector.length === expected) return vector
     throw new SearchError(
-      `The query vector has ${vector.length} bytes, but ${quoted(field.name)} takes ${expected}`,
+      `${UNFIT}query vector blob size (${vector.length}) does not match index's expected size (${expected}).`,
     )
   }
 
   private slotOf(name: string): number {
-    if (this.distances.includes(name) || fieldNamed(this.definition, name) !== undefined) {
-      throw new SearchError(`Property ${quoted(name)} already exists`)
-    }
+    if (this.distances.includes(name))
+      throw new SearchError(`Property ${quoted(name)} specified more than once`)
+    if (fieldNamed(this.definition, name) !== undefined)
+      throw new SearchError(`Property ${quoted(name)} already exists in schema`)
     return this.distances.push(name) - 1
   }
 }

@@ -58,7 +58,7 @@ export class Plan {
     this.since = index.store.clock
     this.distances = query.distances.map(() => Number.NaN)
     this.expansion = new Expansion(this)
-    this.scoring = new Scoring(query.options, index.store)
+    this.scoring = new Scoring(query.options, index)
   }
 
   static *of(index: Index, query: Query, budget: Budget): Steps<Plan> {
@@ -90,6 +90,7 @@ export class Plan {
 
   /** After a `test` that was true, like the next two. */
   score(entry: Entry): number {
+    this.pace.spend(this.scoring.payload.length / WORDS_PER_UNIT)
     return this.scoring.ofDocument(this.root, entry)
   }
 

@@ -8,6 +8,7 @@ import type { QueryOptions } from './options.ts'
 const BETWEEN_CLAUSES = /(?:[\0- \x7f#,.&+<>!^/?`]|=(?!>)|\\$)+/y
 const BLANKS = /[\0- ]+/y
 const BETWEEN_NUMBERS = /[\0- ,]+/y
+const SIGNS = /[-+\0- ]+/y
 const VECTOR_CLAUSE = /\[[\0- ]*(?:KNN|VECTOR_RANGE)\b/i
 const NUMBER = /(?:inf(?:inity)?|(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)(?!\w)/iy
 
@@ -31,6 +32,26 @@ export class Scanner {
   /** The next character; '' at the end. */
   get next(): string {
     return this.text.charAt(this.at)
+  }
+
+  get isAtQuote(): boolean {
+    return this.next === '"' || (this.next === "'" && !this.isFirstDialect)
+  }
+
+  /** At a quote: whether a `*` follows its partner. */
+  get isAtQuotedPrefix(): boolean {
+    const end = this.closingQuote()
+    return !this.isFirstDialect && end > this.at + 1 && this.text[end + 1] === '*'
+  }
+
+  /** Whether `$` and the name of a parameter stand there. */
+  hasParameterAt(at: number): boolean {
+    const { text } = this
+    return (
+      !this.isFirstDialect &&
+      text[at] === '$' &&
+      this.parameters.has(text.slice(at + 1, wordEnd(text, at + 1)))
+    )
   }
 
   /** Goes to the next clause, operator or closing mark, and returns its first character. */
@@ -72,13 +93,14 @@ export class Scanner {
     return unescaped(this.text.slice(this.at, (this.at = end)))
   }
 
-  /** A word, or the value of `$name`. */
+  /** A word, a text in quotes, or the value of `$name`. */
   value(): string {
+    if (this.isAtQuote && !this.isFirstDialect) return this.inQuotes()
     if (this.next !== '$' || this.isFirstDialect) return this.word()
     this.at++
     const name = this.word()
     const value = this.parameters.get(name)
-    if (value === undefined) throw new SearchError(`No such parameter ${quoted(name)}`)
+    if (value === undefined) throw new SearchError(`Parameter not found ${quoted(name)}`)
     if ((this.substituted += value.length) <= SUBSTITUTED_BYTES_MAX) return value
     throw new SearchError(`ERR Parameters may put at most ${SUBSTITUTED_BYTES_MAX} bytes into a query`)
   }
@@ -100,11 +122,13 @@ export class Scanner {
     this.skipToNumber()
     const began = this.at
     let isExcluded = this.take('(')
-    const sign = this.take('-') ? -1 : 1
-    if (sign === 1) this.take('+')
-    let text = this.next === '$' ? this.value() : (this.match(NUMBER) ?? '')
+    const sign = (this.match(SIGNS) ?? '').split('-').length % 2 === 0 ? -1 : 1
+    const name = this.next === '$' ? this.text.slice(this.at + 1, wordEnd(this.text, this.at + 1)) : null
+    let text = name === null ? (this.match(NUMBER) ?? '') : this.value()
     if (text.startsWith('(')) [text, isExcluded] = [text.slice(1), true]
     const value = sign * numberOf(text)
+    if (Number.isNaN(value) && name !== null)
+      throw new SearchError(`Invalid numeric value (${text.slice(0, 128)}) for parameter ${quoted(name)}`)
     if (Number.isNaN(value) || (isExcluded && !mayExclude)) throw this.error(began)
     return { value, isExcluded }
   }

@@ -1,10 +1,11 @@
 /** The scorers of Redis, over the clauses that a document has just matched. */
-import type { Store } from '../index/store.ts'
+import type { Index } from '../index/index.ts'
+import type { Scorer } from '../scorers.ts'
 import type { Entry } from '../storage/entry.ts'
 import type { Clause } from './clause.ts'
 import type { Term } from './occurrences.ts'
 import { positionsOf } from './operators.ts'
-import type { QueryOptions, Scorer } from './options.ts'
+import type { QueryOptions } from './options.ts'
 import { gapBetween } from './proximity.ts'
 
 /** The usual constants of Okapi BM25. Redis has them, and the scores of documents, in single precision. */
@@ -22,17 +23,29 @@ const FORMULAS = {
   'TFIDF.DOCNORM': 'TFIDF',
   DISMAX: 'DISMAX',
   DOCSCORE: 'DOCSCORE',
+  HAMMING: 'HAMMING',
 } as const
 
+export function scorerOf({ scorer }: QueryOptions, { settings }: Index): Scorer {
+  return scorer ?? (settings.text('search-default-scorer') as Scorer)
+}
+
 export class Scoring {
-  readonly options: QueryOptions
+  readonly scorer: Scorer
+  readonly tanhFactor: number
+  readonly payload: string
   readonly formula: (typeof FORMULAS)[Scorer]
   readonly meanLength: number
   private readonly documents: number
+  private readonly index: Index
 
-  constructor(options: QueryOptions, { documents, length }: Store) {
-    this.options = options
-    this.formula = FORMULAS[options.scorer]
+  constructor(options: QueryOptions, index: Index) {
+    const { documents, length } = index.store
+    this.index = index
+    this.scorer = scorerOf(options, index)
+    this.tanhFactor = options.tanhFactor ?? index.settings.number('search-bm25std-tanh-factor')
+    this.payload = options.payload
+    this.formula = FORMULAS[this.scorer]
     this.documents = documents.size
     this.meanLength = length / Math.max(1, documents.size)
   }
@@ -49,6 +62,8 @@ export class Scoring {
     switch (this.formula) {
       case 'DOCSCORE':
         return own
+      case 'HAMMING':
+        return 1 / (1 + this.differingBits(entry))
       case 'DISMAX':
         return this.ofClause(root, entry)
       case 'BM25':
@@ -56,18 +71,29 @@ export class Scoring {
       case 'TFIDF':
         return entry.length === 0 ? 0 : (own * this.ofClause(root, entry)) / this.normOf(entry) / slopOf(root)
       case 'BM25STD': {
-        const { scorer, tanhFactor } = this.options
+        const { scorer, tanhFactor } = this
         const sum = this.ofClause(root, entry)
         // In an index without words the formula gives no number, and Redis ranks all documents alike.
-        const score = Number.isNaN(sum) ? own : own * sum
+        const score = Number.isNaN(sum) || (this.meanLength === 0 && root.kind === 'or') ? own : own * sum
         return scorer === 'BM25STD.TANH' ? Math.tanh((1 / tanhFactor) * score) : score
       }
     }
   }
 
+  /** Between the payloads of the query and the document; infinite unless they have one length. */
+  differingBits({ key }: Entry): number {
+    const { index, payload } = this
+    const own = payload !== '' && index.source.open(key, index.definition) ? index.source.payload() : null
+    if (own?.length !== payload.length) return Number.POSITIVE_INFINITY
+    let count = 0
+    for (let at = 0; at < own.length; at++)
+      for (let bits = own.charCodeAt(at) ^ payload.charCodeAt(at); bits !== 0; bits &= bits - 1) count++
+    return count
+  }
+
   /** What TFIDF is divided by. */
   normOf(entry: Entry): number {
-    return this.options.scorer === 'TFIDF' ? entry.peak : entry.length
+    return this.scorer === 'TFIDF' ? entry.peak : entry.length
   }
 
   ofClause(given: Clause, entry: Entry): number {

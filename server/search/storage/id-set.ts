@@ -1,5 +1,6 @@
 /** A set of document numbers for one query. It becomes a bitmap when clearing one is worth it. */
-const FEW_MAX = 2048
+const FEW_MIN = 32
+const BITS_PER_MEMBER = 4096
 
 export class IdSet {
   private readonly few = new Set<number>()
@@ -17,7 +18,7 @@ export class IdSet {
     if (bits !== null && id < this.end) return mark(bits, id)
     const { size } = few
     if (few.add(id).size === size) return false
-    if (bits === null && size === FEW_MAX) {
+    if (bits === null && size >= Math.max(FEW_MIN, this.end / BITS_PER_MEMBER)) {
       this.bits = new Int32Array(Math.ceil(this.end / 32))
       for (const each of few) if (each < this.end) mark(this.bits, each)
     }

@@ -1,6 +1,6 @@
 /** What depends on a text's language: stop words, stems and sounds. */
 import { lowerCase, wordsOf } from '../../../shared/bytes/ascii.ts'
-import { notBuilt, quoted } from '../error.ts'
+import { notBuilt, quoted, SearchError } from '../error.ts'
 import type { Words } from '../words.ts'
 import { decoded, encoded } from './unicode.ts'
 
@@ -13,6 +13,9 @@ export interface Languages {
 
 const LANGUAGES = wordsOf(`arabic armenian basque catalan danish dutch english finnish french german hungarian
   irish italian norwegian portuguese romanian russian spanish swedish tamil turkish`)
+/** Redis has stemmers for these, and none for Tagalog. */
+const NOT_BUILT = wordsOf('chinese greek hindi indonesian lithuanian nepali serbian yiddish')
+const WITHOUT_STEMS = 'tagalog'
 
 export const STOP_WORDS: ReadonlySet<string> = new Set(
   wordsOf(`a an and are as at be but by for if in into is it no not of on or such that the their then there
@@ -26,8 +29,16 @@ const WORD_MAX = 128
 
 export function readLanguage(words: Words): string {
   const language = lowerCase(words.text())
-  if (!LANGUAGES.includes(language)) throw notBuilt(`The language ${quoted(language)}`)
+  if (NOT_BUILT.includes(language)) throw notBuilt(`The language ${quoted(language)}`)
+  if (languageNamed(language) === null) throw new SearchError('Invalid language')
   return language
+}
+
+/** For a document that names its language; null if that is none. */
+export function languageNamed(name: string): string | null {
+  const language = lowerCase(name.slice(0, WORD_MAX))
+  if (language === WITHOUT_STEMS || NOT_BUILT.includes(language)) return WITHOUT_STEMS
+  return LANGUAGES.find(each => each === language) ?? null
 }
 
 /** Loads the libraries at the first word that needs them. */
@@ -40,7 +51,7 @@ export class Linguist {
 
   /** A word of fewer than `least` bytes is its own stem. */
   stem(word: string, language: string, least: number = STEMMED_MIN): string {
-    if (word.length < least || word.length > WORD_MAX) return word
+    if (word.length < least || word.length > WORD_MAX || language === WITHOUT_STEMS) return word
     return encoded(this.load().stem(decoded(word), language))
   }
 

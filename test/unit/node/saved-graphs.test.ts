@@ -189,3 +189,31 @@ test('the file is written again after a failure, and goes with the last graph', 
   group.world.run(1500)
   expect(disk.text(FILE)).toBeNull()
 })
+
+test('the graph of documents with several vectors is restored, also if one of them has changed', () => {
+  const group = new NodeGroup('appendonly yes')
+  const say = (line: string, ...more: string[]) => group.ask(group.a, ...line.split(' '), ...more)
+  const graph = () => indexAt(group.a).store.vectorsOf(indexAt(group.a).definition.fields[0])
+  const nodes = () =>
+    Array.from({ length: 120 }, (_, n) =>
+      graph()
+        .saved(n >> 2, n & 3)
+        ?.lists.map(({ earlier }) => earlier.map(({ distance }) => distance).sort()),
+    )
+  const restart = () => {
+    group.world.run(1500)
+    group.a.kill()
+    group.a.boot()
+    group.world.run(500)
+  }
+  say(`FT.CREATE i ON JSON SCHEMA $[*] AS v ${FIELD}`)
+  const draw = () => [0, 0, 0].map(() => group.world.random.below(1000))
+  for (let n = 0; n < 30; n++)
+    say(`JSON.SET k${n} $`, JSON.stringify(Array.from({ length: 1 + (n % 4) }, draw)))
+  const before = nodes()
+  restart()
+  expect([nodes(), graph().size]).toEqual([before, 73])
+  say('JSON.SET k3 $[1] [-9,-9,-9]')
+  restart()
+  expect([graph().distance(3, Buffer.from(floats(-9, -9, -9), 'latin1')), graph().size]).toEqual([0, 73])
+})

@@ -135,7 +135,7 @@ test('FT.INFO', () => {
   ])
   expect(objectOf(info['Index Errors'])).toMatchObject({
     'indexing failures': 1,
-    'last indexing error': 'Invalid value for the NUMERIC field `n`: `many`',
+    'last indexing error': "SEARCH_NUMERIC_VALUE_INVALID Invalid numeric value: 'many'",
     'last indexing error key': 'b',
   })
   room.ask('HELLO 3')

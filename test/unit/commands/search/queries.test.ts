@@ -91,7 +91,7 @@ test.each([
   ['( ( (@t:fox) (-@tags:{a\\-b}) ) | (@n:[-inf (0]) )', 'd2 d3', 'd2 d3'],
   ['@none:{a}', '', '-Unknown field at offset 0 near none'],
   ['@n:{a}', '', '-Expected a TAG field at offset 0 near n'],
-  ['$word', '-Syntax error at offset 0 near $', '-No such parameter `word`'],
+  ['$word', '-Syntax error at offset 0 near $', '-Parameter not found `word`'],
 ])('%s in dialects 1 and 2', (query, first, second) => {
   expect([room.found(query, 'DIALECT', '1'), room.found(query)]).toEqual([first, second])
 })
@@ -111,8 +111,8 @@ test.each([
   ['@g:[0 99 1 km]', 'Invalid GeoFilter lat/lon'],
   ['@g:[0 0 1 au]', 'Invalid GeoFilter unit `au`'],
   ['@tags:{""}', 'Use `INDEXEMPTY` in field creation in order to index and query for empty strings'],
-  ['ismissing(@n)', "'ismissing' requires field 'n' to be defined with 'INDEXMISSING'"],
-  ['fox=>{$colour: 1}', 'ERR The attribute `colour` at this place is not supported'],
+  ['ismissing(@n)', "'ismissing' requires defining the field with 'INDEXMISSING': `n`"],
+  ['fox=>{$colour: 1}', 'Invalid attribute colour at this place'],
   [`${'('.repeat(200)}a`, 'ERR A query may be 128 levels deep'],
   [`"${'b '.repeat(300)}"`, 'ERR A phrase, or a group with a slop or an order, may have at most 256 parts'],
   ['b '.repeat(20_000), 'ERR A query may have at most 10000 clauses'],
@@ -123,7 +123,7 @@ test.each([
 
 test.each([
   ['HIGHLIGHT FIELDS 1 x', 'No such property `x`'],
-  ['SCORER HAMMING', 'ERR The scorer `HAMMING` is not supported'],
+  ['SCORER BEST', 'No such scorer BEST'],
   ['LANGUAGE chinese', 'ERR The language `chinese` is not supported'],
   ['SORTBY none', 'Property `none` not loaded nor in schema'],
   ['LIMIT 0 1000001', 'LIMIT exceeds maximum of 1000000'],
@@ -220,12 +220,13 @@ describe('vectors', () => {
 
   test('unfit requests are refused', () => {
     expect(search('*=>[KNN 1 @v $q]', 'NOCONTENT', 'abc')).toBe(
-      '-The query vector has 3 bytes, but `v` takes 8',
+      '-Error parsing vector similarity query: query vector blob size (3) does not match ' +
+        "index's expected size (8).",
     )
     expect(search('*=>[KNN 1 @v $q]', 'NOCONTENT', floats(1, Number.NaN))).toMatch(/not finite/)
-    expect(search('*=>[KNN 1 @v $q AS n]', 'NOCONTENT')).toBe('-Property `n` already exists')
+    expect(search('*=>[KNN 1 @v $q AS n]', 'NOCONTENT')).toBe('-Property `n` already exists in schema')
     expect(search('*=>[KNN 1 @n $q]', 'NOCONTENT')).toBe('-Expected a VECTOR field at offset 10 near n')
-    expect(search('*=>[KNN 1 @v $q EF_RUNTIME 5]', 'NOCONTENT')).toMatch(/`ef_runtime` at this place/)
+    expect(search('*=>[KNN 1 @v $q EF_RUNTIME 5]', 'NOCONTENT')).toMatch(/ef_runtime at this place/)
   })
 
   test.each(['FLOAT32', 'FLOAT64', 'FLOAT16', 'BFLOAT16', 'INT8', 'UINT8'])('a JSON array as %s', type => {

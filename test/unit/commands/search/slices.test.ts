@@ -155,15 +155,10 @@ test('a cursor ends if the key patterns change while the rows of other shards ar
   const { aggregations, indexes } = room.node.search
   const index = indexes.get('i')
   const words = Args.ofList('FT.AGGREGATE i * WITHCURSOR COUNT 1'.split(' '))
-  const steps = aggregations.answer(
-    index,
-    parseAggregate(words, index.definition, 2),
-    'u',
-    function* () {
-      yield
-      return [[], []].values() as never
-    },
-  )
+  const steps = aggregations.answer(index, parseAggregate(words, index.definition, 2), 'u', function* () {
+    yield
+    return [[], []].values() as never
+  })
   steps.next()
   room.load('ACL SETUSER u resetkeys')
   const numbers: number[] = []
