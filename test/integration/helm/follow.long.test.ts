@@ -2,6 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import http from 'node:http'
+import https from 'node:https'
 import { dirname, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
@@ -175,7 +177,12 @@ describe.each([
     const relay = { host: '127.0.0.1', port: base + 2 }
     if (hasAll)
       await expect(Conversation.open(relay, 60_000, ['', PASSWORD], files.shown(null))).rejects.toThrow()
-    else expect((await fetch(`http://127.0.0.1:${portOf(3) + 1}/servingz`)).status).toBe(200)
+    const probe = async (pod: number) => {
+      const to = { host: '127.0.0.1', port: portOf(pod) + 1, path: '/servingz', ...secure }
+      const [response] = await once((hasAll ? https : http).get(to), 'response')
+      return response.resume().statusCode
+    }
+    await expect.poll(() => Promise.all(ALL.map(probe))).toEqual(ALL.map(() => 200))
   })
 
   test('a takeover that cannot succeed changes nothing, and a restarted pod follows again', async () => {
