@@ -36,9 +36,15 @@ export function* describeIndex(index: Index, visibility: Visibility): Steps<Desc
   const count = yield* countSeen(index, visibility)
   const { definition, failures, lastFailure, store } = index
   const { blocks, documents, terms } = store
-  const records = terms.postings.size
-  const failure =
-    lastFailure !== null && visibility.includes(lastFailure.key) ? lastFailure : { key: 'N/A', error: 'N/A' }
+  const numeric = definition.fields.filter(({ type }) => type === 'NUMERIC' || type === 'GEO')
+  const records = numeric.reduce(
+    (sum, { number }) => sum + store.numbersOf(number).rows.size,
+    terms.postings.size,
+  )
+  const errors = (count: number, last?: Index['lastFailure']): Description => {
+    const { key, error } = last && visibility.includes(last.key) ? last : { key: 'N/A', error: 'N/A' }
+    return pairs({ 'indexing failures': count, 'last indexing error': error, 'last indexing error key': key })
+  }
   return pairs({
     index_name: index.name,
     index_options: definition.hints,
@@ -77,11 +83,10 @@ export function* describeIndex(index: Index, visibility: Visibility): Steps<Desc
     }),
     cursor_stats: pairs(zeros('global_idle global_total index_capacity index_total', 0)),
     ...(definition.hasOwnStopWords ? { stopwords_list: [...definition.stopWords] } : {}),
-    'Index Errors': pairs({
-      'indexing failures': failures,
-      'last indexing error': failure.error,
-      'last indexing error key': failure.key,
-      'background indexing status': 'OK',
+    'Index Errors': errors(failures, lastFailure).set('background indexing status', 'OK'),
+    'field statistics': definition.fields.map(({ path, name, number }) => {
+      const last = index.fieldFailures.get(number)
+      return pairs({ identifier: path, attribute: name, 'Index Errors': errors(last?.count ?? 0, last) })
     }),
   })
 }

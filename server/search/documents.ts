@@ -47,7 +47,7 @@ export function additionOf(index: Index, args: Args, exists: boolean): Addition 
 
 function holds({ definition, source }: Index, key: string, condition: Condition): boolean {
   const unknown = condition.properties.find(name => fieldNamed(definition, name) === undefined)
-  if (unknown !== undefined) throw new SearchError(`Property ${quoted(unknown)} not loaded nor in pipeline`)
+  if (unknown !== undefined) throw new SearchError(`Property not loaded nor in pipeline: ${quoted(unknown)}`)
   return source.openKey(key, definition) && source.meets(condition, key)
 }
 

@@ -37,7 +37,12 @@ function patternText({ is, text }: Pattern): string {
 /** Redis shows a tag of several words so, though it seeks them as one. */
 function tagOutline(pattern: Pattern): Outline {
   const words = pattern.is === 'exact' ? pattern.text.split(' ') : []
-  return words.length > 1 && !words.includes('') ? block('INTERSECT ', words) : patternText(pattern)
+  return words.length > 1
+    ? block(
+        'INTERSECT ',
+        words.map(word => word || '""'),
+      )
+    : patternText(pattern)
 }
 
 function scopeText(fields: readonly Field[]): string {
@@ -103,7 +108,7 @@ class Explainer {
     return root.is === 'all' ? `VECTOR ${text}` : block('VECTOR ', [this.clause(root)], ` => ${text}`)
   }
 
-  private clause(node: Node, weight = 1): Outline {
+  private clause(node: Node, weight = 1, isInPhrase = false): Outline {
     const fields = scopeOf(node)
     const scope = fields === null ? '' : scopeText(fields)
     const after = attributesText(weight, node.is === 'and' ? node : undefined)
@@ -116,17 +121,22 @@ class Explainer {
         const name = node.is === 'and' ? (node.isPhrase ? 'EXACT' : 'INTERSECT') : 'UNION'
         return block(
           `${scope}${name} `,
-          node.parts.map(part => this.clause(part)),
+          node.parts.map(part => this.clause(part, 1, name === 'EXACT')),
           after,
         )
       }
       case 'not':
       case 'optional':
         return block(upperCase(node.is), [this.clause(node.part)], after)
-      case 'word':
-        return node.pattern.is === 'exact'
-          ? this.word(node, scope, weight)
-          : scope + patternText(node.pattern) + after
+      case 'word': {
+        if (node.pattern.is !== 'exact') return scope + patternText(node.pattern) + after
+        const { dialect, isVerbatim } = this.query.options
+        const isQuoted =
+          dialect > 1 && !(node.usesStem || isVerbatim || isInPhrase) && node.pattern.text !== ''
+        return isQuoted
+          ? block(`${scope}EXACT `, [scope + node.pattern.text], after)
+          : this.word(node, scope, weight)
+      }
       case 'tag':
         return block(`TAG:@${node.field.name} `, node.patterns.map(tagOutline), after)
       case 'range': {

@@ -109,6 +109,8 @@ export class Indexes implements KeyChanges, Surroundings {
       this.server.logger.warning(`The index '${name}' is kept, but cannot be used: ${why}`)
       return new SearchError(`ERR The index cannot be used: ${why}`)
     }
+    if (definition.fields.some(({ vector }) => vector?.wantsCompression))
+      this.server.logger.warning(`COMPRESSION has no effect: the index '${name}' keeps its vectors whole`)
     const isAltered = old?.index instanceof Index && stored.startsWith(`${old.stored.slice(0, -1)},`)
     // Words get their sounds when they first appear.
     if (!isAltered || hasPhonetics(definition) !== hasPhonetics(old.index.definition))

@@ -55,6 +55,8 @@ export interface VectorField {
   readonly algorithm: 'FLAT' | 'HNSW'
   /** It was asked for as SVS-VAMANA, Redis's other graph. */
   readonly isVamana: boolean
+  /** Vectors are kept whole nevertheless. */
+  readonly wantsCompression: boolean
   readonly elementType: (typeof ELEMENT_TYPES)[number]
   readonly dimensions: number
   readonly metric: (typeof METRICS)[number]

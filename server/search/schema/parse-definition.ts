@@ -10,6 +10,8 @@ import { placeOf, readField } from './parse-field.ts'
 
 const FIELDS_MAX = 1024
 const PREFIXES_MAX = 1024
+/** With more, Redis turns MAXTEXTFIELDS on by itself. */
+const NARROW_TEXT_FIELDS = 32
 const HINTS = ['NOFREQS', 'NOFIELDS', 'NOOFFSETS', 'NOHL', 'MAXTEXTFIELDS']
 /** Redis passes over these too. */
 const OBSOLETE = ['ASYNC', 'NOSCOREIDX']
@@ -28,7 +30,10 @@ export function parseDefinition([created = [], ...added]: Parts): Definition {
       fields.set(field.name, field)
     }
   }
-  return { ...options, fields: [...fields.values()], fieldsByName: fields }
+  const all = [...fields.values()]
+  const isWide = all.filter(({ type }) => type === 'TEXT').length > NARROW_TEXT_FIELDS
+  const hints = isWide ? [...new Set([...options.hints, 'MAXTEXTFIELDS'])] : options.hints
+  return { ...options, hints, fields: all, fieldsByName: fields }
 }
 
 /** Everything up to SCHEMA. */
@@ -52,7 +57,7 @@ function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> 
     else if (words.take('FILTER')) filter = new Condition(words.text(), true)
     else if (words.take('STOPWORDS')) stopWords = new Set(words.list().map(folded))
     else if (words.take('SKIPINITIALSCAN')) skipsInitialScan = true
-    else if (words.take('INDEXALL')) words.oneOf(['ENABLE', 'DISABLE'])
+    else if (words.take('INDEXALL')) skipIndexAll(words)
     else if (HINTS.includes(words.peek())) hints.add(words.keyword())
     else if (OBSOLETE.includes(words.peek())) words.keyword()
     else if (words.take('TEMPORARY')) throw notBuilt('The option TEMPORARY of an index')
@@ -84,4 +89,10 @@ function readScore(words: Words): number {
   const score = numberOf(words.text())
   if (score >= 0 && score <= 1) return score
   throw new SearchError('Invalid score: it must be from 0 to 1')
+}
+
+/** Every index can list all its documents. */
+function skipIndexAll(words: Words): void {
+  if (!words.take('ENABLE') && !words.take('DISABLE'))
+    throw new SearchError('Invalid argument for `INDEXALL`, use ENABLE/DISABLE')
 }

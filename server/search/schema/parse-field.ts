@@ -23,6 +23,7 @@ const FLAGS: Readonly<Record<FieldType, readonly string[]>> = {
   GEO: COMMON,
   VECTOR: ['INDEXMISSING'],
 }
+const COMPRESSIONS = ['LVQ4', 'LVQ8', 'LVQ4X4', 'LVQ4X8', 'LEANVEC4X8', 'LEANVEC8X8']
 const DIMENSIONS_MAX = 32_768
 const LINKS_MAX = 512
 export const EF_MAX = 100_000
@@ -30,7 +31,8 @@ export const EF_MAX = 100_000
 /** @throws SearchError */
 export function placeOf(path: string, on: Definition['on']): Place {
   try {
-    return { path, jsonPath: on === 'JSON' ? parsePath(path) : null }
+    // Redis takes `$a` for `$.a`.
+    return { path, jsonPath: on === 'JSON' ? parsePath(path.replace(/^\$(?=\w)/, '$$.')) : null }
   } catch (error) {
     throw error instanceof JsonError ? new SearchError(`Invalid JSONPath ${quoted(path)}`) : error
   }
@@ -91,6 +93,7 @@ function readVector(outer: Words): VectorField {
   const graph = { links: 16, efConstruction: 200, efRuntime: 10 }
   let elementType: VectorField['elementType'] | undefined
   let metric: VectorField['metric'] | undefined
+  let compression: string | undefined
   let dimensions: number | undefined
   while (!words.done) {
     if (words.take('TYPE')) elementType = words.oneOf(ELEMENT_TYPES)
@@ -101,7 +104,8 @@ function readVector(outer: Words): VectorField {
     else if (asked === 'HNSW' && words.take('M')) graph.links = words.count(2, LINKS_MAX)
     // The lowest layer of HNSW has twice its links.
     else if (isVamana && words.take('GRAPH_MAX_DEGREE')) graph.links = words.count(4, 2 * LINKS_MAX) >>> 1
-    else if (isVamana && words.take('COMPRESSION')) throw notBuilt('COMPRESSION of vectors')
+    else if (isVamana && words.take('COMPRESSION')) compression = words.oneOf(COMPRESSIONS)
+    else if (isVamana && (words.take('TRAINING_THRESHOLD') || words.take('REDUCE'))) words.count()
     else if (isGraph && words.take(isVamana ? 'CONSTRUCTION_WINDOW_SIZE' : 'EF_CONSTRUCTION'))
       graph.efConstruction = words.count(1, EF_MAX)
     else if (isGraph && words.take(isVamana ? 'SEARCH_WINDOW_SIZE' : 'EF_RUNTIME'))
@@ -113,5 +117,13 @@ function readVector(outer: Words): VectorField {
   if (elementType === undefined || dimensions === undefined || metric === undefined) {
     throw new SearchError('Missing mandatory parameter: a vector field needs TYPE, DIM and DISTANCE_METRIC')
   }
-  return { algorithm, isVamana, elementType, dimensions, metric, ...graph }
+  return {
+    algorithm,
+    isVamana,
+    wantsCompression: compression !== undefined,
+    elementType,
+    dimensions,
+    metric,
+    ...graph,
+  }
 }

@@ -36,6 +36,8 @@ function current({ element }: SortedSets): string {
 /** The best first. As in Redis, a weight counts less with each edit and each character left to type. */
 export function completions(set: SortedSets, typed: string, editsMax: number, most: number): Completion[] {
   const prefix = foldedCase(typed)
+  // Redis overlooks that a suggestion is the prefix itself if its first half has a capital.
+  const [whole, half] = [`${prefix}\0`, prefix.slice(0, Math.ceil(prefix.length / 2))]
   const top = new TopCollector<Completion>(
     most,
     (a, b) => b.score - a.score || a.suggestion.age - b.suggestion.age,
@@ -45,9 +47,11 @@ export function completions(set: SortedSets, typed: string, editsMax: number, mo
     for (let rank = from; rank < to; rank++) {
       if (rank === from) set.at(rank)
       else set.forward()
-      const suggestion = suggestionOf(current(set))
+      const member = current(set)
+      const suggestion = suggestionOf(member)
       if (suggestion === null) continue
-      const weight = Math.fround(share * (suggestion.text === prefix ? EXACT_WEIGHT : suggestion.weight))
+      const isExact = member.startsWith(whole) && suggestion.text.startsWith(half)
+      const weight = Math.fround(share * (isExact ? EXACT_WEIGHT : suggestion.weight))
       const left = Math.abs(decoded(suggestion.text).length - typed.length)
       const completion = { suggestion, score: Math.fround(weight / Math.sqrt(1 + left)) }
       if (top.wants(completion)) top.add(completion)

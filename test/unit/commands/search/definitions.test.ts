@@ -22,7 +22,7 @@ test.each([
   ['k ON JSON SCHEMA $[ TAG', 'Invalid JSONPath `$[`'],
   ['k TEMPORARY 10 SCHEMA t TAG', 'ERR The option TEMPORARY of an index is not supported'],
   ['k SCHEMA s GEOSHAPE', 'ERR The field type GEOSHAPE is not supported'],
-  ['k SCHEMA v VECTOR SVS-VAMANA 2 COMPRESSION LVQ8', 'ERR COMPRESSION of vectors is not supported'],
+  ['k SCHEMA v VECTOR SVS-VAMANA 2 M 8', 'Unknown argument `M`'],
   [
     'k SCHEMA v VECTOR FLAT 2 DIM 2',
     'Missing mandatory parameter: a vector field needs TYPE, DIM and DISTANCE_METRIC',

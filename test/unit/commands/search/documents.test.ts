@@ -1,6 +1,6 @@
 /* Which keys are documents, what they say about themselves, and the old commands that write them. */
 import { expect, test } from 'vitest'
-import { SearchRoom } from './search-room.ts'
+import { objectOf, SearchRoom } from './search-room.ts'
 
 test('a key enters and leaves an index with its FILTER', () => {
   const room = new SearchRoom().load(
@@ -39,4 +39,22 @@ test('FT.ADD writes a hash, and replaces one only if it is told to', () => {
   room.load('FT.ADD i a 1 REPLACE PARTIAL IF @n==1 FIELDS t y', 'FT.ADD i b 1 REPLACE FIELDS n 2')
   expect(room.ask('FT.MGET i a b c')).toEqual([['t', 'y', 'n', '1'], ['n', '2'], null])
   expect([room.ask('FT.DEL i a'), room.ask('FT.DEL i a'), room.ask('FT.GET i a')]).toEqual([1, 0, null])
+})
+
+test('in a FILTER, a missing field fails only its comparison', () => {
+  const room = new SearchRoom().load(
+    'FT.CREATE i FILTER @x!=1||@y==1 SCHEMA t TEXT',
+    'HSET a y 1',
+    'HSET b y 2',
+  )
+  expect(room.found('*')).toBe('a')
+})
+
+test('FT.INFO names the field that has kept a key out', () => {
+  const room = new SearchRoom().load('FT.CREATE i SCHEMA m NUMERIC n NUMERIC', 'HSET a m 1 n x')
+  const errors = room.info()['field statistics'].map(field => objectOf(objectOf(field)['Index Errors']))
+  expect(errors.map(each => [each['indexing failures'], each['last indexing error key']])).toEqual([
+    [0, 'N/A'],
+    [1, 'a'],
+  ])
 })
