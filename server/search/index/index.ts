@@ -77,6 +77,8 @@ export class Index {
   /** Its memory may be gone. */
   isDropped = false
   uses = 0
+  /** Those that its queries have had. */
+  readonly dialects: Set<number> = new Set()
   /** Attempts to index a document that had an unfit value, and the last of them. */
   failures = 0
   lastFailure: { readonly key: string; readonly error: string } | null = null

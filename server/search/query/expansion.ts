@@ -127,7 +127,7 @@ export class Expansion {
         if (!matches(text) || (text === '' && !findsEmpty)) continue
         // Results are only left out on request: at the general limit, the query fails.
         if (found.length === most && most < TERMS_MAX) {
-          this.plan.isTruncated = true
+          this.plan.query.warnings.add('Max prefix expansions limit was reached')
           return this.listOf(space, found, true)
         }
         found.push(this.exact(space, text, isIn, word))

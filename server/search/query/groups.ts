@@ -8,10 +8,13 @@ import type { Node } from './tree.ts'
 
 export class Groups {
   private readonly options: QueryOptions
+  /** Redis puts the first clause after the parts of the second, even if the query asks for an order. */
+  private readonly keepsOrder: boolean
   /** Those that have neither fields nor attributes of their own. */
   private readonly open = new Set<Node | null>()
 
-  constructor(options: QueryOptions) {
+  constructor(options: QueryOptions, keepsOrder: boolean) {
+    this.keepsOrder = keepsOrder
     this.options = options
   }
 
@@ -28,7 +31,7 @@ export class Groups {
     let parts = given
     if (leading !== null) parts = [...leading, second, ...rest]
     else if (following !== null)
-      parts = is === 'or' ? [...following, first, ...rest] : [first, ...following, ...rest]
+      parts = !this.keepsOrder ? [...following, first, ...rest] : [first, ...following, ...rest]
     const group: Node = is === 'or' ? { is, parts } : { is, parts, slop, isInOrder }
     this.open.add(group)
     return group

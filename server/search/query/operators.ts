@@ -10,7 +10,8 @@ import type { AndNode } from './tree.ts'
 const NEAR_MAX = 256
 
 export function positionsOf(parts: readonly Clause[]): (readonly number[])[] {
-  return parts.map(part => part.positions()).filter(each => each !== null)
+  const lists = parts.map(part => part.positions())
+  return lists.includes(null) ? lists.filter(each => each !== null) : (lists as (readonly number[])[])
 }
 
 export function intersection(given: readonly Clause[], node: AndNode): Clause {

@@ -3,7 +3,7 @@
  *
  *              2                     1
  *   a b | c d  (a b) | (c d)         the same for plain words, but (a) (b) | (c) is (a) ((b) | (c))
- *   -a b       (-a) b                -(a b), up to the next `-`, `~` or phrase; likewise `~`
+ *   -a b       (-a) b                -(a b), up to the next `-`, `~` or phrase; `~` up to the next `~`
  *   @f:a b|c   ((@f:a) b) | c        @f:((a b) | c)
  *
  * Dialect 1 has no parameters, vectors, comparisons or single quotes, and where dialect 2 refuses a field
@@ -16,7 +16,7 @@ import { LATITUDE_MAX } from '../../values/geo/position.ts'
 import { quoted, SearchError } from '../error.ts'
 import { type Definition, type Field, type FieldType, fieldNamed } from '../schema/definition.ts'
 import type { Pattern } from '../text/patterns.ts'
-import { normalTag, tokensOf, wordEnd } from '../text/tokens.ts'
+import { normalTag, tokensOf } from '../text/tokens.ts'
 import { folded } from '../text/unicode.ts'
 import { numberOf } from '../words.ts'
 import { Attributes } from './attributes.ts'
@@ -25,8 +25,8 @@ import { bracketedOf, type OptionFilter } from './option-filters.ts'
 import { type QueryOptions, slopOf } from './options.ts'
 import { type Bracketed, comparedWith, readBracketed, readTags, readWordPattern } from './parse-values.ts'
 import { VectorParser } from './parse-vectors.ts'
-import { Scanner } from './scanner.ts'
-import { ALL, allOf, NONE, type Node, type Query } from './tree.ts'
+import { Scanner, termEnd } from './scanner.ts'
+import { ALL, allOf, NONE, type Node, type Query, type TagPattern } from './tree.ts'
 
 const QUERY_BYTES_MAX = 2 ** 20
 const DEPTH_MAX = 128
@@ -36,7 +36,8 @@ const TREE_BYTES = 32
 const NO_STOP_WORDS: ReadonlySet<string> = new Set()
 
 /** As in Redis, a number is one word with its sign and its point. */
-const NUMERAL = /(?:-\d+(?:\.\d+)?|\d+\.\d+)(?![\w\\*\x80-\xff])/y
+const NUMERAL = /(?:-\d+(?:\.\d+)?|\d+\.\d+)(?![\w\\\x80-\xff])/y
+const WITH_EXPONENT = /-?\d+(?:\.\d*)?e[-+]?\d+(?![\w\\\x80-\xff])/iy
 const COMPARISON = /[\0- ]*(?:==|!=|<=|>=|<|>)/y
 const IS_MISSING = /ismissing[\0- ]*\((?=[\0- ]*@)/iy
 const VECTOR_RANGE = /[\0- ]*VECTOR_RANGE\b/iy
@@ -69,7 +70,7 @@ class Parser {
     const inFields = options.inFields && new Set(options.inFields)
     this.scanner = new Scanner(text, options)
     this.vectors = new VectorParser(this.scanner, definition)
-    this.groups = new Groups(options)
+    this.groups = new Groups(options, options.isInOrder || /\$inorder/i.test(text))
     this.definition = definition
     this.options = options
     this.stopWords = options.keepsStopWords ? NO_STOP_WORDS : definition.stopWords
@@ -94,6 +95,7 @@ class Parser {
       fieldsUsed: this.fieldsUsed,
       options,
       bytes,
+      warnings: new Set(),
     }
   }
 
@@ -123,15 +125,18 @@ class Parser {
     const { scanner } = this
     if (++this.depth > DEPTH_MAX) throw new SearchError(`ERR A query may be ${DEPTH_MAX} levels deep`)
     scanner.skip()
-    const numeral = scanner.match(NUMERAL)
+    const numeral = (scanner.isFirstDialect ? null : scanner.match(WITH_EXPONENT)) ?? scanner.match(NUMERAL)
     let node: Node | null
-    if (numeral !== null) node = this.attributed(this.word({ is: 'exact', text: numeral }, scope))
+    if (numeral !== null)
+      node = this.attributed(this.word({ is: scanner.take('*') ? 'prefix' : 'exact', text: numeral }, scope))
     else if (scanner.take('-')) node = this.prefixed('not', scope)
     else if (scanner.take('~')) node = this.prefixed('optional', scope)
     else if (scanner.isFirstDialect && this.isAtPlainWord()) {
-      node = this.sequence(
-        () => this.attributed(this.primary(scope)),
-        () => this.isAtPlainWord(),
+      node = this.attributed(
+        this.sequence(
+          () => this.primary(scope),
+          () => this.isAtPlainWord(),
+        ),
       )
     } else node = this.attributed(this.primary(scope))
     this.depth--
@@ -141,7 +146,7 @@ class Parser {
   private prefixed(is: 'not' | 'optional', scope: Scope): Node | null {
     const rest = (): Node | null => this.alternatives(() => this.unary(scope))
     const part = this.scanner.isFirstDialect
-      ? this.sequence(rest, next => !'-~"'.includes(next))
+      ? this.sequence(rest, next => !(is === 'not' ? '-~"' : '~').includes(next))
       : this.unary(scope)
     if (is === 'not' && part?.is === 'not') return part.part
     return part === null ? null : { is, part }
@@ -149,7 +154,7 @@ class Parser {
 
   private isAtPlainWord(): boolean {
     const { text, at } = this.scanner
-    const end = wordEnd(text, at)
+    const end = termEnd(text, at)
     return end > at && text[end] !== '*'
   }
 
@@ -178,12 +183,12 @@ class Parser {
       scanner.expect(')')
       return node
     }
-    if (next === '@') return this.aboutField()
+    if (next === '@') return this.aboutField(scope)
     if (scanner.isAtQuote && !scanner.isAtQuotedPrefix) return this.phrase(scanner.inQuotes(), scope)
     if (
       next === '*' &&
       !/[$"']/.test(text.charAt(at + 1)) &&
-      wordEnd(text, at + 1) === at + 1 &&
+      termEnd(text, at + 1) === at + 1 &&
       scanner.take('*')
     )
       return ALL
@@ -209,7 +214,8 @@ class Parser {
       throw notEmpty()
     this.count()
     for (const field of fields) this.use(field)
-    const expands = isExact && !isVerbatim && !Number.isFinite(numberOf(pattern.text))
+    const expands =
+      isExact && !isVerbatim && (this.scanner.isFirstDialect || !Number.isFinite(numberOf(pattern.text)))
     return {
       is: 'word',
       pattern,
@@ -225,7 +231,8 @@ class Parser {
     const parts = words
       .map(word => this.word({ is: 'exact', text: word }, scope, true))
       .filter(part => part !== null)
-    return parts.length > 1
+    const least = this.scanner.isFirstDialect || text === '' ? 2 : 1
+    return parts.length >= least
       ? { is: 'and', parts, slop: 0, isInOrder: true, isPhrase: true }
       : (parts[0] ?? null)
   }
@@ -239,7 +246,7 @@ class Parser {
     )
   }
 
-  private aboutField(): Node | null {
+  private aboutField(outer: Scope): Node | null {
     const { scanner } = this
     const names: { at: number; name: string }[] = []
     do
@@ -271,13 +278,13 @@ class Parser {
       return bounded(bracketed, first)
     }
     const fields = new Set(names.map(({ name, at }) => this.fieldOf(name, 'TEXT', at)))
-    const scope = this.everywhere.filter(field => fields.has(field))
+    const scope = (scanner.isFirstDialect ? outer : this.everywhere).filter(field => fields.has(field))
     return this.groups.closed(
       scanner.isFirstDialect ? this.alternatives(() => this.unary(scope)) : this.unary(scope),
     )
   }
 
-  private tags(field: Field | null, given: readonly Pattern[]): Node {
+  private tags(field: Field | null, given: readonly TagPattern[]): Node {
     if (field === null) return NONE
     if (!field.flags.has('INDEXEMPTY') && given.some(({ text }) => text === '')) throw notEmpty()
     return {

@@ -4,7 +4,7 @@ import { quoted, SearchError } from '../error.ts'
 import type { Interval } from '../storage/number-rows.ts'
 import type { Pattern } from '../text/patterns.ts'
 import type { Scanner } from './scanner.ts'
-import type { CircleNode } from './tree.ts'
+import type { CircleNode, TagPattern } from './tree.ts'
 
 const EDITS_MAX = 3
 /** These are compared with every word of the dictionary. */
@@ -35,7 +35,11 @@ function readWildcard(scanner: Scanner): Pattern | null {
     scanner.at--
     return null
   }
-  if (scanner.text[inside] !== '$') return inexact({ is: 'wildcard', text: scanner.inQuotes() })
+  if (scanner.text[inside] !== '$')
+    return inexact({
+      is: 'wildcard',
+      text: scanner.inQuotes().replace(/\\(['"])|\\./gs, (all, mark) => mark ?? all),
+    })
   scanner.at = inside
   const text = scanner.value()
   scanner.expect(quote)
@@ -62,8 +66,8 @@ export function readWordPattern(scanner: Scanner): Pattern {
 }
 
 /** After `{`. */
-export function readTags(scanner: Scanner): Pattern[] {
-  const patterns: Pattern[] = []
+export function readTags(scanner: Scanner): TagPattern[] {
+  const patterns: TagPattern[] = []
   do patterns.push(readWildcard(scanner.skipBlanks()) ?? readTag(scanner))
   while (scanner.skipBlanks().take('|'))
   scanner.expect('}')
@@ -71,14 +75,17 @@ export function readTags(scanner: Scanner): Pattern[] {
 }
 
 /** Departs from Redis: punctuation without a backslash is part of the tag, unless it has a meaning here. */
-function readTag(scanner: Scanner): Pattern {
+function readTag(scanner: Scanner): TagPattern {
   const hasStart = scanner.take('*')
   const pieces: string[] = []
+  const written: string[] = []
   do {
-    if (scanner.next === '$') pieces.push(scanner.value())
-    else pieces.push((scanner.isAtQuote ? scanner.inQuotes() : plainTag(scanner)).replace(ESCAPE, '$1'))
+    const { isAtQuote, next } = scanner
+    const piece = next === '$' ? scanner.value() : isAtQuote ? scanner.inQuotes() : plainTag(scanner)
+    pieces.push(next === '$' ? piece : piece.replace(ESCAPE, '$1'))
+    for (const word of next === '$' || isAtQuote ? [piece] : piece.split(/(?<!\\) +/)) written.push(word)
   } while (scanner.match(BEFORE_PIECE) !== null)
-  return affixed(pieces.join(' '), hasStart, scanner.take('*'))
+  return { ...affixed(pieces.join(' '), hasStart, scanner.take('*')), written }
 }
 
 function plainTag(scanner: Scanner): string {
@@ -122,7 +129,7 @@ export function circleOf(longitude: number, latitude: number, radius: number, un
   if (metres === undefined) throw new SearchError(`Invalid GeoFilter unit ${quoted(unit)}`)
   if (Math.abs(longitude) > 180 || Math.abs(latitude) > 90) throw new SearchError('Invalid GeoFilter lat/lon')
   if (!(radius > 0 && Number.isFinite(radius))) throw new SearchError('Invalid GeoFilter radius')
-  return { longitude, latitude, metres: radius * metres }
+  return { longitude, latitude, metres: radius * metres, radius, unit }
 }
 
 /** The numbers that an operator other than `!=` admits. */

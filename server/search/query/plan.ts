@@ -35,8 +35,6 @@ export class Plan {
   /** The number of its clauses, and whether any is about vectors. */
   clauses = 0
   measuresVectors = false
-  /** Whether a pattern has more terms than `search-max-prefix-expansions`. */
-  isTruncated = false
   readonly index: Index
   private readonly store: Store
   readonly query: Query
@@ -63,6 +61,7 @@ export class Plan {
 
   static *of(index: Index, query: Query, budget: Budget): Steps<Plan> {
     index.uses++
+    index.dialects.add(query.options.dialect)
     yield* index.catchUp(query.fieldsUsed)
     const plan = new Plan(index, query, budget)
     plan.root = yield* plan.clauseOf(query.root)

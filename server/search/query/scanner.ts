@@ -1,11 +1,11 @@
 /** The smallest parts of a query: marks, words, numbers and parameters. */
 import { quoted, SearchError } from '../error.ts'
-import { unescaped, wordEnd } from '../text/tokens.ts'
+import { unescaped } from '../text/tokens.ts'
 import { numberOf } from '../words.ts'
 import type { QueryOptions } from './options.ts'
 
 /** Between clauses, the punctuation that has no meaning counts as blank. */
-const BETWEEN_CLAUSES = /(?:[\0- \x7f#,.&+<>!^/?`]|=(?!>)|\\$)+/y
+const BETWEEN_CLAUSES = /(?:[\0- \x7f#,.&+<>!^/?`]|=(?!>)|\\(?![\t-\r -/:-@[-`{-~]))+/y
 const BLANKS = /[\0- ]+/y
 const BETWEEN_NUMBERS = /[\0- ,]+/y
 const SIGNS = /[-+\0- ]+/y
@@ -14,6 +14,15 @@ const NUMBER = /(?:inf(?:inity)?|(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)(?!\w)/iy
 
 /** Each use of a parameter may copy its value. */
 const SUBSTITUTED_BYTES_MAX = 16 * 2 ** 20
+
+const TERM = /[\w\x80-\xff]+|\\[\t-\r -/:-@[-`{-~]/y
+
+/** Where the word ends that begins `at`. Other than in a document, only blanks and punctuation have escapes. */
+export function termEnd(text: string, at: number): number {
+  let end = at
+  for (TERM.lastIndex = at; TERM.test(text); ) end = TERM.lastIndex
+  return end
+}
 
 export class Scanner {
   at = 0
@@ -50,7 +59,7 @@ export class Scanner {
     return (
       !this.isFirstDialect &&
       text[at] === '$' &&
-      this.parameters.has(text.slice(at + 1, wordEnd(text, at + 1)))
+      this.parameters.has(text.slice(at + 1, termEnd(text, at + 1)))
     )
   }
 
@@ -88,7 +97,7 @@ export class Scanner {
 
   /** Without its escapes. */
   word(): string {
-    const end = wordEnd(this.text, this.at)
+    const end = termEnd(this.text, this.at)
     if (end === this.at) throw this.error()
     return unescaped(this.text.slice(this.at, (this.at = end)))
   }
@@ -123,7 +132,7 @@ export class Scanner {
     const began = this.at
     let isExcluded = this.take('(')
     const sign = (this.match(SIGNS) ?? '').split('-').length % 2 === 0 ? -1 : 1
-    const name = this.next === '$' ? this.text.slice(this.at + 1, wordEnd(this.text, this.at + 1)) : null
+    const name = this.next === '$' ? this.text.slice(this.at + 1, termEnd(this.text, this.at + 1)) : null
     let text = name === null ? (this.match(NUMBER) ?? '') : this.value()
     if (text.startsWith('(')) [text, isExcluded] = [text.slice(1), true]
     const value = sign * numberOf(text)
@@ -138,7 +147,7 @@ export class Scanner {
   }
 
   error(at: number = this.at, what = 'Syntax error'): SearchError {
-    const near = this.text.slice(at, Math.min(at + 32, Math.max(at + 1, wordEnd(this.text, at))))
+    const near = this.text.slice(at, Math.min(at + 32, Math.max(at + 1, termEnd(this.text, at))))
     const hint = this.isFirstDialect && VECTOR_CLAUSE.test(this.text) ? '; vectors need DIALECT 2' : ''
     return new SearchError(`${what} at offset ${at} near ${near || 'the end'}${hint}`)
   }

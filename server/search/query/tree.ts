@@ -17,6 +17,9 @@ export interface WordNode {
   readonly usesSound: boolean
 }
 
+/** `written`: the words of the tag as the query has them, with their escapes. */
+export type TagPattern = Pattern & { readonly written?: readonly string[] }
+
 export interface AndNode {
   readonly is: 'and'
   readonly parts: readonly Node[]
@@ -33,6 +36,9 @@ export interface CircleNode {
   readonly longitude: number
   readonly latitude: number
   readonly metres: number
+  /** As the query has them. */
+  readonly radius: number
+  readonly unit: string
 }
 
 export interface VectorQuery {
@@ -57,7 +63,7 @@ export type Node =
   | { readonly is: 'or'; readonly parts: readonly Node[] }
   | { readonly is: 'not' | 'optional'; readonly part: Node }
   | { readonly is: 'weighted'; readonly part: Node; readonly weight: number }
-  | { readonly is: 'tag'; readonly field: Field; readonly patterns: readonly Pattern[] }
+  | { readonly is: 'tag'; readonly field: Field; readonly patterns: readonly TagPattern[] }
   | { readonly is: 'range'; readonly field: Field; readonly interval: Interval }
   | { readonly is: 'missing'; readonly field: Field }
   | { readonly is: 'keys'; readonly keys: readonly string[] }
@@ -78,6 +84,8 @@ export interface Query {
   readonly options: QueryOptions
   /** About the most that its tree takes on the heap. */
   readonly bytes: number
+  /** For the reply; its plans add to them. */
+  readonly warnings: Set<string>
   /** For FT.PROFILE: hears of each clause of its plan, last of the root. */
   readonly onClause?: (node: Node, clause: Clause) => void
 }

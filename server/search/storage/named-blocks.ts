@@ -9,7 +9,8 @@ import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
 import { Rows } from './rows.ts'
 
-const PREFETCHED_BYTES = 64
+const PREFETCHED_BYTES = 320
+const CACHE_LINE_WORDS = 16
 const scratch = viewedBuffer(256)
 
 function hashOf(name: string): number {
@@ -46,8 +47,11 @@ export class NamedBlocks {
       if (!this.has(ids[n]!)) continue
       const ref = blocks.ref(ids[n]!)
       const at = wordIndex(ref)
-      const last = at + Math.min(PREFETCHED_BYTES, blocks.size(ids[n]!) - 1) / 4
-      this.warmed ^= words[segmentIndex(ref)]![at]! ^ words[segmentIndex(ref)]![last | 0]!
+      const last = at + (Math.min(PREFETCHED_BYTES, blocks.size(ids[n]!) - 1) >>> 2)
+      const segment = words[segmentIndex(ref)]!
+      let sum = segment[last]!
+      for (let word = at; word < last; word += CACHE_LINE_WORDS) sum ^= segment[word]!
+      this.warmed ^= sum & 1
     }
   }
 

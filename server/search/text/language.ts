@@ -13,9 +13,9 @@ export interface Languages {
 
 const LANGUAGES = wordsOf(`arabic armenian basque catalan danish dutch english finnish french german hungarian
   irish italian norwegian portuguese romanian russian spanish swedish tamil turkish`)
-/** Redis has stemmers for these, and none for Tagalog. */
-const NOT_BUILT = wordsOf('chinese greek hindi indonesian lithuanian nepali serbian yiddish')
-const WITHOUT_STEMS = 'tagalog'
+/** Redis has stemmers for these. A document that names one is indexed without stems. */
+const NOT_BUILT = wordsOf('chinese greek hindi indonesian lithuanian nepali serbian tagalog yiddish')
+const WITHOUT_STEMS = 'none'
 
 export const STOP_WORDS: ReadonlySet<string> = new Set(
   wordsOf(`a an and are as at be but by for if in into is it no not of on or such that the their then there
@@ -37,7 +37,7 @@ export function readLanguage(words: Words): string {
 /** For a document that names its language; null if that is none. */
 export function languageNamed(name: string): string | null {
   const language = lowerCase(name.slice(0, WORD_MAX))
-  if (language === WITHOUT_STEMS || NOT_BUILT.includes(language)) return WITHOUT_STEMS
+  if (NOT_BUILT.includes(language)) return WITHOUT_STEMS
   return LANGUAGES.find(each => each === language) ?? null
 }
 

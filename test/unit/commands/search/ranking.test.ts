@@ -102,6 +102,8 @@ test.each([
   ['"gri"*', '1'],
   ['%grni%', '1'],
   ['--grin', '1'],
+  ['grin\\gri*', '1'],
+  ['-20*', ''],
   ['(grin grin)=>{$slop: 0}', ''],
 ])('%s finds "%s"', (query, keys) => {
   expect(texts(utf8('grün'), 'grin', 'green').found(query)).toBe(keys)
