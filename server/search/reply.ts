@@ -45,7 +45,7 @@ function writeExpanded(reply: ReplyWriter, json: JsonText, at: number): void {
 /** A flat array in RESP2, a map in RESP3. `write` makes `parts` values of a result, with labels in RESP3. */
 export function writeResults<Result>(
   reply: ReplyWriter,
-  format: Format,
+  { format, query }: Pick<SearchRequest, 'format' | 'query'>,
   total: number,
   results: readonly Result[],
   parts: number,
@@ -74,13 +74,18 @@ export function writeResults<Result>(
   reply.status('total_results')
   reply.integer(total)
   reply.status('warning')
-  reply.array(0)
+  writeWarnings(reply, query)
+}
+
+export function writeWarnings(reply: ReplyWriter, { warnings }: SearchRequest['query']): void {
+  reply.array(warnings.size)
+  for (const warning of warnings) reply.bulkText(warning)
 }
 
 export function writeSearch(reply: ReplyWriter, request: SearchRequest, { total, hits }: SearchResult): void {
   const { withScores, withPayloads, withSortKeys, hasContent } = request
   const parts = 1 + Number(withScores) + Number(withPayloads) + Number(withSortKeys) + Number(hasContent)
-  writeResults(reply, request.format, total, hits, parts, hit => writeHit(reply, request, hit))
+  writeResults(reply, request, total, hits, parts, hit => writeHit(reply, request, hit))
 }
 
 function writeScore(reply: ReplyWriter, { query, explains }: SearchRequest, hit: Hit): void {

@@ -12,7 +12,6 @@ import type { Query } from './query/tree.ts'
 import { type Definition, type Field, fieldNamed } from './schema/definition.ts'
 import { textsOf, Words } from './words.ts'
 
-const NOT_BUILT = ['EXPANDER', 'PAYLOAD']
 const SWITCHES = ['NOCONTENT', 'WITHSCORES', 'EXPLAINSCORE', 'WITHPAYLOADS', 'WITHSORTKEYS']
 const RETURNED_MAX = 4096
 
@@ -95,9 +94,7 @@ export function parseSearch(
 
 function refusal(words: Words): SearchError {
   if (words.peek() === 'ADDSCORES') return new SearchError('ADDSCORES is not supported on FT.SEARCH')
-  return NOT_BUILT.includes(words.peek())
-    ? notBuilt(`The option ${words.peek()} of FT.SEARCH`)
-    : words.unknown()
+  return words.peek() === 'EXPANDER' ? notBuilt('The option EXPANDER of FT.SEARCH') : words.unknown()
 }
 
 function readReturned(outer: Words): SearchRequest['returned'] {

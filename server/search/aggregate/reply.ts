@@ -11,7 +11,7 @@ export function bytesOfNames({ outputs }: Pipeline, rows: number): number {
 }
 
 export function writeRows(reply: ReplyWriter, pipeline: Pipeline, rows: readonly Row[], total: number): void {
-  writeResults(reply, pipeline.format, total, rows, 1, row => {
+  writeResults(reply, pipeline, total, rows, 1, row => {
     if (reply.resp3) reply.status('extra_attributes')
     writeProperties(reply, pipeline, row)
   })

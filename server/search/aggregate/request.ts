@@ -11,7 +11,7 @@ import { type Pipeline, PipelineBuilder } from './pipeline.ts'
 import { StepList } from './step-list.ts'
 import { bytesOf } from './value.ts'
 
-const NOT_BUILT = ['WITHSCHEMA', 'EXPANDER', 'PAYLOAD']
+const NOT_BUILT = ['WITHSCHEMA', 'EXPANDER']
 const CURSOR_COUNT = 1000
 const IDLE_MS_MAX = 300_000
 

@@ -8,6 +8,7 @@ import { parseAggregate } from '../aggregate/request.ts'
 import { documentRows, needsAllRows, pull, ranked } from '../aggregate/rows.ts'
 import { type Flow, type Run, type Stage, through } from '../aggregate/stages.ts'
 import { bytesOf } from '../aggregate/value.ts'
+import { scorerOf } from '../query/scoring.ts'
 import type { Item } from './protocol.ts'
 import type { Found, ParseQuery } from './shard-query.ts'
 
@@ -50,8 +51,10 @@ export const aggregateQuery: ParseQuery = (search, index, args, dialect) => {
     return through(rest, through([split], rows, { ...run }), run)
   }
 
+  query.options.scorer = scorerOf(query.options, index)
   return {
     timeoutMs: query.options.timeoutMs,
+    warnings: query.warnings,
     hasCursor: request.cursor !== null,
 
     locally: ({ user, visibility }, profile) =>

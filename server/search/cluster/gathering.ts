@@ -172,6 +172,7 @@ export class Gathering {
       throw error
     }
     pages.push(page)
+    for (const warning of page.warnings ?? []) this.shardQuery.warnings?.add(warning)
     if (page.hasMore) return null
     return { ...page, keys: pages.flatMap(({ keys }) => keys), items: pages.flatMap(({ items }) => items) }
   }

@@ -10,7 +10,7 @@ import { Visibility } from '../visibility.ts'
 import { Coverage, type SlotMap } from './coverage.ts'
 import { keyTestOf } from './key-rules.ts'
 import type { LocalSearch } from './local-search.ts'
-import { type Ask, encode, type Part } from './protocol.ts'
+import { type Ask, encode, type Page, type Part } from './protocol.ts'
 import type { Register } from './register.ts'
 import { parseShardQuery } from './shard-queries.ts'
 import type { ShardQuery } from './shard-query.ts'
@@ -19,7 +19,7 @@ import type { ShardQuery } from './shard-query.ts'
 const PAGE_BYTES = 128 * 1024
 
 interface Unsent {
-  readonly part: Part
+  readonly part: Omit<Page, 'hasMore'>
   readonly budget: Budget
 }
 
@@ -78,7 +78,8 @@ export class Parts {
     cleanup.use(run.budget)
     const part = yield* this.find(ask, shardQuery, run)
     part.items.reverse()
-    this.unsent.set(client, { part, budget: run.budget })
+    const warnings = [...(shardQuery.warnings ?? [])]
+    this.unsent.set(client, { part: { ...part, warnings }, budget: run.budget })
     cleanup.move()
     const page = this.nextPage(client)
     return reply => reply.bulkText(page)
@@ -98,8 +99,8 @@ export class Parts {
     try {
       const lists = `"keys":${some(part.keys)},"items":${some(part.items)}`
       hasMore = part.keys.length + part.items.length > 0
-      const { claims, total, profiles } = part
-      return `${JSON.stringify({ claims, total, hasMore, profiles }).slice(0, -1)},${lists}}`
+      const { claims, total, profiles, warnings } = part
+      return `${JSON.stringify({ claims, total, hasMore, profiles, warnings }).slice(0, -1)},${lists}}`
     } catch (error) {
       // JSON takes six characters for a control character, so a string may be too short for one result.
       if (!(error instanceof RangeError)) throw error

@@ -68,6 +68,7 @@ export interface Part {
 /** The answer to ASK and MORE. Each has some of the part's keys and items. */
 export interface Page extends Part {
   readonly hasMore: boolean
+  readonly warnings?: readonly string[]
 }
 
 /** The last change of an index, an alias, a synonym or a dictionary's word. */
@@ -88,6 +89,7 @@ export interface Purge {
 const keyRules = orNull(listOf(text))
 const changes = listOf(record({ kind: oneOf(SEARCH_KINDS), name: text, value: orNull(text), stamp }))
 const words: Schema = value => listOf(text)(value) && (value as string[]).length >= 2
+const optionalTexts: Schema = value => value === undefined || listOf(text)(value)
 
 const page = record({
   claims: orNull(record({ settled: text, arriving: text, leaving: pairsOf(word, count) })),
@@ -95,7 +97,8 @@ const page = record({
   keys: listOf(text),
   items: pairsOf(Array.isArray, orNull(text)),
   hasMore: flag,
-  profiles: value => value === undefined || listOf(text)(value),
+  profiles: optionalTexts,
+  warnings: optionalTexts,
 })
 
 const verbs: Protocol<Verb>['verbs'] = {

@@ -1,6 +1,7 @@
 /** FT.SEARCH. Across shards, each sends its best hits up to the last that is asked for, or its K nearest. */
 import { bytesOf, type Row } from '../aggregate/value.ts'
 import { byText, firstOf } from '../first-of.ts'
+import { scorerOf } from '../query/scoring.ts'
 import { writeSearch } from '../reply.ts'
 import { parseSearch } from '../request.ts'
 import { type Hit, orderOf, searchLocally } from '../results.ts'
@@ -34,8 +35,10 @@ export const searchQuery: ParseQuery = (search, index, args, dialect) => {
   const { query, offset, count } = request
   const { nearest } = query
   const end = count === 0 ? 0 : offset + count
+  query.options.scorer = scorerOf(query.options, index)
   return {
     timeoutMs: query.options.timeoutMs,
+    warnings: query.warnings,
 
     *locally({ visibility }, profile) {
       const result = yield* searchLocally(index, request, visibility, { offset, count, profile })

@@ -30,6 +30,8 @@ export interface ShardQuery {
   /** Null: `search-timeout`. */
   readonly timeoutMs: number | null
   readonly hasCursor?: boolean
+  /** `find` adds to them, and so does gathering. */
+  readonly warnings?: Set<string> | undefined
   find(visibility: Visibility, run: Run, count: Count): Steps<Found>
   answer(gather: Gather, caller: Caller): Task<Answer>
   /** For a server that has all documents, if that has a shorter way than `alone`. */

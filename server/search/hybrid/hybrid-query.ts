@@ -12,7 +12,8 @@ import type { ParseQuery } from '../cluster/shard-query.ts'
 import { byText, firstOf } from '../first-of.ts'
 import type { Index } from '../index/index.ts'
 import { metered } from '../profile/profile.ts'
-import { refusesFormat } from '../reply.ts'
+import { scorerOf } from '../query/scoring.ts'
+import { refusesFormat, writeWarnings } from '../reply.ts'
 import { bestMatches, scaleOf } from '../results.ts'
 import type { Steps } from '../steps.ts'
 import type { Visibility } from '../visibility.ts'
@@ -23,8 +24,10 @@ const [SERIAL, TEXT_SCORE, DISTANCE, FUSED] = [-1, 0, 1, 2]
 
 export const hybridQuery: ParseQuery = (search, index, args, dialect) => {
   const request = parseHybrid(args, index.definition, dialect)
+  request.query.options.scorer = scorerOf(request.query.options, index)
   return {
     timeoutMs: request.query.options.timeoutMs,
+    warnings: request.query.warnings,
 
     *find(visibility, run) {
       return { total: 0, items: yield* candidates(index, request, visibility, run) }
@@ -125,7 +128,7 @@ function writeHybrid(reply: ReplyWriter, request: Hybrid, rows: readonly Row[], 
   reply.array(rows.length)
   for (const row of rows) writeProperties(reply, request, row)
   reply.status('warnings')
-  reply.array(0)
+  writeWarnings(reply, request.query)
   reply.status('execution_time')
   reply.double(ms)
 }

@@ -60,7 +60,7 @@ export function parseHybrid(args: Args, definition: Definition, dialect: number)
   const query = parseQuery(search.text, definition, options)
   refuseVectors(query, 'SEARCH')
   const count = Math.min(window, 'count' in vsim.method ? vsim.method.count : window)
-  const near = queryOf(vsim, definition, options, count)
+  const near = { ...queryOf(vsim, definition, options, count), warnings: query.warnings }
 
   const usual = scoreAs === null ? ['__key', '__score'] : ['__key']
   const loads: Load[] = steps.loads.length > 0 ? steps.loads : usual.map(name => ({ name, as: name }))

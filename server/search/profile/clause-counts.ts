@@ -23,7 +23,7 @@ const TYPES: Readonly<Record<Exclude<Node['is'], 'weighted'>, string>> = {
 }
 
 export class ClauseCounts {
-  private readonly query: Query
+  readonly query: Query
   private readonly clock: Clock
   private readonly counts = new Map<Node, { tests: number; us: number; readonly candidates: number }>()
 

@@ -36,6 +36,7 @@ export function profileQuery(kinds: Readonly<Record<string, ParseQuery>>): Parse
 
     return {
       timeoutMs: inner.timeoutMs,
+      warnings: inner.warnings,
 
       *find(visibility, run, count) {
         const profile = new Profile(clock, parsingUs)

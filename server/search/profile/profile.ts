@@ -67,7 +67,7 @@ export class Profile {
       'Parsing time': parsingUs / 1000,
       'Workers queue time': 0,
       'Pipeline creation time': planningUs / 1000,
-      Warning: ['None'],
+      Warning: clauses?.query.warnings.size ? [...clauses.query.warnings] : ['None'],
       ...(clauses && { 'Iterators profile': clauses.figures() }),
       'Result processors profile': meters
         .filter(({ type }) => type !== PLANNING)

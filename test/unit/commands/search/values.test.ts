@@ -66,3 +66,14 @@ test('directives bound LIMIT', () => {
     room.ask('FT.AGGREGATE i * LIMIT 0 4'),
   ]).toEqual([[4, '4', '1'], '-LIMIT exceeds maximum of 2', '-LIMIT exceeds maximum of 3'])
 })
+
+test.each(['SEARCH', 'AGGREGATE'])('FT.%s warns of a pattern that was cut short', command => {
+  const room = filled({ 'search-max-prefix-expansions': '1' })
+  room.ask('HELLO 3')
+  expect(['fa*', 'wa*'].map(query => room.ask(`FT.${command} i ${query}`).warning.length)).toEqual([0, 1])
+})
+
+test('the default scorer may be relative', () => {
+  const room = filled({ 'search-default-scorer': 'BM25STD.NORM' })
+  expect(room.ask('FT.SEARCH i far WITHSCORES NOCONTENT')).toEqual([1, '1', '1'])
+})
