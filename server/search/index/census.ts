@@ -5,7 +5,7 @@ import type { TermDictionary } from '../storage/terms.ts'
 
 const STEM_SHARE = 0.2
 
-/** What an occurrence in a field adds to a frequency. As in Redis it is a whole number, and less for a stem. */
+/** What an occurrence in a field adds to a frequency. As in Redis, a whole number, and less for a stem. */
 export function frequencyIn({ weight }: Field, isStem: boolean): number {
   return Math.max(1, Math.floor(isStem ? Math.fround(STEM_SHARE * weight) : weight))
 }

@@ -104,5 +104,7 @@ function mark(bits: Int32Array, ids: readonly number[]): undefined {
 }
 
 function sifted(ids: readonly number[], bits: Int32Array): readonly number[] {
-  return ids.filter(id => (bits[id >>> 5]! & (1 << id)) !== 0)
+  const kept: number[] = []
+  for (const id of ids) if ((bits[id >>> 5]! & (1 << id)) !== 0) kept.push(id)
+  return kept
 }

@@ -58,14 +58,16 @@ export class Expansion {
       )
     const isIn = this.maskOf(fields)
     if (pattern.is !== 'exact') return (yield* this.pattern(WORDS, pattern, isIn)).weigh(weight)
+    const { expander } = this.plan.query.options
+    const by = (way: string): boolean => expander === way || expander === 'DEFAULT'
     const forms = [this.exact(WORDS, text, isIn)?.weigh(weight)]
-    for (const [group, words] of usesStem ? this.plan.index.synonymsOf(text) : [])
+    for (const [group, words] of usesStem && by('SYNONYM') ? this.plan.index.synonymsOf(text) : [])
       forms.push(yield* this.synonyms({ is: 'word', text: `~${group}`, isIn }, words))
-    if (usesSound && fields.some(({ isPhonetic }) => isPhonetic)) {
+    if (usesSound && by('PHONETIC') && fields.some(({ isPhonetic }) => isPhonetic)) {
       const sound = linguist.sound(text)
       forms.push(this.ofClass({ is: 'sound', text: `<${sound}`, isIn }, sound, [[SOUNDS, ANY_LANGUAGE]]))
     }
-    if (usesStem && text !== '') forms.push(...this.stems(node))
+    if (usesStem && by('SBSTEM') && text !== '') forms.push(...this.stems(node))
     return this.listOf(WORDS, forms, false)
   }
 

@@ -135,6 +135,7 @@ export class Occurrences {
   constructor(plan: Plan, fields: readonly Field[]) {
     this.plan = plan
     this.fields = fields
+    this.filter[GAP & FILTER_MASK] = 1
   }
 
   seek(word: number, term: Term, language: number): void {
@@ -154,27 +155,35 @@ export class Occurrences {
     const pass = ++this.pass
     const { filter, plan } = this
     const { language, words } = entry
-    let position = 0
+    const isOld = this.written <= plan.since
+    let passed = 0
     let occurrences = 0
     for (const field of this.fields) {
+      const start = entry.start(field.number)
       const end = entry.end(field.number)
-      let at = entry.start(field.number)
-      plan.pace.spend((end - at) / WORDS_PER_UNIT)
-      for (; at < end; at++) {
+      plan.pace.spend((end - start) / WORDS_PER_UNIT)
+      for (let at = start; (at = nextMarked(words, at, end, filter)) < end; at++) {
         const word = words[at]!
-        position += word === GAP ? GAP_POSITIONS - 1 : 1
-        if (filter[word & FILTER_MASK] === 0) continue
+        if (word === GAP) passed += GAP_POSITIONS - 2
+        const position = passed + at - start
         let sought = this.sought.get(word)
-        if (sought === undefined || !plan.isMeant(word, entry)) continue
+        if (sought === undefined || !(isOld || plan.isMeant(word, entry))) continue
         for (; sought !== undefined; sought = sought.next) {
           if (++occurrences > OCCURRENCES_MAX) throw tooMany()
           if (sought.language !== ANY_LANGUAGE && sought.language !== language) continue
           if (sought.term.note(pass, field, position)) hear?.(word, sought.term)
         }
       }
+      passed += end - start
     }
     plan.pace.spend(occurrences / WORDS_PER_UNIT)
   }
+}
+
+function nextMarked(words: Int32Array, from: number, end: number, filter: Uint8Array): number {
+  let at = from
+  while (at < end && filter[words[at]! & FILTER_MASK] === 0) at++
+  return at
 }
 
 function tooMany(): SearchError {

@@ -11,6 +11,8 @@ export interface QueryOptions {
   /** Null: `search-timeout`. */
   timeoutMs: number | null
   isVerbatim: boolean
+  /** Which other forms of a word match: DEFAULT (all), SBSTEM, PHONETIC or SYNONYM; else none. */
+  expander: string
   keepsStopWords: boolean
   /** Null: that of the index. */
   language: string | null
@@ -35,6 +37,7 @@ export function defaultQueryOptions(dialect: number): QueryOptions {
     parameters: new Map(),
     timeoutMs: null,
     isVerbatim: false,
+    expander: 'DEFAULT',
     keepsStopWords: false,
     language: null,
     scorer: null,
@@ -60,6 +63,7 @@ export function readQueryOption(words: Words, options: QueryOptions): boolean {
   else if (words.take('SCORER')) options.scorer = readScorer(words)
   else if (words.take('BM25STD_TANH_FACTOR')) options.tanhFactor = words.count(1, 10_000)
   else if (words.take('PAYLOAD')) options.payload = words.text()
+  else if (words.take('EXPANDER')) options.expander = words.keyword()
   else if (words.take('SLOP')) options.slop = slopOf(words.count(-1))
   else if (words.take('INORDER')) options.isInOrder = true
   else if (words.take('INFIELDS')) options.inFields = words.list()

@@ -4,10 +4,13 @@
  */
 type Lists = readonly (readonly number[])[]
 
+/** For each list, how far it has been read. */
+const cursors: number[] = []
+
 /** The chosen positions must also rise from list to list, by at least `step`. */
 export function areInOrder(lists: Lists, slop: number, step: 0 | 1): boolean {
   if (lists.length < 2) return true
-  const cursors = lists.map(() => 0)
+  for (let n = 0; n < lists.length; n++) cursors[n] = 0
   for (const first of lists[0]!) {
     let last = first
     for (let n = 1; n < lists.length; n++) {
@@ -24,7 +27,7 @@ export function areInOrder(lists: Lists, slop: number, step: 0 | 1): boolean {
 /** In any order. Some lists may choose the same position, but not all. */
 export function areNear(lists: Lists, slop: number): boolean {
   if (lists.length < 2) return true
-  const cursors = lists.map(() => 0)
+  for (let n = 0; n < lists.length; n++) cursors[n] = 0
   for (;;) {
     let [least, first, last] = [0, Number.POSITIVE_INFINITY, 0]
     for (let n = 0; n < lists.length; n++) {

@@ -17,7 +17,7 @@ const SUBSTITUTED_BYTES_MAX = 16 * 2 ** 20
 
 const TERM = /[\w\x80-\xff]+|\\[\t-\r -/:-@[-`{-~]/y
 
-/** Where the word ends that begins `at`. Other than in a document, only blanks and punctuation have escapes. */
+/** Where the word ends that begins `at`. Unlike in a document, only blanks and punctuation have escapes. */
 export function termEnd(text: string, at: number): number {
   let end = at
   for (TERM.lastIndex = at; TERM.test(text); ) end = TERM.lastIndex

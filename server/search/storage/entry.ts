@@ -25,7 +25,7 @@ interface Head {
   /** When the key or one of its indexed fields expires, ms since 1970; Infinity for never. */
   readonly due: number
   readonly score: number
-  /** The words in its TEXT fields, and the frequency of the most frequent term; both by the fields' weights. */
+  /** The words in its TEXT fields, and the frequency of the most frequent term; both weighted. */
   readonly length: number
   readonly peak: number
   /** As `Store.languages` numbers it. */

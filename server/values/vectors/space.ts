@@ -32,6 +32,7 @@ export const SCALE_BYTES = 8
 const QUERY_SCALE = QUERY_PLACE / 8 - 1
 const OTHER_SCALE = OTHER_PLACE / 8 - 1
 const HALF_EXPONENT = 0x7c
+const SHORTENING = 2 ** -80
 
 const BITS: Record<Component, number> = {
   FLOAT32: 32,
@@ -84,11 +85,16 @@ export class Space {
 
   /** Takes `vectorBytes` of little-endian components. Only UNIT uses `scale`. */
   setQuery(vector: Uint8Array, scale = 1): void {
-    const { bytes, doubles } = this.workspace
+    const { bytes, doubles, floats } = this.workspace
     bytes.set(vector, QUERY_PLACE)
     this.pad()
     if (this.metric === 'COSINE') {
-      const squared = this.squaredLength()
+      let squared = this.squaredLength()
+      // A shorter vector in the same direction has the same cosines.
+      if (squared === Number.POSITIVE_INFINITY && this.component === 'FLOAT32') {
+        for (let at = 0; at < this.vectorBytes; at += 4) floats[(QUERY_PLACE + at) / 4]! *= SHORTENING
+        squared = this.squaredLength()
+      }
       doubles[QUERY_SCALE] = squared === 0 ? 0 : 1 / Math.sqrt(squared)
     } else doubles[QUERY_SCALE] = scale
   }

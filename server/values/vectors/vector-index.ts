@@ -1,7 +1,7 @@
 /**
  * Vectors under the caller's integer IDs: a FLAT index, or with a graph an HNSW index. A search of the graph
  * cannot pause, so its work is bounded. What it cannot answer within that bound, a scan answers in slices.
- * An ID may have several vectors, told apart by their *ordinals* from 0. It is as near as the nearest of them.
+ * An ID may have several vectors, told apart by their *ordinals* from 0. It is as near as the nearest.
  */
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import type { Blocks } from '../paged/blocks.ts'

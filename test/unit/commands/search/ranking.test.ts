@@ -1,6 +1,6 @@
 /* Scores, and the order that they give. */
 import { expect, test } from 'vitest'
-import { SearchRoom, utf8 } from './search-room.ts'
+import { floats, SearchRoom, utf8 } from './search-room.ts'
 
 function roomOf(schema: string, ...documents: Record<string, string>[]): SearchRoom {
   const writes = documents.map((fields, n) => [`HSET ${n}`, ...Object.entries(fields).flat()])
@@ -132,4 +132,22 @@ test.each([
   const room = new SearchRoom({ [name]: value })
   room.load('FT.CREATE i SCHEMA t TEXT', 'HSET 0 t xa,xa', 'HSET 1 t xb,y', 'HSET 2 t xc')
   expect(room.ask(`FT.SEARCH i ${query} NOCONTENT`)).toEqual(reply)
+})
+
+test('synonyms count as one term, and EXPANDER chooses the forms of a word', () => {
+  const room = texts('mug', 'cups', 'cup', 'pot').load('FT.SYNUPDATE i g cup mug')
+  expect(scores(room, 'mug')[1]).toBeCloseTo(Math.log(2), 6)
+  const found = ['DEFAULT', 'SYNONYM', 'SBSTEM'].map(name => room.found('cup', 'EXPANDER', name))
+  expect(found).toEqual(['0 1 2', '0 2', '1 2'])
+})
+
+test('a hundred positions lie between two values of an array', () => {
+  const room = new SearchRoom().load('FT.CREATE i ON JSON SCHEMA $.t TEXT', 'JSON.SET a $ {"t":["x","y"]}')
+  expect(['98', '99'].map(slop => room.find('x y', 'SLOP', slop))).toEqual(['', 'a'])
+})
+
+test('a vector whose squares overflow has its cosines', () => {
+  const schema = 'SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC COSINE'
+  const room = roomOf(schema, ...[floats(1e30, 0), floats(3e38, 3e38), floats(1, Infinity)].map(v => ({ v })))
+  expect(room.find('*=>[KNN 3 @v $q AS d]', 'SORTBY', 'd', 'PARAMS', '2', 'q', floats(1, 1))).toBe('1 0')
 })
