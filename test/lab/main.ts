@@ -17,6 +17,7 @@ import { compareClusterFailover } from './cluster-failover.ts'
 import { incidents, isIncident, tlsPort } from './incidents.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
 import { type Options, parseOptions } from './options.ts'
+import { runProxy } from './proxy/part.ts'
 import { runRecovery, runSearch } from './recovery/parts.ts'
 import {
   clusterReport,
@@ -47,6 +48,12 @@ function missingProgram(options: Options): string | undefined {
   }
   if (spawnSync(python, ['-c', 'import redis']).status !== 0) {
     return `The lab needs redis-py for ${python}: install the package python3-redis.`
+  }
+  if (
+    options.part === 'proxy' &&
+    spawnSync('sh', ['-c', `command -v sidekiq && ${python} -c 'import celery'`]).status !== 0
+  ) {
+    return 'The lab needs job queues: install the packages python3-celery and ruby-sidekiq.'
   }
   return undefined
 }
@@ -152,7 +159,8 @@ if (options.part === 'faults') {
   if (options.kills > 0) await runClusterKills()
   process.exitCode = passed(results) ? 0 : 1
 } else {
-  const wrong = await (options.part === 'recovery' ? runRecovery : runSearch)(options, directory)
+  const proxy = () => withProgress('faults', total, step => runProxy(options, directory, step))
+  const wrong = await { recovery: runRecovery, search: runSearch, proxy }[options.part](options, directory)
   console.log(['', machine(), ...wrong].join('\n'))
   keep ||= wrong.length > 0
   process.exitCode = wrong.length > 0 ? 1 : 0

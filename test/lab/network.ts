@@ -26,6 +26,11 @@ export class Host {
     return spawn('nsenter', [`--net=/proc/${this.pid}/ns/net`, ...command], options)
   }
 
+  /** The local ends of its established TCP connections. */
+  connections(): Set<string> {
+    return new Set(readFileSync(`/proc/${this.pid}/net/tcp`, 'latin1').match(/\w+:\w+(?= \w+:\w+ 01 )/g))
+  }
+
   /** One of the kernel's counters for this host, such as `Icmp` `InMsgs`. */
   counter(protocol: string, name: string): number {
     const [names, values] = readFileSync(`/proc/${this.pid}/net/snmp`, 'latin1')

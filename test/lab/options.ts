@@ -3,11 +3,11 @@ import { parseArgs } from 'node:util'
 import type { Plan } from './campaign.ts'
 import { libraries } from './clients/client.ts'
 import { deployments } from './deployment.ts'
-import { faultNames } from './faults.ts'
+import { type FaultName, faultNames, faults } from './faults.ts'
 import { defaultCommandMs } from './long-commands.ts'
 import { type SystemName, systems } from './systems.ts'
 
-const parts = ['faults', 'recovery', 'search'] as const
+const parts = ['faults', 'recovery', 'search', 'proxy'] as const
 
 export interface Options extends Omit<Plan, 'directory'> {
   part: (typeof parts)[number]
@@ -40,6 +40,18 @@ function words(text: string | undefined, names: readonly string[]): readonly str
 
 const systemNames = Object.keys(systems) as SystemName[]
 
+/** What a part takes, and its kinds of faults by default. */
+function choicesOf(part: Options['part']) {
+  if (part !== 'proxy')
+    return { systems: systemNames, deployments, kinds: faultNames, usualKinds: faultNames }
+  return {
+    systems: ['quorum'],
+    deployments: ['sentinels'],
+    kinds: Object.keys(faults) as FaultName[],
+    usualKinds: ['kill', 'freeze', 'partition', 'handover'],
+  } as const
+}
+
 /** An empty value stands for the default, as make passes a variable that is not set. */
 export function parseOptions(args: string[]): Options {
   const names = [
@@ -61,20 +73,22 @@ export function parseOptions(args: string[]): Options {
   ]
   const options = Object.fromEntries(names.map(name => [name, { type: 'string' as const }]))
   const given = parseArgs({ args, options }).values
+  const part = oneOf('PART', given.part || 'faults', parts)
+  const choices = choicesOf(part)
   const each = integer('FAULTS', given.faults || `${2 * faultNames.length}`, 0, 100_000)
-  const counts = words(given.systems, systemNames).map(word => {
+  const counts = words(given.systems, choices.systems).map(word => {
     const [name = '', count] = word.split(/:(.*)/)
     const number = count === undefined ? each : integer(`SYSTEMS (${name})`, count, 0, 100_000)
-    return [oneOf('SYSTEMS', name, systemNames), number] as const
+    return [oneOf('SYSTEMS', name, choices.systems), number] as const
   })
   return {
-    part: oneOf('PART', given.part || 'faults', parts),
+    part,
     megabytes: integer('MEGABYTES', given.megabytes || '2000', 2, 200_000),
     vectors: integer('VECTORS', given.vectors || '30000', 10, 10_000_000),
     counts: new Map(counts),
-    kinds: words(given.kinds, faultNames).map(word => oneOf('KINDS', word, faultNames)),
+    kinds: words(given.kinds, choices.usualKinds).map(word => oneOf('KINDS', word, choices.kinds)),
     downAfterMs: integer('DOWN_AFTER', given['down-after'] || '1000', 100, 30_000),
-    deployment: oneOf('DEPLOYMENT', given.deployment || 'sentinels', deployments),
+    deployment: oneOf('DEPLOYMENT', given.deployment || 'sentinels', choices.deployments),
     commandMs: integer('COMMAND_MS', given['command-ms'] || `${defaultCommandMs}`, 100, 20_000),
     directives: [
       'appendonly yes',

@@ -3,9 +3,10 @@ import { Appliance } from './appliance/appliance.ts'
 import { LabCluster } from './cluster.ts'
 import type { DeploymentName, Settings } from './deployment.ts'
 import { Experiment, type ExperimentSettings } from './experiment.ts'
-import type { FaultName } from './faults.ts'
+import type { FaultName, faults } from './faults.ts'
 import { type Load, measureThroughput } from './load.ts'
 import { Network } from './network.ts'
+import { ProxyExperiment } from './proxy/experiment.ts'
 import { Crashes, type CrashName } from './recovery/crashes.ts'
 import { VectorSearch } from './recovery/vector-search.ts'
 import { type SystemName, systems } from './systems.ts'
@@ -15,6 +16,7 @@ let experiment: Experiment
 let appliance: Appliance
 let cluster: LabCluster
 let crashes: Crashes
+let proxy: ProxyExperiment
 let search: VectorSearch
 
 const calls = {
@@ -37,6 +39,11 @@ const calls = {
   },
   fill: (keys: number) => crashes.fill(keys),
   crash: (crash: CrashName) => crashes.run(crash),
+  async startProxy(settings: Settings) {
+    proxy = await ProxyExperiment.start(network, settings)
+  },
+  runFaultBehindProxy: (fault: keyof typeof faults) => proxy.run(fault),
+  finishProxy: () => proxy.finish(),
   async startSearch(directory: string, vectors: number) {
     search = await VectorSearch.start(network, directory, vectors)
   },

@@ -1,0 +1,121 @@
+/*
+ * Applications that have nothing but the proxy's URL. Each submits numbered jobs and runs them: a plain
+ * client with INCR and RPUSH, and BLPOP on a second connection. Its journal has these lines:
+ *
+ *   accepted <job> <the server's count, or -> <sent> <acknowledged>
+ *   ran <job>
+ *   error <text>
+ */
+import type { ChildProcess } from 'node:child_process'
+import { openSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { python } from '../clients/client.ts'
+import { now } from '../clock.ts'
+import type { Write } from '../history.ts'
+import type { Host } from '../network.ts'
+
+const inNode = (name: string) => [process.execPath, 'application.ts', name]
+const inPython = (...args: string[]) => [python, '-B', ...args]
+
+const programs = {
+  ioredis: [inNode('ioredis')],
+  'node-redis': [inNode('node-redis')],
+  'redis-py': [inPython('application.py', 'redis-py')],
+  BullMQ: [inNode('BullMQ')],
+  Celery: [
+    inPython('application.py', 'Celery'),
+    inPython('-m', 'celery', '-A', 'application', 'worker', '--concurrency', '2'),
+  ],
+  Sidekiq: [
+    ['ruby', 'application.rb'],
+    ['sidekiq', '--require', './application.rb', '--concurrency', '2'],
+  ],
+}
+
+export const applicationNames = Object.keys(programs) as (keyof typeof programs)[]
+
+export interface Account {
+  name: string
+  jobs: number
+  errors: string[]
+  /** Connections that have ended, as the kernel tells: some libraries reconnect silently. */
+  reconnects: number
+  /** How often the server's count has not risen by exactly one. */
+  miscounted: number
+  lost: number
+  repeated: number
+}
+
+export class Application {
+  readonly account: Account
+  readonly host: Host
+  /** Since the lab has last emptied it. */
+  readonly writes: Write[] = []
+  private readonly children: ChildProcess[]
+  private readonly journal: number
+  private readonly ran = new Set<number>()
+  private readonly waiting = new Set<number>()
+  private connections = new Set<string>()
+  private count = 0
+  private readAt = 0
+  private ranAfter = 0
+  private unfinishedLine = ''
+
+  /** @param host has no other connections */
+  constructor(name: keyof typeof programs, host: Host, url: string, directory: string) {
+    const [path, log] = [join(directory, `${name}.journal`), openSync(join(directory, `${name}.log`), 'a')]
+    this.account = { name, jobs: 0, errors: [], reconnects: 0, miscounted: 0, lost: 0, repeated: 0 }
+    this.host = host
+    this.journal = openSync(path, 'w+')
+    const env = { ...process.env, REDIS_URL: url, JOURNAL: path }
+    this.children = programs[name].map(command =>
+      host.spawn(command, { cwd: import.meta.dirname, env, stdio: ['ignore', log, log] }),
+    )
+  }
+
+  /** Whether it has submitted a job after this time, and was seen to run one. */
+  hasWorkedSince(time: number): boolean {
+    this.read()
+    return this.ranAfter > time && this.writes.some(({ sent }) => sent > time)
+  }
+
+  /** The jobs that were accepted and have not run. */
+  waitingJobs(): Set<number> {
+    this.read()
+    return new Set(this.waiting)
+  }
+
+  countReconnects(): void {
+    const open = this.host.connections()
+    this.account.reconnects += this.connections.difference(open).size
+    this.connections = open
+  }
+
+  private read(): void {
+    if (this.children.some(child => (child.exitCode ?? child.signalCode) !== null))
+      throw new Error(`a process of ${this.account.name} has exited`)
+    const lines = (this.unfinishedLine + readFileSync(this.journal, 'utf8')).split('\n')
+    this.unfinishedLine = lines.pop()!
+    for (const line of lines) this.enter(line)
+    this.readAt = now()
+  }
+
+  private enter(line: string): void {
+    const { account } = this
+    const [word, value = '', count, sent, acknowledged] = line.split(' ')
+    const job = Number(value)
+    if (word === 'error') account.errors.push(line)
+    if (word === 'ran') {
+      if (this.ran.has(job)) account.repeated++
+      this.ran.add(job)
+      this.ranAfter = this.readAt
+      this.waiting.delete(job)
+    }
+    if (word !== 'accepted') return
+    account.jobs++
+    if (count !== '-' && Number(count) !== this.count + 1) account.miscounted++
+    this.count = Number(count)
+    if (!this.ran.has(job)) this.waiting.add(job)
+    this.writes.push({ value, sent: Number(sent), acknowledged: Number(acknowledged), server: '' })
+  }
+}

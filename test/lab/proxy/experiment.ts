@@ -1,0 +1,112 @@
+// An appliance with quorum writes, a proxy and its applications, through one fault after another.
+import { appendFileSync, openSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Appliance } from '../appliance/appliance.ts'
+import { Connection } from '../appliance/connection.ts'
+import { now, until } from '../clock.ts'
+import type { Settings } from '../deployment.ts'
+import { type Fault, faults } from '../faults.ts'
+import { longestPause } from '../history.ts'
+import type { Host, Network } from '../network.ts'
+import { systems } from '../systems.ts'
+import { type Account, Application, applicationNames } from './applications.ts'
+
+const program = join(import.meta.dirname, '../../../dist/proxy/main.js')
+const [port, controlPort] = [16379, 19379]
+/** So that the faults do not keep step with the sentinels' timers. */
+const jitterMs = 300
+
+export class ProxyExperiment {
+  private readonly appliance: Appliance
+  private readonly network: Network
+  /** Of the proxy, which is on the majority's side. */
+  private readonly host: Host
+  private readonly directory: string
+  private readonly applications: Application[] = []
+
+  private constructor(appliance: Appliance, network: Network, host: Host, directory: string) {
+    this.appliance = appliance
+    this.network = network
+    this.host = host
+    this.directory = directory
+  }
+
+  static async start(network: Network, settings: Settings): Promise<ProxyExperiment> {
+    const { directory } = settings
+    const [appliance, host] = [
+      await Appliance.start(systems.quorum, network, settings),
+      await network.addHost(),
+    ]
+    const sentinels = appliance.sentinels.map(each => `${each.host.address}:${each.port}`)
+    const args = `--sentinels ${sentinels} --port ${port} --control-bind ${host.address} --control-port ${controlPort}`
+    const log = openSync(join(directory, 'proxy.log'), 'a')
+    host.spawn([process.execPath, program, ...args.split(' ')], { stdio: ['ignore', log, log] })
+    await new Connection(host.address, port).demand('PING')
+    const experiment = new ProxyExperiment(appliance, network, host, directory)
+    for (const name of applicationNames) {
+      const url = `redis://${host.address}:${port}`
+      experiment.applications.push(new Application(name, await network.addHost(), url, directory))
+      // Together their starts would take the processors from the servers.
+      await experiment.untilAllWork()
+    }
+    return experiment
+  }
+
+  /** @returns for each application the longest time without an acknowledged write, ms */
+  async run(name: keyof typeof faults): Promise<number[]> {
+    const { appliance, network, applications } = this
+    const fault: Fault = faults[name]
+    await sleep(Math.random() * jitterMs)
+    await until(() => appliance.defect())
+    const victim = appliance.primary
+    const others = appliance.servers.filter(server => server !== victim)
+    const majority = [...others.map(({ host }) => host), this.host]
+    const scene = { deployment: appliance, network, victim, minority: [victim.host], majority }
+    for (const application of applications) application.countReconnects()
+    const began = now()
+    this.log(`${name} of ${victim.host.address}`)
+    await fault.inject(scene)
+    await until(async () => {
+      const infos = await Promise.all(others.map(({ connection }) => connection.info('replication')))
+      return fault.restarts || infos.some(({ role }) => role === 'master')
+        ? undefined
+        : 'no replica is promoted'
+    })
+    await this.untilAllWork()
+    const pausesMs = applications.map(({ writes }) => longestPause(writes.splice(0), began))
+    this.log(`repair, after pauses of ${pausesMs.map(Math.round).join(', ')} ms`)
+    await fault.repair?.(scene)
+    await until(() => appliance.defect())
+    return pausesMs
+  }
+
+  /** With the proxy's counters, which show whether the faults have met requests in flight. */
+  async finish(): Promise<{ accounts: Account[]; counters: string[] }> {
+    const settle = async (application: Application) => {
+      const due = application.waitingJobs()
+      const left = () => due.intersection(application.waitingJobs()).size
+      await until(() => (left() === 0 ? undefined : 'jobs wait')).catch(() => {})
+      application.countReconnects()
+      return { ...application.account, lost: left() }
+    }
+    const accounts = await Promise.all(this.applications.map(settle))
+    const metrics = await (await fetch(`http://${this.host.address}:${controlPort}/metrics`)).text()
+    return { accounts, counters: metrics.match(/(?<=^holdfast_proxy_)\w+_total\S* [1-9].*/gm) ?? [] }
+  }
+
+  private untilAllWork(): Promise<void> {
+    const since = now()
+    return until(() => {
+      const [idle] = this.applications.filter(application => !application.hasWorkedSince(since))
+      return idle && `${idle.account.name} has run no new job`
+    })
+  }
+
+  private log(text: string): void {
+    appendFileSync(
+      join(this.directory, 'faults.log'),
+      `${new Date().toISOString()} ${now().toFixed(1)} ${text}\n`,
+    )
+  }
+}

@@ -1,0 +1,68 @@
+// The part `proxy` of the lab. It prints its tables, and returns its complaints.
+import { markdownTable, median } from '../../benchmark/table.ts'
+import type { faults } from '../faults.ts'
+import type { Options } from '../options.ts'
+import { whole } from '../report.ts'
+import { Sandbox } from '../sandbox.ts'
+import { type Account, applicationNames } from './applications.ts'
+
+/** How much longer than down-after a partition may stop the writes. */
+const allowanceMs = 300
+
+/** By the kind of fault: for each such fault, the pause of each application. */
+type Pauses = Map<string, number[][]>
+
+export async function runProxy(options: Options, directory: string, step: () => void): Promise<string[]> {
+  const { kinds, counts, downAfterMs, directives } = options
+  const pauses: Pauses = new Map()
+  const complaints: string[] = []
+  await using sandbox = new Sandbox()
+  await sandbox.call('startProxy', { directory, downAfterMs, directives })
+  for (let n = 0; n < counts.get('quorum')! && complaints.length === 0; n++) {
+    const kind = kinds[n % kinds.length] as keyof typeof faults
+    await sandbox.call('runFaultBehindProxy', kind).then(
+      ms => pauses.set(kind, [...(pauses.get(kind) ?? []), ms]),
+      error => complaints.push(`Fault ${n + 1}, ${kind}: ${error.message}`),
+    )
+    step()
+  }
+  console.log(
+    `\nWrites stopped, in ms (median / most), with down-after ${downAfterMs} ms\n\n${pauseTable(pauses)}`,
+  )
+  const boundMs = downAfterMs + allowanceMs
+  const partitions = pauses.get('partition') ?? []
+  const late = partitions.filter(each => Math.max(...each) > boundMs).length
+  if (late > 0)
+    complaints.push(`${late} of ${partitions.length} partitions stopped writes for more than ${boundMs} ms`)
+  try {
+    const { accounts, counters } = await sandbox.call('finishProxy')
+    console.log(`\n${accountTable(accounts)}\n\nThe proxy: ${counters.join(', ')}`)
+    return [...complaints, ...accounts.flatMap(complaintsOf)]
+  } catch (error) {
+    return [...complaints, `The jobs could not be checked: ${(error as Error).message}`]
+  }
+}
+
+function pauseTable(pauses: Pauses): string {
+  const cell = (ms: number[]) => `${whole(median(ms))} / ${whole(Math.max(...ms))}`
+  const rows = [...pauses].map(([kind, all]) => [
+    kind,
+    whole(all.length),
+    ...applicationNames.map((_, at) => cell(all.map(each => each[at]!))),
+  ])
+  return markdownTable(['fault', 'times', ...applicationNames], rows)
+}
+
+function harmOf({ errors, reconnects, miscounted, lost, repeated }: Account): Record<string, number> {
+  return { errors: errors.length, reconnects, miscounted, lost, repeated }
+}
+
+function accountTable(accounts: readonly Account[]): string {
+  const rows = accounts.map(each => [each.name, ...[each.jobs, ...Object.values(harmOf(each))].map(whole)])
+  return markdownTable(['application', 'jobs', ...Object.keys(harmOf(accounts[0]!))], rows)
+}
+
+export function complaintsOf(account: Account): string[] {
+  const counts = Object.entries(harmOf(account)).flatMap(([what, n]) => (n > 0 ? `${n} ${what}` : []))
+  return [...counts, ...account.errors.slice(0, 1)].map(text => `${account.name}: ${text}`)
+}
