@@ -21,6 +21,7 @@ import { memory } from './memory.ts'
 import { openLoad } from './open-load.ts'
 import { type Comparison, type Options, type Part, readOptions } from './options.ts'
 import { demandPageRows, pageTable, withReport } from './page.ts'
+import { proxy } from './proxy.ts'
 import { report } from './report.ts'
 import { saving } from './saving.ts'
 import { scraping } from './scraping.ts'
@@ -52,6 +53,7 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   'first-minute': firstMinute,
   failover,
   handover,
+  proxy,
 }
 
 async function compare(comparison: Comparison): Promise<void> {

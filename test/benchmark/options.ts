@@ -31,6 +31,7 @@ export const parts = [
   'first-minute',
   'failover',
   'handover',
+  'proxy',
 ] as const
 export type Part = (typeof parts)[number]
 
