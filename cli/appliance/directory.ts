@@ -23,7 +23,7 @@ import { readEdited, systemReason } from '../../shared/io/disk/config-files.ts'
 import { realPath } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { count } from '../tools/output.ts'
-import { busSetting, host, type Layout, layout, mostShards, type Node } from './layout.ts'
+import { busSetting, host, type Layout, layout, mostShards, type Node, type Program, proxyIn } from './layout.ts'
 import { commandFor, setting, USUAL, type Words } from './wording.ts'
 
 /** The title of the supervisor's process. */
@@ -125,7 +125,7 @@ export function keptConfigProblem(
 }
 
 /** A port in a configuration file from an earlier run; undefined when there is no such file. */
-function keptPort(configPath: string, directive: string): number | undefined {
+export function keptPort(configPath: string, directive: string): number | undefined {
   if (!existsSync(configPath)) return undefined
   const port = Number(
     new RegExp(`^${directive}[ \\t]+(\\d+)[ \\t]*$`, 'm').exec(readEdited(configPath))?.[1] ?? 0,
@@ -202,13 +202,13 @@ export function supervisorPid({ pidPath }: Layout): number | undefined {
   return held === undefined || held === realPath(pidPath) ? pid : undefined
 }
 
-export function nodePid({ pidPath, configPath, directory }: Node): number | undefined {
+export function nodePid({ pidPath, configPath, directory }: Program): number | undefined {
   return runningPid(pidPath, [configPath], directory)
 }
 
-/** The nodes that are running; call this when there is no supervisor. */
-export function orphans(nodes: Node[]): Node[] {
-  return nodes.filter(node => nodePid(node) !== undefined)
+/** The processes that are running; call this when there is no supervisor. */
+export function orphans({ nodes, dataDirectory }: Layout): Program[] {
+  return [...nodes, proxyIn(dataDirectory)].filter(node => nodePid(node) !== undefined)
 }
 
 /**

@@ -24,7 +24,7 @@ export async function down(data: string, words: Words): Promise<void> {
     if (!gone) throw new Mistake(`The appliance, pid ${running}, does not stop.`)
     return console.log('Stopped.')
   }
-  const left = orphans(plan.nodes)
+  const left = orphans(plan)
   if (left.length === 0) {
     const remedy = `name another directory with ${words.names.data}`
     const nothing = `No appliance is running in ${plan.dataDirectory}; ${remedy}.`
@@ -35,14 +35,14 @@ export async function down(data: string, words: Words): Promise<void> {
   console.log(`The supervisor is gone; stopping what it left: ${left.map(node => node.name).join(', ')}.`)
   // Without a supervisor it is unknown which server is the primary, but it matters only that sentinels stop
   // first.
-  for (const kind of ['sentinel', 'server']) {
+  for (const kind of ['proxy', 'sentinel', 'server']) {
     const group = left.filter(node => node.kind === kind)
     for (const node of group) {
       const pid = nodePid(node)
       if (pid) process.kill(pid, 'SIGTERM')
     }
-    if (!(await waitUntil(() => orphans(group).length === 0))) {
-      throw new Mistake(`These do not stop: ${orphans(group).map(node => node.name)}.`)
+    if (!(await waitUntil(() => !group.some(nodePid)))) {
+      throw new Mistake(`These do not stop: ${group.filter(nodePid).map(node => node.name)}.`)
     }
   }
   for (const path of [plan.pidPath, ...left.map(node => node.pidPath)]) removePid(path)

@@ -8,12 +8,12 @@ import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { writeFileNow } from '../../shared/io/disk/small-files.ts'
 import { Mistake } from '../mistake.ts'
 import { type Access, type Line, topicOf } from './access.ts'
-import type { Node } from './layout.ts'
+import type { Program } from './layout.ts'
 
 export const PRIVATE = 0o700
 
 /** The lines replace those about the same topics. Any of them may hold a secret. */
-export function writeLines({ configPath, directory }: Node, lines: readonly Line[]): void {
+export function writeLines({ configPath, directory }: Program, lines: readonly Line[]): void {
   const file = new RewriteText(readEdited(configPath), topicOf)
   for (const line of lines) file.put(topicOf(line), line.map(quoteIfNeeded).join(' '), true)
   chmodSync(directory, PRIVATE)

@@ -10,14 +10,14 @@ import {
 import { knock } from '../../shared/resp/knock.ts'
 import type { Login } from '../tools/connect/address.ts'
 import { type Fields, parseInfo } from '../tools/connect/fields.ts'
-import { host, masterName, type Node } from './layout.ts'
+import { host, masterName, type Node, type Program } from './layout.ts'
 
 const reconnectMs = 100
 const answerWithinMs = 1000
 /** Each refused login is an entry in the node's ACL LOG. */
 const logInAgainMs = 2000
 
-type Probed = Pick<Node, 'kind' | 'name' | 'port' | 'shard'>
+type Probed = Pick<Node, 'name' | 'port' | 'shard'> & Pick<Program, 'kind'>
 
 const isDenial = (error: unknown) => /^(NOAUTH|NOPERM|WRONGPASS)/.test((error as Error).message)
 

@@ -10,6 +10,7 @@ import { holdfastWords, makeWords, USUAL } from './wording.ts'
 interface Options extends LoginFlags, DirectiveFlags, TlsFlags {
   readonly port?: string
   readonly sentinelPort?: string
+  readonly proxyPort?: string
   readonly shards?: string
   readonly busPort?: string
   readonly data: string
@@ -34,9 +35,10 @@ export function addAppliance(program: Command): void {
   const firstOf = (what: string, port: number) =>
     `the first of the ${what}' ports (default: that of the last run, else ${port})`
 
-  declare('up', 'run a primary, two replicas and three sentinels on loopback, or a cluster')
+  declare('up', 'run a primary, two replicas, three sentinels and a proxy on loopback, or a cluster')
     .option('-p, --port <port>', firstOf('servers', USUAL.port))
     .option('-s, --sentinel-port <port>', firstOf('sentinels', USUAL.sentinelPort))
+    .option('--proxy-port <port>', "the proxy's port; 0 for none (default: as in the last run, else 10000 above --port)")
     .option('--shards <number>', 'run a cluster, with three servers a shard (default: as in the last run)')
     .option(
       '--bus-port <port>',

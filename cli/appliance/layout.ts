@@ -12,10 +12,13 @@ export const host = '127.0.0.1'
 export const masterName = 'mymaster'
 
 /** The control plane of a node uses this much higher a port: 6379 -> 9379, 26379 -> 29379. */
-const controlOffset = 3000
+export const controlOffset = 3000
 
 /** As in Redis. */
 const busOffset = 10_000
+
+/** The place of the bus is unused with sentinels, and appliances on neighbouring ports stay apart. */
+export const proxyOffset = busOffset
 
 const nodesPerKind = 3
 
@@ -38,6 +41,23 @@ export interface Node {
   pidPath: string
   /** The configuration file for the first run. */
   firstConfig: string
+}
+
+/** A node or the proxy, as far as starting and finding its process goes. */
+export interface Program extends Pick<Node, 'name' | 'directory' | 'configPath' | 'logPath' | 'pidPath'> {
+  kind: Node['kind'] | 'proxy'
+}
+
+export function proxyIn(dataDirectory: string): Program {
+  const directory = join(dataDirectory, 'proxy')
+  return {
+    kind: 'proxy',
+    name: 'proxy',
+    directory,
+    configPath: join(directory, 'proxy.conf'),
+    logPath: join(directory, 'log'),
+    pidPath: join(directory, 'pid'),
+  }
 }
 
 export interface Layout {

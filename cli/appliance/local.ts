@@ -9,7 +9,8 @@ import { Mistake } from '../mistake.ts'
 import { type Address, addressText, type Login } from '../tools/connect/address.ts'
 import { Access, accessOf } from './access.ts'
 import { holdsAppliance, keptPorts, keptShards, nodePid, resolveDirectory } from './directory.ts'
-import { host, layout, type Node } from './layout.ts'
+import { host, type Layout, layout, type Node, proxyIn } from './layout.ts'
+import { proxyUrl } from './proxy-setup.ts'
 import { clientTls } from './tls.ts'
 import { holdfastWords, USUAL } from './wording.ts'
 
@@ -18,6 +19,7 @@ export class LocalAppliance {
   readonly data: string
   readonly isCluster: boolean
   readonly tls: ConnectionOptions | null
+  private readonly plan: Layout
   private readonly nodes: readonly Node[]
 
   private constructor(data: string, directory: string) {
@@ -29,6 +31,7 @@ export class LocalAppliance {
     this.data = data
     this.isCluster = shards > 0
     const plan = layout({ ...USUAL, port, sentinelPort, shards }, directory)
+    this.plan = plan
     this.nodes = plan.nodes
     this.tls = clientTls(plan)
   }
@@ -43,6 +46,13 @@ export class LocalAppliance {
   get entries(): { host: string; port: number }[] {
     const nodes = this.nodes.filter(({ kind }) => this.isCluster || kind === 'sentinel')
     return nodes.map(({ port }) => ({ host, port }))
+  }
+
+  /** Undefined if it has none. */
+  get proxy(): { url: string; running: boolean } | undefined {
+    const url = proxyUrl(this.plan)
+    const running = nodePid(proxyIn(this.plan.dataDirectory)) !== undefined
+    return url === undefined ? undefined : { url, running }
   }
 
   /** Its configuration file. */

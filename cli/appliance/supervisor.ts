@@ -17,6 +17,7 @@ import { askServer, Probe } from './health.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import { NodeProcess } from './node-process.ts'
 import { HALTED_LOOKS, type Observer, POLL_MS } from './observer.ts'
+import { ProxySupervisor } from './proxy-supervisor.ts'
 import { SentinelObserver } from './sentinel-observer.ts'
 import { clientTls } from './tls.ts'
 
@@ -36,6 +37,7 @@ export class Supervisor {
   /** A node that has let no known login in, which has ended the start. */
   locked: Node | undefined
   readonly observer: Observer
+  private proxy: ProxySupervisor | undefined
   private haltedFor = 0
   private readonly processes: NodeProcess[]
   private readonly probes: Probe[]
@@ -85,6 +87,13 @@ export class Supervisor {
   /** Waits until the nodes are healthy after a change; returns like `start`. */
   async settle(): Promise<string | undefined> {
     return (await this.until(performance.now() + healthyWithinMs, () => this.problems())) ?? this.supervise()
+  }
+
+  /** @returns why there is no proxy, if one is wanted */
+  async startProxy(plan: Layout, port: number): Promise<string | undefined> {
+    if (port === 0 || this.stopping) return undefined
+    this.proxy = new ProxySupervisor(plan, port, what => this.tell(what))
+    return this.proxy.start()
   }
 
   /** A script may send FLUSHALL at once. A large snapshot or a failing store does not hold up the start. */
@@ -173,15 +182,16 @@ export class Supervisor {
     return problems
   }
 
-  /** One line per node. */
+  /** One line per process. */
   endpoints(): string[][] {
-    return this.processes.map(({ node, pid }) => [
+    const ofNodes = this.processes.map(({ node, pid }) => [
       this.roleOf(node),
       `${host}:${node.port}`,
       String(pid),
       `http://${host}:${node.controlPort}`,
       node.logPath,
     ])
+    return [...(this.proxy?.endpoints() ?? []), ...ofNodes]
   }
 
   private roleOf(node: Node): string {
@@ -230,14 +240,15 @@ export class Supervisor {
   }
 
   /**
-   * Stops the sentinels first, so that they do not detect a failure; and primaries last, so that replicas
-   * have all data.
+   * Stops the proxy, then the sentinels, so that they do not detect a failure; and primaries last, so that
+   * replicas have all data.
    */
   async stop(): Promise<void> {
     if (this.stopping) return
     this.ending.abort()
     for (const restart of this.restarts) clearTimeout(restart)
     for (const probe of this.probes) probe.close()
+    await this.proxy?.stop()
     const rank = (process: NodeProcess) =>
       process.node.kind === 'sentinel' ? 0 : this.observer.isPrimary(process.node) ? 2 : 1
     for (const turn of [0, 1, 2]) {

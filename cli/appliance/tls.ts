@@ -7,12 +7,12 @@ import { certificatesIn, HOST_DAYS, newKey, sign } from '../certificates.ts'
 import { Mistake } from '../mistake.ts'
 import { orCannot } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
-import { Access } from './access.ts'
+import { Access, type Line } from './access.ts'
 import { PRIVATE, writeLines } from './edit-config.ts'
 import { host, type Layout, type Node } from './layout.ts'
 
 export type TlsFlags = Pick<TargetFlags, 'tls' | 'cert' | 'key' | 'cacert'>
-type Pems = Readonly<Record<keyof typeof FILES, string>>
+export type Pems = Readonly<Record<keyof typeof FILES, string>>
 
 const FILES = { ca: 'tls/ca.crt', cert: 'tls/tls.crt', key: 'tls/tls.key' } as const
 
@@ -93,14 +93,20 @@ export function applyTls({ dataDirectory, shards }: Layout, fresh: readonly Node
   }
   for (const node of fresh) {
     writeLines(node, [
-      ['port', '0'],
-      ['tls-port', `${node.port}`],
-      ['tls-cert-file', `../${FILES.cert}`],
-      ['tls-key-file', `../${FILES.key}`],
-      ['tls-ca-cert-file', `../${FILES.ca}`],
-      ['tls-auth-clients', 'no'],
-      ['tls-replication', 'yes'],
+      ...tlsLines(node.port, 'no'),
       ...(shards > 0 ? [['tls-cluster', 'yes']] : []),
     ])
   }
+}
+
+export function tlsLines(port: number, authClients: string): Line[] {
+  return [
+    ['port', '0'],
+    ['tls-port', `${port}`],
+    ['tls-cert-file', `../${FILES.cert}`],
+    ['tls-key-file', `../${FILES.key}`],
+    ['tls-ca-cert-file', `../${FILES.ca}`],
+    ['tls-auth-clients', authClients],
+    ['tls-replication', 'yes'],
+  ]
 }

@@ -37,9 +37,11 @@ import {
   passwordStatement,
 } from './logins.ts'
 import { inheritAccess } from './passwords.ts'
+import { checkProxyFlag, chooseProxyPort, proxyUrl, writeProxyConfig } from './proxy-setup.ts'
+import { endLeftProxy } from './proxy-supervisor.ts'
 import { describeMode, startInMode } from './quorum-writes.ts'
 import { Supervisor } from './supervisor.ts'
-import { applyTls, authorityOf, type TlsFlags, wishedTls } from './tls.ts'
+import { applyTls, authorityOf, type Pems, type TlsFlags, wishedTls } from './tls.ts'
 import { commandFor, type Settings, setting, USUAL, type Words } from './wording.ts'
 
 const starterPollMs = 500
@@ -48,6 +50,7 @@ const starterPollMs = 500
 interface Given extends LoginFlags, DirectiveFlags, TlsFlags {
   readonly port?: string
   readonly sentinelPort?: string
+  readonly proxyPort?: string
   readonly shards?: string
   readonly busPort?: string
   readonly data: string
@@ -65,24 +68,15 @@ export async function up(given: Given, words: Words): Promise<void> {
   }
   const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode)
   const wishes = { lines: await givenDirectives(given), pems: wishedTls(given, plan) }
+  checkProxyFlag(given.proxyPort, plan, words)
   const problem = await obstacle(plan, settings, words)
   if (problem !== undefined) throw new Mistake(problem)
+  await endLeftProxy(plan)
+  const proxyPort = await chooseProxyPort(given.proxyPort, plan, words)
 
-  const fresh = plan.nodes.filter(node => !existsSync(node.configPath))
   const logins = givenLogins(given)
-  const last = lastFlags(plan, given, wishes.lines)
-  const { lines, notes } =
-    wishes.lines.length === 0
-      ? { lines: [], notes: [] }
-      : (await import('./changes.ts')).changesOf(plan, wishes.lines, last, given.force === true)
-  writeFirstConfigs(plan)
-  if (wishes.pems !== null) applyTls(plan, fresh, wishes.pems)
-  inheritAccess(fresh, plan.nodes)
-  applyDirectives(plan, fresh, lines)
-  last.save(['password', 'quorum-writes'])
-  print(...notes)
-  applyPasswords(plan.nodes, fresh, given, words, last)
-  last.save(['quorum-writes'])
+  const last = await writeNodeFiles(plan, given, wishes, words)
+  if (typeof proxyPort === 'number') writeProxyConfig(plan, proxyPort)
   becomeSupervisor(plan)
   const supervisor = new Supervisor(plan, logins)
   let stopped: Promise<void> | undefined
@@ -90,12 +84,10 @@ export async function up(given: Given, words: Words): Promise<void> {
     stopped ??= supervisor.stop().then(() => removePid(plan.pidPath))
     return stopped
   }
+  const order = plan.shards > 0 ? 'replicas, primaries' : 'sentinels, replicas, primary'
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {
-      if (!stopped)
-        console.log(
-          `\nStopping: ${plan.shards > 0 ? 'replicas, primaries' : 'sentinels, replicas, primary'}.`,
-        )
+      if (!stopped) console.log(`\nStopping: ${order}.`)
       void stop()
     })
   }
@@ -112,17 +104,38 @@ export async function up(given: Given, words: Words): Promise<void> {
     await stop()
     throw failure
   }
+  const noProxy = typeof proxyPort === 'number' ? await supervisor.startProxy(plan, proxyPort) : proxyPort
   if (!stopped) await supervisor.awaitIndexes()
   if (!stopped) await supervisor.awaitHistory()
   if (!stopped) {
     last.save()
     if (last.repeats('quorum-writes') && supervisor.mode !== mode)
       print(last.keeping(`quorum-writes ${supervisor.mode}`))
+    if (noProxy !== undefined) print('', ...noProxy.split('\n'))
+    else if (proxyPort !== 0) print('', `Applications connect to ${proxyUrl(plan)}`)
     welcome(supervisor, plan, settings, words)
     await supervisor.watch()
   }
   await stop()
   console.log('Stopped.')
+}
+
+async function writeNodeFiles(plan: Layout, given: Given, wishes: { lines: Line[]; pems: Pems | null }, words: Words): Promise<LastFlags> {
+  const fresh = plan.nodes.filter(node => !existsSync(node.configPath))
+  const last = lastFlags(plan, given, wishes.lines)
+  const { lines, notes } =
+    wishes.lines.length === 0
+      ? { lines: [], notes: [] }
+      : (await import('./changes.ts')).changesOf(plan, wishes.lines, last, given.force === true)
+  writeFirstConfigs(plan)
+  if (wishes.pems !== null) applyTls(plan, fresh, wishes.pems)
+  inheritAccess(fresh, plan.nodes)
+  applyDirectives(plan, fresh, lines)
+  last.save(['password', 'quorum-writes'])
+  print(...notes)
+  applyPasswords(plan.nodes, fresh, given, words, last)
+  last.save(['quorum-writes'])
+  return last
 }
 
 function lastFlags({ nodes, dataDirectory }: Layout, given: Given, lines: readonly Line[]): LastFlags {
@@ -178,7 +191,7 @@ async function obstacle(plan: Layout, settings: Settings, words: Words): Promise
     busPort: USUAL.busPort,
     data: otherDirectory(plan, data),
   })
-  const hint = orphans(plan.nodes).length
+  const hint = orphans(plan).length
     ? `Nodes of an earlier run are still there; ${down} stops them.`
     : `Nothing was started; choose other ports, for example: ${elsewhere}.`
   return [...busy, hint].join('\n')

@@ -15,7 +15,7 @@ export const USUAL: Settings = { port: 6379, sentinelPort: 26379, data: 'data', 
 
 export interface Words {
   readonly program: 'holdfast' | 'make'
-  readonly names: Readonly<Record<keyof Settings | 'quorumWrites', string>>
+  readonly names: Readonly<Record<keyof Settings | 'quorumWrites' | 'proxyPort', string>>
   /** Between a name and its value. */
   readonly separator: string
   readonly acceptLoss: string
@@ -30,6 +30,7 @@ export const holdfastWords: Words = {
     data: '--data',
     shards: '--shards',
     busPort: '--bus-port',
+    proxyPort: '--proxy-port',
     quorumWrites: '--quorum-writes',
   },
   acceptLoss: '--accept-loss',
@@ -45,6 +46,7 @@ export const makeWords: Words = {
     data: 'DATA',
     shards: 'SHARDS',
     busPort: 'BUS_PORT',
+    proxyPort: 'PROXY_PORT',
     quorumWrites: 'QUORUM_WRITES',
   },
   acceptLoss: 'ACCEPT_LOSS=yes',

@@ -1,10 +1,11 @@
 /*
- * Every line that `holdfast init` writes for servers and sentinels, one character per byte. The timeouts are
+ * Every line that `holdfast init` writes into configuration files, one character per byte. The timeouts are
  * the chart's, which suit a network. Secrets are in the files themselves: the first failover's rewrite would
  * copy them there from an included file.
  */
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
+import { addressText } from '../tools/connect/address.ts'
 import { needsNoSaves } from '../tools/settings/save-points.ts'
 import { CONFIG_DIRECTORY, isLoopback, type Plan, type Service, TLS_FILES } from './plan.ts'
 import type { Secrets } from './secrets.ts'
@@ -16,6 +17,7 @@ export function configurationOf(
   secret: Secrets,
   wishes: readonly string[],
 ): string {
+  if (service.kind === 'proxy') return `${proxyLines(plan, service).join('\n')}\n`
   const quoted: Secrets = name => quoteIfNeeded(secret(name))
   const lines = [
     '# Written by `holdfast init`. It holds secrets, and failovers rewrite it.',
@@ -97,16 +99,38 @@ function handoverLines(nodeSecret: string): string[] {
   ]
 }
 
+function proxyLines({ services, hasNames, tls, name }: Plan, { host, port, controlPort }: Service): string[] {
+  const sentinels = services.filter(({ kind }) => kind === 'sentinel')
+  const addresses = addressesOf(host, hasNames)
+  return [
+    '# Written by `holdfast init`.',
+    `bind ${addresses}`,
+    // Whether a client needs a certificate is up to the servers.
+    ...(tls ? tlsLines(port, 'optional') : [`port ${port}`]),
+    'tcp-backlog 4096',
+    '# Probes and metrics, by plain HTTP and without a token.',
+    `control-bind ${addresses}`,
+    `control-port ${controlPort}`,
+    `sentinels ${sentinels.map(addressText).join(' ')}`,
+    `primary-name ${name}`,
+    `logins-from ${CONFIG_DIRECTORY}/${sentinels[0]!.configFile}`,
+  ]
+}
+
+/** On many hosts their own name stands for a loopback address. */
+function addressesOf(host: string, isName: boolean): string {
+  return isName ? '* -::*' : isLoopback(host) ? host : `${host} 127.0.0.1`
+}
+
 function commonLines(
   { hasNames, tls }: Plan,
   { host, port, controlPort }: Service,
   secret: Secrets,
 ): string[] {
-  // On many hosts their own name stands for a loopback address.
-  const addresses = hasNames ? '* -::*' : isLoopback(host) ? host : `${host} 127.0.0.1`
+  const addresses = addressesOf(host, hasNames)
   return [
     `bind ${addresses}`,
-    ...(tls ? tlsLines(port) : [`port ${port}`]),
+    ...(tls ? [...tlsLines(port, 'no'), 'control-tls yes'] : [`port ${port}`]),
     '# Probes, metrics and the topology page. All but the probes need the token.',
     `control-bind ${addresses}`,
     `control-port ${controlPort}`,
@@ -115,15 +139,14 @@ function commonLines(
   ]
 }
 
-function tlsLines(port: number): string[] {
+function tlsLines(port: number, authClients: string): string[] {
   return [
     'port 0',
     `tls-port ${port}`,
     `tls-ca-cert-file ${CONFIG_DIRECTORY}/${TLS_FILES.ca}`,
     `tls-cert-file ${CONFIG_DIRECTORY}/${TLS_FILES.cert}`,
     `tls-key-file ${CONFIG_DIRECTORY}/${TLS_FILES.key}`,
-    'tls-auth-clients no',
+    `tls-auth-clients ${authClients}`,
     'tls-replication yes',
-    'control-tls yes',
   ]
 }

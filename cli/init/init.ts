@@ -6,7 +6,7 @@ import { count } from '../tools/output.ts'
 import { addCertificates, CA_FILE } from './certificates.ts'
 import { configurationOf } from './configuration.ts'
 import { Output } from './output.ts'
-import { COPIES, type InitFlags, type Plan, planOf, portsOf } from './plan.ts'
+import { COPIES, type InitFlags, type Plan, planOf, portsOf, type Service } from './plan.ts'
 import { configurationIn, describeReplacement } from './replacement.ts'
 import { SECRETS, secretsIn } from './secrets.ts'
 import { installerOf, unitOf } from './systemd.ts'
@@ -73,9 +73,17 @@ function nextSteps({ hosts, services, shards, tls, name }: Plan, output: Output)
     `     export HOLDFAST_PASSWORD="$(cat ${path(`${SECRETS}/password`)})"`,
     `     ${programWords()} ${command}${tls ? ` --cacert ${path(CA_FILE)}` : ''}`,
     '',
+    ...(shards > 0 ? [] : [describeProxies(services, tls)]),
     shards > 0
       ? 'Cluster clients start from any of these nodes, with that password.'
       : `Clients ask these sentinels for ${name}, with that password for sentinels and servers.`,
     `The topology page is ${page}; its token is in ${output.path(`${SECRETS}/control-token`)}.`,
   ]
+}
+
+function describeProxies(services: readonly Service[], tls: boolean): string {
+  const proxy = services.find(({ kind }) => kind === 'proxy')
+  if (proxy === undefined) return 'There are no proxies; --proxy-port gives them a port.'
+  const url = `${tls ? 'rediss' : 'redis'}://${addressText(proxy)}`
+  return `Applications connect to the proxy of any host, such as ${url}, with that password.`
 }

@@ -4,7 +4,7 @@ import { BUS_PORT_OFFSET } from '../../server/cluster/names.ts'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
-import { masterName } from '../appliance/layout.ts'
+import { masterName, proxyOffset } from '../appliance/layout.ts'
 import type { Kind } from '../become.ts'
 import { Mistake } from '../mistake.ts'
 import { SENTINEL_PORT, SERVER_PORT } from '../tools/connect/address.ts'
@@ -28,6 +28,7 @@ export interface InitFlags {
   readonly tls?: boolean
   readonly port?: number
   readonly sentinelPort?: number
+  readonly proxyPort?: number
   readonly name?: string
   readonly password?: string | undefined
   readonly quorumWrites?: string
@@ -77,7 +78,8 @@ export function planOf(flags: InitFlags): Plan {
     throw new Mistake('--program must be an absolute path of letters, digits and . @ + - _ only.')
   }
   const services = flags.shards === undefined ? withSentinels(hosts, flags) : asCluster(hosts, shards, flags)
-  checkPorts(services.filter(({ host }) => host === hosts[0]))
+  const problem = portProblem(services.filter(({ host }) => host === hosts[0]))
+  if (problem !== undefined) throw new Mistake(problem)
   return { hosts, hasNames: isIP(hosts[0]!) === 0, services, shards, tls, name, quorumWrites, program }
 }
 
@@ -124,10 +126,17 @@ function service(kind: Kind, host: string, port: number, unit: string, configFil
 function withSentinels(hosts: readonly string[], flags: InitFlags): Service[] {
   const { port = SERVER_PORT, sentinelPort = SENTINEL_PORT } = flags
   if (hosts.length > MEMBERS_MAX) throw new Mistake(`More than ${MEMBERS_MAX} hosts need --shards.`)
-  return hosts.flatMap(host => [
-    service('server', host, port, 'holdfast', 'redis.conf'),
-    service('sentinel', host, sentinelPort, 'holdfast-sentinel', 'sentinel.conf'),
-  ])
+  const { proxyPort = port + proxyOffset } = flags
+  return hosts.flatMap(host => {
+    const nodes = [
+      service('server', host, port, 'holdfast', 'redis.conf'),
+      service('sentinel', host, sentinelPort, 'holdfast-sentinel', 'sentinel.conf'),
+    ]
+    const all = [...nodes, service('proxy', host, proxyPort, 'holdfast-proxy', 'proxy.conf')]
+    // A port that nobody has asked for is no reason to refuse the others.
+    const hasProxy = flags.proxyPort === undefined ? portProblem(all) === undefined : proxyPort > 0
+    return hasProxy ? all : nodes
+  })
 }
 
 /** No host gets more nodes than there are shards, so `cluster create` can keep those of one apart. */
@@ -137,6 +146,7 @@ function asCluster(hosts: readonly string[], shards: number, flags: InitFlags): 
   if ((flags.sentinelPort ?? flags.name) !== undefined) {
     throw new Mistake('A cluster has no sentinels, so --shards goes with neither --sentinel-port nor --name.')
   }
+  if (flags.proxyPort !== undefined) throw new Mistake('A cluster has no proxy: leave out --proxy-port.')
   if (hosts.length > shards * COPIES) {
     throw new Mistake(
       `The ${shards * COPIES} servers of ${count(shards, 'shard')} are too few for ${hosts.length} hosts.`,
@@ -153,18 +163,15 @@ function asCluster(hosts: readonly string[], shards: number, flags: InitFlags): 
 }
 
 /** The units may not open a port below 1024. */
-function checkPorts(ofHost: readonly Service[]): void {
+function portProblem(ofHost: readonly Service[]): string | undefined {
+  const flagOf = ({ kind }: Service): string => (kind === 'server' ? '--port' : `--${kind}-port`)
   for (const each of ofHost) {
     const wrong = portsOf(each).find(port => port < 1024 || port > 65535)
-    if (wrong === undefined) continue
-    const flag = each.kind === 'server' ? '--port' : '--sentinel-port'
-    throw new Mistake(
-      `With this ${flag} a ${each.kind} needs the port ${wrong}, which is not from 1024 to 65535.`,
-    )
+    if (wrong !== undefined)
+      return `With this ${flagOf(each)} a ${each.kind} needs the port ${wrong}, which is not from 1024 to 65535.`
+    const first = ofHost.find(other => portsOf(other).some(port => portsOf(each).includes(port)))!
+    if (first !== each)
+      return `${flagOf(first)} and ${flagOf(each)} share a port: each also takes the one ${CONTROL_OFFSET} higher.`
   }
-  const ports = ofHost.flatMap(portsOf)
-  if (new Set(ports).size === ports.length) return
-  throw new Mistake(
-    `--port and --sentinel-port share a port: each also takes the one ${CONTROL_OFFSET} higher.`,
-  )
+  return undefined
 }

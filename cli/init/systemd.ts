@@ -13,6 +13,16 @@ export function unitOf(
   const sentinel = kind === 'server' ? services.find(each => each.kind === 'sentinel') : undefined
   // Loading takes as long as it takes, and so do a handover and a save at the end.
   const timeout = kind === 'server' ? 'infinity' : '30'
+  const [dir, writable] =
+    kind === 'proxy'
+      ? ['', '']
+      : [
+          ` --dir /var/lib/${unit}`,
+          `StateDirectory=${unit}
+StateDirectoryMode=0750
+ReadWritePaths=${CONFIG_DIRECTORY}${backups === undefined ? '' : ` -${backups}`}
+`,
+        ]
   return `# Written by \`holdfast init\`. Change it with \`systemctl edit ${unit}\`.
 [Unit]
 Description=Holdfast ${kind} on port ${port}
@@ -24,16 +34,13 @@ StartLimitIntervalSec=0
 Type=notify
 User=${USER}
 Group=${USER}
-ExecStart=${program} ${kind} ${CONFIG_DIRECTORY}/${configFile} --supervised systemd --dir /var/lib/${unit}
+ExecStart=${program} ${kind} ${CONFIG_DIRECTORY}/${configFile} --supervised systemd${dir}
 Restart=always
 RestartSec=1
 TimeoutStartSec=${timeout}
 TimeoutStopSec=${timeout}
 LimitNOFILE=65536
-StateDirectory=${unit}
-StateDirectoryMode=0750
-ReadWritePaths=${CONFIG_DIRECTORY}${backups === undefined ? '' : ` -${backups}`}
-ProtectSystem=strict
+${writable}ProtectSystem=strict
 ProtectHome=yes
 PrivateTmp=yes
 PrivateDevices=yes

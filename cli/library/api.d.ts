@@ -77,9 +77,12 @@ export interface ApplianceOptions {
   timeoutMs?: number | undefined
 }
 
-/** A primary, its replicas and their sentinels. Nodes that end are not started again unless you say so. */
+/** A primary, replicas, sentinels and a proxy. Nodes that end are not started again unless you say so. */
 export interface Appliance extends AsyncDisposable {
   readonly name: string
+  /** That of the proxy, with the password: any client keeps its connection there through failovers. */
+  readonly url: string
+  readonly proxy: Server
   /** The first one starts as the primary. */
   readonly servers: Server[]
   readonly sentinels: Server[]

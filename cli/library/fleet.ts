@@ -16,6 +16,7 @@ type Look<T> = (probes: Probe<TestNode>[]) => Promise<T | string>
 export class Fleet {
   readonly servers: TestNode[] = []
   readonly sentinels: TestNode[] = []
+  readonly proxies: TestNode[] = []
   readonly #timeoutMs: number
   readonly #workspace = new Workspace()
   readonly #reservations: Reservation[] = []
@@ -34,7 +35,7 @@ export class Fleet {
 
   /** The node is not started yet. */
   async add(kind: Kind, password: string | undefined, config: api.Directives): Promise<TestNode> {
-    const nodes = kind === 'server' ? this.servers : this.sentinels
+    const nodes = { server: this.servers, sentinel: this.sentinels, proxy: this.proxies }[kind]
     const plan = { kind, name: `${kind}-${nodes.length + 1}`, password, config, timeoutMs: this.#timeoutMs }
     nodes.push(new TestNode(this.#workspace, { ...plan, reservation: await this.reserve() }))
     return nodes.at(-1)!
@@ -66,7 +67,7 @@ export class Fleet {
   /** Looks at the active nodes again and again. Connections last only this long, so none is left open. */
   async until<T extends object | true>(failure: string, look: Look<T>): Promise<T> {
     const loginsOf = ({ options: { password } }: TestNode) => (password ? [{ user: '', password }] : [])
-    const probes = this.#nodes().map(node => new Probe(node, () => loginsOf(node)))
+    const probes = [...this.servers, ...this.sentinels].map(node => new Probe(node, () => loginsOf(node)))
     const deadline = performance.now() + this.#timeoutMs
     try {
       for (;;) {
@@ -84,7 +85,7 @@ export class Fleet {
   }
 
   #nodes(): TestNode[] {
-    return [...this.servers, ...this.sentinels]
+    return [...this.servers, ...this.sentinels, ...this.proxies]
   }
 }
 

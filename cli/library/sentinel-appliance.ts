@@ -1,4 +1,5 @@
 /* An appliance with sentinels. They decide everything; this only asks them, and waits. */
+import { join } from 'node:path'
 import { askSentinel, askServer, health } from '../appliance/health.ts'
 import { host, masterName } from '../appliance/layout.ts'
 import type * as api from './api.d.ts'
@@ -22,6 +23,14 @@ export class SentinelAppliance implements api.Appliance {
     this.#fleet = new Fleet(options.timeoutMs)
     this.servers = this.#fleet.servers
     this.sentinels = this.#fleet.sentinels
+  }
+
+  get proxy(): TestNode {
+    return this.#fleet.proxies[0]!
+  }
+
+  get url(): string {
+    return this.proxy.url
   }
 
   get options(): api.Appliance['options'] {
@@ -49,6 +58,11 @@ export class SentinelAppliance implements api.Appliance {
     })
     const sentinel = this.#monitoring(primary, Math.floor(sentinels / 2) + 1)
     for (let i = 0; i < sentinels; i++) await this.#fleet.add('sentinel', sentinelPassword, { sentinel })
+    await this.#fleet.add('proxy', password, {
+      sentinels: this.sentinels.map(({ port }) => `${host}:${port}`),
+      'primary-name': this.name,
+      'logins-from': join(this.sentinels[0]!.dir, 'sentinel.conf'),
+    })
     await this.#fleet.start()
     await this.healthy()
   }

@@ -1,5 +1,5 @@
 /*
- * A server or a sentinel of a test. It is started like a daemon, which reports through a pipe when it is
+ * A server, sentinel or proxy of a test. It is started like a daemon, which reports through a pipe when it is
  * ready: that depends on no directive, and cannot be the answer of another program on the same port.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -62,7 +62,9 @@ export class TestNode implements Server {
     this.#workspace = workspace
     this.#directory = join(workspace.directory, plan.name)
     this.dir = plan.dir ?? this.#directory
-    const own = { bind: host, port: this.port, pidfile: this.#file('pid'), requirepass: plan.password }
+    // A client of the proxy logs in to the servers.
+    const requirepass = plan.kind === 'proxy' ? undefined : plan.password
+    const own = { bind: host, port: this.port, pidfile: this.#file('pid'), requirepass }
     mkdirSync(this.#directory)
     writeFileSync(this.#file('conf'), configText(own) + configText(plan.config))
     writeFileSync(this.#file('log'), '')

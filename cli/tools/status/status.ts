@@ -39,6 +39,8 @@ interface Status {
   readonly error: string | null
   readonly deployments: readonly Judged[]
   readonly cluster?: ClusterReport
+  /** Only that of `holdfast up` is known. */
+  readonly proxy?: { readonly url: string; readonly running: boolean }
 }
 
 const CLEAR_SCREEN = '\x1b[H\x1b[2J'
@@ -112,7 +114,9 @@ async function judge(surveys: Survey[] | Mistake, target: Target, limits: LagLim
       problems,
     }
   })
-  return { ok: deployments.every(({ problems }) => problems.length === 0), time, error: null, deployments }
+  const ok = deployments.every(({ problems }) => problems.length === 0)
+  const proxy = target.appliance?.proxy
+  return { ok, time, error: null, deployments, ...(proxy && { proxy }) }
 }
 
 /** For JSON; the text gets its hints where it is printed. */
@@ -130,9 +134,13 @@ function withHints(found: Status): Status {
   }
 }
 
-function linesOf({ error, deployments, cluster }: Status): string[] {
+function linesOf({ error, deployments, cluster, proxy }: Status): string[] {
   if (cluster !== undefined) return describeCluster(cluster)
-  return error === null ? deployments.flatMap(each => ['', ...describe(each)]).slice(1) : [spelled(error)]
+  if (error !== null) return [spelled(error)]
+  return [
+    ...deployments.flatMap(each => ['', ...describe(each)]).slice(1),
+    ...(proxy ? [`proxy ${proxy.url}: ${proxy.running ? 'running' : 'not running'}`] : []),
+  ]
 }
 
 function describe(judged: Judged): string[] {

@@ -2,7 +2,7 @@
 import { expect, onTestFinished } from 'vitest'
 import { holdfast, launch } from '../cli/tool.ts'
 
-/** Returns the function that stops it. */
+/** Returns the function that stops it, with its output as `said`. */
 export async function up(data: string, args: (string | number)[] = [], env: Record<string, string> = {}) {
   const { said, ended, child } = launch(['up', '--data', data, ...args], { env, timeoutMs: 300_000 })
   const stop = async () => {
@@ -12,7 +12,7 @@ export async function up(data: string, args: (string | number)[] = [], env: Reco
   onTestFinished(stop)
   await expect.poll(() => child.exitCode !== null || said.out.includes('stops everything')).toBe(true)
   expect(said.out + said.err).toContain('stops everything')
-  return stop
+  return Object.assign(stop, { said })
 }
 
 export async function untilHealthy(...target: (string | number)[]): Promise<void> {

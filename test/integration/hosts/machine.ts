@@ -62,7 +62,7 @@ export class Machine {
   async boot(): Promise<void> {
     for (const name of readFileSync(this.path('etc/enabled'), 'utf8').trim().split(' ').reverse()) {
       const unit = readFileSync(this.path(`etc/systemd/system/${name}`), 'utf8')
-      const setting = (key: string) => new RegExp(`^${key}=(.*)$`, 'm').exec(unit)![1]!
+      const setting = (key: string) => new RegExp(`^${key}=(.*)$`, 'm').exec(unit)?.[1] ?? ''
       const [state, socket] = [this.path(`var/lib/${setting('StateDirectory')}`), this.path(`run/${name}`)]
       mkdirSync(state, { recursive: true })
       rmSync(socket, { force: true })

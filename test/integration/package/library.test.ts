@@ -148,6 +148,7 @@ test('an appliance hands over, replaces a dead and a hanging primary, and takes 
   third.resume()
   await appliance.healthy()
   expect([fourth === third, (await roles()).sort()]).toEqual([false, ['master', 'slave', 'slave']])
+  expect(await ask(appliance.url, 'GET', 'key')).toBe('value')
   expect(await redis.get('key')).toBe('value')
 })
 
@@ -169,8 +170,11 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
   await using appliance = await startAppliance({ quorumWrites: 'receipt', sentinels: 1 })
   const [first] = appliance.servers
   expect(await ask(first.url, 'INFO', 'quorum')).toContain('quorum_members_online:3')
-  await ask(first.url, 'SET', 'key', 'value')
+  const redis = new Redis(appliance.url, { retryStrategy: null })
+  onTestFinished(() => redis.disconnect())
+  await redis.set('key', 'value')
   await appliance.kill()
+  expect(await redis.get('key')).toBe('value')
   await appliance.kill()
   await appliance.restart()
   expect(await ask((await appliance.primary()).url, 'GET', 'key')).toBe('value')

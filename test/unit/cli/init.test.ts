@@ -40,7 +40,7 @@ test.each([
 ])('the configurations load, only the user reads them, and no secret is printed: %#', flags => {
   const said = run(flags)
   const findings = new Findings()
-  for (const name of names('*/*.conf')) checkConfigFile(path(name), findings)
+  for (const name of names('*/{redis*,sentinel}.conf')) checkConfigFile(path(name), findings)
   expect([findings.checked.length, findings.all]).toEqual([6, []])
   expect(names('**').filter(name => statSync(path(name)).mode & 0o077)).toEqual([])
   for (const secret of secrets()) expect(said).not.toContain(secret.trim())
@@ -49,6 +49,16 @@ test.each([
 test("the sentinels take the servers' own login", () => {
   run()
   expect(read('a/sentinel.conf')).toContain(`user holdfast-node on >${read('secrets/node-secret').trim()} `)
+})
+
+test.each([
+  [{}, 3, 'redis://a:16379'],
+  [{ proxyPort: 0 }, 0, 'no proxies'],
+  [{ port: 16_379 }, 0, 'no proxies'],
+  [{ port: 60_000 }, 0, 'no proxies'],
+])('with %j there are %i proxies', (flags, proxies, words) => {
+  expect(run(flags)).toContain(words)
+  expect(names('*/holdfast-proxy.service')).toHaveLength(proxies)
 })
 
 test('no later run changes a secret, and only --force another file', () => {
@@ -130,6 +140,8 @@ test.each([
   [{ shards: 3, name: 'shop' }, 'has no sentinels'],
   [{ shards: 3, port: 55_534 }, 'needs the port 65536'],
   [{ sentinelPort: 9379 }, 'share a port'],
+  [{ proxyPort: 29_379 }, '--sentinel-port and --proxy-port share a port'],
+  [{ shards: 3, proxyPort: 7000 }, 'has no proxy'],
   [{ quorumWrites: 'yes' }, '--quorum-writes must be'],
   [{ program: 'bin/holdfast' }, 'absolute path'],
   [{ password: '' }, 'The password must be'],
