@@ -26,3 +26,6 @@ scrape_configs:
   - job_name: holdfast-sentinel
     static_configs:
       - targets: ["127.0.0.1:29379", "127.0.0.1:29380", "127.0.0.1:29381"]
+  - job_name: holdfast-proxy
+    static_configs:
+      - targets: ["127.0.0.1:19379"]

@@ -15,7 +15,7 @@ groups:
       - alert: "HoldfastDown"
         expr: |-
           up == 0
-          and on (namespace, job, instance) last_over_time(holdfast_build_info[6h])
+          and on (namespace, job, instance) last_over_time({__name__=~"holdfast_(build_info|proxy_clients)"}[6h])
         for: "1m"
         labels:
           severity: "critical"

@@ -5,6 +5,7 @@
 import type { DashboardSpec } from '../dashboard.ts'
 import { series, stat, words } from '../panels.ts'
 import { of, rate, seen } from '../selectors.ts'
+import { proxies } from './proxy.ts'
 import { quorumWrites } from './quorum.ts'
 import { slo } from './slo.ts'
 
@@ -290,5 +291,6 @@ export const replicationFailover: DashboardSpec = {
     { title: 'Failovers', panels: failovers },
     { title: 'Replication', panels: replication },
     quorumWrites,
+    proxies,
   ],
 }

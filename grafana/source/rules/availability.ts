@@ -22,7 +22,7 @@ export const availability: Group<Alert> = {
       // The series of a missing process have ended, so it is identified by its series of the last hours.
       of: 'up',
       when: '== 0',
-      and: [`${onTarget} last_over_time(holdfast_build_info[6h])`],
+      and: [`${onTarget} last_over_time({__name__=~"holdfast_(build_info|proxy_clients)"}[6h])`],
       for: '1m',
       severity: 'critical',
       component: 'availability',

@@ -13,7 +13,7 @@ import { KNOWN_FINDINGS, lint, withAllSampled } from '../../support/metrics-lint
 import { Prometheus, type Series } from '../../support/prometheus.ts'
 import type { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
-import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
+import { type ServerProcess, startHoldfast, startProxy, startSentinel } from '../../support/servers.ts'
 
 let prometheus: Prometheus
 const began = Date.now() / 1000
@@ -26,6 +26,7 @@ const KINDS = {
   'server that writes backups': /^holdfast_backup_archiving 1$/m,
   'server with shared-config': /^holdfast_shared_config 1$/m,
   'cluster node': /^holdfast_cluster_node_info\{/m,
+  proxy: /^holdfast_proxy_primary_changes_total [1-9]/m,
   sentinel: /^holdfast_sentinel_switches_total\{.*\} [1-9]/m,
 }
 const scrapes = new Map<keyof typeof KINDS, string>()
@@ -116,10 +117,11 @@ async function startCluster(controlPort: number): Promise<void> {
 async function startAll() {
   const ports = await Promise.all([0, 1, 2, 3, 4].map(freePort))
   const at = ports.map(port => `127.0.0.1:${port}`)
-  const ofCluster = await freePort()
+  const [ofCluster, ofProxy] = [await freePort(), await freePort()]
   const jobs = {
     holdfast: at.slice(0, 2),
     'holdfast-sentinel': at.slice(2),
+    'holdfast-proxy': [`127.0.0.1:${ofProxy}`],
     cluster: [`127.0.0.1:${ofCluster}`],
   }
   const looking = Prometheus.start(jobs, ruleFiles)
@@ -138,8 +140,12 @@ async function startAll() {
   const sentinel = (port: number) => startSentinel({ config: [...watch, `control-port ${port}`].join('\n') })
   const [second, ...sentinels] = await Promise.all([startHoldfast(follow), ...ports.slice(2).map(sentinel)])
   await startCluster(ofCluster)
+  await startProxy(
+    sentinels.map(({ port }) => port),
+    { args: ['--control-port', `${ofProxy}`] },
+  )
   prometheus = await looking
-  return { first, second: second!, sentinels, controlPorts: [...ports, ofCluster] }
+  return { first, second: second!, sentinels, controlPorts: [...ports, ofCluster, ofProxy] }
 }
 
 beforeAll(async () => {
@@ -167,7 +173,13 @@ beforeAll(async () => {
   await untilInfo([first], 'replication', /master_link_status:up/)
   await use(second)
   await joinQuorum([first, second])
-  await keepMetrics(controlPorts, 'leader of quorum writes', 'server that writes backups', 'sentinel')
+  await keepMetrics(
+    controlPorts,
+    'leader of quorum writes',
+    'server that writes backups',
+    'sentinel',
+    'proxy',
+  )
 })
 
 afterAll(async () => {
