@@ -23,7 +23,16 @@ import { readEdited, systemReason } from '../../shared/io/disk/config-files.ts'
 import { realPath } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { count } from '../tools/output.ts'
-import { busSetting, host, type Layout, layout, mostShards, type Node, type Program, proxyIn } from './layout.ts'
+import {
+  busSetting,
+  host,
+  type Layout,
+  layout,
+  mostShards,
+  type Node,
+  type Program,
+  proxyIn,
+} from './layout.ts'
 import { commandFor, setting, USUAL, type Words } from './wording.ts'
 
 /** The title of the supervisor's process. */

@@ -38,7 +38,10 @@ export function addAppliance(program: Command): void {
   declare('up', 'run a primary, two replicas, three sentinels and a proxy on loopback, or a cluster')
     .option('-p, --port <port>', firstOf('servers', USUAL.port))
     .option('-s, --sentinel-port <port>', firstOf('sentinels', USUAL.sentinelPort))
-    .option('--proxy-port <port>', "the proxy's port; 0 for none (default: as in the last run, else 10000 above --port)")
+    .option(
+      '--proxy-port <port>',
+      "the proxy's port; 0 for none (default: as in the last run, else 10000 above --port)",
+    )
     .option('--shards <number>', 'run a cluster, with three servers a shard (default: as in the last run)')
     .option(
       '--bus-port <port>',

@@ -26,7 +26,11 @@ export function checkProxyFlag(given: string | undefined, { shards }: Layout, { 
  * @returns the port, which is 0 if no proxy is wanted; or why there can be none
  * @throws Mistake if the given port cannot be used
  */
-export async function chooseProxyPort(given: string | undefined, plan: Layout, words: Words): Promise<number | string> {
+export async function chooseProxyPort(
+  given: string | undefined,
+  plan: Layout,
+  words: Words,
+): Promise<number | string> {
   if (plan.shards > 0) return 0
   const port = Number(given ?? keptProxyPort(plan) ?? plan.nodes[0]!.port + proxyOffset)
   const problem = port === 0 ? undefined : await problemOf(port, plan)

@@ -53,7 +53,9 @@ export class ProxySupervisor {
   /** Like those of the nodes; none while it does not run. */
   endpoints(): string[][] {
     const { pid, node } = this.process
-    return pid === undefined ? [] : [['proxy', `${host}:${this.port}`, `${pid}`, this.controlUrl, node.logPath]]
+    return pid === undefined
+      ? []
+      : [['proxy', `${host}:${this.port}`, `${pid}`, this.controlUrl, node.logPath]]
   }
 
   stop(): Promise<void> {
@@ -64,7 +66,9 @@ export class ProxySupervisor {
   private isReady(): Promise<boolean> {
     return new Promise(resolve => {
       const options = { agent: false, signal: AbortSignal.timeout(readyWithinMs) }
-      const request = get(`${this.controlUrl}/readyz`, options, reply => resolve(reply.resume().statusCode === 200))
+      const request = get(`${this.controlUrl}/readyz`, options, reply =>
+        resolve(reply.resume().statusCode === 200),
+      )
       request.on('error', () => resolve(false))
     })
   }

@@ -92,10 +92,7 @@ export function applyTls({ dataDirectory, shards }: Layout, fresh: readonly Node
     if (!existsSync(path) || read(path) !== pems[name]) writeFileSync(path, pems[name], { mode: 0o600 })
   }
   for (const node of fresh) {
-    writeLines(node, [
-      ...tlsLines(node.port, 'no'),
-      ...(shards > 0 ? [['tls-cluster', 'yes']] : []),
-    ])
+    writeLines(node, [...tlsLines(node.port, 'no'), ...(shards > 0 ? [['tls-cluster', 'yes']] : [])])
   }
 }
 

@@ -120,7 +120,12 @@ export async function up(given: Given, words: Words): Promise<void> {
   console.log('Stopped.')
 }
 
-async function writeNodeFiles(plan: Layout, given: Given, wishes: { lines: Line[]; pems: Pems | null }, words: Words): Promise<LastFlags> {
+async function writeNodeFiles(
+  plan: Layout,
+  given: Given,
+  wishes: { lines: Line[]; pems: Pems | null },
+  words: Words,
+): Promise<LastFlags> {
   const fresh = plan.nodes.filter(node => !existsSync(node.configPath))
   const last = lastFlags(plan, given, wishes.lines)
   const { lines, notes } =

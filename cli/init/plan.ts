@@ -5,7 +5,7 @@ import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
 import { masterName, proxyOffset } from '../appliance/layout.ts'
-import type { Kind } from '../become.ts'
+import type { Program } from '../become.ts'
 import { Mistake } from '../mistake.ts'
 import { SENTINEL_PORT, SERVER_PORT } from '../tools/connect/address.ts'
 import { count } from '../tools/output.ts'
@@ -41,7 +41,7 @@ export interface InitFlags {
 }
 
 export interface Service {
-  readonly kind: Kind
+  readonly kind: Program
   readonly host: string
   readonly port: number
   readonly controlPort: number
@@ -119,7 +119,7 @@ function readHost(text: string, at: number): string {
   return isIPv6(host) ? new SocketAddress({ address: host, family: 'ipv6' }).address : host
 }
 
-function service(kind: Kind, host: string, port: number, unit: string, configFile: string): Service {
+function service(kind: Program, host: string, port: number, unit: string, configFile: string): Service {
   return { kind, host, port, controlPort: port + CONTROL_OFFSET, unit, configFile }
 }
 
@@ -166,12 +166,13 @@ function asCluster(hosts: readonly string[], shards: number, flags: InitFlags): 
 function portProblem(ofHost: readonly Service[]): string | undefined {
   const flagOf = ({ kind }: Service): string => (kind === 'server' ? '--port' : `--${kind}-port`)
   for (const each of ofHost) {
+    const flag = flagOf(each)
     const wrong = portsOf(each).find(port => port < 1024 || port > 65535)
     if (wrong !== undefined)
-      return `With this ${flagOf(each)} a ${each.kind} needs the port ${wrong}, which is not from 1024 to 65535.`
+      return `With this ${flag} a ${each.kind} needs the port ${wrong}, which is not from 1024 to 65535.`
     const first = ofHost.find(other => portsOf(other).some(port => portsOf(each).includes(port)))!
     if (first !== each)
-      return `${flagOf(first)} and ${flagOf(each)} share a port: each also takes the one ${CONTROL_OFFSET} higher.`
+      return `${flagOf(first)} and ${flag} share a port: each also takes the one ${CONTROL_OFFSET} higher.`
   }
   return undefined
 }

@@ -3,6 +3,7 @@
  * `main.ts password` changes the password of a running set, and `main.ts primary-last` prepares an upgrade.
  * In cluster mode the pods run `main.ts cluster-node` and `main.ts manager`. `main.ts restore` fills a new
  * release from a backup, and `main.ts take-over` ends its following of an outside server.
+ * `main.ts proxy` takes the arguments of `holdfast proxy`.
  *
  * It writes the pod's configuration, asks the sentinels for the role of a server, and then becomes the server
  * or the sentinel in the same process. So the pod's first process handles the signals itself, and no shell,
@@ -111,6 +112,11 @@ async function startSentinel(): Promise<void> {
   await become('sentinel', [renderSentinel(pod)])
 }
 
+function startProxy(): Promise<void> {
+  process.env.HOLDFAST_PASSWORD = readSecret(process.env, 'HOLDFAST_PASSWORD_FILE')
+  return become('proxy', process.argv.slice(3))
+}
+
 /** Null for a pod that has no access to the API. */
 function followEndpoints(env: NodeJS.ProcessEnv): Endpoints | null {
   if (!env.HOLDFAST_SERVICES) return null
@@ -133,10 +139,11 @@ function endOnSignals(role: string): void {
 }
 
 async function run(role = ''): Promise<void> {
-  if (['server', 'sentinel', 'cluster-node', 'manager'].includes(role)) endOnSignals(role)
+  if (['server', 'sentinel', 'proxy', 'cluster-node', 'manager'].includes(role)) endOnSignals(role)
   const endpoints = followEndpoints(process.env)
   if (role === 'server') await startServer(endpoints)
   else if (role === 'sentinel') await startSentinel()
+  else if (role === 'proxy') await startProxy()
   else if (role === 'cluster-node') await startNode(endpoints)
   else if (role === 'manager') await (await import('./cluster/manager.ts')).manage(process.env, log)
   else if (role === 'check') process.exitCode = (await check(process.env, log)) ? 0 : 1
@@ -150,7 +157,7 @@ async function run(role = ''): Promise<void> {
     log('All take the new password, and the old one still counts')
   } else {
     const known =
-      'server, sentinel, cluster-node, manager, check, restore, take-over, primary-last or password'
+      'server, sentinel, proxy, cluster-node, manager, check, restore, take-over, primary-last or password'
     throw new Error(`unknown command '${role}': use ${known}`)
   }
 }

@@ -1,7 +1,7 @@
 /* The processes of one appliance, with sentinels or as a cluster, and the waits for what they do. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Probe } from '../appliance/health.ts'
-import type { Kind } from '../become.ts'
+import type { Program } from '../become.ts'
 import type * as api from './api.d.ts'
 import { TIMEOUT_MS } from './options.ts'
 import { type Reservation, reservePort } from './ports.ts'
@@ -34,7 +34,7 @@ export class Fleet {
   }
 
   /** The node is not started yet. */
-  async add(kind: Kind, password: string | undefined, config: api.Directives): Promise<TestNode> {
+  async add(kind: Program, password: string | undefined, config: api.Directives): Promise<TestNode> {
     const nodes = { server: this.servers, sentinel: this.sentinels, proxy: this.proxies }[kind]
     const plan = { kind, name: `${kind}-${nodes.length + 1}`, password, config, timeoutMs: this.#timeoutMs }
     nodes.push(new TestNode(this.#workspace, { ...plan, reservation: await this.reserve() }))

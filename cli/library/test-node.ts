@@ -9,7 +9,7 @@ import type { Readable } from 'node:stream'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { DAEMON_MARK, READY, REPORT_PIPE, readReport } from '../../shared/io/process/daemon-report.ts'
 import { host } from '../appliance/layout.ts'
-import { entryPoint, type Kind } from '../become.ts'
+import { entryPoint, type Program } from '../become.ts'
 import { findNode } from '../launch/find-node.ts'
 import type { Directives, Server } from './api.d.ts'
 import { configText } from './options.ts'
@@ -19,7 +19,7 @@ import type { Workspace } from './workspace.ts'
 const LOG_LINES = 20
 
 interface Plan {
-  readonly kind: Kind
+  readonly kind: Program
   /** For messages and the directory: `server-1`. */
   readonly name: string
   readonly reservation: Reservation
@@ -39,7 +39,7 @@ interface Run {
 }
 
 export class TestNode implements Server {
-  readonly kind: Kind
+  readonly kind: Program
   readonly name: string
   readonly host = host
   readonly port: number

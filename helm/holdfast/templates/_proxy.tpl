@@ -26,6 +26,7 @@ primary-name: {{ quote .Values.primaryName }}
 bind: {{ quote .Values.listen }}
 control-bind: {{ quote .Values.listen }}
 control-port: "{{ int $proxy.controlPort }}"
+tcp-backlog: "4096"
 maxclients: "{{ int $proxy.maxclients }}"
 hold-timeout: "{{ mul $proxy.holdSeconds 1000 }}"
 drain-timeout: "{{ mul $proxy.drainSeconds 1000 }}"

@@ -16,7 +16,15 @@ import { untilHealthy, up } from './running-up.ts'
 const root = join(import.meta.dirname, '../../..')
 const read = (path: string) => readFileSync(join(directory, path), 'utf8')
 const kill = (pidFile: string) => process.kill(Number(read(pidFile)), 'SIGKILL')
-const flags = async (proxyPort: number) => ['-p', await freePorts(3), '-s', await freePorts(3), '--proxy-port', proxyPort, '--set=warm-up=no']
+const flags = async (proxyPort: number) => [
+  '-p',
+  await freePorts(3),
+  '-s',
+  await freePorts(3),
+  '--proxy-port',
+  proxyPort,
+  '--set=warm-up=no',
+]
 
 test('it runs the first example, returns after its death, and is left out if its port is taken', async () => {
   const port = await freePort()
@@ -36,11 +44,15 @@ test('it runs the first example, returns after its death, and is left out if its
   expect(await visit()).toBe('2\n')
   expect((await holdfast('status', '--data', 'plain')).out).toContain(`proxy ${url}: running`)
   kill('plain/appliance.pid')
-  await expect.poll(async () => (await holdfast('down', '--data', 'plain')).code === 0 && isFree(port)).toBe(true)
+  await expect
+    .poll(async () => (await holdfast('down', '--data', 'plain')).code === 0 && isFree(port))
+    .toBe(true)
 
   await using holder = createServer(socket => socket.destroy()).listen(port, '127.0.0.1')
   await once(holder, 'listening')
-  expect((await up('plain')).said.out).toContain(`There is no proxy, because its port ${port} is already in use`)
+  expect((await up('plain')).said.out).toContain(
+    `There is no proxy, because its port ${port} is already in use`,
+  )
   expect((await holdfast('cli', '--data', 'plain', 'get', 'visits')).out).toContain('2')
 })
 

@@ -49,7 +49,7 @@ const matrix: Record<string, Values> = {
     'tls.enabled': true,
     'tls.existingSecret': 'certificate',
   },
-  TLS: { 'tls.enabled': true, 'server.quorumWrites': 'fsync' },
+  TLS: { 'tls.enabled': true, 'server.quorumWrites': 'fsync', 'proxy.enabled': true },
   cluster: {
     'cluster.enabled': true,
     'cluster.manager.tolerations': [{ key: 'data', operator: 'Exists' }],

@@ -6,8 +6,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { layout } from '../../../cli/appliance/layout.ts'
-import { checkProxyFlag, chooseProxyPort, proxyUrl, writeProxyConfig } from '../../../cli/appliance/proxy-setup.ts'
-import { holdfastWords as words, USUAL } from '../../../cli/appliance/wording.ts'
+import {
+  checkProxyFlag,
+  chooseProxyPort,
+  proxyUrl,
+  writeProxyConfig,
+} from '../../../cli/appliance/proxy-setup.ts'
+import { USUAL, holdfastWords as words } from '../../../cli/appliance/wording.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'holdfast-test-proxy-setup-'))
 afterAll(() => rmSync(parent, { recursive: true }))
@@ -41,5 +46,6 @@ test('a cluster has none, and the flag takes only ports', async () => {
   const cluster = planOf({ shards: 3 })
   expect(await chooseProxyPort(undefined, cluster, words)).toBe(0)
   expect(() => checkProxyFlag('7000', cluster, words)).toThrow('A cluster has no proxy')
-  for (const given of ['', '-1', 'no', '65535']) expect(() => checkProxyFlag(given, planOf(), words)).toThrow('must be a number')
+  for (const given of ['', '-1', 'no', '65535'])
+    expect(() => checkProxyFlag(given, planOf(), words)).toThrow('must be a number')
 })
