@@ -39,6 +39,7 @@ import { type Given, readConfiguration } from './io/process/read-config.ts'
 import { confirmRole, tellRole, tellRoles } from './io/process/role-channel.ts'
 import { processInfo, systemProcess } from './io/process/system-process.ts'
 import { limitYoungHeap } from './io/process/young-heap.ts'
+import { runProxy } from './io/proxy-module.ts'
 import { loadRe2 } from './io/re2-module.ts'
 import { searchModules } from './io/search-modules.ts'
 import { systemThreads } from './io/threads/system-threads.ts'
@@ -140,6 +141,7 @@ async function run(given: Given, build: Build): Promise<void> {
     process: systemProcess(store, log, supervision, info, () => network.finish()),
     lua: luaWorld,
     loadRe2,
+    runProxy,
     search: searchModules,
     threads: systemThreads,
     watchdog: new SystemWatchdog(tls, log),

@@ -2,6 +2,7 @@
  * The parts of a node that are built on top of the engine. Commands that need one take a `NodeContext`, and
  * find it in `ctx.node`.
  */
+import type { Args } from '../shared/resp/args.ts'
 import type { BackupStatus } from './backup/status.ts'
 import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
@@ -51,6 +52,7 @@ export interface Subsystems {
   readonly slotMigrations: SlotMigrations | null
   readonly cluster: Cluster | null
   readonly serving: Serving
+  readonly runProxy: (ctx: NodeContext, args: Args) => void
   readonly configFile: ConfigRewriter
   readonly shutdown: ShutdownControl
 }

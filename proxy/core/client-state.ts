@@ -14,6 +14,8 @@ export class ClientState {
   isResp3 = false
   isWatching = false
   subscribed = 0
+  /** It has sent CLIENT QUORUM OFF at some time. */
+  hasOptedOut = false
   /** The sources that it has sent, and now takes for cached. */
   readonly scripts: Set<string> = new Set()
   private scriptBytes = 0
@@ -110,6 +112,7 @@ export class ClientState {
   private client(request: Notable): void {
     const { words } = request
     const [sub = '', first = ''] = words.slice(1, 3).map(upperCase)
+    this.hasOptedOut ||= sub === 'QUORUM' && first === 'OFF'
     if (SWITCHES.includes(sub) && words.length > 2) this.settings.set(sub, words)
     else if (sub === 'SETINFO') this.settings.set(first, words)
     else if (sub === 'CACHING') this.caching = request

@@ -3,6 +3,7 @@ import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import { type Address, sentinelsOf } from '../config/directives.ts'
 import type { ProxyPorts } from './ports.ts'
+import { Reach } from './reach.ts'
 import { Sentinels } from './sentinels.ts'
 import { type Hub, Session } from './session.ts'
 import { Stats } from './stats.ts'
@@ -17,6 +18,7 @@ export class ProxyNode implements Hub {
   readonly ports: ProxyPorts
   readonly stats: Stats = new Stats()
   readonly sentinels: Sentinels
+  readonly reach: Reach
   readonly usesTls: boolean
   readonly sessions: Set<Session> = new Set()
   /** Those that are not live. */
@@ -42,6 +44,7 @@ export class ProxyNode implements Hub {
   constructor(store: ConfigStore, ports: ProxyPorts) {
     this.store = store
     this.ports = ports
+    this.reach = new Reach(ports)
     this.usesTls = store.bool('tls-replication')
     this.upAt = this.now()
     this.sentinels = new Sentinels(sentinelsOf(store), store.text('primary-name'), ports, {
@@ -118,6 +121,7 @@ export class ProxyNode implements Hub {
   }
 
   private release(): void {
+    for (const session of this.restored) if (session.goesFirst) session.goLive()
     for (const session of this.restored) session.goLive()
   }
 
@@ -138,6 +142,7 @@ export class ProxyNode implements Hub {
   private moved(): void {
     if (this.primary !== null) this.stats.primaryChanges++
     this.primary = this.sentinels.primary
+    this.reach.isHeard = true
     this.upAt = this.now()
     for (const session of this.sessions) session.moved()
   }
@@ -147,8 +152,11 @@ export class ProxyNode implements Hub {
     const holdMs = this.store.number('hold-timeout')
     this.sentinels.tick(this.parked.size > 0)
     if (!this.sentinels.isDown) this.upAt = now
-    const sessions = ++this.ticks % 10 === 0 ? this.sessions : this.waiting
-    for (const session of sessions) session.tick(now, holdMs, now - this.upAt >= holdMs)
+    if (++this.ticks % 10 === 0) {
+      const isNeeded = this.sessions.values().some(({ awaitsReply }) => awaitsReply)
+      const isLost = this.reach.isLost(isNeeded ? this.primary : null, now, holdMs)
+      for (const session of this.sessions) session.tick(now, holdMs, isLost || now - this.upAt >= holdMs)
+    } else for (const session of this.waiting) session.tick(now, holdMs, false)
     if (this.isDraining && this.open === 0) this.ports.exit(0)
   }
 

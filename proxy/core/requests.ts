@@ -30,6 +30,8 @@ export class Requests {
   opaqueFrom: number = Number.POSITIVE_INFINITY
   /** The number of the open MULTI, after which they are kept; 0 without one. */
   multi = 0
+  /** The number of the last WAIT or WAITAOF. */
+  lastWait = 0
   readonly bytes: ByteQueue = new ByteQueue()
   /** The places of the first byte that is kept, is unsent, is unanswered, and follows MULTI. */
   private keptAt = 0
@@ -103,6 +105,7 @@ export class Requests {
       this.opaqueFrom = this.count
       return
     }
+    if (args.is(0, 'WAIT') || args.is(0, 'WAITAOF')) this.lastWait = this.count
     const words: string[] = []
     if (kind !== 'transaction') for (let i = 0; i < args.argc; i++) words.push(args.text(i))
     for (const word of words) this.notableBytes += word.length + 8

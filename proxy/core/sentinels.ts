@@ -41,6 +41,7 @@ interface Listener {
 export class Sentinels {
   primary: Address | null = null
   private name: string
+  private epoch = 0
   private readonly watches: Watch[]
   private readonly ports: ProxyPorts
   private readonly listener: Listener
@@ -163,6 +164,9 @@ export class Sentinels {
     const rank = (a: View, b: View): number =>
       b.epoch - a.epoch || Number(a.isDown) - Number(b.isDown) || isCurrent(b) - isCurrent(a)
     const best = this.views().sort(rank)[0] ?? view
+    // Epochs fall only when sentinels lose their state; otherwise this one has missed a failover.
+    if (best.epoch < this.epoch && 2 * this.connected <= this.watches.length) return
+    this.epoch = best.epoch
     if (!isCurrent(best)) {
       this.primary = { host: best.host, port: best.port }
       this.ports.log.notice(`The primary of ${this.name} is ${best.host}:${best.port}`)

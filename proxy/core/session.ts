@@ -40,6 +40,7 @@ export interface Hub {
   readonly stats: Stats
   readonly primary: Address | null
   readonly usesTls: boolean
+  readonly reach: { isHeard: boolean }
   /** Monotonic ms. */
   now(): number
   /** Calls `flush` when all that has arrived is handled. */
@@ -65,6 +66,9 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   /** The number of replies that the server knows to have arrived. */
   private acked = 0
   private wasLive = false
+  /** The sync set that confirms its writes, or ''; and whether a failover may have lost some of them. */
+  private confirmedBy = ''
+  private mayHaveLost = false
   /** When the phase began, and the wait for a primary; and the replies at the end of that wait. */
   private phaseAt = 0
   private heldAt: number
@@ -98,7 +102,12 @@ export class Session implements ConnectionEvents, UpstreamEvents {
 
   /** Whether the requests of others may depend on what it restores. */
   get goesFirst(): boolean {
-    return this.wasLive && (this.state.subscribed > 0 || this.state.scripts.size > 0)
+    const { requests, state } = this
+    return this.wasLive && (state.subscribed > 0 || state.scripts.size > 0 || requests.next?.name === 'XREAD')
+  }
+
+  get awaitsReply(): boolean {
+    return this.requests.count > this.requests.answered
   }
 
   // The flow of bytes ---------------------------------------------------------------------------------------
@@ -115,6 +124,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   received(chunk: Uint8Array, n: number): void {
     const { replies, requests } = this
     const stop = replies.add(chunk, n)
+    this.hub.reach.isHeard = true
     if (stop === 'quit') return this.close('client')
     if (stop !== null) {
       if (stop === 'farewell' || requests.sent === requests.answered + 1) this.rewind()
@@ -134,6 +144,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { client, requests, upstream } = this
     this.isFlushDue = false
     if (this.phase === 'closed') return
+    // WAIT would vouch for writes that this server may never have had.
+    if (this.mayHaveLost && requests.lastWait > requests.answered) return this.close('unknown-outcome')
     const { next } = requests
     if (next?.kind === 'blocking' && next.number !== this.blocking) {
       this.blocking = next.number
@@ -274,6 +286,9 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     // No server tracks the keys of the replies that were just recovered.
     if (requests.answered > answered) this.invalidate()
     this.ticket = welcome?.ticket ?? ''
+    const set = welcome?.confirms && !this.state.hasOptedOut ? this.ticket.split(':')[0]! : ''
+    this.mayHaveLost ||= answered > 0 && (set === '' || set !== this.confirmedBy)
+    this.confirmedBy = set
     this.rewind()
     this.restore(this.upstream!)
   }
@@ -341,14 +356,14 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.flush()
   }
 
-  /** @param isAbandoned the primary has been down for `holdMs`, and has no successor */
+  /** @param isAbandoned the primary has been down or out of reach for `holdMs`, and has no successor */
   tick(now: number, holdMs: number, isAbandoned: boolean): void {
     const { requests } = this
     requests.bytes.shrink()
     this.replies.bytes.shrink()
     if (this.phase === 'live') {
-      if (!isAbandoned || requests.count === requests.answered) return
-      this.trouble = 'the primary is down'
+      if (!isAbandoned || !this.awaitsReply) return
+      this.trouble = 'the primary is down or out of reach'
       this.upstream!.close(true)
       this.close('hold-timeout')
     } else if (now - this.heldAt >= holdMs) {
@@ -370,7 +385,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   /** Takes no more requests, and closes when those in flight are answered. */
   drain(): void {
     this.ending ??= 'drain'
-    if (this.requests.count === this.requests.answered) this.close(this.ending)
+    if (!this.awaitsReply) this.close(this.ending)
     else this.flush()
   }
 

@@ -19,9 +19,13 @@ const WOULD_BE_LOCAL =
 
 /** The reply to PROXY ATTACH. */
 export interface Welcome {
+  /** `sync set:log offset`; '' if the server does not record. */
   readonly ticket: string
   readonly isBelieved: boolean
+  /** The requests after `replies` may be sent again. */
   readonly mayGoOn: boolean
+  /** Replies wait for a quorum, unless the client chooses otherwise. */
+  readonly confirms: boolean
   readonly replies: Uint8Array
 }
 
@@ -99,11 +103,12 @@ export class Upstream {
     const { events, wish } = this
     this.parser = null
     if (Array.isArray(reply)) {
-      const [ticket, isBelieved, mayGoOn, replies] = reply
+      const [ticket, isBelieved, mayGoOn, confirms, replies] = reply
       return events.attached({
         ticket: String(ticket),
         isBelieved: isBelieved === 1,
         mayGoOn: mayGoOn === 1,
+        confirms: confirms === 1,
         replies: latin1Bytes(String(replies)),
       })
     }

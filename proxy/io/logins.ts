@@ -8,14 +8,14 @@ const FRESH_MS = 1000
 
 /** @throws if the file of `logins-from` cannot be read now; later, the last logins stay */
 export function watchLogins(store: ConfigStore): () => Logins {
-  const path = store.path('logins-from')
-  let logins: Logins = path === '' ? givenLogins(store) : loginsOfSentinel(path)
+  const path = store.text('logins-from')
+  let logins: Logins = path === '' ? givenLogins(store) : loginsOfSentinel(path, store.text('primary-name'))
   let readAt = performance.now()
   return () => {
     if (path === '' || performance.now() - readAt < FRESH_MS) return logins
     readAt = performance.now()
     try {
-      logins = loginsOfSentinel(path)
+      logins = loginsOfSentinel(path, store.text('primary-name'))
     } catch {}
     return logins
   }

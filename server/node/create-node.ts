@@ -241,6 +241,7 @@ export function createNode(
     cluster,
     slotMigrations: clusterMode?.migrations ?? null,
     serving: listeners,
+    runProxy: ports.runProxy,
     configFile,
     shutdown,
   }

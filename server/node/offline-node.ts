@@ -28,6 +28,7 @@ export function offlinePorts({ clock, random, lua, loadRe2, search, processInfo 
     random,
     lua,
     loadRe2,
+    runProxy: ({ reply }) => reply.error('ERR This server takes no connections'),
     search,
     timers: { after: never, every: never, soon: nothing, idleMs: () => 0, close: nothing },
     log: { debug: nothing, verbose: nothing, notice: nothing, warning: nothing },

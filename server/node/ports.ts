@@ -2,6 +2,7 @@
  * Everything that a node gets from the outside. The ports belong to that one node, which closes them.
  * `server/boot.ts` passes those of the system, `offline-node.ts` ones that lead nowhere.
  */
+
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Files, OpenFile } from '../../shared/ports/files.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -20,7 +21,7 @@ import type { Replication } from '../replication/replication.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import type { SearchPort } from '../search/search.ts'
-import type { Serving } from '../subsystems.ts'
+import type { Serving, Subsystems } from '../subsystems.ts'
 import type { LoadRe2 } from '../values/load-re2.ts'
 import type { WatchdogPort } from './busy/watchdog.ts'
 import type { Sessions } from './sessions.ts'
@@ -36,6 +37,8 @@ export interface NodePorts {
   readonly process: Process
   readonly lua: Omit<ConstructorParameters<typeof Scripting>[2], 'soon'>
   readonly loadRe2: LoadRe2
+  /** The command PROXY, whose code is loaded at its first use. */
+  readonly runProxy: Subsystems['runProxy']
   readonly search: SearchPort
   /** Null: the main thread does all work, with the same results. */
   readonly threads: Threads | null

@@ -72,6 +72,7 @@ export class ProxyLink implements ProxiedClient {
     if (args.len[0] === 5 && args.argc > 1 && args.is(0, 'PROXY') && this.obeys(args)) return true
     if (!this.records) return false
     if (this.batchAt < 0) this.replies.trim(this.acked)
+    if (this.replies.bytes.buf.length > 4 * BATCH_BYTES) this.replies.bytes.shrink()
     this.replies.bytes.extend(2)
     this.size = 0
     this.beginPart()
@@ -169,7 +170,7 @@ export class ProxyLink implements ProxiedClient {
       this.lastWrite = replies.last
       this.sizeToLog = bytes.length
     }
-    if (bytes.length > BATCH_BYTES) this.seal()
+    if (bytes.length > BATCH_BYTES || !this.client.lastCommand?.keys.any) this.seal()
   }
 
   seal(): void {

@@ -36,7 +36,7 @@ export class ProxyLinks {
   readonly waiting: Waiting
   /** By the IDs of their sessions. */
   readonly open: Map<string, Link> = new Map()
-  /** The sessions that this server has closed on purpose, until their proxies ask. */
+  /** The sessions that this server has last closed on purpose. */
   readonly killed: Set<string> = new Set()
   private readonly record = new ByteQueue()
   private announcedIn = ''

@@ -2,6 +2,7 @@
 
 import { Backups } from '../../../server/backup/backups.ts'
 import { allCommands } from '../../../server/commands/all.ts'
+import { runProxy } from '../../../server/commands/connection/proxy-attach.ts'
 import { offlineParts } from '../../../server/io/offline-parts.ts'
 import { clusterCode } from '../../../server/node/cluster/cluster-code.ts'
 import { defaultConfig, loadConfig } from '../../../server/node/config.ts'
@@ -107,6 +108,7 @@ export class Machine extends Host {
     const offline = offlinePorts({ ...common, lua, loadRe2, search, processInfo: () => PROCESS })
     return {
       ...offline,
+      runProxy,
       ...common,
       files,
       watchdog: watchdogOf(this.world, life, common.log),

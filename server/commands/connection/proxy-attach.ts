@@ -1,0 +1,151 @@
+/** The work of PROXY, which a server loads when the first proxy comes. */
+import { logInBy, logInByCertificate, logOut } from '../../../shared/acl/log-in.ts'
+import { hashOf } from '../../../shared/acl/user.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { clientState } from '../../../shared/client/client.ts'
+import { isLocal } from '../../../shared/client/local.ts'
+import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import { Args } from '../../../shared/resp/args.ts'
+import { errors } from '../../../shared/resp/errors.ts'
+import { ANY_COMMAND, type Attachment } from '../../../shared/resp/proxy-protocol.ts'
+import { MAY_LOG, ProxyLink } from '../../engine/proxied/proxy-link.ts'
+import { EVERYTHING } from '../../log/commit.ts'
+import { ID_BYTES } from '../../log/session-table.ts'
+import type { NodeContext } from '../../subsystems.ts'
+
+const ATTACHMENT_MAX = 16_384
+/** Among the commands for administrators, and among the others: the exceptions in `mayRepeat`. */
+const ONLY_SHOWS = /^role$|\|(get|list|len)$/
+const UNLOGGED_EFFECT = /^migrate$|\|kill$/
+
+export function runProxy(ctx: NodeContext, args: Args): void {
+  const { client, node, reply, server } = ctx
+  if (args.argc === 3 && args.is(1, 'SCRIPT') && client.link !== null) {
+    if (server.busy !== null) return reply.error(server.busy)
+    if (['eval', 'eval_ro', 'script|load'].some(name => mayRun(ctx, name)))
+      node.scripting.load(args.buf, args.off[2]!, args.len[2]!, false)
+    return reply.ok()
+  }
+  const wish = args.argc === 3 && args.is(1, 'ATTACH') ? readAttachment(args.text(2, ATTACHMENT_MAX)) : null
+  if (wish === null) return reply.error(errors.syntax)
+  const error = refusal(ctx, wish) ?? attach(ctx, wish)
+  if (error !== null) reply.error(error)
+}
+
+function readAttachment(text: string): Attachment | null {
+  try {
+    const wish: Attachment = JSON.parse(text)
+    const names = Object.values(wish.names).flatMap(list => list.map(name => name))
+    const texts = [wish.secret, wish.user, wish.password, wish.addr, wish.ticket, ...names]
+    const numbers = [wish.attempt, wish.answered, ...Object.values(wish.doubts)]
+    return texts.every(each => typeof each === 'string') && numbers.every(Number.isSafeInteger) ? wish : null
+  } catch {
+    return null
+  }
+}
+
+function refusal({ client, host, node, server }: NodeContext, wish: Attachment): string | null {
+  const { store } = server
+  if (client.commandsRun > 0) return 'ERR PROXY ATTACH must be the first request of a connection'
+  if (server.inCluster) return 'DENIED The proxy does not support cluster mode'
+  if (wish.isRemote && store.bool('protected-mode') && host.users.default.noPassword)
+    return 'DENIED The server is in protected mode: without a password it accepts only clients on loopback'
+  if (wish.lacksCertificate && store.text('tls-auth-clients') === 'yes')
+    return 'DENIED The server demands a client certificate (tls-auth-clients)'
+  if (server.loading || node.replication.isReplica()) return 'TRYAGAIN It is loading, or is no primary'
+  if (server.busy !== null) return hasDoubts(wish) ? 'TRYAGAIN A script is running' : null
+  const isStuck = node.replication.wiring.gates.quorum?.writesRefused()
+  return isStuck || server.confirmation.commit.rule?.mayReply() === false ? 'TRYAGAIN It has no quorum' : null
+}
+
+function hasDoubts({ doubts }: Attachment): boolean {
+  return Object.keys(doubts).length > 0
+}
+
+/** Replies with the fields of `Welcome` (proxy/core/upstream.ts), or returns an error. */
+function attach(ctx: NodeContext, wish: Attachment): string | null {
+  const { client, node, reply, server } = ctx
+  const links = node.replication.wiring.engine.proxyLinks
+  const id = Buffer.from(hashOf(latin1Bytes(wish.secret)), 'hex').toString('latin1', 0, ID_BYTES)
+  const old = links.open.get(id)
+  if (old !== undefined && old.attempt >= wish.attempt) return 'TRYAGAIN The session has a newer connection'
+  old?.fence()
+  if (links.killed.has(id)) {
+    // This reply may be lost, and the next primary would take a missing entry for "nothing has run".
+    if (!hasDoubts(wish)) links.end(id)
+    return 'CLOSED The server has closed this connection'
+  }
+  const setId = links.reign.setId()
+  const [mayGoOn, replies] = recover(ctx, wish, id, setId)
+  const link = new ProxyLink(links, client, id, wish, isLocal(client) && !wish.isRemote)
+  const isBelieved = introduce(ctx, wish)
+  links.open.set(id, link)
+  client.link = link
+  client.set(clientState.proxied)
+  // It has been logged in, so the limit on the output to strangers does not apply.
+  if (replies.length > 0) client.everAuthenticated = true
+  if (setId !== '') links.announce()
+  // What the log has, and what it lacks, is final only when its end is committed.
+  if (setId !== '' && hasDoubts(wish)) {
+    client.awaited = EVERYTHING
+    client.logged = server.replicationLog.end
+  }
+  reply.array(5)
+  reply.bulkText(setId && `${setId}:${server.replicationLog.end}`)
+  reply.integer(Number(isBelieved))
+  reply.integer(Number(mayGoOn))
+  reply.integer(Number(server.confirmation.commit.rule?.applies(client) ?? false))
+  reply.bulkBytes(Buffer.concat(replies))
+  return null
+}
+
+/** The replies that the proxy lacks, and whether the requests after them may be sent again. */
+function recover(
+  { commands, server }: NodeContext,
+  wish: Attachment,
+  id: string,
+  setId: string,
+): [boolean, Uint8Array[]] {
+  const { entries, completeFrom } = server.sessionTable
+  const [ticketSet, ticketOffset] = wish.ticket.split(':')
+  const wasRecorded = setId !== '' && ticketSet === setId && hasDoubts(wish)
+  const entry = wasRecorded ? entries.get(id) : undefined
+  const isKnown = entry !== undefined || (wasRecorded && completeFrom <= Number(ticketOffset))
+  const replies = entry?.after(wish.answered) ?? []
+  const settled = wish.answered + replies.length
+  const isHarmless = ([name, last]: [string, number]): boolean => {
+    const [container, sub = ''] = name.split('|')
+    const found = commands.find(Args.of(container!))
+    if (last <= settled) return true
+    return found === null
+      ? name !== ANY_COMMAND && isKnown
+      : mayRepeat(found.subcommands?.get(sub) ?? found, isKnown)
+  }
+  return [settled >= (entry?.last ?? 0) && Object.entries(wish.doubts).every(isHarmless), replies]
+}
+
+/** `isKnown`: that the request has left nothing in the log. */
+function mayRepeat({ flags, name, subcommands }: CommandEntry, isKnown: boolean): boolean {
+  if (subcommands !== null) return [...subcommands.values()].every(each => mayRepeat(each, isKnown))
+  if ((flags & flagBit.admin) !== 0) return ONLY_SHOWS.test(name)
+  return !UNLOGGED_EFFECT.test(name) && (isKnown || (flags & MAY_LOG) === 0)
+}
+
+/** Makes the connection the client's, without any login of the proxy. False if that is not believed. */
+function introduce(ctx: NodeContext, { user, password, addr, names }: Attachment): boolean {
+  const { client, host, now, server } = ctx
+  if (user !== '' || password !== '') logInBy(ctx, Args.of('PROXY', password), user || 'default', 1)
+  const isBelieved = mayRun(ctx, 'proxy')
+  // To vouch for a certificate is to log in as anybody.
+  const mayVouch = isBelieved && mayRun(ctx, 'acl|setuser')
+  client.everAuthenticated = false
+  logOut(client, host.users)
+  if (isBelieved && /^[\d[/][!-~]{0,200}:\d+$/.test(addr)) client.addr = addr
+  const field = server.store.text('tls-auth-clients-user')
+  if (mayVouch && field !== 'off') logInByCertificate(client, host.users, names[field] ?? [], now)
+  return isBelieved
+}
+
+function mayRun({ client, host }: NodeContext, name: string): boolean {
+  return !client.has(clientState.unauthenticated) && host.users.get(client.user)?.mayRun(name) === true
+}
