@@ -34,7 +34,7 @@ dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file 
 	@$(BIN)/node bundle/main.ts
 
 up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [DATA=data] [QUORUM_WRITES=no] [SHARDS=3]
-	@exec $(BIN)/node dist/cli/main.js up --from-make --port "$(PORT)" --sentinel-port "$(SENTINEL_PORT)" --data "$(DATA)" \
+	@exec $(BIN)/node dist/cli/main.js up --from-make --port "$(PORT)" --sentinel-port "$(SENTINEL_PORT)" --data "$(DATA)" $(if $(PROXY_PORT),--proxy-port "$(PROXY_PORT)") \
 	  $(if $(SHARDS),--shards "$(SHARDS)") $(if $(BUS_PORT),--bus-port "$(BUS_PORT)") \
 	  $(if $(QUORUM_WRITES),--quorum-writes "$(QUORUM_WRITES)") $(if $(filter yes,$(ACCEPT_LOSS)),--accept-loss) \
 	  $(if $(filter yes,$(SET_PASSWORD)),--set-password) $(if $(filter yes,$(FORCE)),--force)
@@ -46,7 +46,7 @@ bench: $(INSTALLED) ## measure side by side with Valkey and Redis: make bench [A
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/benchmark/main.ts $(ARGS)
 
 # Each run leaves some 25 MB of buffers, for which V8 would otherwise collect the whole heap every other run.
-sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000] [MODE=quorum|cluster|cluster-quorum|backup|busy]; one seed shows its trace
+sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000] [MODE=quorum|cluster|cluster-quorum|backup|busy|proxy]; one seed shows its trace
 	@$(BIN)/node --external-memory-accounted-in-global-limit --initial-old-space-size=512 --single-threaded-gc \
 	  --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)" "$(MODE)"
 

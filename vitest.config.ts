@@ -182,6 +182,10 @@ export const suites = {
   long: {
     waiting: [
       withProcesses('long', { include: long }),
+      withProcesses('long-proxied', {
+        include: ['test/differential/{protocol,string-commands}.test.ts'],
+        env: { PROXY: 'quorum' },
+      }),
       withProcesses('long-differential', { include: seededComparisons, env: ofLongSuite }),
     ],
     computing: [

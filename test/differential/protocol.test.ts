@@ -26,7 +26,7 @@ class Listener {
   }
 
   static async open(server: ServerProcess, input: string): Promise<Listener> {
-    const listener = new Listener(await RawClient.connect({ port: server.port }))
+    const listener = new Listener(await RawClient.connect({ port: server.clientPort }))
     listener.client.write(input)
     return listener
   }

@@ -12,6 +12,7 @@ const SEEDS = {
   'cluster-quorum': seedsOfSuite(4, 6),
   backup: seedsOfSuite(3, 6),
   busy: seedsOfSuite(4, 12),
+  proxy: seedsOfSuite(6, 40),
 }
 
 describe.each(Object.entries(SEEDS))('the %s runs keep all rules', (mode, seeds) => {

@@ -94,8 +94,13 @@ function matches(reply: string, pattern: string[]): boolean {
   return regex === undefined ? reply === pattern.join('\n') : new RegExp(`^(?:${regex})$`, 's').test(reply)
 }
 
+/** A proxy serves only a primary. */
+function portFor({ port, clientPort = port }: { port: number; clientPort?: number }, text: string): number {
+  return /REPLICAOF|SLAVEOF/i.test(text) ? port : clientPort
+}
+
 /** Runs the conversation on new connections, and fails with a transcript if it differs. */
-export async function converse(server: { port: number }, text: string): Promise<void> {
+export async function converse(server: { port: number; clientPort?: number }, text: string): Promise<void> {
   const clients = new Map<string, RawClient>()
   const expected: string[] = []
   const actual: string[] = []
@@ -103,7 +108,7 @@ export async function converse(server: { port: number }, text: string): Promise<
     for (const turn of parse(text)) {
       let client = clients.get(turn.who)
       if (client === undefined) {
-        client = await RawClient.connect({ port: server.port })
+        client = await RawClient.connect({ port: portFor(server, text) })
         clients.set(turn.who, client)
       }
       if (turn.request.length > 0) client.write(encodeRequest(turn.request))

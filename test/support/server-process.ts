@@ -106,6 +106,11 @@ export class ServerProcess {
     this.args = [...(hasConfig ? [this.configPath] : []), ...own, ...(options.args ?? [])]
   }
 
+  /** See PROXY. */
+  get clientPort(): number {
+    return (this.companions[0] ?? this).port
+  }
+
   get pid(): number {
     if (this.child?.pid === undefined) throw new Error('the server is not running')
     return this.child.pid
@@ -160,7 +165,7 @@ export class ServerProcess {
   }
 
   connect(options: { resp3?: boolean; patienceMs?: number } = {}): Promise<RawClient> {
-    return RawClient.connect({ port: (this.companions[0] ?? this).port, ...options })
+    return RawClient.connect({ port: this.clientPort, ...options })
   }
 
   /** Resolves when the process has ended in any way. */

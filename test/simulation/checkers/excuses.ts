@@ -15,6 +15,7 @@ export const EXCUSES = {
     'either shard is replaced or restarts while the slot is open.',
   'stray copy': 'A copy of such a key may stay behind on the other shard.',
   'old copy': 'Meanwhile a search may find the key by the values of that copy.',
+  'reply in a snapshot': 'A primary that has a write only from a snapshot cannot repeat its reply.',
   evicted: 'Keys still expire and are evicted',
   'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
 } as const

@@ -47,9 +47,9 @@ export class QuorumRun extends Run {
   private readonly plan: QuorumPlan
   private readonly deployment: Deployment
   private readonly damage: Damage
-  private readonly history = new History()
+  protected readonly history = new History()
   private readonly lists: readonly string[]
-  private readonly losses: Losses
+  protected readonly losses: Losses
   private readonly verdicts: VerdictChecker
   /** Also those that were scaled down, which may still run. */
   private readonly everyServer: Machine[] = []
@@ -105,6 +105,7 @@ export class QuorumRun extends Run {
       const repairedAt = world.time.now
       this.await(() => this.illness() ?? this.silenceSince(repairedAt))
     }
+    this.stopOthers()
     for (const client of clients) client.stop()
     documents?.stop()
     this.await(() => this.illness() ?? difference(deployment) ?? documents?.unrest() ?? null)
@@ -118,6 +119,9 @@ export class QuorumRun extends Run {
       ...checkCalm(plan.faults, world.trace, deployment.servers),
     ]
   }
+
+  /** Ends the work of further clients, when the appliance has healed. */
+  protected stopOthers(): void {}
 
   protected acknowledged(): number {
     return this.history.operations.filter(each => each.kind === 'append' && each.outcome === 'acknowledged')

@@ -6,6 +6,7 @@ import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
 import { ShardRun } from '../cluster-quorum/shard-run.ts'
 import { withDisks, withSlowFiles } from '../disks/plan.ts'
 import { slowDown, withDocuments } from '../documents/workload.ts'
+import { type ProxyPlan, ProxyRun } from '../proxy/proxy-run.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
 import { AsyncRun } from './async-run.ts'
@@ -13,7 +14,7 @@ import { busyPlanOf, withLongCommands } from './long-commands.ts'
 import { type Plan, planOf } from './plan.ts'
 import type { Hooks, Outcome } from './run.ts'
 
-export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan
+export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan | ProxyPlan
 
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
@@ -23,6 +24,7 @@ export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['cluster-quorum', seed => withSlowFiles(withDisks(withDocuments(withLongCommands(shardPlanOf(seed)))))],
   ['backup', backupPlanOf],
   ['busy', busyPlanOf],
+  ['proxy', seed => ({ ...withLongCommands(quorumPlanOf(seed)), proxies: true })],
 ])
 
 export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome> {
@@ -32,6 +34,7 @@ export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome
     given.created?.(node, server)
   }
   const hooks = { ...given, created }
+  if ('proxies' in plan) return new ProxyRun(plan, hooks).outcome()
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()
   return ('quorum' in plan ? new QuorumRun(plan, hooks) : new AsyncRun(plan, hooks)).outcome()

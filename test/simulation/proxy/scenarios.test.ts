@@ -1,0 +1,247 @@
+/* A proxy before three servers and three sentinels, step by step. */
+import { expect, test } from 'vitest'
+import { illness } from '../checkers/health.ts'
+import { Deployment } from '../quorum/deployment.ts'
+import { setIllness } from '../quorum/status.ts'
+import { breaks, FAMILIES } from '../scenarios/run-plan.ts'
+import { VirtualClient } from '../world/client.ts'
+import type { Machine } from '../world/machine.ts'
+import { ProxyMachine } from '../world/proxy-machine.ts'
+
+const DOWN_AFTER_MS = 400
+
+function start(mode: 'receipt' | 'no' = 'receipt', directives: string[] = [], config = '') {
+  const setup = {
+    servers: 3,
+    sentinels: 3,
+    downAfterMs: DOWN_AFTER_MS,
+    failoverTimeoutMs: 1000,
+    lastNeverPromoted: false,
+  }
+  const deployment = new Deployment(
+    1,
+    { ...setup, directives: ['appendonly yes', ...directives] },
+    { mode, late: false, leaseMs: 300, timeoutMs: 600, priorities: [100, 100, 100] },
+  )
+  const { world, servers, sentinels } = deployment
+  const proxy = new ProxyMachine(world, '10.0.3.1', sentinels, config)
+  for (const host of [...deployment.hosts, proxy]) host.boot()
+  for (let n = 0; n < 100 && (illness(deployment) ?? setIllness(deployment)) !== null; n++) world.run(100)
+  const ask = (line: string, { host }: Machine = deployment.primaries[0]) =>
+    new VirtualClient(world, host).ask(line)
+  return {
+    deployment,
+    world,
+    servers,
+    proxy,
+    ask,
+    reasons: () => [...proxy.reasons.values()],
+    connect(...lines: string[]): VirtualClient {
+      const client = new VirtualClient(world, proxy.host)
+      for (const line of ['PING', ...lines]) client.ask(line)
+      return client
+    },
+    /** The requests run, and their replies never arrive. */
+    unheard(client: VirtualClient, ...lines: string[]): void {
+      world.network.cut(servers[0].host, proxy.host)
+      for (const line of lines) client.send(line)
+      world.run(30)
+    },
+    failOver(): void {
+      servers[0].losePower()
+      world.run(1500)
+    },
+  }
+}
+
+test('committed requests get their original replies, and the others run again', () => {
+  const it = start()
+  const [client, popper] = [it.connect('SET n 1'), it.connect()]
+  it.unheard(popper, 'BLPOP q 0')
+  it.unheard(client, 'GET n', 'INCR n', 'RPUSH q a b', 'MULTI', 'SELECT 2', 'INCR n', 'EXEC')
+  it.servers[0].pause(100)
+  client.send('INCR n')
+  it.failOver()
+  expect(client.replies.join(' ')).toBe('$1\r\n1 :2 :2 +OK +QUEUED +QUEUED *2\r\n+OK\r\n:1 :2')
+  expect([...popper.replies.splice(0), popper.ask('LLEN q')]).toEqual(['*2\r\n$1\r\nq\r\n$1\r\na', ':1'])
+  expect(it.proxy.node.stats).toMatchObject({ recoveredReplies: 8, resentRequests: 1 })
+  client.close()
+  popper.close()
+  it.world.run(50)
+  expect(it.servers.slice(1).map(({ node }) => node.server.sessionTable.entries.size)).toEqual([0, 0])
+})
+
+test('a frozen primary delays a write by down-after and less than 300 ms', () => {
+  const it = start()
+  const client = it.connect()
+  const { now } = it.world.time
+  it.servers[0].pause(5000)
+  expect(client.ask('INCR n')).toBe(':1')
+  expect(it.world.time.now - now).toBeLessThan(DOWN_AFTER_MS + 300)
+})
+
+test('the state of a connection is set up again', () => {
+  const it = start('receipt', ['user ann on >pw +@all ~* &*'])
+  const named = it.connect('HELLO 2 AUTH ann pw SETNAME web', 'SELECT 3', 'SELECT 99', 'AUTH ann wrong')
+  const reset = it.connect('AUTH ann pw', 'SELECT 3', 'RESET')
+  const subscriber = it.connect('SUBSCRIBE a', 'SUBSCRIBE b', 'PSUBSCRIBE c*', 'UNSUBSCRIBE b')
+  const [watcher, open, doomed] = [
+    it.connect('WATCH w', 'MULTI'),
+    it.connect('MULTI', 'INCR n'),
+    it.connect('MULTI', 'INCR'),
+  ]
+  const [cache, blocked] = [it.connect(), it.connect()]
+  cache.keepsBytes = true
+  cache.write('HELLO 3\r\nCLIENT TRACKING ON\r\nGET k\r\n')
+  blocked.send('BLPOP q 2')
+  open.write('*2\r\n$4\r\nIN')
+  it.world.run(10)
+  it.failOver()
+  it.world.run(470)
+  expect(blocked.replies).toEqual([])
+  it.world.run(40)
+  expect(blocked.replies).toEqual(['*-1'])
+  expect(named.ask('CLIENT INFO')).toMatch(/ name=web .* db=3 .* user=ann /)
+  expect(reset.ask('CLIENT INFO')).toMatch(/ db=0 .* user=default /)
+  expect(['a', 'b', 'c1'].map(channel => named.ask(`PUBLISH ${channel} x`))).toEqual([':1', ':0', ':1'])
+  expect(watcher.ask('EXEC')).toBe('*-1')
+  expect(doomed.ask('EXEC')).toMatch(/^-EXECABORT/)
+  expect(cache.received).toMatch(/>2\r\n\$10\r\ninvalidate\r\n_\r\n$/)
+  expect(it.ask('CLIENT LIST')).toMatch(/flags=t .* resp=3/)
+  open.write('CR\r\n$1\r\nn\r\nEXEC\r\n')
+  it.world.run(20)
+  expect(open.replies).toEqual(['+QUEUED', '*2\r\n:1\r\n:2'])
+  expect([subscriber.replies.length, it.reasons()]).toEqual([2, []])
+})
+
+test.each([
+  ['a large reply', 'receipt', ['SETRANGE k 70000 x'], ['GETDEL k'], 'unknown-outcome'],
+  ["an administrator's command", 'receipt', [], ['CONFIG SET maxclients 99'], 'unknown-outcome'],
+  ['a secret before a write', 'receipt', [], ['ACL GENPASS', 'INCR n'], 'unknown-outcome'],
+  ['an asynchronous write', 'no', [], ['GET n', 'INCR n'], 'unknown-outcome'],
+  ['an asynchronous transaction', 'no', ['MULTI', 'INCR n'], ['EXEC'], 'unknown-outcome'],
+  ['WAIT for an asynchronous write', 'no', ['INCR n'], ['WAIT 1 0'], 'unknown-outcome'],
+  ['replies that are off', 'receipt', [], ['CLIENT REPLY OFF', 'INCR n'], 'state'],
+] as const)('it closes instead of guessing: %s', (_, mode, before, inFlight, reason) => {
+  const it = start(mode)
+  const [client, reader] = [it.connect(...before), it.connect()]
+  it.unheard(client, ...inFlight)
+  it.unheard(reader, 'EXISTS other')
+  it.failOver()
+  expect([client.isClosed, client.replies, it.reasons(), reader.replies]).toEqual([
+    true,
+    [],
+    [reason],
+    [':0'],
+  ])
+})
+
+test('a login that the next primary refuses closes the connection, and nothing of its transaction runs', () => {
+  const it = start()
+  it.ask('ACL SETUSER ann on >pw +@all ~*')
+  it.connect('AUTH ann pw', 'MULTI', 'INCR n')
+  it.failOver()
+  expect([it.reasons(), it.ask('GET n')]).toEqual([['state'], '$-1'])
+})
+
+test('a planned failover closes nothing, also without quorum writes', () => {
+  const it = start('no')
+  const [writer, blocked] = [it.connect(), it.connect()]
+  blocked.send('BLPOP q 0')
+  it.deployment.command(it.deployment.sentinels[0], 'SENTINEL FAILOVER m')
+  for (let n = 1; n <= 500; n++) expect(writer.ask('INCR n')).toBe(`:${n}`)
+  expect([it.proxy.node.stats.resumptions >= 2, it.proxy.node.stats.primaryChanges, it.reasons()]).toEqual([
+    true,
+    1,
+    [],
+  ])
+})
+
+test.each(['yes', 'no'])('the files know what has run (aof-use-rdb-preamble %s)', preamble => {
+  const it = start('receipt', [`aof-use-rdb-preamble ${preamble}`])
+  const [early, late, blocked] = [it.connect(), it.connect(), it.connect()]
+  it.unheard(blocked, 'BLPOP q 0')
+  it.unheard(early, 'INCR n')
+  for (const server of it.servers) it.ask('BGREWRITEAOF', server)
+  it.world.run(300)
+  it.unheard(late, 'INCR n')
+  for (const socket of it.world.network.sockets) if (socket.life.host === it.servers[0].host) socket.reset()
+  for (const server of it.servers) server.kill()
+  for (const server of it.servers) server.boot()
+  it.world.network.heal()
+  it.world.runUntil(() => late.replies.length > 0 && it.proxy.node.waiting.size === 0)
+  expect([late.replies.shift(), late.ask('GET n'), early.isClosed, it.reasons()]).toEqual([
+    ':2',
+    '$1\r\n2',
+    true,
+    ['unknown-outcome'],
+  ])
+})
+
+test('after an accepted loss nothing is known', () => {
+  const it = start()
+  it.unheard(it.connect(), 'INCR n')
+  it.servers[1].kill()
+  it.failOver()
+  expect(it.ask('QUORUM ACCEPT-LOSS', it.servers[2])).toMatch(/^\+/)
+  it.world.runUntil(() => it.reasons().length > 0)
+  expect(it.reasons()).toEqual(['unknown-outcome'])
+})
+
+test('what the server closes on purpose stays closed', () => {
+  const it = start('receipt', ['timeout 1'])
+  it.ask(`CLIENT KILL ID ${it.connect().ask('CLIENT ID')!.slice(1)}`)
+  const own = it.connect()
+  expect(own.ask(`CLIENT KILL SKIPME no ID ${own.ask('CLIENT ID')!.slice(1)}`)).toBe(':1')
+  it.connect().write('*x\r\n')
+  it.world.run(50)
+  expect(it.reasons()).toEqual(['server', 'server', 'server'])
+  const idle = it.connect()
+  it.world.runUntil(() => idle.isClosed, 4000)
+})
+
+test('clients wait for a primary no longer than hold-timeout, in bounded memory', () => {
+  const it = start('receipt', [], 'hold-timeout 1000')
+  const client = it.connect()
+  for (const server of it.servers) server.kill()
+  it.world.run(10)
+  client.write('INCR n\r\n'.repeat(100_000))
+  it.world.run(900)
+  expect([...it.proxy.node.sessions][0].bufferedBytes).toBeLessThan(300_000)
+  expect(new VirtualClient(it.world, it.proxy.host).ask('PING')).toMatch(/^-MASTERDOWN .*Connection refused/)
+  expect([client.isClosed, client.replies]).toEqual([true, []])
+})
+
+test("only a login with the right names an address, and it does not become the client's", () => {
+  const it = start('receipt', ['user default on nopass +@all -proxy ~* &*', 'user front on >pw +proxy'])
+  const attach = (password: string): string =>
+    `PROXY ATTACH ${JSON.stringify({ secret: password, attempt: 1, user: 'front', password, addr: '10.9.9.9:9', names: {}, ticket: '', answered: 0, doubts: {} })}`
+  const shown = (password: string): string | null => {
+    const client = new VirtualClient(it.world, it.servers[0].host)
+    expect(client.ask(attach(password))).toMatch(/^\*5/)
+    return client.ask('CLIENT INFO')
+  }
+  expect(shown('pw')).toMatch(/ addr=10.9.9.9:9 .* user=default /)
+  expect(shown('wrong')).not.toContain('10.9.9.9')
+  expect(it.connect().ask(attach('pw'))).toContain('must be the first request')
+  for (const text of ['{', 'null', '{"names":{"CN":1}}'])
+    expect(it.ask(`PROXY ATTACH ${text}`)).toBe('-ERR syntax error')
+})
+
+test('a request blocks beyond hold-timeout, unless the proxy is cut off from the primary', () => {
+  const it = start('receipt', [], 'hold-timeout 2000')
+  it.connect().send('BLPOP q 0')
+  it.world.run(5000)
+  expect(it.reasons()).toEqual([])
+  it.world.network.cut(it.proxy.host, it.servers[0].host)
+  it.world.run(4100)
+  expect(it.reasons()).toEqual(['hold-timeout'])
+})
+
+test('the judge notices replicas that pass over the records', async () => {
+  const plans = Array.from({ length: 40 }, (_, i) => FAMILIES.get('proxy')!(i + 1))
+  const created = ({ server: { sessionTable } }: Machine['node']): void => {
+    sessionTable.stage = () => (sessionTable.completeFrom = 0)
+  }
+  expect(await breaks(plans, ['exactly once'], { created })).toBe(true)
+})

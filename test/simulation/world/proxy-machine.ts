@@ -1,0 +1,37 @@
+/* A host on which a real proxy runs. */
+import { createStore } from '../../../proxy/config/directives.ts'
+import { ProxyNode } from '../../../proxy/core/proxy.ts'
+import { Host, type Surroundings } from './host.ts'
+
+export class ProxyMachine extends Host {
+  node!: ProxyNode
+  /** Why it has closed each connection, by the client's address. */
+  readonly reasons = new Map<string, string>()
+  private readonly config: string
+
+  constructor(world: Surroundings, host: string, sentinels: readonly Host[], config = '') {
+    super(world, host)
+    this.config = `sentinels ${sentinels.map(each => each.host).join(' ')}\n${config}\n`
+  }
+
+  boot(): void {
+    const { network } = this.world
+    const life = this.beginLife()
+    const ports = this.commonPorts(life)
+    const store = createStore()
+    store.load(this.configLines(this.config))
+    const verbose = (text: string): void => {
+      const [, addr, reason] = /^Closed (\S+): (.*)$/.exec(text)!
+      this.reasons.set(addr!, reason!)
+    }
+    this.node = new ProxyNode(store, {
+      ...ports,
+      log: { ...ports.log, verbose },
+      dial: ({ host, port }, events) => network.dial(life, host, port, events),
+      logins: () => ({ server: [store.text('masteruser'), store.text('masterauth')], sentinel: ['', ''] }),
+      exit: () => life.close(),
+    })
+    network.listen(life, 6379, connection => this.node.accept(connection, null, false))
+    this.node.start()
+  }
+}
