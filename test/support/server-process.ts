@@ -53,6 +53,8 @@ const subject: Maker = process.env.SUBJECT === 'redis-server' ? 'redis' : 'holdf
  * gets two replicas and quorum writes, so that it records its replies.
  */
 const through = process.env.PROXY ?? ''
+const QUORUM = '--quorum-writes receipt --quorum-lease 10000 --quorum-timeout 60000'
+const quorum = through === 'quorum' ? QUORUM.split(' ') : []
 
 /** Tests start hundreds of servers and measure the time of none. */
 const warmUp = process.env.VITEST === undefined ? [] : ['--warm-up', 'no']
@@ -260,7 +262,7 @@ async function launch(maker: Maker, sentinel: boolean, options: ProcessOptions):
 }
 
 export async function startHoldfast(options: ProcessOptions = {}): Promise<ServerProcess> {
-  const server = await launch(subject, false, options)
+  const server = await launch(subject, false, { ...options, args: [...quorum, ...(options.args ?? [])] })
   if (through === '' || /cluster-enabled|replicaof/.test(`${options.args} ${options.config}`)) return server
   const replicas = through === 'quorum' ? await addSyncSet(server) : []
   server.companions.push(await startProxy([await fixedSentinel(server.port)]), ...replicas)
@@ -268,15 +270,8 @@ export async function startHoldfast(options: ProcessOptions = {}): Promise<Serve
 }
 
 async function addSyncSet(primary: ServerProcess): Promise<ServerProcess[]> {
-  const settings = ['quorum-writes', 'receipt', 'quorum-lease', '10000', 'quorum-timeout', '60000']
-  const args = [
-    ...settings.map((word, i) => (i % 2 ? word : `--${word}`)),
-    '--replicaof',
-    '127.0.0.1',
-    `${primary.port}`,
-  ]
+  const args = [...quorum, '--replicaof', '127.0.0.1', `${primary.port}`]
   const client = await primary.connect()
-  await client.send('CONFIG', 'SET', 'repl-diskless-sync-delay', 0, ...settings)
   const replicas = await Promise.all([1, 2].map(() => launch('holdfast', false, { args })))
   for (
     let tries = 0;
