@@ -2,7 +2,7 @@
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { directive } from '../../../shared/config/directive.ts'
 import { integer, oneOf } from '../../../shared/config/kinds.ts'
-import { SCORERS } from '../../search/scorers.ts'
+import { SCORERS } from '../scorers.ts'
 
 export const search = [
   directive({

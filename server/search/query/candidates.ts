@@ -4,7 +4,7 @@
  */
 import type { Steps } from '../steps.ts'
 import { batchesOf, type Range } from '../storage/rows.ts'
-import type { Plan } from './plan.ts'
+import type { PlanState } from './plan-state.ts'
 
 /** Rows, numbers of documents, steps that find such numbers if they are needed, or those of a clause. */
 type Part = Range | readonly number[] | (() => Steps<readonly number[]>) | Candidates
@@ -66,7 +66,7 @@ export function intersectionOf(all: readonly Candidates[]): Candidates {
 
 /** Gives `visit` the numbers of candidates that have parts, a batch at a time. */
 export function* readCandidates(
-  plan: Plan,
+  plan: PlanState,
   { count, parts, sieves }: Candidates,
   visit: (ids: readonly number[]) => Steps<void> | undefined,
   sifts = true,
@@ -92,7 +92,7 @@ export function* readCandidates(
 }
 
 /** A number beyond its end is that of a document which is newer than the query. */
-function* bitmapOf(plan: Plan, candidates: Candidates): Steps<Int32Array> {
+function* bitmapOf(plan: PlanState, candidates: Candidates): Steps<Int32Array> {
   const bits = new Int32Array(Math.ceil(plan.index.store.documents.blocks.count / 32))
   plan.hold(bits.byteLength)
   yield* readCandidates(plan, candidates, ids => mark(bits, ids), false)

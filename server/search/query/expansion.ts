@@ -16,8 +16,9 @@ import { among, type Candidates, readCandidates } from './candidates.ts'
 import { type Clause, nothing } from './clause.ts'
 import { ANY_LANGUAGE, type Form, Occurrences, Term, TermList } from './occurrences.ts'
 import { union } from './operators.ts'
-import type { Plan } from './plan.ts'
-import type { WordNode } from './tree.ts'
+import type { PlanState } from './plan-state.ts'
+import type { Scoring } from './scoring.ts'
+import type { Query, WordNode } from './tree.ts'
 
 /** The terms that one query may stand for. */
 const TERMS_MAX = 200_000
@@ -31,14 +32,20 @@ export const ELEMENT_BYTES = 8
 /** A word or tag of the dictionary, and the language of the documents in which it is meant. */
 type Member = readonly [word: number, language: number]
 
+interface Planning extends PlanState {
+  readonly query: Query
+  readonly scoring: Scoring
+  clauses: number
+}
+
 export class Expansion {
-  private readonly plan: Plan
+  private readonly plan: Planning
   private readonly store: Store
   /** By the space of their terms. */
   private readonly passes = new Map<string, Occurrences>()
   private terms = 0
 
-  constructor(plan: Plan) {
+  constructor(plan: Planning) {
     this.plan = plan
     this.store = plan.index.store
   }

@@ -6,7 +6,7 @@ import { type Entry, GAP } from '../storage/entry.ts'
 import { type Candidates, unionOf } from './candidates.ts'
 import { Clause } from './clause.ts'
 import { positionsOf } from './operators.ts'
-import type { Plan } from './plan.ts'
+import type { PlanState } from './plan-state.ts'
 import { merged } from './proximity.ts'
 
 /** As in Redis, this many positions lie between two values of an array, so that no phrase spans them. */
@@ -122,7 +122,7 @@ interface Sought {
 }
 
 export class Occurrences {
-  private readonly plan: Plan
+  private readonly plan: PlanState
   private readonly fields: readonly Field[]
   /** By the numbers of words or tags in the dictionary. */
   private readonly sought = new Map<number, Sought>()
@@ -132,7 +132,7 @@ export class Occurrences {
   /** The entry of the last pass, by the time when it was written. */
   private written = -1
 
-  constructor(plan: Plan, fields: readonly Field[]) {
+  constructor(plan: PlanState, fields: readonly Field[]) {
     this.plan = plan
     this.fields = fields
     this.filter[GAP & FILTER_MASK] = 1

@@ -1,24 +1,9 @@
 /** FILTER and GEOFILTER, the options that say what a query would have between brackets. */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { SearchError } from '../error.ts'
-import { numberOf, type Words } from '../words.ts'
-import type { QueryOptions } from './options.ts'
+import { numberOf } from '../words.ts'
+import type { OptionFilter, QueryOptions } from './options.ts'
 import { type Bracketed, circleOf, METRES } from './parse-values.ts'
-
-export interface OptionFilter {
-  readonly type: 'NUMERIC' | 'GEO'
-  readonly field: string
-  readonly values: readonly string[]
-}
-
-export function readFilter(words: Words, type: OptionFilter['type']): OptionFilter {
-  const [option, length] = type === 'GEO' ? ['GEOFILTER', 5] : ['FILTER', 3]
-  const [field, ...values] = Array.from({ length }, () => {
-    if (words.done) throw new SearchError(`${option} requires ${length} arguments`)
-    return words.text()
-  })
-  return { type, field: field!, values }
-}
 
 export function bracketedOf(
   { type, values }: OptionFilter,

@@ -1,9 +1,16 @@
 /** The options of a request that decide what its query matches, and how matches are scored. */
+
+import { SCORERS, type Scorer } from '../../config/scorers.ts'
 import { quoted, SearchError } from '../error.ts'
-import { SCORERS, type Scorer } from '../scorers.ts'
 import { readLanguage } from '../text/language.ts'
 import { numberOf, type Words } from '../words.ts'
-import { type OptionFilter, readFilter } from './option-filters.ts'
+
+/** FILTER or GEOFILTER. */
+export interface OptionFilter {
+  readonly type: 'NUMERIC' | 'GEO'
+  readonly field: string
+  readonly values: readonly string[]
+}
 
 export interface QueryOptions {
   dialect: number
@@ -98,4 +105,13 @@ function readDialect(words: Words): number {
   const dialect = numberOf(words.text())
   if ([1, 2, 3, 4].includes(dialect)) return dialect
   throw new SearchError('DIALECT requires a non negative integer >=1 and <= 4')
+}
+
+function readFilter(words: Words, type: OptionFilter['type']): OptionFilter {
+  const [option, length] = type === 'GEO' ? ['GEOFILTER', 5] : ['FILTER', 3]
+  const [field, ...values] = Array.from({ length }, () => {
+    if (words.done) throw new SearchError(`${option} requires ${length} arguments`)
+    return words.text()
+  })
+  return { type, field: field!, values }
 }

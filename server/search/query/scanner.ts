@@ -7,7 +7,7 @@ import type { QueryOptions } from './options.ts'
 /** Between clauses, the punctuation that has no meaning counts as blank. */
 const BETWEEN_CLAUSES = /(?:[\0- \x7f#,.&+<>!^/?`]|=(?!>)|\\(?![\t-\r -/:-@[-`{-~]))+/y
 const BLANKS = /[\0- ]+/y
-const BETWEEN_NUMBERS = /[\0- ,]+/y
+const BETWEEN_NUMBERS = /[\0- ,]*(?:\.+(?![.\d])[\0- ,]*)?/y
 const SIGNS = /[-+\0- ]+/y
 const VECTOR_CLAUSE = /\[[\0- ]*(?:KNN|VECTOR_RANGE)\b/i
 const NUMBER = /(?:inf(?:inity)?|(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)(?!\w)/iy

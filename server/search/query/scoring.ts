@@ -1,6 +1,7 @@
 /** The scorers of Redis, over the clauses that a document has just matched. */
+
+import type { Scorer } from '../../config/scorers.ts'
 import type { Index } from '../index/index.ts'
-import type { Scorer } from '../scorers.ts'
 import type { Entry } from '../storage/entry.ts'
 import type { Clause } from './clause.ts'
 import type { Term } from './occurrences.ts'

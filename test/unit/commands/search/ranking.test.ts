@@ -55,7 +55,7 @@ test.each([
   ['cup | pots', 11],
   ['(cup=>{$weight: 2})=>{$weight: 3}', 33],
   ['cu*', 11],
-  ['cup @n:[1 1] @g:{x}', 13],
+  ['cup @n:[1..inf] @g:{x}', 13],
   ['cup -@g:{y} ~lid', 11],
 ])('the frequencies of %s make %i', (query, score) => {
   const room = roomOf('SCHEMA a TEXT WEIGHT 10 b TEXT WEIGHT 0.5 n NUMERIC g TAG', {
