@@ -15,6 +15,7 @@ import { collections } from './collections.ts'
 import { compaction } from './compaction.ts'
 import { failover } from './failover.ts'
 import { firstMinute } from './first-minute.ts'
+import { fullText } from './full-text.ts'
 import { gc } from './gc.ts'
 import { handover } from './handover.ts'
 import { memory } from './memory.ts'
@@ -49,6 +50,7 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   scraping,
   storm,
   search,
+  'full-text': fullText,
   'open-load': openLoad,
   'first-minute': firstMinute,
   failover,

@@ -27,6 +27,7 @@ export const parts = [
   'scraping',
   'storm',
   'search',
+  'full-text',
   'open-load',
   'first-minute',
   'failover',
