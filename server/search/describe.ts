@@ -83,6 +83,7 @@ export function* describeIndex(index: Index, visibility: Visibility): Steps<Desc
     }),
     cursor_stats: pairs(zeros('global_idle global_total index_capacity index_total', 0)),
     ...(definition.hasOwnStopWords ? { stopwords_list: [...definition.stopWords] } : {}),
+    dialect_stats: new Map([1, 2, 3, 4].map(n => [`dialect_${n}`, Number(index.dialects.has(n))])),
     'Index Errors': errors(failures, lastFailure).set('background indexing status', 'OK'),
     'field statistics': definition.fields.map(({ path, name, number }) => {
       const last = index.fieldFailures.get(number)

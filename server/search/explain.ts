@@ -8,7 +8,7 @@ import { bytesOf } from './aggregate/value.ts'
 import type { LocalSearch } from './cluster/local-search.ts'
 import type { Index } from './index/index.ts'
 import type { Lexicon } from './lexicon.ts'
-import type { AndNode, Node, Query, VectorQuery, WordNode } from './query/tree.ts'
+import type { AndNode, Node, Query, TagPattern, VectorQuery, WordNode } from './query/tree.ts'
 import { parseSearch } from './request.ts'
 import type { Field } from './schema/definition.ts'
 import type { Pattern } from './text/patterns.ts'
@@ -35,14 +35,10 @@ function patternText({ is, text }: Pattern): string {
 }
 
 /** Redis shows a tag of several words so, though it seeks them as one. */
-function tagOutline(pattern: Pattern): Outline {
-  const words = pattern.is === 'exact' ? pattern.text.split(' ') : []
-  return words.length > 1
-    ? block(
-        'INTERSECT ',
-        words.map(word => word || '""'),
-      )
-    : patternText(pattern)
+function tagOutline(pattern: TagPattern): Outline {
+  if (pattern.is !== 'exact') return patternText(pattern)
+  const words = (pattern.written ?? [pattern.text]).map(word => word || '""')
+  return words.length > 1 ? block('INTERSECT ', words) : words[0]!
 }
 
 function scopeText(fields: readonly Field[]): string {
@@ -147,7 +143,7 @@ class Explainer {
       }
       case 'circle': {
         const centre = `${fixed(node.longitude)},${fixed(node.latitude)}`
-        return `GEO ${node.field.name}:{${centre} --> ${fixed(node.metres)} m}${after}`
+        return `GEO ${node.field.name}:{${centre} --> ${fixed(node.radius)} ${node.unit}}${after}`
       }
       case 'within': {
         const text = `Vectors that are within ${short(node.radius)} distance radius from ${this.vector(node)}`
