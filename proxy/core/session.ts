@@ -243,7 +243,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       isLive && (requests.answered > this.answeredBefore || hub.now() - this.phaseAt > STABLE_MS)
     upstream.close(true)
     this.upstream = null
-    this.trouble = `${upstream.address.host}:${upstream.address.port}: ${reason ?? 'it has closed the connection'}`
+    const { host, port } = upstream.address
+    this.trouble = `${host}:${port}: ${reason ?? 'it has closed the connection'}`
     this.closedBy = isLive && reason === null && !upstream.knowsProxies ? upstream.address : null
     replies.cut()
     // Nobody waits for these requests any more, so they must not run much later.

@@ -14,6 +14,9 @@ import type { Server } from '../server.ts'
 import type { ProxyLinks } from './proxy-links.ts'
 
 const { blocked, closeAfterReply, postponed, replying } = clientState
+// In the bundle, a name from the server's main part is a getter.
+const { admin, noscript } = flagBit
+const REPLY_ROOM = RECORDED_REPLY_MAX + 1024
 
 /** The flags of commands that may add to the log; those that run scripts have the last one. */
 export const MAY_LOG: number = flagBit.write | flagBit.may_replicate | flagBit.no_mandatory_keys
@@ -108,7 +111,7 @@ export class ProxyLink implements ProxiedClient {
     if (!this.records) return
     const { propagation } = this.links
     const { end } = this.server.replicationLog
-    const isExec = entry.name === 'exec'
+    const isExec = (entry.flags & noscript) !== 0 && entry.name === 'exec'
     if (isExec ? this.client.queue?.some(each => isPrivate(each.entry)) : isPrivate(entry)) this.omit()
     // A command without keys may look at the log, save, or change the role.
     if (!entry.keys.any || end - this.batchAt > BATCH_BYTES) this.seal()
@@ -120,7 +123,7 @@ export class ProxyLink implements ProxiedClient {
   beginPart(): void {
     if (this.size < 0) return
     const { reply } = this.server
-    reply.ensure(RECORDED_REPLY_MAX + 1024)
+    reply.ensure(REPLY_ROOM)
     this.from = reply.pos
     this.made = reply.made
   }
@@ -225,5 +228,5 @@ export class ProxyLink implements ProxiedClient {
 
 /** Whether its reply may show secrets that a reader of the log has no right to. */
 function isPrivate({ flags, name }: CommandEntry): boolean {
-  return (flags & flagBit.admin) !== 0 || name === 'acl|genpass'
+  return (flags & admin) !== 0 || ((flags & noscript) !== 0 && name === 'acl|genpass')
 }
