@@ -6,7 +6,6 @@ import { formatNumber, isSelection, type Scalar, type Selection } from './aggreg
 import { SearchError } from './error.ts'
 import type { Source } from './index/source.ts'
 import { type Definition, type Field, fieldNamed } from './schema/definition.ts'
-import { decoded, encoded, folded } from './text/unicode.ts'
 import { numberOf, type Words } from './words.ts'
 
 /** What a reply has of a JSON path: its first value, the text of an array of all, or that array in RESP3. */
@@ -32,15 +31,6 @@ export function formatOf({ on }: Definition, dialect: number, expands: boolean):
 export function isNormalised({ type, flags, jsonPath }: Field): boolean {
   const keepsCase = flags.has('UNF') || flags.has('CASESENSITIVE') || jsonPath !== null
   return flags.has('SORTABLE') && type !== 'NUMERIC' && !keepsCase
-}
-
-/** Unicode's full case folding, which unlike lower case makes `ss` of a sharp s. */
-export function normalised<Any>(value: Any): Any | string {
-  if (typeof value !== 'string') return value
-  const lower = folded(value)
-  const text = decoded(lower)
-  if (text === lower || encoded(text) !== lower) return lower
-  return encoded(text.replace(/\p{Changes_When_Casefolded}/gu, each => each.toUpperCase().toLowerCase()))
 }
 
 /** For a name in the schema, any field of a hash, or a JSON path. Numbers become numbers. */

@@ -3,7 +3,7 @@
 import type { Args } from '../../shared/resp/args.ts'
 import { readLimit, readNames } from './aggregate/step-list.ts'
 import { bytesOf } from './aggregate/value.ts'
-import { notBuilt, quoted, SearchError } from './error.ts'
+import { quoted, SearchError } from './error.ts'
 import { type Format, formatOf, readExpands } from './fields.ts'
 import { Highlighting } from './highlight/options.ts'
 import { defaultQueryOptions, readQueryOption } from './query/options.ts'
@@ -94,7 +94,7 @@ export function parseSearch(
 
 function refusal(words: Words): SearchError {
   if (words.peek() === 'ADDSCORES') return new SearchError('ADDSCORES is not supported on FT.SEARCH')
-  return words.peek() === 'EXPANDER' ? notBuilt('The option EXPANDER of FT.SEARCH') : words.unknown()
+  return words.unknown()
 }
 
 function readReturned(outer: Words): SearchRequest['returned'] {

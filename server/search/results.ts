@@ -2,8 +2,8 @@
  * Finds the results of FT.SEARCH on this node, as plain data that can be merged with those of other shards.
  */
 
-import { bytesOf, partOf, plain } from './aggregate/value.ts'
-import { fieldReader, isNormalised, normalised } from './fields.ts'
+import { bytesOf, normalised, partOf, plain } from './aggregate/value.ts'
+import { fieldReader, isNormalised } from './fields.ts'
 import { Highlighter, type Rarities, raritiesOf } from './highlight/highlighter.ts'
 import type { Index } from './index/index.ts'
 import { BYTES_PER_FIELD, type Source } from './index/source.ts'

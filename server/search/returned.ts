@@ -1,6 +1,7 @@
 /** The fields that FT.SEARCH shows of a result. */
 import { formatDoubleG } from '../../shared/bytes/double.ts'
-import { isNormalised, normalised, textReader } from './fields.ts'
+import { normalised } from './aggregate/value.ts'
+import { isNormalised, textReader } from './fields.ts'
 import { checkContent, type Source } from './index/source.ts'
 import type { Match } from './query/matches.ts'
 import type { SearchRequest } from './request.ts'

@@ -4,9 +4,8 @@
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { SearchError } from '../error.ts'
-import { normalised } from '../fields.ts'
 import { FUNCTIONS } from './functions.ts'
-import { compare, isTrue, type Property, plain, type Row, toNumber, type Value } from './value.ts'
+import { compare, isTrue, normalised, type Property, plain, type Row, toNumber, type Value } from './value.ts'
 
 export type Expression = (row: Row) => Value
 

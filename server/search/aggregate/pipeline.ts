@@ -7,7 +7,7 @@
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { quoted, SearchError } from '../error.ts'
-import { type Format, fieldReader, isNormalised, normalised } from '../fields.ts'
+import { type Format, fieldReader, isNormalised } from '../fields.ts'
 import type { Source } from '../index/source.ts'
 import type { Match } from '../query/matches.ts'
 import type { Query } from '../query/tree.ts'
@@ -16,7 +16,7 @@ import { Columns } from './columns.ts'
 import { compile, type Expression } from './expression.ts'
 import { reducerOf } from './reducers.ts'
 import type { Arrange, SortKey, Stage } from './stages.ts'
-import type { Property, Value } from './value.ts'
+import { normalised, type Property, type Value } from './value.ts'
 
 /** What SORTBY gives without MAX or LIMIT. */
 const SORTED_ROWS = 10

@@ -11,7 +11,6 @@ import { type Pipeline, PipelineBuilder } from './pipeline.ts'
 import { StepList } from './step-list.ts'
 import { bytesOf } from './value.ts'
 
-const NOT_BUILT = ['WITHSCHEMA', 'EXPANDER']
 const CURSOR_COUNT = 1000
 const IDLE_MS_MAX = 300_000
 
@@ -46,7 +45,7 @@ export function parseAggregate(
     else if (words.take('WITHCOUNT')) countsAll = true
     else if (words.take('WITHOUTCOUNT')) countsAll = false
     else if (words.take('FORMAT')) expands = readExpands(words)
-    else if (NOT_BUILT.includes(words.peek())) throw notBuilt(`The option ${words.peek()} of FT.AGGREGATE`)
+    else if (words.take('WITHSCHEMA')) throw notBuilt('The option WITHSCHEMA of FT.AGGREGATE')
     else if (!steps.read() && !readQueryOption(words, options)) throw words.unknown()
   }
   const query = parseQuery(args.text(2), definition, options)

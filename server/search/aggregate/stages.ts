@@ -3,7 +3,6 @@
  * each step that has made no row, so whoever pulls can stop after any small amount of work and go on later:
  * in the next slice, or with the next FT.CURSOR READ.
  */
-import { normalised } from '../fields.ts'
 import { metered, type Profile } from '../profile/profile.ts'
 import type { Pause } from '../steps.ts'
 import { TopCollector } from '../top-collector.ts'
@@ -14,6 +13,7 @@ import {
   identity,
   isList,
   isTrue,
+  normalised,
   type Property,
   plain,
   type Row,

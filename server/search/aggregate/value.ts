@@ -2,6 +2,7 @@
 
 import { formatDoubleG } from '../../../shared/bytes/double.ts'
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { fullyFolded } from '../text/unicode.ts'
 import { numberOf } from '../words.ts'
 
 /** Text holds bytes, as Latin-1. */
@@ -41,6 +42,11 @@ export function isSelection(value: Value | Row | undefined): value is Selection 
 /** What steps see of a value. */
 export function plain<Any extends Value | undefined>(value: Any): Exclude<Any, Selection> | Scalar {
   return isSelection(value) ? value.first : (value as Exclude<Any, Selection>)
+}
+
+/** As a sortable field has it. */
+export function normalised<Any>(value: Any): Any | string {
+  return typeof value === 'string' ? fullyFolded(value) : value
 }
 
 /** Undefined if the value is no number and no text of one. The empty text counts as 0, as in Redis. */

@@ -17,3 +17,11 @@ export function folded(bytes: string): string {
   // The form of a sigma depends on what follows, so a prefix would differ from the start of its word.
   return encoded(text.toLowerCase().replaceAll('\u03c2', '\u03c3'))
 }
+
+/** Unicode's full case folding, which unlike lower case makes `ss` of a sharp s. */
+export function fullyFolded(bytes: string): string {
+  const lower = folded(bytes)
+  const text = decoded(lower)
+  if (text === lower || encoded(text) !== lower) return lower
+  return encoded(text.replace(/\p{Changes_When_Casefolded}/gu, each => each.toUpperCase().toLowerCase()))
+}
