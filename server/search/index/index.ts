@@ -19,6 +19,7 @@ import { Entry } from '../storage/entry.ts'
 import type { Linguist } from '../text/language.ts'
 import { Backlog } from './backlog.ts'
 import { type Content, contentOf } from './content.ts'
+import { type Excerpt, excerptOf } from './excerpt.ts'
 import { Revision, type Work } from './revision.ts'
 import type { Source } from './source.ts'
 import { type Placer, Store } from './store.ts'
@@ -26,7 +27,7 @@ import { type Placer, Store } from './store.ts'
 /** A step of the scan visits buckets until it has a key, but no more than this. */
 const BUCKETS_PER_STEP = 16
 /** A command indexes a document of up to these sizes whole, and takes this many steps for a larger one. */
-const SMALL = { contentBytes: 32 * 1024, entryBytes: 64 * 1024, vectors: 32 }
+const SMALL = { excerptBytes: 32 * 1024, entryBytes: 64 * 1024, vectors: 32 }
 const STEPS_IN_COMMAND = 256
 
 /** The values of directives. */
@@ -182,7 +183,7 @@ export class Index {
   refresh(key: string): void {
     this.takeGraphs()
     if (this.restoration?.defers(key)) return
-    this.change(key, this.backlog.has(key) ? null : this.contentAt(key))
+    this.change(key, this.backlog.has(key) ? null : this.excerptAt(key))
   }
 
   /** It reads no key, so it may be called in the middle of a command. */
@@ -192,20 +193,20 @@ export class Index {
 
   /** Makes the index agree with a key that it covers. */
   read(key: string, placer?: Placer): Work {
-    return this.revise(key, this.store.documents.find(key), this.contentAt(key), placer)
+    return this.revise(key, this.store.documents.find(key), this.excerptAt(key), placer)
   }
 
-  private change(key: string, content: Content | null): void {
+  private change(key: string, excerpt: Excerpt | null): void {
     const id = this.store.documents.find(key)
-    const work = this.revise(key, id, content)
-    if (this.backlog.has(key) || this.isLarge(id, content)) this.backlog.add(key, work, STEPS_IN_COMMAND)
+    const work = this.revise(key, id, excerpt)
+    if (this.backlog.has(key) || this.isLarge(id, excerpt)) this.backlog.add(key, work, STEPS_IN_COMMAND)
     else while (!work.next().done);
   }
 
   /** Whether a document is, or will be. */
-  private isLarge(id: number, content: Content | null): boolean {
+  private isLarge(id: number, excerpt: Excerpt | null): boolean {
     const { store } = this
-    if (content !== null && (content.bytes > SMALL.contentBytes || content.vectors > SMALL.vectors))
+    if (excerpt !== null && (excerpt.bytes > SMALL.excerptBytes || excerpt.vectors > SMALL.vectors))
       return true
     if (id < 0) return false
     return (
@@ -214,36 +215,45 @@ export class Index {
     )
   }
 
-  private *revise(key: string, id: number, content: Content | null, placer?: Placer): Work {
-    if (content === null) {
-      if (id >= 0) yield* new Revision(this.store, key, id).remove()
-      return
+  private *revise(key: string, id: number, excerpt: Excerpt | null, placer?: Placer): Work {
+    if (excerpt === null && id < 0) return
+    const { arena } = this.surroundings.keyspace
+    const revision = new Revision(this.store, key, id)
+    let content: Content | null
+    try {
+      content = excerpt && (yield* contentOf(excerpt, this.store))
+      if (content !== null && !arena.allows(content.footprint)) throw new SearchError(ARENA_FULL)
+    } catch (error) {
+      content = this.fail(key, error)
     }
+    if (content === null) return yield* revision.remove()
     // Once others begin to take the room that it may need, it no longer pauses.
-    for (const _ of new Revision(this.store, key, id).put(content, placer))
-      if (this.surroundings.keyspace.arena.allows(content.footprint)) yield
+    for (const _ of revision.put(content, placer)) if (arena.allows(content.footprint)) yield
   }
 
   /** Null if the key makes no document. */
-  private contentAt(key: string): Content | null {
-    const { source } = this
+  private excerptAt(key: string): Excerpt | null {
+    const { definition, source } = this
     try {
-      if (!source.open(key, this.definition)) return null
-      const content = contentOf(source, this.store)
-      if (!this.surroundings.keyspace.arena.allows(content.footprint)) throw new SearchError(ARENA_FULL)
-      return content
+      if (!source.open(key, definition)) return null
+      if (!this.surroundings.keyspace.arena.allows(key.length)) throw new SearchError(ARENA_FULL)
+      return excerptOf(source, definition)
     } catch (error) {
-      if (!(error instanceof SearchError)) throw error
-      this.failures++
-      this.lastFailure = { key, error: error.message }
-      if (error instanceof UnfitValue) {
-        const count = 1 + (this.fieldFailures.get(error.field)?.count ?? 0)
-        this.fieldFailures.set(error.field, { count, ...this.lastFailure })
-      }
-      return null
+      return this.fail(key, error)
     } finally {
       this.lapsed = Math.max(this.lapsed, source.lapsed)
     }
+  }
+
+  private fail(key: string, error: unknown): null {
+    if (!(error instanceof SearchError)) throw error
+    this.failures++
+    this.lastFailure = { key, error: error.message }
+    if (error instanceof UnfitValue) {
+      const count = 1 + (this.fieldFailures.get(error.field)?.count ?? 0)
+      this.fieldFailures.set(error.field, { count, ...this.lastFailure })
+    }
+    return null
   }
 
   /** One step of the backlog, and one of the scan with at most one document. */

@@ -87,3 +87,11 @@ test.each(['FLAT 6', 'HNSW 8 EF_CONSTRUCTION 16'])(
     expect(store.vectorsOf(definition.fields[0]).size).toBe(0)
   },
 )
+
+test('an unfit value at the end of a long array takes the document out of the index', () => {
+  const room = new SearchRoom().load('FT.CREATE i ON JSON SCHEMA $[*] AS n NUMERIC', 'JSON.SET a $ [1,[2],3]')
+  expect(room.found('@n==1 @n==2 @n==3')).toBe('a')
+  room.load(`JSON.SET a $ [${'1,'.repeat(80_000)}"x"]`)
+  expect(room.node.search.indexes.get('i').isBehind).toBe(true)
+  expect([room.found('@n==1'), room.info()]).toMatchObject(['', { num_docs: 0, hash_indexing_failures: 1 }])
+})
