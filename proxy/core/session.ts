@@ -22,6 +22,8 @@ import { Upstream, type UpstreamEvents, type Welcome } from './upstream.ts'
 
 /** With so many bytes waiting for one side, the other is not read. */
 const WINDOW = 256 * 1024
+/** To keep fewer bytes of replies costs a server less than to read an acknowledgement. */
+const ACK_BYTES = 64
 const CONNECT_MS = 3000
 /** How long a former primary that does not record may take to say what it has run. */
 const FAREWELL_MS = 250
@@ -63,8 +65,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private upstream: Upstream | null = null
   private attempt = 0
   private ticket = ''
-  /** The number of replies that the server knows to have arrived. */
-  private acked = 0
+  /** What has arrived since the server was last told so. */
+  private unackedBytes = 0
   private wasLive = false
   /** The sync set that confirms its writes, or ''; and whether a failover may have lost some of them. */
   private confirmedBy = ''
@@ -125,6 +127,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { replies, requests } = this
     const stop = replies.add(chunk, n)
     this.hub.reach.isHeard = true
+    this.unackedBytes += n
     if (stop === 'quit') return this.close('client')
     if (stop !== null) {
       if (stop === 'farewell' || requests.sent === requests.answered + 1) this.rewind()
@@ -165,9 +168,9 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { requests } = this
     const { transport } = upstream
     const { buf, end } = requests.bytes
-    if (this.ticket !== '' && requests.isSentWhole && requests.answered > this.acked) {
-      this.acked = requests.answered
-      upstream.sendWithAck(this.acked, buf, end - requests.unsentBytes, end)
+    if (this.ticket !== '' && requests.isSentWhole && this.unackedBytes >= ACK_BYTES) {
+      this.unackedBytes = 0
+      upstream.sendWithAck(requests.answered, buf, end - requests.unsentBytes, end)
     } else transport.send(buf, end - requests.unsentBytes, end)
     requests.markSent()
     if (requests.sent >= requests.opaqueFrom) this.endRecords()
@@ -351,7 +354,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.upstream!.ask(own)
     if (this.wasLive) hub.stats.resumptions++
     this.wasLive = true
-    this.acked = this.answeredBefore = answered
+    this.answeredBefore = answered
     this.enter('live')
     this.pauseClient(false)
     this.flush()

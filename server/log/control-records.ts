@@ -3,7 +3,9 @@
  * which Redis, Valkey and earlier releases pass over; its prefix names the kind, and the rest is the body.
  * Logs contain these prefixes, so they must be recognised for ever.
  */
+import { sameBytes } from '../../shared/bytes/copy.ts'
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { withView } from '../../shared/bytes/view.ts'
 import { Args } from '../../shared/resp/args.ts'
 
 export const PREFIXES = {
@@ -22,8 +24,10 @@ type ControlKind = keyof typeof PREFIXES
 /** A string holds bytes, as Latin-1. */
 export type Word = string | Uint8Array
 
-const KINDS = Object.keys(PREFIXES) as ControlKind[]
-const PREFIX_MAX = Math.max(...KINDS.map(kind => PREFIXES[kind].length))
+const KINDS = (Object.keys(PREFIXES) as ControlKind[]).map(kind => ({
+  kind,
+  prefix: withView(latin1Bytes(PREFIXES[kind])),
+}))
 const COLON = 58
 /** The most digits of a length. */
 const DIGITS_MAX = 10
@@ -36,16 +40,17 @@ export function controlRecord(kind: ControlKind, body: Word): Word[] {
 /** Null for any other request. */
 export function controlKind(args: Args): ControlKind | null {
   if (args.argc !== 2 || !args.is(0, 'PING')) return null
-  return kindIn(args.text(1, PREFIX_MAX))
-}
-
-function kindIn(text: string): ControlKind | null {
-  return KINDS.find(kind => text.startsWith(PREFIXES[kind])) ?? null
+  // Behind a proxy every write has a record, so this makes no string.
+  for (const { kind, prefix } of KINDS) {
+    if (args.len[1]! >= prefix.length && sameBytes(args.buf, args.off[1]!, prefix, 0, prefix.length))
+      return kind
+  }
+  return null
 }
 
 /** Of a record of that kind; valid as long as `args`. */
 export function controlBody(args: Args, kind: ControlKind): Uint8Array {
-  return args.view(1).subarray(PREFIXES[kind].length)
+  return args.buf.subarray(args.off[1]! + PREFIXES[kind].length, args.off[1]! + args.len[1]!)
 }
 
 /** A body for words of any bytes: each as its length, a colon, and its bytes. */

@@ -1,7 +1,9 @@
 /** The connections of proxies on this server, and the records that they add to the log. */
+
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import { digits, writeInteger } from '../../../shared/bytes/integer.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { withView } from '../../../shared/bytes/view.ts'
 import type { ProxiedClient } from '../../../shared/client/client.ts'
 import { PREFIXES } from '../../log/control-records.ts'
 import { addItem, ITEM_BYTES, NO_SESSION, type Replies } from '../../log/session-table.ts'
@@ -10,8 +12,8 @@ import type { Propagation } from '../propagation.ts'
 import type { Server } from '../server.ts'
 import type { Waiting } from '../waiting/waiting.ts'
 
-const BEFORE_LENGTH = latin1Bytes('*2\r\n$4\r\nPING\r\n$')
-const AFTER_LENGTH = latin1Bytes(`\r\n${PREFIXES.proxy}`)
+const BEFORE_LENGTH = withView(latin1Bytes('*2\r\n$4\r\nPING\r\n$'))
+const AFTER_LENGTH = withView(latin1Bytes(`\r\n${PREFIXES.proxy}`))
 const KILLED_MAX = 65_536
 
 /** Who leads: the IDs of the sync set ('' unless one governs) and of this epoch's history. */
