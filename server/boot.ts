@@ -28,6 +28,7 @@ import type { ProcessInfo } from '../shared/ports/process.ts'
 import type { StorePort } from './backup/store.ts'
 import { idleBackupDirectives } from './config/directives/backup.ts'
 import { notObserved } from './control/no-metrics.ts'
+import { runDebug, runProxy } from './io/command-modules.ts'
 import { luaWorld } from './io/lua-module.ts'
 import { makeClientRoom } from './io/net/client-room.ts'
 import { SystemServerNetwork } from './io/net/system-network.ts'
@@ -39,7 +40,6 @@ import { type Given, readConfiguration } from './io/process/read-config.ts'
 import { confirmRole, tellRole, tellRoles } from './io/process/role-channel.ts'
 import { processInfo, systemProcess } from './io/process/system-process.ts'
 import { limitYoungHeap } from './io/process/young-heap.ts'
-import { runProxy } from './io/proxy-module.ts'
 import { loadRe2 } from './io/re2-module.ts'
 import { searchModules } from './io/search-modules.ts'
 import { systemThreads } from './io/threads/system-threads.ts'
@@ -141,6 +141,7 @@ async function run(given: Given, build: Build): Promise<void> {
     process: systemProcess(store, log, supervision, info, () => network.finish()),
     lua: luaWorld,
     loadRe2,
+    runDebug,
     runProxy,
     search: searchModules,
     threads: systemThreads,

@@ -52,6 +52,7 @@ export interface Subsystems {
   readonly slotMigrations: SlotMigrations | null
   readonly cluster: Cluster | null
   readonly serving: Serving
+  readonly runDebug: (ctx: NodeContext, args: Args) => void
   readonly runProxy: (ctx: NodeContext, args: Args) => void
   readonly configFile: ConfigRewriter
   readonly shutdown: ShutdownControl

@@ -10,7 +10,8 @@ import { defaultConfig } from './config.ts'
 import { createNode, type Node } from './create-node.ts'
 import type { NodePorts } from './ports.ts'
 
-export interface OfflineParts extends Pick<NodePorts, 'clock' | 'random' | 'lua' | 'loadRe2' | 'search'> {
+export interface OfflineParts
+  extends Pick<NodePorts, 'clock' | 'random' | 'lua' | 'loadRe2' | 'runDebug' | 'search'> {
   processInfo(): ProcessInfo
 }
 
@@ -21,13 +22,15 @@ export function offlineNode(parts: OfflineParts): Node {
 
 function nothing(): void {}
 
-export function offlinePorts({ clock, random, lua, loadRe2, search, processInfo }: OfflineParts): NodePorts {
+export function offlinePorts(parts: OfflineParts): NodePorts {
+  const { clock, random, lua, loadRe2, runDebug, search, processInfo } = parts
   const never = () => ({ cancel: nothing })
   return {
     clock,
     random,
     lua,
     loadRe2,
+    runDebug,
     runProxy: ({ reply }) => reply.error('ERR This server takes no connections'),
     search,
     timers: { after: never, every: never, soon: nothing, idleMs: () => 0, close: nothing },

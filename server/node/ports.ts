@@ -37,7 +37,8 @@ export interface NodePorts {
   readonly process: Process
   readonly lua: Omit<ConstructorParameters<typeof Scripting>[2], 'soon'>
   readonly loadRe2: LoadRe2
-  /** The command PROXY, whose code is loaded at its first use. */
+  /** Commands whose code is loaded at their first use. */
+  readonly runDebug: Subsystems['runDebug']
   readonly runProxy: Subsystems['runProxy']
   readonly search: SearchPort
   /** Null: the main thread does all work, with the same results. */

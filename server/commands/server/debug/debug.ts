@@ -1,60 +1,6 @@
-/**
- * DEBUG: for tests and tools, and only if enable-debug-command allows it. Subcommands for structures that do
- * not exist here (jemalloc's settings) are unknown. A new subcommand is one more file and a line in the list
- * below.
- */
+/** DEBUG: for tests and tools, and only if enable-debug-command allows it. Its code is in subcommands.ts. */
 import { command } from '../../../../shared/command/command.ts'
-import { replyHelp, subcommandSyntax } from '../../../../shared/command/help.ts'
 import type { NodeContext } from '../../../subsystems.ts'
-import { debugAofFlushSleep } from './aof-flush-sleep.ts'
-import { debugClientEviction } from './client-eviction.ts'
-import { debugConfigRewriteAll } from './config-rewrite-all.ts'
-import { crashes } from './crash.ts'
-import { debugDigest, debugDigestValue } from './digest.ts'
-import { debugStringmatchTest } from './glob-test.ts'
-import { hashTableStats } from './hash-tables.ts'
-import { debugLeak } from './leak.ts'
-import { debugLoadAof } from './load-aof.ts'
-import { debugObject } from './object.ts'
-import { packedViews } from './packed.ts'
-import { debugPopulate } from './populate.ts'
-import { debugProtocol } from './protocol.ts'
-import { debugReload } from './reload.ts'
-import { debugReplicate } from './replicate.ts'
-import { restarts } from './restart.ts'
-import { debugSdslen } from './sdslen.ts'
-import { smallSubcommands } from './small.ts'
-import { debugStructsize } from './structsize.ts'
-import type { DebugSubcommand } from './subcommand.ts'
-import { switches } from './switches.ts'
-import { withoutEffect } from './without-effect.ts'
-
-const SUBCOMMANDS: readonly DebugSubcommand[] = [
-  ...crashes,
-  ...hashTableStats,
-  ...packedViews,
-  ...restarts,
-  ...smallSubcommands,
-  ...switches,
-  ...withoutEffect,
-  debugAofFlushSleep,
-  debugClientEviction,
-  debugConfigRewriteAll,
-  debugDigest,
-  debugDigestValue,
-  debugLeak,
-  debugLoadAof,
-  debugObject,
-  debugPopulate,
-  debugProtocol,
-  debugReload,
-  debugReplicate,
-  debugSdslen,
-  debugStringmatchTest,
-  debugStructsize,
-]
-
-const BY_NAME = new Map(SUBCOMMANDS.map(subcommand => [subcommand.name, subcommand]))
 
 export const debug = command<NodeContext>({
   name: 'DEBUG',
@@ -65,11 +11,5 @@ export const debug = command<NodeContext>({
   complexity: 'That of the subcommand.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'protected'],
   system: true,
-  run(ctx, args) {
-    if (args.argc === 2 && args.is(1, 'HELP')) return replyHelp(ctx.reply, 'DEBUG', SUBCOMMANDS)
-    const subcommand = BY_NAME.get(args.keyword(1))
-    if (subcommand === undefined || args.argc < subcommand.least || args.argc > subcommand.most) {
-      ctx.reply.error(subcommandSyntax(args, 'DEBUG'))
-    } else subcommand.run(ctx, args)
-  },
+  run: (ctx, args) => ctx.node.runDebug(ctx, args),
 })
