@@ -100,12 +100,15 @@ export class DiskRelief {
       `Handing over, because the disk has taken ${Math.round(progress.diskLatencyMs)} ms. Faster: ${names}.`,
     )
     const end = (): void => {
-      this.notBefore = turns.nowMs() + ATTEMPT_MS
+      const hasSucceeded = replication.isReplica() && !replication.failover.running
+      this.notBefore = hasSucceeded ? 0 : turns.nowMs() + ATTEMPT_MS
     }
     this.notBefore = Number.POSITIVE_INFINITY
     runTask(
       (function* () {
         yield* task
+        // As a replica in mid-failover, it may still become the primary again.
+        yield* turns.until(() => !replication.failover.running, turns.nowMs() + ATTEMPT_MS)
         end()
       })(),
     )

@@ -191,4 +191,36 @@ keepFinds([
       trial: 'the primary dies, and all disks are slow',
     },
   ],
+  [
+    'a primary hands over for its disk again, soon after a handover that succeeded',
+    'Handing over, because',
+    {
+      seed: 800328,
+      setup: {
+        shards: 3,
+        servers: 9,
+        nodeTimeoutMs: 3000,
+        directives: [
+          'repl-timeout 4',
+          'repl-ping-replica-period 1',
+          'quorum-lease 300',
+          'quorum-timeout 300',
+          'shutdown-on-sigterm failover',
+          'disk-stall-timeout 400',
+        ],
+      },
+      shardMode: 'receipt',
+      faults: [
+        { atMs: 50, kind: 'struck migration', ms: 300, dice: 6925 },
+        { atMs: 304, kind: 'hung disk', ms: 2000, dice: 3230 },
+        { atMs: 674, kind: 'scripts', ms: 50, dice: 7839 },
+        { atMs: 677, kind: 'struck migration', ms: 1500, dice: 7158 },
+        { atMs: 681, kind: 'clock jump', ms: 50, dice: 1852 },
+        { atMs: 1145, kind: 'clock jump', ms: 800, dice: 4537 },
+        { atMs: 1148, kind: 'struck migration', ms: 50, dice: 910 },
+        { atMs: 2335, kind: 'election', ms: 5, dice: 6140 },
+      ],
+      trial: "the primary's disk hangs",
+    },
+  ],
 ])
