@@ -95,6 +95,8 @@ export interface Report extends Receipt {
   readonly dataEpoch: number
   readonly replid: string
   readonly offset: number
+  /** Only so much of the data is the stream of `dataEpoch`; see `Durability.leaveStream`. */
+  readonly leftAt?: number | undefined
   /** The last lease that it granted: to whom, for how much longer, and whether that server has hung up. */
   readonly leaseHolder: string
   readonly leaseLeftMs: number
@@ -103,11 +105,11 @@ export interface Report extends Receipt {
   readonly history?: string
 }
 
-export type Position = Pick<Report, 'dataEpoch' | 'offset'>
+export type Position = Pick<Report, 'dataEpoch' | 'offset' | 'leftAt'>
 
 /** Positive if `a` has later data than `b`. */
 export function compareData(a: Position, b: Position): number {
-  return a.dataEpoch - b.dataEpoch || a.offset - b.offset
+  return a.dataEpoch - b.dataEpoch || (a.leftAt ?? a.offset) - (b.leftAt ?? b.offset)
 }
 
 export const mode: Schema = oneOf(QUORUM_MODES)
@@ -177,6 +179,7 @@ const REPORT = record({
   dataEpoch: count,
   replid: id,
   offset: count,
+  leftAt: optional(count),
   leaseHolder: id,
   leaseLeftMs: count,
   holderGone: flag,

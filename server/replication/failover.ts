@@ -147,7 +147,6 @@ export class Failover {
   private undo(reason: string): void {
     this.wiring.server.logger.notice(`FAILOVER to ${this.targetName} aborted: ${reason}`)
     const inProgress = this.state === 'failover-in-progress'
-    this.link.failover = false
     this.end()
     this.draining.end()
     if (inProgress && this.wiring.consensus.governs) this.wiring.consensus.stand()
@@ -155,6 +154,7 @@ export class Failover {
   }
 
   private end(): void {
+    this.link.failover = false
     this.state = 'no-failover'
     this.target = null
     this.deadline = Number.POSITIVE_INFINITY

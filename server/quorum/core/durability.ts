@@ -38,6 +38,8 @@ const EARLIER_EPOCHS_MAX = 8
 export class Durability {
   /** The offset that was last confirmed; -1: none in this process, or since the data was replaced. */
   private confirmed = -1
+  /** Where we left the stream of a set that we knew only as being founded. */
+  private left: { readonly replid: string; readonly offset: number } | null = null
   private closed = false
   private readonly ctx: Context<DurabilityFacts>
 
@@ -48,7 +50,29 @@ export class Durability {
   /** Whether this server may answer for its data in an election. */
   get intact(): boolean {
     const { intact, rival } = this.ctx.state
-    return intact && rival === undefined && this.ctx.facts.history.known && !this.ctx.facts.isLoading()
+    const hasAll = intact || this.leftAt !== undefined
+    return hasAll && rival === undefined && this.ctx.facts.history.known && !this.ctx.facts.isLoading()
+  }
+
+  /**
+   * No set governs us, and our log is about to go on with other bytes than the leader's. A founder may not
+   * have heard yet that the founding has succeeded. In a later election, those bytes must not pass for the
+   * epoch's, or it would win against a member with committed writes. It counts with what it had until now.
+   */
+  leaveStream(): void {
+    const { ctx } = this
+    const { intact, replid, set } = ctx.state
+    if (!intact) return
+    this.left = set?.founding ? { replid, offset: ctx.facts.log.committed } : null
+    ctx.save({ intact: false })
+  }
+
+  /** The offset at `leaveStream`, while the data includes the stream up to there. */
+  get leftAt(): number | undefined {
+    const { facts, state } = this.ctx
+    if (state.intact || this.left?.replid !== state.replid) return undefined
+    const { replid, offset } = this.left
+    return facts.history.shares(replid, offset + 1) && facts.log.committed >= offset ? offset : undefined
   }
 
   /**

@@ -257,6 +257,7 @@ export class Follower {
       dataEpoch: durability.dataEpoch,
       replid: ctx.facts.history.id,
       offset: ctx.facts.log.committed,
+      leftAt: durability.leftAt,
       leaseHolder: holder,
       leaseLeftMs: Math.max(0, Math.ceil(until - this.ctx.now)),
       holderGone: hungUp,

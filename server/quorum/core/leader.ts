@@ -8,7 +8,14 @@ import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
 import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt } from '../messages.ts'
-import { MEMBERS_MAX, mostMembers, reachedByMajority, type SyncSet, sameAddress } from '../sync-set.ts'
+import {
+  governs,
+  MEMBERS_MAX,
+  mostMembers,
+  reachedByMajority,
+  type SyncSet,
+  sameAddress,
+} from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability, Term } from './durability.ts'
 import type { Ask, Confirmation, Feed, Link } from './events.ts'
@@ -432,6 +439,8 @@ export class Leader {
     const isGrowing = (set.founders?.length ?? 0) < ctx.facts.minServers()
     if (isGrowing && !set.founding) set.founders = set.members.map(nameOf)
     this.propose(set)
+    // From here on, a change of roles needs an election.
+    if (this.set.founding && governs(set)) ctx.changed()
     const members = set.members.map(nameOf).join(', ')
     const mode = set.ending && set.mode !== 'no' ? 'ending' : `mode ${set.mode}`
     ctx.log('notice', `version ${set.version} of the sync set, ${mode}: ${members}.`)

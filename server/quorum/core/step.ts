@@ -158,8 +158,7 @@ function dispatch(core: Core, event: Event): void {
     case 'foreignStream':
       // With a term we would count as intact again before the link's next attempt, which waits for this save.
       follower.term = null
-      if (ctx.state.intact) ctx.save({ intact: false })
-      return
+      return durability.leaveStream()
     case 'directive':
       return setDirective(core, event.mode)
     case 'found':
@@ -208,7 +207,7 @@ function roleChanged(core: Core): void {
     if (!leadership.election?.pullsFrom(primary)) leadership.withdraw()
     core.follower.pointedAt(primary)
     if (!core.mayConnect && !ctx.facts.isLoading()) core.discovery.join(primary)
-  }
+  } else if (ctx.state.set?.founding && leadership.leader === null) core.durability.leaveStream()
   ctx.changed()
 }
 

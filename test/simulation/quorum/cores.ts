@@ -42,7 +42,11 @@ class Process {
     this.world = world
     this.entries = server.entries.slice()
     this.primary = server.replicaof
-    this.history = { id: world.random.hex(40), known: this.primary === null }
+    this.history = {
+      id: world.random.hex(40),
+      known: this.primary === null,
+      shares: (id: string) => id === this.history.id,
+    }
     this.core = new Core(this.facts(), server.state)
     this.handle({ type: 'loaded', state: server.state })
     this.handle({ type: 'started', bootId: '', isSnapshot: false, isWhole: true })

@@ -33,6 +33,23 @@ function restartsWithoutWrite(it: Trio, meanwhile: (stopped: Machine) => void): 
 }
 
 describe('confirmed writes', () => {
+  test('a founder that is promoted before it hears of the finished set does not win by its own log', () => {
+    const it = new Trio('')
+    const [a, b, c] = it.servers
+    for (const server of [b, c, a]) it.ask(server, 'CONFIG SET quorum-writes receipt')
+    for (let i = 0; i < 10_000 && a.node.quorum.core.ctx.state.set?.founding !== false; i++) it.world.run(0.5)
+    it.isolate(c)
+    it.until(a, 'state', 'leader')
+    expect(it.ask(a, 'SET kept 1')).toBe('+OK')
+    it.ask(c, 'REPLICAOF NO ONE')
+    it.ask(c, `PUBLISH __sentinel__:hello ${'x'.repeat(1000)}`)
+    expect(c.node.replication.place()!.offset).toBeGreaterThan(b.node.replication.place()!.offset)
+    a.losePower()
+    it.world.network.heal()
+    elect(it, b)
+    expect(it.ask(b, 'GET kept')).toBe(ONE)
+  })
+
   test('a leader that has dissolved its set unheard is not promoted past the set', () => {
     const it = new Trio()
     const [a, b] = it.servers
