@@ -1,5 +1,6 @@
 /** The topology page that the nodes of a cluster serve: the overall state, slots, shards, plots and events. */
 import { render } from 'preact'
+import { useState } from 'preact/hooks'
 import { count } from '../../../shared/health/words.ts'
 import {
   type Cluster,
@@ -33,6 +34,7 @@ function Page() {
     Promise.all([askCluster(), askReports(), askClusterEvents(), askClusterVerdict()]),
   )
   const [cluster = null, reports = {}, changes = [], verdict = SILENT] = state ?? []
+  const [wasCritical, setCritical] = useState(false)
   const events = changes.map(toldOf)
   const refusing = Object.values(reports).filter(({ refused }) => refused).length
   const stale = cluster !== null && Date.now() - at > STALE_MS
@@ -50,7 +52,12 @@ function Page() {
       {locked === '' && cluster === null && <p class="panel">Asking the node …</p>}
       {locked === '' && cluster !== null && (
         <main class={stale ? 'stale' : ''}>
-          <Summary verdict={stale ? SILENT : verdict} name="cluster" usual={usualOf(cluster)} />
+          <Summary
+            verdict={stale ? SILENT : verdict}
+            name="cluster"
+            usual={usualOf(cluster)}
+            wasCritical={wasCritical}
+          />
           <Slots cluster={cluster} latest={latest} />
           {refusing > 0 && (
             <p class="panel refused">
@@ -77,7 +84,10 @@ function Page() {
             colours={cluster.shards.flatMap((shard, at) => membersOf(shard).map(() => at))}
             events={events}
           />
-          <WhySlow primaries={cluster.shards.map(({ primary }) => primary.id).join()} />
+          <WhySlow
+            state={`${cluster.shards.map(({ primary }) => primary.id)} ${verdict.status}`}
+            onCritical={setCritical}
+          />
           <Timeline
             events={events}
             note={events.length === 0 ? 'none since this node started' : 'as this node saw them'}

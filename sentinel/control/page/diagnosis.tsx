@@ -15,7 +15,7 @@ const ADDRESSES = ['server', 'from', 'to']
 const WRAPPED = ['request', 'key', 'prefix', 'cause', 'client']
 
 /** Examines at once, and then periodically while the page is visible. The result of a long scan stays. */
-function useDiagnosis(master: string, primaries: string) {
+function useDiagnosis(master: string, state: string) {
   const [wish, setWish] = useState({ seconds: SCAN_S.usual })
   const [diagnosis, setDiagnosis] = useState<Diagnosis | null>(null)
   const [failure, setFailure] = useState('')
@@ -38,13 +38,21 @@ function useDiagnosis(master: string, primaries: string) {
       isCurrent = false
       clearInterval(timer)
     }
-  }, [wish, primaries, token()])
+  }, [wish, state, token()])
   return { diagnosis, failure, isBusy, again: (seconds: number) => setWish({ seconds }) }
 }
 
-/** `primaries` is any text that a failover changes. */
-export function WhySlow({ master = '', primaries }: { master?: string; primaries: string }) {
-  const { diagnosis, failure, isBusy, again } = useDiagnosis(master, primaries)
+interface Given {
+  master?: string
+  /** Any text that changes with a failover and with the verdict, which both outdate the findings. */
+  state: string
+  onCritical: (isCritical: boolean) => void
+}
+
+export function WhySlow({ master = '', state, onCritical }: Given) {
+  const { diagnosis, failure, isBusy, again } = useDiagnosis(master, state)
+  const isCritical = diagnosis?.findings[0]?.severity === 'critical'
+  useEffect(() => onCritical(isCritical), [isCritical])
   const asOf = diagnosis === null ? '' : `as of ${timeOfDay(new Date(diagnosis.at))}`
   return (
     <section class="panel diagnosis" aria-busy={isBusy}>

@@ -38,6 +38,7 @@ function Page() {
   const events = useEvents(look)
   const [chosen, choose] = useState('')
   const [asking, ask] = useState(false)
+  const [wasCritical, setCritical] = useState(false)
   const masters = topology?.masters ?? []
   const master = masters.find(({ name }) => name === chosen) ?? masters[0]
   const verdict = new Map(Object.entries(state?.[2] ?? {})).get(master?.name ?? '') ?? SILENT
@@ -70,6 +71,7 @@ function Page() {
             verdict={stale ? SILENT : verdict}
             usual={`${count(master.replicas.length, 'replica')} in step, ${count(master.sentinels.length + 1, 'sentinel')} on watch.`}
             name={master.name}
+            wasCritical={wasCritical}
           />
           <View
             master={master}
@@ -80,6 +82,7 @@ function Page() {
             events={events}
             own={`${topology!.my_host || location.hostname}:${topology!.my_port}`}
             onFailOver={() => ask(true)}
+            onCritical={setCritical}
           />
         </main>
       )}
@@ -100,9 +103,10 @@ interface ViewGiven {
   /** The address of this sentinel. */
   own: string
   onFailOver: () => void
+  onCritical: (isCritical: boolean) => void
 }
 
-function View({ master, verdict, set, plotted, latest, events, own, onFailOver }: ViewGiven) {
+function View({ master, verdict, set, plotted, latest, events, own, onFailOver, onCritical }: ViewGiven) {
   // Colours belong to servers, not to roles, so they stay the same when roles change.
   const addresses = [master, ...master.replicas].map(({ address }) => address).sort()
   const about = events.filter(event => event.master === '' || event.master === master.name)
@@ -111,7 +115,12 @@ function View({ master, verdict, set, plotted, latest, events, own, onFailOver }
       <Servers master={master} verdict={verdict} now={latest} addresses={addresses} onFailOver={onFailOver} />
       {set !== undefined && <QuorumWrites set={set} />}
       <Plots plotted={plotted} addresses={addresses} colours={[...addresses.keys()]} events={about} />
-      <WhySlow key={master.name} master={master.name} primaries={master.address} />
+      <WhySlow
+        key={master.name}
+        master={master.name}
+        state={`${master.address} ${verdict.status}`}
+        onCritical={onCritical}
+      />
       <div class="below">
         <Timeline
           events={about}

@@ -5,9 +5,20 @@ import { LEVELS, type Verdict } from './verdict.ts'
 
 const SHOWN_MAX = 4
 
-/** @param usual what to say if there is no problem */
-export function Summary({ verdict, name, usual }: { verdict: Verdict; name: string; usual: string }) {
-  const { status, title, problems } = verdict
+interface Given {
+  verdict: Verdict
+  name: string
+  /** What to say if there is no problem. */
+  usual: string
+  /** Whether the diagnosis has a critical finding. It covers an hour, the verdict only this moment. */
+  wasCritical: boolean
+}
+
+export function Summary({ verdict, name, usual, wasCritical }: Given) {
+  const { problems } = verdict
+  const hasRecovered = wasCritical && verdict.status === 'healthy'
+  const status = hasRecovered ? 'warning' : verdict.status
+  const title = hasRecovered ? `${verdict.title} now, but there was trouble` : verdict.title
   useEffect(() => {
     document.title = `${status === 'healthy' ? '' : '⚠ '}${title} · ${name}`
   })
@@ -20,6 +31,7 @@ export function Summary({ verdict, name, usual }: { verdict: Verdict; name: stri
         {lines.map(line => (
           <p key={line}>{line}</p>
         ))}
+        {hasRecovered && <p>See the critical finding under "Why is it slow?".</p>}
         {problems.length > SHOWN_MAX && <p>"holdfast status" lists {problems.length - SHOWN_MAX} more.</p>}
       </div>
     </section>

@@ -49,7 +49,7 @@ test('the page shows the figures of all nodes and earlier events, and fails over
   await page.getByRole('button', { name: 'Fail over now' }).click()
   await shown('.timeline').toContain(`${at(heir)} has taken over`)
   expect(await last.primary()).toBe(heir)
-  await shown('h1').toBe('All is well')
+  await shown('h1').toContain('All is well')
   await shown('[aria-label=Failovers]').toContain('planned handover')
   await shoot('light')
 

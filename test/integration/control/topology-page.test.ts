@@ -25,7 +25,7 @@ const shoot = (name: string) => page.screenshot({ path: `screenshots/${name}.png
 const untilShown = (selector: string, text: string) => expect.poll(() => shown(selector)).toContain(text)
 
 beforeAll(async () => {
-  const common = `repl-diskless-sync-delay 0\nbackup-to ${backups}\n`
+  const common = `enable-debug-command yes\nrepl-diskless-sync-delay 0\nbackup-to ${backups}\n`
   const first = await startHoldfast({ config: common })
   const follow = { config: `${common}replicaof 127.0.0.1 ${first.port}\n` }
   servers = [first, await startHoldfast(follow)]
@@ -92,6 +92,17 @@ test('why it is slow: keys, arguments and clients need the token, and stay text'
   expect(await page.locator('.diagnosis :is(img, i)').count()).toBe(0)
   await shoot('diagnosis')
   await page.evaluate('sessionStorage.clear()')
+})
+
+test('the headline points to a critical finding for as long as there is one', async () => {
+  const again = page.getByRole('button', { name: 'Examine again' })
+  const clients = await Promise.all(servers.map(server => server.connect()))
+  await clients[0]!.send('DEBUG', 'SLEEP', '1.1')
+  await again.click()
+  await untilShown('h1', 'but there was trouble')
+  for (const client of clients) await client.send('SLOWLOG', 'RESET').finally(() => client.close())
+  await again.click()
+  await expect.poll(() => shown('h1')).toBe('All is well')
 })
 
 test('fits a phone, and follows the system into the dark', async () => {
