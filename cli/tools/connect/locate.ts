@@ -36,7 +36,7 @@ async function askSentinel(session: Session): Promise<Watcher> {
     throw new NotASentinel(`${session.where} is a node of a cluster, not a sentinel; ${FOR_CLUSTERS}.`)
   }
   throw new NotASentinel(
-    `${session.where} is a server, not a sentinel; sentinels usually have port ${SENTINEL_PORT}.`,
+    `${session.where} is a server or a proxy, not a sentinel; sentinels usually have port ${SENTINEL_PORT}.`,
   )
 }
 

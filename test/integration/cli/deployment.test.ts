@@ -39,7 +39,7 @@ describe('Holdfast', () => {
       mistake('status', at(sentinels[0]), '--name', 'shoe'),
       mistake('failover', at(sentinels[0]), '--to', '127.0.0.1:1'),
     ])
-    expect(said[0]).toContain('is a server, not a sentinel')
+    expect(said[0]).toContain('is a server or a proxy, not a sentinel')
     expect(said[1]).toContain('no primary named shoe, only shop')
     expect(said[2]).toContain('127.0.0.1:1 is not a replica of shop')
   })
