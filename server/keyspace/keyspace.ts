@@ -65,6 +65,8 @@ export class Keyspace {
   private reclaiming: boolean
   /** Large values without a record that are still to be freed: type and root in turn. */
   private readonly orphans: number[]
+  /** See `freeLater`. */
+  private readonly derived: (() => boolean)[]
   /**
    * Roots that must stay although no record holds them, with their number of users; and the roots to free
    * after the last of these.
@@ -83,6 +85,7 @@ export class Keyspace {
     this.discarded = []
     this.reclaiming = false
     this.orphans = []
+    this.derived = []
     this.onPending = () => {}
     this.pins = new Map()
     this.pinned = new Map()
@@ -232,6 +235,12 @@ export class Keyspace {
     return keys
   }
 
+  /** For what was derived from a removed key. `step` frees a piece of it; false if none was left. */
+  freeLater(step: () => boolean): void {
+    this.derived.push(step)
+    this.onPending()
+  }
+
   /**
    * Frees one more piece of what was flushed or removed; false when nothing is left, or a snapshot must end
    * first.
@@ -240,15 +249,18 @@ export class Keyspace {
     if (!this.reclaimable()) return false
     const before = this.pendingFree()
     if (this.orphans.length > 0) this.reclaimOrphan()
-    else this.reclaimTable(this.discarded.at(-1)!)
+    else if (this.derived.length === 0) this.reclaimTable(this.discarded.at(-1)!)
+    else if (!this.derived.at(-1)!()) this.derived.pop()
     this.lazyFreed += before - this.pendingFree()
-    if (this.discarded.length + this.orphans.length === 0) this.arena.trim()
+    if (this.discarded.length + this.orphans.length + this.derived.length === 0) this.arena.trim()
     return this.reclaimable()
   }
 
   /** Whether `reclaim` can free anything now. */
   reclaimable(): boolean {
-    return this.orphans.length > 0 || (this.discarded.length > 0 && !this.snapshotRunning)
+    return (
+      this.orphans.length + this.derived.length > 0 || (this.discarded.length > 0 && !this.snapshotRunning)
+    )
   }
 
   private reclaimOrphan(): void {

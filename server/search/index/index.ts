@@ -183,12 +183,18 @@ export class Index {
   refresh(key: string): void {
     this.takeGraphs()
     if (this.restoration?.defers(key)) return
-    this.change(key, this.backlog.has(key) ? null : this.excerptAt(key))
+    this.change(key, this.store.documents.find(key), this.backlog.has(key) ? null : this.excerptAt(key))
   }
 
   /** It reads no key, so it may be called in the middle of a command. */
   remove(key: string): void {
-    if (!this.restoration?.defers(key)) this.change(key, null)
+    if (this.restoration?.defers(key)) return
+    const { backlog } = this
+    const id = this.store.documents.find(key)
+    if (backlog.isRevising(key) || !this.isLarge(id, null)) return this.change(key, id, null)
+    backlog.addRemoval(key, this.revise(key, id, null), STEPS_IN_COMMAND)
+    if (backlog.isRemoving)
+      this.surroundings.keyspace.freeLater(() => !this.isDropped && backlog.stepRemoval())
   }
 
   /** Makes the index agree with a key that it covers. */
@@ -196,8 +202,7 @@ export class Index {
     return this.revise(key, this.store.documents.find(key), this.excerptAt(key), placer)
   }
 
-  private change(key: string, excerpt: Excerpt | null): void {
-    const id = this.store.documents.find(key)
+  private change(key: string, id: number, excerpt: Excerpt | null): void {
     const work = this.revise(key, id, excerpt)
     if (this.backlog.has(key) || this.isLarge(id, excerpt)) this.backlog.add(key, work, STEPS_IN_COMMAND)
     else while (!work.next().done);
@@ -319,7 +324,7 @@ export class Index {
   /** Not for the keys that are written meanwhile, or it might never end. */
   private *awaitBacklog(pause: Pause): Steps<void> {
     const { backlog } = this
-    for (const { given } = backlog; backlog.ended < given; ) {
+    for (const { given } = backlog; backlog.ended < given || backlog.isRemoving; ) {
       backlog.step()
       yield* this.pause(pause)
     }

@@ -40,6 +40,34 @@ test.each([
   expect([room.found('*'), room.info().num_terms]).toEqual([keys, terms])
 })
 
+/** `large` is half indexed, and `old` half removed. */
+function removing() {
+  const room = new SearchRoom().load('FT.CREATE i SCHEMA t TEXT NOSTEM', ['HSET old t', words('o').repeat(5)])
+  expect(room.found('*')).toBe('old')
+  room.load(['HSET large t', words('w')], 'DEL old')
+  const { indexes } = room.node.search
+  const index = indexes.get('i')
+  expect(index.backlog.has('old')).toBe(true)
+  return { room, index, keyspace: indexes.keyspace }
+}
+
+test('eviction can reclaim a removed document, without indexing those that came before', () => {
+  const { index, keyspace } = removing()
+  while (keyspace.reclaim());
+  expect([index.store.documents.find('old'), index.backlog.has('large')]).toEqual([-1, true])
+})
+
+test.each([
+  [['HSET old t new'], 'large old', 4001],
+  [['HSET old t new', 'DEL old large'], '', 0],
+  [['SWAPDB 0 1'], '', 0],
+])('%s while it is removed', (requests, keys, terms) => {
+  const { room, keyspace } = removing()
+  expect([room.load(...requests).found('*'), room.info().num_terms]).toEqual([keys, terms])
+  while (keyspace.reclaim());
+  expect(room.found('*')).toBe(keys)
+})
+
 test('DD deletes the documents that wait for their turn', () => {
   const { room } = started()
   expect(room.load(['HSET second t', words('v')], 'FT.DROPINDEX i DD').ask('DBSIZE')).toBe(0)
