@@ -92,7 +92,14 @@ export class Source {
 
   /** Whether a condition, if there is one, holds for the open key. */
   meets(condition: Condition | null, key: string): boolean {
-    return condition?.holds(name => (name === '__key' ? key : this.property(name))) ?? true
+    if (condition === null) return true
+    let bytes = 0
+    return condition.holds(name => {
+      const value = name === '__key' ? key : this.property(name)
+      // Many names may stand for one large value.
+      if (typeof value === 'string') checkContent((bytes += value.length))
+      return value
+    })
   }
 
   private property(name: string): string | number | undefined {

@@ -3,6 +3,9 @@ import { compile, type Expression } from '../aggregate/expression.ts'
 import { isTrue, type Value } from '../aggregate/value.ts'
 import { quoted, SearchError } from '../error.ts'
 
+/** As for the expressions of an aggregation. */
+const TEXT_BYTES_MAX = 128 * 1024
+
 export class Condition {
   readonly text: string
   readonly properties: string[] = []
@@ -14,6 +17,8 @@ export class Condition {
    * @throws SearchError
    */
   constructor(text: string, isLenient: boolean) {
+    if (text.length > TEXT_BYTES_MAX)
+      throw new SearchError(`ERR A condition may have at most ${TEXT_BYTES_MAX} bytes`)
     const { properties } = this
     const names = {
       isLenient,

@@ -96,3 +96,18 @@ test('nested groups with a slop ask a word for its positions once', () => {
   expect(group(group(group(word))).test(null as never)).toBe(true)
   expect(positions).toHaveBeenCalledTimes(1)
 })
+
+test('a condition of too many bytes is refused', () => {
+  const room = new SearchRoom().load('FT.CREATE i SCHEMA t TAG', 'HSET a t x')
+  const condition = `@t=="${'x'.repeat(20 * MIB)}"`
+  const refusal = '-ERR A condition may have at most 131072 bytes'
+  expect(room.ask('FT.CREATE j FILTER', condition, 'SCHEMA', 't', 'TAG')).toBe(refusal)
+  expect(room.ask('FT.ADD i a 1 REPLACE IF', condition, 'FIELDS')).toBe(refusal)
+})
+
+test('a condition counts a value under each of its names', () => {
+  const fields = many(300, n => `t AS t${n} TAG NOINDEX`).join(' ')
+  const room = new SearchRoom().load(`FT.CREATE i SCHEMA ${fields}`, ['HSET a t', 'x'.repeat(MIB)])
+  const condition = many(300, n => `@t${n}`).join('&&')
+  expect(room.ask(`FT.ADD i a 1 REPLACE IF ${condition} FIELDS`)).toMatch(/more than 268435456 bytes/)
+})
