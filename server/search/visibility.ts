@@ -18,6 +18,10 @@ export class Visibility {
     this.allows = allows
   }
 
+  get isRestricted(): boolean {
+    return this.allows !== null
+  }
+
   /** Whether `includes` is true for every key, until the next pause. */
   get includesAll(): boolean {
     return this.allows === null && !this.hasHiddenSlots

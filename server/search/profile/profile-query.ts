@@ -4,9 +4,10 @@ import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { alone, type Gather, type ParseQuery } from '../cluster/shard-query.ts'
 import { SearchError } from '../error.ts'
 import type { Answer } from '../steps.ts'
+import type { Visibility } from '../visibility.ts'
 import { textsOf, Words } from '../words.ts'
 import type { Figures } from './clause-counts.ts'
-import { Profile } from './profile.ts'
+import { CLAUSES, Profile } from './profile.ts'
 
 /** `kinds` has the commands that can be profiled, without their `FT.`. */
 export function profileQuery(kinds: Readonly<Record<string, ParseQuery>>): ParseQuery {
@@ -26,12 +27,12 @@ export function profileQuery(kinds: Readonly<Record<string, ParseQuery>>): Parse
     const parsingUs = clock.monotonicUs() - startUs
     if (inner.hasCursor) throw new SearchError('FT.PROFILE does not support cursor')
     const answerOf =
-      (results: Answer, Shards: Figures[], Coordinator: Figures): Answer =>
+      (results: Answer, shards: readonly string[], Coordinator: Figures, visibility: Visibility): Answer =>
       reply => {
         if (kind !== 'HYBRID') writeHead(reply)
         results(reply)
         if (reply.resp3) reply.status('Profile')
-        writeFigures(reply, { Shards, Coordinator })
+        writeFigures(reply, { Shards: shards.map(json => figuresIn(json, visibility)), Coordinator })
       }
 
     return {
@@ -46,23 +47,29 @@ export function profileQuery(kinds: Readonly<Record<string, ParseQuery>>): Parse
 
       *answer(gather, caller) {
         const profile = new Profile(clock, parsingUs)
-        let shards: Figures[] = []
+        let shards: readonly string[] = []
         const profiled: Gather = function* (run) {
           const found = yield* gather(run)
           run.profile = profile
-          shards = found.profiles!.map(json => JSON.parse(json))
+          shards = found.profiles!
           return found
         }
-        return answerOf(yield* inner.answer(profiled, caller), shards, profile.figures())
+        return answerOf(yield* inner.answer(profiled, caller), shards, profile.figures(), caller.visibility)
       },
 
       *locally(caller) {
         if (inner.locally === undefined) return yield* alone(this, caller)
         const profile = new Profile(clock, parsingUs)
-        return answerOf(yield* inner.locally(caller, profile), [profile.figures()], {})
+        const results = yield* inner.locally(caller, profile)
+        return answerOf(results, [JSON.stringify(profile.figures())], {}, caller.visibility)
       },
     }
   }
+}
+
+/** The counts of clauses would tell which words and numbers are in keys that the user may not read. */
+function figuresIn(json: string, { isRestricted }: Visibility): Figures {
+  return JSON.parse(json, (name, value) => (isRestricted && name === CLAUSES ? undefined : value))
 }
 
 function writeHead(reply: ReplyWriter): void {

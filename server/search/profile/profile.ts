@@ -11,6 +11,7 @@ interface Meter {
 
 /** For steps that only make a plan. No rows pass them. */
 export const PLANNING = 'Plan'
+export const CLAUSES = 'Iterators profile'
 
 export class Profile {
   /** Null on a node that only merges. */
@@ -68,7 +69,7 @@ export class Profile {
       'Workers queue time': 0,
       'Pipeline creation time': planningUs / 1000,
       Warning: clauses?.query.warnings.size ? [...clauses.query.warnings] : ['None'],
-      ...(clauses && { 'Iterators profile': clauses.figures() }),
+      ...(clauses && { [CLAUSES]: clauses.figures() }),
       'Result processors profile': meters
         .filter(({ type }) => type !== PLANNING)
         .map(({ type, us, rows }) => ({ Type: type, Time: us / 1000, 'Results processed': rows })),

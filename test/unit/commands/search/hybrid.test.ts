@@ -77,6 +77,14 @@ test('keys that the user may not read take no place in a ranking', () => {
   expect(hybrid(`${TEA} VSIM @v $q COMBINE RRF 4 CONSTANT 0 WINDOW 1`, room)).toBe('2: d=1 e=1')
 })
 
+test.each(['SEARCH', 'AGGREGATE'])('a profile of %s counts no keys that the user may not read', kind => {
+  const room = filled().load('ACL SETUSER few on nopass +@all ~none', 'ACL SETUSER all on nopass +@search ~*')
+  const profile = (user: string) => String(room.load(`AUTH ${user} x`).ask(`FT.PROFILE i ${kind} QUERY tea`))
+  expect(profile('all')).toMatch(/Estimated number of matches/)
+  expect(profile('few')).toMatch(/Results processed/)
+  expect(profile('few')).not.toMatch(/number of/i)
+})
+
 test.each(['FT.HYBRID i', 'FT.PROFILE i HYBRID QUERY'])(
   '%s runs in slices, and gives its memory back',
   start => {
