@@ -120,25 +120,33 @@ export class Sentinels {
   private ask(watch: Watch): void {
     const client = watch.clients[0]!
     watch.askedAt = this.now()
-    client.ask(this.name === '' ? ['SENTINEL', 'MASTERS'] : ['SENTINEL', 'MASTER', this.name], reply => {
-      if (!Array.isArray(reply)) return this.explain(watch, reply)
-      const isList = typeof reply[0] !== 'string'
-      if (isList && reply.length !== 1)
-        return this.drop(watch, `it monitors ${reply.length} primaries, and primary-name is not set`)
-      const field = fieldsOf(isList ? reply[0]! : reply)
-      this.name ||= field('name')
-      // The leader of a failover names the new primary here first.
-      client.ask(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', this.name], address => {
-        if (!Array.isArray(address)) return this.explain(watch, address)
+    if (this.name === '') return this.askName(watch)
+    // The leader of a failover names the new primary in the second reply first.
+    const requests = ['MASTER', 'GET-MASTER-ADDR-BY-NAME'].map(verb => ['SENTINEL', verb, this.name])
+    let fields: Reply = null
+    client.askAll(requests, (reply, index) => {
+      if (!Array.isArray(reply)) this.explain(watch, reply)
+      else if (index === 0) fields = reply
+      else if (fields !== null) {
+        const field = fieldsOf(fields)
         this.heard(watch, {
-          host: String(address[0]),
-          port: Number(address[1]),
+          host: String(reply[0]),
+          port: Number(reply[1]),
           epoch: Number(field('config-epoch')) || 0,
           runId: field('runid'),
           isDown: field('flags').includes('s_down'),
           at: this.now(),
         })
-      })
+      }
+    })
+  }
+
+  private askName(watch: Watch): void {
+    watch.clients[0]!.ask(['SENTINEL', 'MASTERS'], reply => {
+      if (!Array.isArray(reply)) return this.explain(watch, reply)
+      if (reply.length === 1) this.name ||= fieldsOf(reply[0]!)('name')
+      if (this.name !== '') this.ask(watch)
+      else this.drop(watch, `it monitors ${reply.length} primaries, and primary-name is not set`)
     })
   }
 

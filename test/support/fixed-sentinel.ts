@@ -6,12 +6,13 @@ import { REQUEST, RequestParser } from '../../shared/resp/request-parser.ts'
 
 /** Returns its port. It lasts as long as this process. */
 export async function fixedSentinel(primaryPort: number): Promise<number> {
-  const server = createServer(socket => {
+  const server = createServer({ noDelay: true }, socket => {
     const parser = new RequestParser()
     socket.unref().on('error', () => {})
     socket.on('data', (chunk: Buffer) => {
       for (parser.feed(chunk, chunk.length); parser.next() === REQUEST; ) {
         const wantsAddress = parser.args.is(1, 'GET-MASTER-ADDR-BY-NAME')
+        if (parser.args.is(1, 'MASTERS')) socket.write('*1\r\n')
         socket.write(encodeRequest(wantsAddress ? ['127.0.0.1', String(primaryPort)] : ['name', 'fixed']))
       }
       parser.retain()
