@@ -14,6 +14,8 @@ export interface Notable {
   /** In upper case. */
   readonly name: string
   readonly words: readonly string[]
+  /** For a blocked XREAD with `$`: the ID in each stream, once a server has named them. */
+  after?: readonly string[]
 }
 
 const NAMES: Record<Kind, string> = {
@@ -49,8 +51,20 @@ export function kindOf(args: Args): Kind | undefined {
   return KINDS.get(name)
 }
 
-/** The words of a blocking request that has waited already. */
-export function withRestOfTimeout({ name, words }: Notable, waitedMs: number): readonly string[] {
+/** Whether it would begin at another entry if it were sent again. */
+export function readsFromNow({ name, words, after }: Notable): boolean {
+  return name === 'XREAD' && after === undefined && words.includes('$')
+}
+
+/** The words with which a blocking request goes on after it has waited. */
+export function resumed({ name, words, after = [] }: Notable, waitedMs: number): readonly string[] {
+  const resolved = words.map((word, i) =>
+    word === '$' ? (after[i - words.length + after.length] ?? word) : word,
+  )
+  return withRestOfTimeout(name, resolved, waitedMs)
+}
+
+function withRestOfTimeout(name: string, words: readonly string[], waitedMs: number): readonly string[] {
   const at = placeOfTimeout(name, words)
   const unitMs = name.startsWith('B') ? 1000 : 1
   const isValid = (unitMs === 1 ? /^[1-9]\d{0,11}$/ : /^\d{0,9}(\.\d+)?$/).test(words[at] ?? '')

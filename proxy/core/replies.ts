@@ -5,9 +5,9 @@
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
-import { FAREWELL, RECORDED_REPLY_MAX } from '../../shared/resp/proxy-protocol.ts'
+import { FAREWELL, READS_AFTER, RECORDED_REPLY_MAX } from '../../shared/resp/proxy-protocol.ts'
 import type { ClientState } from './client-state.ts'
-import type { Notable } from './notable.ts'
+import { type Notable, readsFromNow } from './notable.ts'
 import { ReplyFramer } from './reply-framer.ts'
 import type { Requests } from './requests.ts'
 
@@ -21,8 +21,9 @@ const NOT_PRIMARY = /^-(READONLY You|LOADING |MASTERDOWN |UNBLOCKED force|NOREPL
  * Why the server's bytes were not read to their end.
  * - `farewell`: what it has not answered has not run
  * - `refusal`: a server without PROXY has not run the next request, and may have run later ones
+ * - `interruption`: such a server has ended a wait, and only it knows where that began
  */
-type Stop = 'farewell' | 'refusal' | 'quit'
+type Stop = 'farewell' | 'refusal' | 'interruption' | 'quit'
 
 export class Replies {
   readonly bytes: ByteQueue = new ByteQueue()
@@ -78,12 +79,23 @@ export class Replies {
     return null
   }
 
+  /** Nothing is matched or held back any more, but lines for the proxy are still taken out. */
   private passAll(): null {
-    const { bytes } = this
+    const { bytes, framer } = this
     const last = bytes.end - FAREWELL.length
     if (last >= bytes.start + this.ready && latin1(bytes.buf, last, FAREWELL.length) === FAREWELL)
       bytes.end = last
-    this.ready = this.valueAt = this.scanned = bytes.length
+    if (this.requests.isRaw || this.scanned > bytes.length) this.scanned = bytes.length
+    while (this.scanned < bytes.length) {
+      const isNote = this.head === null && bytes.buf[bytes.start + this.valueAt] === AT
+      this.scanned = framer.scan(bytes.buf, bytes.start + this.scanned, bytes.end) - bytes.start
+      if (!framer.isComplete) break
+      if (isNote) this.remove()
+      this.head = null
+      this.valueAt = this.scanned
+    }
+    if (this.scanned > this.valueAt) this.head = ''
+    this.ready = this.valueAt = this.scanned
     return null
   }
 
@@ -96,12 +108,13 @@ export class Replies {
   private take(): Stop | null {
     const { bytes, requests, state } = this
     const type = this.head === null ? bytes.buf[bytes.start + this.valueAt] : this.head.charCodeAt(0)
-    if (type === AT) return 'farewell'
+    if (type === AT) return this.takeNote()
     if (type === PUSH && !CONFIRMATION.test(this.text(HEAD_BYTES))) return null
     if (type === ARRAY && state.subscribed > 0 && !state.isResp3 && MESSAGE.test(this.text(HEAD_BYTES)))
       return null
     if (this.awaitedOwn > 0) return this.takeOwn()
-    if (type === ERROR && this.mindsErrors && NOT_PRIMARY.test(this.text(HEAD_BYTES))) return 'refusal'
+    if (type === ERROR && this.mindsErrors && NOT_PRIMARY.test(this.text(HEAD_BYTES)))
+      return requests.next !== undefined && readsFromNow(requests.next) ? 'interruption' : 'refusal'
     // Such as the error for a request that is too long, before its end.
     if (requests.answered === requests.sent) return this.loseTrack()
     const { next } = requests
@@ -124,10 +137,23 @@ export class Replies {
     return 'quit'
   }
 
+  private takeNote(): Stop | null {
+    const line = this.text(this.scanned)
+    if (!line.startsWith(READS_AFTER)) return 'farewell'
+    const { next } = this.requests
+    if (next !== undefined) next.after = line.slice(READS_AFTER.length, -2).split(' ')
+    return this.remove()
+  }
+
   private takeOwn(): null {
-    const { bytes } = this
     this.own.push(this.text(512))
     this.awaitedOwn--
+    return this.remove()
+  }
+
+  /** The current value is not for the client. */
+  private remove(): null {
+    const { bytes } = this
     bytes.buf.copyWithin(bytes.start + this.valueAt, bytes.start + this.scanned, bytes.end)
     bytes.end -= this.scanned - this.valueAt
     this.scanned = this.valueAt

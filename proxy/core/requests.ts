@@ -5,7 +5,7 @@
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import type { Args } from '../../shared/resp/args.ts'
-import { ANY_COMMAND } from '../../shared/resp/proxy-protocol.ts'
+import { ANY_COMMAND, REPLICATES } from '../../shared/resp/proxy-protocol.ts'
 import { BAD, REQUEST, RequestParser } from '../../shared/resp/request-parser.ts'
 import type { ClientState } from './client-state.ts'
 import { type Kind, kindOf, type Notable } from './notable.ts'
@@ -28,6 +28,8 @@ export class Requests {
   answered = 0
   /** The number of the first one whose replies cannot be told apart. */
   opaqueFrom: number = Number.POSITIVE_INFINITY
+  /** Whether that one begins replication. */
+  isRaw = false
   /** The number of the open MULTI, after which they are kept; 0 without one. */
   multi = 0
   /** The number of the last WAIT or WAITAOF. */
@@ -103,6 +105,7 @@ export class Requests {
     if (kind === 'script') return this.state.noteScript(args)
     if (kind === 'opaque' || this.notableBytes + args.extent() > NOTABLE_BYTES_MAX) {
       this.opaqueFrom = this.count
+      this.isRaw = REPLICATES.test(args.keyword(0))
       return
     }
     if (args.is(0, 'WAIT') || args.is(0, 'WAITAOF')) this.lastWait = this.count

@@ -13,7 +13,7 @@ import type { Words } from '../../shared/resp/request.ts'
 import { invalidation, NO_KEYS } from '../../shared/tracking/messages.ts'
 import type { Address } from '../config/directives.ts'
 import { ClientState } from './client-state.ts'
-import { withRestOfTimeout } from './notable.ts'
+import { resumed } from './notable.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Replies } from './replies.ts'
 import { Requests } from './requests.ts'
@@ -130,7 +130,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.unackedBytes += n
     if (stop === 'quit') return this.close('client')
     if (stop !== null) {
-      if (stop === 'farewell' || requests.sent === requests.answered + 1) this.rewind()
+      if (stop === 'farewell' || (stop === 'refusal' && requests.sent === requests.answered + 1))
+        this.rewind()
       return this.lost('it is no longer the primary')
     }
     if (replies.own.length > 0 && replies.awaitedOwn === 0) this.checkRestored()
@@ -348,7 +349,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (this.upstream!.knowsProxies)
       own.push(['PROXY', 'START', String(answered), this.state.isWatching ? 'WATCHED' : 'CLEAN'])
     if (this.attempt > 1 && next?.number === this.blocking) {
-      own.push(withRestOfTimeout(next, hub.now() - this.blockingAt))
+      own.push(resumed(next, hub.now() - this.blockingAt))
       requests.skip()
     }
     this.upstream!.ask(own)

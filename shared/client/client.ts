@@ -98,6 +98,8 @@ export interface ProxiedClient {
   /** What the server writes between these two calls belongs to its reply. */
   beginPart(): void
   endPart(): void
+  /** Its XREAD is about to wait for entries after these IDs, which the request does not all name. */
+  readsAfter(ids: string): void
   /** Its wait has ended with this reply. */
   answered(reply: Uint8Array): void
   /** The server turns to something else. */

@@ -33,3 +33,8 @@ export const ANY_COMMAND = '*'
 
 /** The last bytes of a server that has answered all that it has run, and serves the session no longer. */
 export const FAREWELL = '@holdfast-proxy moved\r\n'
+
+/** Begins a line that is no reply. It has the IDs after which a blocked XREAD reads, `$` resolved. */
+export const READS_AFTER = '@after '
+/** After these commands a server's bytes may not be RESP, so that such a line could not be found. */
+export const REPLICATES: RegExp = /^(replconf|p?sync)$/i

@@ -39,7 +39,9 @@ export const xread = command<ServerContext>({
     if (replyNew(ctx, args, request, ids)) return
     if (request.timeoutMs < 0 || !ctx.mayWait()) return ctx.reply.nullArray()
     const { keyAt, keyCount, timeoutMs } = request
-    ctx.waitForKeys(withoutDollars(args, request, ids), keyAt, keyCount, timeoutMs, WISH)
+    const resolved = withoutDollars(args, request, ids)
+    if (resolved !== args) ctx.client.link?.readsAfter(ids.join(' '))
+    ctx.waitForKeys(resolved, keyAt, keyCount, timeoutMs, WISH)
   },
 })
 

@@ -7,7 +7,13 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Client, clientState, type ProxiedClient } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { type Attachment, FAREWELL, RECORDED_REPLY_MAX } from '../../../shared/resp/proxy-protocol.ts'
+import {
+  type Attachment,
+  FAREWELL,
+  READS_AFTER,
+  RECORDED_REPLY_MAX,
+  REPLICATES,
+} from '../../../shared/resp/proxy-protocol.ts'
 import { NOTHING } from '../../log/commit.ts'
 import { MISSING, Replies } from '../../log/session-table.ts'
 import type { Server } from '../server.ts'
@@ -38,6 +44,8 @@ export class ProxyLink implements ProxiedClient {
   private records = false
   /** It closes because of the server's role, which does not end the session. */
   private isMoved = false
+  /** The proxy passes its bytes on unread. */
+  private isRaw = false
   /** Those that are neither logged nor acknowledged. */
   private readonly replies = new Replies()
   private acked = 0
@@ -128,9 +136,17 @@ export class ProxyLink implements ProxiedClient {
     this.made = reply.made
   }
 
+  readsAfter(ids: string): void {
+    if (this.isRaw) return
+    this.server.reply.raw(latin1Bytes(`${READS_AFTER}${ids}\r\n`))
+    this.beginPart()
+  }
+
   endPart(): void {
-    if (this.size < 0) return
     const { client } = this
+    const entry = client.lastCommand
+    if (entry !== null && (entry.flags & admin) !== 0) this.isRaw ||= REPLICATES.test(entry.name)
+    if (this.size < 0) return
     const { clients, replicationLog, reply } = this.server
     if (reply.made !== this.made || client.has(replying)) this.omit()
     else this.add(reply.buf, this.from, reply.pos)

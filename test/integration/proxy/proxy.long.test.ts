@@ -155,6 +155,22 @@ test('before Redis it sets idle connections up again, and closes those in doubt'
   expect(await ask(remote(proxy), 'PING')).toMatch(/^DENIED/)
 })
 
+test('when Redis steps down, a blocked XREAD goes on from an ID, but not from `$`', async () => {
+  const redis = await startRedis()
+  const proxy = await startProxy([await fixedSentinel(redis.port)])
+  const [fromId, fromNow] = await Promise.all([1, 2].map(() => proxy.connect()))
+  const read = fromId.send('XREAD', 'BLOCK', 0, 'STREAMS', 's', 0)
+  fromNow.write('XREAD BLOCK 0 STREAMS s $\r\n')
+  await expect.poll(() => ask(redis, 'INFO', 'clients')).toContain('blocked_clients:2')
+  await (await redis.connect()).pipeline([
+    ['REPLICAOF', host, redis.port],
+    ['REPLICAOF', 'NO', 'ONE'],
+    ['XADD', 's', '1-1', 'f', 'v'],
+  ])
+  expect(plain(await read)).toEqual([['s', [['1-1', ['f', 'v']]]]])
+  await fromNow.untilClosed()
+})
+
 describe('with TLS', () => {
   const certificates = new Certificates()
   afterAll(() => certificates.remove())

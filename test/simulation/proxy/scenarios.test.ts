@@ -1,5 +1,6 @@
 /* A proxy before three servers and three sentinels, step by step. */
 import { expect, test } from 'vitest'
+import { streamCommands } from '../../../server/commands/stream/index.ts'
 import { illness } from '../checkers/health.ts'
 import { Deployment } from '../quorum/deployment.ts'
 import { setIllness } from '../quorum/status.ts'
@@ -25,6 +26,7 @@ function start(mode: 'receipt' | 'no' = 'receipt', directives: string[] = [], co
   )
   const { world, servers, sentinels } = deployment
   const proxy = new ProxyMachine(world, '10.0.3.1', sentinels, config)
+  for (const server of servers) server.commands = [...server.commands, ...streamCommands]
   for (const host of [...deployment.hosts, proxy]) host.boot()
   for (let n = 0; n < 100 && (illness(deployment) ?? setIllness(deployment)) !== null; n++) world.run(100)
   const ask = (line: string, { host }: Machine = deployment.primaries[0]) =>
@@ -78,6 +80,37 @@ test('a frozen primary delays a write by down-after and less than 300 ms', () =>
   it.servers[0].pause(5000)
   expect(client.ask('INCR n')).toBe(':1')
   expect(it.world.time.now - now).toBeLessThan(DOWN_AFTER_MS + 300)
+})
+
+test.each(['receipt', 'no'] as const)('a blocked XREAD keeps its `$` (quorum-writes %s)', mode => {
+  const it = start(mode)
+  const reader = it.connect('XADD s 1-1 f old')
+  reader.send('XREAD BLOCK 0 STREAMS $ s $ $')
+  it.world.run(30)
+  it.unheard(reader)
+  it.ask('XADD s 2-1 f new')
+  it.world.run(30)
+  it.failOver()
+  expect(reader.replies).toEqual([it.ask('XREAD STREAMS s 1-1')])
+})
+
+test('the IDs of a blocked XREAD reach no client, also from a record or on an opaque connection', () => {
+  const it = start()
+  const clients = ['PING', 'CLIENT REPLY SKIP\r\nPING\r\nPING', 'REPLCONF capa eof'].map(before => {
+    const client = it.connect()
+    client.keepsBytes = true
+    client.write(`${before}\r\nXREAD BLOCK 5 STREAMS s $\r\nECHO @\r\n`)
+    return client
+  })
+  it.world.run(200)
+  expect(clients.map(({ received }) => received)).toEqual(
+    ['PONG', 'PONG', 'OK'].map(first => `+${first}\r\n*-1\r\n$1\r\n@\r\n`),
+  )
+  const recorded = it.connect()
+  it.unheard(recorded, 'XREAD BLOCK 5 STREAMS s $', 'INCR n')
+  it.world.run(200)
+  it.failOver()
+  expect([recorded.replies, it.proxy.node.stats.recoveredReplies]).toEqual([['*-1', ':1'], 2])
 })
 
 test('the state of a connection is set up again', () => {
