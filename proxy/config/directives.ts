@@ -42,6 +42,7 @@ const directives: readonly Directive[] = [
   ...logDirectives,
   directive({ name: 'supervised', kind: oneOf(['upstart', 'systemd', 'auto', 'no']), default: 'no' }),
   directive({ name: 'cluster-enabled', kind: bool(), default: 'no' }),
+  directive({ name: 'sentinel', kind: addresses, default: '' }),
   // The code for sockets and TLS reads these, which a proxy cannot switch on.
   directive({ name: 'primary-port', kind: integer(0, 0), default: '0' }),
   directive({ name: 'timeout', kind: integer(0, 0), default: '0' }),
@@ -54,6 +55,9 @@ export function createStore(): ConfigStore {
     if (store.bool('cluster-enabled')) return NO_CLUSTER
     if (store.bool('control-tls')) return "A proxy's control port has no TLS"
     if (store.given('tls-auth-clients-user')) return 'Set tls-auth-clients-user on the servers instead'
+    const idle = ['user', 'rename-command'].find(name => store.fileLines(name).length > 0)
+    if (idle !== undefined) return `A proxy does not apply '${idle}': set it on the servers instead`
+    if (store.given('sentinel')) return "A proxy has no directive 'sentinel': use 'sentinels'"
     const given = store.list('sentinels').filter(Boolean)
     if (given.length === 0) return 'A proxy needs its sentinels: --sentinels host:port [host:port ...]'
     const wrong = given.find(each => readAddress(each) === null)

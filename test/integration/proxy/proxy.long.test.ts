@@ -213,6 +213,9 @@ test('it says why it cannot start', async () => {
     ['--loglevel notice', 'needs its sentinels'],
     [`--sentinels ${host}:x`, 'is not host:port'],
     ['--cluster-enabled yes', 'cluster mode'],
+    [`--sentinel ${host}:1`, "use 'sentinels'"],
+    ['--user default off', "does not apply 'user'"],
+    ['--rename-command FLUSHALL x', "does not apply 'rename-command'"],
     [`--sentinels ${host}:${cluster.port}`, 'cluster mode'],
   ]) {
     const words = [program('cli'), 'proxy', '--bind', host, '--port', port, ...args.split(' ')]
