@@ -72,15 +72,17 @@ export class Lexicon {
     return Array.from(synonyms?.byWord.get(word) ?? [], group => [group, [...synonyms!.byGroup.get(group)!]])
   }
 
-  /** @throws SearchError */
-  addSynonyms(index: string, group: string, words: readonly string[]): void {
+  /** Returns those that are new in the group. @throws SearchError */
+  addSynonyms(index: string, group: string, words: readonly string[]): string[] {
     const members = words.map(folded)
     for (const word of members) {
       const groups = this.groupsByWord(index).get(word)
       if (groups !== undefined && groups.size >= GROUPS_MAX && !groups.has(group) && !isReplayed(this.server))
         throw new SearchError(`Maximum group IDs per term limit reached: ${GROUPS_MAX}`)
     }
+    const added = members.filter(word => !this.groupsByWord(index).get(word)?.has(group))
     this.add('index-synonym', [index, group], members)
+    return added
   }
 
   dropSynonyms(index: string): void {

@@ -62,13 +62,14 @@ export interface SearchResult {
   readonly hits: readonly Hit[]
 }
 
-/** Without SORTBY: by score, then by distance, then the oldest write. What lacks a sort key is last. */
+/** Without SORTBY: by score, then the oldest write, also for KNN. What lacks a sort key is last. */
 export function orderOf({ sortBy }: Ranking): (a: Rank, b: Rank) => number {
-  if (sortBy === null) return (a, b) => b.score - a.score || a.distance - b.distance || a.serial - b.serial
+  if (sortBy === null) return (a, b) => b.score - a.score || a.serial - b.serial
   const sign = sortBy.isDescending ? -1 : 1
   return (a, b) => {
     if (a.sortKey === b.sortKey) return sign * (a.serial - b.serial)
     if (a.sortKey === null || b.sortKey === null) return a.sortKey === null ? 1 : -1
+    if (typeof a.sortKey !== typeof b.sortKey) return typeof a.sortKey === 'number' ? -sign : sign
     return a.sortKey < b.sortKey ? -sign : sign
   }
 }
@@ -190,16 +191,19 @@ function sortKeyReader({ index, plan }: Run, { sortBy, query }: Ranking): (entry
   const { field, name } = sortBy
   if (field === null) return () => orNull(plan.distances[query.distances.indexOf(name)]!)
   const { flags, number, type } = field
-  if (type === 'NUMERIC' && !flags.has('NOINDEX'))
+  // As in Redis, an array counts as its JSON text before dialect 3, unless the field is sortable.
+  const isByText = field.jsonPath !== null && query.options.dialect < 3 && !flags.has('SORTABLE')
+  if (type === 'NUMERIC' && !flags.has('NOINDEX') && !(isByText && index.store.fieldsWithArrays.has(number)))
     return entry =>
       entry.start(number) < entry.end(number) ? numberAt(entry.words, entry.start(number)) : null
-  const read = fieldReader(index.definition, name, 'array')
+  const read = fieldReader(index.definition, name, isByText ? 'first' : 'array')
   const folds = isNormalised(field)
   return ({ key }) => {
     const value = index.source.open(key, index.definition) ? (plain(read(index.source)) ?? null) : null
     const text = String(value)
     plan.pace.spend(LOAD_WORK + text.length / BYTES_PER_UNIT)
-    if (value === null || type === 'NUMERIC') return typeof value === 'number' ? value : null
+    if (type === 'NUMERIC' && typeof value === 'number') return value
+    if (value === null || (type === 'NUMERIC' && !isByText)) return null
     const start = text.length > SORT_KEY_BYTES ? partOf(text, 0, SORT_KEY_BYTES) : text
     return folds ? normalised(start) : start
   }

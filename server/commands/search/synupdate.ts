@@ -8,10 +8,9 @@ export const ftSynupdate = searchCommand({
   complexity: 'O(N) for N words.',
   syntax: 'index group [SKIPINITIALSCAN] word...',
   flags: ['write', 'denyoom'],
-  run({ reply }, args, { catalog, indexes }) {
-    // Queries look synonyms up, so there is no scan to skip.
-    const words = textsOf(args, args.is(3, 'SKIPINITIALSCAN') ? 4 : 3)
-    indexes.lexicon.addSynonyms(catalog.resolve(args.text(1)), args.text(2), words)
+  run({ reply }, args, { catalog }) {
+    const skipsScan = args.is(3, 'SKIPINITIALSCAN')
+    catalog.addSynonyms(args.text(1), args.text(2), textsOf(args, skipsScan ? 4 : 3), skipsScan)
     reply.ok()
   },
 })

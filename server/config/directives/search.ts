@@ -38,14 +38,14 @@ export const search = [
   directive({
     name: 'search-min-prefix',
     kind: integer(1),
-    default: '1',
+    default: '2',
     about: 'a prefix, suffix or infix of fewer bytes matches nothing',
   }),
   directive({
     name: 'search-max-prefix-expansions',
     kind: integer(1, 2n ** 63n - 1n),
-    default: '200000',
-    about: 'if below the default, a pattern stands only for its first so many words or tags',
+    default: '200',
+    about: 'a pattern stands for its first so many words or tags; from 200000 on, more are an error',
   }),
   directive({
     name: 'search-max-search-results',
@@ -57,6 +57,7 @@ export const search = [
     name: 'search-max-aggregate-results',
     kind: integer(-1, 2 ** 31),
     default: '2147483648',
-    about: 'the greatest `LIMIT` of `FT.AGGREGATE`; -1 or the default for any',
+    about:
+      'the greatest `LIMIT` of `FT.AGGREGATE`, and its most rows without a cursor; -1 or the default for any',
   }),
 ]

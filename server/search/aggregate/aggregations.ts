@@ -34,6 +34,13 @@ interface Cursor {
   expiresAt: number
 }
 
+/** The first rows. The others are only counted. */
+function* capped(rows: Flow, run: Run, most: number): Flow {
+  let seen = 0
+  for (const row of rows) yield row !== undefined && ++seen > most ? undefined : row
+  run.total ??= seen
+}
+
 export class Aggregations {
   private readonly server: Server
   private readonly held: HeldMemory
@@ -67,9 +74,9 @@ export class Aggregations {
     const owner = this.ownerOf(user)
     const flow = yield* begin(run)
     if (request.cursor === null) {
-      const { rows } = yield* pull(flow, run)
+      const { rows } = yield* pull(capped(flow, run, this.resultsMax('aggregate')), run)
       run.budget.expectRoom(bytesOfNames(request, rows.length))
-      return reply => writeRows(reply, request, rows, run.total ?? rows.length)
+      return reply => writeRows(reply, request, rows, run.total!)
     }
     if (this.cursors.size >= CURSORS_MAX)
       throw new SearchError(`ERR There may be at most ${CURSORS_MAX} cursors`)

@@ -138,11 +138,11 @@ export class PipelineBuilder {
     this.arranged = null
   }
 
-  /** As in Redis, a LIMIT that comes first applies to the sorted rows. */
+  /** As in Redis, a LIMIT that comes first applies to the sorted rows. MAX replaces it, unless it counts. */
   sort(keys: readonly SortKey[], most: number | null): void {
     const limit = this.arranged?.keys.length === 0 ? this.arranged : null
     if (limit !== null) this.stages.splice(this.stages.indexOf(limit), 1)
-    const count = most ?? limit?.count ?? SORTED_ROWS
+    const count = limit?.count === 0 ? 0 : (most ?? limit?.count) || SORTED_ROWS
     this.stages.push((this.arranged = { does: 'arrange', keys, offset: limit?.offset ?? 0, count }))
   }
 

@@ -134,15 +134,15 @@ export class StepList {
 
   private sort(): Step {
     const list = new Words(this.words.list())
-    const most = this.words.take('MAX') ? this.words.count() : 0
+    const most = this.words.take('MAX') ? this.words.count() : null
     const keys: [name: string, sign: number][] = []
     while (!list.done)
       keys.push([this.name(list.text(), 'SORTBY'), !list.take('ASC') && list.take('DESC') ? -1 : 1])
     this.isSorted = true
     return builder => {
       const found = keys.map(([name, sign]) => ({ ...builder.property(name), sign }))
-      if (keys.length > 0) builder.sort(found, most || null)
-      else if (most > 0) builder.limit(0, most)
+      if (keys.length > 0) builder.sort(found, most)
+      else if (most) builder.limit(0, most)
     }
   }
 }

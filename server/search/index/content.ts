@@ -2,6 +2,7 @@
 import { trim } from '../../../shared/bytes/ascii.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { LATITUDE_MAX, LONGITUDE_MAX, scoreOf } from '../../values/geo/position.ts'
+import type { Path } from '../../values/json/path.ts'
 import type { JsonText, Kind } from '../../values/json/text.ts'
 import type { Field, FieldType } from '../schema/definition.ts'
 import { Pace } from '../steps.ts'
@@ -9,7 +10,7 @@ import { numberOf } from '../words.ts'
 import { type Excerpt, INDEXED_BYTES_MAX, tooLarge } from './excerpt.ts'
 import { vectorOfJson } from './json-vector.ts'
 import type { Store } from './store.ts'
-import { unfit } from './unfit.ts'
+import { POSITION_BYTES_MAX, unfit } from './unfit.ts'
 
 /** In units of `Pace`. */
 const VALUE_WORK = 2
@@ -20,7 +21,7 @@ const GROWTH_MAX = 32
 /** What a node of a graph takes for each of its `M` links, on all levels. */
 const LINK_BYTES = 32
 
-/** The JSON values that a type takes, alone or in arrays. */
+/** The JSON values that a type takes. */
 const KINDS: Readonly<Record<FieldType, readonly Kind[]>> = {
   TEXT: ['string'],
   TAG: ['string', 'boolean'],
@@ -56,7 +57,7 @@ export function* contentOf(excerpt: Excerpt, store: Store): Generator<undefined,
   for (const field of definition.fields) {
     const copy = copies[field.number] ?? null
     const value = emptyValue(field)
-    for (const text of copy === null ? [] : typeof copy === 'string' ? [copy] : textsIn(copy, field)) {
+    for (const text of copy === null ? [] : typeof copy === 'string' ? [copy] : textsIn(copy, field, store)) {
       if (pace.isDue(VALUE_WORK + (text?.length ?? 0) / BYTES_PER_UNIT)) yield
       if (text === null) continue
       if (value.is === 'texts') value.texts.push(text)
@@ -79,21 +80,29 @@ function emptyValue({ type }: Field): Exclude<Value, { is: 'missing' }> {
   return type === 'TEXT' || type === 'TAG' ? { is: 'texts', texts: [] } : { is: 'numbers', numbers: [] }
 }
 
-/** Each match is a value, or an array of values. A vector is given as JSON. */
-function* textsIn(json: JsonText, field: Field): Generator<string | null> {
-  for (let match = json.first(0); match >= 0; match = json.after(json.end(match))) {
-    const isList = json.kind(match) === 'array' && (field.vector === null || json.kind(match + 1) === 'array')
-    if (!isList) yield textAt(json, match, field)
-    else
-      for (let at = json.first(match); at >= 0; at = json.after(json.end(at))) yield textAt(json, at, field)
+/** Each match is a value; only a sole match may be an array of values. A vector is given as JSON. */
+function* textsIn(json: JsonText, field: Field, store: Store): Generator<string | null> {
+  const first = json.first(0)
+  const isSole = json.after(json.end(first)) < 0
+  const isList =
+    isSole &&
+    json.kind(first) === 'array' &&
+    (field.vector === null || (json.kind(first + 1) === 'array' && mayBranch(field.jsonPath!)))
+  if (isList) store.fieldsWithArrays.add(field.number)
+  for (let at = isList ? json.first(first) : first; at >= 0; at = json.after(json.end(at))) {
+    const kind = json.kind(at)
+    if (kind !== 'null' && !KINDS[field.type].includes(kind)) throw unfit.kind(field, kind)
+    if (kind === 'boolean' && (isList || !isSole)) throw unfit.booleans(field)
+    yield kind === 'null' ? null : kind === 'string' ? json.string(at) : json.source(at)
   }
 }
 
-function textAt(json: JsonText, at: number, field: Field): string | null {
-  const kind = json.kind(at)
-  if (kind === 'null') return null
-  if (!KINDS[field.type].includes(kind)) throw unfit.kind(field, kind)
-  return kind === 'string' ? json.string(at) : json.source(at)
+/** Whether a path can have several matches. */
+function mayBranch({ steps }: Path): boolean {
+  return steps.some(
+    ({ descends, selectors }) =>
+      descends || selectors.length > 1 || selectors.some(({ is }) => is !== 'name' && is !== 'index'),
+  )
 }
 
 function vectorIn(text: string, field: Field, store: Store): Uint8Array {
@@ -115,7 +124,8 @@ function positionOf(text: string, field: Field): number {
   const [longitude = Number.NaN, latitude = Number.NaN, more] = trim(text)
     .split(/ *[, ] */, 3)
     .map(numberOf)
-  if (more !== undefined || Number.isNaN(longitude + latitude)) throw unfit.position(field, text)
+  if (more !== undefined || text.length > POSITION_BYTES_MAX || Number.isNaN(longitude + latitude))
+    throw unfit.position(field, text)
   if (Math.abs(longitude) > LONGITUDE_MAX || Math.abs(latitude) > LATITUDE_MAX)
     throw unfit.coordinates(field, longitude, latitude)
   return scoreOf(longitude, latitude)

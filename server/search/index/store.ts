@@ -28,6 +28,10 @@ export class Store {
   definition: Definition
   /** Counts the changes. Numbers of documents and terms are used again, and this tells their users apart. */
   clock = 0
+  /** By group and word: the clock at FT.SYNUPDATE SKIPINITIALSCAN, which holds only for later writes. */
+  readonly lateSynonyms: Map<string, Map<string, number>> = new Map()
+  /** The numbers of the fields whose JSON path has ever led to an array of values. */
+  readonly fieldsWithArrays: Set<number> = new Set()
   /** The sum of the documents' lengths. */
   length = 0
   /** That of the index, and then those that documents have had. */

@@ -4,6 +4,7 @@ import { vectorBytes } from '../../values/vectors/space.ts'
 import { UnfitValue } from '../error.ts'
 import type { Field } from '../schema/definition.ts'
 
+export const POSITION_BYTES_MAX = 128
 const SHOWN_BYTES = 128
 const USES: Readonly<Partial<Record<Kind, string>>> = {
   string: 'String type can represent only TEXT, TAG, GEO or GEOMETRY field',
@@ -26,12 +27,17 @@ export const unfit = {
   kind(field: Field, kind: Kind): UnfitValue {
     return error(field, 'JSON_TYPE_INVALID', `Invalid JSON type: ${USES[kind]}`)
   },
+  booleans(field: Field): UnfitValue {
+    return error(field, 'JSON_TYPE_INVALID', 'Invalid JSON type: several tags must be strings, not booleans')
+  },
   number(field: Field, text: string): UnfitValue {
     return error(field, 'NUMERIC_VALUE_INVALID', `Invalid numeric value: '${text.slice(0, SHOWN_BYTES)}'`)
   },
   position(field: Field, { length }: string): UnfitValue {
     const why =
-      length > SHOWN_BYTES ? `Geo string cannot be longer than ${SHOWN_BYTES} bytes` : 'Invalid geo string'
+      length > POSITION_BYTES_MAX
+        ? `Geo string cannot be longer than ${POSITION_BYTES_MAX} bytes`
+        : 'Invalid geo string'
     return error(field, 'PARSE_ARGS', why)
   },
   coordinates(field: Field, longitude: number, latitude: number): UnfitValue {

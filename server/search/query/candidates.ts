@@ -25,6 +25,8 @@ const SIFTED_MIN = 64
 const SIEVE_ROWS = 32
 const SIEVE_BITS = 8192
 const SIEVES_MAX = 3
+/** A batch from a bitmap ends after so many of its words, or numbers. */
+const BATCH = 512
 /** In units of `Pace`. */
 const SEEK_WORK = 8
 const ROWS_PER_UNIT = 16
@@ -91,11 +93,29 @@ export function* readCandidates(
   for (const bits of bitmaps) plan.hold(-bits.byteLength)
 }
 
+/** Like `readCandidates`, but gives each number once, the least first. */
+export function* readInOrder(
+  plan: PlanState,
+  candidates: Candidates,
+  visit: (ids: readonly number[]) => Steps<void>,
+): Steps<void> {
+  const bits = yield* bitmapOf(plan, candidates, true)
+  for (let at = 0; at < bits.length; ) {
+    const ids: number[] = []
+    for (const end = Math.min(bits.length, at + BATCH); at < end && ids.length < BATCH; at++)
+      for (let rest = bits[at]!; rest !== 0; rest &= rest - 1)
+        ids.push(32 * at + 31 - Math.clz32(rest & -rest))
+    yield* visit(ids)
+    if (plan.pace.isDue(SEEK_WORK)) yield* plan.index.pause()
+  }
+  plan.hold(-bits.byteLength)
+}
+
 /** A number beyond its end is that of a document which is newer than the query. */
-function* bitmapOf(plan: PlanState, candidates: Candidates): Steps<Int32Array> {
+function* bitmapOf(plan: PlanState, candidates: Candidates, sifts = false): Steps<Int32Array> {
   const bits = new Int32Array(Math.ceil(plan.index.store.documents.blocks.count / 32))
   plan.hold(bits.byteLength)
-  yield* readCandidates(plan, candidates, ids => mark(bits, ids), false)
+  yield* readCandidates(plan, candidates, ids => mark(bits, ids), sifts)
   return bits
 }
 

@@ -7,7 +7,7 @@ import { SearchError } from '../error.ts'
 import type { Store } from '../index/store.ts'
 import type { Field } from '../schema/definition.ts'
 import type { Steps } from '../steps.ts'
-import type { Entry } from '../storage/entry.ts'
+import { Entry } from '../storage/entry.ts'
 import { IdSet } from '../storage/id-set.ts'
 import { batchesOf } from '../storage/rows.ts'
 import { NO_TERM, SOUNDS, stemSpace, tagSpace, WORDS } from '../storage/terms.ts'
@@ -29,8 +29,8 @@ const TEXT_BYTES_PER_UNIT = 256
 const TERM_BYTES = 768
 export const ELEMENT_BYTES = 8
 
-/** A word or tag of the dictionary, and the language of the documents in which it is meant. */
-type Member = readonly [word: number, language: number]
+/** A word or tag of the dictionary, and the documents in which it is meant: see `Occurrences.seek`. */
+type Member = readonly [word: number, language: number, after?: number]
 
 interface Planning extends PlanState {
   readonly query: Query
@@ -68,8 +68,10 @@ export class Expansion {
     const { expander } = this.plan.query.options
     const by = (way: string): boolean => expander === way || expander === 'DEFAULT'
     const forms = [this.exact(WORDS, text, isIn)?.weigh(weight)]
+    // Redis keeps stems among the words, after a plus sign.
+    if (text.startsWith('+')) forms.push(this.ofStem(text.slice(1), isIn)?.weigh(weight))
     for (const [group, words] of usesStem && by('SYNONYM') ? this.plan.index.synonymsOf(text) : [])
-      forms.push(yield* this.synonyms({ is: 'word', text: `~${group}`, isIn }, words))
+      forms.push(yield* this.synonyms(group, words, isIn))
     if (usesSound && by('PHONETIC') && fields.some(({ isPhonetic }) => isPhonetic)) {
       const sound = linguist.sound(text)
       forms.push(this.ofClass({ is: 'sound', text: `<${sound}`, isIn }, sound, [[SOUNDS, ANY_LANGUAGE]]))
@@ -104,14 +106,18 @@ export class Expansion {
   }
 
   private stems({ pattern: { text }, fields, namesFields }: WordNode): (Term | undefined)[] {
-    const { definition, languages, linguist } = this.store
+    const { definition, linguist } = this.store
     const stemmed = namesFields ? fields.filter(({ flags }) => !flags.has('NOSTEM')) : fields
     if (stemmed.length === 0) return []
     const isIn = this.maskOf(stemmed)
     const stem = linguist.stem(text, this.plan.query.options.language ?? definition.language, 0)
-    const spaces = languages.map((_, language) => [stemSpace(language), language] as const)
-    const others = this.ofClass({ is: 'stem', text: `+${stem}`, isIn }, stem, spaces)
+    const others = this.ofStem(stem, isIn)
     return stem === text ? [others] : [others, this.exact(WORDS, stem, isIn)]
+  }
+
+  private ofStem(stem: string, isIn: Form['isIn']): Term | undefined {
+    const spaces = this.store.languages.map((_, language) => [stemSpace(language), language] as const)
+    return this.ofClass({ is: 'stem', text: `+${stem}`, isIn }, stem, spaces)
   }
 
   private exact(space: string, text: string, isIn: Form['isIn'], known?: number): Term | undefined {
@@ -134,7 +140,7 @@ export class Expansion {
       for (const [word, text] of batch) {
         pace.spend(text.length / TEXT_BYTES_PER_UNIT)
         if (!matches(text) || (text === '' && !findsEmpty)) continue
-        // Results are only left out on request: at the general limit, the query fails.
+        // Whoever has raised the directive to the general limit wants an error rather than a part.
         if (found.length === most && most < TERMS_MAX) {
           this.plan.query.warnings.add('Max prefix expansions limit was reached')
           return this.listOf(space, found, true)
@@ -166,20 +172,27 @@ export class Expansion {
   }
 
   /** The index knows nothing of synonyms, so their documents are counted here. */
-  private *synonyms(form: Form, words: Iterable<string>): Steps<Term | undefined> {
+  private *synonyms(group: string, words: Iterable<string>, isIn: Form['isIn']): Steps<Term | undefined> {
     const { plan, store } = this
     const members: Member[] = []
     for (const text of words) {
       const word = store.terms.find(WORDS, text)
-      if (word !== NO_TERM) members.push([word, ANY_LANGUAGE])
+      if (word !== NO_TERM) members.push([word, ANY_LANGUAGE, store.lateSynonyms.get(group)?.get(text) ?? 0])
       if (plan.pace.isDue(TERM_WORK)) yield* plan.index.pause()
     }
     const seen = new IdSet(store.documents.blocks.count)
     let holders = 0
-    yield* readCandidates(plan, this.candidatesOf(members), (ids): undefined => {
-      for (const id of ids) if (seen.add(id)) holders++
-    })
-    return this.termOf(WORDS, form, members, holders)
+    const entry = new Entry(store.documents)
+    for (const member of members) {
+      const [, , after] = member
+      yield* readCandidates(plan, this.candidatesOf([member]), (ids): undefined => {
+        for (const id of ids) {
+          const isMeant = !after || (store.documents.has(id) && entry.open(id).written > after)
+          if (isMeant && seen.add(id)) holders++
+        }
+      })
+    }
+    return this.termOf(WORDS, { is: 'word', text: `~${group}`, isIn }, members, holders)
   }
 
   private termOf(space: string, form: Form, members: readonly Member[], holders: number): Term | undefined {
@@ -193,7 +206,7 @@ export class Expansion {
     plan.pace.spend(members.length)
     const occurrences = this.passes.get(space)!
     const term = new Term(occurrences, form, this.candidatesOf(members), plan.scoring.rarityOf(holders))
-    for (const [word, language] of members) occurrences.seek(word, term, language)
+    for (const [word, language, after] of members) occurrences.seek(word, term, language, after)
     return term
   }
 

@@ -9,7 +9,7 @@ import type { Pause, Steps } from '../steps.ts'
 import { Entry } from '../storage/entry.ts'
 import { IdSet } from '../storage/id-set.ts'
 import type { Visibility } from '../visibility.ts'
-import { readCandidates } from './candidates.ts'
+import { readCandidates, readInOrder } from './candidates.ts'
 import { nearestOf } from './nearest.ts'
 import { Plan } from './plan.ts'
 import type { Query } from './tree.ts'
@@ -83,11 +83,11 @@ export class Run {
     return new Run(index, yield* Plan.of(index, query, budget), visibility)
   }
 
-  /** Calls `visit` for each match, in no certain order, while the plan has its score and distances. */
-  *each(visit: (entry: Entry) => void): Steps<void> {
+  /** Calls `visit` for each match, in the order of `read`, while the plan has its score and distances. */
+  *each(visit: (entry: Entry) => void, read: typeof readInOrder = readCandidates): Steps<void> {
     const { entry, index, plan, visibility } = this
     const { root, nearest } = plan.query
-    if (nearest === null) return yield* this.eachAdmitted(visit)
+    if (nearest === null) return yield* this.eachAdmitted(visit, read)
     const admitted = {
       areAll: root.is === 'all' && visibility.includesAll,
       has: this.admits,
@@ -108,11 +108,11 @@ export class Run {
 
   private *listAdmitted(): Steps<number[]> {
     const ids: number[] = []
-    yield* this.eachAdmitted(({ id }) => ids.push(id))
+    yield* this.eachAdmitted(({ id }) => ids.push(id), readCandidates)
     return ids
   }
 
-  private *eachAdmitted(visit: (entry: Entry) => void): Steps<void> {
+  private *eachAdmitted(visit: (entry: Entry) => void, read: typeof readInOrder): Steps<void> {
     const { index, plan } = this
     const { documents } = index.store
     const { candidates } = plan.root
@@ -124,7 +124,7 @@ export class Run {
       return
     }
     const seen = new IdSet(documents.blocks.count)
-    yield* readCandidates(plan, candidates, ids => this.eachOf(ids, seen, visit))
+    yield* read(plan, candidates, ids => this.eachOf(ids, seen, visit))
   }
 
   private *eachOf(ids: readonly number[], seen: IdSet, visit: (entry: Entry) => void): Steps<void> {
@@ -148,7 +148,7 @@ export function isPause(step: Match | Pause): step is Pause {
   return typeof step !== 'object'
 }
 
-/** All matches of a query, between its pauses. Its user may pause after any of them. */
+/** All matches of a query by their numbers, between its pauses. Its user may pause after any of them. */
 export function* matchesOf(
   index: Index,
   query: Query,
@@ -159,9 +159,9 @@ export function* matchesOf(
   const run = yield* Run.begin(index, query, visibility, budget)
   using _ = run.plan
   const found: Match[] = []
-  for (const pause of run.each(entry =>
-    found.push(new Match(run, entry, isScored ? run.plan.score(entry) : 0)),
-  )) {
+  const keep = (entry: Entry): number =>
+    found.push(new Match(run, entry, isScored ? run.plan.score(entry) : 0))
+  for (const pause of run.each(keep, readInOrder)) {
     yield* found.splice(0)
     yield pause
   }

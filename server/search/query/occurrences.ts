@@ -58,13 +58,13 @@ export class Term extends Clause {
     const { is, isIn } = this.form
     if (is === 'stem' ? field.flags.has('NOSTEM') : is === 'sound' && !field.isPhonetic) return false
     const before = this.counted === pass && is !== 'tag' ? this.frequency : 0
-    this.frequency = before + frequencyIn(field, is === 'stem')
+    this.frequency = this.occurrences.hasFrequencies ? before + frequencyIn(field, is === 'stem') : 1
     this.counted = pass
     if (!isIn[field.number]) return false
     if (this.pass === pass) this.found?.push(position)
     else {
       this.pass = pass
-      if (is !== 'tag') this.found = [position]
+      if (is !== 'tag' && this.occurrences.hasPositions) this.found = [position]
       this.list?.note(pass, this)
     }
     return true
@@ -118,10 +118,14 @@ interface Sought {
   readonly term: Term
   /** Of the documents in which the word stands for this term. */
   readonly language: number
+  /** They were written after this time of the index's clock. */
+  readonly after: number
   readonly next: Sought | undefined
 }
 
 export class Occurrences {
+  readonly hasFrequencies: boolean
+  readonly hasPositions: boolean
   private readonly plan: PlanState
   private readonly fields: readonly Field[]
   /** By the numbers of words or tags in the dictionary. */
@@ -133,14 +137,17 @@ export class Occurrences {
   private written = -1
 
   constructor(plan: PlanState, fields: readonly Field[]) {
+    const { hints } = plan.index.definition
+    this.hasFrequencies = !hints.includes('NOFREQS')
+    this.hasPositions = !hints.includes('NOOFFSETS')
     this.plan = plan
     this.fields = fields
     this.filter[GAP & FILTER_MASK] = 1
   }
 
-  seek(word: number, term: Term, language: number): void {
+  seek(word: number, term: Term, language: number, after = 0): void {
     this.filter[word & FILTER_MASK] = 1
-    this.sought.set(word, { term, language, next: this.sought.get(word) })
+    this.sought.set(word, { term, language, after, next: this.sought.get(word) })
   }
 
   /** Makes the pass over an entry, unless it was the last one. Returns its number. */
@@ -171,6 +178,7 @@ export class Occurrences {
         for (; sought !== undefined; sought = sought.next) {
           if (++occurrences > OCCURRENCES_MAX) throw tooMany()
           if (sought.language !== ANY_LANGUAGE && sought.language !== language) continue
+          if (this.written <= sought.after) continue
           if (sought.term.note(pass, field, position)) hear?.(word, sought.term)
         }
       }

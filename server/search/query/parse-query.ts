@@ -203,8 +203,13 @@ class Parser {
 
   private word(given: Pattern, fields: Scope, isVerbatim = this.options.isVerbatim): Node | null {
     const pattern = { ...given, text: folded(given.text) }
+    return pattern.is === 'exact' && this.stopWords.has(pattern.text)
+      ? null
+      : this.sought(pattern, fields, isVerbatim)
+  }
+
+  private sought(pattern: Pattern, fields: Scope, isVerbatim: boolean): Node {
     const isExact = pattern.is === 'exact'
-    if (isExact && this.stopWords.has(pattern.text)) return null
     const namesFields = fields !== this.everywhere
     if (
       pattern.text === '' &&
@@ -226,12 +231,13 @@ class Parser {
     }
   }
 
+  /** As in Redis, from dialect 2 on `$` is a letter here, and stop words are sought but never found. */
   private phrase(text: string, scope: Scope): Node | null {
-    const words = text === '' ? [''] : tokensOf(text, this.stopWords)
-    const parts = words
-      .map(word => this.word({ is: 'exact', text: word }, scope, true))
-      .filter(part => part !== null)
-    const least = this.scanner.isFirstDialect || text === '' ? 2 : 1
+    const { isFirstDialect } = this.scanner
+    const escaped = isFirstDialect ? text : text.replace(/\\.|\$/gs, each => (each === '$' ? '\\$' : each))
+    const words = text === '' ? [''] : tokensOf(escaped, isFirstDialect ? this.stopWords : NO_STOP_WORDS)
+    const parts = words.map(word => this.sought({ is: 'exact', text: word }, scope, true))
+    const least = isFirstDialect || text === '' ? 2 : 1
     return parts.length >= least
       ? { is: 'and', parts, slop: 0, isInOrder: true, isPhrase: true }
       : (parts[0] ?? null)

@@ -15,6 +15,8 @@ export const METRES: ReadonlyMap<string, number> = new Map(
 /** In a tag, a parameter or quotes, a backslash before a letter or digit is itself. */
 const ESCAPE = /\\([^0-9A-Za-z\x80-\xff])/g
 const BEFORE_PIECE = /[\0- ]+(?=[^\0- |{}*])/y
+/** A circle of this radius covers the globe. */
+const RADIUS_METRES_MAX = 30_000_000
 
 function inexact(pattern: Pattern): Pattern {
   if (pattern.is === 'prefix' || pattern.text.length <= INEXACT_BYTES_MAX) return pattern
@@ -128,8 +130,8 @@ export function circleOf(longitude: number, latitude: number, radius: number, un
   const metres = METRES.get(lowerCase(unit))
   if (metres === undefined) throw new SearchError(`Invalid GeoFilter unit ${quoted(unit)}`)
   if (Math.abs(longitude) > 180 || Math.abs(latitude) > 90) throw new SearchError('Invalid GeoFilter lat/lon')
-  if (!(radius > 0 && Number.isFinite(radius))) throw new SearchError('Invalid GeoFilter radius')
-  return { longitude, latitude, metres: radius * metres, radius, unit }
+  if (!(radius > 0)) throw new SearchError('Invalid GeoFilter radius')
+  return { longitude, latitude, metres: Math.min(radius * metres, RADIUS_METRES_MAX), radius, unit }
 }
 
 /** The numbers that an operator other than `!=` admits. */

@@ -18,7 +18,7 @@ import { type Explanation, explanationOf } from './explanation.ts'
 import { WORDS_PER_UNIT } from './occurrences.ts'
 import { intersection, negation, optional, union } from './operators.ts'
 import { Scoring } from './scoring.ts'
-import type { CircleNode, Node, Query, VectorQuery, WithinNode } from './tree.ts'
+import type { CircleNode, Node, Query, VectorQuery, WithinNode, WordNode } from './tree.ts'
 
 /** In units of `Pace`. */
 const VECTOR_BYTES_PER_UNIT = 256
@@ -160,8 +160,7 @@ export class Plan {
       case 'weighted':
         return yield* this.clauseOf(node.part, given ?? node.weight)
       case 'word':
-        if (this.negations > 0) for (const { number } of node.fields) this.negated.add(number)
-        return yield* this.expansion.word(node, weight)
+        return yield* this.word(node, weight)
       case 'tag':
         if (this.negations > 0) this.negated.add(node.field.number)
         return yield* this.expansion.tags(
@@ -186,6 +185,15 @@ export class Plan {
     const clauses: Clause[] = []
     for (const node of nodes) clauses.push(yield* this.clauseOf(node))
     return clauses
+  }
+
+  /** With NOFIELDS, a word that is sought in some field is found in any. */
+  private word(node: WordNode, weight: number): Steps<Clause> {
+    const { definition } = this.store
+    const isAnywhere = node.fields.length > 0 && definition.hints.includes('NOFIELDS')
+    const fields = isAnywhere ? definition.fields.filter(({ type }) => type === 'TEXT') : node.fields
+    if (this.negations > 0) for (const { number } of fields) this.negated.add(number)
+    return this.expansion.word({ ...node, fields }, weight)
   }
 
   /** The values in `intervals` are candidates. */

@@ -13,6 +13,8 @@ const PREFIXES_MAX = 1024
 /** With more, Redis turns MAXTEXTFIELDS on by itself. */
 const NARROW_TEXT_FIELDS = 32
 const HINTS = ['NOFREQS', 'NOFIELDS', 'NOOFFSETS', 'NOHL', 'MAXTEXTFIELDS']
+/** As in Redis, further ones are ordinary words. */
+const STOP_WORDS_MAX = 1024
 /** Redis passes over these too. */
 const OBSOLETE = ['ASYNC', 'NOSCOREIDX']
 
@@ -55,7 +57,7 @@ function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> 
     else if (words.take('SCORE')) score = readScore(words)
     else if (words.peek() in DEFAULT_PLACES) paths.set(words.keyword(), words.text())
     else if (words.take('FILTER')) filter = new Condition(words.text(), true)
-    else if (words.take('STOPWORDS')) stopWords = new Set(words.list().map(folded))
+    else if (words.take('STOPWORDS')) stopWords = new Set(words.list().slice(0, STOP_WORDS_MAX).map(folded))
     else if (words.take('SKIPINITIALSCAN')) skipsInitialScan = true
     else if (words.take('INDEXALL')) skipIndexAll(words)
     else if (HINTS.includes(words.peek())) hints.add(words.keyword())

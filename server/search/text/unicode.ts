@@ -1,5 +1,8 @@
 /** Words are UTF-8, held as Latin-1 like all bytes. Only here do they become Unicode text, and return. */
 const NOT_ASCII = /[\u0080-\uffff]/
+/** Redis knows the cases of Unicode 9. These are all characters but the capitals that have come since. */
+const OF_UNICODE_9 =
+  /[^\u1c89-\u1cbf\u2c2f\ua7b8-\ua7f5\u{10570}-\u{10595}\u{10d50}-\u{10d65}\u{16e40}-\u{16eb8}]{1,4096}/gu
 
 export function decoded(bytes: string): string {
   return NOT_ASCII.test(bytes) ? Buffer.from(bytes, 'latin1').toString('utf8') : bytes
@@ -15,7 +18,7 @@ export function folded(bytes: string): string {
   const text = decoded(bytes)
   if (encoded(text) !== bytes) return bytes.replace(/[A-Z]+/g, run => run.toLowerCase())
   // The form of a sigma depends on what follows, so a prefix would differ from the start of its word.
-  return encoded(text.toLowerCase().replaceAll('\u03c2', '\u03c3'))
+  return encoded(text.replace(OF_UNICODE_9, run => run.toLowerCase()).replaceAll('\u03c2', '\u03c3'))
 }
 
 /** Unicode's full case folding, which unlike lower case makes `ss` of a sharp s. */

@@ -29,7 +29,7 @@ class Subject extends SearchRoom {
   readonly isJson: boolean
 
   constructor(on: string) {
-    super()
+    super({ 'search-min-prefix': '1' })
     this.isJson = on === 'JSON'
     const schema = Object.entries(FIELDS).map(
       ([name, type]) => `${this.isJson ? '$.' : ''}${name} AS ${name} ${type}`,
@@ -96,7 +96,12 @@ class Subject extends SearchRoom {
     const tags = ({ g }: Document): string[] => g?.toLowerCase().split(',') ?? []
     const family = FAMILIES.find(each => each.includes(word))!
     const leaves: Clause[] = [
-      [word, ({ t, u }) => words(t).some(each => family.includes(each)) || words(u).some(each => each === word || each === family[0])],
+      [
+        word,
+        ({ t, u }) =>
+          words(t).some(each => family.includes(each)) ||
+          words(u).some(each => each === word || each === family[0]),
+      ],
       [`@t:"${word} ${next}"`, ({ t }) => ` ${t} `.includes(` ${word} ${next} `)],
       random.pick([
         [`@u:${word.slice(0, 3)}*`, ({ u }) => words(u).some(each => each.startsWith(word.slice(0, 3)))],

@@ -41,7 +41,9 @@ test.each([
   ['@t:quick', 'd1'],
   ['@t|b:quick', 'd1 d2'],
   ['@t:(quick | run) -@b:brown', 'd1'],
-  ['"the quick brown"', 'd1'],
+  ['"quick brown"', 'd1'],
+  ['\\+fox', 'd2'],
+  ['f* | *x | @tags:{*e*}', ''],
   ["'brown quick'", 'd2'],
   ['(quick fox)=>{$slop: 1; $inorder: true}', 'd1'],
   ['(fox quick)=>{$slop: 1; $inorder: true}', ''],
@@ -62,7 +64,7 @@ test.each([
   ['@tags:{ blue | a\\-b }', 'd1 d4'],
   ['@tags:{x y} @tags:{x\\ y} @tags:{"a-b"} @tags:{a-b}', 'd1'],
   ['@tags:{bl* | *\\-b}', 'd1 d4'],
-  ['@tags:{*e*}', 'd1 d2 d4'],
+  ['@tags:{*ed* | *lu*}', 'd1 d2 d4'],
   ['@code:{ab}', ''],
   ['@code:{Ab} @code:{c\\,d}', 'd1'],
   ['@code:{""}', 'd3'],
@@ -77,12 +79,15 @@ test.each([
   ['@n==-7', 'd3'],
   ['@g:[13.4 52.5 5 km]', 'd1'],
   ['@g:[13.4 52.5 5 mi]', 'd1 d2'],
+  ['@g:[-170 -50 +inf km]', 'd1 d2 d3'],
   ['@g:[0 0 30000 km]', 'd1 d2 d3'],
 ])('%s finds "%s"', (query, keys) => {
   expect(room.found(query)).toBe(keys)
 })
 
 test.each([
+  ['"quick brown the fox"', 'd1', ''],
+  ['"$quick brown"', 'd1', ''],
   ['-quick run', 'd1 d3 d4', ''],
   ['@t:fox quick', 'd1', 'd1 d2'],
   ['(fox) (run) | (running)', 'd2', 'd2 d3'],
@@ -265,7 +270,7 @@ describe('vectors', () => {
     for (let n = 0; n < 300; n++) graph.load([`HSET ${n} odd ${n % 2} v`, floats(n)])
     graph.load('DEL 101', 'HDEL 99 v', ['HSET 7 v', floats(100)])
     const near = ['PARAMS', '2', 'q', floats(100.5)]
-    expect(graph.find('-@odd:{0}=>[KNN 3 @v $q EF_RUNTIME 20]', ...near)).toBe('7 103 97')
+    expect(graph.find('-@odd:{0}=>[KNN 3 @v $q EF_RUNTIME 20]', ...near)).toBe('97 103 7')
     expect(graph.found('@v:[VECTOR_RANGE 2.25 $q]=>{$EPSILON: 0.1}', ...near)).toBe('100 102 7')
   })
 })

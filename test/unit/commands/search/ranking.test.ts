@@ -126,8 +126,8 @@ test('each document is stemmed in its own language', () => {
 
 test.each([
   ['search-default-scorer', 'dismax', 'xa WITHSCORES', [1, '0', '2']],
-  ['search-max-prefix-expansions', '2', 'x*', [2, '0', '1']],
-  ['search-min-prefix', '2', 'x*', [0]],
+  ['search-max-prefix-expansions', '2', '%x%', [2, '0', '1']],
+  ['search-min-prefix', '1', 'y*', [1, '1']],
 ])('%s %s', (name, value, query, reply) => {
   const room = new SearchRoom({ [name]: value })
   room.load('FT.CREATE i SCHEMA t TEXT', 'HSET 0 t xa,xa', 'HSET 1 t xb,y', 'HSET 2 t xc')
@@ -139,6 +139,34 @@ test('synonyms count as one term, and EXPANDER chooses the forms of a word', () 
   expect(scores(room, 'mug')[1]).toBeCloseTo(Math.log(2), 6)
   const found = ['DEFAULT', 'SYNONYM', 'SBSTEM'].map(name => room.found('cup', 'EXPANDER', name))
   expect(found).toEqual(['0 1 2', '0 2', '1 2'])
+})
+
+test('a pattern stands for its first 200 words', () => {
+  const room = texts(...Array.from({ length: 201 }, (_, n) => `ab${100 + n}`))
+  expect(room.find('-ab*')).toBe('200')
+})
+
+test('synonyms that skip the scan hold for later writes, until the next scan', () => {
+  const room = texts('mug', 'pot').load('FT.SYNUPDATE i g pot')
+  room.load('FT.SYNUPDATE i g SKIPINITIALSCAN cup mug pot', 'HSET 2 t mug')
+  expect([room.found('cup'), room.found('mug')]).toEqual(['1 2', '0 1 2'])
+  expect(room.load('FT.SYNUPDATE i other pan').found('cup')).toBe('0 1 2')
+})
+
+test.each([
+  ['NOFIELDS', '@u:x', '', '1 0'],
+  ['NOFREQS', 'x', '1 0', '0 1'],
+  ['NOOFFSETS', '"z x"', '', '0'],
+])('%s changes the results of %s', (option, query, ...keys) => {
+  const rooms = ['', `${option} `].map(each =>
+    roomOf(`${each}SCHEMA t TEXT u TEXT`, { t: 'x z' }, { t: 'x x' }),
+  )
+  expect(rooms.map(room => room.find(query))).toEqual(keys)
+})
+
+test('letters have the cases of Unicode 9', () => {
+  const room = texts(utf8('\u1c90\u00c9'), utf8('\u10d0\u00c9'))
+  expect(room.find(utf8('\u10d0\u00e9'))).toBe('1')
 })
 
 test('a hundred positions lie between two values of an array', () => {

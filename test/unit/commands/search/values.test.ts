@@ -30,6 +30,9 @@ test.each([
   ['AGGREGATE i * WITHCOUNT LOAD 1 __key LIMIT 1 1', '4 __key,2'],
   ['AGGREGATE i * WITHCOUNT FILTER exists(@n) SORTBY 0 MAX 1', '3 n,1.5'],
   ["AGGREGATE i * SORTBY 1 @c FILTER @c!='oslo'", '1 c,giessen'],
+  ['AGGREGATE j * LIMIT 0 1 SORTBY 1 @c MAX 0', '2 c,Oslo c,bern'],
+  ['AGGREGATE j * LIMIT 0 0 SORTBY 1 @c MAX 1', '2'],
+  ['AGGREGATE i @n:[0,inf] LOAD 1 __key', '3 __key,1 __key,2 __key,3'],
   ['AGGREGATE i far GROUPBY 0 REDUCE SUM 1 @c AS s', '1 s,nan'],
   ['AGGREGATE i far|near APPLY matched_terms() AS m', '1 m,far'],
   ['AGGREGATE i far ADDSCORES SCORER BM25STD.NORM', '1 __score,1'],
@@ -65,6 +68,25 @@ test('directives bound LIMIT', () => {
     room.ask('FT.SEARCH i * LIMIT 0 3'),
     room.ask('FT.AGGREGATE i * LIMIT 0 4'),
   ]).toEqual([[4, '4', '1'], '-LIMIT exceeds maximum of 2', '-LIMIT exceeds maximum of 3'])
+  expect(room.ask('FT.AGGREGATE i * WITHCOUNT')).toEqual([4, [], [], []])
+})
+
+test.each([
+  ['$[*] NUMERIC', '[[1,2]]', '[[1],[2]]'],
+  ['$ TAG', 'true', '[true]'],
+  ['$[*] TAG', '[true]', '["x",true]'],
+  ['$ VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2', '[1]', '[[1]]'],
+])('%s takes %s, but not %s', (field, fit, unfit) => {
+  const room = new SearchRoom().load(`FT.CREATE i ON JSON SCHEMA ${field}`)
+  room.load(`JSON.SET a $ ${fit}`, `JSON.SET b $ ${unfit}`)
+  expect([room.find('*'), room.info().hash_indexing_failures]).toEqual(['a', 1])
+})
+
+test('an array is sorted by its text, unless it is sortable or the dialect is 3', () => {
+  const room = new SearchRoom().load('FT.CREATE i ON JSON SCHEMA $ AS n NUMERIC $ AS s NUMERIC SORTABLE')
+  room.load('JSON.SET a $ [9]', 'JSON.SET b $ [10,1]', 'JSON.SET c $ 11')
+  const orders = ['n', 's', 'n DIALECT 3'].map(words => room.find('*', 'SORTBY', ...words.split(' ')))
+  expect(orders).toEqual(['c b a', 'a b c', 'a b c'])
 })
 
 test.each(['SEARCH', 'AGGREGATE'])('FT.%s warns of a pattern that was cut short', command => {
