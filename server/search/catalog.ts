@@ -62,6 +62,14 @@ export class Catalog {
     if (old !== null) this.beginScan(name, maySkip && this.indexes.get(name) === old)
   }
 
+  /** As if its FT.CREATE had begun with these options. */
+  amend(name: string, options: ReadonlyMap<string, string>): void {
+    for (const option of options) {
+      const [created, ...added] = partsOf(this.server.metadata.get('index', name)!)
+      this.define(name, [[...option, ...created!], ...added])
+    }
+  }
+
   drop(nameOrAlias: string): void {
     const name = this.resolve(nameOrAlias, 'Unknown Index name')
     for (const alias of this.aliasesOf(name)) store(this.server, 'index-alias', alias, null)

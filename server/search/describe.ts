@@ -4,7 +4,7 @@
  */
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import type { Index } from './index/index.ts'
-import { DEFAULT_PLACES, type Definition, FIELD_FLAGS, type Field, type Place } from './schema/definition.ts'
+import { type Definition, FIELD_FLAGS, type Field, type Place } from './schema/definition.ts'
 import { Pace, type Steps } from './steps.ts'
 import type { Visibility } from './visibility.ts'
 
@@ -107,7 +107,7 @@ function* countSeen(index: Index, visibility: Visibility): Steps<number> {
 function describeKeys(definition: Definition): Description {
   const { on, prefixes, filter, language, score } = definition
   const named = (name: string, place: Place | null): Record<string, string> =>
-    place === null || Object.values<Place>(DEFAULT_PLACES).includes(place) ? {} : { [name]: place.path }
+    place === null ? {} : { [name]: place.path }
   return pairs({
     key_type: on,
     prefixes,

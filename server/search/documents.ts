@@ -4,7 +4,7 @@ import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
 import { quoted, SearchError } from './error.ts'
 import type { Index } from './index/index.ts'
 import { Condition } from './schema/condition.ts'
-import { fieldNamed } from './schema/definition.ts'
+import { DEFAULT_PLACES, fieldNamed, type Place } from './schema/definition.ts'
 import { readLanguage } from './text/language.ts'
 import { textsOf, Words } from './words.ts'
 
@@ -13,6 +13,8 @@ interface Addition {
   readonly fields: string[]
   /** Whether the key is deleted first. */
   readonly replaces: boolean
+  /** Those that the index needs in order to read the fields, with their values. */
+  readonly options: ReadonlyMap<string, string>
 }
 
 /** Reads FT.ADD for a hash that `exists` or not. Null if its IF does not hold. @throws SearchError */
@@ -25,11 +27,14 @@ export function additionOf(index: Index, args: Args, exists: boolean): Addition 
   const words = new Words(textsOf(args, 4))
   const flags = new Set<string>()
   const extras: string[] = []
+  const options = new Map<string, string>()
+  const pathOf = (place: Place | null, option: keyof typeof DEFAULT_PLACES): string =>
+    place?.path ?? options.getOrInsert(option, DEFAULT_PLACES[option])
   let condition: string | null = null
   while (!words.take('FIELDS')) {
     if (words.done) throw new SearchError('No field list found')
-    if (words.take('LANGUAGE')) extras.push(languageField!.path, readLanguage(words))
-    else if (words.take('PAYLOAD')) extras.push(payloadField!.path, words.text())
+    if (words.take('LANGUAGE')) extras.push(pathOf(languageField, 'LANGUAGE_FIELD'), readLanguage(words))
+    else if (words.take('PAYLOAD')) extras.push(pathOf(payloadField, 'PAYLOAD_FIELD'), words.text())
     else if (words.take('IF')) condition = words.text()
     else if (/^(REPLACE|PARTIAL|NOCREATE)$/.test(words.peek())) flags.add(words.keyword())
     else throw new SearchError(`Unknown keyword ${quoted(words.text())} provided`)
@@ -37,12 +42,12 @@ export function additionOf(index: Index, args: Args, exists: boolean): Addition 
   const fields: string[] = []
   while (!words.done) fields.push(words.text())
   if (fields.length % 2 !== 0) throw new SearchError('Fields must be specified in FIELD VALUE pairs')
-  if (score !== 1 || flags.has('PARTIAL')) fields.push(scoreField!.path, args.text(3))
+  if (score !== 1 || flags.has('PARTIAL')) fields.push(pathOf(scoreField, 'SCORE_FIELD'), args.text(3))
   if (exists && !flags.has('REPLACE')) throw new SearchError('Document already exists')
   if (!exists && flags.has('NOCREATE')) throw new SearchError('Document does not exist')
   if (exists && condition !== null && !holds(index, args.text(2), new Condition(condition, false)))
     return null
-  return { fields: [...fields, ...extras], replaces: exists && !flags.has('PARTIAL') }
+  return { fields: [...fields, ...extras], replaces: exists && !flags.has('PARTIAL'), options }
 }
 
 function holds({ definition, source }: Index, key: string, condition: Condition): boolean {

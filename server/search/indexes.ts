@@ -111,6 +111,12 @@ export class Indexes implements KeyChanges, Surroundings {
     }
     if (definition.fields.some(({ vector }) => vector?.wantsCompression))
       this.server.logger.warning(`COMPRESSION has no effect: the index '${name}' keeps its vectors whole`)
+    // What FT.ADD puts first holds for later writes. A shard cannot tell that from a missed drop.
+    const before = stored.replace(/^\[\["(SCORE|LANGUAGE|PAYLOAD)_FIELD","__\w+",/, '[[')
+    if (old?.index instanceof Index && before === old.stored && !this.keyspace.state.bySlot) {
+      old.index.store.definition = definition
+      return old.index
+    }
     const isAltered = old?.index instanceof Index && stored.startsWith(`${old.stored.slice(0, -1)},`)
     // Words get their sounds when they first appear.
     if (!isAltered || hasPhonetics(definition) !== hasPhonetics(old.index.definition))

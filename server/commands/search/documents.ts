@@ -4,6 +4,7 @@ import { Args } from '../../../shared/resp/args.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
 import type { Index } from '../../search/code.ts'
 import { SearchError } from '../../search/error.ts'
+import { isReplayed } from '../../search/stored.ts'
 import { textsOf } from '../../search/words.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { type } from '../../values/type-numbers.ts'
@@ -37,6 +38,12 @@ const add = searchCommand({
     if (ref === -1) return
     const addition = code.additionOf(index, args, ref !== 0)
     if (addition === null) return ctx.reply.status('NOADD')
+    if (addition.options.size > 0) {
+      const { clusterSearch } = ctx.node
+      const amend = (): void => catalog.amend(index.name, addition.options)
+      if (clusterSearch === null || isReplayed(ctx.server)) amend()
+      else clusterSearch.shards.changes.spread(amend)
+    }
     if (addition.replaces) catalog.deleteKeys(ctx, [args.text(2)])
     if (addition.fields.length > 0) {
       const request = Args.ofList(['HSET', args.text(2), ...addition.fields])

@@ -61,7 +61,7 @@ export class Changes {
     if (!ctx.mayWait()) {
       if (deletesDocuments(words) && !this.around.map.isAlone)
         throw new SearchError('ERR In a cluster, documents cannot be dropped in a transaction or script')
-      return isReplica ? plain() : antiEntropy.spread(register.record(plain))
+      return isReplica ? plain() : this.spread(plain)
     }
     if (deletesDocuments(words)) return this.dropWithDocuments(ctx, args)
     const outcome: Outcome = { error: null, count: null }
@@ -69,6 +69,11 @@ export class Changes {
     if (isReplica) return replyAfter(ctx, done => this.forward(words, done, outcome), result)
     const changes = register.record(() => this.capture(ctx, plain, outcome))
     replyAfter(ctx, done => antiEntropy.spread(changes, failure => done(outcome.error ?? failure)), result)
+  }
+
+  /** Makes a change on this primary, without waiting for the other shards. */
+  spread(change: () => void): void {
+    this.around.antiEntropy.spread(this.around.register.record(change))
   }
 
   /** PURGE: deletes the documents of this shard. A key that is on its way would survive at the other end. */

@@ -112,7 +112,7 @@ export class Source {
   /** As in Redis, only hashes have one. */
   payload(): string | null {
     const { on, payloadField } = this.definition
-    return on === 'HASH' ? this.valueAt(payloadField!) : null
+    return on === 'HASH' && payloadField !== null ? this.valueAt(payloadField) : null
   }
 
   /** The value of a field of the open hash. */
@@ -176,7 +176,7 @@ export class Source {
       if (this.hasFieldExpired) continue
       checkContent((bytes += element.len + value.len + BYTES_PER_FIELD))
       const name = latin1(element.bytes, element.off, element.len)
-      if (name === scoreField!.path || name === languageField!.path || name === payloadField!.path) continue
+      if (name === scoreField?.path || name === languageField?.path || name === payloadField?.path) continue
       fields.push([name, latin1(value.bytes, value.off, value.len)])
     }
     return fields

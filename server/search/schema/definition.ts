@@ -13,11 +13,11 @@ export interface Place {
   readonly jsonPath: Path | null
 }
 
-/** The fields in which FT.ADD puts these. An index of hashes reads them unless it names others. */
+/** The fields in which FT.ADD puts these. It adds the option to an index that lacks it. */
 export const DEFAULT_PLACES = {
-  SCORE_FIELD: { path: '__score', jsonPath: null },
-  LANGUAGE_FIELD: { path: '__language', jsonPath: null },
-  PAYLOAD_FIELD: { path: '__payload', jsonPath: null },
+  SCORE_FIELD: '__score',
+  LANGUAGE_FIELD: '__language',
+  PAYLOAD_FIELD: '__payload',
 } as const
 
 /** The options that FT.INFO lists by their names, in its order. */

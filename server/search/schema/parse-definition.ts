@@ -69,7 +69,7 @@ function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> 
   if (hints.has('NOOFFSETS')) hints.add('NOHL')
   const place = (option: keyof typeof DEFAULT_PLACES): Place | null => {
     const path = paths.get(option)
-    return path !== undefined ? placeOf(path, on) : on === 'HASH' ? DEFAULT_PLACES[option] : null
+    return path !== undefined ? placeOf(path, on) : null
   }
   return {
     on,

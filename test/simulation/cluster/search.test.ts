@@ -81,6 +81,15 @@ class Searched extends Shards {
   }
 }
 
+test('the field in which FT.ADD puts a score reaches all nodes', () => {
+  const shards = new Searched(1, 6).fill()
+  shards.demand(shards.owner('dx')!, 'FT.ADD i dx 0.5 FIELDS g added')
+  const query = 'FT.SEARCH i @g:{added} WITHSCORES SCORER DOCSCORE'
+  shards.settle()
+  for (const server of shards.servers)
+    expect(shards.say(server, query)).toEqual([1, 'dx', '0.5', ['g', 'added']])
+})
+
 test('definitions and results survive a failover and a slot move, with quorum writes', () => {
   const shards = new Searched(1, 9, 'quorum-writes receipt')
   const { servers, world } = shards

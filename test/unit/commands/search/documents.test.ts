@@ -41,6 +41,14 @@ test('FT.ADD writes a hash, and replaces one only if it is told to', () => {
   expect([room.ask('FT.DEL i a'), room.ask('FT.DEL i a'), room.ask('FT.GET i a')]).toEqual([1, 0, null])
 })
 
+test('`__score` is an ordinary field until FT.ADD has written one', () => {
+  const room = new SearchRoom().load('FT.CREATE i SCHEMA t TEXT', 'HSET a t x __score 0.5')
+  const search = (word: string) => room.ask(`FT.SEARCH i ${word} WITHSCORES SCORER DOCSCORE`)
+  expect(search('x')).toEqual([1, 'a', '1', ['t', 'x', '__score', '0.5']])
+  room.load('FT.ADD i b 0.25 FIELDS t y')
+  expect(search('y')).toEqual([1, 'b', '0.25', ['t', 'y']])
+})
+
 test('in a FILTER, a missing field fails only its comparison', () => {
   const room = new SearchRoom().load(
     'FT.CREATE i FILTER @x!=1||@y==1 SCHEMA t TEXT',

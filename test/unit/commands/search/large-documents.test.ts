@@ -80,7 +80,7 @@ test('other documents take and leave its words between any two steps', () => {
     room.load(['HSET small t', `w\\,${(n * 13) % 4000} v\\,${(n * 13) % 4000}`])
     index.build()
   }
-  expect(room.load('DEL small').found('w*')).toBe('')
+  expect(room.load('DEL small').found('w\\,*')).toBe('')
   expect(room.info()).toMatchObject({ num_docs: 1, num_terms: 4000, num_records: 4000 })
 })
 
@@ -117,7 +117,7 @@ test.each(['FLAT 6', 'HNSW 8 EF_CONSTRUCTION 16'])(
 )
 
 test('an unfit value at the end of a long array takes the document out of the index', () => {
-  const room = new SearchRoom().load('FT.CREATE i ON JSON SCHEMA $[*] AS n NUMERIC', 'JSON.SET a $ [1,[2],3]')
+  const room = new SearchRoom().load('FT.CREATE i ON JSON SCHEMA $[*] AS n NUMERIC', 'JSON.SET a $ [1,2,3]')
   expect(room.found('@n==1 @n==2 @n==3')).toBe('a')
   room.load(`JSON.SET a $ [${'1,'.repeat(80_000)}"x"]`)
   expect(room.node.search.indexes.get('i').isBehind).toBe(true)

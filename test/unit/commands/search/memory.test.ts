@@ -14,7 +14,8 @@ function many(count: number, text: (n: number) => string): string[] {
 }
 
 function tagged(): SearchRoom {
-  const room = new SearchRoom().load('FT.CREATE i SCHEMA t TAG n NUMERIC')
+  const room = new SearchRoom({ 'search-min-prefix': '1', 'search-max-prefix-expansions': '200000' })
+  room.load('FT.CREATE i SCHEMA t TAG n NUMERIC')
   return room.load(...many(2000, n => `HSET ${n} t a${n} n ${n}`))
 }
 
@@ -86,7 +87,7 @@ test('all long tags are found, although a step reads only some', () => {
     'FT.CREATE i SCHEMA t TAG',
     ...tags.map((tag, n) => [`HSET ${n} t`, tag]),
   )
-  expect([room.ask('FT.TAGVALS i t'), room.find('@t:{*4}')]).toEqual([tags, '4'])
+  expect([room.ask('FT.TAGVALS i t'), room.find('@t:{*44}')]).toEqual([tags, '4'])
 })
 
 test('nested groups with a slop ask a word for its positions once', () => {

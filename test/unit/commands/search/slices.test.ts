@@ -12,7 +12,7 @@ class SlowRoom extends SearchRoom {
   readonly client = this.connect()
 
   constructor() {
-    super()
+    super({ 'search-max-prefix-expansions': '200000' })
     for (let n = 0; n < DOCUMENTS; n++) this.ask(`HSET ${n} n ${n} t old${n}`)
   }
 

@@ -4,7 +4,8 @@ import { SearchRoom, utf8 } from './search-room.ts'
 
 const filled = (options = {}): SearchRoom =>
   new SearchRoom(options).load(
-    'FT.CREATE i SCHEMA c TAG SORTABLE c AS unf TAG SORTABLE UNF c AS exact TAG CASESENSITIVE SORTABLE n NUMERIC t TEXT',
+    'FT.CREATE i PAYLOAD_FIELD __payload SCHEMA ' +
+      'c TAG SORTABLE c AS unf TAG SORTABLE UNF c AS exact TAG CASESENSITIVE SORTABLE n NUMERIC t TEXT',
     'HSET 1 c Oslo n 1.50 t walks,far __payload p',
     'HSET 2 c OSLO n 9007199254740993 t walk',
     'HSET 3 c oslo n 0.1234567890123456',
