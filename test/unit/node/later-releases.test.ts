@@ -106,6 +106,18 @@ test('no damage to a payload crashes or leaks', () => {
   expect(room.leaked()).toBe(0)
 })
 
+test('a damaged file with templates is loaded or refused', () => {
+  const whole = Buffer.from(TEMPLATES, 'latin1')
+  for (let at = 'REDIS0015'.length; at < whole.length - 8; at++) {
+    if (TEMPLATES[at] === 'x') continue
+    try {
+      loaded(Buffer.from(whole.with(at, 0x80)).latin1Slice())
+    } catch (error) {
+      expect(error).toBeInstanceOf(RdbError)
+    }
+  }
+})
+
 test('an append only file of Redis 8.10', () => {
   const commands = [
     ['RESTORE', 'imported', '0', unsummed(15, ...PAYLOADS[0]!), 'REPLACE'],
