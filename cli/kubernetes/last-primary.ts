@@ -99,9 +99,9 @@ export async function showingNote<T>(pod: Pod, address: string, wait: () => Prom
 }
 
 /** The primary according to a server pod, whether it runs or waits; null: it does not answer. */
-export async function askServer(pod: Pod, server: Peer): Promise<LastPrimary | null> {
+export async function askServer(pod: Pod, server: Peer, ms = ANSWER_WITHIN_MS): Promise<LastPrimary | null> {
   const login = [pod.serverUser ?? '', pod.password] as const
-  const answer: Answer = await Conversation.open(server, ANSWER_WITHIN_MS, login, pod.secure)
+  const answer: Answer = await Conversation.open(server, ms, login, pod.secure)
     .then(conversation => conversation.ask('ROLE').finally(() => conversation.close()))
     .catch((error: Error) => error)
   if (answer instanceof Error && isWaiting(answer)) return parseNote(answer.message)

@@ -24,6 +24,8 @@ const OF_SLOTS = /^cluster\|(setslot|flushslots|(add|del)slots(range)?)$/
 /** So many bytes may always be uncommitted before writers wait, and before those do whose replies do not. */
 const AHEAD_BYTES = 1 << 20
 const UNAWAITED_AHEAD_BYTES = 32 << 20
+/** For so long after a takeover from an outside primary, no request times out: a sync set is founded. */
+const TAKEOVER_MS = 10_000
 
 interface QuorumFacts {
   /** Monotonic ms. */
@@ -51,6 +53,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   byDefault = false
   /** For how long this primary has had no lease, ms. */
   private leaselessMs = 0
+  /** What is left of TAKEOVER_MS. */
+  private respiteMs = 0
   /** Whether it had one when the turn began. */
   private leased = false
   private readonly commit: Commit
@@ -105,6 +109,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     this.awaitsRole = this.facts.awaitsRole()
     this.leased = this.mayReply() && !this.awaitsRole && !this.facts.isJoining()
     if (this.leased) this.leaselessMs = 0
+    if (this.replication.link.outside) this.respiteMs = TAKEOVER_MS
   }
 
   /** This server has just become the leader: requests wait for its first lease, however long it had none. */
@@ -117,7 +122,10 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   tick(elapsedMs: number): void {
     const { logger } = this.server
     const hasAdvanced = this.commit.tick(elapsedMs)
-    if (!this.leased && !hasAdvanced) this.leaselessMs += elapsedMs
+    if (this.respiteMs > 0) {
+      this.respiteMs -= elapsedMs
+      this.commit.stalledMs = 0
+    } else if (!this.leased && !hasAdvanced) this.leaselessMs += elapsedMs
     const closed = this.timedOut(true) ? this.commit.giveUp() : 0
     if (closed > 0) logger.warning(`Quorum: closed ${closed} connections whose requests were not confirmed.`)
   }

@@ -153,7 +153,8 @@ export class Quorum {
   /** Whether this replica may have the uncommitted writes of a sync set that has not taken it in yet. */
   private get isJoining(): boolean {
     const { discovery, follower } = this.protocol
-    return this.state === 'pending' && !discovery.asynchronous && follower.mayJoin(null)
+    if (this.state !== 'pending' || this.replication.link.outside) return false
+    return !discovery.asynchronous && follower.mayJoin(null)
   }
 
   // Events --------------------------------------------------------------------------------------------------

@@ -2,7 +2,7 @@
 import { afterAll, expect, test } from 'vitest'
 import { type ServerProcess, startRedis } from '../support/servers.ts'
 import { openClient } from './applications.ts'
-import { Journal } from './journal.ts'
+import { type Experience, Journal } from './journal.ts'
 import { endpointsOf, OWN_ADDRESS, until } from './kubernetes.ts'
 import { useRelease } from './release.ts'
 
@@ -27,15 +27,17 @@ async function allRelay(): Promise<void> {
   )
 }
 
-async function expectAllWrites(scenario: string): Promise<void> {
+async function expectAllWrites(scenario: string): Promise<Experience> {
   const wanted = journal.acknowledged + 40
   await until('writes are acknowledged', async () => journal.acknowledged >= wanted)
   const lost = await until('the keys are read', async () => {
     const client = await openClient(release, 'service')
     return journal.lost(key => client.smembers(key)).finally(() => client.disconnect())
   })
-  console.log(scenario, JSON.stringify(journal.take()))
+  const met = journal.take()
+  console.log(scenario, JSON.stringify(met))
   expect(lost).toEqual([])
+  return met
 }
 
 test('the Service leads to the old server, also while a pod is replaced', async () => {
@@ -58,7 +60,7 @@ test('the takeover loses no write, and can be typed twice', async () => {
   const command = 'exec holdfast-0 -c server -- node /app/kubernetes/main.js take-over'
   for (const _ of [1, 2]) expect(await release.kubectl(command)).toContain('has taken over')
   await release.settled()
-  await expectAllWrites('takeover')
+  expect((await expectAllWrites('takeover')).errors).toEqual([])
   await release.helm('test')
 })
 

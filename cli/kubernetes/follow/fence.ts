@@ -10,8 +10,8 @@ export type Ask = (...words: string[]) => Promise<Answer>
 
 const YEAR_MS = 365 * 86_400_000
 
-export async function pauseWrites(ask: Ask): Promise<void> {
-  await ask('CLIENT', 'PAUSE', String(YEAR_MS), 'WRITE')
+export async function pauseWrites(ask: Ask, ms = YEAR_MS): Promise<void> {
+  await ask('CLIENT', 'PAUSE', String(ms), 'WRITE')
 }
 
 export async function endPause(ask: Ask): Promise<void> {

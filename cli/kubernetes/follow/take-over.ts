@@ -29,6 +29,8 @@ interface Contact extends Peer {
 const ANSWER_WITHIN_MS = 5000
 const CAUGHT_UP_WITHIN_MS = 5000
 const LINKED_WITHIN_MS = 2000
+/** The pause of this server ends by itself, because a run may be killed. */
+const PROMOTED_WITHIN_MS = 10_000
 const POLL_MS = 5
 /** By then the relays have ended (server/io/net/relay.ts). */
 const RELAYS_END_MS = 2000
@@ -44,7 +46,7 @@ export async function takeOver(env: NodeJS.ProcessEnv, args: readonly string[], 
   // In one pod only, so that the lock excludes a second run.
   if (at < 0 || (at > 0 && !isForced)) throw new Error(`run it in the pod of ${all[0]!.host}`)
   const servers = [all[at]!, ...all.toSpliced(at, 1)]
-  const own = (await askServer(pod, pod))?.primary ?? null
+  const own = (await askServer(pod, pod, ANSWER_WITHIN_MS))?.primary ?? null
   if (own === null) throw new Error('the server of this pod has not started; its log says why')
   if (isOutside(own)) {
     const lock = createServer().listen(`\0holdfast-take-over-${pod.port}`)
@@ -118,11 +120,14 @@ class Takeover {
 
   private async promote([own, ...others]: readonly Contact[]): Promise<void> {
     const { pod } = this
+    // The others relay their clients here as soon as they have turned, and those would get READONLY.
+    await pauseWrites(own!.ask, PROMOTED_WITHIN_MS)
     await Promise.all(others.map(({ ask }) => ask('REPLICAOF', pod.host, String(pod.port))))
     // Once linked, they guard their data if this server restarts with less.
     await obstacleAfter(LINKED_WITHIN_MS, others, info => (info.master_link_status === 'up' ? null : 'down'))
     noteNow(pod)
     await own!.ask('REPLICAOF', 'NO', 'ONE')
+    await endPause(own!.ask)
   }
 
   private async contact({ host, port, user, password, secure }: Source): Promise<Contact> {

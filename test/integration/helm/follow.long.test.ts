@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import http from 'node:http'
 import https from 'node:https'
 import { dirname, join } from 'node:path'
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { Journal } from '../../kube/journal.ts'
 import { asArguments, Certificates } from '../../support/certificates.ts'
@@ -174,6 +174,7 @@ describe.each([
     await expect.poll(roles).toEqual([follows, follows, follows])
     await expectAllWrites()
     expect((await ask(redis.port, 'INFO replication')).match(/,port=0,/g)).toHaveLength(3)
+    expect(await ask(portOf(1), 'GET key:1')).toBe('value:1')
     const relay = { host: '127.0.0.1', port: base + 2 }
     if (hasAll)
       await expect(Conversation.open(relay, 60_000, ['', PASSWORD], files.shown(null))).rejects.toThrow()
@@ -202,9 +203,17 @@ describe.each([
   })
 
   test('the takeover loses no write, and can be typed twice', async () => {
+    journal.take()
+    // Each is a new client, so some arrive between the steps. Handshakes of TLS are costly.
+    const visits: Promise<string>[] = []
+    const visiting = setInterval(() => visits.push(ask(portOf(2) + 2, 'INCR visits')), hasAll ? 1000 : 50)
+    onTestFinished(() => clearInterval(visiting))
     if (!hasAll) await ask(redis.port, 'CLIENT PAUSE 3600000 WRITE')
     for (const _ of [1, 2]) expect(await takeOver()).toMatch(/^0 .*has taken over/s)
     await expectAllWrites()
+    clearInterval(visiting)
+    expect(journal.take().errors).toEqual([])
+    expect((await Promise.all(visits)).filter(reply => /READONLY|NOREPLICAS/.test(reply))).toEqual([])
     expect(await ask(redis.port, 'SET late 1')).toContain('NOREPLICAS')
     if (!hasAll) return
     await expect.poll(() => ask(base, 'INFO quorum')).toContain('quorum_members_online:3')
