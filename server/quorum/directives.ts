@@ -29,8 +29,9 @@ function prepare(quorum: Quorum, changed: readonly string[]): Prepared | Objecti
   }
   if (!changed.includes('quorum-writes') || replication.isReplica()) return {}
   const name = 'quorum-writes'
-  if (quorum.governs && quorum.state !== 'leader') {
-    return { name, reason: `there is no quorum: ${troubleOf(quorum.status())}` }
+  // The state shows the end of the lease only at the next tick.
+  if (quorum.governs && !quorum.core.leadership.leader?.hasLease) {
+    return { name, reason: `there is no quorum: ${troubleOf(quorum.status()) ?? 'the lease has ended'}` }
   }
   if (mode === 'no') return {}
   const obstacle = (quorum.governs ? null : quorum.founding.obstacle(mode)) ?? foreseen(replication, mode)

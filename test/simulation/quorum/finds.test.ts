@@ -268,4 +268,31 @@ keepFinds([
       trial: "a replica's disk hangs",
     },
   ],
+  [
+    'a leader whose lease has just ended accepts no change of the mode',
+    'there is no quorum',
+    {
+      seed: 803629,
+      setup: {
+        servers: 3,
+        sentinels: 3,
+        downAfterMs: 200,
+        failoverTimeoutMs: 1000,
+        directives: ['appendonly yes', 'appendfsync everysec', 'save ""', 'shutdown-on-sigterm failover'],
+        lastNeverPromoted: false,
+      },
+      quorum: { mode: 'fsync', late: false, leaseMs: 200, timeoutMs: 600, priorities: [10, 100, 100] },
+      faults: [
+        { atMs: 54, kind: 'clock jump', ms: 900, dice: 895 },
+        { atMs: 161, kind: 'election', ms: 5, dice: 7039 },
+        { atMs: 253, kind: 'other mode', ms: 200, dice: 464 },
+        { atMs: 574, kind: 'scripts', ms: 50, dice: 9550 },
+        { atMs: 601, kind: 'election', ms: 900, dice: 1767 },
+        { atMs: 829, kind: 'other mode', ms: 900, dice: 9873 },
+        { atMs: 836, kind: 'election', ms: 500, dice: 4128 },
+        { atMs: 999, kind: 'other mode', ms: 50, dice: 4901 },
+        { atMs: 1320, kind: 'election', ms: 50, dice: 1396 },
+      ],
+    },
+  ],
 ])
