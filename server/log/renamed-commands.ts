@@ -9,7 +9,7 @@ import type { ConfigStore } from '../../shared/config/store.ts'
 /** Logged in place of a client's command, around it, or by a rewrite of the append only file. */
 export const LOGGED_BY_SERVER: ReadonlySet<string> = new Set(
   [
-    'MULTI EXEC SELECT PING REPLCONF FUNCTION DEL UNLINK PEXPIREAT PERSIST RESTORE SET MSET',
+    'MULTI EXEC SELECT PING REPLCONF FUNCTION DEL UNLINK PEXPIREAT PERSIST MOVE RESTORE SET MSET',
     'HSET HMSET HDEL HPEXPIREAT HPERSIST LPUSH RPUSH LPOP RPOP LMOVE RPOPLPUSH SADD SREM ZADD',
     'ZPOPMIN ZPOPMAX XADD XDEL XTRIM XSETID XGROUP XCLAIM XACK XNACK XCFGSET XIDMPRECORD',
   ].flatMap(names => names.split(' ')),
