@@ -28,7 +28,7 @@ test('a result whose JSON is too long for a string is an error of the shard', ()
     budget.take(90 * MIB)
     return { claims: null, total: 1, keys: [], items: [['k', ['\0'.repeat(90 * MIB)]]] }
   }
-  expect(() => parts.answer(room.connect(), null as never, null as never).next()).toThrow(
+  expect(() => parts.answer(room.connect(), null as never, {} as never).next()).toThrow(
     'ERR A result is too large to be sent to another node',
   )
   expect(search.indexes.held.bytes).toBe(0)
