@@ -12,6 +12,8 @@ import type { Machine } from '../world/machine.ts'
 import type { Site } from './sites.ts'
 
 interface Scene {
+  /** Since the last acknowledged write. */
+  waitedMs(): number
   readonly site: Site
   readonly primary: Machine
   readonly replica: Machine
@@ -107,7 +109,9 @@ export const TRIALS = {
     scene.pass(SYNC_PERIOD_MS)
     const noticeMs = noticeMsOf(scene.primary)
     scene.primary.kill()
-    return { gapMs: noticeMs + 1000 + 4 * scene.syncMs, changes: 1 }
+    // The failover begins at the kill. A write may have waited for its syncs before that.
+    const waitedMs = Math.min(scene.waitedMs(), 2 * scene.syncMs)
+    return { gapMs: waitedMs + noticeMs + 1000 + 4 * scene.syncMs, changes: 1 }
   },
 } satisfies Record<string, (scene: Scene) => Allowed | null>
 
@@ -118,7 +122,7 @@ class Writer {
   /** The servers that have acknowledged, without repeats in a row. */
   readonly hosts: string[] = []
   readonly life: Life
-  private lastAt = 0
+  lastAt = 0
   private connection: { readonly host: string; readonly caller: Caller } | null = null
   private readonly site: Site
 
@@ -188,7 +192,8 @@ export function holdTrial(site: Site, trial: Trial, syncMs: number): number {
   const blockingSyncs = (): number => site.servers.reduce((sum, { disk }) => sum + disk.blockingSyncs, 0)
   const before = { epoch: epochOf(primary), hosts: writer.hosts.length, blockingSyncs: blockingSyncs() }
   world.note('*', `TRIAL ${trial}`)
-  const allowed = TRIALS[trial]({ site, primary, replica, syncMs, stallMs, pass })
+  const waitedMs = (): number => world.time.now - writer.lastAt
+  const allowed = TRIALS[trial]({ site, primary, replica, syncMs, stallMs, pass, waitedMs })
   if (allowed !== null) {
     const { gapMs } = allowed
     pass(gapMs + 2 * SYNC_PERIOD_MS)
