@@ -92,7 +92,8 @@ function readClaim(ctx: ServerContext, args: Args): Claim | null {
       return null
     }
   }
-  const bogus = time === null || time < 0n || time > BigInt(now)
+  // The primary's clock may be ahead of ours.
+  const bogus = time === null || time < 0n || (time > BigInt(now) && !isFromLog(ctx))
   const deliveredAt = bogus ? now : Number(time)
   return {
     ids,

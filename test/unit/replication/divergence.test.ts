@@ -119,3 +119,13 @@ test('a writable replica bears what its own writes cause, but not a command that
   network.run(200)
   expect(info(replica, 'master_diverged_command')).toBe('set')
 })
+
+test('a replica keeps the time of a delivery that is ahead of its own clock', () => {
+  const { network, primary, replica } = chain()
+  const time = network.now + 60_000
+  primary.ask('XADD s 1-1 f v', 'XGROUP CREATE s g 0')
+  primary.ask(...streamed(`XCLAIM s g c 0 1-1 TIME ${time} RETRYCOUNT 1 FORCE JUSTID LASTID 1-1`))
+  network.run(200)
+  expect(replica.ask('XINFO STREAM s FULL')).toContain(`:${time}\r\n`)
+  expect(replica.ask('XPENDING s g - + 1')).toMatch(/:0\r\n:1\r\n$/)
+})

@@ -43,7 +43,7 @@ export const xinfoConsumers = command<ServerContext>({
       reply.bulkText('idle')
       reply.integer(Math.max(0, now - streams.seen(ref)))
       reply.bulkText('inactive')
-      reply.integer(active === -1 ? -1 : now - active)
+      reply.integer(active === -1 ? -1 : Math.max(0, now - active))
     }
   },
 })
