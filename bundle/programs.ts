@@ -97,6 +97,7 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     postBanner: ({ isEntry }) => (isEntry && COMMANDS.includes(source) ? launcher(place.root) : ''),
     sourcemap: true,
     sourcemapExcludeSources: true,
+    comments: { annotation: false },
     // Keeps the names of functions and classes, for stack traces.
     minify: { compress: true, mangle: { keepNames: true }, codegen: { asciiOnly: true } },
   })
