@@ -1,6 +1,9 @@
 /* The units of a host, confined like those of examples/deploy, and the script that installs its files. */
 import { CONFIG_DIRECTORY, type Plan, type Service, TLS_FILES, USER } from './plan.ts'
 
+const SERVER_DEVICES = `# Not PrivateDevices=, whose seccomp filter turns off io_uring.
+DevicePolicy=closed`
+
 export function unitOf(
   { program, services }: Plan,
   { kind, port, unit, configFile }: Service,
@@ -43,7 +46,7 @@ LimitNOFILE=65536
 ${writable}ProtectSystem=strict
 ProtectHome=yes
 PrivateTmp=yes
-PrivateDevices=yes
+${kind === 'server' ? SERVER_DEVICES : 'PrivateDevices=yes'}
 NoNewPrivileges=yes
 CapabilityBoundingSet=
 UMask=0077
