@@ -1,7 +1,7 @@
 /*
  * `make bench`: compares Holdfast with its peers, and prints Markdown. Verdicts do not change the exit code:
- * it is 1 if a row of the comparison could not be measured, and 2 for a wrong command line, or if `--write`
- * lacks a row.
+ * it is 1 if a row of the comparison or the sweep could not be measured, and 2 for a wrong command line, or
+ * if `--write` lacks a row.
  *
  * Servers and load share the cores of this machine, without pinning. So on two cores, the requests per second
  * are those of a server with one core and a client with the other; the CPU time per request varies less.
@@ -30,6 +30,8 @@ import { search } from './search.ts'
 import { slicing } from './slicing.ts'
 import { stall } from './stall.ts'
 import { storm } from './storm.ts'
+import { sweepReport } from './sweep/report.ts'
+import { type Sweep, sweep } from './sweep/sweep.ts'
 import { markdown, type Row } from './table.ts'
 import { throughput } from './throughput.ts'
 import { valueSizes } from './value-sizes.ts'
@@ -73,6 +75,14 @@ async function compare(comparison: Comparison): Promise<void> {
   if (results.some(({ failure }) => failure !== undefined)) process.exitCode = 1
 }
 
+async function runSweep(options: Sweep): Promise<void> {
+  const results = await sweep(options)
+  console.log(
+    `CPU time per request, ${options.rounds} rounds, ${cpus()[0]?.model}\n\n${sweepReport(results)}\n`,
+  )
+  if (results.some(({ failure }) => failure !== undefined)) process.exitCode = 1
+}
+
 async function runParts(options: Options): Promise<void> {
   const rows: Row[] = []
   for (const part of options.only) {
@@ -101,6 +111,7 @@ async function runParts(options: Options): Promise<void> {
 try {
   const options = readOptions(process.argv.slice(2))
   if (options.comparison.rows.length > 0) await compare(options.comparison)
+  if (options.sweep.suites.length > 0) await runSweep(options.sweep)
   if (options.only.length > 0) await runParts(options)
 } catch (error) {
   console.error((error as Error).message)

@@ -3,6 +3,9 @@ import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { type Setup, setups } from './lineup.ts'
 import type { Workload } from './row.ts'
+import { type SizeName, sizes } from './sweep/case.ts'
+import { selectSuites, suites } from './sweep/suites.ts'
+import type { Sweep } from './sweep/sweep.ts'
 import { idOf, isCalled, workloads } from './workloads.ts'
 
 /** The parts that are selections of the comparison's rows, by setup. */
@@ -56,15 +59,21 @@ export interface Options {
   /** Rounds of the measurements that are repeated; their results are medians over these. */
   rounds: number
   comparison: Comparison
+  sweep: Sweep
 }
 
-const partNames = [...Object.keys(selections), ...parts]
+const partNames = [...Object.keys(selections), 'sweep', ...parts]
 const groups = Map.groupBy(workloads, ({ group }) => group)
 
 const usage = `usage: make bench ARGS="..."
   --quick           fewer rounds, requests and keys; the comparison only as an appliance
   --only PARTS      all, or some of ${partNames.join(',')}; throughput by default
-  --rounds N        11 in the comparison (5 if quick), 5 in other parts (2 if quick)
+  --rounds N        11 in the comparison (5 if quick), 5 in other parts (2 if quick, the sweep 3)
+For every command (part sweep), which also takes --against:
+  --cases NAMES     commands, pieces of cases with + for a space, or groups: sort,copy+hash,@geo
+                    ${[...new Set(suites.map(({ group }) => `@${group}`))].join(' ')}
+  --sizes SIZES     some of ${Object.keys(sizes).join(',')}; small,large by default
+  --profile         lists the functions in which our server spends each case
 For the comparison (part throughput):
   --rows NAMES      all, groups, rows, or their first words: standard,tls,get-p16; also --commands
   --setup SETUPS    ${setups.join(',')}
@@ -100,13 +109,21 @@ export function readOptions(argv: readonly string[]): Options {
       ...{ help: flag, quick: flag, write: flag },
       ...{ only: text, rounds: text, rows: text, commands: text, setup: text },
       ...{ against: text, keys: text, scale: text, modules: text },
+      ...{ cases: text, sizes: text, profile: flag },
     },
   })
-  const { quick, write, against } = values
+  const { quick, write, against, profile } = values
   const modules = resolve(values.modules ?? '.')
   if (values.help) throw new Error(usage)
   const named = names('only', values.only, word => word === 'all' || partNames.includes(word))
-  const only = named?.includes('all') ? partNames : (named ?? ['throughput'])
+  const cases = names('cases', values.cases, word => selectSuites([word]).length > 0)
+  const chosenSizes = names('sizes', values.sizes, word => Object.hasOwn(sizes, word)) as
+    | SizeName[]
+    | undefined
+  const asksSweep = cases !== undefined || chosenSizes !== undefined || profile
+  const only = named?.includes('all') ? partNames : (named ?? [asksSweep ? 'sweep' : 'throughput'])
+  const sweeps = only.includes('sweep')
+  if (asksSweep && !sweeps) throw new Error('--cases, --sizes and --profile need the part sweep')
   const words = names('rows', values.rows ?? values.commands, word => workloads.some(w => isCalled(w, word)))
   const chosenSetups = names('setup', values.setup, word => setups.includes(word as Setup))
   const rounds = count('rounds', values.rounds, 1, 1000)
@@ -129,7 +146,7 @@ export function readOptions(argv: readonly string[]): Options {
       .filter(w => wanted.some(word => isCalled(w, word)))
       .map(workload => ({ workload, setup }))
   })
-  if (rows.length === 0 && (write || against !== undefined))
+  if (rows.length === 0 && (write || (against !== undefined && !sweeps)))
     throw new Error('--write and --against need the part throughput')
   if (write && against !== undefined)
     throw new Error('--write is for the comparison with the peers, not --against')
@@ -138,5 +155,13 @@ export function readOptions(argv: readonly string[]): Options {
     only: parts.filter(part => only.includes(part)),
     rounds: rounds ?? (quick ? 2 : 5),
     comparison: { rows, rounds: rounds ?? (quick ? 5 : 11), keys, scale, against, modules, write },
+    sweep: {
+      suites: sweeps ? selectSuites(cases ?? ['all']) : [],
+      sizes: chosenSizes ?? ['small', 'large'],
+      rounds: rounds ?? (quick ? 3 : 5),
+      quick,
+      against,
+      profile,
+    },
   }
 }

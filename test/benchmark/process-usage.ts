@@ -35,6 +35,14 @@ export function cpuTimes(pid: number): CpuTimes {
   return { allUs, mainThreadUs: ranUs(pid), userUs, systemUs }
 }
 
+/** `allUs` once all threads sleep, or after a second: the kernel's figure for a running thread lags. */
+export async function restingCpuUs(pid: number): Promise<number> {
+  const threads = readdirSync(`/proc/${pid}/task`).map(thread => `/proc/${pid}/task/${thread}`)
+  const runs = (thread: string) => readFileSync(`${thread}/stat`, 'utf8').includes(') R ')
+  for (let tries = 0; tries < 1000 && threads.some(runs); tries++) await sleep(1)
+  return threads.reduce((sum, thread) => sum + threadTimes(`${thread}/schedstat`).ran * 1000, 0)
+}
+
 export function cpuTimesSince(pid: number, before: CpuTimes): CpuTimes {
   const times = cpuTimes(pid)
   for (const name of Object.keys(times) as (keyof CpuTimes)[]) times[name] -= before[name]
@@ -54,7 +62,7 @@ export interface ThreadTimes {
 }
 
 function threadTimes(path: string): ThreadTimes {
-  const [ran = 0, queued = 0] = readFileSync(path, 'latin1').split(' ').map(Number)
+  const [ran = 0, queued = 0] = readFileSync(path, 'utf8').split(' ').map(Number)
   return { ran: ran / 1e6, queued: queued / 1e6 }
 }
 

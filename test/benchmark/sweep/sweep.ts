@@ -1,0 +1,143 @@
+/*
+ * The part `sweep`: the CPU time that each command takes, beside the first peer that accepts the case. One
+ * connection sends batches of requests to bare servers, which take turns.
+ */
+import { hasOracles } from '../../support/oracles.ts'
+import { type Maker, type ProcessOptions, startServer } from '../../support/server-process.ts'
+import { buildEarlier } from '../lineup.ts'
+import { cpuTimes, cpuTimesSince } from '../process-usage.ts'
+import { type Case, hasSize, nameOf, type SizeName, type Suite, sizes } from './case.ts'
+import { inspected, profile } from './profile.ts'
+import { dropFixtures, ErrorReply, type Runner, runnerOf, Trial } from './trial.ts'
+
+export interface Sweep {
+  suites: Suite[]
+  sizes: SizeName[]
+  rounds: number
+  /** Shorter batches, and no control. */
+  quick: boolean
+  against: string | undefined
+  profile: boolean
+}
+
+export interface Result {
+  name: string
+  group: string
+  size: SizeName
+  peer?: string | undefined
+  /** Microseconds per request in each round: ours, then the peer's and the control's if there are any. */
+  times: number[][]
+  failure?: string
+}
+
+interface Candidate extends ProcessOptions {
+  name: string
+  maker: Maker
+}
+
+function peersOf({ against }: Sweep): Candidate[] {
+  if (against !== undefined) {
+    const { commit, program } = buildEarlier(against)
+    return [{ name: commit, maker: 'holdfast', program }]
+  }
+  if (!hasOracles) return [{ name: 'redis-server', maker: 'redis' }]
+  return [
+    { name: 'Valkey 9.1', maker: 'valkey-9.1' },
+    { name: 'Redis 8.8', maker: 'redis-8.8' },
+  ]
+}
+
+/**
+ * Runs batches until the server has spent `warmUs` on them and their set-up, and up to four times as long
+ * while its other threads still compile.
+ * @returns how many requests take about `batchUs`
+ */
+async function warmUp(trial: Trial, batchUs: number, warmUs: number): Promise<number> {
+  const { pid } = trial.runner.server
+  const start = cpuTimes(pid)
+  let [count, us, othersUs, quietBatches] = [1, trial.firstUs, 0, 0]
+  for (let batches = 0; batches < 60; batches++) {
+    const { allUs, mainThreadUs } = cpuTimesSince(pid, start)
+    quietBatches = allUs - mainThreadUs - othersUs < us / 10 ? quietBatches + 1 : 0
+    othersUs = allUs - mainThreadUs
+    const fitting = Math.min(trial.most, Math.ceil((count * batchUs) / us))
+    const isSettled = fitting <= count * 2 && (batches > 0 || us > 10 * batchUs || trial.most === 1)
+    count = fitting
+    if (isSettled && mainThreadUs >= warmUs * (quietBatches >= 3 ? 1 : 4)) break
+    us = await trial.measure(count)
+  }
+  return count
+}
+
+/** The times of `Result`. */
+async function inTurns(trials: Trial[], { quick, rounds }: Sweep): Promise<number[][]> {
+  const counts: number[] = []
+  for (const trial of trials) {
+    const warmUs = trial.runner.server.maker !== 'holdfast' ? 0 : quick ? 40_000 : 100_000
+    counts.push(await warmUp(trial, quick ? 3000 : 6000, warmUs))
+  }
+  const times = trials.map((): number[] => [])
+  for (let round = 0; round < rounds; round++) {
+    for (let turn = 0; turn < trials.length; turn++) {
+      const at = (round + turn) % trials.length
+      times[at]!.push((await trials[at]!.measure(counts[at]!)) / counts[at]!)
+    }
+  }
+  return times
+}
+
+export async function sweep(options: Sweep): Promise<Result[]> {
+  const subject: Candidate = { name: 'Holdfast', maker: 'holdfast', env: options.profile ? inspected : {} }
+  const peers = peersOf(options)
+  const runners = new Map<string, Runner>()
+
+  async function measure(each: Case, suite: Suite, n: number): Promise<Pick<Result, 'peer' | 'times'>> {
+    const trials: Trial[] = []
+    const enter = async ({ name, maker, ...rest }: Candidate) => {
+      const { args = [] } = suite
+      const id = `${name} ${args}`
+      if (!runners.get(id)?.server.isRunning)
+        runners.set(id, await runnerOf(name, await startServer(maker, { ...rest, args })))
+      const trial = new Trial(runners.get(id)!, each, suite, n)
+      trials.push(trial)
+      trial.firstUs = await trial.measure(1)
+    }
+    try {
+      await enter(subject)
+      for (const peer of peers) {
+        try {
+          await enter(peer)
+        } catch (error) {
+          if (!(error instanceof ErrorReply)) throw error
+          await trials.pop()!.end()
+          continue
+        }
+        if (!options.quick) await enter({ ...peer, name: `control of ${peer.name}` })
+        break
+      }
+      const times = await inTurns(trials, options)
+      if (options.profile) {
+        const functions = await profile(trials[0]!, () => warmUp(trials[0]!, 20_000, 200_000))
+        console.log(`${nameOf(each)}, ${n} elements\n${functions}\n`)
+      }
+      return { peer: trials[1]?.runner.name, times }
+    } finally {
+      for (const trial of trials) await trial.end()
+    }
+  }
+
+  const results: Result[] = []
+  for (const size of options.sizes) {
+    for (const suite of options.suites) {
+      console.error(`measuring ${suite.group}, ${size} ...`)
+      for (const each of suite.cases.filter(each => size === 'small' || hasSize(each, suite))) {
+        const failed = (error: Error) => ({ times: [], failure: error.message })
+        const outcome = await measure(each, suite, sizes[size]).catch(failed)
+        results.push({ name: nameOf(each), group: suite.group, size, ...outcome })
+      }
+      for (const runner of runners.values()) if (runner.server.isRunning) await dropFixtures(runner)
+    }
+  }
+  for (const { server } of runners.values()) await server.stop()
+  return results
+}
