@@ -6,6 +6,8 @@
 import { sameBytes } from './copy.ts'
 
 const NATIVE_FROM = 64
+/** Reading a character of a string costs several times as much as reading a byte. */
+const NATIVE_TEXT_FROM = 12
 /** V8's longest string has 2^29 - 24 characters; this leaves room for the words of a message around it. */
 const TEXT_MAX = 2 ** 29 - 1024
 
@@ -26,15 +28,17 @@ export function latin1(bytes: Uint8Array, off = 0, len = bytes.length - off): st
 /** The bytes of a latin1 string, in a new array. */
 export function latin1Bytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length)
-  if (text.length >= NATIVE_FROM) latin1Write.call(bytes as Buffer, text, 0, text.length)
-  else writeLatin1(bytes, 0, text)
+  writeLatin1(bytes, 0, text)
   return bytes
 }
 
 /** Writes a latin1 string at `target[off]`; returns the offset after it. */
 export function writeLatin1(target: Uint8Array, off: number, text: string): number {
   const len = text.length
-  for (let i = 0; i < len; i++) target[off + i] = text.charCodeAt(i)
+  // A small target may lie in V8's heap, and a native call would first move it out.
+  const isNative = len >= NATIVE_TEXT_FROM && target.length > NATIVE_FROM && off + len <= target.length
+  if (isNative) latin1Write.call(target as Buffer, text, off, len)
+  else for (let i = 0; i < len; i++) target[off + i] = text.charCodeAt(i)
   return off + len
 }
 

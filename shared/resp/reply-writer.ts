@@ -9,6 +9,7 @@
 import { copyBytes } from '../bytes/copy.ts'
 import { DOUBLE_TEXT_MAX, writeDouble } from '../bytes/double.ts'
 import { digits, writeInteger } from '../bytes/integer.ts'
+import { writeLatin1 } from '../bytes/text.ts'
 import { type Viewed, viewedBuffer, viewOf, withView } from '../bytes/view.ts'
 import { bulkHeads, headBytes, LINE_END, SHORT_BULK } from './short-bulk.ts'
 
@@ -37,16 +38,7 @@ export function replyBuffer(): Viewed {
 /** The most bytes that frame a short bulk string. */
 const AROUND = 10
 
-const prepared = new Map<string, Uint8Array>()
-
-function constant(text: string): Uint8Array {
-  let bytes = prepared.get(text)
-  if (bytes === undefined) {
-    bytes = Buffer.from(text, 'latin1')
-    prepared.set(text, bytes)
-  }
-  return bytes
-}
+const constant = (text: string): Uint8Array => Buffer.from(text, 'latin1')
 
 const OK = constant('+OK\r\n')
 const NULL_BULK = constant('$-1\r\n')
@@ -54,7 +46,6 @@ const NULL_ARRAY = constant('*-1\r\n')
 const NULL3 = constant('_\r\n')
 const TRUE = constant('#t\r\n')
 const FALSE = constant('#f\r\n')
-const EMPTY_BULK = constant('$0\r\n\r\n')
 
 /** Buffer for a double whose length must be written before it. */
 const doubleText = withView(Buffer.alloc(DOUBLE_TEXT_MAX))
@@ -91,8 +82,8 @@ export class ReplyWriter {
   /** The state that `capture` has saved. */
   private aside: Aside | null
 
-  constructor(sink: ReplySink) {
-    this.buf = replyBuffer()
+  constructor(sink: ReplySink, buf: Viewed = replyBuffer()) {
+    this.buf = buf
     this.pos = 0
     this.start = 0
     this.mutedAt = -1
@@ -208,7 +199,10 @@ export class ReplyWriter {
 
   /** A simple string, `+text`. */
   status(text: string): void {
-    this.ascii(`+${text}\r\n`)
+    this.ensure(1)
+    this.buf[this.pos++] = 43
+    this.ascii(text)
+    this.line()
   }
 
   /** An error, `-text`; line ends in the text become spaces. */
@@ -230,7 +224,9 @@ export class ReplyWriter {
   }
 
   bigInteger(n: bigint): void {
-    this.ascii(`:${n}\r\n`)
+    const near = Number(n)
+    if (Number.isSafeInteger(near)) this.integer(near)
+    else this.ascii(`:${n}\r\n`)
   }
 
   /** An integer beyond 64 bits with a sign; in RESP2 a bulk string. */
@@ -279,10 +275,6 @@ export class ReplyWriter {
 
   /** A bulk string of a text, one byte per character (latin1). */
   bulkText(text: string): void {
-    if (text.length === 0) {
-      this.raw(EMPTY_BULK)
-      return
-    }
     this.header(36, text.length)
     this.ascii(text)
     this.line()
@@ -360,7 +352,8 @@ export class ReplyWriter {
       return
     }
     this.header(61, text.length + 4)
-    this.ascii(`${format}:${text}`)
+    this.ascii(`${format}:`)
+    this.ascii(text)
     this.line()
   }
 
@@ -392,8 +385,7 @@ export class ReplyWriter {
       if (this.pos === this.buf.length) this.spill()
       const n = Math.min(text.length - from, this.buf.length - this.pos)
       const part = n === text.length ? text : text.slice(from, from + n)
-      ;(this.buf as Buffer).write(part, this.pos, n, 'latin1')
-      this.pos += n
+      this.pos = writeLatin1(this.buf, this.pos, part)
       from += n
     }
   }
