@@ -27,9 +27,10 @@ export const COMMANDS: readonly InfoField<Subject>[] = [
   }),
 ]
 
-/** Checks each command only when its turn comes: CONFIG RESETSTAT may run during a scrape. */
+/** Checks each command again when its turn comes: CONFIG RESETSTAT may run during a scrape. */
 function* timed({ context }: Subject): Generator<CommandEntry> {
-  for (const entry of context.commands.entries()) if (entry.latency !== null) yield entry
+  const isTimed = ({ latency }: CommandEntry): boolean => latency !== null
+  for (const entry of context.commands.entries().filter(isTimed)) if (isTimed(entry)) yield entry
 }
 
 /**

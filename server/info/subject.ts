@@ -92,7 +92,7 @@ export class Subject {
 
   /** Commands that were called, or refused, at least once. */
   get commands(): CommandEntry[] {
-    return (this.called ??= [...this.context.commands.entries()].filter(({ calls, rejected, failed }) => {
+    return (this.called ??= this.context.commands.entries().filter(({ calls, rejected, failed }) => {
       return calls + rejected + failed > 0
     }))
   }

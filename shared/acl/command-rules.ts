@@ -3,7 +3,7 @@
  * were given. The rules are stored as written, because ACL LIST and ACL files repeat them.
  */
 import { lowerCase } from '../bytes/ascii.ts'
-import { CATEGORIES, categories } from '../command/categories.ts'
+import { categoryBit } from '../command/categories.ts'
 import type { CommandEntry } from '../command/entry.ts'
 import type { Args } from '../resp/args.ts'
 import { isAbsent } from './absent-commands.ts'
@@ -64,9 +64,10 @@ export class CommandRules {
   }
 
   private addCategory(category: string, allow: boolean): string | null {
-    if (!(CATEGORIES as readonly string[]).includes(category)) return UNKNOWN_COMMAND
+    const bit = categoryBit(category)
+    if (bit === 0) return UNKNOWN_COMMAND
     for (const entry of this.names.values()) {
-      if (categories(entry.definition).includes(category)) this.change(entry, allow)
+      if ((entry.categoryBits & bit) !== 0) this.change(entry, allow)
     }
     this.remember(category, allow)
     return null
@@ -87,10 +88,9 @@ export class CommandRules {
 
   /** A rule for a container applies to its subcommands, too. */
   private change(entry: CommandEntry, allow: boolean): void {
-    for (const one of [entry, ...(entry.subcommands?.values() ?? [])]) {
-      if (allow) this.allowed.add(one)
-      else this.allowed.delete(one)
-    }
+    if (allow) this.allowed.add(entry)
+    else this.allowed.delete(entry)
+    if (entry.subcommands !== null) for (const sub of entry.subcommands.values()) this.change(sub, allow)
     this.firstArguments.delete(entry)
   }
 

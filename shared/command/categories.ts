@@ -4,7 +4,7 @@
  */
 import type { Command, CommandGroup } from './command.ts'
 
-/** Every category, in Redis's order. */
+/** Every category, in Redis's order. `categoryBit` has room for 32. */
 export const CATEGORIES = [
   '@keyspace',
   '@read',
@@ -84,4 +84,10 @@ export function categories(command: Command<any>): string[] {
   if (flags.includes('blocking')) has.add('@blocking')
   has.add(flags.includes('fast') ? '@fast' : '@slow')
   return CATEGORIES.filter(category => has.has(category))
+}
+
+/** The bit of a category in `CommandEntry.categoryBits`; 0 for an unknown name. */
+export function categoryBit(name: string): number {
+  const index = (CATEGORIES as readonly string[]).indexOf(name)
+  return index < 0 ? 0 : 1 << index
 }

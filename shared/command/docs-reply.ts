@@ -1,29 +1,19 @@
 /** The reply of COMMAND DOCS for one command: a map of its documentation, with the arguments as a tree. */
+import { constantReply } from '../resp/constant-reply.ts'
 import type { ReplyWriter } from '../resp/reply-writer.ts'
 import type { CommandEntry } from './entry.ts'
 import { replyFlags } from './info-reply.ts'
 import { type Argument, parseSyntax } from './syntax.ts'
 
-/** Cache of parsed argument trees, because tools ask for all commands at once. */
-const trees = new WeakMap<CommandEntry, Argument[]>()
-
-function argumentTree(entry: CommandEntry): Argument[] {
-  let tree = trees.get(entry)
-  if (tree === undefined) {
-    const { syntax } = entry.definition
-    tree = syntax === undefined ? [] : parseSyntax(syntax)
-    trees.set(entry, tree)
-  }
-  return tree
-}
-
 /** Name and description: one pair of the map in the replies of COMMAND DOCS. */
-export function replyDocs(reply: ReplyWriter, entry: CommandEntry): void {
-  const { summary, since, group, complexity, history, deprecated, system } = entry.definition
+export const replyDocs = constantReply(writeDocs)
+
+function writeDocs(reply: ReplyWriter, entry: CommandEntry): void {
+  const { summary, since, group, complexity, history, deprecated, system, syntax } = entry.definition
   const docFlags: string[] = []
   if (deprecated !== undefined) docFlags.push('deprecated')
   if (system) docFlags.push('syscmd')
-  const tree = argumentTree(entry)
+  const tree = syntax === undefined ? [] : parseSyntax(syntax)
   const { subcommands } = entry
   const optional = [complexity, docFlags[0], deprecated, deprecated, history, tree[0], subcommands]
   reply.bulkText(entry.name)
@@ -48,7 +38,7 @@ export function replyDocs(reply: ReplyWriter, entry: CommandEntry): void {
   if (subcommands !== null) {
     reply.bulkText('subcommands')
     reply.map(subcommands.size)
-    for (const sub of subcommands.values()) replyDocs(reply, sub)
+    for (const sub of subcommands.values()) writeDocs(reply, sub)
   }
 }
 

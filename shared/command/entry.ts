@@ -4,6 +4,7 @@
  */
 import { lowerCase } from '../bytes/ascii.ts'
 import type { Args } from '../resp/args.ts'
+import { categories, categoryBit } from './categories.ts'
 import type { Command, CommandFlag } from './command.ts'
 import { KeyFinder } from './keys.ts'
 import type { LatencyHistogram } from './latency-histogram.ts'
@@ -73,6 +74,7 @@ export class CommandEntry {
   sampleUsec: number
   /** The distribution of its calls' durations; null before the first. */
   latency: LatencyHistogram | null
+  private knownCategories = 0
 
   // biome-ignore lint/suspicious/noExplicitAny: as above.
   constructor(definition: Command<any>, parent: CommandEntry | null) {
@@ -98,6 +100,13 @@ export class CommandEntry {
       ? new Map(definition.subcommands.map(sub => [lowerCase(sub.name), new CommandEntry(sub, this)]))
       : null
   }
+
+  /** Sum of the `categoryBit`s of its ACL categories. */
+  get categoryBits(): number {
+    this.knownCategories ||= categories(this.definition).reduce((bits, name) => bits | categoryBit(name), 0)
+    return this.knownCategories
+  }
+
   /** Resets the statistics (CONFIG RESETSTAT). */
   resetStats(): void {
     this.calls = 0

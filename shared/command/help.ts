@@ -3,6 +3,7 @@
  * error for invalid arguments of a subcommand.
  */
 import type { Args } from '../resp/args.ts'
+import { constantReply } from '../resp/constant-reply.ts'
 import type { ReplyWriter } from '../resp/reply-writer.ts'
 import type { Command } from './command.ts'
 import type { CommandContext } from './context.ts'
@@ -20,6 +21,10 @@ type HelpForm = Pick<Command<unknown>, 'group' | 'since' | 'categories'> & {
   flags?: Command<unknown>['flags']
 }
 
+const replyContainer = constantReply<Command<unknown>>((reply, { name, subcommands }) =>
+  replyHelp(reply, name, subcommands!),
+)
+
 /** The subcommand HELP of a container. It lists the subcommands that the container has in this process. */
 export function helpCommand({ flags = [], ...form }: HelpForm): Command<CommandContext> {
   return {
@@ -29,8 +34,7 @@ export function helpCommand({ flags = [], ...form }: HelpForm): Command<CommandC
     complexity: 'O(1)',
     flags: ['loading', 'stale', ...flags],
     run({ commands, reply }, args) {
-      const { name, subcommands } = commands.find(args)!.definition
-      replyHelp(reply, name, subcommands!)
+      replyContainer(reply, commands.find(args)!.definition)
     },
   }
 }

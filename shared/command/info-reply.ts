@@ -2,13 +2,13 @@
  * The reply of COMMAND INFO for one command: ten elements in Redis's order; sets and maps depend on the
  * protocol.
  */
+import { constantReply } from '../resp/constant-reply.ts'
 import type { ReplyWriter } from '../resp/reply-writer.ts'
 import { categories } from './categories.ts'
 import type { CommandFlag, KeySpec } from './command.ts'
 import { type CommandEntry, flagBit } from './entry.ts'
 import { keyBits, keyFlags } from './found-keys.ts'
 import { keyRange } from './keys.ts'
-import type { CommandTable } from './table.ts'
 
 /** The flags that COMMAND INFO shows, in Redis's order; Redis does not show the others to clients either. */
 const SHOWN: readonly CommandFlag[] = [
@@ -34,12 +34,15 @@ const SHOWN: readonly CommandFlag[] = [
 ]
 
 /** Replies with all commands: for COMMAND, and COMMAND INFO without names. */
-export function replyAll(reply: ReplyWriter, commands: CommandTable): void {
-  reply.array(commands.byName.size)
-  for (const entry of commands.byName.values()) replyInfo(reply, entry)
-}
+export const replyAll = constantReply<readonly CommandEntry[]>((reply, entries) => {
+  const commands = entries.filter(({ parent }) => parent === null)
+  reply.array(commands.length)
+  for (const entry of commands) writeInfo(reply, entry)
+})
 
-export function replyInfo(reply: ReplyWriter, entry: CommandEntry): void {
+export const replyInfo = constantReply(writeInfo)
+
+function writeInfo(reply: ReplyWriter, entry: CommandEntry): void {
   const { definition } = entry
   const specs = definition.keys ?? []
   const range = keyRange(specs)
@@ -63,7 +66,7 @@ export function replyInfo(reply: ReplyWriter, entry: CommandEntry): void {
   // An inconsistency of Redis: without subcommands it is an empty set, otherwise an array.
   if (subcommands === null) reply.set(0)
   else reply.array(subcommands.size)
-  for (const sub of subcommands?.values() ?? []) replyInfo(reply, sub)
+  for (const sub of subcommands?.values() ?? []) writeInfo(reply, sub)
 }
 
 /** A set of simple strings. */

@@ -23,6 +23,7 @@ export class CommandTable {
   private readonly names: string[]
   /** Recently found names: clients and scripts repeat a few commands. */
   private readonly spellings: Spelling[]
+  private listed: readonly CommandEntry[] | null = null
 
   // biome-ignore lint/suspicious/noExplicitAny: the context type is the caller's affair.
   constructor(commands: Iterable<Command<any>>) {
@@ -67,18 +68,20 @@ export class CommandTable {
 
   /** The entry for a full name in lower case, `config|get` or `get`. */
   get(name: string): CommandEntry | undefined {
-    const [container = '', sub, ...more] = name.split('|')
+    if (!name.includes('|')) return this.byName.get(name)
+    const [container = '', sub = '', ...more] = name.split('|')
     const entry = this.byName.get(container)
     if (more.length > 0) return undefined
-    return sub === undefined ? entry : entry?.subcommands?.get(sub)
+    return entry?.subcommands?.get(sub)
   }
 
-  /** All entries, containers before their subcommands. */
-  *entries(): Generator<CommandEntry> {
-    for (const entry of this.byName.values()) {
-      yield entry
-      if (entry.subcommands !== null) yield* entry.subcommands.values()
-    }
+  /** All entries, containers before their subcommands: the same array until a command is renamed. */
+  entries(): readonly CommandEntry[] {
+    this.listed ??= [...this.byName.values()].flatMap(entry => [
+      entry,
+      ...(entry.subcommands?.values() ?? []),
+    ])
+    return this.listed
   }
 
   /** Gives the command another name (rename-command); an empty name removes it. */
@@ -88,6 +91,7 @@ export class CommandTable {
     if (to !== '' && this.byName.has(lowerCase(to))) return false
     const names = [...this.byName].filter(([, e]) => e !== entry)
     this.byName.clear()
+    this.listed = null
     this.slots.fill(null)
     for (const spelling of this.spellings) spelling.length = -1
     for (const [name, e] of names) this.add(e, name)

@@ -18,7 +18,7 @@ export const commandInfo = command<CommandContext>({
   history: [['7.0.0', 'The names are optional.']],
   run({ commands, reply }, args) {
     if (args.argc === 2) {
-      replyAll(reply, commands)
+      replyAll(reply, commands.entries())
       return
     }
     reply.array(args.argc - 2)

@@ -4,7 +4,7 @@
 import { lowerCase } from '../../bytes/ascii.ts'
 import { matchGlob } from '../../bytes/glob.ts'
 import { latin1Bytes } from '../../bytes/text.ts'
-import { categories } from '../../command/categories.ts'
+import { categoryBit } from '../../command/categories.ts'
 import { command } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
 import type { CommandEntry } from '../../command/entry.ts'
@@ -45,8 +45,8 @@ function readFilter(args: Args): ((entry: CommandEntry) => boolean) | null {
     return ({ definition }) => groups.includes(definition.group)
   }
   if (args.is(3, 'ACLCAT')) {
-    const category = `@${lowerCase(args.text(4))}`
-    return entry => categories(entry.definition).includes(category)
+    const bit = categoryBit(`@${lowerCase(args.text(4))}`)
+    return entry => (entry.categoryBits & bit) !== 0
   }
   if (!args.is(3, 'PATTERN')) return null
   const pattern = args.view(4)

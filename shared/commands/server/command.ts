@@ -30,6 +30,6 @@ export const command = define<CommandContext>({
     commandList,
   ],
   run({ commands, reply }) {
-    replyAll(reply, commands)
+    replyAll(reply, commands.entries())
   },
 })

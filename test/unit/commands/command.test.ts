@@ -14,6 +14,17 @@ beforeEach(() => {
 const say = (line: string) => room.tell(client, line).trimEnd().replaceAll('\r\n', ' ')
 
 describe('COMMAND', () => {
+  it.each(['COMMAND', 'COMMAND DOCS'])('repeats %s only for the same protocol and commands', line => {
+    const first = say(line)
+    say('HELLO 3')
+    expect(say(line)).toMatch(/ [~%]\d/)
+    say('HELLO 2')
+    expect(say(line)).toBe(first)
+    expect(first).toContain('$4 echo ')
+    room.commands.rename('echo', '')
+    expect(say(line)).not.toContain('$4 echo ')
+  })
+
   it('counts and lists', () => {
     expect(say('COMMAND COUNT')).toBe(`:${room.commands.byName.size}`)
     expect(say('COMMAND LIST FILTERBY PATTERN CLIENT|no-*')).toBe(

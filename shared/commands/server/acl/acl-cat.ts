@@ -1,7 +1,7 @@
 /** ACL CAT: the categories of commands, or the commands of one. */
 
 import { lowerCase } from '../../../bytes/ascii.ts'
-import { CATEGORIES, categories } from '../../../command/categories.ts'
+import { CATEGORIES, categoryBit } from '../../../command/categories.ts'
 import { command } from '../../../command/command.ts'
 import type { CommandContext } from '../../../command/context.ts'
 import { subcommandSyntax } from '../../../command/help.ts'
@@ -25,14 +25,14 @@ export const aclCat = command<CommandContext>({
       for (const category of CATEGORIES) reply.bulkText(category.slice(1))
       return
     }
-    const wanted = `@${lowerCase(args.text(2))}`
-    if (!(CATEGORIES as readonly string[]).includes(wanted)) {
+    const wanted = categoryBit(`@${lowerCase(args.text(2))}`)
+    if (wanted === 0) {
       reply.error(`ERR Unknown category '${args.text(2)}'`)
       return
     }
     const names: string[] = []
-    for (const { definition, name } of commands.entries()) {
-      if (categories(definition).includes(wanted)) names.push(name)
+    for (const { categoryBits, name } of commands.entries()) {
+      if ((categoryBits & wanted) !== 0) names.push(name)
     }
     reply.array(names.length)
     for (const name of names) reply.bulkText(name)
