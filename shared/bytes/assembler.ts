@@ -70,7 +70,10 @@ export const storeWord = (address: Operand, value: Operand): Code => taking(0x36
 export const wide = {
   load: (address: Operand, offset = 0): Code => taking(0x29, 0, ...unsigned(offset))(address),
   store: (address: Operand, value: Code): Code => taking(0x37, 0, 0)(address, value),
+  add: taking(0x7c),
   xor: taking(0x85),
+  /** The number of set bits. */
+  population: taking(0x7b),
   /** The number of bits is a constant. */
   shiftRight: (value: Code, bits: number): Code => [...value, 0x42, ...signed(bits), 0x88],
   /** The lower 32 bits. */
@@ -82,8 +85,14 @@ const simd = (opcode: number, ...more: number[]): ((...operands: Operand[]) => C
 
 /** Sixteen bytes, or four words. */
 export const vector = {
-  load: simd(0, 0, 0),
-  store: simd(11, 0, 0),
+  load: (address: Operand, offset = 0): Code => simd(0, 0, ...unsigned(offset))(address),
+  store: (address: Operand, value: Code, offset = 0): Code =>
+    simd(11, 0, ...unsigned(offset))(address, value),
+  repeatByte: simd(15),
+  /** -1 for each byte that is equal, 0 for the others. */
+  equalBytes: simd(35),
+  subtractBytes: simd(113),
+  not: simd(77),
   constant: (bytes: readonly number[]): Code => simd(12, ...bytes)(),
   /** The bytes of `value` at these positions. */
   shuffle: (value: Code, positions: readonly number[]): Code => simd(13, ...positions)(value, value),
@@ -98,6 +107,7 @@ export const vector = {
   /** Adds the four bytes of each word. */
   sumsOfBytes: (value: Code): Code => simd(127)(simd(125)(value)),
   shiftWordsLeft: simd(171),
+  shiftWordsRight: simd(173),
   addWords: simd(174),
   /** Eight bytes from memory, each widened to 16 bits; or four numbers of 16 bits, each to a word. */
   loadSignedBytes: simd(1, 0, 0),

@@ -3,6 +3,7 @@
  * operations after it. All are read before any is executed.
  */
 
+import { parseSafeInteger } from '../../../shared/bytes/integer.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -26,6 +27,9 @@ interface FieldOperation {
   readonly operand: bigint
   readonly overflow: Overflow
 }
+
+const LETTER_I = 0x69
+const LETTER_U = 0x75
 
 const INVALID_TYPE =
   'ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.'
@@ -77,11 +81,11 @@ function readOverflow(args: Args, i: number): Overflow | null {
 
 /** `i` or `u` and a number of bits; null for anything else. */
 function readFieldType(args: Args, i: number): FieldType | null {
-  const match = /^([iu])([1-9]\d?)$/.exec(args.text(i, 4))
-  if (match === null) return null
-  const signed = match[1] === 'i'
-  const bits = Number(match[2])
-  return bits <= (signed ? 64 : 63) ? { signed, bits } : null
+  const off = args.off[i]!
+  const signed = args.buf[off] === LETTER_I
+  if (!signed && args.buf[off] !== LETTER_U) return null
+  const bits = parseSafeInteger(args.buf, off + 1, args.len[i]! - 1)
+  return bits >= 1 && bits <= (signed ? 64 : 63) ? { signed, bits } : null
 }
 
 /** Executes the operations in order on the string at argument 1, and replies. */
@@ -126,6 +130,7 @@ export function runOperations(ctx: ServerContext, args: Args, operations: readon
  * only.
  */
 function valueToSet({ signed, bits }: FieldType, operand: bigint): bigint {
+  if (operand >= 0n) return operand
   if (!signed) return BigInt.asUintN(64, operand)
   const distance = 2n ** BigInt(bits - 1) - 1n - operand
   return bits < 64 && distance >= 2n ** 63n ? operand + 2n ** 64n : operand

@@ -1,5 +1,6 @@
 /** Finds the HyperLogLog under a key, and holds the copy that commands work on. */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
+import { withView } from '../../../shared/bytes/view.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { DENSE, encodingOf, isHyperLogLog, REGISTERS } from '../../values/hyperloglog/form.ts'
@@ -46,7 +47,7 @@ export function storeHyperLogLog(ctx: ServerContext, ref: number): void {
 }
 
 /** The combined registers of several HyperLogLogs, one byte each. */
-export const ranks: Uint8Array = new Uint8Array(REGISTERS)
+export const ranks: Uint8Array = withView(Buffer.alloc(REGISTERS))
 
 /**
  * Sets `ranks` to the maximum of each register over the keys at arguments `from` and up. Returns whether one

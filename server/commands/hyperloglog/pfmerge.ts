@@ -1,6 +1,5 @@
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { REGISTERS } from '../../values/hyperloglog/form.ts'
 import { type } from '../../values/type-numbers.ts'
 import {
   CORRUPTED,
@@ -34,11 +33,7 @@ export const pfmerge = command<ServerContext>({
     if (ref === 0) workbench.create()
     else workbench.load(valueBytes, valueAt, valueLength)
     if (merged.dense && workbench.isSparse && !workbench.makeDense()) return reply.error(CORRUPTED)
-    const sparseMax = ctx.server.settings.hllSparseMaxBytes
-    for (let i = 0; i < REGISTERS; i++) {
-      const rank = ranks[i]!
-      if (rank > 0 && workbench.raise(i, rank, sparseMax) === null) return reply.error(CORRUPTED)
-    }
+    if (!workbench.raiseAll(ranks, ctx.server.settings.hllSparseMaxBytes)) return reply.error(CORRUPTED)
     workbench.forgetCardinality()
     storeHyperLogLog(ctx, ref)
     ctx.changed(args, 1, '$', 'pfadd')

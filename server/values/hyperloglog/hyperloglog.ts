@@ -4,8 +4,8 @@
  */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { Murmur } from '../../../shared/bytes/murmur.ts'
-import { type Viewed, withView } from '../../../shared/bytes/view.ts'
-import { denseHistogram, denseMerge, densePut, denseRaise } from './dense.ts'
+import { type Viewed, viewOf, withView } from '../../../shared/bytes/view.ts'
+import { denseHistogram, denseMerge, densePut, densePutAll, denseRaise, ranksHistogram } from './dense.ts'
 import { estimate } from './estimate.ts'
 import type { FewRegisters } from './few-registers.ts'
 import {
@@ -58,7 +58,7 @@ export class HyperLogLog {
     this.rank = 0
     this.spare = room(DENSE_LENGTH + SPARE)
     this.murmur = new Murmur()
-    this.histogram = new Int32Array(4 * 64)
+    this.histogram = new Int32Array(64)
   }
 
   get isSparse(): boolean {
@@ -104,11 +104,11 @@ export class HyperLogLog {
 
   /**
    * Raises a register; returns whether that changed it, or null when the bytes are not a valid HyperLogLog. A
-   * sparse one that would exceed `sparseMax` bytes becomes dense.
+   * sparse one that would exceed `sparseMax` bytes becomes dense. See `sparseSeek` for `resumes`.
    */
-  raise(index: number, rank: number, sparseMax: number): boolean | null {
+  raise(index: number, rank: number, sparseMax: number, resumes = false): boolean | null {
     if (!this.isSparse) return denseRaise(this.bytes, 0, index, rank)
-    const old = sparseSeek(this.bytes, 0, this.length, index)
+    const old = sparseSeek(this.bytes, 0, this.length, index, resumes)
     if (old === CORRUPT) return null
     if (old >= rank) return false
     const growth = sparsePlan(this.bytes, 0, index, rank)
@@ -117,6 +117,20 @@ export class HyperLogLog {
     }
     this.length = sparseEdit(this.bytes, 0, this.length)
     if (this.bytes.length < this.length + SPARE) this.enlarge()
+    return true
+  }
+
+  /** Raises the registers in order to `ranks`, of which none is lower; false when the bytes are invalid. */
+  raiseAll(ranks: Uint8Array, sparseMax: number): boolean {
+    const view = viewOf(ranks)
+    let resumes = false
+    for (let i = 0; i < REGISTERS && this.isSparse; i++) {
+      while (i < REGISTERS - 8 && (view.getInt32(i, true) | view.getInt32(i + 4, true)) === 0) i += 8
+      if (ranks[i] === 0) continue
+      if (this.raise(i, ranks[i]!, sparseMax, resumes) === null) return false
+      resumes = true
+    }
+    if (!this.isSparse) densePutAll(this.bytes, 0, ranks)
     return true
   }
 
@@ -166,16 +180,7 @@ export class HyperLogLog {
   countRanks(ranks: Uint8Array): number {
     const { histogram } = this
     histogram.fill(0)
-    const words = new Int32Array(ranks.buffer, ranks.byteOffset, REGISTERS / 4)
-    // Neighbours often have the same rank. With a histogram each, no increment waits for the one before.
-    for (let i = 0; i < REGISTERS / 4; i++) {
-      const four = words[i]!
-      histogram[four & 63]!++
-      histogram[64 + ((four >>> 8) & 63)]!++
-      histogram[128 + ((four >>> 16) & 63)]!++
-      histogram[192 + ((four >>> 24) & 63)]!++
-    }
-    for (let i = 64; i < 256; i++) histogram[i & 63]! += histogram[i]!
+    ranksHistogram(ranks, histogram)
     return estimate(histogram)
   }
 

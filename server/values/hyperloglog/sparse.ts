@@ -102,24 +102,33 @@ export function eachRun(
 
 /**
  * Result of `sparseSeek`: the position of the register's run, of the run before it (or 0), and the first
- * register of the run.
+ * registers of both.
  */
 let runAt = 0
 let runBefore = 0
 let runFirst = 0
+let beforeFirst = 0
 /** Result of `sparsePlan`: the `madeLength` bytes that will replace the run. */
 const made = new Uint8Array(5)
 let madeLength = 0
 
 /**
  * Finds the run of a register in the sparse HyperLogLog `bytes[at, at + length)`; returns the register's
- * rank, or CORRUPT when there is no such run.
+ * rank, or CORRUPT when there is no such run. `resumes`: the last search was for a lower register of the same
+ * HyperLogLog. This one then starts at the run before that one's, whose beginning no edit has moved.
  */
-export function sparseSeek(bytes: Uint8Array, at: number, length: number, index: number): number {
+export function sparseSeek(
+  bytes: Uint8Array,
+  at: number,
+  length: number,
+  index: number,
+  resumes = false,
+): number {
   const end = at + length
-  let first = 0
+  const skips = resumes && runBefore !== 0
+  let first = skips ? beforeFirst : 0
   let before = at
-  for (let i = at + HEADER; i < end; ) {
+  for (let i = at + (skips ? runBefore : HEADER); i < end; ) {
     const byte = bytes[i]!
     let size = 1
     let count = (byte & 3) + 1
@@ -129,6 +138,9 @@ export function sparseSeek(bytes: Uint8Array, at: number, length: number, index:
       count = runLength(bytes, i)
     }
     if (index < first + count) {
+      // The runs were joined, and the one before them is not known.
+      if (skips && before === at) return sparseSeek(bytes, at, length, index)
+      beforeFirst = before === at ? 0 : first - runLength(bytes, before)
       runAt = i - at
       runBefore = before - at
       runFirst = first

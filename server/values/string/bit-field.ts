@@ -11,6 +11,8 @@ export interface FieldType {
 
 export type Overflow = 'WRAP' | 'SAT' | 'FAIL'
 
+const MAX_OF_BITS = Array.from({ length: 64 }, (_, bits) => 2n ** BigInt(bits) - 1n)
+
 /** Reads the field at bit `offset` of the string `bytes[at, at + length)`, which is followed by zeros. */
 export function readField(
   bytes: Uint8Array,
@@ -22,17 +24,16 @@ export function readField(
   const first = Math.floor(offset / 8)
   const last = Math.floor((offset + bits - 1) / 8)
   const spare = 7 - ((offset + bits - 1) % 8)
-  let value: bigint
   if (bits <= 32) {
     let number = 0
     for (let i = first; i <= last; i++) number = number * 256 + (i < length ? bytes[at + i]! : 0)
-    value = BigInt(Math.floor(number / 2 ** spare) % 2 ** bits)
-  } else {
-    value = 0n
-    for (let i = first; i <= last; i++) value = (value << 8n) | BigInt(i < length ? bytes[at + i]! : 0)
-    value = BigInt.asUintN(bits, value >> BigInt(spare))
+    const top = (number / (1 << spare)) << (32 - bits)
+    return BigInt(signed ? top >> (32 - bits) : top >>> (32 - bits))
   }
-  return signed ? BigInt.asIntN(bits, value) : value
+  let value = 0n
+  for (let i = first; i <= last; i++) value = (value << 8n) | BigInt(i < length ? bytes[at + i]! : 0)
+  value >>= BigInt(spare)
+  return signed ? BigInt.asIntN(bits, value) : BigInt.asUintN(bits, value)
 }
 
 /** Writes a field, which must lie within the string. */
@@ -43,17 +44,21 @@ export function writeField(
   offset: number,
   value: bigint,
 ): void {
-  let rest = BigInt.asUintN(bits, value)
-  let left = bits
-  let end = offset + bits
+  writeBits(bytes, at, offset + bits, Math.min(bits, 32), value)
+  if (bits > 32) writeBits(bytes, at, offset + bits - 32, bits - 32, value >> 32n)
+}
+
+/** Writes the lowest `left` bits of a value, up to 32, so that they end before bit `end`. */
+function writeBits(bytes: Uint8Array, at: number, end: number, left: number, value: bigint): void {
+  let rest = Number(BigInt.asIntN(32, value))
   while (left > 0) {
     // Writes the part of the field that is in its last byte, then in the one before.
     const unused = (8 - (end % 8)) % 8
     const here = Math.min(left, 8 - unused)
     const i = at + Math.floor((end - 1) / 8)
     const mask = (0xff >>> (8 - here)) << unused
-    bytes[i] = (bytes[i]! & ~mask) | ((Number(rest & 0xffn) << unused) & mask)
-    rest >>= BigInt(here)
+    bytes[i] = (bytes[i]! & ~mask) | ((rest << unused) & mask)
+    rest >>= here
     left -= here
     end -= here
   }
@@ -64,7 +69,7 @@ export function writeField(
  * and the rule is to fail.
  */
 export function fitField({ signed, bits }: FieldType, value: bigint, overflow: Overflow): bigint | null {
-  const max = 2n ** BigInt(signed ? bits - 1 : bits) - 1n
+  const max = MAX_OF_BITS[signed ? bits - 1 : bits]!
   const min = signed ? -max - 1n : 0n
   if (value >= min && value <= max) return value
   if (overflow === 'FAIL') return null

@@ -1,5 +1,5 @@
 /** The operations of BITOP on strings of different lengths; shorter ones are padded with zeros. */
-import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { type BitVectors, bitVectors, FIRST_PLACE, PIECE } from './bit-vectors.ts'
 
 export interface BitSource {
@@ -12,13 +12,12 @@ export type BitOperation = 'AND' | 'OR' | 'XOR' | 'NOT' | 'DIFF' | 'DIFF1' | 'AN
 
 /**
  * Places of pieces: the result; a source; the bits that several sources have, or any but the first; temporary
- * results; ones.
+ * results.
  */
 const RESULT = FIRST_PLACE
 const SOURCE = RESULT + PIECE
 const OTHERS = SOURCE + PIECE
 const SCRATCH = OTHERS + PIECE
-const ONES = SCRATCH + PIECE
 
 /** Writes the result, as long as the longest source, to `to[at]`, which must not overlap with a source. */
 export function combineBits(
@@ -33,7 +32,7 @@ export function combineBits(
   for (let from = 0; from < length; from += PIECE) {
     const size = Math.min(PIECE, length - from)
     combinePiece(vectors, operation, sources, from, size)
-    to.set(vectors.bytes.subarray(RESULT, RESULT + size), at + from)
+    copyBytes(vectors.bytes, RESULT, to, at + from, size)
   }
 }
 
@@ -49,12 +48,11 @@ function combinePiece(
   load(bytes, RESULT, sources[0]!, from, size)
   switch (operation) {
     case 'NOT':
-      bytes.fill(0xff, ONES, ONES + size)
-      return vectors.xor(RESULT, ONES, RESULT, size)
+      return vectors.not(RESULT, RESULT, RESULT, size)
     case 'AND':
     case 'OR':
     case 'XOR': {
-      const combine = vectors[lowerCase(operation) as 'and' | 'or' | 'xor']
+      const combine = operation === 'AND' ? vectors.and : operation === 'OR' ? vectors.or : vectors.xor
       for (let s = 1; s < sources.length; s++) {
         load(bytes, SOURCE, sources[s]!, from, size)
         combine(RESULT, SOURCE, RESULT, size)
@@ -100,6 +98,6 @@ function load(
   size: number,
 ): void {
   const there = Math.max(0, Math.min(length - from, size))
-  to.set(bytes.subarray(at + from, at + from + there), place)
+  copyBytes(bytes, at + from, to, place, there)
   if (there < size) to.fill(0, place + there, place + size)
 }

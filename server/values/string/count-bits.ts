@@ -1,7 +1,8 @@
 /** Counts the set bits in a range of bytes. */
-import { bitVectors, FIRST_PLACE, PIECE } from './bit-vectors.ts'
+import { copyBytes } from '../../../shared/bytes/copy.ts'
+import { bitVectors, FIRST_PLACE, PIECE, STEP } from './bit-vectors.ts'
 
-/** From this many bytes on, copying them and counting with vector instructions is faster. */
+/** From this many bytes on, copying them and counting in WebAssembly is faster. */
 const LONG = 256
 
 /** Number of set bits in `bytes[from, to)`. */
@@ -18,8 +19,8 @@ function countLong(bytes: Uint8Array, from: number, to: number): number {
   for (let at = from; at < to; at += PIECE) {
     const size = Math.min(PIECE, to - at)
     const end = FIRST_PLACE + size
-    vectors.bytes.set(bytes.subarray(at, at + size), FIRST_PLACE)
-    if (size % 16 !== 0) vectors.bytes.fill(0, end, (end + 15) & ~15)
+    copyBytes(bytes, at, vectors.bytes, FIRST_PLACE, size)
+    if (size % STEP !== 0) vectors.bytes.fill(0, end, end + STEP)
     count += vectors.count(FIRST_PLACE, size)
   }
   return count

@@ -57,6 +57,18 @@ test('the first bit is found', () => {
   )
 })
 
+test.each([0, 1] as const)('a %i is found after a long run, but not beyond the range', bit => {
+  const length = 140_000
+  for (const byte of [255, 256, 257, 258, 512, 513, 5000, 65_792, 65_793, 131_500, length - 1]) {
+    const content = new Uint8Array(length).fill(bit === 1 ? 0 : 0xff)
+    content[byte]! ^= 0x10
+    const buffer = placed(content, 3)
+    expect(findBit(buffer, 3, bit, 0, length * 8)).toBe(byte * 8 + 3)
+    expect(findBit(buffer, 3, bit, 0, byte * 8 + 3)).toBe(-1)
+    expect(findBit(buffer, 3, bit, byte * 8 + 4, length * 8)).toBe(-1)
+  }
+})
+
 const models: Record<BitOperation, (column: boolean[]) => boolean> = {
   AND: column => column.every(Boolean),
   OR: column => column.some(Boolean),

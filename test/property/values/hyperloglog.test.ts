@@ -3,6 +3,7 @@
 import { array, assert, constantFrom, integer, oneof, property, tuple } from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { denseGet, densePut } from '../../../server/values/hyperloglog/dense.ts'
+import { estimate } from '../../../server/values/hyperloglog/estimate.ts'
 import { FEW_MAX, FewRegisters } from '../../../server/values/hyperloglog/few-registers.ts'
 import {
   DENSE,
@@ -56,6 +57,36 @@ it.each([0, 1, 7])('dense HyperLogLogs at offset %i merge to the maximum of each
     for (let i = 0; i < REGISTERS; i++) expected[i] = Math.max(expected[i]!, denseGet(bytes, at, i))
     expect(Buffer.compare(ranks, expected)).toBe(0)
     for (let i = 0; i < REGISTERS; i++) densePut(bytes, at, i, expected[i]!)
-    expect(workbench.countRanks(ranks)).toBe(workbench.count(bytes, at, DENSE_LENGTH))
+    const histogram = new Int32Array(64)
+    for (const rank of expected) histogram[rank]!++
+    expect(workbench.countRanks(ranks)).toBe(estimate(histogram))
+    expect(workbench.count(bytes, at, DENSE_LENGTH)).toBe(estimate(histogram))
   }
+})
+
+it('raising all registers at once gives the bytes of raising them one by one', () => {
+  const dice = new Dice(1)
+  const atOnce = new HyperLogLog()
+  const oneByOne = new HyperLogLog()
+  const forms = new Set<boolean>()
+  for (let round = 0; round < 300; round++) {
+    // Close registers of few ranks make runs that are split and joined; high ranks make it dense.
+    const span = [12, 60, REGISTERS][round % 3]!
+    const first = round % 2 === 0 ? 0 : REGISTERS - span
+    const rankMax = [1, 2, 2, 3, 63][round % 5]!
+    const ranks = new Uint8Array(REGISTERS)
+    oneByOne.create()
+    for (let left = dice.below(100); left > 0; left--) {
+      const index = first + dice.below(span)
+      ranks[index] = Math.max(ranks[index]!, 1 + dice.below(rankMax))
+      if (dice.below(2) === 0) oneByOne.raise(index, ranks[index]!, 200)
+    }
+    atOnce.load(oneByOne.bytes, 0, oneByOne.length)
+    expect(atOnce.raiseAll(ranks, 200)).toBe(true)
+    for (let i = 0; i < REGISTERS; i++) if (ranks[i]! > 0) oneByOne.raise(i, ranks[i]!, 200)
+    const [ours, theirs] = [atOnce, oneByOne].map(({ bytes, length }) => bytes.subarray(0, length))
+    expect(Buffer.compare(ours!, theirs!), `round ${round}`).toBe(0)
+    forms.add(atOnce.isSparse)
+  }
+  expect(forms.size).toBe(2)
 })
