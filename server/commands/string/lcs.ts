@@ -70,13 +70,10 @@ function readOptions(args: Args): Options | null {
 }
 
 function replyText(ctx: ServerContext, a: Uint8Array, found: CommonSubsequence): void {
-  const text = Buffer.allocUnsafeSlow(found.length)
-  let end = found.length
-  for (const { aAt, length } of found.matches) {
-    text.set(a.subarray(aAt, aAt + length), end - length)
-    end -= length
-  }
-  ctx.reply.bulkBytes(text)
+  const { reply } = ctx
+  reply.beginBulk(found.length)
+  for (const { aAt, length } of found.matches.toReversed()) reply.rawPart(a, aAt, length)
+  reply.endBulk()
 }
 
 /** Replies with the matches, the last one first as in Redis. */
