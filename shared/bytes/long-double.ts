@@ -27,6 +27,7 @@ const SIGNIFICANT_DIGITS = 17
 /** The longest text that `parsePlain` takes; two doubles hold its digits exactly, half each. */
 const PLAIN_LENGTH = 30
 const POWERS_OF_TEN = Array.from({ length: PLAIN_LENGTH }, (_, n) => 10n ** BigInt(n))
+const POWERS_OF_FIVE = POWERS_OF_TEN.map((power, n) => Number(power >> BigInt(n)))
 const MINUS = 0x2d
 const POINT = 0x2e
 const DIGIT_ZERO = 0x30
@@ -96,8 +97,13 @@ function parsePlain(bytes: Uint8Array, off: number, len: number): LongDouble | n
     else low = low * 10 + digit
   }
   if (point < 0 || high + low === 0) return null
+  // Halves, quarters and so on need no rounding.
+  const decimals = end - point - 1
+  if (lowDigits <= 0 && high % POWERS_OF_FIVE[decimals]! === 0) {
+    return new LongDouble(BigInt((negative ? -high : high) / POWERS_OF_FIVE[decimals]!), 0 - decimals)
+  }
   const mantissa = lowDigits > 0 ? BigInt(high) * powerOfTen(lowDigits) + BigInt(low) : BigInt(high)
-  return fromDecimal(mantissa, point + 1 - end, negative)
+  return fromDecimal(mantissa, 0 - decimals, negative)
 }
 
 /**
@@ -162,6 +168,11 @@ export function ceilingOfProduct({ mantissa, exponent }: LongDouble, factor: big
  * Redis's human-readable form of a finite number: `%.17Lf` without trailing zeros, never with an exponent.
  */
 export function formatLongDouble(value: LongDouble): string {
+  // With up to nine digits and six binary places, the shortest text of the double is exact.
+  if (value.exponent <= 0 && value.exponent >= -6) {
+    const near = Number(value.mantissa) / (1 << -value.exponent)
+    if (Math.abs(near) < 1e9) return String(near)
+  }
   const negative = value.mantissa < 0n
   const magnitude = negative ? -value.mantissa : value.mantissa
   const sign = negative ? '-' : ''

@@ -71,10 +71,8 @@ export function bitLength(n: bigint): number {
  */
 export function roundShift(n: bigint, drop: number, sticky = false): bigint {
   if (drop <= 0) return n << BigInt(-drop)
-  const shift = BigInt(drop)
-  const kept = n >> shift
-  const rest = n - (kept << shift)
-  const half = 1n << (shift - 1n)
-  const up = rest > half || (rest === half && (sticky || (kept & 1n) === 1n))
-  return up ? kept + 1n : kept
+  const shift = BigInt(drop - 1)
+  const halves = n >> shift
+  const isTieAtEven = !sticky && (halves & 3n) === 1n && halves << shift === n
+  return (isTieAtEven ? halves : halves + 1n) >> 1n
 }
