@@ -23,45 +23,22 @@ export function describeClient(client: Client, now: number, argvBytes: number): 
   const kept = client.parser.kept()
   const pending = client.transport.pending()
   const able = capabilities(client)
-  const announced: [string, string][] = able === '' ? [] : [['capa', able]]
-  const fields: [name: string, value: string | number][] = [
-    ['id', client.id],
-    ['addr', client.addr],
-    ['laddr', client.laddr],
-    ['fd', client.fd],
-    ['name', client.name.slice(0, NAME_SHOWN)],
-    ['age', seconds(now - client.createdAt)],
-    ['idle', seconds(now - client.lastInteraction)],
-    ['flags', clientFlags(client)],
-    ...announced,
-    ['db', client.db],
-    ['sub', client.channels?.size ?? 0],
-    ['psub', client.patterns?.size ?? 0],
-    ['ssub', client.shardChannels?.size ?? 0],
-    ['multi', queue === null ? -1 : queue.length],
-    ['watch', client.watched?.length ?? 0],
-    ['qbuf', kept],
-    ['qbuf-free', Math.max(0, held - kept)],
-    ['argv-mem', argvBytes],
-    ['multi-mem', queued],
-    ['rbs', client.out.length],
-    ['rbp', client.out.length],
-    ['obl', client.outLength],
-    ['oll', pending > 0 ? 1 : 0],
-    ['omem', pending],
-    ['tot-mem', clientMemory(client) + argvBytes],
-    ['events', pending > 0 ? 'rw' : 'r'],
-    ['cmd', client.lastCommand?.name ?? 'NULL'],
-    ['user', client.user],
-    ['redir', client.tracking?.redirect ?? -1],
-    ['resp', client.resp3 ? 3 : 2],
-    ['lib-name', client.libName.slice(0, NAME_SHOWN)],
-    ['lib-ver', client.libVersion.slice(0, NAME_SHOWN)],
-    ['tot-net-in', client.bytesIn],
-    ['tot-net-out', client.bytesOut],
-    ['tot-cmds', client.commandsRun],
-  ]
-  return fields.map(([name, value]) => `${name}=${value}`).join(' ')
+  return (
+    `id=${client.id} addr=${client.addr} laddr=${client.laddr} fd=${client.fd}` +
+    ` name=${client.name.slice(0, NAME_SHOWN)} age=${seconds(now - client.createdAt)}` +
+    ` idle=${seconds(now - client.lastInteraction)} flags=${clientFlags(client)}` +
+    (able === '' ? '' : ` capa=${able}`) +
+    ` db=${client.db} sub=${client.channels?.size ?? 0} psub=${client.patterns?.size ?? 0}` +
+    ` ssub=${client.shardChannels?.size ?? 0} multi=${queue?.length ?? -1}` +
+    ` watch=${client.watched?.length ?? 0} qbuf=${kept} qbuf-free=${Math.max(0, held - kept)}` +
+    ` argv-mem=${argvBytes} multi-mem=${queued} rbs=${client.out.length} rbp=${client.out.length}` +
+    ` obl=${client.outLength} oll=${pending > 0 ? 1 : 0} omem=${pending}` +
+    ` tot-mem=${clientMemory(client) + argvBytes} events=${pending > 0 ? 'rw' : 'r'}` +
+    ` cmd=${client.lastCommand?.name ?? 'NULL'} user=${client.user}` +
+    ` redir=${client.tracking?.redirect ?? -1} resp=${client.resp3 ? 3 : 2}` +
+    ` lib-name=${client.libName.slice(0, NAME_SHOWN)} lib-ver=${client.libVersion.slice(0, NAME_SHOWN)}` +
+    ` tot-net-in=${client.bytesIn} tot-net-out=${client.bytesOut} tot-cmds=${client.commandsRun}`
+  )
 }
 
 /** Size of the arguments queued by MULTI, in bytes. */

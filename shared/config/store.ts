@@ -279,8 +279,9 @@ export class ConfigStore {
         continue
       }
       const glob = latin1Bytes(pattern)
+      const prefix = lowerCase(pattern.slice(0, pattern.search(/[*?[\\]/)))
       for (const [name, slot] of this.#byName) {
-        if (slot.directive.hidden || found.has(name)) continue
+        if (!name.startsWith(prefix) || slot.directive.hidden || found.has(name)) continue
         const matches =
           globAll(glob) || matchGlob(glob, 0, glob.length, latin1Bytes(name), 0, name.length, true)
         if (matches) found.set(name, [name, slot.value.join(' ')])

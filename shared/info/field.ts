@@ -82,7 +82,7 @@ function shownAs<Shown>(format: (value: Shown) => string) {
       tell: (subject, lines) => {
         const value = read(subject)
         if (value === null) return
-        if (!Object.is(value, last)) line = `${fieldName}:${format(value)}`
+        if (value !== last) line = `${fieldName}:${format(value)}`
         last = value
         lines.push(line)
       },

@@ -22,39 +22,52 @@ export function infoText<Subject>(
   subject: Subject,
   args: Args,
 ): string {
-  const asked = new Set<string>()
-  for (let i = 1; i < args.argc; i++) asked.add(lowerCase(args.text(i)))
-  const all = asked.has('all') || asked.has('everything')
-  const usual = asked.size === 0 || asked.has('default')
-  const parts: string[] = []
+  const asked: string[] = []
+  for (let i = 1; i < args.argc; i++) asked.push(lowerCase(args.text(i)))
+  const all = asked.includes('all') || asked.includes('everything')
+  const usual = asked.length === 0 || asked.includes('default')
+  let text = ''
   for (const section of sections) {
     const { title, usual: isUsual } = section
     const shown = isUsual === 'byName' ? false : all || (usual && isUsual)
-    if (!shown && (asked.size === 0 || !asked.has(lowerCase(title)))) continue
-    parts.push(sectionText(section, subject))
+    if (!shown && !asked.some(name => name.length === title.length && name === lowerCase(title))) continue
+    text += (text === '' ? '' : '\r\n') + sectionText(section, subject)
   }
-  return parts.join('\r\n')
+  return text
+}
+
+interface Made {
+  lines: readonly string[]
+  text: string
 }
 
 /** What each section was made of the last time. Most lines stay the same, and so do most sections. */
-const lastMade = new WeakMap<object, { readonly lines: readonly string[]; readonly text: string }>()
+const lastMade = new WeakMap<object, Made>()
 
 function sectionText<Subject>(section: Section<Subject>, subject: Subject): string {
-  const last = lastMade.get(section)
-  const before = last?.lines ?? []
-  const lines = [before[0] ?? `# ${section.title}`]
+  let last = lastMade.get(section)
+  if (last === undefined) lastMade.set(section, (last = { lines: [], text: '' }))
+  const lines = [last.lines[0] ?? `# ${section.title}`]
   for (const { tell } of section.fields) tell(subject, lines)
-  lines.push('')
-  let isSame = lines.length === before.length
-  for (let i = 1; i < lines.length; i++) {
-    if (lines[i] === before[i]) continue
-    isSame = false
-    lines[i] = oneLine(lines[i]!)
+  last.text =
+    lines.length === last.lines.length ? patched(last, lines) : `${lines.map(oneLine).join('\r\n')}\r\n`
+  last.lines = lines
+  return last.text
+}
+
+/** The last text with the lines that have changed: joining them all costs more than reading their values. */
+function patched({ lines: before, text }: Made, lines: readonly string[]): string {
+  let head = ''
+  let taken = 0
+  for (let i = 0, at = 0; i < lines.length; i++) {
+    const end = at + before[i]!.length
+    if (lines[i] !== before[i]) {
+      head += text.slice(taken, at) + oneLine(lines[i]!)
+      taken = end
+    }
+    at = end + 2
   }
-  if (isSame) return last!.text
-  const text = lines.join('\r\n')
-  lastMade.set(section, { lines, text })
-  return text
+  return head + text.slice(taken)
 }
 
 /** Clients choose some values, so line ends become spaces. */

@@ -48,7 +48,8 @@ export const clientList = command<CommandContext>({
     if (filter === null) return
     let text = ''
     for (const client of filter.chosen(ctx)) {
-      text += `${describeClient(client, ctx.now, client === ctx.client ? argvBytes(args) : 0)}\n`
+      // `join` makes one flat string of a line's many parts, which would take several times the heap.
+      text += [describeClient(client, ctx.now, client === ctx.client ? argvBytes(args) : 0), ''].join('\n')
     }
     ctx.reply.verbatim('txt', text)
   },

@@ -5,7 +5,7 @@
  * a long stream only the first ones.
  */
 import type { IdIndex } from '../../../values/stream/indexes.ts'
-import { ID_BYTES, type StreamId } from '../../../values/stream/stream-id.ts'
+import { ID_BYTES, StreamId } from '../../../values/stream/stream-id.ts'
 
 /** Further IDs are assumed to be distributed like the first ones. */
 const LOOKS_MAX = 10_000
@@ -14,30 +14,36 @@ const LOOKS_MAX = 10_000
 export function radixNodes(nodes: IdIndex, readId: (ref: number) => StreamId): number {
   let count = 1
   if (nodes.size === 0) return count
-  let last = new Uint8Array(ID_BYTES)
-  let next = new Uint8Array(ID_BYTES)
+  const last = new StreamId()
   // Depths at which the IDs seen so far differ, on the path to the last one.
   const forks: number[] = []
-  // The end of an ID, preceded by a run from `from` if there is one.
-  const stretch = (from: number, to: number): number => (to > from ? 1 : 0)
-  readId(nodes.first()).encode(last, 0)
+  last.set(readId(nodes.first()))
   count = 0
   let looks = 1
   for (let ref = nodes.next(); ref !== 0 && looks < LOOKS_MAX; ref = nodes.next(), looks++) {
-    readId(ref).encode(next, 0)
-    let common = 0
-    while (last[common] === next[common]) common++
-    count += leave(forks, common, stretch)
-    ;[last, next] = [next, last]
+    const next = readId(ref)
+    count += leave(forks, commonBits(last, next) >> 3)
+    last.set(next)
   }
-  return Math.round(((count + leave(forks, -1, stretch)) * nodes.size) / looks)
+  return Math.round(((count + leave(forks, -1)) * nodes.size) / looks)
 }
+
+function commonBits(a: StreamId, b: StreamId): number {
+  if (a.msHigh !== b.msHigh) return Math.clz32(a.msHigh ^ b.msHigh)
+  if (a.msLow !== b.msLow) return 32 + Math.clz32(a.msLow ^ b.msLow)
+  return a.seqHigh !== b.seqHigh
+    ? 64 + Math.clz32(a.seqHigh ^ b.seqHigh)
+    : 96 + Math.clz32(a.seqLow ^ b.seqLow)
+}
+
+/** A run between two depths is a node, unless it is empty. */
+const stretch = (from: number, to: number): number => (to > from ? 1 : 0)
 
 /**
  * The path to the last ID is complete below depth `common`, where the next ID differs; -1: there is no next
  * ID. Returns the number of tree nodes that this completes.
  */
-function leave(forks: number[], common: number, stretch: (from: number, to: number) => number): number {
+function leave(forks: number[], common: number): number {
   let count = 1
   let below = ID_BYTES
   for (let fork = forks.at(-1); fork !== undefined && fork > common; fork = forks.at(-1)) {
