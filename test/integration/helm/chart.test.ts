@@ -296,6 +296,7 @@ test.each<[Values, string]>([
   [{ 'server.resources.limits.memory': '100Mi' }, 'server.resources.limits.memory: 100Mi leaves nothing'],
   [{ 'follow.host': 'redis' }, 'follow.existingSecret is empty'],
   [{ 'follow.host': 'redis', 'cluster.enabled': true }, 'a cluster cannot follow'],
+  [{ 'follow.host': 'redis', 'proxy.enabled': true }, 'follow.host does not go with proxy.enabled'],
   [{ 'server.maxmemory': '1gb' }, 'server.maxmemory: 1gb does not fit'],
   [
     { 'server.maxmemory': '201gb', 'server.resources.limits.memory': '256Gi' },
