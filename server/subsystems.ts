@@ -22,6 +22,7 @@ import type { Search } from './search/search.ts'
 import type { Drift } from './shared-config/drift.ts'
 import type { Sharing } from './shared-config/sharing.ts'
 import type { Expressions } from './values/array/expressions.ts'
+import type { parsePath } from './values/json/path.ts'
 import type { Patterns } from './values/json/pattern.ts'
 
 export interface Subsystems {
@@ -37,6 +38,7 @@ export interface Subsystems {
     noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number
   } | null
   readonly scripting: Scripting
+  readonly parseJsonPath: typeof parsePath
   readonly patterns: Patterns
   readonly search: Search
   /** Null outside a cluster. */

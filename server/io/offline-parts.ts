@@ -2,7 +2,7 @@
 import { readBuild } from '../../shared/io/build.ts'
 import { systemClock, systemRandom } from '../../shared/io/system.ts'
 import type { OfflineParts } from '../node/offline-node.ts'
-import { runDebug } from './command-modules.ts'
+import { parseJsonPath, runDebug } from './command-modules.ts'
 import { luaWorld } from './lua-module.ts'
 import { processInfo } from './process/system-process.ts'
 import { loadRe2 } from './re2-module.ts'
@@ -14,6 +14,7 @@ export function offlineParts(build = readBuild()): OfflineParts {
     random: systemRandom,
     lua: luaWorld,
     loadRe2,
+    parseJsonPath,
     runDebug,
     search: searchModules,
     processInfo: () => processInfo(build, ''),

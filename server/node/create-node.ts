@@ -242,6 +242,7 @@ export function createNode(
     slotMigrations: clusterMode?.migrations ?? null,
     serving: listeners,
     runProxy: ports.runProxy,
+    parseJsonPath: ports.parseJsonPath,
     runDebug: ports.runDebug,
     configFile,
     shutdown,

@@ -40,6 +40,7 @@ export interface NodePorts {
   /** Commands whose code is loaded at their first use. */
   readonly runDebug: Subsystems['runDebug']
   readonly runProxy: Subsystems['runProxy']
+  readonly parseJsonPath: Subsystems['parseJsonPath']
   readonly search: SearchPort
   /** Null: the main thread does all work, with the same results. */
   readonly threads: Threads | null

@@ -16,7 +16,7 @@ export const jsonArrindex = jsonCommand({
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     if (args.argc > 6) throw new JsonError(wrongArity('json.arrindex'))
-    const [path, wanted] = [pathAt(args, 2), JsonText.of(valueAt(ctx, args, 3).bytes)]
+    const [path, wanted] = [pathAt(ctx, args, 2), JsonText.of(valueAt(ctx, args, 3).bytes)]
     const [start, stop] = [4, 5].map(i => (i < args.argc ? integerAt(args, i) : 0)) as [number, number]
     const text = readDocument(ctx, args)
     if (text === null) throw noPath(path)

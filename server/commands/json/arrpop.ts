@@ -22,7 +22,7 @@ export const jsonArrpop = jsonCommand({
     if (hasFormat && !reply.resp3) throw new JsonError(NEEDS_RESP3)
     const i = hasFormat ? 4 : 2
     if (args.argc > i + 2) throw new JsonError(wrongArity('json.arrpop'))
-    const path = pathAt(args, i)
+    const path = pathAt(ctx, args, i)
     if (path.isLegacy && format !== 'STRINGS')
       throw new JsonError('ERR FORMAT EXPAND needs a path that begins with $')
     // As in Redis, an index that is no integer means the last element.
@@ -41,7 +41,7 @@ export const jsonArrpop = jsonCommand({
       },
     )
     // Replicas read the log in RESP2, and must not take the path for the option.
-    if (hasFormat)
+    if (hasFormat && path.scopeOf === null)
       ctx
         .logAs('JSON.ARRPOP')
         ?.arg(args, 1)

@@ -12,7 +12,7 @@ export const jsonArrtrim = jsonCommand({
   flags: ['write'],
   keys: oneKey('RW', 'access', 'delete'),
   run(ctx, args) {
-    const [path, start, stop] = [pathAt(args, 2), integerAt(args, 3), integerAt(args, 4)]
+    const [path, start, stop] = [pathAt(ctx, args, 2), integerAt(args, 3), integerAt(args, 4)]
     const sizes = changeEach(
       ctx,
       args,

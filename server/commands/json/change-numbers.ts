@@ -11,7 +11,7 @@ import { replyNumber } from './reply-value.ts'
 
 export function changeNumbers(ctx: NodeContext, args: Args, operation: Operation, event: string): void {
   const { reply } = ctx
-  const given = pathAt(args, 2)
+  const given = pathAt(ctx, args, 2)
   // In RESP3 both kinds of path answer with an array.
   const path = reply.resp3 ? { ...given, isLegacy: false } : given
   let operand: JsonText | undefined

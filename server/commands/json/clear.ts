@@ -15,7 +15,7 @@ export const jsonClear = jsonCommand({
   keys: oneKey('RW', 'access', 'update'),
   run(ctx, args) {
     if (args.argc > 3) throw new JsonError(errors.syntax)
-    const path = pathAt(args, 2)
+    const path = pathAt(ctx, args, 2)
     const text = writeDocument(ctx, args)
     const edits = selectOnce(text, path.steps).flatMap(({ at }): Edit[] => {
       const kind = text.kind(at)
@@ -26,7 +26,8 @@ export const jsonClear = jsonCommand({
         ? [{ from: at, to: text.end(at), bytes: latin1Bytes(kind === 'array' ? '[]' : '{}') }]
         : []
     })
-    if (edit(ctx, edits)) changed(ctx, args, 'json.clear')
+    const scope = path.scopeOf?.(text, edits)
+    if (edit(ctx, edits)) changed(ctx, args, 'json.clear', scope)
     ctx.reply.integer(outermost(edits).length)
   },
 })

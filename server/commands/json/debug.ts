@@ -14,7 +14,7 @@ const memory = jsonCommand({
   flags: ['readonly'],
   keys: [{ flags: ['RO'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }],
   run(ctx, args) {
-    const path = pathAt(args, 3)
+    const path = pathAt(ctx, args, 3)
     const text = readDocument(ctx, args, 2)
     if (text === null) return replyIntegers(ctx, path, path.isLegacy ? [0] : [])
     const sizes = select(text, path.steps).map(({ at }) => text.end(at) - at)

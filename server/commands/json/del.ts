@@ -12,16 +12,26 @@ export const jsonDel = jsonCommand({
   flags: ['write'],
   keys: oneKey('RW', 'delete'),
   run(ctx, args) {
-    const path = pathAt(args, 2)
+    const path = pathAt(ctx, args, 2)
     const text = documentOf(ctx, ctx.db.write(args, 1))
     if (text === null) return ctx.reply.integer(0)
     const spans = select(text, path.steps).map(({ from }) => ({ from, to: text.end(from), bytes: NO_BYTES }))
     const removed = outermost(spans)
     if (removed.length > 0) {
       const edits = path.steps.length === 0 ? removed : removals(text, removed)
-      if (text.length + growthOf(edits) <= '{}'.length) ctx.db.remove()
-      else edit(ctx, edits)
-      changed(ctx, args, 'json.del')
+      if (text.length + growthOf(edits) <= '{}'.length) {
+        ctx.db.remove()
+        if (path.scopeOf !== null) ctx.logAs('JSON.DEL')?.arg(args, 1)
+        changed(ctx, args, 'json.del')
+      } else {
+        // The byte before a member or element belongs to what holds it.
+        const scope = path.scopeOf?.(
+          text,
+          removed.map(({ from }) => ({ at: from - 1 })),
+        )
+        edit(ctx, edits)
+        changed(ctx, args, 'json.del', scope)
+      }
     }
     ctx.reply.integer(removed.length)
   },

@@ -18,7 +18,8 @@ import {
 } from '../../values/json/limits.ts'
 import type { Precision } from '../../values/json/numbers.ts'
 import type { JsonValue } from '../../values/json/parse.ts'
-import { type Path, parsePath } from '../../values/json/path.ts'
+import type { Path } from '../../values/json/path.ts'
+import type { Scope } from '../../values/json/paths/scope.ts'
 import { type Match, select } from '../../values/json/select.ts'
 import type { JsonText } from '../../values/json/text.ts'
 import { type Family, family } from '../family.ts'
@@ -30,8 +31,8 @@ export const NO_KEY = "ERR could not perform this operation on a key that doesn'
 export const jsonCommand: Family<NodeContext> = family('json', JsonError)
 
 /** The legacy path of the root if there is no such argument. */
-export function pathAt(args: Args, i: number): Path {
-  return parsePath(i < args.argc ? args.text(i, PATH_BYTES_MAX + 1) : '.')
+export function pathAt(ctx: NodeContext, args: Args, i: number, mayProject = false): Path {
+  return ctx.node.parseJsonPath(i < args.argc ? args.text(i, PATH_BYTES_MAX + 1) : '.', mayProject)
 }
 
 export function integerAt(args: Args, i: number): number {
@@ -103,9 +104,19 @@ export function edit(ctx: NodeContext, all: readonly Edit[]): boolean {
   return true
 }
 
-/** Reports a change of the key at argument i. */
-export function changed(ctx: NodeContext, args: Args, event: string, i = 1): void {
+/** Reports a change of the key at argument i. A scope's new value is logged instead of the request. */
+export function changed(ctx: NodeContext, args: Args, event: string, scope?: Scope, i = 1): void {
+  if (scope !== undefined) {
+    const text = ctx.values.documents.open(ctx.db)
+    const log = ctx.logAs('JSON.SET')?.arg(args, i)
+    log?.text(scope.path).bytes(text.slice(scope.at, text.end(scope.at)))
+  }
   ctx.changed(args, i, 'd', event)
+}
+
+/** The scope of a write that replaces or creates the document. */
+export function wholeScope(path: Path): Scope | undefined {
+  return path.scopeOf === null ? undefined : { path: '$', at: 0 }
 }
 
 export function noPath({ source }: Path, or = ''): JsonError {

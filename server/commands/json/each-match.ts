@@ -53,7 +53,8 @@ export function changeEach<T>(
   if (path.isLegacy && matches.length === 0) throw wrongKind(path, kind)
   const edits: Edit[] = []
   const results = matches.map(match => (text.kind(match.at) === kind ? change(text, match, edits) : null))
-  if (edit(ctx, edits)) changed(ctx, args, event)
+  const scope = path.scopeOf?.(text, matches)
+  if (edit(ctx, edits)) changed(ctx, args, event, scope)
   return path.isLegacy ? results.slice(-1) : results
 }
 

@@ -4,18 +4,18 @@ import type { NodeContext } from '../../subsystems.ts'
 import { type Layout, layOut } from '../../values/json/layout.ts'
 import { JsonError } from '../../values/json/limits.ts'
 import { Output } from '../../values/json/output.ts'
-import { type Path, parsePath } from '../../values/json/path.ts'
-import { select } from '../../values/json/select.ts'
+import type { Path } from '../../values/json/path.ts'
 import type { JsonText } from '../../values/json/text.ts'
 import { jsonCommand, noPath, pathAt, readDocument } from './document.ts'
 import {
   admit,
   type Format,
+  find,
   formatAt,
   NEEDS_RESP3,
   replyText,
   replyValue,
-  writeArray,
+  writeFound,
 } from './reply-value.ts'
 
 export const jsonGet = jsonCommand({
@@ -28,19 +28,17 @@ export const jsonGet = jsonCommand({
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
     const { reply } = ctx
-    const { paths, layout, format } = readOptions(args, reply.resp3)
+    const { paths, layout, format } = readOptions(ctx, args)
     const text = readDocument(ctx, args)
     if (text === null) return reply.null()
     if (format !== 'STRING') return replyExpanded(ctx, text, paths, format)
     const isLegacy = paths.every(path => path.isLegacy)
-    const only = paths.length === 1 ? select(text, paths[0]!.steps) : null
-    if (layout === null && only !== null && only.length > 0 && (isLegacy || only.length === 1))
-      return replyText(reply, text, only[0]!.at, !isLegacy)
+    const only = paths.length === 1 ? find(text, paths[0]!) : null
+    if (layout === null && only?.matches[0] !== undefined && (only.isLegacy || only.matches.length === 1))
+      return replyText(reply, only.text, only.matches[0].at, !only.isLegacy)
     const out = new Output()
-    const write = (path: Path, matches = select(text, path.steps)): void => {
-      if (!isLegacy) return writeArray(text, matches, out)
-      if (matches.length === 0) throw noPath(path)
-      out.copy(text, matches[0]!.at, text.end(matches[0]!.at))
+    const write = (path: Path, found = find(text, path, isLegacy)): void => {
+      if (!writeFound(found, out)) throw noPath(path)
     }
     if (only !== null) write(paths[0]!, only)
     else {
@@ -61,7 +59,7 @@ interface Options {
 }
 
 /** An option's name that nothing follows is a path. */
-function readOptions(args: Args, isResp3: boolean): Options {
+function readOptions(ctx: NodeContext, args: Args): Options {
   const options: Options = { paths: [], layout: null, format: 'STRING' }
   const layout = (): Layout => (options.layout ??= { indent: '', newline: '', space: '' })
   for (let i = 2; i < args.argc; i++) {
@@ -70,20 +68,24 @@ function readOptions(args: Args, isResp3: boolean): Options {
     else if (hasValue && args.is(i, 'NEWLINE')) layout().newline = args.text(++i)
     else if (hasValue && args.is(i, 'SPACE')) layout().space = args.text(++i)
     else if (hasValue && args.is(i, 'FORMAT')) {
-      if (isResp3) options.format = formatAt(args, i + 1, 'STRINGS')
+      if (ctx.reply.resp3) options.format = formatAt(args, i + 1, 'STRINGS')
       else if (options.paths.length === 0) throw new JsonError(NEEDS_RESP3)
       i++
-    } else if (!args.is(i, 'NOESCAPE')) options.paths.push(pathAt(args, i))
+    } else if (!args.is(i, 'NOESCAPE')) options.paths.push(pathAt(ctx, args, i, true))
   }
-  if (options.paths.length === 0) options.paths.push(parsePath('.'))
+  if (options.paths.length === 0) options.paths.push(ctx.node.parseJsonPath('.'))
   return options
 }
 
-function replyExpanded({ reply }: NodeContext, text: JsonText, paths: readonly Path[], format: Format): void {
-  const all = paths.map(({ steps }) => select(text, steps))
-  admit(text, all.flat())
+function replyExpanded(
+  { reply }: NodeContext,
+  document: JsonText,
+  paths: readonly Path[],
+  format: Format,
+): void {
+  const all = admit(paths.values().map(path => find(document, path)))
   reply.array(all.length)
-  for (const matches of all) {
+  for (const { text, matches } of all) {
     reply.array(matches.length)
     for (const { at } of matches) replyValue(reply, text, at, format)
   }

@@ -8,7 +8,7 @@ import { changeEach, replyIntegers } from './each-match.ts'
 
 /** Inserts the values from argument `first` on; before the element `index`, or with null at the end. */
 export function insertElements(ctx: NodeContext, args: Args, first: number, index: number | null): void {
-  const path = pathAt(args, 2)
+  const path = pathAt(ctx, args, 2)
   const out = new Output()
   let depth = 0
   for (let i = first; i < args.argc; i++) {

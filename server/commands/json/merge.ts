@@ -15,6 +15,7 @@ import {
   pathAt,
   selectOnce,
   valueAt,
+  wholeScope,
 } from './document.ts'
 import { adding, NOT_AT_ROOT, setRoot } from './set-value.ts'
 
@@ -27,18 +28,20 @@ export const jsonMerge = jsonCommand({
   flags: ['write', 'denyoom'],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
-    const [path, value] = [pathAt(args, 2), valueAt(ctx, args, 3)]
+    const [path, value] = [pathAt(ctx, args, 2), valueAt(ctx, args, 3)]
     const text = documentOf(ctx, ctx.db.write(args, 1))
+    let scope = wholeScope(path)
     if (text === null) {
       if (path.steps.length > 0) throw new JsonError(NOT_AT_ROOT)
       setRoot(ctx, false, value.bytes, value.bytes.length)
     } else {
       const matches = selectOnce(text, path.steps).sort((a, b) => a.at - b.at)
       for (const { depth } of matches) checkDepth(ctx, depth, value)
+      scope = path.scopeOf?.(text, matches)
       if (matches.length > 0) mergeAll(ctx, text, matches, JsonText.of(value.bytes))
       else if (!edit(ctx, adding(ctx, text, path, value))) return ctx.reply.null()
     }
-    changed(ctx, args, 'json.merge')
+    changed(ctx, args, 'json.merge', scope)
     ctx.reply.ok()
   },
 })

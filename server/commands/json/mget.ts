@@ -1,9 +1,8 @@
 import { jsonType } from '../../values/json/json-type.ts'
 import { Output } from '../../values/json/output.ts'
-import { select } from '../../values/json/select.ts'
 import { documentOf, jsonCommand, pathAt } from './document.ts'
 import { replyEach } from './each-match.ts'
-import { writeArray } from './reply-value.ts'
+import { find, writeFound } from './reply-value.ts'
 import { SharedWork } from './shared-work.ts'
 
 export const jsonMget = jsonCommand({
@@ -15,19 +14,16 @@ export const jsonMget = jsonCommand({
   flags: ['readonly'],
   keys: [{ flags: ['RO', 'access'], begin: { index: 1 }, find: { last: -2, step: 1, limit: 0 } }],
   run(ctx, args) {
-    const path = pathAt(args, args.argc - 1)
+    const path = pathAt(ctx, args, args.argc - 1, true)
     const out = new Output()
     const work = new SharedWork()
     const spans = Array.from({ length: args.argc - 2 }, (_, n) => {
       const ref = ctx.db.read(args, n + 1)
       if (ref === 0 || !ctx.holds(jsonType)) return null
       const text = documentOf(ctx, ref)!
-      const matches = work.on(text, () => select(text, path.steps))
+      const found = work.on(text, () => find(text, path))
       const from = out.length
-      if (!path.isLegacy) writeArray(text, matches, out)
-      else if (matches.length === 0) return null
-      else out.copy(text, matches[0]!.at, text.end(matches[0]!.at))
-      return { from, length: out.length - from }
+      return writeFound(found, out) ? { from, length: out.length - from } : null
     })
     const { bytes } = out
     replyEach(ctx, { isLegacy: false }, spans, ({ from, length }) => ctx.reply.bulk(bytes, from, length))

@@ -13,7 +13,7 @@ export const jsonObjkeys = jsonCommand({
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
-    const path = pathAt(args, 2)
+    const path = pathAt(ctx, args, 2)
     const text = readDocument(ctx, args)
     if (text === null && !path.isLegacy) throw new JsonError(NO_KEY)
     if (text === null) return ctx.reply.null()

@@ -12,7 +12,7 @@ export const jsonObjlen = jsonCommand({
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
-    const path = pathAt(args, 2)
+    const path = pathAt(ctx, args, 2)
     const text = readDocument(ctx, args)
     if (text === null && !path.isLegacy) throw wrongKind(path, 'object')
     if (text === null) return ctx.reply.null()

@@ -4,7 +4,8 @@ import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { JsonError, REPLY_BYTES_MAX } from '../../values/json/limits.ts'
 import { isInteger } from '../../values/json/numbers.ts'
 import type { Output } from '../../values/json/output.ts'
-import type { Match } from '../../values/json/select.ts'
+import type { Path } from '../../values/json/path.ts'
+import { type Match, select } from '../../values/json/select.ts'
 import type { JsonText } from '../../values/json/text.ts'
 
 /** EXPAND1 leaves objects and arrays as text. */
@@ -21,7 +22,29 @@ export const NEEDS_RESP3 = 'ERR FORMAT argument is not supported on RESP2'
 
 const BRACKETS = Buffer.from('[]')
 
-export function writeArray(text: JsonText, matches: readonly Match[], out: Output): void {
+/** What a read answers with. The results of a projection are in a text of their own, and always an array. */
+export interface Found {
+  readonly text: JsonText
+  readonly matches: readonly Match[]
+  readonly isLegacy: boolean
+}
+
+export function find(document: JsonText, path: Path, isLegacy = path.isLegacy): Found {
+  const matches = select(document, path.steps)
+  if (path.project === null || matches.length > 0) return { text: document, matches, isLegacy }
+  const text = path.project(document)
+  return { text, matches: text.children(0).map(at => ({ at, from: at, depth: 1 })), isLegacy: false }
+}
+
+/** False if a legacy path has no match. */
+export function writeFound({ text, matches, isLegacy }: Found, out: Output): boolean {
+  if (!isLegacy) writeArray(text, matches, out)
+  else if (matches.length === 0) return false
+  else out.copy(text, matches[0]!.at, text.end(matches[0]!.at))
+  return true
+}
+
+function writeArray(text: JsonText, matches: readonly Match[], out: Output): void {
   out.write('[')
   for (const [n, { at }] of matches.entries()) {
     if (n > 0) out.write(',')
@@ -31,10 +54,16 @@ export function writeArray(text: JsonText, matches: readonly Match[], out: Outpu
 }
 
 /** To be called before a reply that is made of these values begins: it cannot be refused halfway. */
-export function admit(text: JsonText, matches: readonly Match[]): void {
-  if (matches.reduce((sum, { at }) => sum + text.end(at) - at, 0) > REPLY_BYTES_MAX)
-    throw new JsonError(`ERR a JSON text may have at most ${REPLY_BYTES_MAX} bytes`)
-  text.work = Infinity
+export function admit(all: Iterable<Found>): Found[] {
+  let bytes = 0
+  const admitted = Array.from(all, found => {
+    for (const { at } of found.matches) bytes += found.text.end(at) - at
+    if (bytes > REPLY_BYTES_MAX)
+      throw new JsonError(`ERR a JSON text may have at most ${REPLY_BYTES_MAX} bytes`)
+    return found
+  })
+  for (const { text } of admitted) text.work = Infinity
+  return admitted
 }
 
 export function replyText(reply: ReplyWriter, text: JsonText, at: number, isInArray = false): void {

@@ -1,8 +1,7 @@
 import { oneKey } from '../../../shared/command/command.ts'
-import { select } from '../../values/json/select.ts'
 import { jsonCommand, noPath, pathAt, readDocument } from './document.ts'
 import { replyEach } from './each-match.ts'
-import { admit, replyValue } from './reply-value.ts'
+import { admit, find, replyValue } from './reply-value.ts'
 
 export const jsonResp = jsonCommand({
   name: 'JSON.RESP',
@@ -13,12 +12,13 @@ export const jsonResp = jsonCommand({
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
-    const path = pathAt(args, 2)
+    const path = pathAt(ctx, args, 2, true)
     const text = readDocument(ctx, args)
     if (text === null) return ctx.reply.null()
-    const matches = select(text, path.steps).slice(0, path.isLegacy ? 1 : undefined)
-    if (path.isLegacy && matches.length === 0) throw noPath(path)
-    admit(text, matches)
-    replyEach(ctx, path, matches, ({ at }) => replyValue(ctx.reply, text, at, 'RESP'))
+    const found = find(text, path)
+    const matches = found.matches.slice(0, found.isLegacy ? 1 : undefined)
+    if (found.isLegacy && matches.length === 0) throw noPath(path)
+    admit([{ ...found, matches }])
+    replyEach(ctx, found, matches, ({ at }) => replyValue(ctx.reply, found.text, at, 'RESP'))
   },
 })

@@ -3,7 +3,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { JsonError } from '../../values/json/limits.ts'
 import { PRECISIONS, type Precision } from '../../values/json/numbers.ts'
-import { changed, documentOf, edit, jsonCommand, parseAt, pathAt } from './document.ts'
+import { changed, documentOf, edit, jsonCommand, parseAt, pathAt, wholeScope } from './document.ts'
 import { formatAt } from './reply-value.ts'
 import { NOT_AT_ROOT, setRoot, setting } from './set-value.ts'
 
@@ -17,18 +17,23 @@ export const jsonSet = jsonCommand({
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
     const { only, precision } = readOptions(args)
-    const path = pathAt(args, 2)
+    const path = pathAt(ctx, args, 2)
     const { parser } = ctx.values.documents
     const text = documentOf(ctx, ctx.db.write(args, 1))
     parseAt(ctx, args, 3, precision)
     if (only === 'XX' && text === null) return ctx.reply.null()
+    let scope = wholeScope(path)
     if (path.steps.length === 0) {
       if (only === 'NX' && text !== null) return ctx.reply.null()
       setRoot(ctx, text !== null, parser.out, parser.length)
       parser.release()
     } else if (text === null) throw new JsonError(NOT_AT_ROOT)
-    else if (!edit(ctx, setting(ctx, text, path, parser.take(), only))) return ctx.reply.null()
-    changed(ctx, args, 'json.set')
+    else {
+      const edits = setting(ctx, text, path, parser.take(), only)
+      scope = path.scopeOf?.(text, edits)
+      if (!edit(ctx, edits)) return ctx.reply.null()
+    }
+    changed(ctx, args, 'json.set', scope)
     ctx.reply.ok()
   },
 })

@@ -1,6 +1,5 @@
 import { oneKey } from '../../../shared/command/command.ts'
 import { JsonError } from '../../values/json/limits.ts'
-import { parsePath } from '../../values/json/path.ts'
 import { JsonText } from '../../values/json/text.ts'
 import { jsonCommand, pathAt, valueAt } from './document.ts'
 import { changeEach, replyIntegers } from './each-match.ts'
@@ -14,7 +13,7 @@ export const jsonStrappend = jsonCommand({
   flags: ['write', 'denyoom'],
   keys: oneKey('RW', 'access', 'update'),
   run(ctx, args) {
-    const path = args.argc > 3 ? pathAt(args, 2) : parsePath('.')
+    const path = args.argc > 3 ? pathAt(ctx, args, 2) : ctx.node.parseJsonPath('.')
     const value = JsonText.of(valueAt(ctx, args, Math.min(args.argc - 1, 3)).bytes)
     if (value.kind(0) !== 'string')
       throw new JsonError(

@@ -12,7 +12,7 @@ export const jsonToggle = jsonCommand({
   flags: ['write'],
   keys: oneKey('RW', 'access', 'update'),
   run(ctx, args) {
-    const path = pathAt(args, 2)
+    const path = pathAt(ctx, args, 2)
     const results = changeEach(
       ctx,
       args,

@@ -12,7 +12,7 @@ export const jsonType = jsonCommand({
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
-    const path = pathAt(args, 2)
+    const path = pathAt(ctx, args, 2)
     const text = readDocument(ctx, args)
     const names = text && select(text, path.steps).map(({ at }) => text.typeName(at))
     if (ctx.reply.resp3) ctx.reply.array(1)

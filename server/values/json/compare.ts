@@ -1,34 +1,6 @@
 /** Compares two values, each a position in a text. */
 import { Members } from './members.ts'
-import type { Comparison } from './path.ts'
 import type { JsonText } from './text.ts'
-
-const COMPARISON_WORK = 32
-
-/** As in a filter: only numbers and strings have an order. `payer` is charged with the work. */
-export function compare(
-  how: Comparison,
-  a: JsonText,
-  x: number,
-  b: JsonText,
-  y: number,
-  payer: JsonText,
-): boolean {
-  payer.spend(COMPARISON_WORK + (a === payer ? 0 : a.length) + (b === payer ? 0 : b.length))
-  const kind = a.kind(x)
-  if (kind !== b.kind(y)) return how === '!='
-  if (how === '=~') return kind === 'string' && payer.patterns!.matches(a.string(x), b.string(y), payer)
-  let order = Number.NaN
-  if (kind === 'number') order = orderOf(a.number(x), b.number(y))
-  else if (kind === 'string') order = orderOf(a.string(x), b.string(y))
-  else if (isSame(a, x, b, y)) order = 0
-  if (how === '!=') return order !== 0
-  return order === 0 ? how.endsWith('=') : how[0] === '<' ? order < 0 : how[0] === '>' && order > 0
-}
-
-function orderOf<T>(a: T, b: T): number {
-  return a < b ? -1 : a > b ? 1 : 0
-}
 
 /** The order of members does not count. An integer is not the same as a double. */
 export function isSame(a: JsonText, x: number, b: JsonText, y: number): boolean {

@@ -11,6 +11,7 @@ export const DOCUMENT_BYTES_MAX: number = 256 * 2 ** 20
 export const REPLY_BYTES_MAX: number = 512 * 2 ** 20
 export const PATH_BYTES_MAX: number = 64 * 1024
 export const MATCHES_MAX = 4_000_000
+export const CONCAT_BYTES_MAX: number = 64 * 2 ** 20
 export const PATTERN_BYTES_MAX = 1024
 
 /** The part of `workAllowed` that a command has only once, however many documents it names. */
@@ -27,6 +28,10 @@ export function tooDeep(): JsonError {
 
 export function tooLarge(): JsonError {
   return new JsonError(`ERR a JSON document may have at most ${DOCUMENT_BYTES_MAX} bytes`)
+}
+
+export function tooManyMatches(): JsonError {
+  return new JsonError(`ERR a path may match at most ${MATCHES_MAX} values`)
 }
 
 export function tooMuchWork(): JsonError {

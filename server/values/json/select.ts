@@ -1,8 +1,23 @@
 /** Finds the values that a path names. */
-import { compare } from './compare.ts'
-import { JsonError, MATCHES_MAX } from './limits.ts'
-import type { Selector, Step, Term, Test } from './path.ts'
-import { JsonText } from './text.ts'
+import { MATCHES_MAX, tooManyMatches } from './limits.ts'
+import type { JsonText } from './text.ts'
+
+export type Selector =
+  /** With quotes, as it is stored. */
+  | { readonly is: 'name'; readonly name: Uint8Array }
+  | { readonly is: 'index'; readonly index: number }
+  | { readonly is: 'slice'; readonly from: number; readonly to: number; readonly step: number }
+  | { readonly is: 'all' }
+  | { readonly is: 'filter'; readonly test: Filter }
+
+export interface Step {
+  /** Whether the selectors also apply to everything inside a value (`..`). */
+  readonly descends: boolean
+  readonly selectors: readonly Selector[]
+}
+
+/** `root` is where the path with this filter begins. */
+export type Filter = (text: JsonText, current: Match, root: Match) => boolean
 
 export interface Match {
   /** The position of the value, and that of its name if it is a member's; else the same. */
@@ -12,7 +27,7 @@ export interface Match {
   readonly depth: number
 }
 
-const ROOT: Match = { at: 0, from: 0, depth: 0 }
+export const ROOT: Match = { at: 0, from: 0, depth: 0 }
 /** The work of applying a selector or a test once, in bytes that could be looked at instead. */
 const SELECTOR_WORK = 8
 
@@ -23,18 +38,14 @@ export function select(text: JsonText, steps: readonly Step[], start = ROOT): Ma
     const found: Match[] = []
     for (const match of matches) {
       for (const each of descends ? containersIn(text, match) : [match]) {
-        for (const selector of selectors) apply(text, selector, each, found)
-        if (found.length > MATCHES_MAX) throw tooMany()
+        for (const selector of selectors) apply(text, selector, each, start, found)
+        if (found.length > MATCHES_MAX) throw tooManyMatches()
       }
     }
     if (found.length === 0) return found
     matches = found
   }
   return matches
-}
-
-function tooMany(): JsonError {
-  return new JsonError(`ERR a path may match at most ${MATCHES_MAX} values`)
 }
 
 /** The value and all objects and arrays inside it, each before its contents. Reads every byte once. */
@@ -44,7 +55,7 @@ function containersIn(text: JsonText, start: Match): Match[] {
     const kind = text.kind(at)
     if (kind !== 'object' && kind !== 'array') return text.end(at)
     text.spend(SELECTOR_WORK)
-    if (found.push({ at, from: at, depth }) > MATCHES_MAX) throw tooMany()
+    if (found.push({ at, from: at, depth }) > MATCHES_MAX) throw tooManyMatches()
     let end = at + 1
     for (let child = text.first(at); child >= 0; child = text.after(end))
       end = visit(kind === 'object' ? text.valueOf(child) : child, depth + 1)
@@ -54,7 +65,7 @@ function containersIn(text: JsonText, start: Match): Match[] {
   return found
 }
 
-function apply(text: JsonText, selector: Selector, parent: Match, found: Match[]): void {
+function apply(text: JsonText, selector: Selector, parent: Match, root: Match, found: Match[]): void {
   text.spend(SELECTOR_WORK)
   const kind = text.kind(parent.at)
   const depth = parent.depth + 1
@@ -71,8 +82,8 @@ function apply(text: JsonText, selector: Selector, parent: Match, found: Match[]
   for (let n = first; from >= 0; from = ++n < end ? text.after(text.end(from)) : -1) {
     if ((n - first) % step !== 0) continue
     const child = { at: kind === 'object' ? text.valueOf(from) : from, from, depth }
-    if (selector.is === 'filter' && !holds(text, selector.test, child)) continue
-    if (found.push(child) > MATCHES_MAX) throw tooMany()
+    if (selector.is === 'filter' && !holds(selector.test, text, child, root)) continue
+    if (found.push(child) > MATCHES_MAX) throw tooManyMatches()
   }
 }
 
@@ -88,26 +99,7 @@ function rangeOf(
   return [Math.max(0, index), index + 1, 1]
 }
 
-function holds(text: JsonText, test: Test, current: Match): boolean {
+export function holds(test: Filter, text: JsonText, current: Match, root: Match): boolean {
   text.spend(SELECTOR_WORK)
-  switch (test.is) {
-    case 'some':
-      return test.tests.some(each => holds(text, each, current))
-    case 'every':
-      return test.tests.every(each => holds(text, each, current))
-    case 'not':
-      return !holds(text, test.test, current)
-    case 'present':
-      return valuesOf(text, test.term, current).length > 0
-    case 'comparison': {
-      const { how, left, right } = test
-      const [lefts, rights] = [valuesOf(text, left, current), valuesOf(text, right, current)]
-      const [a, b] = [left instanceof JsonText ? left : text, right instanceof JsonText ? right : text]
-      return lefts.some(x => rights.some(y => compare(how, a, x.at, b, y.at, text)))
-    }
-  }
-}
-
-function valuesOf(text: JsonText, term: Term, current: Match): Match[] {
-  return term instanceof JsonText ? [ROOT] : select(text, term.steps, term.isRelative ? current : ROOT)
+  return test(text, current, root)
 }

@@ -125,7 +125,14 @@ it('the parser takes what JSON.parse takes, with the same meaning', () => {
 
 it('any path gets an answer, and leaves a valid document', () => {
   const room = new ServerRoom({}, jsonCommands)
-  const paths = ['$..a[?(@.b>=1&&@["c"]=~"x"||!@.d)]', ".a[0,-1]['b']", '$.*[1:5:2]..*', '$[?@==$.a[0].b]']
+  const paths = [
+    '$..a[?(@.b>=1&&@["c"]=~"x"||!@.d)]',
+    ".a[0,-1]['b']",
+    '$.*[1:5:2]..*',
+    '$[?@==$.a[0].b]',
+    '$..[?(@.b + 1) * 2 in [4,{"a":[]}]||@~ size 1]',
+    '$.a.append(count($..b)).last()',
+  ]
   const names = ['JSON.GET', 'JSON.DEL', 'JSON.CLEAR', 'JSON.TOGGLE', 'JSON.ARRPOP', 'JSON.RESP']
   let refused = 0
   for (let n = 0; n < 4000; n++) {

@@ -18,7 +18,7 @@ import { Host, PROCESS, type Surroundings } from './host.ts'
 import type { Life } from './life.ts'
 import { takingTime, watchdogOf } from './work.ts'
 
-const { lua, loadRe2, runDebug, search } = offlineParts()
+const { lua, loadRe2, parseJsonPath, runDebug, search } = offlineParts()
 
 export class Machine extends Host {
   disk!: VirtualDisk
@@ -105,7 +105,15 @@ export class Machine extends Host {
       if (!common.log.avoidsDisk) files.enter('write')
       notice(text)
     }
-    const offline = offlinePorts({ ...common, lua, loadRe2, runDebug, search, processInfo: () => PROCESS })
+    const offline = offlinePorts({
+      ...common,
+      lua,
+      loadRe2,
+      parseJsonPath,
+      runDebug,
+      search,
+      processInfo: () => PROCESS,
+    })
     return {
       ...offline,
       runProxy,

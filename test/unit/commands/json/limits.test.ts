@@ -34,7 +34,7 @@ it('refuses a path that is too long or too much work', () => {
   room.say(`JSON.SET d $ ${nested(100)}`)
   expect(room.say(`JSON.GET d $${'.a'.repeat(40_000)}`)).toMatch(/^-ERR a path may have at most/)
   expect(room.say(`JSON.DEL d $${'..*'.repeat(12)}`)).toMatch(/^-ERR (the path takes|a path may match)/)
-  expect(room.say(`JSON.GET d $[?${'('.repeat(5000)}]`)).toMatch(/at most 32 filters/)
+  expect(room.say(`JSON.GET d $[?${'('.repeat(5000)}]`)).toMatch(/at most 128 filters/)
 })
 
 it('the documents of one command share its spare work', () => {

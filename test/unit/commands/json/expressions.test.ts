@@ -1,0 +1,105 @@
+// The paths of Redis 8.10: their results, their limits, and what a write with one logs.
+import { beforeEach, expect, it } from 'vitest'
+import { jsonCommands } from '../../../../server/commands/json/index.ts'
+import { ServerRoom } from '../server-room.ts'
+
+const PARCELS = [
+  '{"id":1,"kg":4,"to":"Oslo","tags":["cold","glass"]}',
+  '{"id":2,"kg":6.0,"to":"Troms\\u00f8","tags":[]}',
+  '{"id":3,"kg":-2.5,"tags":["cold"],"paid":false}',
+]
+const room = new ServerRoom({}, jsonCommands)
+beforeEach(() => {
+  room.say(`JSON.SET d $ {"p":[${PARCELS}],"rates":[6,10],"van":{"x":7,"y":2}}`)
+  room.logged()
+})
+
+/** The text of the reply, or the error. */
+const get = (...words: string[]): string =>
+  room
+    .raw(['JSON.GET', 'd', ...words])
+    .split('\r\n')
+    .at(-2)!
+
+it.each([
+  ['@.kg in [4.0, 6, "x"]', '[1,2]'],
+  ['@.kg in $.rates', '[2]'],
+  ["@.to nin ['Oslo']", '[2,3]'],
+  ['@.tags in [["cold"], {}]', '[3]'],
+  ['@.tags subsetof ["cold"]', '[2,3]'],
+  ['@.tags anyof ["glass", 1]', '[1]'],
+  ['@~ noneof ["paid"]', '[1,2]'],
+  ['@.to size 6', '[2]'],
+  ['@.tags empty false', '[1,3]'],
+  ['$.van == {"y":2,"x":7} && $.rates != [6.0,10]', '[1,2,3]'],
+  ['!!@.paid', '[3]'],
+  ['!(@.id % 2 == 0 || @.kg < 0)', '[1]'],
+  ['((@.id + 1) * 2 == @.kg)', '[1,2]'],
+  ['match(@.to, "s") || search(@.to, "ms")', '[2]'],
+  ['@.to.length() != 4', '[2,3]'],
+  ['@.tags[?count($.paid) == 1]', '[3]'],
+  ['@.kg / 0 || constructor(@) || abs(@.kg, 1)', '[]'],
+])('the filter %s finds %s', (filter, ids) => {
+  expect(get(`$.p[?${filter}].id`)).toBe(ids)
+})
+
+it.each([
+  ['$.van.x - $.van.y * 3 - 4', '[-3]'],
+  ['van.y / 2', '[1.0]'],
+  ['-$.van.x', '[-7]'],
+  ['(9007199254740993 + 2)', '[9007199254740995]'],
+  ['(9223372036854775807 + 1)', '[9.223372036854776e18]'],
+  ['$..kg.sum().append($..kg.min()).append($..kg.max())', '[7.5,-2.5,6.0]'],
+  ['avg($.rates) + stddev($.rates)', '[10.0]'],
+  ['$..kg.last().floor().abs() * ceiling(1.5)', '[6]'],
+  ['$.rates.index(0 - 2)', '[6]'],
+  ['concat(first($..to), "\\"", value($.p[2].tags[0]))', '["Oslo\\"cold"]'],
+  ['$.van~', '["x","y"]'],
+  ['$.rates.append($..id)', '[6,10,[1,2,3]]'],
+  ['$.p.sum()', '[]'],
+])('the projection %s gives %s', (path, results) => {
+  expect(get(path)).toBe(results)
+})
+
+it('only GET, MGET and RESP take a projection', () => {
+  expect(get('van.x', 'p.length()')).toBe('{"van.x":7,"p.length()":[3]}')
+  expect(room.pipeline('JSON.MGET d p.length()', 'JSON.RESP d van~')).toBe('["[3]"] ["x" "y"]')
+  for (const request of ['JSON.DEL d van~', 'JSON.SET d $.p.first() 1', 'JSON.TYPE d p.length()'])
+    expect(room.say(request)).toMatch(/^-ERR a projection/)
+  expect(room.logged()).toEqual([])
+})
+
+it('the paths of earlier releases mean what they meant', () => {
+  expect(get('$.p[?@.to != "Oslo"].id')).toBe('[2]')
+  room.say('JSON.SET d $ {"a":1,"a+1":5,"-$":{"a":6},"size":7}')
+  expect([get('$.a+1'), get('-$.a'), get('size')]).toEqual(['[5]', '6', '7'])
+})
+
+it.each([
+  ['JSON.NUMINCRBY d $.p[?@.id*2==4].kg 1', 'JSON.SET d $["p"][1]["kg"] 7.0'],
+  ['JSON.SET d $.van[?abs(@)>1] 100', 'JSON.SET d $["van"] {"x":100,"y":100}'],
+  ['JSON.DEL d $.p[?!@.to].tags[0]', 'JSON.SET d $["p"][2]["tags"] []'],
+  ['JSON.DEL d $[?length(@)]', 'JSON.DEL d'],
+  ['JSON.ARRINSERT d $[?sum(@)] 0 1', 'JSON.SET d $["rates"] [1,6,10]'],
+  ['JSON.CLEAR d $[?@~]', 'JSON.SET d $["van"] {}'],
+  ['JSON.MERGE d $[?@~] {"x":null}', 'JSON.SET d $["van"] {"y":2}'],
+  ['JSON.MSET e $ 1 d $[?@~].x 0', 'MULTI; JSON.SET e $ 1; JSON.SET d $["van"]["x"] 0; EXEC'],
+  ['JSON.DEL d $[?sum(@)<0]', ''],
+  ['JSON.DEL d $.p[?@.id==1]', 'JSON.DEL d $.p[?@.id==1]'],
+])('%s is logged so that older replicas can apply it', (request, logged) => {
+  room.say(request)
+  expect(room.logged().join('; ')).toBe(logged)
+})
+
+it('bounds depth and work, and takes long chains and lists', () => {
+  for (const opener of ['(', '!(', '-(', '[', '{"a":', 'abs(', '@.index(', '@[?'])
+    expect(get(`$[?${opener.repeat(5000)}]`)).toMatch(/at most 128 filters/)
+  expect(get(`(0${'+1'.repeat(20_000)})`)).toBe('[20000]')
+  expect(get(`$.van.x${'.abs()'.repeat(10_000)}`)).toBe('[7]')
+  expect(get(`$.van[?${'!'.repeat(50_001)}@==7]`)).toBe('[2]')
+  const numbers = Array.from({ length: 4000 }, (_, n) => n)
+  room.say(`JSON.SET d $ [${numbers}]`)
+  expect(get(`count($[?@ in [${numbers}]])`)).toBe('[4000]')
+  room.say(`JSON.SET d $ "${'x'.repeat(50_000)}"`)
+  expect(get(`$${'.append($)'.repeat(999)}`)).toMatch(/^-ERR the path takes too much work/)
+})
