@@ -1,5 +1,6 @@
 /* The resources that a process has used, as the kernel reports them in /proc (Linux only). */
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 /** The kernel's unit for CPU time. */
@@ -38,7 +39,7 @@ export function cpuTimes(pid: number): CpuTimes {
 /** `allUs` once all threads sleep, or after a second: the kernel's figure for a running thread lags. */
 export async function restingCpuUs(pid: number): Promise<number> {
   const threads = readdirSync(`/proc/${pid}/task`).map(thread => `/proc/${pid}/task/${thread}`)
-  const runs = (thread: string) => readFileSync(`${thread}/stat`, 'utf8').includes(') R ')
+  const runs = (thread: string) => ofThread(`${thread}/stat`).includes(') R ')
   for (let tries = 0; tries < 1000 && threads.some(runs); tries++) await sleep(1)
   return threads.reduce((sum, thread) => sum + threadTimes(`${thread}/schedstat`).ran * 1000, 0)
 }
@@ -61,8 +62,18 @@ export interface ThreadTimes {
   queued: number
 }
 
+/** Empty for a thread that has ended since it was listed. */
+function ofThread(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch (error) {
+    if (existsSync(dirname(path)) && (error as NodeJS.ErrnoException).code !== 'ESRCH') throw error
+    return ''
+  }
+}
+
 function threadTimes(path: string): ThreadTimes {
-  const [ran = 0, queued = 0] = readFileSync(path, 'utf8').split(' ').map(Number)
+  const [ran = 0, queued = 0] = ofThread(path).split(' ').map(Number)
   return { ran: ran / 1e6, queued: queued / 1e6 }
 }
 

@@ -33,18 +33,21 @@ export interface Case {
   after?: string
   /** The case leaves no key, so a batch is one request. */
   flushes?: boolean
+  /** The request uses up what `once` made: a batch is one request, and `once` runs before each. */
+  usesUp?: boolean
+  /** A subscription on another connection. */
+  listener?: string
   /** The most requests in a batch. */
   batch?: number
 }
 
 /** Cases that share their fixtures. */
 export interface Suite {
-  /** As in the command table. */
   group: string
   fixtures: Record<string, Fixture>
   cases: Case[]
-  /** For servers of its own. */
-  args?: string[]
+  /** Divides the larger sizes, for fixtures that are slow to build. */
+  divisor?: number
 }
 
 /** A text has a case in each line. `A|B rest` stands for `A rest` and `B rest`. */
@@ -89,7 +92,7 @@ export function fixturesOf(each: Case, { fixtures }: Suite): string[] {
 }
 
 export function hasSize(each: Case, suite: Suite): boolean {
-  return fixturesOf(each, suite).length > 0 || /\$value|<</.test(each.line)
+  return fixturesOf(each, suite).length > 0 || /\$value|\$n\b|<</.test(`${each.line} ${each.listener}`)
 }
 
 /** What differs between the requests of a batch. */
@@ -165,7 +168,7 @@ export function steps(...parts: (Fixture | string)[]): Fixture {
   }
 }
 
-/** A fixture with fewer elements, for what is slow to build or is never that large. */
+/** A fixture with fewer elements, for what is never that large. */
 export function fewer(divisor: number, fixture: Fixture): Fixture {
   return (key, n) => fixture(key, Math.max(sizes.small, n / divisor))
 }

@@ -2,9 +2,35 @@
 import { type Case, commandsOf, nameOf, type Suite } from './case.ts'
 import { collectionSuites } from './cases/collections.ts'
 import { keySuites } from './cases/keys.ts'
+import { newerTypeSuites } from './cases/newer-types.ts'
+import { searchSuite } from './cases/search.ts'
+import { serverSuites } from './cases/server.ts'
 import { stringSuites } from './cases/strings.ts'
 
-export const suites: Suite[] = [...stringSuites, ...collectionSuites, ...keySuites]
+export const suites: Suite[] = [
+  ...stringSuites,
+  ...collectionSuites,
+  ...keySuites,
+  ...serverSuites,
+  ...newerTypeSuites,
+  searchSuite,
+]
+
+/** The commands without a case, by the reason. */
+export const unmeasured: Record<string, string> = {
+  'ends the connection or the server': 'quit shutdown',
+  'turns the connection into a stream': 'monitor psync sync',
+  'the peers work in a child process; see the part saving': 'bgsave bgrewriteaof',
+  'needs a script that is running': 'script|kill function|kill',
+  'needs an ACL file': 'acl|load acl|save',
+  'always fails': 'module|load module|loadex module|unload',
+  'each server tests something else': 'pfselftest',
+  'needs a proxy; see the part proxy': 'proxy',
+  'needs other servers': 'failover migrate quorum|accept-loss quorum|leave',
+  'needs other nodes': 'cluster|failover cluster|forget cluster|meet cluster|replicate',
+  'needs slots that move': 'cluster|migrateslots cluster|cancelslotmigrations cluster|syncslots',
+  'is for a node that is being set up': 'cluster|flushslots cluster|reset cluster|set-config-epoch',
+}
 
 /** By `all`, `@group`, a command, or a piece of the case's name with `+` for each space. */
 function isCalled(each: Case, { group }: Suite, word: string): boolean {

@@ -3,12 +3,12 @@
  * connection sends batches of requests to bare servers, which take turns.
  */
 import { hasOracles } from '../../support/oracles.ts'
-import { type Maker, type ProcessOptions, startServer } from '../../support/server-process.ts'
 import { buildEarlier } from '../lineup.ts'
 import { cpuTimes, cpuTimesSince } from '../process-usage.ts'
 import { type Case, hasSize, nameOf, type SizeName, type Suite, sizes } from './case.ts'
 import { inspected, profile } from './profile.ts'
-import { dropFixtures, ErrorReply, type Runner, runnerOf, Trial } from './trial.ts'
+import { type Candidate, dropFixtures, type Runner, startRunner } from './runner.ts'
+import { ErrorReply, Trial } from './trial.ts'
 
 export interface Sweep {
   suites: Suite[]
@@ -30,11 +30,6 @@ export interface Result {
   failure?: string
 }
 
-interface Candidate extends ProcessOptions {
-  name: string
-  maker: Maker
-}
-
 function peersOf({ against }: Sweep): Candidate[] {
   if (against !== undefined) {
     const { commit, program } = buildEarlier(against)
@@ -48,23 +43,25 @@ function peersOf({ against }: Sweep): Candidate[] {
 }
 
 /**
- * Runs batches until the server has spent `warmUs` on them and their set-up, and up to four times as long
- * while its other threads still compile.
+ * Runs batches until the server has spent `warmUs` on them and their set-up, and up to five times as long
+ * until V8 has optimized the code: that takes thousands of short requests, and shows in the other threads.
  * @returns how many requests take about `batchUs`
  */
 async function warmUp(trial: Trial, batchUs: number, warmUs: number): Promise<number> {
   const { pid } = trial.runner.server
   const start = cpuTimes(pid)
-  let [count, us, othersUs, quietBatches] = [1, trial.firstUs, 0, 0]
-  for (let batches = 0; batches < 60; batches++) {
+  let [count, us, othersUs, quietBatches, requests] = [1, trial.firstUs, 0, 0, 0]
+  for (let batches = 0; batches < 100; batches++) {
     const { allUs, mainThreadUs } = cpuTimesSince(pid, start)
     quietBatches = allUs - mainThreadUs - othersUs < us / 10 ? quietBatches + 1 : 0
     othersUs = allUs - mainThreadUs
     const fitting = Math.min(trial.most, Math.ceil((count * batchUs) / us))
     const isSettled = fitting <= count * 2 && (batches > 0 || us > 10 * batchUs || trial.most === 1)
+    const isOptimized = quietBatches >= 3 && (requests >= 10_000 || us / count > 500)
     count = fitting
-    if (isSettled && mainThreadUs >= warmUs * (quietBatches >= 3 ? 1 : 4)) break
+    if (isSettled && mainThreadUs >= warmUs * (isOptimized ? 1 : 5)) break
     us = await trial.measure(count)
+    requests += count
   }
   return count
 }
@@ -93,11 +90,10 @@ export async function sweep(options: Sweep): Promise<Result[]> {
 
   async function measure(each: Case, suite: Suite, n: number): Promise<Pick<Result, 'peer' | 'times'>> {
     const trials: Trial[] = []
-    const enter = async ({ name, maker, ...rest }: Candidate) => {
-      const { args = [] } = suite
-      const id = `${name} ${args}`
-      if (!runners.get(id)?.server.isRunning)
-        runners.set(id, await runnerOf(name, await startServer(maker, { ...rest, args })))
+    const enter = async (candidate: Candidate) => {
+      const isCluster = suite.group === 'cluster'
+      const id = `${candidate.name} ${isCluster}`
+      if (!runners.get(id)?.server.isRunning) runners.set(id, await startRunner(candidate, isCluster))
       const trial = new Trial(runners.get(id)!, each, suite, n)
       trials.push(trial)
       trial.firstUs = await trial.measure(1)
@@ -129,10 +125,11 @@ export async function sweep(options: Sweep): Promise<Result[]> {
   const results: Result[] = []
   for (const size of options.sizes) {
     for (const suite of options.suites) {
-      console.error(`measuring ${suite.group}, ${size} ...`)
+      console.error(`measuring ${suite.group}, ${size}, from ${nameOf(suite.cases[0]!)} ...`)
+      const n = Math.max(sizes.small, sizes[size] / (suite.divisor ?? 1))
       for (const each of suite.cases.filter(each => size === 'small' || hasSize(each, suite))) {
         const failed = (error: Error) => ({ times: [], failure: error.message })
-        const outcome = await measure(each, suite, sizes[size]).catch(failed)
+        const outcome = await measure(each, suite, n).catch(failed)
         results.push({ name: nameOf(each), group: suite.group, size, ...outcome })
       }
       for (const runner of runners.values()) if (runner.server.isRunning) await dropFixtures(runner)

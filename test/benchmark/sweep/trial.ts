@@ -1,15 +1,12 @@
 // One case on one server: its fixtures and copies, and the CPU time of its batches.
 import { connect, type Socket } from 'node:net'
-import { setTimeout as sleep } from 'node:timers/promises'
-import type { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
-import type { ServerProcess } from '../../support/server-process.ts'
 import { restingCpuUs } from '../process-usage.ts'
 import { ReplyCounter } from '../reply-counter.ts'
 import { encode } from '../row.ts'
 import { allWordsOf, type Case, compile, fixturesOf, type Suite, sizes, type Template } from './case.ts'
+import { patienceMs, type Runner, untilFreed } from './runner.ts'
 
-const patienceMs = 120_000
 const buffer = Buffer.allocUnsafe(1 << 20)
 const firstTurn = { copy: 0, i: 0, serial: 0 }
 
@@ -50,32 +47,6 @@ class Pipe {
   }
 }
 
-export interface Runner {
-  name: string
-  server: ServerProcess
-  admin: RawClient
-  /** The fixtures that it has. */
-  built: Set<string>
-}
-
-export async function runnerOf(name: string, server: ServerProcess): Promise<Runner> {
-  return { name, server, admin: await server.connect({ patienceMs }), built: new Set() }
-}
-
-export async function dropFixtures({ admin, built }: Runner): Promise<void> {
-  await admin.send('FLUSHALL', 'SYNC')
-  built.clear()
-}
-
-/** Waits for the memory that it frees after replying, and tells whether there was any. */
-async function untilFreed({ admin }: Runner): Promise<boolean> {
-  for (let polls = 0; polls < 10_000; polls++) {
-    if (/lazyfree_pending_objects:0/.test(String(plain(await admin.send('INFO', 'memory'))))) return polls > 0
-    await sleep(10)
-  }
-  throw new Error('the server does not finish freeing')
-}
-
 export class Trial {
   readonly runner: Runner
   /** The most requests in a batch. */
@@ -92,6 +63,7 @@ export class Trial {
   private readonly scratch: string[]
   private readonly sharesCopy: boolean
   private readonly hasCopies: boolean
+  private listener: Pipe | undefined
   private line: Template | undefined
   private before: Template | undefined
   private copies = 0
@@ -109,7 +81,7 @@ export class Trial {
     this.sharesCopy = n > sizes.small && this.scratch.some(word => word.endsWith('~'))
     this.hasCopies = this.scratch.some(word => word.slice(0, -1) in suite.fixtures)
     const isCostly = n > sizes.small && this.hasCopies && !this.sharesCopy
-    this.most = each.batch ?? (each.flushes || isCostly ? 1 : this.hasCopies ? 1000 : 2000)
+    this.most = each.batch ?? (each.flushes || each.usesUp || isCostly ? 1 : this.hasCopies ? 1000 : 2000)
   }
 
   /** Runs a batch without measuring it. */
@@ -134,6 +106,7 @@ export class Trial {
 
   async end(): Promise<void> {
     this.pipe.close()
+    this.listener?.close()
     await this.runner.admin.send('DEL', 'out', ...this.scratchKeys())
     if (this.each.after && this.line) await this.ask(this.each.after)
   }
@@ -152,7 +125,11 @@ export class Trial {
     const { each, n, sharesCopy, hasCopies } = this
     for (const name of fixturesOf(each, this.suite)) await this.build(name)
     if (each.flushes) this.runner.built.clear()
-    if (this.line === undefined) {
+    if (each.listener && !this.listener) {
+      this.listener = new Pipe(this.runner.server.port)
+      await this.listener.send([compile(each.listener, n).fill(firstTurn)])
+    }
+    if (this.line === undefined || each.usesUp) {
       const reply = each.once && (await this.ask(each.once))
       this.line = compile(each.line, n, reply)
       if (each.before) this.before = compile(each.before, n, reply)
