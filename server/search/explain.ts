@@ -104,7 +104,7 @@ class Explainer {
     return root.is === 'all' ? `VECTOR ${text}` : block('VECTOR ', [this.clause(root)], ` => ${text}`)
   }
 
-  private clause(node: Node, weight = 1, isInPhrase = false): Outline {
+  private clause(node: Node, weight = 1): Outline {
     const fields = scopeOf(node)
     const scope = fields === null ? '' : scopeText(fields)
     const after = attributesText(weight, node.is === 'and' ? node : undefined)
@@ -117,22 +117,16 @@ class Explainer {
         const name = node.is === 'and' ? (node.isPhrase ? 'EXACT' : 'INTERSECT') : 'UNION'
         return block(
           `${scope}${name} `,
-          node.parts.map(part => this.clause(part, 1, name === 'EXACT')),
+          node.parts.map(part => this.clause(part)),
           after,
         )
       }
       case 'not':
       case 'optional':
         return block(upperCase(node.is), [this.clause(node.part)], after)
-      case 'word': {
-        if (node.pattern.is !== 'exact') return scope + patternText(node.pattern) + after
-        const { dialect, isVerbatim } = this.query.options
-        const isQuoted =
-          dialect > 1 && !(node.usesStem || isVerbatim || isInPhrase) && node.pattern.text !== ''
-        return isQuoted
-          ? block(`${scope}EXACT `, [scope + node.pattern.text], after)
-          : this.word(node, scope, weight)
-      }
+      case 'word':
+        if (node.pattern.is === 'exact') return this.word(node, scope, weight)
+        return scope + patternText(node.pattern) + after
       case 'tag':
         return block(`TAG:@${node.field.name} `, node.patterns.map(tagOutline), after)
       case 'range': {

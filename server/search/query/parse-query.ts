@@ -6,6 +6,7 @@
  *   -a b       (-a) b                -(a b), up to the next `-`, `~` or phrase; `~` up to the next `~`
  *   @f:a b|c   ((@f:a) b) | c        @f:((a b) | c)
  *
+ * In dialect 2, `@f:a` also takes the numbers, patterns and parameters that follow it, as in Redis.
  * Dialect 1 has no parameters, vectors, comparisons or single quotes, and where dialect 2 refuses a field
  * that is unknown or of another type, it matches nothing.
  *
@@ -25,7 +26,7 @@ import { bracketedOf } from './option-filters.ts'
 import { type OptionFilter, type QueryOptions, slopOf } from './options.ts'
 import { type Bracketed, comparedWith, readBracketed, readTags, readWordPattern } from './parse-values.ts'
 import { VectorParser } from './parse-vectors.ts'
-import { Scanner, termEnd } from './scanner.ts'
+import { Scanner } from './scanner.ts'
 import { ALL, allOf, NONE, type Node, type Query, type TagPattern } from './tree.ts'
 
 const QUERY_BYTES_MAX = 2 ** 20
@@ -35,12 +36,10 @@ const CLAUSES_MAX = 10_000
 const TREE_BYTES = 32
 const NO_STOP_WORDS: ReadonlySet<string> = new Set()
 
-/** As in Redis, a number is one word with its sign and its point. */
-const NUMERAL = /(?:-\d+(?:\.\d+)?|\d+\.\d+)(?![\w\\\x80-\xff])/y
-const WITH_EXPONENT = /-?\d+(?:\.\d*)?e[-+]?\d+(?![\w\\\x80-\xff])/iy
 const COMPARISON = /[\0- ]*(?:==|!=|<=|>=|<|>)/y
 const IS_MISSING = /ismissing[\0- ]*\((?=[\0- ]*@)/iy
 const VECTOR_RANGE = /[\0- ]*VECTOR_RANGE\b/iy
+const AFTER_BRACKET = /(?<=[^\\][)}])/y
 const NEAREST = /=>[\0- ]*\[/y
 
 /** The TEXT fields that words are sought in. */
@@ -63,6 +62,8 @@ class Parser {
   /** Where words without a field are sought. */
   private readonly everywhere: Scope
   private fieldsUsed = 0
+  /** As in Redis, from the first field on that indexes them. */
+  private takesEmptyTags = false
   private depth = 0
   private clauses = 0
 
@@ -81,10 +82,11 @@ class Parser {
 
   query(): Query {
     const { scanner, options, vectors } = this
-    const parts = [(scanner.skip() === '' ? null : this.expression(this.everywhere)) ?? NONE]
+    const root = scanner.skip() === '' ? null : this.expression(this.everywhere)
     const hasNearest = !scanner.isFirstDialect && scanner.match(NEAREST) !== null
     const nearest = hasNearest ? vectors.nearest(() => this.typedField('VECTOR')!) : null
     if (scanner.skip() !== '') throw scanner.error()
+    const parts = [root ?? (hasNearest ? ALL : NONE)]
     for (const filter of options.filters) parts.push(this.filter(filter))
     if (options.inKeys !== null) parts.push({ is: 'keys', keys: options.inKeys })
     const bytes = TREE_BYTES * scanner.text.length + scanner.substituted
@@ -114,9 +116,13 @@ class Parser {
   }
 
   /** Clauses that must all match, while `goesOn` is true for the character that begins the next one. */
-  private sequence(part: () => Node | null, goesOn: (next: string) => boolean = () => true): Node | null {
+  private sequence(
+    part: () => Node | null,
+    goesOn: (next: string) => boolean = () => true,
+    first = part(),
+  ): Node | null {
     const { scanner } = this
-    const found = [part()]
+    const found = [first]
     while (!['', ')', '|', '='].includes(scanner.skip()) && goesOn(scanner.next)) found.push(part())
     return this.groups.of('and', found)
   }
@@ -125,17 +131,14 @@ class Parser {
     const { scanner } = this
     if (++this.depth > DEPTH_MAX) throw new SearchError(`ERR A query may be ${DEPTH_MAX} levels deep`)
     scanner.skip()
-    const numeral = (scanner.isFirstDialect ? null : scanner.match(WITH_EXPONENT)) ?? scanner.match(NUMERAL)
     let node: Node | null
-    if (numeral !== null)
-      node = this.attributed(this.word({ is: scanner.take('*') ? 'prefix' : 'exact', text: numeral }, scope))
-    else if (scanner.take('-')) node = this.prefixed('not', scope)
+    if (!scanner.isAtNumeral && scanner.take('-')) node = this.prefixed('not', scope)
     else if (scanner.take('~')) node = this.prefixed('optional', scope)
-    else if (scanner.isFirstDialect && this.isAtPlainWord()) {
+    else if (scanner.isFirstDialect && scanner.isAtPlainWord) {
       node = this.attributed(
         this.sequence(
           () => this.primary(scope),
-          () => this.isAtPlainWord(),
+          () => scanner.isAtPlainWord,
         ),
       )
     } else node = this.attributed(this.primary(scope))
@@ -146,16 +149,20 @@ class Parser {
   private prefixed(is: 'not' | 'optional', scope: Scope): Node | null {
     const rest = (): Node | null => this.alternatives(() => this.unary(scope))
     const part = this.scanner.isFirstDialect
-      ? this.sequence(rest, next => !(is === 'not' ? '-~"' : '~').includes(next))
+      ? this.sequence(rest, next => this.scanner.isAtNumeral || !(is === 'not' ? '-~"' : '~').includes(next))
       : this.unary(scope)
     if (is === 'not' && part?.is === 'not') return part.part
     return part === null ? null : { is, part }
   }
 
-  private isAtPlainWord(): boolean {
-    const { text, at } = this.scanner
-    const end = termEnd(text, at)
-    return end > at && text[end] !== '*'
+  /** After `@f:`. */
+  private inFields(scope: Scope): Node | null {
+    const { scanner } = this
+    const part = (): Node | null => this.unary(scope)
+    if (scanner.isFirstDialect) return this.alternatives(part)
+    const first = part()
+    if (scanner.match(AFTER_BRACKET) !== null) return first
+    return this.sequence(part, next => next === '$' || scanner.isAtNumeral || scanner.isAtPattern, first)
   }
 
   private attributed(node: Node | null): Node | null {
@@ -168,7 +175,8 @@ class Parser {
     attributes.end()
     if (node === null) return null
     let part = usesSound === undefined ? node : withSound(node, usesSound)
-    part = withNearness(part, slop, isInOrder)
+    // As in Redis, attributes cannot switch off the request's SLOP or INORDER.
+    part = withNearness(part, slop === -1 ? this.options.slop : slop, this.options.isInOrder || isInOrder)
     return weight === undefined ? part : { is: 'weighted', part, weight }
   }
 
@@ -176,7 +184,7 @@ class Parser {
 
   private primary(scope: Scope): Node | null {
     const { scanner } = this
-    const { next, text, at } = scanner
+    const { next } = scanner
     this.count()
     if (scanner.take('(')) {
       const node = this.expression(scope)
@@ -185,15 +193,9 @@ class Parser {
     }
     if (next === '@') return this.aboutField(scope)
     if (scanner.isAtQuote && !scanner.isAtQuotedPrefix) return this.phrase(scanner.inQuotes(), scope)
-    if (
-      next === '*' &&
-      !/[$"']/.test(text.charAt(at + 1)) &&
-      termEnd(text, at + 1) === at + 1 &&
-      scanner.take('*')
-    )
-      return ALL
+    if (scanner.isAtLoneStar && scanner.take('*')) return ALL
     if (!scanner.isFirstDialect && scanner.match(IS_MISSING) !== null) return this.missing()
-    return this.word(readWordPattern(scanner), scope)
+    return this.word(scope)
   }
 
   private count(): void {
@@ -201,11 +203,13 @@ class Parser {
       throw new SearchError(`ERR A query may have at most ${CLAUSES_MAX} clauses`)
   }
 
-  private word(given: Pattern, fields: Scope, isVerbatim = this.options.isVerbatim): Node | null {
+  /** As in Redis, a stop word from a parameter is sought, and so never widens the query. */
+  private word(fields: Scope): Node | null {
+    const isParameter = this.scanner.next === '$'
+    const given = readWordPattern(this.scanner)
     const pattern = { ...given, text: folded(given.text) }
-    return pattern.is === 'exact' && this.stopWords.has(pattern.text)
-      ? null
-      : this.sought(pattern, fields, isVerbatim)
+    if (pattern.is === 'exact' && !isParameter && this.stopWords.has(pattern.text)) return null
+    return this.sought(pattern, fields, this.options.isVerbatim)
   }
 
   private sought(pattern: Pattern, fields: Scope, isVerbatim: boolean): Node {
@@ -258,9 +262,9 @@ class Parser {
     do
       names.push({
         at: scanner.at++,
-        name: names.length > 0 && scanner.isAtQuote ? scanner.inQuotes() : scanner.word(),
+        name: names.length > 0 && scanner.skipBlanks().isAtQuote ? scanner.inQuotes() : scanner.word(),
       })
-    while (scanner.next === '|')
+    while (scanner.skipBlanks().next === '|')
     const first = (type: FieldType): Field | null => {
       if (names.length > 1) throw scanner.error()
       return this.fieldOf(names[0]!.name, type, names[0]!.at)
@@ -285,14 +289,13 @@ class Parser {
     }
     const fields = new Set(names.map(({ name, at }) => this.fieldOf(name, 'TEXT', at)))
     const scope = (scanner.isFirstDialect ? outer : this.everywhere).filter(field => fields.has(field))
-    return this.groups.closed(
-      scanner.isFirstDialect ? this.alternatives(() => this.unary(scope)) : this.unary(scope),
-    )
+    return this.groups.closed(this.inFields(scope))
   }
 
   private tags(field: Field | null, given: readonly TagPattern[]): Node {
     if (field === null) return NONE
-    if (!field.flags.has('INDEXEMPTY') && given.some(({ text }) => text === '')) throw notEmpty()
+    this.takesEmptyTags ||= field.flags.has('INDEXEMPTY')
+    if (!this.takesEmptyTags && given.some(({ text }) => text === '')) throw notEmpty()
     return {
       is: 'tag',
       field,
@@ -349,7 +352,7 @@ function bounded(bracketed: Bracketed, fieldOf: (type: FieldType) => Field | nul
 
 function withNearness(node: Node, slop: number | undefined, isInOrder: boolean | undefined): Node {
   if (node.is === 'weighted') return { ...node, part: withNearness(node.part, slop, isInOrder) }
-  if (node.is !== 'and') return node
+  if (node.is !== 'and' || node.isPhrase) return node
   return {
     ...node,
     slop: slop === undefined ? node.slop : slopOf(slop),

@@ -30,13 +30,9 @@ function affixed(text: string, hasStart: boolean, hasEnd: boolean): Pattern {
 
 /** `w'a?c*'`, if that is next. */
 function readWildcard(scanner: Scanner): Pattern | null {
-  const quote = scanner.text[scanner.at + 1]
-  if (scanner.isFirstDialect || scanner.next !== 'w' || (quote !== "'" && quote !== '"')) return null
+  if (!scanner.isAtWildcard) return null
   const inside = ++scanner.at + 1
-  if (!scanner.text.includes(quote, inside)) {
-    scanner.at--
-    return null
-  }
+  const quote = scanner.next
   if (scanner.text[inside] !== '$')
     return inexact({
       is: 'wildcard',
@@ -49,7 +45,9 @@ function readWildcard(scanner: Scanner): Pattern | null {
 }
 
 function readWord(scanner: Scanner): string {
-  return scanner.next === '$' || scanner.isAtQuote ? scanner.value().replace(ESCAPE, '$1') : scanner.word()
+  return scanner.next === '$' || scanner.isAtQuote
+    ? scanner.value().replace(ESCAPE, '$1')
+    : scanner.wordOrNumeral()
 }
 
 /** `word`, `pre*`, `*fix`, `*in*`, `%fuzzy%` or a wildcard. */
@@ -57,10 +55,10 @@ export function readWordPattern(scanner: Scanner): Pattern {
   const wildcard = readWildcard(scanner)
   if (wildcard !== null) return wildcard
   let distance = 0
-  while (distance < EDITS_MAX && scanner.take('%')) distance++
+  while (distance < EDITS_MAX && scanner.skipBlanks().take('%')) distance++
   if (distance > 0) {
     const text = readWord(scanner.skipBlanks())
-    scanner.expect('%'.repeat(distance))
+    for (let n = 0; n < distance; n++) scanner.expect('%')
     return inexact({ is: 'fuzzy', text, distance })
   }
   const hasStart = scanner.take('*')
@@ -76,30 +74,41 @@ export function readTags(scanner: Scanner): TagPattern[] {
   return patterns
 }
 
-/** Departs from Redis: punctuation without a backslash is part of the tag, unless it has a meaning here. */
+/**
+ * Departs from Redis: punctuation without a backslash is part of the tag, unless it has a meaning here. And a
+ * parameter keeps its backslashes, so that one user's name cannot stand for that of another.
+ */
 function readTag(scanner: Scanner): TagPattern {
   const hasStart = scanner.take('*')
   const pieces: string[] = []
   const written: string[] = []
   do {
     const { isAtQuote, next } = scanner
-    const piece = next === '$' ? scanner.value() : isAtQuote ? scanner.inQuotes() : plainTag(scanner)
-    pieces.push(next === '$' ? piece : piece.replace(ESCAPE, '$1'))
-    for (const word of next === '$' || isAtQuote ? [piece] : piece.split(/(?<!\\) +/)) written.push(word)
+    for (const piece of next === '$'
+      ? [scanner.value()]
+      : isAtQuote
+        ? [scanner.inQuotes()]
+        : plainWords(scanner)) {
+      pieces.push(next === '$' ? piece : piece.replace(ESCAPE, '$1'))
+      written.push(piece)
+    }
   } while (scanner.match(BEFORE_PIECE) !== null)
   return { ...affixed(pieces.join(' '), hasStart, scanner.take('*')), written }
 }
 
-function plainTag(scanner: Scanner): string {
-  const { text, at: start } = scanner
-  let end = start
-  for (let at = start; at < text.length && !'|{}*'.includes(text[at]!); at++) {
-    if (at > end && scanner.hasParameterAt(at)) break
-    if (text[at] === '\\' && at + 1 < text.length) end = ++at + 1
-    else if (text[at]! > ' ') end = at + 1
-  }
-  if (end === start) throw scanner.error()
-  return text.slice(start, (scanner.at = end))
+/** With their escapes. */
+function plainWords(scanner: Scanner): string[] {
+  const { text } = scanner
+  const words: string[] = []
+  let end = scanner.at
+  do {
+    for (end = scanner.at; text.charAt(end) > ' ' && !'|{}*'.includes(text[end]!); end++)
+      if (text[end] === '\\' && end + 1 < text.length) end++
+    if (end === scanner.at) throw scanner.error()
+    words.push(text.slice(scanner.at, (scanner.at = end)))
+  } while (scanner.match(BEFORE_PIECE) !== null && !scanner.hasParameterAt(scanner.at))
+  scanner.at = end
+  return words
 }
 
 export type Bracketed = { readonly interval: Interval } | Omit<CircleNode, 'is' | 'field'>

@@ -15,10 +15,13 @@ const NUMBER = /(?:inf(?:inity)?|(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)(?!\w)/iy
 /** Each use of a parameter may copy its value. */
 const SUBSTITUTED_BYTES_MAX = 16 * 2 ** 20
 
+/** As in Redis, a number is one word with its sign, its point and its exponent. */
+const NUMERAL = /-?\d+(?:(?:\.\d*)?e[-+]?\d+|\.\d+)?(?![\w\\\x80-\xff])/iy
+const FIRST_NUMERAL = /-?\d+(?:\.\d+)?(?:e-?\d+)?(?![\w\\\x80-\xff])/iy
 const TERM = /[\w\x80-\xff]+|\\[\t-\r -/:-@[-`{-~]/y
 
 /** Where the word ends that begins `at`. Unlike in a document, only blanks and punctuation have escapes. */
-export function termEnd(text: string, at: number): number {
+function termEnd(text: string, at: number): number {
   let end = at
   for (TERM.lastIndex = at; TERM.test(text); ) end = TERM.lastIndex
   return end
@@ -51,6 +54,34 @@ export class Scanner {
   get isAtQuotedPrefix(): boolean {
     const end = this.closingQuote()
     return !this.isFirstDialect && end > this.at + 1 && this.text[end + 1] === '*'
+  }
+
+  get isAtNumeral(): boolean {
+    return this.numeralEnd(this.at) > this.at
+  }
+
+  /** Whether a word or number is next that is no pattern. */
+  get isAtPlainWord(): boolean {
+    const end = this.wordEnd(this.at)
+    return end > this.at && this.text[end] !== '*'
+  }
+
+  /** Whether a `*` is next that begins no pattern. */
+  get isAtLoneStar(): boolean {
+    const after = this.at + 1
+    return this.next === '*' && !/[$"']/.test(this.text.charAt(after)) && this.wordEnd(after) === after
+  }
+
+  get isAtWildcard(): boolean {
+    const { text, at } = this
+    const quote = text[at + 1]
+    if (this.isFirstDialect || this.next !== 'w') return false
+    return (quote === "'" || quote === '"') && text.includes(quote, at + 2)
+  }
+
+  get isAtPattern(): boolean {
+    if (this.isAtQuote) return this.isAtQuotedPrefix
+    return this.next === '%' || this.isAtWildcard || this.text[this.wordEnd(this.at)] === '*'
   }
 
   /** Whether `$` and the name of a parameter stand there. */
@@ -102,6 +133,10 @@ export class Scanner {
     return unescaped(this.text.slice(this.at, (this.at = end)))
   }
 
+  wordOrNumeral(): string {
+    return this.isAtNumeral ? this.text.slice(this.at, (this.at = this.numeralEnd(this.at))) : this.word()
+  }
+
   /** A word, a text in quotes, or the value of `$name`. */
   value(): string {
     if (this.isAtQuote && !this.isFirstDialect) return this.inQuotes()
@@ -150,6 +185,16 @@ export class Scanner {
     const near = this.text.slice(at, Math.min(at + 32, Math.max(at + 1, termEnd(this.text, at))))
     const hint = this.isFirstDialect && VECTOR_CLAUSE.test(this.text) ? '; vectors need DIALECT 2' : ''
     return new SearchError(`${what} at offset ${at} near ${near || 'the end'}${hint}`)
+  }
+
+  private numeralEnd(at: number): number {
+    const numeral = this.isFirstDialect ? FIRST_NUMERAL : NUMERAL
+    numeral.lastIndex = at
+    return numeral.test(this.text) ? numeral.lastIndex : at
+  }
+
+  private wordEnd(at: number): number {
+    return Math.max(this.numeralEnd(at), termEnd(this.text, at))
   }
 
   private closingQuote(): number {
