@@ -149,16 +149,11 @@ export class Catalog {
   }
 
   /** A cluster skips nothing, since a later scan on another shard would not reach this one. */
-  addSynonyms(given: string, group: string, words: readonly string[], skipsScan: boolean): void {
+  addSynonyms(ctx: ServerContext, index: string, group: string, words: string[], skipsScan: boolean): void {
     const { indexes, server } = this
-    const name = this.resolve(given)
-    const added = indexes.lexicon.addSynonyms(name, group, words)
-    const index = indexes.all.find(each => each.name === name)
-    if (index === undefined || isReplayed(server) || server.keyspace.state.bySlot) return
-    indexes.settle()
-    const { clock, lateSynonyms } = index.store
-    if (!skipsScan) lateSynonyms.clear()
-    else for (const word of added) lateSynonyms.getOrInsertComputed(group, () => new Map()).set(word, clock)
+    const later = ctx.inTransaction && !isReplayed(server) ? 'later-on-primary' : 'later'
+    const reach = skipsScan && !server.keyspace.state.bySlot ? later : ''
+    indexes.lexicon.addSynonyms(this.resolve(index), group, words, reach)
   }
 
   /** Only the server that has run the command skips the scan: replicas and loads always make it. */

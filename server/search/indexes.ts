@@ -20,7 +20,7 @@ import { Lexicon } from './lexicon.ts'
 import { Prefixes } from './prefixes.ts'
 import type { Definition } from './schema/definition.ts'
 import { parseDefinition } from './schema/parse-definition.ts'
-import { partsOf } from './stored.ts'
+import { partsOf, pathOf } from './stored.ts'
 import { type Languages, Linguist } from './text/language.ts'
 
 /** With this many changed keys that no command has settled, background work does it. */
@@ -58,6 +58,7 @@ export class Indexes implements KeyChanges, Surroundings {
     this.source = new Source(server.keyspace, patterns)
     this.lexicon = new Lexicon(server)
     this.wake = wake
+    server.metadata.listen('index-synonym', (entries, isWhole) => this.followSynonyms(entries, isWhole))
     server.keyspace.compaction.others = mover => this.compact(mover)
   }
 
@@ -97,6 +98,23 @@ export class Indexes implements KeyChanges, Surroundings {
       if (index instanceof Index && (isLoaded || this.server.loading)) index.isRebuilding = true
     }
     this.list()
+  }
+
+  /** Notes from when on those hold that skip the scan. As in Redis, a load gives them to all documents. */
+  private followSynonyms(entries: Iterable<string>, isLoaded: boolean): void {
+    const { keyspace, loading, metadata } = this.server
+    for (const entry of entries) {
+      const [name, group, word] = pathOf('index-synonym', entry) ?? []
+      const index = this.known.get(name!)?.index
+      if (!(index instanceof Index)) continue
+      const { store } = index
+      const reach = metadata.get('index-synonym', entry)
+      if (!reach) store.lateSynonyms.get(group!)?.delete(word!)
+      else if (!isLoaded && !loading && (reach === 'later' || !keyspace.state.isReplica)) {
+        this.settle()
+        store.lateSynonyms.getOrInsertComputed(group!, () => new Map()).set(word!, store.clock)
+      }
+    }
   }
 
   private define(name: string, stored: string, old: Known | undefined): Index | SearchError {

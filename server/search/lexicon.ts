@@ -2,7 +2,7 @@
 import { KIND_BYTES_MAX } from '../engine/metadata/metadata.ts'
 import type { Server } from '../engine/server.ts'
 import { SearchError } from './error.ts'
-import { isReplayed, pathOf, type SearchKind, store } from './stored.ts'
+import { isReplayed, pathOf, type Reach, type SearchKind, store } from './stored.ts'
 import { folded } from './text/unicode.ts'
 
 const WORD_BYTES_MAX = 1024
@@ -27,11 +27,14 @@ export class Lexicon {
   private readonly dictionaries = new Sets()
   /** By index. */
   private readonly synonyms = new Map<string, { readonly byWord: Sets; readonly byGroup: Sets }>()
+  /** By index: the names of the entries that do not reach all documents. */
+  private readonly late = new Sets()
 
   constructor(server: Server) {
     this.server = server
     this.follow('dictionary-word', ([name, word], isIn) => this.dictionaries.put(name!, word!, isIn))
-    this.follow('index-synonym', ([index, group, word], isIn) => {
+    this.follow('index-synonym', ([index, group, word], isIn, entry) => {
+      this.late.put(index!, entry, Boolean(server.metadata.get('index-synonym', entry)))
       const { byWord, byGroup } = this.synonyms.getOrInsertComputed(index!, () => ({
         byWord: new Sets(),
         byGroup: new Sets(),
@@ -72,17 +75,17 @@ export class Lexicon {
     return Array.from(synonyms?.byWord.get(word) ?? [], group => [group, [...synonyms!.byGroup.get(group)!]])
   }
 
-  /** Returns those that are new in the group. @throws SearchError */
-  addSynonyms(index: string, group: string, words: readonly string[]): string[] {
+  /** As in Redis, an update that reaches all documents brings the earlier ones too. @throws SearchError */
+  addSynonyms(index: string, group: string, words: readonly string[], reach: Reach): void {
     const members = words.map(folded)
     for (const word of members) {
       const groups = this.groupsByWord(index).get(word)
       if (groups !== undefined && groups.size >= GROUPS_MAX && !groups.has(group) && !isReplayed(this.server))
         throw new SearchError(`Maximum group IDs per term limit reached: ${GROUPS_MAX}`)
     }
-    const added = members.filter(word => !this.groupsByWord(index).get(word)?.has(group))
-    this.add('index-synonym', [index, group], members)
-    return added
+    this.add('index-synonym', [index, group], members, reach)
+    if (reach === '')
+      for (const entry of this.late.get(index) ?? []) store(this.server, 'index-synonym', entry, '')
   }
 
   dropSynonyms(index: string): void {
@@ -92,7 +95,7 @@ export class Lexicon {
   }
 
   /** All or none. */
-  private add(kind: SearchKind, list: readonly string[], words: readonly string[]): number {
+  private add(kind: SearchKind, list: readonly string[], words: readonly string[], value = ''): number {
     const { server } = this
     if (!isReplayed(server) && [...list, ...words].some(text => text.length > WORD_BYTES_MAX))
       throw new SearchError(`ERR A word or name may have at most ${WORD_BYTES_MAX} bytes`)
@@ -101,14 +104,15 @@ export class Lexicon {
       throw new SearchError(FULL)
     const names = [...new Set(words)].map(word => JSON.stringify([...list, word]))
     const added = names.filter(name => server.metadata.get(kind, name) === undefined)
-    if (added.length > 0 && !isReplayed(server)) this.checkRoom(kind, added)
-    for (const name of added) store(server, kind, name, '')
+    if (added.length > 0 && !isReplayed(server)) this.checkRoom(kind, added, value)
+    for (const name of added) store(server, kind, name, value)
     return added.length
   }
 
-  private checkRoom(kind: SearchKind, names: readonly string[]): void {
+  private checkRoom(kind: SearchKind, names: readonly string[], value: string): void {
     const { keyspace, metadata } = this.server
-    if (metadata.bytesWith(kind, names) > KIND_BYTES_MAX) throw new SearchError(FULL)
+    if (metadata.bytesWith(kind, names) + names.length * value.length > KIND_BYTES_MAX)
+      throw new SearchError(FULL)
     const unstamped = names.filter(name => metadata.get('index-stamp', `${kind} ${name}`) === undefined)
     if (
       keyspace.state.bySlot &&
@@ -121,11 +125,11 @@ export class Lexicon {
       )
   }
 
-  private follow(kind: SearchKind, put: (path: string[], isIn: boolean) => void): void {
+  private follow(kind: SearchKind, put: (path: string[], isIn: boolean, entry: string) => void): void {
     const { metadata } = this.server
     const look = (name: string): void => {
       const path = pathOf(kind, name)
-      if (path !== null) put(path, metadata.get(kind, name) !== undefined)
+      if (path !== null) put(path, metadata.get(kind, name) !== undefined, name)
     }
     for (const [name] of metadata.entries(kind)) look(name)
     metadata.listen(kind, names => names.forEach(look))

@@ -4,8 +4,9 @@
  * FT.ALTER after SCHEMA ADD. So the stored form lasts as long as the commands do. An alias is its index's
  * name.
  *
- * Each word of a group of synonyms or of a dictionary is an entry without a value, named by the JSON array
+ * Each word of a group of synonyms or of a dictionary is an entry named by the JSON array
  * `[index, group, word]` or `[dictionary, word]`. So what two shards add at the same time is all kept.
+ * Its value is empty, or a synonym's `Reach`.
  */
 import { KINDS } from '../engine/metadata/kinds.ts'
 import type { Server } from '../engine/server.ts'
@@ -13,6 +14,12 @@ import { SearchError } from './error.ts'
 
 export const SEARCH_KINDS = ['index', 'index-alias', 'index-synonym', 'dictionary-word'] as const
 export type SearchKind = (typeof SEARCH_KINDS)[number]
+
+/**
+ * The documents for which a synonym holds: all; those written after it; or the latter only on the primary,
+ * because a replica gets a transaction's entries after its keys, and would leave those out.
+ */
+export type Reach = '' | 'later' | 'later-on-primary'
 
 export type Parts = readonly (readonly string[])[]
 

@@ -8,9 +8,9 @@ export const ftSynupdate = searchCommand({
   complexity: 'O(N) for N words.',
   syntax: 'index group [SKIPINITIALSCAN] word...',
   flags: ['write', 'denyoom'],
-  run({ reply }, args, { catalog }) {
+  run(ctx, args, { catalog }) {
     const skipsScan = args.is(3, 'SKIPINITIALSCAN')
-    catalog.addSynonyms(args.text(1), args.text(2), textsOf(args, skipsScan ? 4 : 3), skipsScan)
-    reply.ok()
+    catalog.addSynonyms(ctx, args.text(1), args.text(2), textsOf(args, skipsScan ? 4 : 3), skipsScan)
+    ctx.reply.ok()
   },
 })

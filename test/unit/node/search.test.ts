@@ -39,6 +39,22 @@ const FIRST = [
   'FT.ALTER i SCHEMA ADD n NUMERIC',
 ]
 
+test('synonyms that skip the scan do so on replicas too, until a scan or a load', () => {
+  const group = new Group().run('FT.CREATE i SCHEMA t TEXT')
+  const b = group.replica('b')
+  const both = (word: string) => [group.found(group.a, word), group.found(b, word)]
+  expect(both('*')).toEqual(['', ''])
+  group.run('HSET k1 t mug', 'FT.SYNUPDATE i g SKIPINITIALSCAN cup mug', 'HSET k2 t mug')
+  expect(both('cup')).toEqual(['k2', 'k2'])
+  expect(group.found(group.replica('c'), 'cup')).toBe('k1 k2')
+  group.run('FT.SYNUPDATE i g cup')
+  expect(both('cup')).toEqual(['k1 k2', 'k1 k2'])
+  group.run('MULTI', 'FT.SYNUPDATE i h SKIPINITIALSCAN jug mug', 'HSET k3 t mug', 'EXEC')
+  expect(both('jug')).toEqual(['k3', 'k1 k2 k3'])
+  group.logAsRedis('_FT.SYNUPDATE i k SKIPINITIALSCAN pot mug', 'HSET k4 t mug')
+  expect(group.run().found(b, 'pot')).toBe('k4')
+})
+
 test('replicas have the indexes of their primary, from a full sync and from the stream', () => {
   const group = new Group().run(...FIRST)
   const b = group.replica('b')
