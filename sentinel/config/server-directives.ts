@@ -77,6 +77,7 @@ extended-redis-compatibility debug-context io-threads-always-active lookahead sl
 slowlog-entry-max-string-len min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded
 search-timeout search-default-dialect search-on-timeout search-default-scorer search-bm25std-tanh-factor
 search-min-prefix search-max-prefix-expansions search-max-search-results search-max-aggregate-results
+search-multi-text-slop
 `
 
 /** Values that Redis's own files contain or that it writes itself: no warning is logged for them. */

@@ -18,6 +18,7 @@ const DIRECTIVES = new Map([
   ['MINPREFIX', 'search-min-prefix'],
   ['MAXEXPANSIONS', 'search-max-prefix-expansions'],
   ['MAXPREFIXEXPANSIONS', 'search-max-prefix-expansions'],
+  ['MULTI_TEXT_SLOP', 'search-multi-text-slop'],
   ['MAXSEARCHRESULTS', 'search-max-search-results'],
   ['MAXAGGREGATERESULTS', 'search-max-aggregate-results'],
 ])

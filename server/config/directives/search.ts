@@ -48,6 +48,12 @@ export const search = [
     about: 'a pattern stands for its first so many words or tags; from 200000 on, more are an error',
   }),
   directive({
+    name: 'search-multi-text-slop',
+    kind: integer(0, 2 ** 32 - 1),
+    default: '100',
+    about: 'how many positions apart the texts of a JSON array are, for phrases and slops',
+  }),
+  directive({
     name: 'search-max-search-results',
     kind: integer(-1, 2 ** 31),
     default: '1000000',

@@ -9,8 +9,6 @@ import { positionsOf } from './operators.ts'
 import type { PlanState } from './plan-state.ts'
 import { merged } from './proximity.ts'
 
-/** As in Redis, this many positions lie between two values of an array, so that no phrase spans them. */
-const GAP_POSITIONS = 100
 const FILTER_MASK = 1023
 /** Of all words of a query in one document, which is tested at once. */
 const OCCURRENCES_MAX = 2 ** 23
@@ -126,6 +124,8 @@ interface Sought {
 export class Occurrences {
   readonly hasFrequencies: boolean
   readonly hasPositions: boolean
+  /** From the last word of one value of an array to the first of the next, in positions. */
+  private readonly gap: number
   private readonly plan: PlanState
   private readonly fields: readonly Field[]
   /** By the numbers of words or tags in the dictionary. */
@@ -140,6 +140,7 @@ export class Occurrences {
     const { hints } = plan.index.definition
     this.hasFrequencies = !hints.includes('NOFREQS')
     this.hasPositions = !hints.includes('NOOFFSETS')
+    this.gap = Math.max(1, plan.index.settings.number('search-multi-text-slop'))
     this.plan = plan
     this.fields = fields
     this.filter[GAP & FILTER_MASK] = 1
@@ -171,7 +172,7 @@ export class Occurrences {
       plan.pace.spend((end - start) / WORDS_PER_UNIT)
       for (let at = start; (at = nextMarked(words, at, end, filter)) < end; at++) {
         const word = words[at]!
-        if (word === GAP) passed += GAP_POSITIONS - 2
+        if (word === GAP) passed += this.gap - 2
         const position = passed + at - start
         let sought = this.sought.get(word)
         if (sought === undefined || !(isOld || plan.isMeant(word, entry))) continue
