@@ -58,6 +58,11 @@ export class Lexicon {
     )
   }
 
+  /** Throws what `addWords` would. */
+  checkWords(dictionary: string, words: readonly string[]): void {
+    this.newEntries('dictionary-word', [dictionary], words, '')
+  }
+
   /** Returns how many it had. @throws SearchError */
   deleteWords(dictionary: string, words: readonly string[]): number {
     const known = [...new Set(words)].filter(word => this.dictionary(dictionary)?.has(word))
@@ -96,6 +101,18 @@ export class Lexicon {
 
   /** All or none. */
   private add(kind: SearchKind, list: readonly string[], words: readonly string[], value = ''): number {
+    const added = this.newEntries(kind, list, words, value)
+    for (const name of added) store(this.server, kind, name, value)
+    return added.length
+  }
+
+  /** @throws SearchError unless they all fit */
+  private newEntries(
+    kind: SearchKind,
+    list: readonly string[],
+    words: readonly string[],
+    value: string,
+  ): string[] {
     const { server } = this
     if (!isReplayed(server) && [...list, ...words].some(text => text.length > WORD_BYTES_MAX))
       throw new SearchError(`ERR A word or name may have at most ${WORD_BYTES_MAX} bytes`)
@@ -105,8 +122,7 @@ export class Lexicon {
     const names = [...new Set(words)].map(word => JSON.stringify([...list, word]))
     const added = names.filter(name => server.metadata.get(kind, name) === undefined)
     if (added.length > 0 && !isReplayed(server)) this.checkRoom(kind, added, value)
-    for (const name of added) store(server, kind, name, value)
-    return added.length
+    return added
   }
 
   private checkRoom(kind: SearchKind, names: readonly string[], value: string): void {

@@ -23,6 +23,10 @@ import type { LocalSearch } from './local-search.ts'
 import type { Change, Purge, Verb } from './protocol.ts'
 import type { Register } from './register.ts'
 
+/** Of a dictionary. Each is logged, stamped and sent by itself, which takes tens of microseconds. */
+const BATCH_WORDS = 128
+const INTERRUPTED = 'TRYAGAIN Writes have stopped after a part of the words: repeat the command'
+
 interface Surroundings {
   readonly local: Local
   readonly search: LocalSearch
@@ -67,6 +71,8 @@ export class Changes {
     const outcome: Outcome = { error: null, count: null }
     const result = (): number | null => outcome.count
     if (isReplica) return replyAfter(ctx, done => this.forward(words, done, outcome), result)
+    if ((name === 'FT.DICTADD' || name === 'FT.DICTDEL') && words.length > 2 + BATCH_WORDS)
+      return this.inBatches(ctx, name === 'FT.DICTADD', words[1]!, words.slice(2))
     const changes = register.record(() => this.capture(ctx, plain, outcome))
     replyAfter(ctx, done => antiEntropy.spread(changes, failure => done(outcome.error ?? failure)), result)
   }
@@ -83,6 +89,38 @@ export class Changes {
     const doomed = catalog.keysToDelete(index, keyTestOf(ctx.server, keys, 'write'))
     if (map.isMoving) throw new SearchError('TRYAGAIN Documents cannot be dropped while slots move')
     catalog.deleteKeys(ctx, doomed)
+  }
+
+  /** Changes a dictionary, and lets others be served meanwhile. What cannot fit is refused beforehand. */
+  private inBatches(ctx: ServerContext, adds: boolean, dictionary: string, words: string[]): void {
+    const { antiEntropy, local, register, search } = this.around
+    const { lexicon } = search.indexes
+    const { state } = local.server.keyspace
+    const followed = state.primariesFollowed
+    if (adds) lexicon.checkWords(dictionary, words)
+    let count = 0
+    const step = (from: number, done: Done): void => {
+      if (state.primariesFollowed !== followed || !mayAppend(local.server)) return done(INTERRUPTED)
+      const to = from + BATCH_WORDS
+      const batch = words.slice(from, to)
+      let changes: Change[]
+      try {
+        changes = register.record(() => {
+          count += adds ? lexicon.addWords(dictionary, batch) : lexicon.deleteWords(dictionary, batch)
+        })
+      } catch (error) {
+        if (error instanceof SearchError) return done(error.message)
+        throw error
+      }
+      antiEntropy.spread(changes, failure =>
+        failure !== null || to >= words.length ? done(failure) : local.after(1, () => step(to, done)),
+      )
+    }
+    replyAfter(
+      ctx,
+      done => step(0, done),
+      () => count,
+    )
   }
 
   /** The index goes last, so that after a failure the same command deletes what is left. */

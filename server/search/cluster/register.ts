@@ -21,11 +21,16 @@ function digestOf(text: string): string {
   return createHash('sha1').update(text, 'latin1').digest('hex')
 }
 
+const EMPTY_DIGEST = digestOf('')
+
 export class Register extends StampedMap<Change> {
   private readonly local: Local
   private readonly topology: Topology
   private readonly unstamped: Map<string, number>
   private readonly origins = new Map<string, string>()
+  /** The versions of indexes and aliases. Words are too many to sort: their digests are combined by XOR. */
+  private readonly definitions = new Map<string, string>()
+  private wordsDigest = 0n
   private knownDigest: string | null = null
 
   /** `unstamped` is told of the definitions that this primary changes, with the wall-clock ms. */
@@ -44,8 +49,8 @@ export class Register extends StampedMap<Change> {
   }
 
   get digest(): string {
-    this.knownDigest ??= digestOf(JSON.stringify([...this.versions].sort(([a], [b]) => (a < b ? -1 : 1))))
-    return this.knownDigest
+    this.knownDigest ??= digestOf(JSON.stringify([...this.definitions].sort(([a], [b]) => (a < b ? -1 : 1))))
+    return this.wordsDigest === 0n ? this.knownDigest : digestOf(this.knownDigest + this.wordsDigest)
   }
 
   override floor(topic: Topic): string {
@@ -97,10 +102,22 @@ export class Register extends StampedMap<Change> {
 
   /** With equal stamps, an index that is there wins against one that is not. */
   protected versionOf({ stamp, value }: Change): string {
-    return value === null ? stamp : stamp + digestOf(value)
+    return value === null ? stamp : stamp + (value === '' ? EMPTY_DIGEST : digestOf(value))
   }
 
-  protected replaced(): void {
+  protected replaced(before: Change | undefined, after: Change | undefined): void {
+    if (before !== undefined) this.count(before, false)
+    if (after !== undefined) this.count(after, true)
+  }
+
+  private count(change: Change, isIn: boolean): void {
+    const [key, version] = [keyOf(change), this.versionOf(change)]
+    if (change.kind === 'index-synonym' || change.kind === 'dictionary-word') {
+      this.wordsDigest ^= BigInt(`0x${digestOf(key + version)}`)
+      return
+    }
+    if (isIn) this.definitions.set(key, version)
+    else this.definitions.delete(key)
     this.knownDigest = null
     this.origins.clear()
   }

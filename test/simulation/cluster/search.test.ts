@@ -323,3 +323,26 @@ test('synonyms and dictionaries reach all shards, and corrections come from all'
   cluster.say(primary, 'FLUSHALL')
   cluster.until(() => cluster.say(replica, 'FT.DICTDUMP d').length === 0)
 })
+
+test('a dictionary takes many words in batches, through a pause and with a shard down', () => {
+  const cluster = new Searched(1, 4)
+  const [a, b, c, replica] = cluster.servers as [Machine, Machine, Machine, Machine]
+  const words = Array.from({ length: 600 }, (_, n) => `w${n}`).join(' ')
+  const sizeAt = (server: Machine) => server.node.search.indexes.lexicon.dictionary('d')?.size ?? 0
+  expect(cluster.say(a, `FT.DICTADD d ${words} ${'x'.repeat(1025)}`)).toMatch(/at most 1024 bytes/)
+  expect(sizeAt(a)).toBe(0)
+  const [writer, other] = [a, a].map(({ host }) => new VirtualClient(cluster.world, host))
+  for (const client of [writer, other]) client.ask('PING')
+  writer.send(`FT.DICTADD d ${words}`)
+  cluster.world.runUntil(() => sizeAt(a) > 0, 1000)
+  other.ask('CLIENT PAUSE 200 WRITE')
+  cluster.world.run(400)
+  expect(writer.replies.at(-1)).toMatch(/^-TRYAGAIN Writes have stopped/)
+  const left = 600 - sizeAt(a)
+  expect(cluster.say(replica, `FT.DICTADD d ${words} w0`)).toBe(left)
+  expect(cluster.servers.map(sizeAt)).toEqual([600, 600, 600, 600])
+  c.kill()
+  expect(cluster.say(b, `FT.DICTDEL d ${words}`)).toBe(600)
+  cluster.restart(c)
+  cluster.until(() => cluster.servers.every(server => sizeAt(server) === 0))
+})
