@@ -13,6 +13,11 @@ export class TopCollector<Item> {
     return this.heap.length
   }
 
+  /** The item that the next one would displace. */
+  get last(): Item | undefined {
+    return this.heap.length < this.most ? undefined : this.heap[0]
+  }
+
   /** Whether `add` would keep an item. */
   wants(item: Item): boolean {
     return this.heap.length < this.most || (this.most > 0 && this.order(item, this.heap[0]!) < 0)

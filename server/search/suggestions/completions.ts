@@ -5,6 +5,7 @@ import { foldedCase, type Suggestion, suggestionOf } from '../../values/sorted-s
 import { EditDistance } from '../edit-distance.ts'
 import { decoded, encoded } from '../text/unicode.ts'
 import { TopCollector } from '../top-collector.ts'
+import { Glance } from './glance.ts'
 
 /** Of the suggestion that is the prefix itself. */
 const EXACT_WEIGHT = 2 ** 31
@@ -33,6 +34,10 @@ function current({ element }: SortedSets): string {
   return latin1(element.bytes, element.off, element.len)
 }
 
+function scoreOf(weight: number, left: number): number {
+  return Math.fround(Math.fround(weight) / Math.sqrt(1 + Math.abs(left)))
+}
+
 /** The best first. As in Redis, a weight counts less with each edit and each character left to type. */
 export function completions(set: SortedSets, typed: string, editsMax: number, most: number): Completion[] {
   const prefix = foldedCase(typed)
@@ -42,18 +47,26 @@ export function completions(set: SortedSets, typed: string, editsMax: number, mo
     most,
     (a, b) => b.score - a.score || a.suggestion.age - b.suggestion.age,
   )
+  const glance = new Glance()
   for (const [from, to, edits] of branches(set, prefix, editsMax)) {
     const share = Math.exp(-2 * edits)
     for (let rank = from; rank < to; rank++) {
       if (rank === from) set.at(rank)
       else set.forward()
+      const { last } = top
+      if (last !== undefined && glance.read(set.element) && glance.foldedBytes !== prefix.length) {
+        const score = scoreOf(share * glance.weight, glance.length - typed.length)
+        if (score < last.score || (score === last.score && glance.age >= last.suggestion.age)) continue
+      }
       const member = current(set)
       const suggestion = suggestionOf(member)
       if (suggestion === null) continue
       const isExact = member.startsWith(whole) && suggestion.text.startsWith(half)
-      const weight = Math.fround(share * (isExact ? EXACT_WEIGHT : suggestion.weight))
-      const left = Math.abs(decoded(suggestion.text).length - typed.length)
-      const completion = { suggestion, score: Math.fround(weight / Math.sqrt(1 + left)) }
+      const weight = share * (isExact ? EXACT_WEIGHT : suggestion.weight)
+      const completion = {
+        suggestion,
+        score: scoreOf(weight, decoded(suggestion.text).length - typed.length),
+      }
       if (top.wants(completion)) top.add(completion)
     }
   }

@@ -18,6 +18,23 @@ test('the prefix itself comes first, and then weight counts against length', () 
   expect([room.ask('EXISTS s'), room.ask('FT.SUGLEN s'), room.ask('FT.SUGGET s t')]).toEqual([0, 0, []])
 })
 
+test('the best few are the first of all', () => {
+  const room = new SearchRoom()
+  const ends = ['', 'a', 'Z', '\x80', '\xf1', ...['é', '語', '𝄞'].map(utf8)]
+  const weights = ['1', '0.1', '1', '2.7', '-3', '1e-9', '0.1', '1e30', '12']
+  for (const [n, text] of ends
+    .flatMap(first => ends.map(second => `t${first}${second}`))
+    .reverse()
+    .entries())
+    room.load(['FT.SUGADD s', text, weights[n % weights.length]!, 'INCR'])
+  for (const request of ['FT.SUGGET s t', 'FT.SUGGET s ta FUZZY']) {
+    const all = room.ask(`${request} MAX 99`)
+    expect(all).toHaveLength(57)
+    for (let most = 1; most < all.length; most++)
+      expect(room.ask(`${request} MAX ${most}`)).toEqual(all.slice(0, most))
+  }
+})
+
 test('other keys and bad requests change nothing', () => {
   const room = new SearchRoom().load('ZADD z 0 m', 'SET t x')
   for (const request of [
