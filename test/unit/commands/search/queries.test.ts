@@ -48,6 +48,18 @@ test.each([
   ['(quick fox)=>{$slop: 1; $inorder: true}', 'd1'],
   ['(fox quick)=>{$slop: 1; $inorder: true}', ''],
   ['(brown quick)=>{$slop: 0}', 'd1 d2'],
+  ['"quick fox"=>{$slop: 1}', ''],
+  ['"quick brown"=>{$inorder: false}', 'd1'],
+  ['"fox fox"', ''],
+  ['@t | b : % quack %', 'd1 d2'],
+  ['@t:fox qu*', 'd1'],
+  ['@t:fox %quack%', 'd1'],
+  ["@t:fox w'qu?ck'", 'd1'],
+  ['@t:(fox) qu*', 'd1 d2'],
+  ['@t:fox=>{$weight: 2} qu*', 'd1 d2'],
+  ['-run qu*', 'd1'],
+  ['@tags:{x \t y}', 'd1'],
+  ['@code:{""} | @tags:{""}', 'd3'],
   ['qu* *own', 'd1 d2'],
   ['*oxe*', 'd2'],
   ["w'f?x*s'", 'd2'],
@@ -142,6 +154,12 @@ test.each([
 
 test.each([
   ['$w $p* @tags:{$t} @n:[-$a $b]', 'PARAMS 10 w FOX p qu t a-b a 3 b (2', 'd1'],
+  ['@t:fox $w', 'PARAMS 2 w quick', 'd1'],
+  ['fox $w', 'PARAMS 2 w the', ''],
+  ['@tags:{x $t}', 'PARAMS 2 t y', 'd1'],
+  ['@tags:{$t}', 'PARAMS 2 t a\\-b', ''],
+  ['(quick fox)=>{$slop: -1}', 'SLOP 0', ''],
+  ['(brown quick)=>{$inorder: false}', 'INORDER', 'd2'],
   ['fox', 'VERBATIM', 'd1'],
   ['the fox', 'NOSTOPWORDS', ''],
   ['quick', 'INFIELDS 1 b', 'd2'],
@@ -150,6 +168,23 @@ test.each([
   ['brown quick', 'SLOP 0 INORDER', 'd2'],
 ])('%s with %s', (query, options, keys) => {
   expect(room.found(query, ...options.split(' '))).toBe(keys)
+})
+
+test.each([
+  ['size 1.5', 'a'],
+  ['1.5 size | shoe', 'a b c'],
+  ['*1.5', 'a'],
+  ['%1.6%', 'a'],
+  ['2e-3', 'c'],
+  ['@t:size 5', 'b'],
+])('a number is one word in %s', (query, keys) => {
+  const sizes = new SearchRoom().load(
+    'FT.CREATE i SCHEMA t TEXT u TEXT',
+    'HSET a t size,1\\.5 u 5',
+    'HSET b t shoe,size,1,5',
+    'HSET c t shoe,2e\\-3',
+  )
+  expect([sizes.found(query, 'DIALECT', '1'), sizes.found(query)]).toEqual([keys, keys])
 })
 
 test('results are ordered by score and then by age, or by a field, where documents without it are last', () => {
@@ -199,6 +234,7 @@ describe('vectors', () => {
   test('KNN gives the nearest of the documents that match', () => {
     const nearest = [2, 'd2', ['__v_score', '1'], 'd3', ['__v_score', '8']]
     expect(search('*=>[KNN $k @v $q]', 'RETURN 1 __v_score')).toEqual(nearest)
+    expect(search('(the)=>[KNN $k @v $q]', 'RETURN 1 __v_score')).toEqual(nearest)
     const filtered = search('@tags:{red} => [KNN 5 @v $q AS d]', 'RETURN 2 n d SORTBY d DESC')
     expect(filtered).toEqual([2, 'd1', ['d', '18', 'n', '1'], 'd2', ['d', '1', 'n', '2.5']])
     expect(search('(~fox)=>[KNN 1 @v $q]=>{$YIELD_DISTANCE_AS: d}', 'RETURN 1 d')).toEqual([
@@ -295,6 +331,15 @@ describe('JSON', () => {
     ['@age:[4 4] -@age:[9 9]', 'b'],
   ])('%s finds "%s"', (query, keys) => {
     expect(json.found(query)).toBe(keys)
+  })
+
+  test.each([
+    ['0', '0', 'a b'],
+    ['5', '3', 'b'],
+    ['5', '4', 'a b'],
+    ['100', '98', 'b'],
+  ])('texts of an array that are %s apart, with a slop of %s', (apart, slop, keys) => {
+    expect(json.load(`FT.CONFIG SET MULTI_TEXT_SLOP ${apart}`).found('two three', 'SLOP', slop)).toBe(keys)
   })
 
   test('results have the document, or values by name or path', () => {
