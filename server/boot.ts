@@ -38,7 +38,7 @@ import { reportCrashes } from './io/process/crash.ts'
 import { OomScore } from './io/process/oom-score.ts'
 import { type Given, readConfiguration } from './io/process/read-config.ts'
 import { confirmRole, tellRole, tellRoles } from './io/process/role-channel.ts'
-import { processInfo, systemProcess } from './io/process/system-process.ts'
+import { SystemProcessInfo, systemProcess } from './io/process/system-process.ts'
 import { limitYoungHeap } from './io/process/young-heap.ts'
 import { loadRe2 } from './io/re2-module.ts'
 import { searchModules } from './io/search-modules.ts'
@@ -129,7 +129,7 @@ async function run(given: Given, build: Build): Promise<void> {
     ...(cluster && { clusterCode: cluster.clusterCode }),
   }
   const network = new SystemServerNetwork(store, tls, descriptors)
-  const info = (): ProcessInfo => ({ ...processInfo(build, configFile), certificates: tls.certificates })
+  const info = (): ProcessInfo => new SystemProcessInfo(build, configFile, tls.certificates)
   const node = createNode(configured, {
     clock: systemClock,
     timers: new SystemTimers(),

@@ -4,7 +4,7 @@ import { systemClock, systemRandom } from '../../shared/io/system.ts'
 import type { OfflineParts } from '../node/offline-node.ts'
 import { parseJsonPath, runDebug } from './command-modules.ts'
 import { luaWorld } from './lua-module.ts'
-import { processInfo } from './process/system-process.ts'
+import { SystemProcessInfo } from './process/system-process.ts'
 import { loadRe2 } from './re2-module.ts'
 import { searchModules } from './search-modules.ts'
 
@@ -17,6 +17,6 @@ export function offlineParts(build = readBuild()): OfflineParts {
     parseJsonPath,
     runDebug,
     search: searchModules,
-    processInfo: () => processInfo(build, ''),
+    processInfo: () => new SystemProcessInfo(build, '', null),
   }
 }

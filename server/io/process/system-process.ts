@@ -1,14 +1,16 @@
 /** The real process: its figures, signals, exit, and the init system that started it. */
-import { readFileSync } from 'node:fs'
+import { openSync, readFileSync, readSync } from 'node:fs'
 import { arch, hostname, release, totalmem, type } from 'node:os'
+import { getHeapStatistics } from 'node:v8'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Build } from '../../../shared/io/log/startup.ts'
 import { writePidFile } from '../../../shared/io/process/process-marks.ts'
 import type { Supervision } from '../../../shared/io/process/supervision.ts'
 import type { Log } from '../../../shared/ports/log.ts'
-import type { Process, ProcessInfo } from '../../../shared/ports/process.ts'
+import type { Certificates, Process, ProcessInfo } from '../../../shared/ports/process.ts'
 
 const MICROS = 1e-6
+const USUAL_PAGE = 4096
 const UUID_LENGTH = 36
 
 const startDirectory = workingDirectory()
@@ -79,26 +81,79 @@ function sleep(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 }
 
-/** `configFile` is an absolute path, or '' for none. */
-export function processInfo({ version, commit }: Build, configFile: string): ProcessInfo {
-  const memory = process.memoryUsage()
-  const cpu = process.cpuUsage()
-  const main = process.threadCpuUsage()
-  return {
-    pid: process.pid,
-    rss: memory.rss,
-    cpuUser: cpu.user * MICROS,
-    cpuSystem: cpu.system * MICROS,
-    cpuUserMain: main.user * MICROS,
-    cpuSystemMain: main.system * MICROS,
-    heapUsed: memory.heapUsed,
-    executable: process.argv[1] ?? process.execPath,
-    configFile,
-    os: `${type()} ${release()} ${arch() === 'x64' ? 'x86_64' : arch()}`,
-    totalMemory: totalmem(),
-    nodeVersion: process.versions.node,
-    version,
-    commit,
-    buildId: `${version}-${commit}`,
+/** Reads the resident size in bytes. Node opens a file for each reading, and one that is slow to make. */
+function residentReader(): () => number {
+  try {
+    const file = openSync('/proc/self/statm', 'r')
+    const text = Buffer.alloc(128)
+    const pages = (): number => {
+      const line = text.latin1Slice(0, readSync(file, text, 0, text.length, 0))
+      return Number.parseInt(line.slice(line.indexOf(' ')), 10)
+    }
+    const pageBytes = 2 ** Math.round(Math.log2(process.memoryUsage.rss() / pages()))
+    if (pageBytes === USUAL_PAGE) return () => pages() * USUAL_PAGE
+  } catch {
+    // Only Linux has the file.
+  }
+  return process.memoryUsage.rss
+}
+
+let host: { readonly os: string; readonly totalMemory: number; readonly resident: () => number } | null = null
+
+/** Each figure costs a system call, so it is read when it is first asked for. */
+export class SystemProcessInfo implements ProcessInfo {
+  readonly pid = process.pid
+  readonly executable = process.argv[1] ?? process.execPath
+  readonly nodeVersion = process.versions.node
+  readonly configFile: string
+  readonly os: string
+  readonly totalMemory: number
+  readonly version: string
+  readonly commit: string
+  readonly buildId: string
+  readonly certificates: Certificates | null
+  private resident: number | null = null
+  private heap: number | null = null
+  private cpu: NodeJS.CpuUsage | null = null
+  private mainCpu: NodeJS.CpuUsage | null = null
+
+  /** `configFile` is an absolute path, or '' for none. */
+  constructor({ version, commit }: Build, configFile: string, certificates: Certificates | null) {
+    host ??= {
+      os: `${type()} ${release()} ${arch() === 'x64' ? 'x86_64' : arch()}`,
+      totalMemory: totalmem(),
+      resident: residentReader(),
+    }
+    this.configFile = configFile
+    this.os = host.os
+    this.totalMemory = host.totalMemory
+    this.version = version
+    this.commit = commit
+    this.buildId = `${version}-${commit}`
+    this.certificates = certificates
+  }
+
+  get rss(): number {
+    return (this.resident ??= host!.resident())
+  }
+
+  get heapUsed(): number {
+    return (this.heap ??= getHeapStatistics().used_heap_size)
+  }
+
+  get cpuUser(): number {
+    return (this.cpu ??= process.cpuUsage()).user * MICROS
+  }
+
+  get cpuSystem(): number {
+    return (this.cpu ??= process.cpuUsage()).system * MICROS
+  }
+
+  get cpuUserMain(): number {
+    return (this.mainCpu ??= process.threadCpuUsage()).user * MICROS
+  }
+
+  get cpuSystemMain(): number {
+    return (this.mainCpu ??= process.threadCpuUsage()).system * MICROS
   }
 }
