@@ -96,6 +96,8 @@ export const vector = {
   constant: (bytes: readonly number[]): Code => simd(12, ...bytes)(),
   /** The bytes of `value` at these positions. */
   shuffle: (value: Code, positions: readonly number[]): Code => simd(13, ...positions)(value, value),
+  /** The same with positions in a vector. */
+  swizzle: simd(14),
   word: (value: Code, position: number): Code => simd(27, position)(value),
   and: simd(78),
   andNot: simd(79),
@@ -113,9 +115,15 @@ export const vector = {
   loadSignedBytes: simd(1, 0, 0),
   loadUnsignedBytes: simd(2, 0, 0),
   loadSignedShorts: simd(3, 0, 0),
+  multiplyShorts: simd(149),
   subtractShorts: simd(145),
   /** Multiplies signed numbers of 16 bits, and adds the two products of each word. */
   dotOfShorts: simd(186),
+  addLongs: simd(206),
+  shiftLongsRight: simd(205),
+  multiplyLongs: simd(213),
+  /** The 64-bit products of the first two unsigned words. */
+  productsOfWords: simd(222),
   addFloats: simd(228),
   subtractFloats: simd(229),
   multiplyFloats: simd(230),

@@ -1,9 +1,10 @@
 /**
- * XXH3 with a 64-bit result and no seed (Yann Collet, xxHash 0.8), over bytes in place: the hash of DIGEST,
+ * XXH3 with a 64-bit result and no seed (Yann Collet, xxHash 0.8): the hash of DIGEST,
  * IFDEQ and IFDNE. Its 64-bit words are computed as two 32-bit halves, because bigints take ten times as
- * long. Measured: 0.1 us for 16 bytes, 0.5 GB/s for a megabyte.
+ * long.
  */
 import { type Viewed, viewOf } from './view.ts'
+import { Xxh3Lanes } from './xxh3-lanes.ts'
 
 /** The default secret of 192 bytes, which is mixed with the input. */
 const SECRET_TEXT =
@@ -14,19 +15,9 @@ const SECRET_TEXT =
 
 export const secret = viewOf(Buffer.from(SECRET_TEXT, 'hex'))
 
-/** Size of a stripe, and of a block of 16 stripes, after which the lanes are scrambled. */
-const STRIPE = 64
-const BLOCK = 1024
-/** Offsets in the secret: the keys for scrambling, for the last stripe and for merging. */
-const SCRAMBLE_AT = 128
-const LAST_STRIPE_AT = 121
+/** The offset in the secret of the keys for merging. */
 const MERGE_AT = 11
 
-/** The initial values of the eight lanes: their lower halves, then their upper ones. */
-const LANES = [
-  [0xc2b2ae3d, 0x85ebca87, 0x27d4eb4f, 0x9e3779f9, 0xc2b2ae63, 0x85ebca77, 0x165667c5, 0x9e3779b1],
-  [0, 0x9e3779b1, 0xc2b2ae3d, 0x165667b1, 0x85ebca77, 0, 0x27d4eb2f, 0],
-] as const
 const PRIME_HIGH = 0x9e3779b1
 const PRIME_LOW = 0x85ebca87
 
@@ -34,15 +25,13 @@ export class Xxh3 {
   /** The two halves of the last hash, as int32. */
   high: number
   low: number
-  private readonly lanesLow: Int32Array
-  private readonly lanesHigh: Int32Array
+  private lanes: Xxh3Lanes | null
   private view: DataView
 
   constructor() {
     this.high = 0
     this.low = 0
-    this.lanesLow = new Int32Array(8)
-    this.lanesHigh = new Int32Array(8)
+    this.lanes = null
     this.view = secret
   }
 
@@ -51,7 +40,7 @@ export class Xxh3 {
     this.view = viewOf(bytes)
     this.high = 0
     this.low = 0
-    if (len > 240) this.long(off, len)
+    if (len > 240) this.long(bytes, off, len)
     else if (len > 128) this.middle(off, len)
     else if (len > 16) this.upTo128(off, len)
     else if (len > 8) this.upTo16(off, len)
@@ -126,19 +115,9 @@ export class Xxh3 {
     this.finish()
   }
 
-  private long(off: number, len: number): void {
-    const { lanesLow, lanesHigh } = this
-    lanesLow.set(LANES[0])
-    lanesHigh.set(LANES[1])
-    const last = off + len - STRIPE
-    let at = off
-    // The last byte never belongs to a complete block or stripe here, but to the last stripe.
-    for (const end = off + len - 1; end - at >= BLOCK; ) {
-      for (let key = 0; key < SCRAMBLE_AT; key += 8, at += STRIPE) this.accumulate(at, key)
-      this.scramble()
-    }
-    for (let key = 0; at < last; key += 8, at += STRIPE) this.accumulate(at, key)
-    this.accumulate(last, LAST_STRIPE_AT)
+  private long(bytes: Viewed, off: number, len: number): void {
+    this.lanes ??= new Xxh3Lanes(Buffer.from(SECRET_TEXT, 'hex'))
+    this.lanes.take(bytes, off, len)
     this.begin(len)
     this.merge(MERGE_AT)
   }
@@ -148,49 +127,9 @@ export class Xxh3 {
    * `keyAt` on, and finishes it. The upper half of the 128-bit variant is a second merge.
    */
   merge(keyAt: number): void {
-    const { lanesLow, lanesHigh } = this
-    for (let i = 0; i < 8; i += 2) {
-      const key = keyAt + 8 * i
-      this.addProduct(
-        lanesHigh[i]! ^ secret.getInt32(key + 4, true),
-        lanesLow[i]! ^ secret.getInt32(key, true),
-        lanesHigh[i + 1]! ^ secret.getInt32(key + 12, true),
-        lanesLow[i + 1]! ^ secret.getInt32(key + 8, true),
-      )
-    }
+    this.view = this.lanes!.bytes.view
+    for (let at = 0; at < 64; at += 16) this.mix(at, keyAt + at)
     this.finish()
-  }
-
-  /**
-   * Processes a stripe: each lane adds the product of the two halves of its keyed word, and its neighbour
-   * adds the word itself.
-   */
-  private accumulate(at: number, key: number): void {
-    const { lanesLow, lanesHigh, view } = this
-    for (let i = 0; i < 8; i++) {
-      const low = view.getInt32(at + 8 * i, true)
-      const high = view.getInt32(at + 8 * i + 4, true)
-      const a = low ^ secret.getInt32(key + 8 * i, true)
-      const b = high ^ secret.getInt32(key + 8 * i + 4, true)
-      const productLow = Math.imul(a, b)
-      const own = (lanesLow[i]! + productLow) | 0
-      lanesLow[i] = own
-      lanesHigh[i] = lanesHigh[i]! + upperProduct(a, b) + carry(own, productLow)
-      const neighbour = (lanesLow[i ^ 1]! + low) | 0
-      lanesLow[i ^ 1] = neighbour
-      lanesHigh[i ^ 1] = lanesHigh[i ^ 1]! + high + carry(neighbour, low)
-    }
-  }
-
-  private scramble(): void {
-    const { lanesLow, lanesHigh } = this
-    for (let i = 0; i < 8; i++) {
-      // A shift by 47.
-      const low = lanesLow[i]! ^ (lanesHigh[i]! >>> 15) ^ secret.getInt32(SCRAMBLE_AT + 8 * i, true)
-      const high = lanesHigh[i]! ^ secret.getInt32(SCRAMBLE_AT + 8 * i + 4, true)
-      lanesLow[i] = Math.imul(low, PRIME_HIGH)
-      lanesHigh[i] = upperProduct(low, PRIME_HIGH) + Math.imul(high, PRIME_HIGH)
-    }
   }
 
   /** Initialises the result with the length times a prime. */

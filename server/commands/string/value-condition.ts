@@ -13,6 +13,7 @@ const DIGITS = 16
 const BAD_DIGEST = 'ERR must be exactly 16 hexadecimal characters'
 
 const hasher = new Xxh3()
+const digest = Buffer.alloc(DIGITS / 2)
 
 /** Whether argument i is one of the four conditions, followed by a value. */
 export function isCondition(args: Args, i: number): boolean {
@@ -56,9 +57,7 @@ function sameDigest(ctx: ServerContext, args: Args, i: number): boolean | null {
 export function digestOf({ db }: ServerContext): string {
   const { valueBytes, valueAt, valueLength } = db.records
   hasher.hash(valueBytes, valueAt, valueLength)
-  return hex(hasher.high) + hex(hasher.low)
-}
-
-function hex(word: number): string {
-  return (word >>> 0).toString(16).padStart(DIGITS / 2, '0')
+  digest.writeInt32BE(hasher.high, 0)
+  digest.writeInt32BE(hasher.low, 4)
+  return digest.toString('hex')
 }
