@@ -14,6 +14,7 @@ import {
   local,
   loop,
   set,
+  shiftRight,
   V128,
   vector,
   wide,
@@ -79,24 +80,37 @@ const advance = (variable: Code, by: number): Code => set(variable, add(variable
 const unrolled = (partBytes: number, part: (index: number) => Code): Code[] =>
   Array.from({ length: STEP / partBytes }, (_, index) => part(index))
 
-const lanes = (of: (word: number, byte: number) => number): number[] =>
-  Array.from({ length: 16 }, (_, lane) => of(lane >> 2, lane & 3))
+/** Gives the vector with these bytes. */
+type Constant = (of: (word: number, byte: number) => number) => Code
 
-/** `combine` gets the vector at `a`, and a variable that holds the one at `b`. */
+/** `combine` gets variables that hold the vectors at `a` and at `b`. */
 function combining(
   name: string,
-  combine: (first: Code, second: Code) => Code,
+  combine: (first: Code, second: Code, constant: Constant) => Code,
   bytesOfB = 16,
   bytesOfResult = 16,
 ): Func {
   const [a, b, to, end, second] = [local(0), local(1), local(2), local(3), local(4)]
+  // V8 rebuilds a literal vector at each use. Joined with a zero that V8 cannot know, it gets a register.
+  const zero = vector.repeatByte(shiftRight(end, 31))
+  const constants: Code[] = []
+  const constant: Constant = of => {
+    const variable = local(6 + constants.length)
+    const bytes = Array.from({ length: 16 }, (_, lane) => of(lane >> 2, lane & 3))
+    constants.push(set(variable, vector.or(vector.constant(bytes), zero)))
+    return variable
+  }
+  const first = local(5)
+  const result = combine(first, second, constant)
   const body = [
+    ...constants,
     // Turns the size into the end position.
     set(end, add(a, end)),
     loop(
       ...unrolled(16, i => [
         ...set(second, vector.load(b, i * bytesOfB)),
-        ...vector.store(to, combine(vector.load(a, i * 16), second), i * bytesOfResult),
+        ...set(first, vector.load(a, i * 16)),
+        ...vector.store(to, result, i * bytesOfResult),
       ]),
       advance(a, STEP),
       advance(b, (STEP / 16) * bytesOfB),
@@ -104,35 +118,33 @@ function combining(
       leaveIf(0, less(a, end)),
     ),
   ]
-  return { name, parameters: 4, returns: false, locals: [V128], body }
+  return { name, parameters: 4, returns: false, locals: new Array(2 + constants.length).fill(V128), body }
 }
 
 /** Turns the first twelve bytes of a variable into sixteen of six bits each; the variable is changed. */
-function unpacked(packed: Code): Code {
-  // Each word gets three bytes; then number n of a word moves up by 2n bits, to byte n.
-  const spread = set(
+function unpacked(packed: Code, constant: Constant): Code {
+  // Each half of a word gets two numbers in its upper twelve bits; then each moves down to its byte.
+  const spread = vector.swizzle(
     packed,
-    vector.shuffle(
-      packed,
-      lanes((word, byte) => 3 * word + byte),
-    ),
+    constant((word, byte) => 3 * word + [0, 1, 1, 2][byte]!),
   )
+  const factors = constant((_, byte) => [16, 0, 1, 0][byte]!)
   const moved = (n: number): Code =>
     vector.and(
-      vector.shiftWordsLeft(packed, 2 * n),
-      vector.constant(lanes((_, byte) => (byte === n ? 63 : 0))),
+      vector.shiftWordsRight(packed, 4 - 2 * n),
+      constant((_, byte) => (byte % 2 === n ? 63 : 0)),
     )
-  return [...spread, ...[0, 1, 2, 3].map(moved).reduce((all, one) => vector.or(all, one))]
+  return [...set(packed, vector.multiplyShorts(spread, factors)), ...vector.or(moved(0), moved(1))]
 }
 
 /** The reverse of `unpacked`. */
-function packedOf(bytes: Code): Code {
+function packedOf(bytes: Code, constant: Constant): Code {
+  const mask = constant((_, byte) => (byte % 2 === 0 ? 63 : 0))
+  const factors = constant((_, byte) => [1, 0, 0, 16][byte]!)
+  const positions = constant((word, byte) => Math.floor(((4 * word + byte) * 4) / 3))
   // Each pair of numbers becomes twelve bits, and each pair of those the lower three bytes of a word.
-  const even = vector.and(bytes, vector.constant(lanes((_, byte) => (byte % 2 === 0 ? 63 : 0))))
-  const pairs = vector.or(even, vector.shiftWordsRight(vector.xor(bytes, even), 2))
-  const words = vector.dotOfShorts(pairs, vector.constant(lanes((_, byte) => [1, 0, 0, 16][byte]!)))
-  const positions = lanes((word, byte) => Math.floor(((4 * word + byte) * 4) / 3) % 16)
-  return [...set(bytes, words), ...vector.shuffle(bytes, positions)]
+  const pairs = vector.or(vector.and(bytes, mask), vector.shiftWordsRight(vector.andNot(bytes, mask), 2))
+  return vector.swizzle(vector.dotOfShorts(pairs, factors), positions)
 }
 
 /** x86 counts the bits of a word in one instruction, and needs many for a vector. */
@@ -169,11 +181,11 @@ function occurring(): Func {
 
 function program(): WebAssembly.Module {
   const functions = [
-    ...(['and', 'or', 'xor', 'andNot'] as const).map(name => combining(name, vector[name])),
-    combining('maxOfPacked', (bytes, packed) => vector.maxOfBytes(bytes, unpacked(packed)), 12),
+    ...(['and', 'or', 'xor', 'andNot'] as const).map(name => combining(name, (a, b) => vector[name](a, b))),
+    combining('maxOfPacked', (a, b, constant) => vector.maxOfBytes(a, unpacked(b, constant)), 12),
     combining('not', (_, bytes) => vector.not(bytes)),
-    combining('unpack', (_, packed) => unpacked(packed), 12),
-    combining('pack', (_, bytes) => packedOf(bytes), 16, 12),
+    combining('unpack', (_, b, constant) => unpacked(b, constant), 12),
+    combining('pack', (_, b, constant) => packedOf(b, constant), 16, 12),
     occurring(),
     counting(),
   ]
