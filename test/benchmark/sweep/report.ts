@@ -1,7 +1,17 @@
 // The tables of the sweep, worst first.
 import { markdownTable, median } from '../table.ts'
 import { ratios } from '../verdict.ts'
-import type { Result } from './sweep.ts'
+import type { SizeName } from './case.ts'
+
+export interface Result {
+  name: string
+  group: string
+  size: SizeName
+  peer?: string | undefined
+  /** Microseconds per request in each round: ours, then the peer's and the control's if there are any. */
+  times: number[][]
+  failure?: string
+}
 
 const limit = 1.5
 
@@ -12,6 +22,12 @@ const usOf = ({ times }: Result, at: number) => (times[at] ? median(times[at]) :
 const factor = (ratio: number) => (ratio ? `${ratio.toFixed(2)}x` : '')
 const time = (us: number) => (us ? us.toFixed(us < 100 ? 2 : 0) : '')
 const short = ({ name }: Result) => (name.length > 76 ? `${name.slice(0, 50)}...${name.slice(-23)}` : name)
+
+/** A line for each case as it ends, so that an interrupted run is not lost. */
+export function progress(result: Result): string {
+  const figures = `${time(usOf(result, 0))} µs ${factor(toPeer(result))}`
+  return `${result.size} ${short(result)}: ${result.failure ?? figures}`.trimEnd()
+}
 
 /** Their geometric mean, and how many are above the limit. */
 function summary(all: number[]): string[] {

@@ -7,6 +7,7 @@ import { buildEarlier } from '../lineup.ts'
 import { cpuTimes, cpuTimesSince } from '../process-usage.ts'
 import { type Case, hasSize, nameOf, type SizeName, type Suite, sizes } from './case.ts'
 import { inspected, profile } from './profile.ts'
+import { progress, type Result } from './report.ts'
 import { type Candidate, dropFixtures, type Runner, startRunner } from './runner.ts'
 import { ErrorReply, Trial } from './trial.ts'
 
@@ -18,16 +19,6 @@ export interface Sweep {
   quick: boolean
   against: string | undefined
   profile: boolean
-}
-
-export interface Result {
-  name: string
-  group: string
-  size: SizeName
-  peer?: string | undefined
-  /** Microseconds per request in each round: ours, then the peer's and the control's if there are any. */
-  times: number[][]
-  failure?: string
 }
 
 function peersOf({ against }: Sweep): Candidate[] {
@@ -125,12 +116,12 @@ export async function sweep(options: Sweep): Promise<Result[]> {
   const results: Result[] = []
   for (const size of options.sizes) {
     for (const suite of options.suites) {
-      console.error(`measuring ${suite.group}, ${size}, from ${nameOf(suite.cases[0]!)} ...`)
       const n = Math.max(sizes.small, sizes[size] / (suite.divisor ?? 1))
       for (const each of suite.cases.filter(each => size === 'small' || hasSize(each, suite))) {
         const failed = (error: Error) => ({ times: [], failure: error.message })
         const outcome = await measure(each, suite, n).catch(failed)
         results.push({ name: nameOf(each), group: suite.group, size, ...outcome })
+        console.error(progress(results.at(-1)!))
       }
       for (const runner of runners.values()) if (runner.server.isRunning) await dropFixtures(runner)
     }
