@@ -54,9 +54,9 @@ const scripting = cases(
   EVAL 'for k = 1, $n do redis.call("HGET", KEYS[1], "f:" .. k) end' 1 hash
   EVAL 'return #cjson.decode(cjson.encode(redis.call("LRANGE", KEYS[1], 0, -1)))' 1 list
   SCRIPT|FUNCTION HELP
-  SCRIPT DEBUG NO
   ${script}
   ${script} ; SCRIPT FLUSH SYNC`,
+  { line: 'SCRIPT DEBUG NO', batch: 1 },
   { line: 'EVALSHA|EVALSHA_RO $reply 1 out', once: script },
   { line: 'SCRIPT EXISTS|SHOW $reply', once: script },
   { line: 'FCALL|FCALL_RO f 1 out', once: library },
