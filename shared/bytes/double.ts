@@ -7,6 +7,7 @@
  * than necessary. Redis 7.0 printed `%.17g` instead, so 0.1 was 0.10000000000000001; `formatDouble17g` does
  * that.
  */
+import { sameBytes } from './copy.ts'
 import { writeGrisu } from './grisu.ts'
 import { writeInteger } from './integer.ts'
 import { bitLength, parseNumeral, roundShift } from './numeral.ts'
@@ -15,6 +16,10 @@ import { latin1, writeLatin1 } from './text.ts'
 const ZERO = 0x30
 const DOT = 0x2e
 const MINUS = 0x2d
+const PLUS = 0x2b
+const INF = /* @__PURE__ */ Buffer.from('inf')
+/** Splits a double into halves whose products are exact. */
+const SPLITTER = 2 ** 27 + 1
 
 /** Longer texts are refused, to limit the work; Redis has no such limit. */
 const TEXT_LIMIT = 65536
@@ -38,25 +43,55 @@ export function parseDouble(bytes: Uint8Array, off: number, len: number): number
   if (negative) i++
   if (end - i > 0 && end - i <= PLAIN_MAX) {
     let mantissa = 0
+    let rest = 0
     let dot = -1
     let seen = 0
     for (; i < end; i++) {
       const d = bytes[i]! - ZERO
       if (d >= 0 && d <= 9) {
-        mantissa = mantissa * 10 + d
-        seen++
+        if (++seen <= EXACT_DIGITS) mantissa = mantissa * 10 + d
+        else rest = rest * 10 + d
       } else if (bytes[i] === DOT && dot < 0) dot = i
       else break
     }
     if (i === end && seen > 0) {
       // Only digits and no exponent: certainly a number, and neither too large nor too small.
-      if (seen > EXACT_DIGITS) return Number(latin1(bytes, off, len))
-      // Mantissa and power of ten are exact, so one division rounds correctly.
-      const value = dot < 0 ? mantissa : mantissa / POWERS_OF_TEN[end - dot - 1]!
+      if (seen >= POWERS_OF_TEN.length) return Number(latin1(bytes, off, len))
+      const divisor = POWERS_OF_TEN[dot < 0 ? 0 : end - dot - 1]!
+      // If mantissa and power of ten are exact, one division rounds correctly.
+      const value =
+        seen <= EXACT_DIGITS
+          ? mantissa / divisor
+          : quotient(mantissa, POWERS_OF_TEN[seen - EXACT_DIGITS]!, rest, divisor)
+      if (Number.isNaN(value)) return Number(latin1(bytes, off, len))
       return negative ? -value : value
     }
   }
+  const signed = negative || bytes[off] === PLUS
+  if (len === (signed ? 4 : 3) && sameBytes(bytes, end - 3, INF, 0, 3)) return negative ? -Infinity : Infinity
   return parseAnyDouble(latin1(bytes, off, len))
+}
+
+/**
+ * `(high * scale + low) / divisor` for whole numbers, correctly rounded; NaN when too near a tie to tell.
+ * The remainder of the first division is exact, so only the correction has an error, of two roundings.
+ */
+function quotient(high: number, scale: number, low: number, divisor: number): number {
+  const product = high * scale
+  const estimate = product / divisor
+  const remainder = product - estimate * divisor - productError(estimate, divisor)
+  const correction = (remainder + (productError(high, scale) + low)) / divisor
+  const value = estimate + correction * (1 + 1e-14)
+  return value === estimate + correction * (1 - 1e-14) ? value : NaN
+}
+
+/** Exactly what rounding takes from `a * b` (Dekker's product). */
+function productError(a: number, b: number): number {
+  const aHigh = a * SPLITTER - (a * SPLITTER - a)
+  const bHigh = b * SPLITTER - (b * SPLITTER - b)
+  const aLow = a - aHigh
+  const bLow = b - bHigh
+  return aHigh * bHigh - a * b + aHigh * bLow + aLow * bHigh + aLow * bLow
 }
 
 function parseAnyDouble(text: string): number {
@@ -144,7 +179,8 @@ export function layOutG(sign: string, digitText: string, exponent: number): stri
  * JavaScript would round it up. 60 digits distinguish a tie from a near one.
  */
 function significantDigits(n: number, count: number): [string, number] {
-  const exact = n.toExponential(60)
+  // With more binary places, a number has too many digits to be a tie.
+  const exact = Number.isInteger(n * 4 ** (count + 1)) ? n.toExponential(60) : ''
   const tie = /^5000*e/.test(exact.slice(count + 1)) && Number(exact[count === 1 ? 0 : count]) % 2 === 0
   const rounded = tie ? exact : n.toExponential(count - 1)
   const text = count === 1 ? rounded[0]! : rounded[0]! + rounded.slice(2, count + 1)

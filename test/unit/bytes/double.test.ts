@@ -8,6 +8,23 @@ function parse(text: string): number {
 }
 
 describe('doubles in text', () => {
+  it('rounds 16 to 24 digits correctly, also at and beside ties', () => {
+    const texts: string[] = []
+    for (let i = 0, n = 1n; i < 5000; i++) {
+      n = (n * 6364136223846793005n + 1442695040888963407n) % 2n ** 96n
+      const digits = ('0'.repeat(i % 7) + n).slice(0, 16 + (i % 9))
+      texts.push(`${digits.slice(0, i % 23)}.${digits.slice(i % 23)}`)
+      const whole = 2n ** 52n + (n >> 44n)
+      texts.push(
+        `${whole}.5`,
+        `-${whole}.500001`,
+        `${whole}.499999`,
+        `${(2n * whole + 1n) << BigInt(i % 20)}`,
+      )
+    }
+    expect(texts.filter(text => parse(text) !== Number(text))).toEqual([])
+  })
+
   it.each([
     ['3', 3],
     ['-3.25', -3.25],
