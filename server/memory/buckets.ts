@@ -61,6 +61,16 @@ export function emptyEntry(words: Int32Array, w: number): number {
   return -1
 }
 
+/** A bit for each word of the bucket at word `w` that holds a reference. */
+export function occupiedWords(words: Int32Array, w: number): number {
+  return (topBits(words[w]!) << 4) | (topBits(words[w + 1]!) << 8) | (topBits(words[w + 2]!) << 12)
+}
+
+/** The top bits of four tags, side by side. */
+function topBits(tags: number): number {
+  return Math.imul(tags & HIGH_BITS, 0x204081) >>> 28
+}
+
 /** Puts a reference in an empty entry of the bucket at word `w`. */
 export function occupy(words: Int32Array, w: number, entry: number, hash: number, ref: number): void {
   words[w + (entry >> 2)]! |= (((hash >>> 8) & 0x7f) | 0x80) << ((entry & 3) << 3)

@@ -38,6 +38,9 @@ export const LP_EMPTY = 7
 export const LP_END = 0xff
 /** The header's count when the entries have to be counted. */
 const COUNT_UNKNOWN = 0xffff
+/** Sizes of the entries of integers of 13 bits and more, by their first byte; 0 for others. */
+const FIXED_SIZES = new Uint8Array(256).fill(3, 0xc0, 0xe0)
+FIXED_SIZES.set([4, 5, 6, 10], 0xf1)
 
 /** Writes an empty listpack: LP_EMPTY bytes. */
 export function lpInit(bytes: Uint8Array, at: number): void {
@@ -86,7 +89,7 @@ export function lpNext(bytes: Uint8Array, p: number): number {
   const c = bytes[p]!
   if (c < 0x80) return p + 2
   if (c < 0xc0) return p + (c & 0x3f) + 2
-  return p + longSize(bytes, p, c)
+  return p + (FIXED_SIZES[c]! || longSize(bytes, p, c))
 }
 
 /** Position of the entry before p, which must not be the first; p may be the end. */
@@ -147,17 +150,20 @@ export function lpFind(
   skip: number,
 ): number {
   const first = encoded[encOff]!
+  // The last byte before a short backlen: where similar entries most often differ.
+  const last = encLen - 2
+  const lastByte = encoded[encOff + last]!
   let wait = 0
   for (let p = at + LP_HEADER; ; ) {
     const c = bytes[p]!
     if (wait === 0) {
       if (c === LP_END) return -1
-      if (c === first && lpMatch(bytes, p, encoded, encOff, encLen)) return p
+      if (c === first && bytes[p + last] === lastByte && lpMatch(bytes, p, encoded, encOff, encLen)) return p
       wait = skip
     } else wait--
     if (c < 0x80) p += 2
     else if (c < 0xc0) p += (c & 0x3f) + 2
-    else p += longSize(bytes, p, c)
+    else p += FIXED_SIZES[c]! || longSize(bytes, p, c)
   }
 }
 

@@ -10,6 +10,7 @@
  *              first prefix
  *   segment    buckets (`memory/buckets.ts`), whose word 3 counts the entries stored further on
  */
+
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import type { Arena } from '../../memory/arena.ts'
 import {
@@ -23,6 +24,7 @@ import {
   REFS,
   vacate,
 } from '../../memory/buckets.ts'
+import { prefetchBlocks } from '../../memory/prefetch-blocks.ts'
 import { byteIndex, doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { contentAt, readLength } from './member-entry.ts'
 
@@ -36,6 +38,11 @@ const BYTES = 2
 
 const COUNT_MASK = 0xffffff
 export const DEPTH_SHIFT = 24
+/** The most that `reserve` allocates per entry. */
+const RESERVED_BYTES = 16
+/** Loops over a segment prefetch the entries of so many words of it at a time. */
+export const AHEAD_WORDS = 256
+const ahead = new Int32Array(AHEAD_WORDS)
 const NO_WORDS = new Int32Array(0)
 
 export class MemberSegments {
@@ -95,6 +102,24 @@ export class MemberSegments {
     return root
   }
 
+  /**
+   * Grows the table at once as far as `count` entries would, which saves hashing them again at each
+   * split. Does nothing when the arena is short of room.
+   */
+  reserve(count: number): void {
+    // Of segments that are just full on average, half would never split.
+    const full = BUCKET_ENTRIES << MAX_BITS
+    if (count <= full || this.depth > 0 || !this.arena.allows(count * RESERVED_BYTES)) return
+    this.rootWords[this.rootAt + DIRECTORY] ||= this.newSegment()
+    if (this.bits < MAX_BITS) this.resizeOnly(MAX_BITS)
+    this.grow()
+    for (;;) {
+      for (let i = 0; i < 1 << this.depth; i += 2) this.split(i)
+      if (count <= full * (1 << this.depth)) return
+      this.double()
+    }
+  }
+
   /** Opens the table with this root. */
   open(root: number): void {
     const words = this.arena.words[segmentIndex(root)]!
@@ -129,6 +154,28 @@ export class MemberSegments {
     const bytes = this.arena.bytes[segmentIndex(ref)]!
     const at = byteIndex(ref) + this.prefix
     return hashBytes(bytes, contentAt(bytes, at), readLength(bytes, at))
+  }
+
+  /** Prefetches the entries of the buckets in AHEAD_WORDS words of a segment. */
+  protected prefetch(words: Int32Array, from: number): void {
+    // A table of one segment is likely to be in the cache.
+    if (this.depth > 0) this.gather(words, from, ahead)
+  }
+
+  /** `prefetch` that also lists the entries in `refs`; returns their number. */
+  protected gather(words: Int32Array, from: number, refs: Int32Array): number {
+    const end = from + Math.min(AHEAD_WORDS, BUCKET_WORDS << this.bits)
+    let count = 0
+    for (let w = from; w < end; w += BUCKET_WORDS) {
+      for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+        const ref = words[w + entry]!
+        refs[count] = ref
+        // Counts it unless it is 0, without a branch that could not be predicted.
+        count += 1 - (Math.clz32(ref) >>> 5)
+      }
+    }
+    prefetchBlocks(this.arena, refs, 0, count)
+    return count
   }
 
   // Segments and prefixes
@@ -385,6 +432,7 @@ export class MemberSegments {
     const base = wordIndex(old)
     let moved = 0
     for (let w = base, end = base + (BUCKET_WORDS << oldBits); w < end; w += BUCKET_WORDS) {
+      if (((w - base) & (AHEAD_WORDS - 1)) === 0) this.prefetch(words, w)
       for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
         const ref = words[w + entry]!
         if (ref === 0) continue

@@ -22,13 +22,14 @@ import {
   lowestEntry,
   MAX_BITS,
   matchTags,
+  occupiedWords,
   REFS,
   tagsOf,
 } from '../../memory/buckets.ts'
 import { byteIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import type { Walks } from '../../memory/walks.ts'
 import { contentAt, EXPIRY_BYTES, entryBytes, lengthBytes, readLength, writeLength } from './member-entry.ts'
-import { DIRECTORY, MemberSegments, PROGRESS, ROOT_BYTES } from './member-segments.ts'
+import { AHEAD_WORDS, DIRECTORY, MemberSegments, PROGRESS, ROOT_BYTES } from './member-segments.ts'
 
 export const SET_KIND = 0
 export const HASH_KIND = 1
@@ -38,6 +39,8 @@ export const ZSET_KIND = 2
 export const HASHES = 4294967296
 /** After this many failed attempts, `sample` returns the next entry it finds. */
 const DRAWS_MAX = 4096
+/** A position of `walk` is a prefix times this, plus the index of a word in its segment. */
+const PREFIX_UNIT = 4096
 
 export class MemberTable extends MemberSegments {
   /** The entry that `walk` found, 0 at the end. */
@@ -68,7 +71,10 @@ export class MemberTable extends MemberSegments {
 
   /** The entry whose key is `buf[off, off + len)`, or 0. */
   find(buf: Uint8Array, off: number, len: number): number {
-    const hash = hashBytes(buf, off, len)
+    return this.findHashed(hashBytes(buf, off, len), buf, off, len)
+  }
+
+  findHashed(hash: number, buf: Uint8Array, off: number, len: number): number {
     this.hash = hash
     const segment = this.segmentOf(hash)
     if (segment === 0) return 0
@@ -165,6 +171,12 @@ export class MemberTable extends MemberSegments {
     return ref
   }
 
+  /** `insert` without `find`, for a member that is known to be missing. */
+  insertHashed(hash: number, buf: Uint8Array, off: number, len: number): void {
+    this.hash = hash
+    this.insert(buf, off, len, 0)
+  }
+
   /** Creates an entry that is in no table yet; see `insert` and `replace`. */
   newEntry(buf: Uint8Array, off: number, len: number, rest: number, flag = 0): number {
     const head = this.headBytes(len, flag)
@@ -233,7 +245,7 @@ export class MemberTable extends MemberSegments {
       const ref = this.at(i, (mix(draw) >>> 0) % entries)
       if (ref !== 0) return ref
     }
-    this.walk(random.below(entries << this.depth))
+    this.walk(random.below(1 << this.depth) * PREFIX_UNIT + random.below(BUCKET_WORDS << this.bits))
     if (this.walked === 0) this.walk(0)
     return this.walked
   }
@@ -251,29 +263,47 @@ export class MemberTable extends MemberSegments {
    * it. A walk begins at 0 and is valid while the table does not change.
    */
   walk(position: number): number {
-    const entries = BUCKET_ENTRIES << this.bits
-    const length = 1 << this.depth
-    let i = Math.floor(position / entries)
-    let entry = position - i * entries
-    while (i < length) {
+    const end = BUCKET_WORDS << this.bits
+    let w = position & (PREFIX_UNIT - 1)
+    let i = (position - w) / PREFIX_UNIT
+    for (; i < 1 << this.depth; i = this.rangeEnd(i), w = 0) {
       const segment = this.segmentAt(i)
-      if (segment !== 0) {
-        const words = this.arena.words[segmentIndex(segment)]!
-        const base = wordIndex(segment)
-        for (; entry < entries; entry++) {
-          const bucket = (entry / BUCKET_ENTRIES) | 0
-          const ref = words[base + (bucket << 4) + REFS + entry - bucket * BUCKET_ENTRIES]!
-          if (ref === 0) continue
-          this.walked = ref
-          // After the last entry comes the next segment, not the next prefix: several may lead to this one.
-          return entry + 1 < entries ? i * entries + entry + 1 : this.rangeEnd(i) * entries
-        }
-      }
-      i = this.rangeEnd(i)
-      entry = 0
+      if (segment === 0) continue
+      const words = this.arena.words[segmentIndex(segment)]!
+      const base = wordIndex(segment)
+      w = this.nextWord(words, base, w)
+      if (w === end) continue
+      this.walked = words[base + w]!
+      // After the last entry comes the next segment, not the next prefix: several may lead to this one.
+      return w + 1 < end ? i * PREFIX_UNIT + w + 1 : this.rangeEnd(i) * PREFIX_UNIT
     }
     this.walked = 0
-    return length * entries
+    return i * PREFIX_UNIT
+  }
+
+  /**
+   * A `walk` in larger steps: lists up to AHEAD_WORDS entries in `refs`, and returns their number. Entries
+   * must be left.
+   */
+  gatherAt(position: number, refs: Int32Array): number {
+    const segment = this.segmentAt(Math.floor(position / PREFIX_UNIT))
+    const from = wordIndex(segment) + (position & (PREFIX_UNIT - 1))
+    return this.gather(this.arena.words[segmentIndex(segment)]!, from, refs)
+  }
+
+  afterGathered(position: number): number {
+    const next = position + AHEAD_WORDS
+    return next % PREFIX_UNIT > 0 ? next : this.rangeEnd(next / PREFIX_UNIT - 1) * PREFIX_UNIT
+  }
+
+  /** The first word from `w` on that holds a reference, in the segment at word `base`; or its end. */
+  private nextWord(words: Int32Array, base: number, w: number): number {
+    for (const end = BUCKET_WORDS << this.bits; w < end; w = (w | (BUCKET_WORDS - 1)) + 1) {
+      if ((w & (AHEAD_WORDS - 1)) === 0) this.prefetch(words, base + w)
+      const rest = occupiedWords(words, base + (w & -BUCKET_WORDS)) >>> (w & (BUCKET_WORDS - 1))
+      if (rest !== 0) return w + 31 - Math.clz32(rest & -rest)
+    }
+    return w
   }
 
   /**
@@ -328,12 +358,15 @@ export class MemberTable extends MemberSegments {
     const words = this.arena.words[segmentIndex(segment)]!
     const base = wordIndex(segment)
     const mask = (1 << this.bits) - 1
+    // Unless entries were stored past the bucket before, all in this one are at home.
+    const pure = words[base + (((home - 1) & mask) << 4) + 3] === 0
     let bucket = home
     for (let probes = 0; probes <= mask; probes++) {
       const w = base + (bucket << 4)
       for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
         const ref = words[w + entry]!
-        if (ref !== 0 && (this.hashOf(ref) & 0xff) >>> (MAX_BITS - this.bits) === home) emit(ref)
+        if (ref === 0) continue
+        if ((pure && probes === 0) || (this.hashOf(ref) & 0xff) >>> (MAX_BITS - this.bits) === home) emit(ref)
       }
       if (words[w + 3] === 0) return
       bucket = (bucket + 1) & mask
@@ -347,21 +380,21 @@ export class MemberTable extends MemberSegments {
   dismantle(root: number, budget: number, extra: number): boolean {
     this.open(root)
     const { rootWords, rootAt, depth } = this
-    const entries = BUCKET_ENTRIES << this.bits
+    const end = BUCKET_WORDS << this.bits
     let left = budget
-    let i = Math.floor(rootWords[rootAt + PROGRESS]! / entries)
-    let entry = rootWords[rootAt + PROGRESS]! - i * entries
-    for (; i < 1 << depth; i = this.rangeEnd(i), entry = 0) {
+    let w = rootWords[rootAt + PROGRESS]! & (PREFIX_UNIT - 1)
+    let i = ((rootWords[rootAt + PROGRESS]! >>> 0) - w) / PREFIX_UNIT
+    for (; i < 1 << depth; i = this.rangeEnd(i), w = 0) {
       const segment = this.segmentAt(i)
       if (segment === 0) continue
-      for (; entry < entries; entry++) {
-        const ref = this.at(i, entry)
-        if (ref === 0) continue
+      const words = this.arena.words[segmentIndex(segment)]!
+      const base = wordIndex(segment)
+      for (; (w = this.nextWord(words, base, w)) < end; w++) {
         if (left-- === 0) {
-          rootWords[rootAt + PROGRESS] = i * entries + entry
+          rootWords[rootAt + PROGRESS] = i * PREFIX_UNIT + w
           return false
         }
-        this.freeEntry(ref)
+        this.freeEntry(words[base + w]!)
       }
       this.freeSegment(segment, this.bits)
     }

@@ -89,6 +89,32 @@ const course = fc.array(
 )
 
 describe('the table of members', () => {
+  it.each([
+    [0, 3073],
+    [100, 7000],
+    [2048, 13_000],
+  ])('with %i entries reserves for %i what they would have taken anyway', (before, count) => {
+    const sizes = [before, -1].map(reserveAt => {
+      const world = new World(1, SET_KIND, 0)
+      const { table, model } = world
+      for (let n = 0; n < count; n++) {
+        if (n === reserveAt) {
+          table.reserve(count)
+          expect(table.bytes()).toBeGreaterThan(5 * count)
+          world.verify()
+        }
+        const key = Buffer.from(`m${n}`)
+        expectSame(table.find(key, 0, key.length), 0)
+        model.set(`m${n}`, table.insert(key, 0, key.length, 0))
+      }
+      world.verify()
+      const size = table.bytes()
+      world.dismantle(77)
+      return size
+    })
+    expect(sizes[0]).toBe(sizes[1])
+  })
+
   it('holds what a Map holds, and accounts for every byte', () => {
     fc.assert(
       fc.property(fc.nat(), fc.constantFrom(0, 200, 5000), course, (seed, expected, stretches) => {
