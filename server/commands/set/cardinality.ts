@@ -1,13 +1,16 @@
 /**
  * What SINTERCARD, SUNIONCARD and SDIFFCARD share: the arguments `numkeys key... [LIMIT n]`, and counting.
  */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { SET_TABLE } from '../../values/set/set.ts'
+import { SetCursor } from '../../values/set/set-cursor.ts'
 import { copies } from './difference.ts'
 import { beginResult } from './result.ts'
 import { inAnyOther, readSources, type Source } from './sources.ts'
+import { addFiltered } from './union.ts'
 
 type CardinalityRequest = {
   sources: (Source | null)[]
@@ -76,7 +79,8 @@ export function countDifference(
     return Math.min(limit, sets.length() - countInto(ctx, args, others, first, true, Infinity))
   }
   let count = 0
-  for (let p = sets.walk(0); p !== -1 && count < limit; p = sets.walk(p)) if (!inAnyOther(sources)) count++
+  const cursor = new SetCursor(sets)
+  while (count < limit && cursor.next()) if (!inAnyOther(sources, cursor)) count++
   return count
 }
 
@@ -93,14 +97,7 @@ function countInto(
   limit: number,
 ): number {
   const seen = beginResult(ctx, args, 2, SET_TABLE)
-  for (const { sets } of sources) {
-    const { element } = sets
-    for (let p = sets.walk(0); p !== -1 && seen.length() < limit; p = sets.walk(p)) {
-      const { bytes, off, len } = element
-      seen.arena.demand()
-      if (set.sets.contains(bytes, off, len) === inside) seen.add(bytes, off, len)
-    }
-  }
+  addFiltered(sources, set.sets, inside, seen, limit)
   const count = seen.length()
   ctx.server.keyspace.detached.discard()
   return count

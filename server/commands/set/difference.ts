@@ -3,19 +3,22 @@
  * remove the members of all others from a copy of the first. The choice is visible in the encoding of what
  * SDIFFSTORE stores: a copy that was once too large for a packed form remains a table.
  */
+
 import type { Sets } from '../../values/set/set.ts'
+import { SetCursor } from '../../values/set/set-cursor.ts'
 import { inAnyOther, type Source } from './sources.ts'
-import { addMembers } from './union.ts'
+import { addAll } from './union.ts'
 
 /**
  * The first source, then the others in the order in which to search them; null when the result is certainly
  * empty, because the first key does not exist or is also among the others.
  */
-export function differenceOf(sources: readonly (Source | null)[]): (Source | null)[] | null {
-  const [first, ...others] = sources
-  if (first === null || first === undefined || others.some(source => source?.ref === first.ref)) return null
-  if (copies(sources)) return [first, ...others]
-  return [first, ...others.sort((a, b) => sizeOf(b) - sizeOf(a))]
+export function differenceOf(sources: (Source | null)[]): (Source | null)[] | null {
+  const first = sources[0]
+  if (!first) return null
+  for (let i = 1; i < sources.length; i++) if (sources[i]?.ref === first.ref) return null
+  if (sources.length <= 2 || copies(sources)) return sources
+  return [first, ...sources.slice(1).sort((a, b) => sizeOf(b) - sizeOf(a))]
 }
 
 function sizeOf(source: Source | null): number {
@@ -34,29 +37,25 @@ export function copies(sources: readonly (Source | null)[]): boolean {
   return Math.floor(looking / 2) > taking
 }
 
-/** Positions in the first source of the members that no other source has. */
-export function ownPositions(sources: readonly (Source | null)[]): number[] {
-  const { sets } = sources[0]!
-  const positions: number[] = []
-  for (let at = 0, next = sets.walk(0); next !== -1; at = next, next = sets.walk(at)) {
-    if (!inAnyOther(sources)) positions.push(at)
+/** Places in the first source of the members that no other source has. */
+export function ownPlaces(sources: readonly (Source | null)[]): number[] {
+  const places: number[] = []
+  for (const cursor = new SetCursor(sources[0]!.sets); cursor.next(); ) {
+    if (!inAnyOther(sources, cursor)) places.push(cursor.place)
   }
-  return positions
+  return places
 }
 
 /** Adds the members that only the first source has to an empty set. */
 export function addDifference(sources: readonly (Source | null)[], target: Sets): void {
   const first = sources[0]!
   if (copies(sources)) {
-    addMembers(first, target)
+    addAll([first], target)
     for (let i = 1; i < sources.length && target.length() > 0; i++) takeOut(sources[i]!, target)
     return
   }
-  const { sets } = first
-  const { element } = sets
-  for (let p = sets.walk(0); p !== -1; p = sets.walk(p)) {
-    target.arena.demand()
-    if (!inAnyOther(sources)) target.add(element.bytes, element.off, element.len)
+  for (const cursor = new SetCursor(first.sets); cursor.next(); ) {
+    if (!inAnyOther(sources, cursor)) cursor.addTo(target, true)
   }
 }
 

@@ -1,6 +1,8 @@
 /** SINTER's algorithm: looks up the members of the smallest set in the others. */
+
 import { isInt64Text } from '../../../shared/bytes/integer.ts'
-import type { Sets } from '../../values/set/set.ts'
+import { SET_INTSET, type Sets } from '../../values/set/set.ts'
+import { SetCursor } from '../../values/set/set-cursor.ts'
 import { inAllOthers, type Source } from './sources.ts'
 
 /**
@@ -12,37 +14,37 @@ export function bySize(sources: readonly (Source | null)[]): Source[] | null {
     if (source === null) return null
     sorted.push(source)
   }
+  if (sorted.length === 2)
+    return sorted[0]!.sets.length() > sorted[1]!.sets.length() ? sorted.reverse() : sorted
   return sorted.sort((a, b) => a.sets.length() - b.sets.length())
 }
 
-/** Positions in the first source of up to `limit` members that all sources have. */
-export function commonPositions(sources: readonly Source[]): number[] {
-  const { sets } = sources[0]!
-  const positions: number[] = []
-  for (let at = 0, next = sets.walk(0); next !== -1; at = next, next = sets.walk(at)) {
-    if (inAllOthers(sources)) positions.push(at)
+/** Places in the first source of the members that all sources have. */
+export function commonPlaces(sources: readonly Source[]): number[] {
+  const places: number[] = []
+  for (const cursor = new SetCursor(sources[0]!.sets); cursor.next(); ) {
+    if (inAllOthers(sources, cursor)) places.push(cursor.place)
   }
-  return positions
+  return places
 }
 
 /** Counts the members that all sources have, up to `limit`. */
 export function countCommon(sources: readonly Source[], limit: number): number {
-  const { sets } = sources[0]!
+  const cursor = new SetCursor(sources[0]!.sets)
   let count = 0
-  for (let p = sets.walk(0); p !== -1 && count < limit; p = sets.walk(p)) if (inAllOthers(sources)) count++
+  while (count < limit && cursor.next()) if (inAllOthers(sources, cursor)) count++
   return count
 }
 
-/** Adds the members that all sources have to a set, which becomes an intset if possible. */
+/** Adds the members that all sources have to an empty set, which becomes an intset if possible. */
 export function addCommon(sources: readonly Source[], target: Sets): void {
-  const { sets } = sources[0]!
-  const { element } = sets
-  let integers = true
-  for (let p = sets.walk(0); p !== -1; p = sets.walk(p)) {
-    if (!inAllOthers(sources)) continue
-    integers &&= isInt64Text(element.bytes, element.off, element.len)
-    target.arena.demand()
-    target.add(element.bytes, element.off, element.len)
+  for (const cursor = new SetCursor(sources[0]!.sets); cursor.next(); ) {
+    if (inAllOthers(sources, cursor)) cursor.addTo(target, true)
   }
-  if (integers) target.toIntset()
+  if (target.encoding === SET_INTSET || target.length() > target.limits.setMaxIntsetEntries) return
+  const { element } = target
+  for (let p = target.walk(0); p !== -1; p = target.walk(p)) {
+    if (!isInt64Text(element.bytes, element.off, element.len)) return
+  }
+  target.toIntset()
 }

@@ -7,11 +7,11 @@ export function replyMembers(reply: ReplyWriter, sets: Sets): void {
   for (let p = sets.walk(0); p !== -1; p = sets.walk(p)) replyMember(reply, sets)
 }
 
-/** Replies with an array of the members at these positions of the set's walk. */
-export function replyMembersAt(reply: ReplyWriter, sets: Sets, positions: readonly number[]): void {
-  reply.set(positions.length)
-  for (const position of positions) {
-    sets.walk(position)
+/** Replies with an array of the members at these places. */
+export function replyMembersAt(reply: ReplyWriter, sets: Sets, places: readonly number[]): void {
+  reply.set(places.length)
+  for (const place of places) {
+    sets.show(place)
     replyMember(reply, sets)
   }
 }

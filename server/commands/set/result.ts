@@ -12,16 +12,17 @@ import { replyMembers } from './reply-members.ts'
 /**
  * Creates an empty set of this encoding; `dest` is the argument of the key it will be stored under, if any.
  */
-export function beginResult(ctx: ServerContext, args: Args, dest: number, encoding: number): Sets {
+export function beginResult(ctx: ServerContext, args: Args, dest: number, encoding: number, hint = 0): Sets {
   const { detached, others } = ctx.server.keyspace
   detached.begin(type.set, args.buf, args.off[dest]!, args.len[dest]!, -1, LP_EMPTY)
-  others.sets.begin(detached, encoding, 0)
+  others.sets.begin(detached, encoding, hint)
   return others.sets
 }
 
-/** Replies with the members of the result and discards it. */
-export function replyResult(ctx: ServerContext, result: Sets): void {
-  ctx.reply.set(result.length())
+/** Replies with the members of the result, and of a set that has none of them; discards the result. */
+export function replyResult(ctx: ServerContext, result: Sets, more?: Sets): void {
+  ctx.reply.set(result.length() + (more?.length() ?? 0))
+  if (more !== undefined) replyMembers(ctx.reply, more)
   replyMembers(ctx.reply, result)
   ctx.server.keyspace.detached.discard()
 }

@@ -1,7 +1,7 @@
 import { command, manyKeys } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { SET_TABLE } from '../../values/set/set.ts'
-import { addDifference, copies, differenceOf, ownPositions } from './difference.ts'
+import { addDifference, copies, differenceOf, ownPlaces } from './difference.ts'
 import { replyMembersAt } from './reply-members.ts'
 import { beginResult, replyResult } from './result.ts'
 import { readSources } from './sources.ts'
@@ -28,6 +28,6 @@ export const sdiff = command<ServerContext>({
       addDifference(sources, result)
       return replyResult(ctx, result)
     }
-    replyMembersAt(reply, sources[0]!.sets, ownPositions(sources))
+    replyMembersAt(reply, sources[0]!.sets, ownPlaces(sources))
   },
 })

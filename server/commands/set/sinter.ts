@@ -1,6 +1,6 @@
 import { command, manyKeys } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { bySize, commonPositions } from './intersection.ts'
+import { bySize, commonPlaces } from './intersection.ts'
 import { replyMembersAt } from './reply-members.ts'
 import { readSources } from './sources.ts'
 
@@ -21,7 +21,7 @@ export const sinter = command<ServerContext>({
     if (found === null) return
     const sources = bySize(found)
     if (sources === null) return reply.set(0)
-    // The reply begins with its length: collects positions first, then reads the members again.
-    replyMembersAt(reply, sources[0]!.sets, commonPositions(sources))
+    // The reply begins with its length: collects places first, then reads the members again.
+    replyMembersAt(reply, sources[0]!.sets, commonPlaces(sources))
   },
 })

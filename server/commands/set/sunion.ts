@@ -4,7 +4,7 @@ import { SET_INTSET, SET_TABLE } from '../../values/set/set.ts'
 import { replyMembers } from './reply-members.ts'
 import { beginResult, replyResult } from './result.ts'
 import { readSources } from './sources.ts'
-import { addAll } from './union.ts'
+import { addAll, addFiltered } from './union.ts'
 
 export const sunion = command<ServerContext>({
   name: 'SUNION',
@@ -19,16 +19,22 @@ export const sunion = command<ServerContext>({
   keys: manyKeys(1, 1, 'RO', 'access'),
   run(ctx, args) {
     const { reply } = ctx
-    const sources = readSources(ctx, args, 1, args.argc)
-    if (sources === null) return
-    const first = sources.find(source => source !== null)
-    if (first === undefined) return reply.set(0)
-    if (sources.every(source => source === null || source.ref === first.ref)) {
-      reply.set(first.sets.length())
-      return replyMembers(reply, first.sets)
+    const sources = readSources(ctx, args, 1, args.argc)?.filter(source => source !== null)
+    if (sources === undefined) return
+    if (sources.length === 0) return reply.set(0)
+    const largest = sources.reduce((a, b) => (b.sets.length() > a.sets.length() ? b : a))
+    const others = sources.filter(source => source.ref !== largest.ref)
+    if (others.length === 0) {
+      reply.set(largest.sets.length())
+      return replyMembers(reply, largest.sets)
     }
-    const packed = sources.every(source => source === null || source.sets.encoding === SET_INTSET)
-    const result = beginResult(ctx, args, 1, packed ? SET_INTSET : SET_TABLE)
+    const packed = sources.every(source => source.sets.encoding === SET_INTSET)
+    if (largest.sets.encoding === SET_TABLE) {
+      const rest = beginResult(ctx, args, 1, SET_TABLE)
+      addFiltered(others, largest.sets, false, rest, Infinity)
+      return replyResult(ctx, rest, largest.sets)
+    }
+    const result = beginResult(ctx, args, 1, packed ? SET_INTSET : SET_TABLE, 2 * largest.sets.length())
     addAll(sources, result)
     replyResult(ctx, result)
   },

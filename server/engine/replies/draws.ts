@@ -20,6 +20,9 @@ export const MOST_BYTES_AT_ONCE = 512 * 1024 * 1024
  */
 const MISSES = (PIECE_ELEMENTS / 16) * 15
 
+/** So many draws take less time than making an urn. */
+const FEW_DRAWS = 64
+
 /** Base class; each kind of collection has a subclass. */
 export abstract class Draws implements Producer {
   /** Approximate beyond 2^53. */
@@ -64,7 +67,7 @@ export abstract class Draws implements Producer {
     if (this.urn === null) {
       const length = this.open(values, owner)
       const packed = (owner.records.meta & LARGE) === 0
-      if (packed && this.left > length) this.fill(values, reply.resp3)
+      if (packed && this.left > Math.max(length, FEW_DRAWS)) this.fill(values, reply.resp3)
     }
     let misses = 0
     for (let n = 0, bytes = 0; n < PIECE_ELEMENTS && bytes < PIECE_BYTES; n++) {

@@ -9,7 +9,7 @@
  * as the two words of an `Int64`.
  */
 import { isInt64Text, parseInt64, parseSafeInteger, writeInteger } from '../../../shared/bytes/integer.ts'
-import { writeInt64 } from '../packed/listpack.ts'
+import { moveBytes, writeInt64 } from '../packed/listpack.ts'
 import type { Slice } from '../slice.ts'
 import type { ValueOwner } from '../value-owner.ts'
 
@@ -35,8 +35,8 @@ export class Int64 {
   parse(buf: Uint8Array, off: number, len: number): boolean {
     const n = parseSafeInteger(buf, off, len)
     if (!Number.isNaN(n)) {
-      this.low = (n % TWO32) | 0
-      this.high = Math.floor(n / TWO32)
+      this.low = n | 0
+      this.high = Math.floor(n / TWO32) | 0
       return true
     }
     if (len < WIDE_TEXT || !isInt64Text(buf, off, len)) return false
@@ -112,8 +112,8 @@ export function intsetFind(bytes: Uint8Array, at: number, value: Int64): number 
   if (value.width() > width) return ~(value.high < 0 ? 0 : above)
   const from = at + INTSET_HEADER
   const { low, high } = value
-  while (below < above) {
-    const middle = (below + above) >>> 1
+  // Begins with the last, because members often come in order.
+  for (let middle = above - 1; below < above; middle = (below + above) >>> 1) {
     const p = from + middle * width
     let order: number
     if (width === 2) order = short(bytes, p) - low
@@ -147,7 +147,7 @@ export function intsetAdd(owner: ValueOwner, value: Int64): boolean {
   const bytes = records.valueBytes
   const from = records.valueAt + INTSET_HEADER
   const p = from + ~found * width
-  bytes.copyWithin(p + width, p, from + length * width)
+  moveBytes(bytes, p, p + width, from + length * width - p)
   setMember(bytes, p, width, value)
   setWord(bytes, records.valueAt + 4, length + 1)
   return true
@@ -181,7 +181,7 @@ export function intsetRemoveAt(owner: ValueOwner, index: number): void {
   const width = bytes[records.valueAt]!
   const length = intsetLength(bytes, records.valueAt)
   const p = records.valueAt + INTSET_HEADER + index * width
-  bytes.copyWithin(p, p + width, records.valueAt + INTSET_HEADER + length * width)
+  moveBytes(bytes, p + width, p, (length - index - 1) * width)
   setWord(bytes, records.valueAt + 4, length - 1)
   owner.resizeValue(INTSET_HEADER + (length - 1) * width)
 }

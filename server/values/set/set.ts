@@ -7,6 +7,7 @@
  * time creates further ones (`another`). A set that was opened for reading stays valid while other keys are
  * looked up, as long as the set itself does not change.
  */
+import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { isInt64Text } from '../../../shared/bytes/integer.ts'
 import { viewedBuffer, withView } from '../../../shared/bytes/view.ts'
 import type { Random } from '../../../shared/ports/random.ts'
@@ -43,6 +44,7 @@ import {
   intsetAdd,
   intsetFill,
   intsetFind,
+  intsetGet,
   intsetInit,
   intsetLength,
   intsetRead,
@@ -68,7 +70,7 @@ export class Sets {
   place: number
   /** SET_LISTPACK, SET_INTSET or SET_TABLE. */
   encoding: number
-  private readonly table: MemberTable
+  readonly table: MemberTable
   /** For tables that are not open: to free and measure them. */
   private idle: MemberTable | null
   private owner: ValueOwner
@@ -161,7 +163,12 @@ export class Sets {
   contains(buf: Uint8Array, off: number, len: number): boolean {
     if (this.encoding === SET_TABLE) return this.table.find(buf, off, len) !== 0
     if (this.encoding === SET_LISTPACK) return this.findPacked(buf, off, len) >= 0
-    return this.integer.parse(buf, off, len) && intsetFind(this.bytes, this.at, this.integer) >= 0
+    return this.integer.parse(buf, off, len) && this.containsInteger(this.integer)
+  }
+
+  /** `contains` for an intset. */
+  containsInteger(integer: Int64): boolean {
+    return intsetFind(this.bytes, this.at, integer) >= 0
   }
 
   /** Position of a member in the listpack, or -1. */
@@ -188,19 +195,25 @@ export class Sets {
       this.table.insert(buf, off, len, 0)
       return true
     }
-    if (this.encoding === SET_LISTPACK) return this.addPacked(buf, off, len)
+    if (this.encoding === SET_LISTPACK)
+      return this.findPacked(buf, off, len) < 0 && this.addPacked(buf, off, len)
     if (!this.integer.parse(buf, off, len)) {
       this.addText(buf, off, len)
       return true
     }
-    if (!intsetAdd(this.owner, this.integer)) return false
+    return this.addInteger(this.integer)
+  }
+
+  /** `add` for an intset. */
+  addInteger(integer: Int64): boolean {
+    if (!intsetAdd(this.owner, integer)) return false
     this.reload()
     if (intsetLength(this.bytes, this.at) > this.intsetMax()) this.toTable(0)
     return true
   }
 
-  private addPacked(buf: Uint8Array, off: number, len: number): boolean {
-    if (this.findPacked(buf, off, len) >= 0) return false
+  /** `add` for a listpack that does not have the member. */
+  addPacked(buf: Uint8Array, off: number, len: number): boolean {
     const { limits } = this
     const total = lpTotal(this.bytes, this.at)
     const count = lpCount(this.bytes, this.at)
@@ -217,8 +230,7 @@ export class Sets {
     const size = this.encode(buf, off, len)
     const p = lpSplice(this.owner, lpTotal(this.bytes, this.at) - 1, 0, 0, size, 1)
     this.reload()
-    const { bytes, encoded } = this
-    for (let i = 0; i < size; i++) bytes[p + i] = encoded[i]!
+    copyBytes(this.encoded, 0, this.bytes, p, size)
   }
 
   /** Adds the first member to an intset that is not an integer. */
@@ -235,7 +247,8 @@ export class Sets {
     const short = len <= limits.setMaxListpackValue && longest <= limits.setMaxListpackValue
     const small = count * LP_INTEGER_MAX + len <= LISTPACK_MAX
     if (count < limits.setMaxListpackEntries && short && small) {
-      this.toListpack()
+      if (count === 0) this.begin(this.owner, SET_LISTPACK, 0)
+      else this.toListpack()
       this.append(buf, off, len)
     } else {
       this.toTable(count + 1)
@@ -304,6 +317,11 @@ export class Sets {
     return lpNext(this.bytes, p) - this.at
   }
 
+  /** Reads an intset's member. */
+  readInteger(place: number, integer: Int64): void {
+    intsetGet(this.bytes, this.at, place, integer)
+  }
+
   /** Loads a random member into `element`; the set must not be empty. */
   sample(random: Random): void {
     if (this.encoding === SET_TABLE) {
@@ -317,8 +335,9 @@ export class Sets {
     this.walk(lpSeek(this.bytes, this.at, random.below(lpCount(this.bytes, this.at))) - this.at)
   }
 
-  /** Loads the member at a place of a table into `element`. */
+  /** Loads the member at a place into `element`. */
   show(place: number): void {
+    if (this.encoding !== SET_TABLE) return void this.walk(place)
     const { table } = this
     table.load(place)
     this.element.set(table.keyBytes, table.keyAt, table.keyLength)
