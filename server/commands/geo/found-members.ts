@@ -1,10 +1,13 @@
 /** The members that a search found, with their scores and distances, in the order of the search or sorted. */
+
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { type Viewed, viewedBuffer } from '../../../shared/bytes/view.ts'
 import { areasOf } from '../../values/geo/areas.ts'
 import { Position } from '../../values/geo/position.ts'
 import type { Shape } from '../../values/geo/shape.ts'
+import { MergeSort } from '../../values/sorted-set/merge-sort.ts'
 import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
+import type { Search } from './search-options.ts'
 
 /** Buffers for up to this many members are kept for the next search. */
 const KEPT_MAX = 4096
@@ -28,6 +31,13 @@ export class FoundMembers {
   /** Called with the number of members whenever it has doubled; may throw. */
   onDoubled: (count: number) => void = () => {}
   private used = 0
+  /** Distances times this ascend in the result; 0 if it is not sorted. */
+  private sign = 0
+  /** The most members of the result, and a signed distance within which so many have been found. */
+  private wanted = Infinity
+  private bound = Infinity
+  /** The number of members at which the bound is next tightened. */
+  private boundAt = Infinity
   private readonly position = new Position()
 
   constructor() {
@@ -40,20 +50,29 @@ export class FoundMembers {
       this.bytes = room(1024)
       for (const array of [this.off, this.len, this.score, this.distance]) array.length = 0
     }
-    this.order.length = 0
+    this.order = []
     this.count = 0
     this.used = 0
   }
 
-  /** Searches the open sorted set; stops after `most` members if that is not 0. */
-  search(zsets: SortedSets, shape: Shape, most: number): void {
+  /** Searches the open sorted set, and puts the result in `order`. */
+  search(
+    zsets: SortedSets,
+    shape: Shape,
+    { order, count, any }: Pick<Search, 'order' | 'count' | 'any'>,
+  ): void {
+    const most = any ? count : 0
+    this.sign = order === 'none' ? 0 : order === 'nearest' ? 1 : -1
+    this.wanted = count || Infinity
+    this.bound = Infinity
+    this.boundAt = 4 * this.wanted
     for (const { min, max } of areasOf(shape, !zsets.isLarge())) {
       if (most > 0 && this.count >= most) break
       this.searchRange(zsets, shape, min, max, most)
     }
-    const { order } = this
-    order.length = this.count
-    for (let i = 0; i < this.count; i++) order[i] = i
+    const sorted = this.sign === 0 ? null : this.sorted().values
+    const length = Math.min(this.count, this.wanted)
+    for (let i = 0; i < length; i++) this.order.push(sorted === null ? i : sorted[i]!)
   }
 
   private searchRange(zsets: SortedSets, shape: Shape, min: number, max: number, most: number): void {
@@ -63,7 +82,7 @@ export class FoundMembers {
       if (score >= max) return
       position.decode(score)
       const metres = shape.distanceTo(position.longitude, position.latitude)
-      if (metres < 0) continue
+      if (metres < 0 || metres * this.sign > this.bound) continue
       zsets.takeHere()
       const { bytes, off, len } = zsets.element
       this.add(bytes, off, len, score, metres)
@@ -85,16 +104,19 @@ export class FoundMembers {
     this.score[i] = score
     this.distance[i] = metres
     this.used += len
+    if (this.count < this.boundAt) return
+    this.bound = this.sorted().keys[this.wanted - 1]!
+    this.boundAt *= 2
   }
 
-  sort(order: 'nearest' | 'farthest'): void {
-    const { distance } = this
-    if (order === 'nearest') this.order.sort((a, b) => distance[a]! - distance[b]!)
-    else this.order.sort((a, b) => distance[b]! - distance[a]!)
-  }
-
-  /** Keeps only the first `count` members. */
-  keep(most: number): void {
-    if (this.order.length > most) this.order.length = most
+  private sorted(): MergeSort {
+    const { count, distance, sign } = this
+    const sorter = MergeSort.of(count)
+    for (let i = 0; i < count; i++) {
+      sorter.keys[i] = distance[i]! * sign
+      sorter.values[i] = i
+    }
+    sorter.sort(0, count)
+    return sorter
   }
 }

@@ -1,7 +1,10 @@
+import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { geohashOf } from '../../values/geo/position.ts'
+import { GEOHASH_BYTES, writeGeohash } from '../../values/geo/position.ts'
 import { replyEachMember } from './each-member.ts'
+
+const text = viewedBuffer(GEOHASH_BYTES)
 
 export const geohash = command<ServerContext>({
   name: 'GEOHASH',
@@ -18,7 +21,10 @@ export const geohash = command<ServerContext>({
     replyEachMember(
       ctx,
       args,
-      position => reply.bulkText(geohashOf(position)),
+      position => {
+        writeGeohash(text, position)
+        reply.bulkBytes(text)
+      },
       () => reply.null(),
     )
   },

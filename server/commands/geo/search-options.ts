@@ -237,16 +237,15 @@ class SearchReader {
   /** Whether all required options are there and none contradicts another. */
   private isWhole(): boolean {
     const { args, search, kind } = this
-    const name = args.text(0)
     if (search.storeAt > 0 && (search.withDistance || search.withHash || search.withPosition)) {
       const what = kind.store === 'always' ? 'GEOSEARCHSTORE' : 'STORE option in GEORADIUS'
       return this.fail(`ERR ${what} is not compatible with WITHDIST, WITHHASH and WITHCOORD options`)
     }
     if (this.by !== 'polygon' && this.hasMiddle === 'no') {
-      return this.fail(`ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for ${name}`)
+      return this.fail(`ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for ${args.text(0)}`)
     }
     if (this.by === 'nothing') {
-      return this.fail(`ERR exactly one of BYRADIUS and BYBOX can be specified for ${name}`)
+      return this.fail(`ERR exactly one of BYRADIUS and BYBOX can be specified for ${args.text(0)}`)
     }
     if (search.any && search.count === 0) {
       return this.fail('ERR the ANY argument requires COUNT argument')

@@ -1,8 +1,10 @@
 /** GEOSEARCH and its relatives: parse the request, search, sort, then reply or store. */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { Position } from '../../values/geo/position.ts'
 import { LP_EMPTY } from '../../values/packed/listpack.ts'
+import { SortedBuilder } from '../../values/sorted-set/sorted-builder.ts'
 import { type } from '../../values/type-numbers.ts'
 import { storeNothing, storeResult } from '../keys/store-result.ts'
 import { replyPosition } from './coordinates.ts'
@@ -22,9 +24,7 @@ export function runSearch(ctx: ServerContext, args: Args, kind: SearchKind): voi
   if (search === null) return
   found.clear()
   found.onDoubled = count => ctx.server.heapRoom.demandElements(ctx.client, count)
-  if (search.shape !== null) found.search(zsets, search.shape, search.any ? search.count : 0)
-  if (search.order !== 'none') found.sort(search.order)
-  if (search.count > 0) found.keep(search.count)
+  if (search.shape !== null) found.search(zsets, search.shape, search)
   if (search.storeAt === 0) reply(ctx, search, found)
   else store(ctx, args, search, found, kind.store === 'always' ? 'geosearchstore' : 'georadiusstore')
 }
@@ -52,7 +52,7 @@ function store(ctx: ServerContext, args: Args, search: Search, found: FoundMembe
   if (found.order.length === 0) return storeNothing(ctx, args, storeAt)
   const { detached, others } = ctx.server.keyspace
   detached.begin(type.zset, args.buf, args.off[storeAt]!, args.len[storeAt]!, -1, LP_EMPTY)
-  others.zsets.create(detached, 0, 0)
+  const result = new SortedBuilder(others.zsets, detached, found.order.length)
   // Replicas get the members found: those of Redis 7.2 do not know polygons, and their distances may differ
   // in the last bit.
   const log = ctx.logAs('ZADD')?.arg(args, storeAt)
@@ -60,9 +60,9 @@ function store(ctx: ServerContext, args: Args, search: Search, found: FoundMembe
     const score = storeDistance ? found.distance[i]! / metres : found.score[i]!
     const off = found.off[i]!
     const len = found.len[i]!
-    others.zsets.arena.demand()
-    others.zsets.add(found.bytes, off, len, score)
+    result.add(found.bytes, off, len, score)
     log?.number(score).bytes(found.bytes, off, len)
   }
+  result.finish().pack(result.longest)
   storeResult(ctx, args, storeAt, found.order.length, 'z', event)
 }

@@ -9,6 +9,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { LP_EMPTY } from '../../values/packed/listpack.ts'
+import { SortedBuilder } from '../../values/sorted-set/sorted-builder.ts'
 import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import { type } from '../../values/type-numbers.ts'
 import { storeResult } from '../keys/store-result.ts'
@@ -36,8 +37,7 @@ export function combineCommand(ctx: ServerContext, args: Args, operation: number
   const { reply } = ctx
   const options = read(ctx, args, 1, { store: false, count: false, operation })
   if (options === null) return
-  const result = begin(ctx, args, 0)
-  combine(sources, options.aggregate, operation, result)
+  const result = combine(ctx, args, 0, operation, options.aggregate).finish()
   replyRange(reply, result, 0, result.length(), false, options.withScores)
   ctx.server.keyspace.detached.discard()
 }
@@ -46,10 +46,10 @@ export function combineCommand(ctx: ServerContext, args: Args, operation: number
 export function storeCommand(ctx: ServerContext, args: Args, operation: number, event: string): void {
   const options = read(ctx, args, 2, { store: true, count: false, operation })
   if (options === null) return
-  const result = begin(ctx, args, 1)
-  combine(sources, options.aggregate, operation, result)
+  const builder = combine(ctx, args, 1, operation, options.aggregate)
+  const result = builder.finish()
   if (options.aggregate === COUNT) logResult(ctx, args, result)
-  if (result.length() > 0) result.pack(longest)
+  if (result.length() > 0) result.pack(builder.longest)
   storeResult(ctx, args, 1, result.length(), 'z', event)
 }
 
@@ -80,8 +80,6 @@ export function countCommand(ctx: ServerContext, args: Args): void {
 
 /** The sources of the running command. */
 let sources: Source[] = []
-/** Length of the result's longest member, in bytes. */
-let longest = 0
 
 /**
  * Parses the arguments, beginning with the number of keys at `at`, and opens the keys; null after an error
@@ -144,55 +142,43 @@ function refuse(ctx: ServerContext, error: string): null {
   return null
 }
 
-// Results
-// -----------------------------------------------------------------------------------------------------------
-
-/** Creates an empty result, a tree; `dest` is the argument of the key it will be stored under, if any. */
-function begin(ctx: ServerContext, args: Args, dest: number): SortedSets {
-  const { detached, others } = ctx.server.keyspace
-  detached.begin(type.zset, args.buf, args.off[dest]!, args.len[dest]!, -1, LP_EMPTY)
-  others.zsets.create(detached, 0, Infinity)
-  longest = 0
-  return others.zsets
-}
-
 // Combining
 // ---------------------------------------------------------------------------------------------------------
 
-function combine(from: Source[], aggregate: number, operation: number, result: SortedSets): void {
-  if (operation === DIFF) {
-    subtract(from, result)
-    return
-  }
+/** Collects the result; `dest` is the argument of the key it will be stored under, if any. */
+function combine(
+  ctx: ServerContext,
+  args: Args,
+  dest: number,
+  operation: number,
+  aggregate: number,
+): SortedBuilder {
   // Redis's order, because it affects the rounding of sums.
-  sortByLength(from)
-  if (operation === UNION) unite(from, aggregate, result)
-  else intersect(from, aggregate, result)
+  if (operation !== DIFF) sortByLength(sources)
+  const { detached, others } = ctx.server.keyspace
+  detached.begin(type.zset, args.buf, args.off[dest]!, args.len[dest]!, -1, LP_EMPTY)
+  const result = new SortedBuilder(others.zsets, detached, operation === UNION ? sources.at(-1)!.length : 0)
+  if (operation === DIFF) subtract(sources, result)
+  else if (operation === UNION) unite(sources, aggregate, result)
+  else intersect(sources, aggregate, result)
+  return result
 }
 
 function sortByLength(from: Source[]): void {
-  from.sort((a, b) => a.length - b.length)
+  if (from.length > 2 || from[0]!.length > from.at(-1)!.length) from.sort((a, b) => a.length - b.length)
 }
 
-function unite(from: Source[], aggregate: number, result: SortedSets): void {
+function unite(from: Source[], aggregate: number, result: SortedBuilder): void {
   for (const source of from) {
     for (let p = source.walk(0); p >= 0; p = source.walk(p)) {
       const { bytes, off, len } = source.element
       const score = weighed(source, aggregate)
-      if (!result.find(bytes, off, len)) {
-        result.arena.demand()
-        result.insert(score, bytes, off, len)
-        if (len > longest) longest = len
-        continue
-      }
-      const old = result.score
-      const sum = joined(old, score, aggregate)
-      if (sum !== old || sum === 0) result.update(sum)
+      if (!result.add(bytes, off, len, score)) result.score = joined(result.score, score, aggregate)
     }
   }
 }
 
-function intersect(from: Source[], aggregate: number, result: SortedSets): void {
+function intersect(from: Source[], aggregate: number, result: SortedBuilder): void {
   const first = from[0]!
   for (let p = first.walk(0); p >= 0; p = first.walk(p)) {
     let score = weighed(first, aggregate)
@@ -206,7 +192,7 @@ function intersect(from: Source[], aggregate: number, result: SortedSets): void 
   }
 }
 
-function subtract(from: Source[], result: SortedSets): void {
+function subtract(from: Source[], result: SortedBuilder): void {
   const first = from[0]!
   for (let p = first.walk(0); p >= 0; p = first.walk(p)) {
     let k = 1
@@ -216,12 +202,9 @@ function subtract(from: Source[], result: SortedSets): void {
 }
 
 /** Adds the current member of a source, which no source contains twice. */
-function put(source: Source, score: number, result: SortedSets): void {
+function put(source: Source, score: number, result: SortedBuilder): void {
   const { bytes, off, len } = source.element
-  result.arena.demand()
-  result.find(bytes, off, len)
-  result.insert(score, bytes, off, len)
-  if (len > longest) longest = len
+  result.add(bytes, off, len, score)
 }
 
 /** Whether all other sources have the current member of the first. */

@@ -71,16 +71,17 @@ export class Source {
     return true
   }
 
-  /** Moves to the member at a position, 0 for the first; returns the next position, -1 at the end. */
+  /** Moves to the member at a position: 0, then what the last call returned; -1 at the end. */
   walk(position: number): number {
     if (this.length === 0) return -1
     if (this.isSet) {
       this.score = 1
       return this.sets.walk(position)
     }
-    const next = this.zsets.walk(position)
+    if (position === 0) this.zsets.at(0)
+    else if (!this.zsets.forward()) return -1
     this.score = this.zsets.score
-    return next
+    return position + 1
   }
 }
 

@@ -6,6 +6,8 @@ import { type } from '../../values/type-numbers.ts'
 import { storeResult } from '../keys/store-result.ts'
 import { AUTO, RANK, REVERSE, Selection } from './range.ts'
 
+const selection = new Selection()
+
 export const zrangestore = command<ServerContext>({
   name: 'ZRANGESTORE',
   group: 'sorted-set',
@@ -22,7 +24,6 @@ export const zrangestore = command<ServerContext>({
     { flags: ['RO', 'access'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } },
   ],
   run(ctx, args) {
-    const selection = new Selection()
     if (!selection.read(ctx, args, 3, AUTO, AUTO, true)) return
     const ref = ctx.read(args, 2, type.zset)
     if (ref === -1) return
@@ -52,11 +53,12 @@ function copyRange(
   reverse: boolean,
   target: SortedSets,
 ): void {
-  if (count === 0) return
+  if (count === 0 || target.fillPacked(source, from, count)) return
   source.at(reverse ? from + count - 1 : from)
   for (let left = count; ; reverse ? source.backward() : source.forward()) {
     const { bytes, off, len } = source.element
     target.arena.demand()
+    target.reserve(count)
     target.add(bytes, off, len, source.score)
     if (--left === 0) return
   }

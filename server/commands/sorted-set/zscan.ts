@@ -30,7 +30,7 @@ const kind: ScanKind = {
   isLarge: ({ zsets }) => zsets.isLarge(),
   scan: ({ zsets }, cursor, emit) => zsets.scan(cursor, emit),
   visit: ({ zsets }, ref) => zsets.loadEntry(ref),
-  walk: ({ zsets }, position) => zsets.walk(position),
+  walk: ({ zsets }, position) => zsets.walk(position, false),
   element: ({ values }) => values.zsets.element,
   reply({ reply, values }, { noValues }) {
     const { zsets } = values
@@ -39,7 +39,9 @@ const kind: ScanKind = {
     if (noValues) return
     if (zsets.isLarge()) {
       // Redis prints these scores as long doubles, with 17 digits.
-      reply.bulkText(formatDouble17g(zsets.score))
+      const { score } = zsets
+      if (Number.isSafeInteger(score) && !Object.is(score, -0)) reply.bulkInteger(score)
+      else reply.bulkText(formatDouble17g(score))
       return
     }
     const text = zsets.keptScore()

@@ -49,14 +49,17 @@ export function areasOf(shape: Shape, whole: boolean): ScoreArea[] {
   const noEast = squares && grid.east(0) > bounds.east
   const areas: ScoreArea[] = []
   let before = -1
-  for (const [i, [north, east]] of PLACES.entries()) {
+  const side = 1 << (STEPS - steps)
+  const scale = side * side
+  for (let i = 0; i < PLACES.length; i++) {
+    const north = PLACES[i]![0]
+    const east = PLACES[i]![1]
     if ((noSouth && north < 0) || (noNorth && north > 0) || (noWest && east < 0) || (noEast && east > 0))
       continue
     const bits = grid.bits(north, east)
     // In a coarse grid, the neighbours on both sides are the same.
-    if (before > 0 && bits === grid.bits(...PLACES[before]!)) continue
-    before = i
-    const scale = 4 ** (STEPS - steps)
+    if (bits === before) continue
+    if (i > 0) before = bits
     if (whole || steps > STEPS - PART_STEPS) areas.push({ min: bits * scale, max: (bits + 1) * scale })
     else grid.addParts(north, east, bits * scale, scale / PARTS, shape, areas)
   }
@@ -94,7 +97,7 @@ class Grid {
   private readonly longitudeCell: number
 
   constructor({ longitude, latitude }: Shape, steps: number) {
-    this.cells = 2 ** steps
+    this.cells = 1 << steps
     this.latitudeCell = cellOf(latitude, LATITUDE_MAX, this.cells)
     this.longitudeCell = cellOf(longitude, LONGITUDE_MAX, this.cells)
   }

@@ -102,14 +102,11 @@ function middleOf(cell: number, max: number): number {
 }
 
 const ALPHABET = '0123456789bcdefghjkmnpqrstuvwxyz'
-const LETTERS = 11
+export const GEOHASH_BYTES = 11
 
-/**
- * The standard geohash of a position, for latitudes up to 90 degrees: ten significant characters and a zero.
- */
-export function geohashOf({ longitude, latitude }: Position): string {
-  const bits = BigInt(interleave(cellOf(latitude, 90, HALF), cellOf(longitude, LONGITUDE_MAX, HALF)))
-  let letters = ''
-  for (let i = 1; i < LETTERS; i++) letters += ALPHABET[Number((bits >> BigInt(2 * STEPS - 5 * i)) & 31n)]
-  return `${letters}0`
+/** Writes the standard geohash of a position, for latitudes up to 90 degrees: ten characters and a zero. */
+export function writeGeohash(target: Uint8Array, { longitude, latitude }: Position): void {
+  let bits = interleave(cellOf(latitude, 90, HALF), cellOf(longitude, LONGITUDE_MAX, HALF)) / 4
+  target[GEOHASH_BYTES - 1] = ALPHABET.charCodeAt(0)
+  for (let i = GEOHASH_BYTES - 2; i >= 0; i--, bits /= 32) target[i] = ALPHABET.charCodeAt(bits & 31)
 }

@@ -3,9 +3,11 @@
  * byte like Redis 7.2's. A whole score is an integer entry (so -0 becomes 0), any other the text of its
  * reply. One object serves all values; positions are relative to the start of the listpack.
  */
+import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { parseDouble, writeDouble } from '../../../shared/bytes/double.ts'
 import { compareBytes } from '../../../shared/bytes/text.ts'
 import { viewedBuffer, withView } from '../../../shared/bytes/view.ts'
+import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import {
   INT64_TEXT_MAX,
   LP_END,
@@ -24,12 +26,21 @@ import {
   lpSplice,
   lpTotal,
 } from '../packed/listpack.ts'
+import { replyEntry } from '../packed/listpack-reply.ts'
 import { Slice } from '../slice.ts'
 import type { ValueOwner } from '../value-owner.ts'
 
 /** The largest entry of a score, in bytes. */
 const SCORE_ROOM = 48
 const NO_BYTES: Uint8Array = Buffer.alloc(0)
+/** `append` resizes the value once for about so many bytes. */
+const APPENDED_BYTES = 4096
+
+interface Items {
+  readonly element: Slice
+  readonly score: number
+  forward(): boolean
+}
 
 export class PackedSortedSets {
   private owner!: ValueOwner
@@ -131,11 +142,22 @@ export class PackedSortedSets {
     this.insertAt(this.placeFor(score, buf, off, len), size)
   }
 
-  /** Adds a member that is greater than all others. */
-  append(score: number, buf: Uint8Array, off: number, len: number): void {
-    this.encode(buf, off, len)
-    const size = this.encodedLength + this.encodeScore(score, this.encodedLength)
-    this.insertAt(lpTotal(this.bytes, this.at) - 1, size)
+  /** Appends `count` items that are greater than all others: those of a set from its current one on. */
+  append(items: Items, count: number): void {
+    for (let size = 0, n = 1; count > 0; n++) {
+      const { bytes, off, len } = items.element
+      if (size + len + LP_OVERHEAD + SCORE_ROOM > this.encoded.length) {
+        const before = this.encoded
+        this.makeRoom(size + len)
+        copyBytes(before, 0, this.encoded, 0, size)
+      }
+      size += lpEncode(this.encoded, size, bytes, off, len)
+      size += this.encodeScore(items.score, size)
+      if (--count > 0) items.forward()
+      if (count > 0 && size < APPENDED_BYTES) continue
+      this.insertAt(this.size() - 1, size, n)
+      size = n = 0
+    }
   }
 
   private encode(buf: Uint8Array, off: number, len: number): void {
@@ -148,12 +170,11 @@ export class PackedSortedSets {
     if (room > this.encoded.length) this.encoded = viewedBuffer(room * 2)
   }
 
-  /** Inserts the `size` encoded bytes of an item at a position. */
-  private insertAt(place: number, size: number): void {
-    const p = lpSplice(this.owner, place, 0, 0, size, 2)
+  /** Inserts the `size` encoded bytes of `items` items at a position. */
+  private insertAt(place: number, size: number, items = 1): void {
+    const p = lpSplice(this.owner, place, 0, 0, size, 2 * items)
     this.reload()
-    const { bytes, encoded } = this
-    for (let i = 0; i < size; i++) bytes[p + i] = encoded[i]!
+    copyBytes(this.encoded, 0, this.bytes, p, size)
   }
 
   /** Writes the entry of a score at `encoded[at]`; returns its size. */
@@ -166,19 +187,21 @@ export class PackedSortedSets {
   /** The position for an item: that of the first greater one, or the end. */
   private placeFor(score: number, buf: Uint8Array, off: number, len: number): number {
     const { bytes, at } = this
-    const { other } = this
+    const end = at + lpTotal(bytes, at) - 1
     let p = at + LP_HEADER
-    while (bytes[p] !== LP_END) {
-      const scoreAt = lpNext(bytes, p)
-      const here = this.scoreAt(bytes, scoreAt)
-      if (here > score) break
-      if (here === score) {
-        lpRead(bytes, p, other)
-        if (compareBytes(other.bytes, other.off, other.len, buf, off, len) > 0) break
-      }
-      p = lpNext(bytes, scoreAt)
-    }
+    // Items often come in order.
+    if (p === end || !this.isAbove(lpPrev(bytes, lpPrev(bytes, end)), score, buf, off, len)) return end - at
+    while (!this.isAbove(p, score, buf, off, len)) p = lpNext(bytes, lpNext(bytes, p))
     return p - at
+  }
+
+  /** Whether the item at `p` is greater than a member with a score. */
+  private isAbove(p: number, score: number, buf: Uint8Array, off: number, len: number): boolean {
+    const { bytes, other } = this
+    const here = this.scoreAt(bytes, lpNext(bytes, p))
+    if (here !== score) return here > score
+    lpRead(bytes, p, other)
+    return compareBytes(other.bytes, other.off, other.len, buf, off, len) > 0
   }
 
   /** Changes the score of the current member. */
@@ -197,7 +220,7 @@ export class PackedSortedSets {
     lpRead(bytes, p, element)
     const memberSize = scoreAt - p
     this.makeRoom(memberSize)
-    this.encoded.set(bytes.subarray(p, scoreAt))
+    copyBytes(bytes, p, this.encoded, 0, memberSize)
     const size = memberSize + this.encodeScore(score, memberSize)
     const wasAt = this.place
     const oldSize = lpNext(bytes, scoreAt) - p
@@ -237,6 +260,7 @@ export class PackedSortedSets {
 
   /** Number of items below a score, or with `after`, at or below it. */
   rankOfScore(score: number, after: boolean): number {
+    if (score === Infinity && after) return this.length()
     const { bytes, at } = this
     let rank = 0
     for (let p = at + LP_HEADER; bytes[p] !== LP_END; rank++) {
@@ -246,6 +270,18 @@ export class PackedSortedSets {
       p = lpNext(bytes, scoreAt)
     }
     return rank
+  }
+
+  /** Moves to the first item at or above a score; false when there is none. */
+  seekScore(score: number): boolean {
+    const { bytes, at } = this
+    let p = at + LP_HEADER
+    while (bytes[p] !== LP_END) {
+      const scoreAt = lpNext(bytes, p)
+      if (this.scoreAt(bytes, scoreAt) >= score) break
+      p = lpNext(bytes, scoreAt)
+    }
+    return this.goTo(p - at)
   }
 
   /** `rankOfScore` for members, when all scores are the same. */
@@ -285,6 +321,23 @@ export class PackedSortedSets {
     const { bytes, at } = this
     this.place = lpPrev(bytes, lpPrev(bytes, at + this.place)) - at
     return true
+  }
+
+  /** Replies with `count` items from a rank on, which must exist; like `SortedSets.replyItem` for each. */
+  reply(reply: ReplyWriter, rank: number, count: number, reverse: boolean, withScores: boolean): void {
+    const { bytes } = this
+    for (let p = lpSeek(bytes, this.at, 2 * rank); ; ) {
+      const scoreAt = lpNext(bytes, p)
+      if (withScores && reply.resp3) reply.array(2)
+      replyEntry(reply, bytes, p)
+      if (withScores) reply.double(this.scoreAt(bytes, scoreAt))
+      if (--count === 0) return
+      p = reverse ? lpPrev(bytes, lpPrev(bytes, p)) : lpNext(bytes, scoreAt)
+    }
+  }
+
+  loadMember(): void {
+    lpRead(this.bytes, this.at + this.place, this.element)
   }
 
   /** Reads the current item into `element` and `score`. */

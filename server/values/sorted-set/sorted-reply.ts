@@ -2,11 +2,13 @@
  * Replies with members of a LARGE sorted set as bulk strings, directly from the entries that a leaf refers
  * to: for ZRANGE and other replies with many members.
  */
+
 import { digits, writeInteger } from '../../../shared/bytes/integer.ts'
 import { viewOf } from '../../../shared/bytes/view.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { LINE_END, SHORT_BULK, writeShortBulk } from '../../../shared/resp/short-bulk.ts'
 import type { Arena } from '../../memory/arena.ts'
+import { prefetchBlocks } from '../../memory/prefetch-blocks.ts'
 import { byteIndex, segmentIndex } from '../../memory/reference.ts'
 import { contentAt, readLength } from '../table/member-entry.ts'
 
@@ -16,8 +18,6 @@ const ROOM = 160
 /** First entries of runs that were touched recently, each in a slot chosen by its lowest bits. */
 const RECENT = 16
 const recent = new Int32Array(RECENT)
-/** Keeps V8 from removing the reads as dead code. */
-export let touched = 0
 
 /**
  * Replies with `n` members, whose references are at `words[at]` and on in steps of `step`; with `scores`,
@@ -71,23 +71,16 @@ export function replyRun(
 }
 
 /**
- * Reads a byte of every entry. Each read is a cache miss, because entries may be anywhere, but here the
- * misses overlap: the processor looks further ahead in a short loop than in the one that writes (100 members
- * of a million: 8 us instead of 11). Clients often ask for the same range again at once; this is then
- * skipped.
+ * Prefetches the entries (100 members of a million: 8 us instead of 11). Clients often ask for the same range
+ * again at once; this is then skipped.
  */
 function touch(arena: Arena, words: Int32Array, at: number, n: number, step: number): void {
   const first = words[at]!
   const slot = first & (RECENT - 1)
   if (recent[slot] === first) return
   recent[slot] = first
-  const { views } = arena
-  let sum = 0
-  for (const end = at + n * step; at !== end; at += step) {
-    const ref = words[at]!
-    sum ^= views[segmentIndex(ref)]!.getUint8(byteIndex(ref) + 8)
-  }
-  touched ^= sum
+  const from = step > 0 ? at : at - n + 1
+  prefetchBlocks(arena, words, from, from + n)
 }
 
 /** Writes a whole number as a bulk string. */

@@ -35,7 +35,7 @@ export class SortedSets {
   private owner!: ValueOwner
   private large: boolean
   private readonly packed: PackedSortedSets
-  private readonly table: MemberTable
+  readonly table: MemberTable
   private readonly tree: SortedTree
   /** For measurements while another set is open. */
   private idle: MemberTable | null
@@ -95,6 +95,11 @@ export class SortedSets {
     if (!this.large && members > this.limits.zsetMaxListpackEntries) this.convert(members)
   }
 
+  /** Prepares a LARGE set that is certain to reach `count` members. */
+  reserve(count: number): void {
+    if (this.large) this.table.reserve(count)
+  }
+
   length(): number {
     return this.large ? this.table.count : this.packed.length()
   }
@@ -116,10 +121,11 @@ export class SortedSets {
     return true
   }
 
-  /** Adds a member; false when it already exists. */
+  /** Adds a member; false when it already exists. Fastest if members come in order, either way. */
   add(buf: Uint8Array, off: number, len: number, score: number): boolean {
     if (this.find(buf, off, len)) return false
-    this.insert(score, buf, off, len)
+    if (this.large) this.link(score, this.newEntry(score, buf, off, len))
+    else this.insert(score, buf, off, len)
     return true
   }
 
@@ -130,7 +136,20 @@ export class SortedSets {
       this.convert(0)
       this.table.find(buf, off, len)
     }
-    this.insertLarge(score, buf, off, len)
+    this.tree.insert(score, this.newEntry(score, buf, off, len))
+    this.account()
+  }
+
+  /** Fills an empty set with a range of another, if that can stay packed; false otherwise. */
+  fillPacked(source: SortedSets, rank: number, count: number): boolean {
+    const { zsetMaxListpackEntries: entries, zsetMaxListpackValue: longest } = this.limits
+    if (this.large || count > entries || count * longest > PACKED_MAX / 2) return false
+    source.at(rank)
+    for (let i = 0; i < count; i++, source.forward()) if (source.element.len > longest) return false
+    this.arena.demand()
+    source.at(rank)
+    this.packed.append(source, count)
+    return true
   }
 
   private fits(len: number): boolean {
@@ -142,10 +161,15 @@ export class SortedSets {
     )
   }
 
-  private insertLarge(score: number, buf: Uint8Array, off: number, len: number): void {
+  private newEntry(score: number, buf: Uint8Array, off: number, len: number): number {
     const ref = this.table.insert(buf, off, len, 0)
     this.arena.doubles[segmentIndex(ref)]![doubleIndex(ref)] = score
-    this.tree.insert(score, ref)
+    return ref
+  }
+
+  /** Puts an entry of the table into the tree; see `SortedTree.extend`. */
+  link(score: number, ref: number): void {
+    this.tree.extend(score, ref)
     this.account()
   }
 
@@ -232,7 +256,8 @@ export class SortedSets {
    */
   replyRange(reply: ReplyWriter, from: number, count: number, reverse: boolean, withScores: boolean): void {
     const first = reverse ? from + count - 1 : from
-    if (this.large && !(withScores && reply.resp3)) {
+    if (!this.large) return this.packed.reply(reply, first, count, reverse, withScores)
+    if (!(withScores && reply.resp3)) {
       this.tree.seekRank(first)
       this.tree.reply(reply, count, reverse, withScores)
       return
@@ -263,14 +288,14 @@ export class SortedSets {
 
   /** Moves to the next item; false at the end. */
   forward(): boolean {
-    if (!(this.large ? this.tree.next() : this.packed.next())) return false
+    if (!(this.large ? this.tree.step(false) : this.packed.next())) return false
     this.load()
     return true
   }
 
   /** Moves to the previous item; false at the beginning. */
   backward(): boolean {
-    if (!(this.large ? this.tree.previous() : this.packed.previous())) return false
+    if (!(this.large ? this.tree.step(true) : this.packed.previous())) return false
     this.load()
     return true
   }
@@ -297,13 +322,14 @@ export class SortedSets {
 
   /**
    * Loads the item at a position, 0 for the first; returns the next position, -1 when there was no item.
-   * Positions are valid while the value does not change.
+   * Positions are valid while the value does not change. Without `scored`, `score` may be left as it was.
    */
-  walk(position: number): number {
+  walk(position: number, scored = true): number {
     if (this.large) return this.walkLarge(position)
     const { packed } = this
     if (!(position === 0 ? packed.first() : packed.goTo(position))) return -1
-    this.load()
+    if (scored) this.load()
+    else packed.loadMember()
     packed.next()
     return packed.place
   }
@@ -322,7 +348,7 @@ export class SortedSets {
     if (position === 0) tree.seekRank(0)
     else {
       tree.goTo(position - 1)
-      if (!tree.next()) return -1
+      if (!tree.step(false)) return -1
     }
     this.load()
     return tree.mark() + 1
@@ -343,9 +369,8 @@ export class SortedSets {
   /** Moves to the first item at or above a score and sets only `score`. False when there is none. */
   seekScore(score: number): boolean {
     if (!this.large) {
-      const rank = this.packed.rankOfScore(score, false)
-      if (rank >= this.packed.length()) return false
-      this.at(rank)
+      if (!this.packed.seekScore(score)) return false
+      this.load()
       return true
     }
     if (this.tree.count === 0) return false
@@ -373,7 +398,7 @@ export class SortedSets {
 
   /** Converts a packed set to a LARGE one. */
   private convert(members: number): void {
-    const { owner, packed, table, tree, arena } = this
+    const { owner, packed, table, tree } = this
     const { records } = owner
     const root = table.create(TREE_ROOT_BYTES, Math.max(members, packed.length() + 1))
     tree.open(table.rootWords, table.rootAt + TREE_WORD)
@@ -382,12 +407,9 @@ export class SortedSets {
         packed.load()
         const { bytes, off, len } = packed.element
         table.find(bytes, off, len)
-        const ref = table.insert(bytes, off, len, 0)
-        arena.doubles[segmentIndex(ref)]![doubleIndex(ref)] = packed.score
-        tree.insert(packed.score, ref)
+        this.link(packed.score, this.newEntry(packed.score, bytes, off, len))
       } while (packed.next())
     }
-    this.account()
     owner.resizeValue(4)
     writeRoot(records.valueBytes, records.valueAt, root)
     owner.setEncoding(LARGE)
@@ -406,10 +428,8 @@ export class SortedSets {
     owner.resizeValue(LP_EMPTY)
     lpInit(owner.records.valueBytes, owner.records.valueAt)
     packed.open(owner)
-    for (let p = this.walk(0); p >= 0; p = this.walk(p)) {
-      const { bytes, off, len } = this.element
-      packed.append(this.score, bytes, off, len)
-    }
+    if (table.count > 0) this.at(0)
+    packed.append(this, table.count)
     owner.setEncoding(0)
     while (!this.dismantle(root, 1 << 20));
     this.open(owner)

@@ -7,8 +7,10 @@
  * One object serves all trees, one after the other. A position consists of the open leaf and `index`; moving
  * to a neighbour costs almost nothing.
  */
+
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { Arena } from '../../memory/arena.ts'
+import { prefetchBlocks } from '../../memory/prefetch-blocks.ts'
 import { byteIndex, doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { contentAt, readLength } from '../table/member-entry.ts'
 import { CHILDREN, COUNTS, LEAF_MAX, NEXT, PREVIOUS, SCORES, SEPARATORS } from './sorted-nodes.ts'
@@ -38,6 +40,23 @@ export class SortedTree extends SortedShape {
     if (this.node !== 0) this.seekEntry(score, ref)
     else this.index = 0
     this.insertAt(this.index, score, ref)
+  }
+
+  /** `insert` for an entry that probably belongs after or before all others. */
+  extend(score: number, ref: number): void {
+    if (this.node === 0) this.index = 0
+    else if (this.compareAt(this.count - 1, score, ref) < 0) this.index++
+    else if (this.compareAt(0, score, ref) < 0) this.seekEntry(score, ref)
+    this.insertAt(this.index, score, ref)
+  }
+
+  /** Descends to the item at a rank, and compares it with an entry. */
+  private compareAt(rank: number, score: number, ref: number): number {
+    this.seekRank(rank)
+    if (this.score() !== score) return this.score() < score ? -1 : 1
+    const bytes = this.arena.bytes[segmentIndex(ref)]!
+    const at = byteIndex(ref) + 8
+    return this.compareMember(this.ref(), bytes, contentAt(bytes, at), readLength(bytes, at))
   }
 
   /** Removes an entry, which must be in the tree with this score. */
@@ -79,6 +98,7 @@ export class SortedTree extends SortedShape {
     const { index, leafWords, leafRefs, cutRefs } = this
     const count = Math.min(n, this.leafCount - index)
     for (let i = 0; i < count; i++) cutRefs[i] = leafWords[leafRefs + index + i]!
+    prefetchBlocks(this.arena, cutRefs, 0, count)
     this.removeAt(index, count)
     return count
   }
@@ -307,6 +327,15 @@ export class SortedTree extends SortedShape {
     return true
   }
 
+  /** `next` or `previous` for a caller that reads every entry: prefetches those of a leaf on entering it. */
+  step(reverse: boolean): boolean {
+    const { leaf } = this
+    if (!(reverse ? this.previous() : this.next())) return false
+    const { leafRefs } = this
+    if (this.leaf !== leaf) prefetchBlocks(this.arena, this.leafWords, leafRefs, leafRefs + this.leafCount)
+    return true
+  }
+
   /**
    * Replies with `n` members from the current position on, forward or backward, like `replyRun`; there must
    * be that many. The position is invalid afterwards.
@@ -334,6 +363,6 @@ export class SortedTree extends SortedShape {
   /** Returns to a position. */
   goTo(mark: number): void {
     this.openLeaf(Math.floor(mark / LEAF_UNIT) | 0)
-    this.index = mark % LEAF_UNIT
+    this.index = mark & (LEAF_UNIT - 1)
   }
 }

@@ -7,6 +7,7 @@ import type { DetachedRecord } from '../../../server/keyspace/detached-record.ts
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
 import { defaultLimits, type Limits } from '../../../server/values/limits.ts'
 import { LP_EMPTY, lpValidate } from '../../../server/values/packed/listpack.ts'
+import { SortedBuilder } from '../../../server/values/sorted-set/sorted-builder.ts'
 import type { SortedSets } from '../../../server/values/sorted-set/sorted-set.ts'
 import { type } from '../../../server/values/type-numbers.ts'
 import { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
@@ -198,6 +199,24 @@ describe('sorted sets', () => {
       }),
       { numRuns: 60 },
     )
+  })
+
+  it.each([100, 2000])('are built in batches of %i from members that begin alike', batch => {
+    const world = new World(0, 0)
+    const builder = new SortedBuilder(world.zsets, world.owner, 0)
+    const dice = new Dice(batch)
+    while (world.model.size < 1100) {
+      let text = 'p'.repeat([0, 5, 236, 300][dice.below(4)]!)
+      for (let n = dice.below(9); n > 0; n--) text += '\0a\xff'[dice.below(3)]
+      const value = [0, -0, 1, -Infinity, dice.below(500) / 7][dice.below(5)]!
+      if (!builder.add(Buffer.from(text, 'latin1'), 0, text.length, value)) builder.score = value
+      world.model.set(text, value)
+    }
+    builder.finish(batch)
+    world.large = true
+    world.compare()
+    world.compareReplies(0, 1100)
+    world.end()
   })
 
   it('are packed again when a result is small', () => {

@@ -62,7 +62,7 @@ it('finds in parts of squares what is in the squares', () => {
   for (let n = 0; n < 300; n++) {
     const around = shape(n)
     found.clear()
-    found.search(zsets, around, 0)
+    found.search(zsets, around, { order: 'none', count: 0, any: false })
     const squares = areasOf(around, true)
     const expected = scores.filter(score => {
       position.decode(score)
