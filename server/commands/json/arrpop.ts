@@ -41,7 +41,7 @@ export const jsonArrpop = jsonCommand({
       },
     )
     // Replicas read the log in RESP2, and must not take the path for the option.
-    if (hasFormat && path.scopeOf === null)
+    if (hasFormat && ctx.logged === null && popped.some(value => value !== null))
       ctx
         .logAs('JSON.ARRPOP')
         ?.arg(args, 1)

@@ -3,7 +3,8 @@ import { oneKey } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { type Edit, outermost } from '../../values/json/documents.ts'
 import { JsonError } from '../../values/json/limits.ts'
-import { changed, edit, jsonCommand, pathAt, selectOnce, writeDocument } from './document.ts'
+import { changed, edit, jsonCommand, pathAt, writeDocument } from './document.ts'
+import { targetOf } from './target.ts'
 
 export const jsonClear = jsonCommand({
   name: 'JSON.CLEAR',
@@ -17,7 +18,8 @@ export const jsonClear = jsonCommand({
     if (args.argc > 3) throw new JsonError(errors.syntax)
     const path = pathAt(ctx, args, 2)
     const text = writeDocument(ctx, args)
-    const edits = selectOnce(text, path.steps).flatMap(({ at }): Edit[] => {
+    const { matches, scopeOf } = targetOf(ctx, text, path)
+    const edits = matches.flatMap(({ at }): Edit[] => {
       const kind = text.kind(at)
       if (kind === 'number')
         return text.source(at) === '0' ? [] : [{ from: at, to: text.end(at), bytes: ZERO }]
@@ -26,7 +28,7 @@ export const jsonClear = jsonCommand({
         ? [{ from: at, to: text.end(at), bytes: latin1Bytes(kind === 'array' ? '[]' : '{}') }]
         : []
     })
-    const scope = path.scopeOf?.(text, edits)
+    const scope = scopeOf?.(text, edits)
     if (edit(ctx, edits)) changed(ctx, args, 'json.clear', scope)
     ctx.reply.integer(outermost(edits).length)
   },

@@ -1,7 +1,7 @@
 import { oneKey } from '../../../shared/command/command.ts'
 import { growthOf, NO_BYTES, outermost, removals } from '../../values/json/documents.ts'
-import { select } from '../../values/json/select.ts'
 import { changed, documentOf, edit, jsonCommand, pathAt } from './document.ts'
+import { targetOf } from './target.ts'
 
 export const jsonDel = jsonCommand({
   name: 'JSON.DEL',
@@ -15,17 +15,18 @@ export const jsonDel = jsonCommand({
     const path = pathAt(ctx, args, 2)
     const text = documentOf(ctx, ctx.db.write(args, 1))
     if (text === null) return ctx.reply.integer(0)
-    const spans = select(text, path.steps).map(({ from }) => ({ from, to: text.end(from), bytes: NO_BYTES }))
+    const { matches, scopeOf } = targetOf(ctx, text, path)
+    const spans = matches.map(({ from }) => ({ from, to: text.end(from), bytes: NO_BYTES }))
     const removed = outermost(spans)
     if (removed.length > 0) {
       const edits = path.steps.length === 0 ? removed : removals(text, removed)
       if (text.length + growthOf(edits) <= '{}'.length) {
         ctx.db.remove()
-        if (path.scopeOf !== null) ctx.logAs('JSON.DEL')?.arg(args, 1)
+        if (scopeOf !== null) ctx.logAs('JSON.DEL')?.arg(args, 1)
         changed(ctx, args, 'json.del')
       } else {
         // The byte before a member or element belongs to what holds it.
-        const scope = path.scopeOf?.(
+        const scope = scopeOf?.(
           text,
           removed.map(({ from }) => ({ at: from - 1 })),
         )

@@ -20,7 +20,6 @@ import type { Precision } from '../../values/json/numbers.ts'
 import type { JsonValue } from '../../values/json/parse.ts'
 import type { Path } from '../../values/json/path.ts'
 import type { Scope } from '../../values/json/paths/scope.ts'
-import { type Match, select } from '../../values/json/select.ts'
 import type { JsonText } from '../../values/json/text.ts'
 import { type Family, family } from '../family.ts'
 import { hasLimits, hasRoom } from '../has-limits.ts'
@@ -76,12 +75,6 @@ export function writeDocument(ctx: NodeContext, args: Args): JsonText {
   return text
 }
 
-/** The matches of a write: a value that the path names twice changes once. */
-export function selectOnce(text: JsonText, steps: Path['steps']): Match[] {
-  const matches = select(text, steps)
-  return matches.length < 2 ? matches : [...new Map(matches.map(match => [match.at, match])).values()]
-}
-
 /** `depth` counts the objects and arrays around the place where the value goes. */
 export function checkDepth(ctx: NodeContext, depth: number, value: Pick<JsonValue, 'depth'>): void {
   if (depth + value.depth > (hasLimits(ctx) ? DEPTH_MAX : LOADED_DEPTH_MAX)) throw tooDeep()
@@ -116,7 +109,7 @@ export function changed(ctx: NodeContext, args: Args, event: string, scope?: Sco
 
 /** The scope of a write that replaces or creates the document. */
 export function wholeScope(path: Path): Scope | undefined {
-  return path.scopeOf === null ? undefined : { path: '$', at: 0 }
+  return path.isNew ? { path: '$', at: 0 } : undefined
 }
 
 export function noPath({ source }: Path, or = ''): JsonError {

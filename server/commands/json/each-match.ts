@@ -9,7 +9,8 @@ import { JsonError } from '../../values/json/limits.ts'
 import type { Path } from '../../values/json/path.ts'
 import { type Match, select } from '../../values/json/select.ts'
 import type { JsonText, Kind } from '../../values/json/text.ts'
-import { changed, edit, noPath, selectOnce, writeDocument } from './document.ts'
+import { changed, edit, noPath, writeDocument } from './document.ts'
+import { targetOf } from './target.ts'
 
 /** The endings of Redis's errors, which clients look for. */
 const OR_NOT: Readonly<Record<Kind, string>> = {
@@ -48,12 +49,12 @@ export function changeEach<T>(
   change: (text: JsonText, match: Match, edits: Edit[]) => T,
 ): (T | null)[] {
   const text = writeDocument(ctx, args)
-  const all = selectOnce(text, path.steps)
+  const { matches: all, scopeOf } = targetOf(ctx, text, path)
   const matches = path.isLegacy ? all.filter(({ at }) => text.kind(at) === kind) : all
   if (path.isLegacy && matches.length === 0) throw wrongKind(path, kind)
   const edits: Edit[] = []
   const results = matches.map(match => (text.kind(match.at) === kind ? change(text, match, edits) : null))
-  const scope = path.scopeOf?.(text, matches)
+  const scope = scopeOf?.(text, matches)
   if (edit(ctx, edits)) changed(ctx, args, event, scope)
   return path.isLegacy ? results.slice(-1) : results
 }

@@ -13,11 +13,11 @@ import {
   edit,
   jsonCommand,
   pathAt,
-  selectOnce,
   valueAt,
   wholeScope,
 } from './document.ts'
 import { adding, NOT_AT_ROOT, setRoot } from './set-value.ts'
+import { targetOf } from './target.ts'
 
 export const jsonMerge = jsonCommand({
   name: 'JSON.MERGE',
@@ -35,11 +35,13 @@ export const jsonMerge = jsonCommand({
       if (path.steps.length > 0) throw new JsonError(NOT_AT_ROOT)
       setRoot(ctx, false, value.bytes, value.bytes.length)
     } else {
-      const matches = selectOnce(text, path.steps).sort((a, b) => a.at - b.at)
+      const target = targetOf(ctx, text, path)
+      const matches = target.matches.sort((a, b) => a.at - b.at)
       for (const { depth } of matches) checkDepth(ctx, depth, value)
-      scope = path.scopeOf?.(text, matches)
+      const added = matches.length > 0 ? [] : adding(ctx, text, target, value)
+      scope = target.scopeOf?.(text, matches.length > 0 ? matches : added)
       if (matches.length > 0) mergeAll(ctx, text, matches, JsonText.of(value.bytes))
-      else if (!edit(ctx, adding(ctx, text, path, value))) return ctx.reply.null()
+      else if (!edit(ctx, added)) return ctx.reply.null()
     }
     changed(ctx, args, 'json.merge', scope)
     ctx.reply.ok()

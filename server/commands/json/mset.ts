@@ -18,6 +18,7 @@ import {
 } from './document.ts'
 import { NOT_AT_ROOT, setRoot, setting } from './set-value.ts'
 import { SharedWork } from './shared-work.ts'
+import { targetOf } from './target.ts'
 
 export const jsonMset = jsonCommand({
   name: 'JSON.MSET',
@@ -37,24 +38,20 @@ export const jsonMset = jsonCommand({
       const text = documentOf(ctx, ctx.db.write(args, i))
       if (path.steps.length === 0) return { i, path, value }
       if (text === null) throw new JsonError(NOT_AT_ROOT)
-      const more = growthOf(checking.on(text, () => setting(ctx, text, path, value, null)))
+      const more = growthOf(
+        checking.on(text, () => setting(ctx, text, targetOf(ctx, text, path), value, null)),
+      )
       checkGrowth(ctx, text, more)
       growth += Math.max(0, more)
       return { i, path, value }
     })
     ctx.server.keyspace.arena.demand(2 * growth)
-    // If one write is logged by its result, so are all, which keeps their order.
-    const scopeOf = writes.find(({ path }) => path.scopeOf !== null)?.path.scopeOf
-    if (scopeOf) for (const write of writes) write.path = { ...write.path, scopeOf }
-    const made = writes.filter(write => make(ctx, args, write, making))
+    // If one write may be logged by its result, each is logged by itself, which keeps their order.
+    const logsEach = writes.some(({ path }) => path.isNew || path.loggedSteps !== null)
+    const made = writes.filter(write => make(ctx, args, write, making, logsEach))
     if (made.length === writes.length) return ctx.reply.ok()
     // Replicas have no limits, and might make the others too.
-    const log = made.length === 0 || scopeOf ? null : ctx.logAs('JSON.MSET')
-    for (const { i } of made)
-      log
-        ?.arg(args, i)
-        .arg(args, i + 1)
-        .arg(args, i + 2)
+    if (made.length > 0 && !logsEach) logWrites(ctx, args, made)
     ctx.reply.null()
   },
 })
@@ -62,25 +59,35 @@ export const jsonMset = jsonCommand({
 interface Write {
   /** The argument with the key. */
   readonly i: number
-  path: Path
+  readonly path: Path
   readonly value: JsonValue
 }
 
+function logWrites(ctx: NodeContext, args: Args, writes: readonly Write[]): void {
+  const log = ctx.logAs('JSON.MSET')
+  for (const { i } of writes) for (let n = 0; n < 3; n++) log?.arg(args, i + n)
+}
+
 /** False if the path leads nowhere, or an earlier write to the same key has made this one impossible. */
-function make(ctx: NodeContext, args: Args, { i, path, value }: Write, work: SharedWork): boolean {
+function make(ctx: NodeContext, args: Args, write: Write, work: SharedWork, logs: boolean): boolean {
+  const { i, path, value } = write
   const text = documentOf(ctx, ctx.db.writeAgain(args, i))
   let scope = wholeScope(path)
   try {
     if (path.steps.length === 0) setRoot(ctx, text !== null, value.bytes, value.bytes.length)
     else {
-      const edits = work.on(text!, () => setting(ctx, text!, path, value, null))
-      scope = path.scopeOf?.(text!, edits)
+      const [edits, scopeOf] = work.on(text!, () => {
+        const target = targetOf(ctx, text!, path)
+        return [setting(ctx, text!, target, value, null), target.scopeOf] as const
+      })
+      scope = scopeOf?.(text!, edits)
       if (!edit(ctx, edits)) return false
     }
   } catch (error) {
     if (error instanceof JsonError) return false
     throw error
   }
+  if (logs && scope === undefined) logWrites(ctx, args, [write])
   changed(ctx, args, 'json.mset', scope, i)
   return true
 }

@@ -3,11 +3,11 @@ import type { NodeContext } from '../../subsystems.ts'
 import { type Edit, PACKED_MAX } from '../../values/json/documents.ts'
 import { JsonError } from '../../values/json/limits.ts'
 import type { JsonValue } from '../../values/json/parse.ts'
-import type { Path } from '../../values/json/path.ts'
 import { select } from '../../values/json/select.ts'
 import type { JsonText } from '../../values/json/text.ts'
 import { type } from '../../values/type-numbers.ts'
-import { checkDepth, selectOnce } from './document.ts'
+import { checkDepth } from './document.ts'
+import { isStatic, type Target } from './target.ts'
 
 export const NOT_AT_ROOT = 'ERR new objects must be created at the root'
 
@@ -28,14 +28,14 @@ export function setRoot(
 export function setting(
   ctx: NodeContext,
   text: JsonText,
-  path: Path,
+  target: Target,
   value: JsonValue,
   only: 'NX' | 'XX' | null,
 ): Edit[] {
-  const matches = selectOnce(text, path.steps)
-  if (matches.length === 0) return only === 'XX' ? [] : adding(ctx, text, path, value)
+  const { matches } = target
+  if (matches.length === 0) return only === 'XX' ? [] : adding(ctx, text, target, value)
   if (only === 'NX') {
-    checkStatic(path)
+    checkStatic(target)
     return []
   }
   return matches.map(({ at, depth }) => {
@@ -45,11 +45,11 @@ export function setting(
 }
 
 /** For a path without a match: the edit that adds its last name to an object, if there is that object. */
-export function adding(ctx: NodeContext, text: JsonText, path: Path, value: JsonValue): Edit[] {
-  checkStatic(path)
-  const last = path.steps.at(-1)!.selectors[0]!
+export function adding(ctx: NodeContext, text: JsonText, target: Target, value: JsonValue): Edit[] {
+  checkStatic(target)
+  const last = target.steps.at(-1)!.selectors[0]!
   if (last.is !== 'name') throw new JsonError('ERR array index out of range')
-  const [parent] = select(text, path.steps.slice(0, -1))
+  const [parent] = select(text, target.steps.slice(0, -1))
   if (parent === undefined || text.kind(parent.at) !== 'object') return []
   checkDepth(ctx, parent.depth + 1, value)
   const end = text.end(parent.at) - 1
@@ -58,11 +58,6 @@ export function adding(ctx: NodeContext, text: JsonText, path: Path, value: Json
   return [{ from: end, to: end, bytes }]
 }
 
-/** Only a path of single names and indexes says where a new value goes. */
-function checkStatic({ steps }: Path): void {
-  const isStatic = steps.every(
-    ({ descends, selectors: [first, second] }) =>
-      !descends && second === undefined && (first!.is === 'name' || first!.is === 'index'),
-  )
-  if (!isStatic) throw new JsonError('Err wrong static path')
+function checkStatic({ steps }: Target): void {
+  if (!isStatic(steps)) throw new JsonError('Err wrong static path')
 }

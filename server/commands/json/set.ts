@@ -6,6 +6,7 @@ import { PRECISIONS, type Precision } from '../../values/json/numbers.ts'
 import { changed, documentOf, edit, jsonCommand, parseAt, pathAt, wholeScope } from './document.ts'
 import { formatAt } from './reply-value.ts'
 import { NOT_AT_ROOT, setRoot, setting } from './set-value.ts'
+import { targetOf } from './target.ts'
 
 export const jsonSet = jsonCommand({
   name: 'JSON.SET',
@@ -29,8 +30,9 @@ export const jsonSet = jsonCommand({
       parser.release()
     } else if (text === null) throw new JsonError(NOT_AT_ROOT)
     else {
-      const edits = setting(ctx, text, path, parser.take(), only)
-      scope = path.scopeOf?.(text, edits)
+      const target = targetOf(ctx, text, path)
+      const edits = setting(ctx, text, target, parser.take(), only)
+      scope = target.scopeOf?.(text, edits)
       if (!edit(ctx, edits)) return ctx.reply.null()
     }
     changed(ctx, args, 'json.set', scope)

@@ -20,8 +20,12 @@ export interface Path {
   readonly steps: readonly Step[]
   /** For a projection, such as `$.a + 1`: makes the array of its results. Matches of `steps` come first. */
   readonly project: ((document: JsonText) => JsonText) | null
-  /** For a path that an older replica would refuse: finds what a write logs instead. */
-  readonly scopeOf: typeof scopeOf | null
+  /** What the path means in a log, if that may be something else. */
+  readonly loggedSteps: readonly Step[] | null
+  /** Whether an older replica would refuse it. */
+  readonly isNew: boolean
+  /** Finds what a write can log instead of the path. */
+  readonly scopeOf: typeof scopeOf
 }
 
 const ROOTED = /^\$($|[.[])/
@@ -69,17 +73,21 @@ function tried(read: (source: string) => Path, source: string): Path | null {
 
 function basicPath(source: string): Path {
   const isLegacy = !ROOTED.test(source)
-  const parser = new BasicParser(isLegacy ? rooted(source) : source, 0)
-  const steps = parser.whole()
-  return { source, isLegacy, steps, project: null, scopeOf: parser.hasNegation ? scopeOf : null }
+  const text = isLegacy ? rooted(source) : source
+  const parser = new BasicParser(text, 0)
+  const basic = parser.whole()
+  const steps = parser.mayDiffer ? (tried(extendedPath, text)?.steps ?? basic) : basic
+  const loggedSteps = steps === basic ? null : basic
+  return { source, isLegacy, steps, project: null, loggedSteps, isNew: parser.hasNegation, scopeOf }
 }
 
 function extendedPath(source: string): Path {
   const isLegacy = !EXPRESSION.test(source)
   const text = isLegacy ? rooted(source) : source
   const parsed = new ExpressionParser(text, source.length - text.length).whole()
-  if (Array.isArray(parsed)) return { source, isLegacy, steps: parsed, project: null, scopeOf }
-  return { source, isLegacy, steps: NOWHERE, project: document => resultsOf(parsed, document), scopeOf }
+  const steps = Array.isArray(parsed) ? parsed : NOWHERE
+  const project = Array.isArray(parsed) ? null : (document: JsonText) => resultsOf(parsed, document)
+  return { source, isLegacy, steps, project, loggedSteps: null, isNew: true, scopeOf }
 }
 
 function rooted(legacy: string): string {

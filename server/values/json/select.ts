@@ -5,7 +5,8 @@ import type { JsonText } from './text.ts'
 export type Selector =
   /** With quotes, as it is stored. */
   | { readonly is: 'name'; readonly name: Uint8Array }
-  | { readonly is: 'index'; readonly index: number }
+  /** If it `clamps`, an index before the start means the first element. */
+  | { readonly is: 'index'; readonly index: number; readonly clamps: boolean }
   | { readonly is: 'slice'; readonly from: number; readonly to: number; readonly step: number }
   | { readonly is: 'all' }
   | { readonly is: 'filter'; readonly test: Filter }
@@ -96,7 +97,7 @@ function rangeOf(
   if (selector.is === 'slice')
     return [Math.max(0, counted(selector.from)), counted(selector.to), selector.step]
   const index = counted(selector.index)
-  return [Math.max(0, index), index + 1, 1]
+  return index < 0 ? [0, Number(selector.clamps), 1] : [index, index + 1, 1]
 }
 
 export function holds(test: Filter, text: JsonText, current: Match, root: Match): boolean {

@@ -1,9 +1,9 @@
 /**
- * The paths whose filters only compare paths and scalars. They keep these rules, which differ a little from
- * those of Redis (docs/types/json.md), because the logs of earlier releases hold such paths.
+ * The paths of release 0.3.0, with its rules for filters and negative indexes. These differ a little from
+ * those of Redis (docs/types/json.md), and serve only for logs (commands/json/target.ts).
  */
 import { isSame } from '../compare.ts'
-import { type Filter, type Match, ROOT, type Step, select } from '../select.ts'
+import { type Filter, type Match, ROOT, type Selector, type Step, select } from '../select.ts'
 import { JsonText } from '../text.ts'
 import { LITERAL, negated, QUOTED, StepParser } from './step-parser.ts'
 
@@ -17,6 +17,8 @@ const COMPARISON_WORK = 32
 export class BasicParser extends StepParser {
   /** Redis has `!` only from 8.10 on. */
   hasNegation = false
+  /** Whether the path may match other values in Redis. */
+  mayDiffer = false
   protected readonly name: RegExp = NAME
   protected readonly nestingMax = 32
 
@@ -27,7 +29,13 @@ export class BasicParser extends StepParser {
     return steps
   }
 
+  protected index(index: number): Selector {
+    this.mayDiffer ||= index < -1
+    return { is: 'index', index, clamps: false }
+  }
+
   protected test(): Filter {
+    this.mayDiffer = true
     const isNegated = this.takes('!')
     this.hasNegation ||= isNegated
     const test = this.group() ?? this.comparison()

@@ -5,7 +5,7 @@
 import { latin1 } from '../../../../shared/bytes/text.ts'
 import { DEPTH_MAX, MATCHES_MAX, tooManyMatches } from '../limits.ts'
 import { isInteger } from '../numbers.ts'
-import { type Filter, type Match, type Step, select } from '../select.ts'
+import { type Filter, type Match, type Selector, type Step, select } from '../select.ts'
 import { JsonText } from '../text.ts'
 import { operate } from './arithmetic.ts'
 import { functionOf, type PathFunction } from './functions.ts'
@@ -38,6 +38,10 @@ export class ExpressionParser extends StepParser {
 
   protected override step(): Step | null {
     return this.sees(METHOD_DOT) ? null : super.step()
+  }
+
+  protected index(index: number): Selector {
+    return { is: 'index', index, clamps: true }
   }
 
   protected test(): Filter {

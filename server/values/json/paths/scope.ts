@@ -1,5 +1,5 @@
 /** Names the part of a document that a write changes by a path that every server understands. */
-import { PATH_BYTES_MAX } from '../limits.ts'
+import { PATH_BYTES_MAX, workAllowed } from '../limits.ts'
 import type { JsonText } from '../text.ts'
 
 export interface Scope {
@@ -10,17 +10,18 @@ export interface Scope {
 }
 
 /**
- * The smallest value that holds all these matches, or edits that replace values or add members. Reads the
- * document about once, which is not charged.
+ * The smallest value that holds all these matches, or edits that replace values or add members. It is not
+ * charged, and settles for a larger value if the search takes too much work.
  */
 export function scopeOf(text: JsonText, changes: readonly ({ at: number } | { from: number })[]): Scope {
   const positions = changes.map(each => ('at' in each ? each.at : each.from))
   const first = positions.reduce((a, b) => Math.min(a, b), Infinity)
   const last = positions.reduce((a, b) => Math.max(a, b), 0)
   const { work } = text
-  text.work = Infinity
+  text.work = Number.MAX_SAFE_INTEGER
+  const floor = text.work - workAllowed(text.length)
   let [path, at] = ['$', 0]
-  while (at < first && first <= last) {
+  while (at < first && first <= last && text.work > floor) {
     let [child, index] = [text.first(at), 0]
     for (; child >= 0; index++) {
       const end = text.end(child)

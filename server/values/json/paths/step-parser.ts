@@ -30,6 +30,7 @@ export abstract class StepParser {
   }
 
   protected abstract test(): Filter
+  protected abstract index(index: number): Selector
 
   protected end(): void {
     if (this.at < this.text.length) this.fail("'.' or '['")
@@ -68,8 +69,7 @@ export abstract class StepParser {
     const quoted = this.match(QUOTED)
     if (quoted !== null) return this.named(quoted)
     const from = this.integer()
-    if (!this.takes(':'))
-      return { is: 'index', index: from ?? this.fail("a quoted name, a number, '*' or '?'") }
+    if (!this.takes(':')) return this.index(from ?? this.fail("a quoted name, a number, '*' or '?'"))
     const to = this.integer() ?? Infinity
     const step = (this.takes(':') ? this.integer() : null) ?? 1
     return step > 0 ? { is: 'slice', from: from ?? 0, to, step } : this.fail('a step above 0')

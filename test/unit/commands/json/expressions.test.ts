@@ -1,6 +1,7 @@
 // The paths of Redis 8.10: their results, their limits, and what a write with one logs.
-import { beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it, vi } from 'vitest'
 import { jsonCommands } from '../../../../server/commands/json/index.ts'
+import { clientState } from '../../../../shared/client/client.ts'
 import { ServerRoom } from '../server-room.ts'
 
 const PARCELS = [
@@ -32,6 +33,10 @@ it.each([
   ['@.to size 6', '[2]'],
   ['@.tags empty false', '[1,3]'],
   ['$.van == {"y":2,"x":7} && $.rates != [6.0,10]', '[1,2,3]'],
+  ['@.to != "Oslo"', '[2,3]'],
+  ['@.paid < true', '[3]'],
+  ['false', '[]'],
+  ['@.tags[-3] == "cold"', '[1,3]'],
   ['!!@.paid', '[3]'],
   ['!(@.id % 2 == 0 || @.kg < 0)', '[1]'],
   ['((@.id + 1) * 2 == @.kg)', '[1,2]'],
@@ -69,8 +74,7 @@ it('only GET, MGET and RESP take a projection', () => {
   expect(room.logged()).toEqual([])
 })
 
-it('the paths of earlier releases mean what they meant', () => {
-  expect(get('$.p[?@.to != "Oslo"].id')).toBe('[2]')
+it('the names of earlier releases mean what they meant', () => {
   room.say('JSON.SET d $ {"a":1,"a+1":5,"-$":{"a":6},"size":7}')
   expect([get('$.a+1'), get('-$.a'), get('size')]).toEqual(['[5]', '6', '7'])
 })
@@ -83,12 +87,30 @@ it.each([
   ['JSON.ARRINSERT d $[?sum(@)] 0 1', 'JSON.SET d $["rates"] [1,6,10]'],
   ['JSON.CLEAR d $[?@~]', 'JSON.SET d $["van"] {}'],
   ['JSON.MERGE d $[?@~] {"x":null}', 'JSON.SET d $["van"] {"y":2}'],
-  ['JSON.MSET e $ 1 d $[?@~].x 0', 'MULTI; JSON.SET e $ 1; JSON.SET d $["van"]["x"] 0; EXEC'],
+  ['JSON.MSET e $ 1 d $[?@~].x 0', 'MULTI; JSON.MSET e $ 1; JSON.SET d $["van"]["x"] 0; EXEC'],
   ['JSON.DEL d $[?sum(@)<0]', ''],
   ['JSON.DEL d $.p[?@.id==1]', 'JSON.DEL d $.p[?@.id==1]'],
+  ['JSON.DEL d $.p[?@.id!=1]', 'JSON.DEL d $.p[?@.id!=1]'],
+  ['JSON.DEL d $.rates[-2]', 'JSON.DEL d $.rates[-2]'],
+  ['JSON.DEL d $.rates[-3]', 'JSON.SET d $["rates"] [10]'],
+  ['JSON.TOGGLE d $.p[?@.to!=1].paid', 'JSON.SET d $["p"][2]["paid"] true'],
+  ['JSON.MERGE d $.p[-4].x 1', `JSON.SET d $["p"][0] ${PARCELS[0]!.slice(0, -1)},"x":1}`],
+  ['JSON.MSET d rates [1] d rates[-2] 0', 'MULTI; JSON.MSET d rates [1]; JSON.SET d $["rates"][0] 0; EXEC'],
 ])('%s is logged so that older replicas can apply it', (request, logged) => {
   room.say(request)
   expect(room.logged().join('; ')).toBe(logged)
+})
+
+it('a log has the rules of 0.3.0, with one warning where those of Redis differ', () => {
+  const warning = vi.spyOn(room.server.logger, 'warning')
+  const primary = room.connect()
+  primary.set(clientState.master)
+  room.say('JSON.NUMINCRBY d $.p[?@.id!=1].id 10', primary)
+  expect(warning).not.toHaveBeenCalled()
+  room.say('JSON.NUMINCRBY d $.p[?@.to!="Oslo"].id 10', primary)
+  room.say('JSON.NUMINCRBY d $.p[-4,1].id 10', primary)
+  expect(get('$..id')).toBe('[1,32,13]')
+  expect(warning.mock.calls).toEqual([[expect.stringContaining('path rules of Holdfast 0.3.0')]])
 })
 
 it('bounds depth and work, and takes long chains and lists', () => {
