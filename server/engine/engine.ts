@@ -5,7 +5,6 @@
  */
 
 import type { Users } from '../../shared/acl/users.ts'
-import { lowerCase } from '../../shared/bytes/ascii.ts'
 import {
   type Client,
   clientState,
@@ -223,7 +222,7 @@ export class Engine<Parts extends object = object> {
   execute(client: Client, args: Args): void {
     if (args.argc === 0) return
     let entry = this.commands.find(args)
-    if (entry?.subcommands) entry = this.subcommand(entry, args)
+    if (entry?.subcommands) entry = entry.resolve(args)
     const state = client.state
     if ((state & SLOW_STATE) === 0 && entry !== null && this.gates.areOpen(entry.flags)) {
       const arity = entry.arity
@@ -244,13 +243,7 @@ export class Engine<Parts extends object = object> {
 
   /** The command that a request names, or its subcommand; null when there is none. */
   find(args: Args): CommandEntry | null {
-    const entry = this.commands.find(args)
-    return entry?.subcommands ? this.subcommand(entry, args) : entry
-  }
-
-  private subcommand(container: CommandEntry, args: Args): CommandEntry | null {
-    if (args.argc < 2) return container
-    return container.subcommands!.get(lowerCase(args.text(1))) ?? null
+    return this.commands.find(args)?.resolve(args) ?? null
   }
 
   /** The long path: makes every check in Redis's order; then queues, postpones or runs the command. */

@@ -2,7 +2,7 @@
  * A command as the dispatcher uses it: everything needed for each call, computed once from the definition, in
  * one hidden class, with the statistics of its calls.
  */
-import { lowerCase } from '../bytes/ascii.ts'
+import { lowerCase, upperCase } from '../bytes/ascii.ts'
 import type { Args } from '../resp/args.ts'
 import { categories, categoryBit } from './categories.ts'
 import type { Command, CommandFlag } from './command.ts'
@@ -61,6 +61,7 @@ export class CommandEntry {
   readonly parent: CommandEntry | null
   /** Subcommands by lower-case name. */
   readonly subcommands: Map<string, CommandEntry> | null
+  private readonly byKeyword: Map<string, CommandEntry> | null
   /** Statistics, for INFO commandstats. */
   calls: number
   usec: number
@@ -99,6 +100,16 @@ export class CommandEntry {
     this.subcommands = definition.subcommands
       ? new Map(definition.subcommands.map(sub => [lowerCase(sub.name), new CommandEntry(sub, this)]))
       : null
+    this.byKeyword =
+      this.subcommands && new Map([...this.subcommands].map(([name, sub]) => [upperCase(name), sub]))
+  }
+
+  /** The subcommand that a request names, or null; itself if it has none, or the request ends here. */
+  resolve(args: Args): CommandEntry | null {
+    if (this.byKeyword === null || args.argc < 2) return this
+    const word = args.keyword(1)
+    // Unlike a keyword, a name does not end at a zero byte.
+    return word.length === args.len[1] ? (this.byKeyword.get(word) ?? null) : null
   }
 
   /** Sum of the `categoryBit`s of its ACL categories. */

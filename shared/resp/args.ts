@@ -97,7 +97,13 @@ export class Args {
 
   /** The word that `is` takes argument i for; the beginning of it, if it is longer than any keyword. */
   keyword(i: number): string {
-    return upperCase(this.text(i, KEYWORD_MAX).split('\0', 1)[0]!)
+    const len = this.len[i]!
+    if (len === 0) return ''
+    const off = this.off[i]!
+    const slot = (len * 37 + this.buf[off]! * 11 + this.buf[off + len - 1]!) & 255
+    if (!this.is(i, recentKeywords[slot]!))
+      recentKeywords[slot] = upperCase(this.text(i, KEYWORD_MAX).split('\0', 1)[0]!)
+    return recentKeywords[slot]!
   }
 
   /** Whether arguments i and k have the same bytes. */
@@ -199,4 +205,6 @@ export class Args {
 }
 
 const KEYWORD_MAX = 64
+/** Clients repeat a few keywords, and comparing one is much cheaper than making its string. */
+const recentKeywords: string[] = new Array<string>(256).fill('')
 const EMPTY: Uint8Array = Buffer.alloc(0)

@@ -5,7 +5,6 @@
  * the byte where the file is wrong.
  */
 
-import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import type { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
@@ -309,10 +308,7 @@ export class AofLoader implements EntryTaker {
   }
 
   private find(args: Args): CommandEntry {
-    let entry = this.engine.commands.find(args)
-    if (entry !== null && entry.subcommands !== null && args.argc > 1) {
-      entry = entry.subcommands.get(lowerCase(args.text(1))) ?? null
-    }
+    const entry = this.engine.commands.find(args)?.resolve(args) ?? null
     if (entry === null || entry.run === null) {
       const name = args.text(0, 128)
       const lastWords = (file: string) => `Unknown command '${name}' reading the append only file ${file}`

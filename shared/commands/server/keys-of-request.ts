@@ -1,5 +1,4 @@
 /** The keys of a request given as arguments, for COMMAND GETKEYS and GETKEYSANDFLAGS. */
-import { lowerCase } from '../../bytes/ascii.ts'
 import type { CommandContext } from '../../command/context.ts'
 import { flagBit } from '../../command/entry.ts'
 import { FoundKeys } from '../../command/found-keys.ts'
@@ -7,9 +6,8 @@ import type { Args } from '../../resp/args.ts'
 
 /** The keys; null after an error reply. */
 export function keysOfRequest({ commands, reply }: CommandContext, request: Args): FoundKeys | null {
-  let entry = commands.find(request) ?? undefined
-  if (entry?.subcommands && request.argc > 1) entry = entry.subcommands.get(lowerCase(request.text(1)))
-  if (entry === undefined) {
+  const entry = commands.find(request)?.resolve(request)
+  if (!entry) {
     reply.error('ERR Invalid command specified')
     return null
   }

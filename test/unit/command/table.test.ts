@@ -35,3 +35,12 @@ it('finds names longer than it remembers', () => {
     [long, `${long}Y`, long].map(name => name.toLowerCase()),
   )
 })
+
+it('finds a subcommand only by its whole name', () => {
+  const config = new CommandTable([{ ...definition('CONFIG'), subcommands: [definition('GET')] }]).get(
+    'config',
+  )!
+  const resolved = (...words: string[]) => config.resolve(Args.of('config', ...words))?.name ?? null
+  expect([resolved(), resolved('get'), resolved('GeT', 'x')]).toEqual(['config', 'config|get', 'config|get'])
+  expect(['got', 'get\0', 'gets', ''].map(word => resolved(word))).toEqual([null, null, null, null])
+})

@@ -16,6 +16,11 @@ describe('arguments of a request', () => {
     expect([args.is(0, 'GET'), args.is(1, 'EX'), args.is(2, 'EX')]).toEqual([true, true, false])
   })
 
+  it('tells keywords apart that differ only inside', () => {
+    const args = Args.of('load', 'lead', 'l\0ad', '', 'load', 'lOAd')
+    expect([0, 1, 2, 3, 4, 5].map(i => args.keyword(i))).toEqual(['LOAD', 'LEAD', 'L', '', 'LOAD', 'LOAD'])
+  })
+
   it('ends a keyword at a zero byte', () => {
     const args = Args.of('ex\0', 'EX\0AT', 'E\0X', '\0EX', 'EXAT\0', 'E', '\0')
     const all = Array.from({ length: args.argc }, (_, i) => i)

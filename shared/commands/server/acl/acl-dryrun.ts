@@ -1,7 +1,6 @@
 /** ACL DRYRUN: checks whether a user may run a request, without running it. */
 
 import type { Denial } from '../../../acl/selector.ts'
-import { lowerCase } from '../../../bytes/ascii.ts'
 import { command } from '../../../command/command.ts'
 import type { CommandContext } from '../../../command/context.ts'
 import type { CommandEntry } from '../../../command/entry.ts'
@@ -22,9 +21,8 @@ export const aclDryrun = command<CommandContext>({
     const user = host.users.get(name)
     if (user === undefined) return reply.error(`ERR User '${name}' not found`)
     const request = args.from(3)
-    let entry = commands.find(request) ?? undefined
-    if (entry?.subcommands && request.argc > 1) entry = entry.subcommands.get(lowerCase(request.text(1)))
-    if (entry === undefined) return reply.error(`ERR Command '${args.text(3)}' not found`)
+    const entry = commands.find(request)?.resolve(request)
+    if (!entry) return reply.error(`ERR Command '${args.text(3)}' not found`)
     if (!entry.takes(request.argc)) return reply.error(wrongArity(entry.name))
     const denied = user.check(entry, request, client.db)
     if (denied === null) reply.ok()
