@@ -65,13 +65,13 @@ export class Clients {
    * Queues `bytes` for `client`, independent of its replies. If that is the current client, they follow the
    * complete reply of the running command, so that they never appear inside the reply of an EXEC: the engine
    * calls `settle` after each command that left something in `own`. There, those that are `last` follow all
-   * others, as invalidations do in Redis.
+   * others, as invalidations do in Redis. The bytes are copied.
    */
   queue(client: Client, bytes: Uint8Array, last = false): void {
     if (client.has(clientState.closed)) return
     this.delivered = (this.delivered + MESSAGE_WORK) & 0x3fffffff
-    if (client === this.suspended) this.parked.push({ bytes, last })
-    else if (client === this.current) this.own.push({ bytes, last })
+    if (client === this.suspended) this.parked.push({ bytes: new Uint8Array(bytes), last })
+    else if (client === this.current) this.own.push({ bytes: new Uint8Array(bytes), last })
     else this.append(client, bytes)
   }
 

@@ -6,6 +6,7 @@
  * order of a hash table.
  */
 import { matchGlob } from '../bytes/glob.ts'
+import { digits, writeInteger } from '../bytes/integer.ts'
 import { latin1, latin1Bytes } from '../bytes/text.ts'
 import { type Client, clientState } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
@@ -143,18 +144,16 @@ export class PubSub {
   }
 
   private deliver(subscribers: Set<Client>, parts: Uint8Array[]): void {
-    const resp2 = encodeArray(parts)
-    let resp3: Uint8Array | null = null
+    const bytes = encodeArray(parts)
     for (const client of subscribers) {
-      if (!client.resp3) this.clients.queue(client, resp2)
-      else {
-        resp3 ??= asPush(resp2)
-        this.clients.queue(client, resp3)
-      }
+      bytes[0] = client.resp3 ? PUSH : ARRAY
+      this.clients.queue(client, bytes)
     }
   }
 }
 
+const ARRAY = 0x2a
+const BULK = 0x24
 const PUSH = 0x3e
 const MESSAGE: Uint8Array = Buffer.from('message')
 const PMESSAGE: Uint8Array = Buffer.from('pmessage')
@@ -178,26 +177,30 @@ function settle(client: Client): void {
   if (client.subscriptions() + (client.shardChannels?.size ?? 0) === 0) client.clear(clientState.subscribed)
 }
 
-/** The same array as a RESP3 push. */
-function asPush(array: Uint8Array): Uint8Array {
-  const push = new Uint8Array(array)
-  push[0] = PUSH
-  return push
+/** Allocating a buffer would take longer than publishing a short message. */
+const scratch = new Uint8Array(8192)
+
+/** A RESP array of up to nine bulk strings, valid until the next call. */
+function encodeArray(parts: Uint8Array[]): Uint8Array {
+  let size = 4
+  for (const { length } of parts) size += digits(length) + length + 5
+  const bytes = size <= scratch.length ? scratch.subarray(0, size) : Buffer.allocUnsafeSlow(size)
+  let at = writeHead(bytes, 0, ARRAY, parts.length)
+  for (const part of parts) {
+    at = writeHead(bytes, at, BULK, part.length)
+    bytes.set(part, at)
+    at = endLine(bytes, at + part.length)
+  }
+  return bytes
 }
 
-/** A RESP array of bulk strings. */
-function encodeArray(parts: Uint8Array[]): Uint8Array {
-  const heads = parts.map((part, i) => `${i === 0 ? `*${parts.length}\r\n` : '\r\n'}$${part.length}\r\n`)
-  let size = 2
-  for (let i = 0; i < parts.length; i++) size += heads[i]!.length + parts[i]!.length
-  const bytes = Buffer.allocUnsafeSlow(size)
-  let at = 0
-  for (let i = 0; i < parts.length; i++) {
-    at += bytes.latin1Write(heads[i]!, at)
-    bytes.set(parts[i]!, at)
-    at += parts[i]!.length
-  }
+function writeHead(bytes: Uint8Array, at: number, type: number, count: number): number {
+  bytes[at] = type
+  return endLine(bytes, writeInteger(bytes, at + 1, count))
+}
+
+function endLine(bytes: Uint8Array, at: number): number {
   bytes[at] = 13
   bytes[at + 1] = 10
-  return bytes
+  return at + 2
 }
