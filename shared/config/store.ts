@@ -11,8 +11,7 @@
 
 import { lowerCase } from '../bytes/ascii.ts'
 import { assert } from '../bytes/assert.ts'
-import { globAll, matchGlob } from '../bytes/glob.ts'
-import { latin1Bytes } from '../bytes/text.ts'
+import { nameMatcher } from '../bytes/name-matcher.ts'
 import {
   type Applier,
   applyAll,
@@ -278,13 +277,10 @@ export class ConfigStore {
         if (slot !== undefined && !found.has(name)) found.set(name, [pattern, slot.value.join(' ')])
         continue
       }
-      const glob = latin1Bytes(pattern)
-      const prefix = lowerCase(pattern.slice(0, pattern.search(/[*?[\\]/)))
+      const matches = nameMatcher(pattern, true)
       for (const [name, slot] of this.#byName) {
-        if (!name.startsWith(prefix) || slot.directive.hidden || found.has(name)) continue
-        const matches =
-          globAll(glob) || matchGlob(glob, 0, glob.length, latin1Bytes(name), 0, name.length, true)
-        if (matches) found.set(name, [name, slot.value.join(' ')])
+        if (matches(name) && !slot.directive.hidden && !found.has(name))
+          found.set(name, [name, slot.value.join(' ')])
       }
     }
     return [...found.values()]

@@ -2,8 +2,7 @@
  * COMMAND LIST: the names of commands and subcommands, optionally filtered by module, category or pattern.
  */
 import { lowerCase } from '../../bytes/ascii.ts'
-import { matchGlob } from '../../bytes/glob.ts'
-import { latin1Bytes } from '../../bytes/text.ts'
+import { nameMatcher } from '../../bytes/name-matcher.ts'
 import { categoryBit } from '../../command/categories.ts'
 import { command } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
@@ -49,6 +48,6 @@ function readFilter(args: Args): ((entry: CommandEntry) => boolean) | null {
     return entry => (entry.categoryBits & bit) !== 0
   }
   if (!args.is(3, 'PATTERN')) return null
-  const pattern = args.view(4)
-  return ({ name }) => matchGlob(pattern, 0, pattern.length, latin1Bytes(name), 0, name.length, true)
+  const matches = nameMatcher(args.text(4), true)
+  return ({ name }) => matches(name)
 }
