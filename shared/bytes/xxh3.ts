@@ -21,17 +21,18 @@ const MERGE_AT = 11
 const PRIME_HIGH = 0x9e3779b1
 const PRIME_LOW = 0x85ebca87
 
+/** One for all hashers, because each WebAssembly memory reserves gigabytes of addresses. */
+let lanes: Xxh3Lanes | null = null
+
 export class Xxh3 {
   /** The two halves of the last hash, as int32. */
   high: number
   low: number
-  private lanes: Xxh3Lanes | null
   private view: DataView
 
   constructor() {
     this.high = 0
     this.low = 0
-    this.lanes = null
     this.view = secret
   }
 
@@ -116,8 +117,8 @@ export class Xxh3 {
   }
 
   private long(bytes: Viewed, off: number, len: number): void {
-    this.lanes ??= new Xxh3Lanes(Buffer.from(SECRET_TEXT, 'hex'))
-    this.lanes.take(bytes, off, len)
+    lanes ??= new Xxh3Lanes(Buffer.from(SECRET_TEXT, 'hex'))
+    lanes.take(bytes, off, len)
     this.begin(len)
     this.merge(MERGE_AT)
   }
@@ -127,7 +128,7 @@ export class Xxh3 {
    * `keyAt` on, and finishes it. The upper half of the 128-bit variant is a second merge.
    */
   merge(keyAt: number): void {
-    this.view = this.lanes!.bytes.view
+    this.view = lanes!.bytes.view
     for (let at = 0; at < 64; at += 16) this.mix(at, keyAt + at)
     this.finish()
   }
