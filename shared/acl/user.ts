@@ -1,6 +1,6 @@
 /** One user: whether it is enabled, its passwords, and its permissions. */
 
-import { hash as digest } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { lowerCase } from '../bytes/ascii.ts'
 import { latin1Bytes } from '../bytes/text.ts'
 import type { CommandEntry } from '../command/entry.ts'
@@ -211,7 +211,7 @@ const HASH = /^[0-9a-f]{64}$/
 
 /** The form in which passwords are stored. */
 export function hashOf(password: Uint8Array): string {
-  return digest('sha256', password)
+  return createHash('sha256').update(password).digest('hex')
 }
 
 /** Takes the same time whether and wherever the texts differ. */
