@@ -19,9 +19,11 @@ export function merge(text: JsonText, at: number, patch: JsonText, given: number
   const open = new Members(patch, given)
   const removed: { from: number; to: number }[] = []
   let members = 0
-  for (let from = text.first(at); from >= 0; from = text.after(text.end(from)), members++) {
+  let unmatched = patch.size(given)
+  for (let from = text.first(at); from >= 0 && unmatched > 0; from = text.after(text.end(from)), members++) {
     const name = open.take(text.name(from))
     if (name < 0) continue
+    unmatched--
     const value = patch.valueOf(name)
     if (patch.kind(value) === 'null') removed.push({ from, to: text.end(from) })
     else merge(text, text.valueOf(from), patch, value, edits)
