@@ -9,6 +9,7 @@ import {
   type ServerProcess,
   startServer,
 } from '../../support/server-process.ts'
+import { restingCpuUs } from '../process-usage.ts'
 
 export const patienceMs = 300_000
 
@@ -34,6 +35,15 @@ async function until(admin: RawClient, request: string[], text: string): Promise
   throw new Error(`${request.join(' ')} never says ${text}`)
 }
 
+/** A new server warms itself up between requests, which would be charged to the first cases. */
+async function untilIdle(pid: number): Promise<void> {
+  for (let tries = 0; tries < 20; tries++) {
+    const before = await restingCpuUs(pid)
+    await sleep(150)
+    if ((await restingCpuUs(pid)) - before < 5000) return
+  }
+}
+
 /** @param isCluster makes it a cluster of one node */
 export async function startRunner(
   { name, maker, ...options }: Candidate,
@@ -48,6 +58,7 @@ export async function startRunner(
     await admin.send('CLUSTER', 'ADDSLOTSRANGE', 0, 16383)
     await until(admin, ['CLUSTER', 'INFO'], 'cluster_state:ok')
   }
+  if (maker === 'holdfast') await untilIdle(server.pid)
   return { name, server, admin, built: new Set() }
 }
 
