@@ -15,14 +15,16 @@ export function radixNodes(nodes: IdIndex, readId: (ref: number) => StreamId): n
   let count = 1
   if (nodes.size === 0) return count
   const last = new StreamId()
-  // Depths at which the IDs seen so far differ, on the path to the last one.
-  const forks: number[] = []
+  // A bit for each depth at which the IDs seen so far differ, on the path to the last one.
+  let forks = 0
   last.set(readId(nodes.first()))
   count = 0
   let looks = 1
   for (let ref = nodes.next(); ref !== 0 && looks < LOOKS_MAX; ref = nodes.next(), looks++) {
     const next = readId(ref)
-    count += leave(forks, commonBits(last, next) >> 3)
+    const common = commonBits(last, next) >> 3
+    count += leave(forks, common)
+    forks = (forks & ((1 << common) - 1)) | (1 << common)
     last.set(next)
   }
   return Math.round(((count + leave(forks, -1)) * nodes.size) / looks)
@@ -43,17 +45,13 @@ const stretch = (from: number, to: number): number => (to > from ? 1 : 0)
  * The path to the last ID is complete below depth `common`, where the next ID differs; -1: there is no next
  * ID. Returns the number of tree nodes that this completes.
  */
-function leave(forks: number[], common: number): number {
+function leave(forks: number, common: number): number {
   let count = 1
   let below = ID_BYTES
-  for (let fork = forks.at(-1); fork !== undefined && fork > common; fork = forks.at(-1)) {
-    forks.pop()
+  for (let fork = 31 - Math.clz32(forks); fork > common; fork = 31 - Math.clz32(forks)) {
+    forks ^= 1 << fork
     count += 1 + stretch(fork + 1, below)
     below = fork
-  }
-  if (forks.at(-1) !== common) {
-    if (common >= 0) forks.push(common)
-    else return count + stretch(0, below)
   }
   return count + stretch(common + 1, below)
 }
