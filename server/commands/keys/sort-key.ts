@@ -30,12 +30,17 @@ export function sortKey(ctx: ServerContext, args: Args, readOnly: boolean): void
   const first = Math.min(Math.max(options.offset, 0), length)
   const end = options.count < 0 ? length : Math.min(first + options.count, length)
   const part = options.unsorted
-  const items = part ? takePart(ctx, typeNumber, first, end, options.descending) : takeAll(ctx, typeNumber)
-  const order = part ? items.unsorted() : sorted(ctx, items, options)
-  if (order === null) return
-  const wanted = part ? order : order.subarray(first, end)
-  if (options.store > 0) storeItems(ctx, args, items, wanted, options)
-  else replyItems(ctx, items, wanted, options.gets)
+  const items = takePart(ctx, typeNumber, part ? first : 0, part ? end : length, part && options.descending)
+  if (!part) {
+    items.first = first
+    items.end = end
+    if (!options.alpha && !findWeights(ctx, items, options.by))
+      return ctx.reply.error("ERR One or more scores can't be converted into double")
+    if (options.alpha && options.by !== null) findTexts(ctx, items, options.by)
+    items.sort(!options.alpha, options.descending, !options.alpha || options.store > 0)
+  }
+  if (options.store > 0) storeItems(ctx, args, items, options)
+  else replyItems(ctx, items, options.gets)
 }
 
 /** The type of the collection to sort, list for a missing key; -1 after an error reply. */
@@ -58,16 +63,6 @@ function openSource(ctx: ServerContext, typeNumber: number): number {
   const collection = typeNumber === type.list ? lists : typeNumber === type.set ? sets : zsets
   collection.open(ctx.db)
   return collection.length()
-}
-
-function takeAll(ctx: ServerContext, typeNumber: number): SortItems {
-  const { lists, sets, zsets } = ctx.values
-  if (typeNumber === NO_KEY) return new SortItems(0)
-  const collection = typeNumber === type.list ? lists : typeNumber === type.set ? sets : zsets
-  const items = new SortItems(collection.length())
-  const { element } = collection
-  for (let p = collection.walk(0); p !== -1; p = collection.walk(p)) items.add(element)
-  return items
 }
 
 /**
@@ -103,27 +98,20 @@ function takePart(
   return items
 }
 
-/** The items in order; null after an error reply, when one of them is not a number. */
-function sorted(ctx: ServerContext, items: SortItems, options: SortOptions): Int32Array | null {
-  const { by, alpha, descending } = options
-  if (alpha) {
-    if (by !== null) findTexts(ctx, items, by)
-    return items.byText(descending, options.store > 0)
-  }
-  items.weigh()
+/** False when a weight is not a number. */
+function findWeights(ctx: ServerContext, items: SortItems, by: SortPattern | null): boolean {
   const { elements } = items
   let numbers = true
   for (let i = 0; i < items.count; i++) {
     const off = elements.off[i]!
     const len = elements.len[i]!
-    if (by !== null && !by.find(ctx, elements.bytes, off, len)) continue
-    const weight = by === null ? parseWeight(elements.bytes, off, len) : parseWeight(by.bytes, by.off, by.len)
+    let weight = 0
+    if (by === null) weight = parseWeight(elements.bytes, off, len)
+    else if (by.find(ctx, elements.bytes, off, len)) weight = parseWeight(by.bytes, by.off, by.len)
     items.setWeight(i, weight)
     if (Number.isNaN(weight)) numbers = false
   }
-  if (numbers) return items.byWeight(descending)
-  ctx.reply.error("ERR One or more scores can't be converted into double")
-  return null
+  return numbers
 }
 
 function findTexts(ctx: ServerContext, items: SortItems, by: SortPattern): void {
@@ -135,11 +123,11 @@ function findTexts(ctx: ServerContext, items: SortItems, by: SortPattern): void 
   }
 }
 
-function replyItems(ctx: ServerContext, items: SortItems, order: Int32Array, gets: SortPattern[]): void {
+function replyItems(ctx: ServerContext, items: SortItems, gets: SortPattern[]): void {
   const { reply } = ctx
-  const { elements } = items
-  reply.array(order.length * Math.max(1, gets.length))
-  for (let n = 0; n < order.length; n++) {
+  const { elements, order } = items
+  reply.array((items.end - items.first) * Math.max(1, gets.length))
+  for (let n = items.first; n < items.end; n++) {
     const off = elements.off[order[n]!]!
     const len = elements.len[order[n]!]!
     if (gets.length === 0) reply.bulk(elements.bytes, off, len)
@@ -150,16 +138,10 @@ function replyItems(ctx: ServerContext, items: SortItems, order: Int32Array, get
   }
 }
 
-function storeItems(
-  ctx: ServerContext,
-  args: Args,
-  items: SortItems,
-  order: Int32Array,
-  { gets, store }: SortOptions,
-): void {
-  const count = order.length * Math.max(1, gets.length)
+function storeItems(ctx: ServerContext, args: Args, items: SortItems, { gets, store }: SortOptions): void {
+  const count = (items.end - items.first) * Math.max(1, gets.length)
   if (count === 0) return storeNothing(ctx, args, store)
-  buildList(ctx, args, items, order, gets, store)
+  buildList(ctx, args, items, gets, store)
   storeResult(ctx, args, store, count, 'l', 'sortstore')
   ctx.dirty += count - 1
 }
@@ -171,20 +153,19 @@ function buildList(
   ctx: ServerContext,
   args: Args,
   items: SortItems,
-  order: Int32Array,
   gets: SortPattern[],
   store: number,
 ): void {
   const { arena, detached, others } = ctx.server.keyspace
   const { lists } = others
-  const { elements } = items
+  const { elements, order } = items
   detached.begin(type.list, args.buf, args.off[store]!, args.len[store]!, -1, EMPTY_LIST)
   lists.begin(detached)
   const append = (bytes: Uint8Array, off: number, len: number): void => {
     arena.demand(arena.roomFor(len))
     lists.append(bytes, off, len)
   }
-  for (let n = 0; n < order.length; n++) {
+  for (let n = items.first; n < items.end; n++) {
     const off = elements.off[order[n]!]!
     const len = elements.len[order[n]!]!
     if (gets.length === 0) append(elements.bytes, off, len)

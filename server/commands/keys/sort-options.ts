@@ -42,20 +42,20 @@ export function readSortOptions(ctx: ServerContext, args: Args, readOnly: boolea
     else if (args.is(i, 'DESC')) options.descending = true
     else if (args.is(i, 'ALPHA')) options.alpha = true
     else if (left >= 2 && args.is(i, 'LIMIT')) {
-      const offset = args.int64(++i)
-      const count = args.int64(++i)
-      if (offset === null || count === null) return refuse(ctx, errors.notInteger)
-      options.offset = Number(offset)
-      options.count = Number(count)
+      const offset = args.long(++i)
+      const count = args.long(++i)
+      if (Number.isNaN(offset + count)) return refuse(ctx, errors.notInteger)
+      options.offset = offset
+      options.count = count
     } else if (left >= 1 && !readOnly && args.is(i, 'STORE')) options.store = ++i
     else if (left >= 1 && args.is(i, 'BY')) {
-      options.by = new SortPattern(args.bytes(++i))
+      options.by = new SortPattern(args.view(++i))
       // After a BY without `*`, a later pattern has no effect.
       if (!options.by.hasStar) options.unsorted = true
       else if (leavesSlot(ctx, args, options.by)) return refuse(ctx, notInCluster('BY'))
       else if (!readsAllKeys(ctx, args)) return refuse(ctx, notPermitted('BY'))
     } else if (left >= 1 && args.is(i, 'GET')) {
-      const pattern = new SortPattern(args.bytes(++i))
+      const pattern = new SortPattern(args.view(++i))
       if (leavesSlot(ctx, args, pattern)) return refuse(ctx, notInCluster('GET'))
       if (!readsAllKeys(ctx, args)) return refuse(ctx, notPermitted('GET'))
       options.gets.push(pattern)

@@ -4,7 +4,9 @@
  * arrows after a zero byte do not count.
  */
 
+import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { isPast } from '../../keyspace/expiry/field-expiry.ts'
@@ -17,6 +19,10 @@ const GREATER = 0x3e
 const OPEN = 0x7b
 const CLOSE = 0x7d
 
+/** The key that is looked up, and the memory for all but long ones. */
+const key = Args.of('')
+const shortKey = viewedBuffer(4096)
+
 export class SortPattern {
   /** The result of `find`. */
   bytes: Uint8Array = NOTHING
@@ -28,7 +34,6 @@ export class SortPattern {
   private readonly after: Uint8Array
   /** Name of the hash field; empty for none. */
   private readonly field: Uint8Array
-  private readonly key: Args
 
   constructor(pattern: Uint8Array) {
     const zero = pattern.indexOf(0)
@@ -40,8 +45,6 @@ export class SortPattern {
     this.before = pattern.subarray(0, star < 0 ? end : star)
     this.after = pattern.subarray(star + 1, arrow < 0 ? pattern.length : arrow)
     this.field = arrow < 0 ? NOTHING : pattern.subarray(arrow + 2)
-    this.key = new Args(1)
-    this.key.argc = 1
   }
 
   /** Whether every key that it makes is in this slot: a hash tag must be complete before the star. */
@@ -63,7 +66,9 @@ export class SortPattern {
     const { db } = ctx
     const { records } = db
     this.makeKey(bytes, off, len)
-    if (db.read(this.key, 0) === 0) return false
+    const ref = db.read(key, 0)
+    key.buf = shortKey
+    if (ref === 0) return false
     const typeNumber = (records.meta & TYPE_BITS) >>> TYPE_SHIFT
     if (this.field.length > 0) return typeNumber === type.hash && this.findField(ctx)
     if (typeNumber !== type.string) return false
@@ -89,12 +94,12 @@ export class SortPattern {
   }
 
   private makeKey(bytes: Uint8Array, off: number, len: number): void {
-    const { key, before, after } = this
+    const { before, after } = this
     const length = before.length + len + after.length
-    if (key.buf.length < length) key.buf = Buffer.allocUnsafe(length * 2)
-    key.buf.set(before)
-    key.buf.set(bytes.subarray(off, off + len), before.length)
-    key.buf.set(after, before.length + len)
+    key.buf = length <= shortKey.length ? shortKey : viewedBuffer(length)
+    copyBytes(before, 0, key.buf, 0, before.length)
+    copyBytes(bytes, off, key.buf, before.length, len)
+    copyBytes(after, 0, key.buf, before.length + len, after.length)
     key.len[0] = length
   }
 }
