@@ -26,6 +26,11 @@ function lower(c: number): number {
   return c >= 0x41 && c <= 0x5a ? c + 32 : c
 }
 
+/** Whether a byte of a pattern, other than a star, stands for something else than itself. */
+function isSpecial(c: number): boolean {
+  return c === QUESTION || c === OPEN || c === BACKSLASH
+}
+
 /** Whether the pattern is a lone `*`, which Redis treats as "everything" without matching. */
 export function globAll(pattern: Uint8Array, off = 0, len = pattern.length): boolean {
   return len === 1 && pattern[off] === STAR
@@ -102,14 +107,16 @@ export function matchGlob(
   let stars = 0
   while (t < tEnd) {
     if (p < pEnd) {
-      if (pattern[p] === STAR) {
+      const want = pattern[p]!
+      if (want === STAR) {
         star = ++p
         starText = t
         if (p === pEnd) return true
         if (pattern[p] !== STAR && ++stars > STARS_MAX) return false
         continue
       }
-      const next = matchOne(pattern, p, pEnd, text[t]!, nocase)
+      const c = text[t]!
+      const next = nocase || isSpecial(want) ? matchOne(pattern, p, pEnd, c, nocase) : want === c ? p + 1 : -1
       if (next >= 0) {
         p = next
         t++
@@ -118,7 +125,10 @@ export function matchGlob(
     }
     if (star < 0) return false
     p = star
-    t = ++starText
+    t = starText + 1
+    const first = pattern[p]!
+    if (!nocase && !isSpecial(first)) while (t < tEnd && text[t] !== first) t++
+    starText = t
   }
   while (p < pEnd && pattern[p] === STAR) p++
   return p === pEnd

@@ -1,9 +1,11 @@
 /** KEYS: returns all keys that match, in two passes, so that only their references are collected. */
 
-import { globAll, matchGlob } from '../../../shared/bytes/glob.ts'
+import { globAll } from '../../../shared/bytes/glob.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { keyMatches } from '../../keyspace/table/record-key.ts'
 import { hasPassed } from '../../values/has-passed.ts'
+import { Places } from './places.ts'
 
 export const keys = command<ServerContext>({
   name: 'KEYS',
@@ -17,39 +19,29 @@ export const keys = command<ServerContext>({
   categories: ['@keyspace', '@dangerous'],
   tips: ['request_policy:all_shards', 'nondeterministic_output_order'],
   run(ctx, args) {
-    const { db, reply } = ctx
+    const { db } = ctx
     const { records } = db
-    const found = new References()
+    const { arena, state } = ctx.server.keyspace
+    const found = new Places()
     const { buf } = args
     const off = args.off[1]!
     const len = args.len[1]!
     const all = globAll(buf, off, len)
     db.table.each(ref => {
-      if (db.table.isHidden(ref)) return
-      records.load(ref)
-      const { expireAt, bytes, keyAt, keyLength } = records
-      if (expireAt >= 0 && hasPassed(expireAt, ctx.now) && !ctx.server.keyspace.state.seesExpired) return
-      if (all || matchGlob(buf, off, len, bytes, keyAt, keyLength, false)) found.add(ref)
+      if (!all && !keyMatches(arena, ref, buf, off, len)) return
+      const expireAt = records.expiry(ref)
+      if (expireAt >= 0 && hasPassed(expireAt, ctx.now) && !state.seesExpired) return
+      if (!db.table.isHidden(ref)) found.add(ref)
     })
-    reply.array(found.count)
-    for (let i = 0; i < found.count; i++) {
-      records.load(found.refs[i]!)
-      reply.bulk(records.bytes, records.keyAt, records.keyLength)
-    }
+    replyKeys(ctx, found)
   },
 })
 
-/** References of the keys found, four bytes each: the reply begins with their number. */
-class References {
-  refs = new Int32Array(64)
-  count = 0
-
-  add(ref: number): void {
-    if (this.count === this.refs.length) {
-      const grown = new Int32Array(this.count * 2)
-      grown.set(this.refs)
-      this.refs = grown
-    }
-    this.refs[this.count++] = ref
+export function replyKeys({ db: { records }, reply, server }: ServerContext, found: Places): void {
+  const { arena } = server.keyspace
+  reply.array(found.count)
+  for (let i = 0; i < found.count; i++) {
+    records.load(found.fetch(arena, i))
+    reply.bulk(records.bytes, records.keyAt, records.keyLength)
   }
 }

@@ -6,7 +6,8 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Slice } from '../../values/slice.ts'
 import type { Values } from '../../values/values.ts'
-import { cursorText, readCursor } from './scan-cursor.ts'
+import { Places } from './places.ts'
+import { readCursor, shownCursor } from './scan-cursor.ts'
 import { gatherScan, matchesScan, readScanOptions, type ScanOptions } from './scan-options.ts'
 
 /** What the scan of a type of collection needs; one collection is open at a time. */
@@ -43,25 +44,28 @@ export function scanCollection(
   const options = readScanOptions(ctx, args, 3, extra)
   if (options === null) return
   const large = kind.isLarge(values)
-  const found: number[] = []
+  const { arena } = ctx.server.keyspace
+  const found = new Places()
   let next = 0
   if (large) {
-    const places: number[] = []
-    next = gatherScan(cursor, options.count, places, (at, emit) => kind.scan(values, at, emit))
-    for (const place of places) {
-      kind.visit(values, place)
-      if (isShown(ctx, args, kind, options)) found.push(place)
+    next = gatherScan(cursor, options.count, found, (at, emit) => kind.scan(values, at, emit))
+    let kept = 0
+    for (let i = 0; i < found.count; i++) {
+      const ref = found.fetch(arena, i)
+      kind.visit(values, ref)
+      if (isShown(ctx, args, kind, options)) found.items[kept++] = ref
     }
+    found.count = kept
   } else {
     for (let at = 0, behind = kind.walk(values, 0); behind !== -1; behind = kind.walk(values, at)) {
-      if (isShown(ctx, args, kind, options)) found.push(at)
+      if (isShown(ctx, args, kind, options)) found.add(at)
       at = behind
     }
   }
-  replyHead(ctx, next, found.length * kind.words(options))
-  for (const place of found) {
-    if (large) kind.visit(values, place)
-    else kind.walk(values, place)
+  replyHead(ctx, next, found.count * kind.words(options))
+  for (let i = 0; i < found.count; i++) {
+    if (large) kind.visit(values, found.fetch(arena, i))
+    else kind.walk(values, found.items[i]!)
     kind.reply(ctx, options)
   }
 }
@@ -73,6 +77,6 @@ function isShown(ctx: ServerContext, args: Args, kind: ScanKind, { pattern }: Sc
 
 function replyHead({ reply }: ServerContext, cursor: number, words: number): void {
   reply.array(2)
-  reply.bulkText(cursorText(cursor))
+  reply.bulkInteger(shownCursor(cursor))
   reply.array(words)
 }

@@ -13,10 +13,10 @@ const TWO32 = 2 ** 32
 const CURSOR_BITS = 46
 
 /** What a client gets for a cursor of `Table.scan`, or of `SlotTable.scan` if `bySlot`. */
-export function cursorText(cursor: number, bySlot = false): string {
+export function shownCursor(cursor: number, bySlot = false): number {
   const high = Math.floor(cursor / TWO32)
   const prefix = reversed(cursor & ~0xff)
-  return String(bySlot ? (prefix * 256 + (cursor & 0xff)) * SLOT_COUNT + high : prefix * 256 + high)
+  return bySlot ? (prefix * 256 + (cursor & 0xff)) * SLOT_COUNT + high : prefix * 256 + high
 }
 
 /**
@@ -24,6 +24,8 @@ export function cursorText(cursor: number, bySlot = false): string {
  * error reply.
  */
 export function readCursor(ctx: ServerContext, args: Args, i: number, bySlot = false): number {
+  const usual = args.integer(i)
+  if (usual >= 0 && usual < 2 ** CURSOR_BITS) return cursorOf(usual, bySlot)
   // As in C, the string ends with the first zero byte.
   const text = args.text(i).replace(/\0.*$/s, '')
   if (text === '') return 0

@@ -5,6 +5,9 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { typeNames } from '../../rdb/types/all.ts'
+import type { Places } from './places.ts'
+
+const TYPE_WORDS = typeNames.map(name => upperCase(name))
 
 export type ScanOptions = {
   count: number
@@ -27,21 +30,21 @@ export function readScanOptions(
 ): ScanOptions | null {
   const options: ScanOptions = { count: 10, pattern: 0, type: null, noValues: false }
   for (let i = from; i < args.argc; i += 2) {
-    if (extra.startsWith('NO') && args.is(i, extra)) {
+    if ((extra === 'NOVALUES' || extra === 'NOSCORES') && args.is(i, extra)) {
       options.noValues = true
       i--
       continue
     }
     if (i + 1 === args.argc) return refuse(ctx, errors.syntax)
     if (args.is(i, 'COUNT')) {
-      const count = args.int64(i + 1)
-      if (count === null) return refuse(ctx, errors.notInteger)
-      if (count < 1n) return refuse(ctx, errors.syntax)
-      options.count = Number(count)
+      const count = args.long(i + 1)
+      if (Number.isNaN(count)) return refuse(ctx, errors.notInteger)
+      if (count < 1) return refuse(ctx, errors.syntax)
+      options.count = count
     } else if (args.is(i, 'MATCH')) {
       options.pattern = globAll(args.buf, args.off[i + 1]!, args.len[i + 1]!) ? 0 : i + 1
     } else if (extra === 'TYPE' && args.is(i, extra)) {
-      options.type = typeNames.find(name => args.is(i + 1, upperCase(name))) ?? ''
+      options.type = typeNames[TYPE_WORDS.findIndex(word => args.is(i + 1, word))] ?? ''
     } else return refuse(ctx, errors.syntax)
   }
   return options
@@ -59,16 +62,14 @@ function refuse(ctx: ServerContext, error: string): null {
 export function gatherScan(
   cursor: number,
   count: number,
-  found: number[],
+  found: Places,
   step: (cursor: number, emit: (place: number) => void) => number,
 ): number {
-  const emit = (place: number): void => {
-    found.push(place)
-  }
+  const emit = (place: number): void => found.add(place)
   let next = cursor
   let steps = count * 10
   do next = step(next, emit)
-  while (next !== 0 && --steps > 0 && found.length < count)
+  while (next !== 0 && --steps > 0 && found.count < count)
   return next
 }
 

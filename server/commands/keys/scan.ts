@@ -1,11 +1,14 @@
 /** SCAN: `Table.scan` explains what a cursor is and why no key is missed. */
 import { command } from '../../../shared/command/command.ts'
-import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { typeName } from '../../rdb/types/all.ts'
+import { keyMatches } from '../../keyspace/table/record-key.ts'
+import { typeName, valueType } from '../../rdb/types/all.ts'
 import { hasPassed } from '../../values/has-passed.ts'
-import { cursorText, readCursor } from './scan-cursor.ts'
-import { gatherScan, matchesScan, readScanOptions, type ScanOptions } from './scan-options.ts'
+import { type } from '../../values/type-numbers.ts'
+import { replyKeys } from './keys.ts'
+import { Places } from './places.ts'
+import { readCursor, shownCursor } from './scan-cursor.ts'
+import { gatherScan, readScanOptions } from './scan-options.ts'
 
 export const scan = command<ServerContext>({
   name: 'SCAN',
@@ -22,36 +25,40 @@ export const scan = command<ServerContext>({
   run(ctx, args) {
     const { db, reply } = ctx
     const { records } = db
-    const { state } = ctx.server.keyspace
+    const { arena, state } = ctx.server.keyspace
     const cursor = readCursor(ctx, args, 1, state.bySlot)
     if (cursor < 0) return
     const options = readScanOptions(ctx, args, 2, 'TYPE')
     if (options === null) return
-    const seen: number[] = []
-    const next = gatherScan(cursor, options.count, seen, (at, emit) => db.table.scan(at, emit))
+    const found = new Places()
+    const next = gatherScan(cursor, options.count, found, (at, emit) => db.table.scan(at, emit))
     const expired: number[] = []
-    const found = seen.filter(ref => {
+    const { pattern } = options
+    const off = args.off[pattern]!
+    const len = args.len[pattern]!
+    let kept = 0
+    for (let i = 0; i < found.count; i++) {
+      const ref = found.fetch(arena, i)
       const expireAt = records.expiry(ref)
-      const isLive = expireAt < 0 || !hasPassed(expireAt, ctx.now) || state.seesExpired
-      if (isLive) return matches(ctx, args, ref, options)
-      expired.push(ref)
-      return false
-    })
-    reply.array(2)
-    reply.bulkText(cursorText(next, state.bySlot))
-    reply.array(found.length)
-    for (const ref of found) {
-      records.load(ref)
-      reply.bulk(records.bytes, records.keyAt, records.keyLength)
+      if (expireAt >= 0 && hasPassed(expireAt, ctx.now) && !state.seesExpired) expired.push(ref)
+      else if (
+        (options.type === null || nameOfType(ctx, ref) === options.type) &&
+        (pattern === 0 || keyMatches(arena, ref, args.buf, off, len))
+      )
+        found.items[kept++] = ref
     }
+    found.count = kept
+    reply.array(2)
+    reply.bulkInteger(shownCursor(next, state.bySlot))
+    replyKeys(ctx, found)
     if (state.deletesExpired) for (const ref of expired) db.dropExpired(ref)
   },
 })
 
-function matches(ctx: ServerContext, args: Args, ref: number, { pattern, type }: ScanOptions): boolean {
-  const { records } = ctx.db
-  if (type === null && pattern === 0) return true
+/** `typeName`, which loads the record only if its first word does not tell. */
+function nameOfType({ db, values }: ServerContext, ref: number): string {
+  const { records } = db
+  if (records.type(ref) !== type.module) return valueType(records.word0(ref)).name
   records.load(ref)
-  if (type !== null && typeName(ctx.values, ctx.db) !== type) return false
-  return matchesScan(args, pattern, records.bytes, records.keyAt, records.keyLength)
+  return typeName(values, db)
 }

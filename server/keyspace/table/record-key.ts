@@ -1,5 +1,6 @@
 /** Compares and hashes the key of a record in place, for the table. `records.ts` has the layout. */
 import { sameBytes } from '../../../shared/bytes/copy.ts'
+import { matchGlob } from '../../../shared/bytes/glob.ts'
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import type { Arena } from '../../memory/arena.ts'
 import { BUCKET_WORDS, REFS } from '../../memory/buckets.ts'
@@ -31,6 +32,19 @@ export function sameKey(arena: Arena, ref: number, buf: Uint8Array, off: number,
   if (length !== len) return false
   if ((meta & EXPIRES) !== 0) at += 3
   return sameBytes(arena.bytes[segment]!, at << 2, buf, off, len)
+}
+
+/** Whether the key of record `ref` matches the glob `buf[off, off + len)`. */
+export function keyMatches(arena: Arena, ref: number, buf: Uint8Array, off: number, len: number): boolean {
+  const segment = segmentIndex(ref)
+  const words = arena.words[segment]!
+  const w = wordIndex(ref)
+  const meta = words[w]!
+  let at = w + 2
+  let length = words[w + 1]! & 0xffff
+  if ((meta & LONG_KEY) !== 0) length = words[at++]!
+  if ((meta & EXPIRES) !== 0) at += 3
+  return matchGlob(buf, off, len, arena.bytes[segment]!, at << 2, length, false)
 }
 
 /**

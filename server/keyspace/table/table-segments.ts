@@ -1,21 +1,35 @@
 /** Passes over the segments of a table (`table.ts`) that move no record. A segment has 2^`bits` buckets. */
 import type { Arena } from '../../memory/arena.ts'
 import { BUCKET_ENTRIES, BUCKET_WORDS, MAX_BITS, REFS } from '../../memory/buckets.ts'
+import { prefetchBlocks } from '../../memory/prefetch-blocks.ts'
 import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { OVERFLOW_MASK } from './bucket-claim.ts'
 import type { Directory } from './directory.ts'
 import { hashOfKey } from './record-key.ts'
 
+/** So many records are prefetched together. */
+const BATCH = 128
+/** Room for them; null while a pass uses it, whose `visit` may begin another. */
+let spare: Int32Array | null = null
+
 /** Calls `visit` for every record of a segment. */
 export function eachRecord(arena: Arena, segment: number, bits: number, visit: (ref: number) => void): void {
   const words = arena.words[segmentIndex(segment)]!
   const base = wordIndex(segment)
-  for (let w = base, end = base + (BUCKET_WORDS << bits); w < end; w += BUCKET_WORDS) {
-    for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
-      const ref = words[w + entry]!
-      if (ref !== 0) visit(ref)
+  const refs = spare ?? new Int32Array(BATCH + BUCKET_ENTRIES)
+  spare = null
+  for (let w = base, end = base + (BUCKET_WORDS << bits); w < end; ) {
+    let count = 0
+    for (; w < end && count < BATCH; w += BUCKET_WORDS) {
+      for (let entry = REFS; entry < BUCKET_WORDS; entry++) {
+        const ref = words[w + entry]!
+        if (ref !== 0) refs[count++] = ref
+      }
     }
+    prefetchBlocks(arena, refs, 0, count)
+    for (let i = 0; i < count; i++) visit(refs[i]!)
   }
+  spare = refs
 }
 
 /** Calls `emit` for every record of a segment whose search begins in bucket `home`. */
@@ -29,15 +43,18 @@ export function emitHome(
   const words = arena.words[segmentIndex(segment)]!
   const base = wordIndex(segment)
   const mask = (1 << bits) - 1
+  // Unless the bucket before overflows, all records in this one are at home, and need no hashing.
+  let allHome = (words[base + (((home - 1) & mask) << 4) + 3]! & OVERFLOW_MASK) === 0
   let bucket = home
   for (let probes = 0; probes <= mask; probes++) {
     const w = base + (bucket << 4)
     for (let entry = 0; entry < BUCKET_ENTRIES; entry++) {
       const ref = words[w + REFS + entry]!
-      if (ref !== 0 && (hashOfKey(arena, ref) & 0xff) >>> (MAX_BITS - bits) === home) emit(ref)
+      if (ref !== 0 && (allHome || (hashOfKey(arena, ref) & 0xff) >>> (MAX_BITS - bits) === home)) emit(ref)
     }
     if ((words[w + 3]! & OVERFLOW_MASK) === 0) return
     bucket = (bucket + 1) & mask
+    allHome = false
   }
 }
 

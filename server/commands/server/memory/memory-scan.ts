@@ -11,7 +11,8 @@ import type { ReplyWriter } from '../../../../shared/resp/reply-writer.ts'
 import type { ServerContext } from '../../../engine/context.ts'
 import { BigKeys } from '../../../info/big-keys.ts'
 import type { Records } from '../../../keyspace/records.ts'
-import { cursorText, readCursor } from '../../keys/scan-cursor.ts'
+import { Places } from '../../keys/places.ts'
+import { readCursor, shownCursor } from '../../keys/scan-cursor.ts'
 import { gatherScan } from '../../keys/scan-options.ts'
 
 const STEP_KEYS = 250
@@ -37,7 +38,7 @@ export const memoryScan = command<ServerContext>({
   tips: ['nondeterministic_output'],
   run(ctx, args) {
     const { client, reply, server } = ctx
-    const { databases, records, state } = server.keyspace
+    const { arena, databases, records, state } = server.keyspace
     const user = client.has(clientState.limited) ? server.host.users.get(client.user) : undefined
     if (user?.readsAllKeys(client.lastCommand!, args, EVERY_DATABASE) === false)
       return reply.error('NOPERM MEMORY SCAN needs read access to all keys')
@@ -45,12 +46,13 @@ export const memoryScan = command<ServerContext>({
     if (db === undefined) return reply.error(errors.dbIndex)
     const cursor = readCursor(ctx, args, 3, state.bySlot)
     if (cursor < 0) return
-    const refs: number[] = []
+    const refs = new Places()
     const next = gatherScan(cursor, STEP_KEYS, refs, (at, emit) => db.table.scan(at, emit))
     const biggest = new BigKeys(server, BIGGEST)
     const prefixes = new Map<string, Prefix>()
     let total = 0
-    for (const ref of refs) {
+    for (let i = 0; i < refs.count; i++) {
+      const ref = refs.fetch(arena, i)
       const bytes = biggest.measure(db.index, ref)
       records.load(ref)
       const sums = prefixes.getOrInsertComputed(prefixOf(records), noKeys)
@@ -60,7 +62,7 @@ export const memoryScan = command<ServerContext>({
     }
     const keys = biggest.found.map(({ key, type, bytes }) => [key, type, bytes])
     const sums = [...prefixes.values()].sort((a, b) => b[2] - a[2]).slice(0, PREFIXES)
-    write(reply, [cursorText(next, state.bySlot), refs.length, total, keys, sums])
+    write(reply, [String(shownCursor(next, state.bySlot)), refs.count, total, keys, sums])
   },
 })
 
