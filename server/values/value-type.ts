@@ -31,6 +31,8 @@ export interface Collection {
    * expected number of elements: if that is too many for a packed encoding, it begins as a large one.
    */
   begin(values: Values, owner: ValueOwner, limits: Limits, count: number): void
+  /** Grows the table of the open value, if it has one, for `count` elements that are about to come. */
+  reserve?(values: Values, count: number): void
   /** Copies the LARGE value in `owner`, which `others` read, into a new detached record. */
   copyLarge(values: Values, detached: ValueOwner, others: Values, owner: ValueOwner): void
   /**

@@ -56,13 +56,14 @@ export class FieldHeap {
   time(ref: number): number {
     const bytes = this.arena.bytes[segmentIndex(ref)]!
     const at = expiryAt(bytes, byteIndex(ref))
-    return (word(bytes, at) >>> 0) + word(bytes, at + 4) * TWO32
+    const view = this.arena.views[segmentIndex(ref)]!
+    return view.getUint32(at, true) + view.getInt32(at + 4, true) * TWO32
   }
 
   private setTime(ref: number, time: number): void {
     const bytes = this.arena.bytes[segmentIndex(ref)]!
     const at = expiryAt(bytes, byteIndex(ref))
-    writeRoot(bytes, at, (time % TWO32) | 0)
+    writeRoot(bytes, at, time | 0)
     writeRoot(bytes, at + 4, Math.floor(time / TWO32))
   }
 
@@ -74,7 +75,7 @@ export class FieldHeap {
   private put(slot: number, ref: number): void {
     this.words[this.at + slot] = ref
     const bytes = this.arena.bytes[segmentIndex(ref)]!
-    writeRoot(bytes, expiryAt(bytes, byteIndex(ref)) + 8, slot)
+    this.arena.views[segmentIndex(ref)]!.setInt32(expiryAt(bytes, byteIndex(ref)) + 8, slot, true)
   }
 
   /** Adds an EXPIRING entry. */
@@ -115,6 +116,13 @@ export class FieldHeap {
   replace(from: number, to: number): void {
     this.setTime(to, this.time(from))
     this.put(this.slot(from), to)
+  }
+
+  /** Gives the heap of a copied root a block of its own, which `moved` must fill. */
+  unshare(): void {
+    const { rootWords, rootAt } = this.table
+    rootWords[rootAt + REF] = this.arena.alloc(rootWords[rootAt + CAPACITY]! * 4)
+    this.open()
   }
 
   /** An entry has moved to `ref`. */

@@ -9,6 +9,7 @@ import type { Arena } from '../../memory/arena.ts'
 import { byteIndex, segmentIndex } from '../../memory/reference.ts'
 import { hasPassed } from '../has-passed.ts'
 import type { Slice } from '../slice.ts'
+import { cloneMembers } from '../table/clone-members.ts'
 import { EXPIRING, lengthBytes, writeLength } from '../table/member-entry.ts'
 import { HASH_KIND, MemberTable } from '../table/member-table.ts'
 import { LARGE, readRoot, VARIANT, type ValueOwner, writeRoot } from '../value-owner.ts'
@@ -48,6 +49,22 @@ export class LargeHash {
     this.heap.open()
     this.found = 0
     return root
+  }
+
+  copy(from: ValueOwner, to: ValueOwner): void {
+    const { arena, table, heap } = this
+    cloneMembers(arena, from, to, true, HEAP_BYTES)
+    this.open(to)
+    if (!this.timed || heap.count === 0) return
+    heap.unshare()
+    for (let next = table.walk(0); table.walked !== 0; next = table.walk(next)) {
+      const ref = table.walked
+      if (isExpiring(arena.bytes[segmentIndex(ref)]!, ref)) heap.moved(ref)
+    }
+  }
+
+  reserve(count: number): void {
+    this.table.reserve(count)
   }
 
   length(): number {
@@ -110,7 +127,7 @@ export class LargeHash {
   // Changing
   // ------------------------------------------------------------------------------------------------
 
-  /** Adds the field that `find` just missed, without an expiry. */
+  /** Adds the field that `find` just missed. For an expiry, the hash must be VARIANT. */
   insert(
     field: Uint8Array,
     fieldOff: number,
@@ -118,11 +135,13 @@ export class LargeHash {
     value: Uint8Array,
     off: number,
     len: number,
+    expiry = 0,
   ): void {
     const { table } = this
-    this.found = table.insert(field, fieldOff, fieldLen, lengthBytes(len) + len)
-    this.expiry = 0
+    this.found = table.insert(field, fieldOff, fieldLen, lengthBytes(len) + len, expiry === 0 ? 0 : EXPIRING)
+    this.expiry = expiry
     writeValue(table.keyBytes, table.keyAt + table.keyLength, value, off, len)
+    if (expiry !== 0) this.heap.add(this.found, expiry)
   }
 
   /** Changes the value of the found field, in place if its block has the right size. Keeps the expiry. */

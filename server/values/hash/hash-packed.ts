@@ -182,7 +182,7 @@ export class PackedHash {
   // Changing
   // ------------------------------------------------------------------------------------------------
 
-  /** Adds the field that `find` just missed, without an expiry. */
+  /** Adds the field that `find` just missed. For an expiry, the hash must be VARIANT. */
   insert(
     field: Uint8Array,
     fieldOff: number,
@@ -190,13 +190,14 @@ export class PackedHash {
     value: Uint8Array,
     off: number,
     len: number,
+    expiry = 0,
   ): void {
-    this.reserve(fieldLen + len + 2 * LP_OVERHEAD + NO_TIME_BYTES)
+    this.reserve(fieldLen + len + 3 * LP_OVERHEAD)
     if (this.fieldBytes === 0) this.fieldBytes = lpEncode(this.scratch, 0, field, fieldOff, fieldLen)
     let size = this.fieldBytes
     size += lpEncode(this.scratch, size, value, off, len)
-    if (this.stride === 3) size += lpEncodeInteger(this.scratch, size, 0)
-    this.write(this.bytes() - 1, 0, 0, size, this.stride)
+    if (this.stride === 3) size += lpEncodeInteger(this.scratch, size, expiry)
+    this.write(this.placeOf(expiry) - this.base, 0, 0, size, this.stride)
   }
 
   /** Changes the value of the found field; keeps its expiry. */

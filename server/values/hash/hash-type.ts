@@ -39,18 +39,8 @@ export const hashType: ValueType = {
       hashes.open(owner)
       hashes.prepare(Math.min(count, Math.max(HINT_MAX, limits.hashMaxListpackEntries + 1)), 0, 0)
     },
-    copyLarge({ hashes }, detached, others, owner) {
-      const from = others.hashes
-      const { element, value } = from
-      from.open(owner)
-      hashes.init(detached)
-      // Announces a value longer than any limit, which makes it a table.
-      hashes.prepare(0, Number.POSITIVE_INFINITY, 0)
-      if ((owner.records.meta & VARIANT) !== 0) hashes.makeTimed()
-      for (let p = from.walk(0); p >= 0; p = from.walk(p)) {
-        hashes.add(element.bytes, element.off, element.len, value.bytes, value.off, value.len, from.expiry)
-      }
-    },
+    reserve: ({ hashes }, count) => hashes.reserve(count),
+    copyLarge: ({ hashes }, detached, _others, owner) => hashes.copyLarge(owner, detached),
     copyBlocks: (copies, root) => copyMembers(copies, root, HASH_KIND),
     copyPart: (copies, ref) => copyEntry(copies, ref, HASH_KIND),
     dismantle: ({ hashes }, root, budget) => hashes.dismantle(root, budget),

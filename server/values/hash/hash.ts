@@ -70,6 +70,17 @@ export class Hashes {
     this.open(owner)
   }
 
+  /** Makes the value of a new record a copy of a large hash, and opens it. */
+  copyLarge(from: ValueOwner, to: ValueOwner): void {
+    this.large.copy(from, to)
+    this.open(to)
+  }
+
+  /** Prepares a large hash that is certain to reach `count` fields. */
+  reserve(count: number): void {
+    if (this.isLarge) this.large.reserve(count)
+  }
+
   /** Number of fields, including expired ones. */
   length(): number {
     return this.isLarge ? this.large.length() : this.packed.length()
@@ -226,12 +237,15 @@ export class Hashes {
     len: number,
     expiry: number,
   ): boolean {
+    if (expiry !== 0) this.makeTimed()
     if (this.find(field, fieldOff, fieldLen)) return false
-    this.set(field, fieldOff, fieldLen, value, off, len, false)
-    if (expiry === 0) return true
-    this.makeTimed()
-    this.find(field, fieldOff, fieldLen)
-    this.setExpiry(expiry)
+    const { hashMaxListpackEntries: entries, hashMaxListpackValue: longest } = this.limits
+    if (!this.isLarge && (Math.max(fieldLen, len) > longest || this.length() >= entries)) {
+      this.convert(0)
+      this.find(field, fieldOff, fieldLen)
+    }
+    if (this.isLarge) this.large.insert(field, fieldOff, fieldLen, value, off, len, expiry)
+    else this.packed.insert(field, fieldOff, fieldLen, value, off, len, expiry)
     return true
   }
 
@@ -273,8 +287,7 @@ export class Hashes {
     let next = packed.walk(0, element, value)
     for (; next >= 0; next = packed.walk(next, element, value)) {
       if (large.find(element.bytes, element.off, element.len, value)) continue
-      large.insert(element.bytes, element.off, element.len, value.bytes, value.off, value.len)
-      if (packed.expiry !== 0) large.setExpiry(packed.expiry)
+      large.insert(element.bytes, element.off, element.len, value.bytes, value.off, value.len, packed.expiry)
     }
     // Removes the hash from the index of hashes with expiring fields and adds it again, because the position
     // of its slot changes.

@@ -3,6 +3,8 @@
  * `seek` and `seekEnd` position it, `next` and `previous` move it, `read` loads the element. Adding and
  * removing elements except through the cursor invalidates it.
  */
+
+import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { Arena } from '../../memory/arena.ts'
@@ -172,7 +174,7 @@ export class ListCursor {
     const { element } = this
     const { bytes, off, len } = element
     const copy = len <= SCRATCH_BYTES ? this.scratch : Buffer.allocUnsafe(len)
-    copy.set(bytes.subarray(off, off + len), 0)
+    copyBytes(bytes, off, copy, 0, len)
     element.set(copy, 0, len)
   }
 

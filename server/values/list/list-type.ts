@@ -31,15 +31,9 @@ export const listType: ValueType = {
       others.lists.open(owner)
       lists.begin(detached)
       lists.toQuicklist(quicklist.fill, quicklist.depth)
-      let packed = new Uint8Array(0)
-      let ref = quicklist.head
-      while (ref !== 0) {
+      for (let ref = quicklist.head; ref !== 0; ref = node.next) {
         node.load(ref)
-        const { size } = node
-        if (packed.length < size) packed = new Uint8Array(size)
-        node.writeListpack(packed, 0)
-        lists.appendListpack(packed, 0, size)
-        ref = node.next
+        lists.quicklist.appendEntries(node.bytes, node.low, node.high, node.count)
       }
     },
     copyBlocks: copyNodes,

@@ -6,6 +6,7 @@
  * arranged.
  */
 
+import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { LP_OVERHEAD, lpEncode, lpEncodedSize, lpEntrySize, lpNext, lpPrev } from '../packed/listpack.ts'
 import { exceeds, nodeBytes, takesOne } from './list-limits.ts'
 import { LENGTH, QuicklistChain } from './quicklist-chain.ts'
@@ -95,7 +96,7 @@ export class Quicklist extends QuicklistChain {
     this.addNode(this.tail, true, to - from, false)
     this.arrange()
     const { words, w } = node
-    node.bytes.set(bytes.subarray(from, to), node.low)
+    copyBytes(bytes, from, node.bytes, node.low, to - from)
     words[w + END]! += to - from
     words[w + COUNT] = count
     this.words[this.w + LENGTH]! += count

@@ -265,7 +265,7 @@ export function lpEncodeInteger(target: Uint8Array, at: number, n: number): numb
     target[at + size - 1] = size - 1
     return size
   }
-  return encodeWords(target, at, (n % TWO32) | 0, Math.floor(n / TWO32))
+  return encodeWords(target, at, n | 0, Math.floor(n / TWO32))
 }
 
 /** `lpEncodeInteger` for the 64-bit integer in two words. */

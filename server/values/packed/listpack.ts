@@ -221,6 +221,13 @@ export function lpValidate(bytes: Uint8Array, off: number, len: number, deep: bo
   let p = off + LP_HEADER
   while (p < end) {
     const c = bytes[p]!
+    if (c < 0xc0) {
+      const short = c < 0x80 ? 1 : (c & 0x3f) + 1
+      p += short + 1
+      if (p > end || bytes[p - 1] !== short) return false
+      count++
+      continue
+    }
     const header = c === 0xf0 ? 5 : c >= 0xe0 && c < 0xf0 ? 2 : 1
     if (p + header > end) return false
     const body = bodySize(bytes, p, c)

@@ -1,5 +1,6 @@
 /** The value type for sets. */
 
+import { cloneMembers } from '../table/clone-members.ts'
 import { MemberCompactor } from '../table/compact-members.ts'
 import { copyEntry, copyMembers } from '../table/copy-members.ts'
 import { SET_KIND } from '../table/member-table.ts'
@@ -32,13 +33,10 @@ export const setType: ValueType = {
       const table = count > limits.setMaxIntsetEntries
       sets.begin(owner, table ? SET_TABLE : SET_INTSET, Math.min(count, HINT_MAX))
     },
-    copyLarge({ sets }, detached, others, owner) {
-      const from = others.sets
-      from.open(owner)
-      sets.begin(detached, SET_TABLE, from.length())
-      const { element } = from
-      for (let p = from.walk(0); p >= 0; p = from.walk(p)) sets.add(element.bytes, element.off, element.len)
+    reserve({ sets }, count) {
+      if (sets.encoding === SET_TABLE) sets.table.reserve(count)
     },
+    copyLarge: ({ sets }, detached, _others, owner) => cloneMembers(sets.arena, owner, detached, false, 0),
     copyBlocks: (copies, root) => copyMembers(copies, root, SET_KIND),
     copyPart: (copies, ref) => copyEntry(copies, ref, SET_KIND),
     dismantle: ({ sets }, root, budget) => sets.dismantle(root, budget),

@@ -33,11 +33,13 @@ export const sortedType: ValueType = {
     open: ({ zsets }, owner) => zsets.open(owner),
     length: ({ zsets }) => zsets.length(),
     begin: ({ zsets }, owner, _limits, count) => zsets.create(owner, Math.min(count, HINT_MAX), 0),
+    reserve: ({ zsets }, count) => zsets.reserve(count),
     copyLarge({ zsets }, detached, others, owner) {
       const from = others.zsets
       from.open(owner)
       // Announces a member longer than any limit, which makes it a tree.
       zsets.create(detached, from.length(), Number.POSITIVE_INFINITY)
+      zsets.reserve(from.length())
       from.at(0)
       do {
         const { bytes, off, len } = from.element
