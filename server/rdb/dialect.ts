@@ -104,17 +104,21 @@ export function lacking(target: Target, used: Features): Feature[] {
  * read the result.
  */
 export function dialectFor(target: Target, used: Features): Dialect {
-  const dialect = dialectOf(versionFor(target, used))
-  return dialect.version < VERSION_FIELD_EXPIRY ? { ...dialect, fieldTimes: 'none' } : dialect
+  const version = versionFor(target, used)
+  const { streamType, fieldTimes } = dialectOf(version)
+  return { version, streamType, fieldTimes: version < VERSION_FIELD_EXPIRY ? 'none' : fieldTimes }
 }
 
 function versionFor(target: Target, used: Features): number {
   if (target.newest === VERSION_VALKEY && !used.arrays)
     return used.fieldExpiry ? VERSION_VALKEY : target.oldest
-  const needed = FEATURES.filter(
-    feature => used[feature.name] && (feature.isEssential || holds(target, feature)),
-  )
-  return Math.max(target.oldest, ...needed.map(feature => feature.since))
+  let version = target.oldest
+  if (used === NO_FEATURES) return version
+  for (const feature of FEATURES) {
+    if (used[feature.name] && (feature.isEssential || holds(target, feature)))
+      version = Math.max(version, feature.since)
+  }
+  return version
 }
 
 export function dialectOf(version: number): Dialect {

@@ -4,8 +4,8 @@
  * Redis.
  */
 
+import { copyBytes } from '../../shared/bytes/copy.ts'
 import { Crc64 } from '../../shared/bytes/crc64.ts'
-import { copyOf } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Allowance } from '../memory/allowance.ts'
 import type { Blocks } from '../values/paged/blocks.ts'
@@ -46,36 +46,51 @@ export function dumpPayload(
   compression: boolean,
   version = VERSION_WRITTEN,
 ): Uint8Array {
-  return payloadIn(dialectOf(version), write, compression)
+  const payloads = new Payloads(dialectOf(version), compression)
+  write(payloads.writer)
+  return payloads.take()
 }
 
-function payloadIn(dialect: Dialect, write: (writer: RdbWriter) => void, compression: boolean): Uint8Array {
-  const { version } = dialect
-  const chunks: Uint8Array[] = []
-  let size = 0
-  const writer = new RdbWriter(
-    (chunk, length) => {
-      chunks.push(copyOf(chunk, 0, length))
-      size += length
-    },
-    { compression, checksum: false, lzfMaxLength: Infinity, dialect },
-    buffer,
-  )
-  write(writer)
-  writer.flush()
-  const payload = new Uint8Array(size + FOOTER)
-  let at = 0
-  for (const chunk of chunks) {
-    payload.set(chunk, at)
-    at += chunk.length
+/** Turns what its writer gets into one payload after the other. */
+class Payloads {
+  readonly writer: RdbWriter
+  readonly compression: boolean
+  private chunks: Uint8Array[] = []
+
+  constructor(dialect: Dialect, compression: boolean) {
+    const sink: RdbSink = (chunk, length) => {
+      const copy = Buffer.allocUnsafe(length)
+      copyBytes(chunk, 0, copy, 0, length)
+      this.chunks.push(copy)
+    }
+    this.writer = new RdbWriter(
+      sink,
+      { compression, checksum: false, lzfMaxLength: Infinity, dialect },
+      buffer,
+    )
+    this.compression = compression
   }
-  payload[at] = version & 255
-  payload[at + 1] = version >>> 8
-  const crc = new Crc64()
-  crc.update(payload, 0, at + 2)
-  crc.writeTo(payload, at + 2)
-  return payload
+
+  take(): Uint8Array {
+    const { writer, chunks } = this
+    writer.byte(writer.dialect.version & 255)
+    writer.byte(writer.dialect.version >>> 8)
+    // Room for the checksum.
+    writer.int64LE(0)
+    writer.flush()
+    this.chunks = []
+    const payload = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)
+    const crc = new Crc64()
+    crc.update(payload, 0, payload.length - 8)
+    crc.writeTo(payload, payload.length - 8)
+    return payload
+  }
 }
+
+/** Writers that wait for the next value: creating them costs more than a small payload. */
+const idle = new WeakMap<Values, { payloads: Payloads; out: ValueWriter } | null>()
+/** After a longer payload they may hold much memory, and are dropped. */
+const REUSED_MAX = 16 * 1024
 
 /** The payload for the value of the record that `owner` has loaded. */
 export function dumpValue(
@@ -86,11 +101,21 @@ export function dumpValue(
 ): Uint8Array {
   const { meta } = owner.records
   const dialect = dialectFor(target, featuresOfValue(values, owner))
-  const write = (writer: RdbWriter): void => {
-    writer.byte(rdbType(meta, dialect))
-    new ValueWriter(values, writer).write(owner)
+  let writers = idle.get(values)
+  if (
+    writers?.payloads.compression !== compression ||
+    writers.out.writer.dialect.version !== dialect.version
+  ) {
+    const payloads = new Payloads(dialect, compression)
+    writers = { payloads, out: new ValueWriter(values, payloads.writer) }
   }
-  return payloadIn(dialect, write, compression)
+  // An exception would leave a part of the value in them.
+  idle.set(values, null)
+  writers.out.writer.byte(rdbType(meta, dialect))
+  writers.out.write(owner)
+  const payload = writers.payloads.take()
+  if (payload.length <= REUSED_MAX) idle.set(values, writers)
+  return payload
 }
 
 /**

@@ -92,6 +92,14 @@ function program(): readonly Code[] {
     when(less(subtract(most, 17), 2), set(most, 19)),
     when(less(MAX_MATCH, most), set(most, MAX_MATCH)),
   ]
+  const compareWords = block(
+    loop(
+      leaveIf(1, less(most, add(match, 4))),
+      leaveIf(1, xor(loadWord(add(ref, match)), loadWord(add(at, match)))),
+      advance(match, 4),
+      leave(0),
+    ),
+  )
   const compare = block(
     loop(
       leaveIf(1, notLess(match, most)),
@@ -141,6 +149,7 @@ function program(): readonly Code[] {
         set(literals, 0),
         ...longest,
         set(match, 3),
+        compareWords,
         compare,
         set(at, add(at, match)),
         ...writeMatch,

@@ -8,6 +8,7 @@
  * one. `lzf-encoder.ts` chooses what is copied.
  */
 import { LzfEncoder, MAX_LITERAL, MAX_MATCH } from './lzf-encoder.ts'
+import type { Viewed } from './view.ts'
 
 /** Longer strings are compressed in independent pieces, because the memory for them is kept. */
 const PIECE = 1024 * 1024
@@ -54,12 +55,13 @@ export function lzfDecompress(
   src: Uint8Array,
   off: number,
   len: number,
-  target: Uint8Array,
+  target: Viewed,
   tOff: number,
   tLen: number,
 ): void {
   const end = off + len
   const tEnd = tOff + tLen
+  const { view } = target
   let out = tOff
   let at = off
   while (at < end) {
@@ -76,7 +78,12 @@ export function lzfDecompress(
     let ref = out - (((control & 31) << 8) | src[at++]!) - 1
     length += 2
     if (ref < tOff || out + length > tEnd) corrupt()
-    for (const stop = out + length; out < stop; ) target[out++] = target[ref++]!
+    const stop = out + length
+    if (view !== undefined && out - ref >= 8 && stop + 7 <= tEnd) {
+      // What the last word writes too much is overwritten later.
+      for (; out < stop; out += 8, ref += 8) view.setBigInt64(out, view.getBigInt64(ref, true), true)
+      out = stop
+    } else while (out < stop) target[out++] = target[ref++]!
   }
   if (out !== tEnd) corrupt()
 }

@@ -6,6 +6,7 @@
  * Between two elements, commands may run that use the same flyweights: call `resume` before continuing.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
+import { copyBytes } from '../../../shared/bytes/copy.ts'
 import type { Limits } from '../../values/limits.ts'
 import { LP_EMPTY, lpInit } from '../../values/packed/listpack.ts'
 import type { TypeNumber } from '../../values/type-numbers.ts'
@@ -72,7 +73,7 @@ export class ValueBuilder {
   adopt(bytes: Uint8Array, off: number, len: number, encoding: number): void {
     const { bench } = this
     bench.resizeValue(len)
-    bench.records.valueBytes.set(bytes.subarray(off, off + len), bench.records.valueAt)
+    copyBytes(bytes, off, bench.records.valueBytes, bench.records.valueAt, len)
     bench.setEncoding(encoding)
     this.resume()
   }

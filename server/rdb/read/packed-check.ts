@@ -7,10 +7,12 @@ import { sameBytes } from '../../../shared/bytes/copy.ts'
 import { parseDouble } from '../../../shared/bytes/double.ts'
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import { isInt64Text } from '../../../shared/bytes/integer.ts'
+import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import {
   LP_END,
   LP_OVERHEAD,
   lpEncode,
+  lpEncodeInteger,
   lpEntrySize,
   lpFirst,
   lpInteger,
@@ -30,6 +32,7 @@ export const DUPLICATE = -2
 const INTEGER_TEXT_MAX = 20
 /** Up to this many keys are compared with each other one by one. */
 const FEW = 12
+const NINE = 0x39
 
 export class PackedCheck {
   /**
@@ -43,7 +46,7 @@ export class PackedCheck {
   private places = new Int32Array(0)
 
   constructor() {
-    this.encoded = new Uint8Array(INTEGER_TEXT_MAX + LP_OVERHEAD)
+    this.encoded = viewedBuffer(INTEGER_TEXT_MAX + LP_OVERHEAD)
   }
 
   /**
@@ -56,7 +59,9 @@ export class PackedCheck {
     if (!lpValidate(bytes, off, len, true)) return DAMAGED
     let count = 0
     for (let p = lpFirst(off); bytes[p] !== LP_END; p = lpNext(bytes, p)) {
-      if (!this.isCanonical(bytes, p)) this.canonical = false
+      // Most entries are short texts that do not begin like a number.
+      const isWord = (bytes[p]! & 0xc0) === 0x80 && bytes[p + 1]! > NINE
+      if (!isWord && !this.isCanonical(bytes, p)) this.canonical = false
       count++
     }
     if (step > 0 && count % step !== 0) return DAMAGED
@@ -76,7 +81,8 @@ export class PackedCheck {
   private isCanonical(bytes: Uint8Array, p: number): boolean {
     const { slice } = this
     const integer = lpIsInteger(bytes, p)
-    if (integer && bytes[p]! < 0x80) return true
+    const n = lpInteger(bytes, p)
+    if (!Number.isNaN(n)) return lpEncodeInteger(this.encoded, 0, n) === lpEntrySize(bytes, p)
     lpRead(bytes, p, slice)
     if (!integer && slice.len > INTEGER_TEXT_MAX) return lpEntrySize(bytes, p) === sizeOfText(slice.len)
     if (!integer && bytes[p]! < 0xc0) return !isInt64Text(slice.bytes, slice.off, slice.len)
@@ -155,13 +161,19 @@ function skip(bytes: Uint8Array, p: number, step: number): number {
   return p
 }
 
+/** Positions of the keys that `repeatsAmongFew` has passed. */
+const earlier = new Uint32Array(FEW)
+
 function repeatsAmongFew(bytes: Uint8Array, off: number, step: number): boolean {
-  const first = lpFirst(off)
-  if (bytes[first] === LP_END) return false
-  for (let p = skip(bytes, first, step); bytes[p] !== LP_END; p = skip(bytes, p, step)) {
+  let count = 0
+  for (let p = lpFirst(off); bytes[p] !== LP_END; p = skip(bytes, p, step)) {
     const size = lpEntrySize(bytes, p)
-    for (let q = first; q !== p; q = skip(bytes, q, step))
-      if (sameBytes(bytes, q, bytes, p, size)) return true
+    const last = bytes[p + size - 2]
+    for (let i = 0; i < count; i++) {
+      const q = earlier[i]!
+      if (bytes[q + size - 2] === last && sameBytes(bytes, q, bytes, p, size)) return true
+    }
+    earlier[count++] = p
   }
   return false
 }

@@ -9,6 +9,7 @@
  */
 
 import { trim } from '../../../shared/bytes/ascii.ts'
+import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { writeInteger } from '../../../shared/bytes/integer.ts'
 import { lzfDecompress, lzfMaxExpansion } from '../../../shared/bytes/lzf.ts'
 import { copyOf, latin1 } from '../../../shared/bytes/text.ts'
@@ -37,6 +38,7 @@ const BELIEVED = 64 * 1024 * 1024
 const STRING_LENGTH_MAX = 2 ** 32 - 1
 
 const EMPTY = new Uint8Array(0)
+const eight = withView(Buffer.alloc(8))
 const BAD_LZF = 'Invalid LZF compressed string'
 
 /** A string read from the stream: `bytes[off, off + len)`. One object serves many reads. */
@@ -66,7 +68,7 @@ export class ByteSlice {
   /** Makes the slice refer to `len` bytes of its own memory. */
   reserve(len: number): Uint8Array {
     if (this.scratch.length < len || this.scratch.length > WINDOW) {
-      this.scratch = new Uint8Array(Math.max(len, 64))
+      this.scratch = withView(Buffer.allocUnsafe(Math.max(len, 64)))
     }
     this.bytes = this.scratch
     this.off = 0
@@ -92,7 +94,6 @@ export class RdbCursor {
   allowance: Allowance | null
   /** Nothing more will arrive: the bytes are a payload. */
   private whole: boolean
-  private readonly float: DataView
 
   constructor() {
     this.buf = EMPTY
@@ -103,7 +104,6 @@ export class RdbCursor {
     this.needed = 0
     this.allowance = null
     this.whole = false
-    this.float = new DataView(new ArrayBuffer(8))
   }
 
   /** The stream offset of the reading position. */
@@ -262,8 +262,9 @@ export class RdbCursor {
 
   private eightBytes(): DataView {
     this.require(8)
-    for (let i = 0; i < 8; i++) this.float.setUint8(i, this.buf[this.pos++]!)
-    return this.float
+    copyBytes(this.buf, this.pos, eight, 0, 8)
+    this.pos += 8
+    return eight.view
   }
 
   /**

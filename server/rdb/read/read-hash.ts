@@ -36,13 +36,7 @@ export function addField(
   at: number,
 ): void {
   const { hashes } = reading.builder.values
-  let isNew: boolean
-  if (expiry === 0) isNew = hashes.set(f.bytes, f.off, f.len, v.bytes, v.off, v.len, false)
-  else {
-    hashes.makeTimed()
-    isNew = hashes.add(f.bytes, f.off, f.len, v.bytes, v.off, v.len, expiry)
-  }
-  if (!isNew) twice(cursor, at)
+  if (!hashes.add(f.bytes, f.off, f.len, v.bytes, v.off, v.len, expiry)) twice(cursor, at)
 }
 
 function readField(cursor: RdbCursor, reading: Reading): void {

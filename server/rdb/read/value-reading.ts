@@ -14,6 +14,8 @@ import { Zipmap } from './zipmap.ts'
 
 /** The latest expiry of a hash field: Redis's own limit. */
 const TIME_MAX = 2 ** 48 - 2
+/** Many distinct elements take at least this on average. */
+const ELEMENT_BYTES = 3
 
 export class Reading {
   readonly builder: ValueBuilder
@@ -93,6 +95,9 @@ class ElementsRun implements RdbValueRun {
       reading.left = cursor.length()
       if (reading.left === 0) return reading.passOver(cursor, at, entry)
       builder.begin(form.type, entry.key, 0, entry.key.length, entry.expireAtMs, reading.left)
+      // The count may be a lie, so it is believed only if that many elements can have arrived.
+      if (reading.left * ELEMENT_BYTES <= cursor.end - cursor.pos)
+        form.type.collection!.reserve?.(builder.values, reading.left)
       this.begun = true
       cursor.commit()
     }

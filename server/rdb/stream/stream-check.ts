@@ -77,6 +77,10 @@ class NodeReading {
   /** Reads the integer at the position and moves on; NaN for anything else. */
   private integer(): number {
     const { bytes, p } = this
+    if (bytes[p]! < 0x80) {
+      this.p = p + 2
+      return bytes[p]!
+    }
     if (bytes[p] === LP_END || !lpIsInteger(bytes, p)) return Number.NaN
     this.p = lpNext(bytes, p)
     return lpInteger(bytes, p)

@@ -2,6 +2,8 @@
  * Writes the parts of streams, as the type of the writer's dialect. What that type has no place for follows
  * the value (`stream-extras.ts`).
  */
+
+import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import type { PendingEntry } from '../../values/stream/pending-entry.ts'
 import type { Producer } from '../../values/stream/producers.ts'
 import { NO_NAME } from '../../values/stream/stream-groups.ts'
@@ -20,7 +22,7 @@ export class StreamWriter implements StreamSink {
   private readonly writer: RdbWriter
   private readonly extras: ExtrasWriter
   private readonly id = new StreamId()
-  private readonly bytes = new Uint8Array(ID_BYTES)
+  private readonly bytes = viewedBuffer(ID_BYTES)
   private current: StreamState | null = null
   private hasReleased = false
   /** The current group, and whether the extras have named it. */

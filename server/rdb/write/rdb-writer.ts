@@ -16,7 +16,7 @@ import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { parseSafeInteger } from '../../../shared/bytes/integer.ts'
 import { lzfCompress } from '../../../shared/bytes/lzf.ts'
 import { writeLatin1 } from '../../../shared/bytes/text.ts'
-import { viewedBuffer } from '../../../shared/bytes/view.ts'
+import { viewedBuffer, viewOf } from '../../../shared/bytes/view.ts'
 import { type Dialect, OLDEST_DIALECT } from '../dialect.ts'
 import {
   ENCODED,
@@ -85,7 +85,7 @@ export class RdbWriter {
     this.checksum = options.checksum ?? true
     this.lzfMaxLength = options.lzfMaxLength ?? 1024 * 1024
     this.buf = buf
-    this.float = new DataView(this.buf.buffer)
+    this.float = viewOf(buf)
     this.pos = 0
     this.flushed = 0
     this.crc = new Crc64()
@@ -227,8 +227,9 @@ export class RdbWriter {
 
   /** Like `length`, for an exact unsigned 64-bit number (stream IDs). */
   length64(n: bigint): void {
-    if (n <= BigInt(Number.MAX_SAFE_INTEGER)) {
-      this.length(Number(n))
+    const rounded = Number(n)
+    if (rounded <= Number.MAX_SAFE_INTEGER) {
+      this.length(rounded)
       return
     }
     this.room(PRIMITIVE_MAX)

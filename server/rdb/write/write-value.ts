@@ -7,6 +7,7 @@
  * Strings have calls of their own, which V8 inlines however many other types the data has.
  */
 
+import { viewedBuffer } from '../../../shared/bytes/view.ts'
 import { NO_KEY } from '../../values/paged/paged-type.ts'
 import { type, typeOf } from '../../values/type-numbers.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
@@ -72,7 +73,7 @@ export class ValueWriter implements RdbOutput {
 
   scratch(size: number): Uint8Array {
     if (this.buffer.length < size || this.buffer.length > SCRATCH_KEPT)
-      this.buffer = new Uint8Array(Math.max(size, SCRATCH_KEPT))
+      this.buffer = viewedBuffer(Math.max(size, SCRATCH_KEPT))
     return this.buffer
   }
 }
