@@ -38,16 +38,16 @@ export function expireFields(
   if (!openToWrite(ctx, args)) return
   const at = readFieldTime(ctx, args, 2, seconds, relative, name)
   if (at < 0) return
-  const conditions = new Set<Condition>()
+  const conditions: Condition[] = []
   const fields = readFieldOptions(ctx, args, 3, FORM, i => {
     const word = CONDITIONS.find(each => args.is(i, each))
     if (word === undefined) return UNKNOWN
-    conditions.add(word)
+    if (!conditions.includes(word)) conditions.push(word)
     return i
   })
   if (fields === null) return
-  if (conditions.size > 1) return ctx.reply.error('ERR Multiple condition flags specified')
-  const [condition = null] = conditions
+  if (conditions.length > 1) return ctx.reply.error('ERR Multiple condition flags specified')
+  const condition = conditions[0] ?? null
   const { first, end } = fields
   const { reply, values } = ctx
   const { buf, off, len } = args

@@ -9,9 +9,9 @@ const MISCOUNTED = 'ERR The `numfields` parameter must match the number of argum
 /** The argument of the first field, with FIELDS at argument i; 0 after an error reply. */
 export function firstField(ctx: ServerContext, args: Args, i: number): number {
   if (i >= args.argc || !args.is(i, 'FIELDS')) return refuse(ctx, MISPLACED)
-  const count = args.int64(i + 1)
-  if (count === null || count < 1n) return refuse(ctx, NOT_POSITIVE)
-  return Number(count) === args.argc - i - 2 ? i + 2 : refuse(ctx, MISCOUNTED)
+  const count = args.long(i + 1)
+  if (!(count >= 1)) return refuse(ctx, NOT_POSITIVE)
+  return count === args.argc - i - 2 ? i + 2 : refuse(ctx, MISCOUNTED)
 }
 
 function refuse(ctx: ServerContext, error: string): number {

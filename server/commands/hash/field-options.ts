@@ -5,7 +5,7 @@
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 
-const INT_MAX = 2n ** 31n - 1n
+const INT_MAX = 2 ** 31 - 1
 
 /** The arguments `[first, end)`: fields, or fields and values in turn. */
 export interface Fields {
@@ -57,10 +57,10 @@ export function readFieldOptions(
 
 function readList(ctx: ServerContext, args: Args, i: number, form: FieldsForm): Fields | null {
   if (args.argc - i - 1 < form.least) return refuse(ctx, form.tooFew)
-  const count = args.int64(i + 1)
-  if (count === null || count < 1n || count > INT_MAX) return refuse(ctx, form.badCount)
+  const count = args.integer(i + 1)
+  if (!(count >= 1 && count <= INT_MAX)) return refuse(ctx, form.badCount)
   const first = i + 2
-  const end = first + Number(count) * form.step
+  const end = first + count * form.step
   return end > args.argc ? refuse(ctx, 'ERR wrong number of arguments') : { first, end }
 }
 

@@ -16,10 +16,9 @@ export function readFieldTime(
   relative: boolean,
   name: string,
 ): number {
-  const big = args.int64(i)
-  if (big === null) return refuse(ctx, errors.notInteger)
-  if (big < 0n) return refuse(ctx, 'ERR invalid expire time, must be >= 0')
-  const value = Number(big)
+  const value = args.long(i)
+  if (Number.isNaN(value)) return refuse(ctx, errors.notInteger)
+  if (value < 0) return refuse(ctx, 'ERR invalid expire time, must be >= 0')
   const base = relative ? ctx.now : 0
   if (seconds && value > LATEST_SECONDS) return refuse(ctx, `ERR invalid expire time in '${name}' command`)
   const ms = seconds ? value * 1000 : value

@@ -43,7 +43,7 @@ export const hincrbyfloat = command<ServerContext>({
     const text = formatLongDouble(sum)
     const bytes = latin1Bytes(text)
     store(ctx, args, bytes, bytes.length, 'hincrbyfloat')
-    logSetFields(ctx, args.view(1), [args.view(2), bytes])
+    if (ctx.server.replicationLog.active) logSetFields(ctx, args.view(1), [args.view(2), bytes])
     reply.bulkText(text)
   },
 })

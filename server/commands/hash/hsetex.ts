@@ -67,7 +67,7 @@ export const hsetex = command<ServerContext>({
       retime(ctx)
     }
     if (deleted.length > 0) ctx.logAs('HDEL')?.arg(args, 1).words(deleted)
-    else logSetFields(ctx, args.view(1), views(args, fields))
+    else if (ctx.server.replicationLog.active) logSetFields(ctx, args.view(1), views(args, fields))
     dropEmpty(ctx, args)
     ctx.reply.integer(1)
   },
@@ -117,7 +117,7 @@ function setAll(ctx: ServerContext, args: Args, { fields, keepTtl, time }: Optio
   const { hashes } = ctx.values
   for (let i = fields.first; i < fields.end; i += 2) {
     // As in Redis, KEEPTTL keeps a time that has passed, too: the field remains invisible.
-    setField(ctx, args, i, keepTtl)
+    setField(ctx, args, i, keepTtl || time >= 0)
     if (time < 0) continue
     hashes.find(args.buf, args.off[i]!, args.len[i]!)
     if (expireField(ctx, args, i, time, null) === DELETED) deleted.push(args.view(i))
@@ -127,5 +127,7 @@ function setAll(ctx: ServerContext, args: Args, { fields, keepTtl, time }: Optio
 
 /** Views of the fields and values among the arguments. */
 function views(args: Args, { first, end }: Fields): Uint8Array[] {
-  return Array.from({ length: end - first }, (_, i) => args.view(first + i))
+  const all: Uint8Array[] = []
+  for (let i = first; i < end; i++) all.push(args.view(i))
+  return all
 }
