@@ -33,7 +33,9 @@ export async function moveByKeys(
     // The target stops taking keys first, so that its count is final.
     await setSlot(target, 'STABLE')
     const isUntouched = (await cluster.ask(target, 'CLUSTER', 'COUNTKEYSINSLOT', slot)) === 0
-    await (isUntouched ? setSlot(source, 'STABLE') : setSlot(target, 'IMPORTING', source.id))
+    // Until both ends agree again, they send clients to each other. The source may have failed over.
+    const owner = shardOf(await cluster.read(), source.id)?.primary ?? source
+    await (isUntouched ? setSlot(owner, 'STABLE') : setSlot(target, 'IMPORTING', owner.id))
     const state = isUntouched ? 'It stays where it was' : 'It stays open, and is served by both'
     const hint = /payload|Bad data/.test(refusal) ? ' The target cannot read what this source writes.' : ''
     const what = `The slot ${slot} cannot move from ${source.where} to ${target.where}: ${refusal}`
