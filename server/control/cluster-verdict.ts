@@ -1,6 +1,7 @@
 /** The verdict on a cluster, from this node's table and the INFO of all nodes. */
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
-import { ofCluster, type SeenShard } from '../../shared/health/cluster.ts'
+import { listed, ofCluster, type SeenShard } from '../../shared/health/cluster.ts'
+import type { Code } from '../../shared/health/conditions.ts'
 import type { Fields } from '../../shared/health/fields.ts'
 import { type Heard, LAG_LIMITS } from '../../shared/health/observation.ts'
 import { reports } from '../../shared/health/process.ts'
@@ -37,10 +38,12 @@ export function clusterVerdict(
     givingUp: giveUpShards(whereIs(myself), [primary.id]),
     isEmptied: isEmptied(primary),
   })
-  const isDown = (node: Member): boolean => {
+  const says = (node: Member, code: Code): boolean => {
     const info = infoOf(node)
-    return node === myself ? !topology.isUp : !(info instanceof Error) && reports(info, 'cluster-down')
+    return !(info instanceof Error) && reports(info, code)
   }
+  const isDown = (node: Member): boolean => (node === myself ? !topology.isUp : says(node, 'cluster-down'))
+  const open = nodes.filter(node => says(node, 'open-slots')).map(nameOf)
   const primaries = nodes.filter(node => node.isPrimary)
   const unassigned = SLOT_COUNT - primaries.reduce((sum, { slotCount }) => sum + slotCount, 0)
   const cluster = { shards: primaries.map(shardOf), down: nodes.filter(isDown).map(nameOf) }
@@ -50,6 +53,7 @@ export function clusterVerdict(
       : problem('no-slots', nameOf(node), `The primary ${nameOf(node)} has no slots.`)
   return verdictOf([
     ...ofCluster(cluster, count(unassigned, 'slot'), LAG_LIMITS),
+    ...(open.length > 0 ? [problem('open-slots', null, `Slots are open at ${listed(open)}.`)] : []),
     ...primaries.filter(node => node.slotCount === 0).map(idle),
   ])
 }

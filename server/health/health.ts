@@ -141,8 +141,11 @@ export class Health {
         detail: 'it refuses writes because of min-replicas-to-write',
         refusal,
       }
-    if (cluster?.topology.myself.slotCount === 0)
-      yield { code: 'no-slots', detail: 'it has no slots, and follows no primary' }
+    if (cluster === null) return
+    const { importing, migrating, myself } = cluster.topology
+    if (myself.slotCount === 0) yield { code: 'no-slots', detail: 'it has no slots, and follows no primary' }
+    if (importing.size + migrating.size > 0)
+      yield { code: 'open-slots', detail: `${migrating.size} migrating and ${importing.size} importing` }
   }
 
   private mayEvict(): boolean {

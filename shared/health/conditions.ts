@@ -279,6 +279,12 @@ const OF_A_PROCESS = {
     remedy: '"holdfast cluster add-shard" gives it some.',
     sheds: 'always',
   },
+  'open-slots': {
+    severity: 'warning',
+    cause: 'Slots are open',
+    remedy: 'If no reshard is running, "holdfast cluster fix" finishes their move.',
+    alert: 'HoldfastSlotLeftOpen',
+  },
   'member-missing': {
     severity: 'warning',
     cause: 'The sync set is not complete',
@@ -396,10 +402,6 @@ const OF_A_DEPLOYMENT = {
   'backup-replaced': warning(
     'A server has started from a backup that the others did not get',
     '"holdfast restore --replace" gives it to all; removing the file ends the warning.',
-  ),
-  'open-slots': warning(
-    'Slots are open',
-    'If no reshard is running, "holdfast cluster fix" finishes their move.',
   ),
   'node-replaced': warning('Another node answers at the address of a member', 'Run "holdfast cluster fix".'),
   'nodes-moved': warning('Nodes have old addresses of each other', 'Run "holdfast cluster fix" with all.'),

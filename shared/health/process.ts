@@ -15,6 +15,7 @@ import { size } from './words.ts'
 const SEEN_BETTER: ReadonlySet<string> = new Set<Code>([
   'cluster-down',
   'no-slots',
+  'open-slots',
   'replica-diverged',
   'syncing',
   'link-down',

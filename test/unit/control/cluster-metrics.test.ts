@@ -5,6 +5,7 @@ import { SECTIONS } from '../../../server/info/sections.ts'
 import { Subject } from '../../../server/info/subject.ts'
 import { scrape } from '../../../shared/control/scrape.ts'
 import { readinessOf, servingOf } from '../../../shared/health/verdict.ts'
+import { byNodes } from '../../simulation/checkers/verdict.ts'
 import { clusterOf, idOf, Shards } from '../../simulation/cluster/shards.ts'
 import type { Machine } from '../../simulation/world/machine.ts'
 import { parseExposition } from './exposition.ts'
@@ -82,4 +83,13 @@ test('while the cluster is down its nodes are not ready but get clients; one wit
   blank.boot()
   shards.until(() => blank.isReady)
   expect(probes(blank)[1]).toMatchObject({ ready: false, reason: 'it has no slots, and follows no primary' })
+})
+
+test("no node's verdict is healthy while a slot is open at one end", () => {
+  const whole = new Shards(1, { shards: 3, servers: 6, nodeTimeoutMs: 2000, directives: ['save ""'] }).form()
+  const [source, target] = whole.servers as [Machine, Machine]
+  whole.world.run(2000)
+  expect(byNodes(whole.servers, 0)).toHaveLength(6)
+  whole.demand(source, `CLUSTER SETSLOT 0 MIGRATING ${idOf(target)}`)
+  expect(byNodes(whole.servers, 0)).toEqual([])
 })
