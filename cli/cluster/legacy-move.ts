@@ -7,7 +7,7 @@ import { Mistake } from '../mistake.ts'
 import { linesOf } from '../tools/connect/fields.ts'
 import { Declined, type Questioner } from '../tools/connect/questioner.ts'
 import { attempt, sentence } from '../tools/failure.ts'
-import type { LiveCluster } from './live-cluster.ts'
+import type { LiveCluster, Pending } from './live-cluster.ts'
 import { lastResort } from './stops.ts'
 import { type ClusterView, heardFrom, type NodeView, shardOf } from './view.ts'
 
@@ -34,8 +34,11 @@ export async function moveByKeys(
     await setSlot(target, 'STABLE')
     const isUntouched = (await cluster.ask(target, 'CLUSTER', 'COUNTKEYSINSLOT', slot)) === 0
     // Until both ends agree again, they send clients to each other. The source may have failed over.
-    const owner = shardOf(await cluster.read(), source.id)?.primary ?? source
-    await (isUntouched ? setSlot(owner, 'STABLE') : setSlot(target, 'IMPORTING', owner.id))
+    await cluster.untilView(async view => {
+      const owner = shardOf(view, source.id)?.primary ?? source
+      const change = isUntouched ? setSlot(owner, 'STABLE') : setSlot(target, 'IMPORTING', owner.id)
+      return pendingIf('not a master', change)
+    })
     const state = isUntouched ? 'It stays where it was' : 'It stays open, and is served by both'
     const hint = /payload|Bad data/.test(refusal) ? ' The target cannot read what this source writes.' : ''
     const what = `The slot ${slot} cannot move from ${source.where} to ${target.where}: ${refusal}`
@@ -50,12 +53,15 @@ export async function moveByKeys(
 
 /** A primary whose replica is taking over says TRYAGAIN, until that has succeeded or is given up. */
 function insist(cluster: LiveCluster, node: NodeView, slot: number, words: string[]): Promise<void> {
-  return cluster.until(async () => {
-    const failure = await attempt(cluster.ask(node, 'CLUSTER', 'SETSLOT', slot, ...words))
-    if (!(failure instanceof Mistake)) return null
-    if (!failure.message.includes('TRYAGAIN')) throw failure
-    return { lacks: failure.message }
-  })
+  return cluster.until(() => pendingIf('TRYAGAIN', cluster.ask(node, 'CLUSTER', 'SETSLOT', slot, ...words)))
+}
+
+/** Throws the request's failure, unless that contains the text. */
+async function pendingIf(text: string, request: Promise<unknown>): Promise<Pending | null> {
+  const failure = await attempt(request)
+  if (!(failure instanceof Mistake)) return null
+  if (!failure.message.includes(text)) throw failure
+  return { lacks: failure.message }
 }
 
 /** Returns the error of MIGRATE, or null when the slot is empty. */
