@@ -28,7 +28,7 @@ import type { ProcessInfo } from '../shared/ports/process.ts'
 import type { StorePort } from './backup/store.ts'
 import { idleBackupDirectives } from './config/directives/backup.ts'
 import { notObserved } from './control/no-metrics.ts'
-import { parseJsonPath, runDebug, runProxy } from './io/command-modules.ts'
+import { lazyCode } from './io/command-modules.ts'
 import { luaWorld } from './io/lua-module.ts'
 import { makeClientRoom } from './io/net/client-room.ts'
 import { SystemServerNetwork } from './io/net/system-network.ts'
@@ -141,9 +141,7 @@ async function run(given: Given, build: Build): Promise<void> {
     process: systemProcess(store, log, supervision, info, () => network.finish()),
     lua: luaWorld,
     loadRe2,
-    parseJsonPath,
-    runDebug,
-    runProxy,
+    lazyCode,
     search: searchModules,
     threads: systemThreads,
     watchdog: new SystemWatchdog(tls, log),

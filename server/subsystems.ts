@@ -18,12 +18,25 @@ import type { Replication } from './replication/replication.ts'
 import type { ShutdownOptions } from './scheduler/shutdown-step.ts'
 import type { Scripting } from './scripting/scripting.ts'
 import type { ClusterSearch } from './search/cluster/attachment.ts'
+import type { ShardQuery } from './search/cluster/shard-query.ts'
 import type { Search } from './search/search.ts'
 import type { Drift } from './shared-config/drift.ts'
 import type { Sharing } from './shared-config/sharing.ts'
 import type { Expressions } from './values/array/expressions.ts'
 import type { parsePath } from './values/json/path.ts'
 import type { Patterns } from './values/json/pattern.ts'
+
+/** Code of commands that is loaded at its first use. */
+export interface LazyCode {
+  debug(): { runDebug(ctx: NodeContext, args: Args): void }
+  json(): { readonly parsePath: typeof parsePath }
+  proxy(): { runProxy(ctx: NodeContext, args: Args): void }
+  series(): {
+    replyRange(ctx: NodeContext, args: Args, isReversed: boolean): void
+    runByLabels(ctx: NodeContext, command: string, args: Args): void
+    readShardPart(ctx: NodeContext, words: readonly string[]): ShardQuery | null
+  }
+}
 
 export interface Subsystems {
   readonly replication: Replication
@@ -38,7 +51,6 @@ export interface Subsystems {
     noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number
   } | null
   readonly scripting: Scripting
-  readonly parseJsonPath: typeof parsePath
   readonly patterns: Patterns
   readonly search: Search
   /** Null outside a cluster. */
@@ -54,8 +66,7 @@ export interface Subsystems {
   readonly slotMigrations: SlotMigrations | null
   readonly cluster: Cluster | null
   readonly serving: Serving
-  readonly runDebug: (ctx: NodeContext, args: Args) => void
-  readonly runProxy: (ctx: NodeContext, args: Args) => void
+  readonly lazyCode: LazyCode
   readonly configFile: ConfigRewriter
   readonly shutdown: ShutdownControl
 }

@@ -2,23 +2,18 @@
 import { createRequire } from 'node:module'
 import type * as Attach from '../commands/connection/proxy-attach.ts'
 import type * as Debug from '../commands/server/debug/subcommands.ts'
-import type * as Paths from '../values/json/code.ts'
+import type * as Series from '../commands/time-series/queries.ts'
+import type { LazyCode } from '../subsystems.ts'
+import type * as Json from '../values/json/code.ts'
 
-let attach: typeof Attach | undefined
-let debug: typeof Debug | undefined
-let parsePath: typeof Paths.parsePath | undefined
-
-export const runProxy: typeof Attach.runProxy = (ctx, args) => {
-  attach ??= createRequire(import.meta.url)('../commands/connection/proxy-attach.ts') as typeof Attach
-  attach.runProxy(ctx, args)
+export const lazyCode: LazyCode = {
+  debug: once<typeof Debug>(() => createRequire(import.meta.url)('../commands/server/debug/subcommands.ts')),
+  json: once<typeof Json>(() => createRequire(import.meta.url)('../values/json/code.ts')),
+  proxy: once<typeof Attach>(() => createRequire(import.meta.url)('../commands/connection/proxy-attach.ts')),
+  series: once<typeof Series>(() => createRequire(import.meta.url)('../commands/time-series/queries.ts')),
 }
 
-export const runDebug: typeof Debug.runDebug = (ctx, args) => {
-  debug ??= createRequire(import.meta.url)('../commands/server/debug/subcommands.ts') as typeof Debug
-  debug.runDebug(ctx, args)
-}
-
-export const parseJsonPath: typeof Paths.parsePath = (source, mayProject) => {
-  parsePath ??= (createRequire(import.meta.url)('../values/json/code.ts') as typeof Paths).parsePath
-  return parsePath(source, mayProject)
+function once<Module>(load: () => Module): () => Module {
+  let loaded: Module | undefined
+  return () => (loaded ??= load())
 }

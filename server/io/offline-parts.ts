@@ -2,7 +2,7 @@
 import { readBuild } from '../../shared/io/build.ts'
 import { systemClock, systemRandom } from '../../shared/io/system.ts'
 import type { OfflineParts } from '../node/offline-node.ts'
-import { parseJsonPath, runDebug } from './command-modules.ts'
+import { lazyCode } from './command-modules.ts'
 import { luaWorld } from './lua-module.ts'
 import { SystemProcessInfo } from './process/system-process.ts'
 import { loadRe2 } from './re2-module.ts'
@@ -14,8 +14,7 @@ export function offlineParts(build = readBuild()): OfflineParts {
     random: systemRandom,
     lua: luaWorld,
     loadRe2,
-    parseJsonPath,
-    runDebug,
+    lazyCode,
     search: searchModules,
     processInfo: () => new SystemProcessInfo(build, '', null),
   }

@@ -241,9 +241,7 @@ export function createNode(
     cluster,
     slotMigrations: clusterMode?.migrations ?? null,
     serving: listeners,
-    runProxy: ports.runProxy,
-    parseJsonPath: ports.parseJsonPath,
-    runDebug: ports.runDebug,
+    lazyCode: ports.lazyCode,
     configFile,
     shutdown,
   }

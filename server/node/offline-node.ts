@@ -11,7 +11,7 @@ import { createNode, type Node } from './create-node.ts'
 import type { NodePorts } from './ports.ts'
 
 export interface OfflineParts
-  extends Pick<NodePorts, 'clock' | 'random' | 'lua' | 'loadRe2' | 'parseJsonPath' | 'runDebug' | 'search'> {
+  extends Pick<NodePorts, 'clock' | 'random' | 'lua' | 'loadRe2' | 'lazyCode' | 'search'> {
   processInfo(): ProcessInfo
 }
 
@@ -23,16 +23,14 @@ export function offlineNode(parts: OfflineParts): Node {
 function nothing(): void {}
 
 export function offlinePorts(parts: OfflineParts): NodePorts {
-  const { clock, random, lua, loadRe2, parseJsonPath, runDebug, search, processInfo } = parts
+  const { clock, random, lua, loadRe2, lazyCode, search, processInfo } = parts
   const never = () => ({ cancel: nothing })
   return {
     clock,
     random,
     lua,
     loadRe2,
-    parseJsonPath,
-    runDebug,
-    runProxy: ({ reply }) => reply.error('ERR This server takes no connections'),
+    lazyCode,
     search,
     timers: { after: never, every: never, soon: nothing, idleMs: () => 0, close: nothing },
     log: { debug: nothing, verbose: nothing, notice: nothing, warning: nothing },

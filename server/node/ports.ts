@@ -21,7 +21,7 @@ import type { Replication } from '../replication/replication.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import type { Scripting } from '../scripting/scripting.ts'
 import type { SearchPort } from '../search/search.ts'
-import type { Serving, Subsystems } from '../subsystems.ts'
+import type { LazyCode, Serving } from '../subsystems.ts'
 import type { LoadRe2 } from '../values/load-re2.ts'
 import type { WatchdogPort } from './busy/watchdog.ts'
 import type { Sessions } from './sessions.ts'
@@ -37,10 +37,7 @@ export interface NodePorts {
   readonly process: Process
   readonly lua: Omit<ConstructorParameters<typeof Scripting>[2], 'soon'>
   readonly loadRe2: LoadRe2
-  /** Commands whose code is loaded at their first use. */
-  readonly runDebug: Subsystems['runDebug']
-  readonly runProxy: Subsystems['runProxy']
-  readonly parseJsonPath: Subsystems['parseJsonPath']
+  readonly lazyCode: LazyCode
   readonly search: SearchPort
   /** Null: the main thread does all work, with the same results. */
   readonly threads: Threads | null

@@ -24,5 +24,5 @@ export const proxy = command<NodeContext>({
     'no_multi',
     'allow_busy',
   ],
-  run: (ctx, args) => ctx.node.runProxy(ctx, args),
+  run: (ctx, args) => ctx.node.lazyCode.proxy().runProxy(ctx, args),
 })

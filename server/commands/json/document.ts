@@ -31,7 +31,9 @@ export const jsonCommand: Family<NodeContext> = family('json', JsonError)
 
 /** The legacy path of the root if there is no such argument. */
 export function pathAt(ctx: NodeContext, args: Args, i: number, mayProject = false): Path {
-  return ctx.node.parseJsonPath(i < args.argc ? args.text(i, PATH_BYTES_MAX + 1) : '.', mayProject)
+  return ctx.node.lazyCode
+    .json()
+    .parsePath(i < args.argc ? args.text(i, PATH_BYTES_MAX + 1) : '.', mayProject)
 }
 
 export function integerAt(args: Args, i: number): number {

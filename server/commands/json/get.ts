@@ -73,7 +73,7 @@ function readOptions(ctx: NodeContext, args: Args): Options {
       i++
     } else if (!args.is(i, 'NOESCAPE')) options.paths.push(pathAt(ctx, args, i, true))
   }
-  if (options.paths.length === 0) options.paths.push(ctx.node.parseJsonPath('.'))
+  if (options.paths.length === 0) options.paths.push(ctx.node.lazyCode.json().parsePath('.'))
   return options
 }
 

@@ -13,7 +13,7 @@ export const jsonStrappend = jsonCommand({
   flags: ['write', 'denyoom'],
   keys: oneKey('RW', 'access', 'update'),
   run(ctx, args) {
-    const path = args.argc > 3 ? pathAt(ctx, args, 2) : ctx.node.parseJsonPath('.')
+    const path = args.argc > 3 ? pathAt(ctx, args, 2) : ctx.node.lazyCode.json().parsePath('.')
     const value = JsonText.of(valueAt(ctx, args, Math.min(args.argc - 1, 3)).bytes)
     if (value.kind(0) !== 'string')
       throw new JsonError(

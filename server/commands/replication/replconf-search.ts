@@ -3,7 +3,6 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { maySpeakAsMember, notMember } from '../../replication/rights.ts'
 import { verbOf } from '../../search/cluster/attachment.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { readShardPart } from '../time-series/shard-part.ts'
 
 /** Returns false, without a reply, for a request that this server does not know. */
 export function answerSearch(ctx: NodeContext, args: Args): boolean {
@@ -22,7 +21,9 @@ export function answerSearch(ctx: NodeContext, args: Args): boolean {
     client.quorumWrites = true
     server.confirmation.commit.showsAll(client)
     search.attempt(ctx, () =>
-      clusterSearch.shards.answer(ctx, verb, args.text(2), ({ words }) => readShardPart(ctx, words)),
+      clusterSearch.shards.answer(ctx, verb, args.text(2), ({ words }) =>
+        node.lazyCode.series().readShardPart(ctx, words),
+      ),
     )
   }
   return true

@@ -5,8 +5,6 @@ import type { Matcher } from '../../keyspace/label-index.ts'
 import { refusal } from '../../values/time-series/limits.ts'
 import { find } from './series-command.ts'
 
-export const SHOWN_SYNTAX = '[shown=(WITHLABELS|SELECTED_LABELS label...)]'
-
 const SELECTED_MAX = 50
 /** These end the names after SELECTED_LABELS. */
 const OPTION = /^(WITHLABELS|AGGREGATION|LIMIT|GROUPBY|REDUCE|FILTER|FILTER_BY_VALUE|FILTER_BY_TS|COUNT)$/

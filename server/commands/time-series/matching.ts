@@ -6,8 +6,6 @@ import type { Sample } from '../../values/time-series/samples.ts'
 import type { Series } from '../../values/time-series/series.ts'
 import { latestOf, opened, type Reader } from './links.ts'
 
-export const MATCHING_COMPLEXITY = 'O(N*log(N)) for N series that pass the narrowest matcher'
-
 export class Matching {
   /** Sorted. */
   readonly keys: readonly string[]

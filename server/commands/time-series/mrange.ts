@@ -1,5 +1,4 @@
-import { runLabelQuery } from './label-query.ts'
-import { RANGES_COMPLEXITY, RANGES_SYNTAX, readRanges } from './reply-ranges.ts'
+import { RANGES_COMPLEXITY, RANGES_SYNTAX } from './query-syntax.ts'
 import { seriesCommand } from './series-command.ts'
 
 export const tsMrange = seriesCommand({
@@ -10,6 +9,6 @@ export const tsMrange = seriesCommand({
   syntax: RANGES_SYNTAX,
   flags: ['readonly'],
   run(ctx, args) {
-    runLabelQuery(ctx, 'TS.MRANGE', args, readRanges(args, false))
+    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.MRANGE', args)
   },
 })

@@ -1,5 +1,4 @@
-import { runLabelQuery } from './label-query.ts'
-import { RANGES_COMPLEXITY, RANGES_SYNTAX, readRanges } from './reply-ranges.ts'
+import { RANGES_COMPLEXITY, RANGES_SYNTAX } from './query-syntax.ts'
 import { seriesCommand } from './series-command.ts'
 
 export const tsMrevrange = seriesCommand({
@@ -10,6 +9,6 @@ export const tsMrevrange = seriesCommand({
   syntax: RANGES_SYNTAX,
   flags: ['readonly'],
   run(ctx, args) {
-    runLabelQuery(ctx, 'TS.MREVRANGE', args, readRanges(args, true))
+    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.MREVRANGE', args)
   },
 })

@@ -6,11 +6,6 @@ import { refusal, TIME_MAX } from '../../values/time-series/limits.ts'
 import type { Aggregation, Query } from '../../values/time-series/query.ts'
 import { doubleAt, find, integerAt, spanAt, wrongArity } from './series-command.ts'
 
-export const QUERY_SYNTAX =
-  '[LATEST] [FILTER_BY_TS timestamp:integer...] [values=FILTER_BY_VALUE (min:double max:double)] ' +
-  '[COUNT count:integer] [aggregation=([ALIGN alignment] AGGREGATION aggregators duration:integer ' +
-  '[BUCKETTIMESTAMP position] [EMPTY])]'
-
 const AGGREGATES_MAX = 16
 /** Longer than any valid list. */
 const AGGREGATES_TEXT_MAX = 1024

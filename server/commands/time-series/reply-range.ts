@@ -8,8 +8,6 @@ import { readQuery } from './query-options.ts'
 import { replySections, result } from './replies.ts'
 import { find, seriesOf } from './series-command.ts'
 
-export const RANGE_COMPLEXITY = 'O(log(C)+S) for C chunks, and S samples in those that the range touches.'
-
 export function replyRange(ctx: NodeContext, args: Args, isReversed: boolean): void {
   const series = seriesOf(ctx, ctx.db.read(args, 1))
   const query = readQuery(args, 2, isReversed)

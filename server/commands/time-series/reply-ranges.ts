@@ -10,18 +10,12 @@ import { readRange } from '../../values/time-series/range.ts'
 import { reduce } from '../../values/time-series/reduce.ts'
 import { Rows } from '../../values/time-series/rows.ts'
 import type { Series } from '../../values/time-series/series.ts'
-import { readMatchers, readShown, SHOWN_SYNTAX, type Shown, shownLabels } from './label-options.ts'
+import { readMatchers, readShown, type Shown, shownLabels } from './label-options.ts'
 import { foundHere, type LabelQuery } from './label-query.ts'
-import { MATCHING_COMPLEXITY, type Matching } from './matching.ts'
-import { aggregateNamed, QUERY_SYNTAX, readQuery } from './query-options.ts'
+import type { Matching } from './matching.ts'
+import { aggregateNamed, readQuery } from './query-options.ts'
 import { replySections, result, type Section, SectionWriter, writeLabels } from './replies.ts'
 import { find, wrongArity } from './series-command.ts'
-
-const GROUPING_SYNTAX = '[grouping=(GROUPBY group REDUCE reducer)]'
-
-export const RANGES_SYNTAX = `from to ${QUERY_SYNTAX} ${SHOWN_SYNTAX} FILTER matcher... ${GROUPING_SYNTAX}`
-
-export const RANGES_COMPLEXITY = `${MATCHING_COMPLEXITY}, and that of TS.RANGE for each that passes all.`
 
 interface Grouping {
   readonly label: string

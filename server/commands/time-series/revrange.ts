@@ -1,6 +1,5 @@
 import { oneKey } from '../../../shared/command/command.ts'
-import { QUERY_SYNTAX } from './query-options.ts'
-import { RANGE_COMPLEXITY, replyRange } from './reply-range.ts'
+import { QUERY_SYNTAX, RANGE_COMPLEXITY } from './query-syntax.ts'
 import { seriesCommand } from './series-command.ts'
 
 export const tsRevrange = seriesCommand({
@@ -12,6 +11,6 @@ export const tsRevrange = seriesCommand({
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
-    replyRange(ctx, args, true)
+    ctx.node.lazyCode.series().replyRange(ctx, args, true)
   },
 })

@@ -2,7 +2,6 @@
 
 import { Backups } from '../../../server/backup/backups.ts'
 import { allCommands } from '../../../server/commands/all.ts'
-import { runProxy } from '../../../server/commands/connection/proxy-attach.ts'
 import { offlineParts } from '../../../server/io/offline-parts.ts'
 import { clusterCode } from '../../../server/node/cluster/cluster-code.ts'
 import { defaultConfig, loadConfig } from '../../../server/node/config.ts'
@@ -18,7 +17,7 @@ import { Host, PROCESS, type Surroundings } from './host.ts'
 import type { Life } from './life.ts'
 import { takingTime, watchdogOf } from './work.ts'
 
-const { lua, loadRe2, parseJsonPath, runDebug, search } = offlineParts()
+const { lua, loadRe2, lazyCode, search } = offlineParts()
 
 export class Machine extends Host {
   disk!: VirtualDisk
@@ -109,14 +108,12 @@ export class Machine extends Host {
       ...common,
       lua,
       loadRe2,
-      parseJsonPath,
-      runDebug,
+      lazyCode,
       search,
       processInfo: () => PROCESS,
     })
     return {
       ...offline,
-      runProxy,
       ...common,
       files,
       watchdog: watchdogOf(this.world, life, common.log),

@@ -11,5 +11,5 @@ export const debug = command<NodeContext>({
   complexity: 'That of the subcommand.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'protected'],
   system: true,
-  run: (ctx, args) => ctx.node.runDebug(ctx, args),
+  run: (ctx, args) => ctx.node.lazyCode.debug().runDebug(ctx, args),
 })

@@ -1,11 +1,13 @@
-/** Reads the query by labels that another node of the cluster asks this shard for (label-query.ts). */
+/** The queries of series, which a server loads with the first. */
 import { Args } from '../../../shared/resp/args.ts'
 import type { ShardQuery } from '../../search/cluster/shard-query.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { type LabelQuery, shardQueryOf } from './label-query.ts'
-import { readMget } from './mget.ts'
-import { readQueryindex } from './queryindex.ts'
+import { type LabelQuery, runLabelQuery, shardQueryOf } from './label-query.ts'
+import { readMget } from './reply-last.ts'
+import { readQueryindex } from './reply-names.ts'
 import { readRanges } from './reply-ranges.ts'
+
+export { replyRange } from './reply-range.ts'
 
 /** With the words that it needs at least. */
 const QUERIES = new Map<string, readonly [number, (args: Args) => LabelQuery]>([
@@ -15,7 +17,12 @@ const QUERIES = new Map<string, readonly [number, (args: Args) => LabelQuery]>([
   ['TS.MREVRANGE', [4, args => readRanges(args, true)]],
 ])
 
-/** Null if it is none. @throws SearchError */
+export function runByLabels(ctx: NodeContext, command: string, args: Args): void {
+  const [, read] = QUERIES.get(command)!
+  runLabelQuery(ctx, command, args, read(args))
+}
+
+/** What another node of the cluster asks this shard for; null if it is no such query. @throws SearchError */
 export function readShardPart(ctx: NodeContext, words: readonly string[]): ShardQuery | null {
   const [least, read] = QUERIES.get(words[0]!) ?? []
   if (read === undefined || words.length < least!) return null

@@ -1,0 +1,18 @@
+/** What the commands that query series have in common in the command table. */
+
+export const QUERY_SYNTAX =
+  '[LATEST] [FILTER_BY_TS timestamp:integer...] [values=FILTER_BY_VALUE (min:double max:double)] ' +
+  '[COUNT count:integer] [aggregation=([ALIGN alignment] AGGREGATION aggregators duration:integer ' +
+  '[BUCKETTIMESTAMP position] [EMPTY])]'
+
+export const SHOWN_SYNTAX = '[shown=(WITHLABELS|SELECTED_LABELS label...)]'
+
+export const MATCHING_COMPLEXITY = 'O(N*log(N)) for N series that pass the narrowest matcher'
+
+export const RANGE_COMPLEXITY = 'O(log(C)+S) for C chunks, and S samples in those that the range touches.'
+
+const GROUPING_SYNTAX = '[grouping=(GROUPBY group REDUCE reducer)]'
+
+export const RANGES_SYNTAX = `from to ${QUERY_SYNTAX} ${SHOWN_SYNTAX} FILTER matcher... ${GROUPING_SYNTAX}`
+
+export const RANGES_COMPLEXITY = `${MATCHING_COMPLEXITY}, and that of TS.RANGE for each that passes all.`
