@@ -64,7 +64,7 @@ export const systemRandom: Random = {
   // For 2 ** 32 and a bound far below it the bias is negligible; for others 53 bits are used.
   below: bound =>
     bound <= 65536 || bound === 2 ** 32
-      ? uint32() % bound
+      ? Math.floor((uint32() / 2 ** 32) * bound)
       : Math.floor(((uint32() * 2 ** 21 + (uint32() >>> 11)) / 2 ** 53) * bound),
   hex: count => {
     const from = take(Math.ceil(count / 2))
