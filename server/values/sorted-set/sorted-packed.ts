@@ -188,20 +188,21 @@ export class PackedSortedSets {
   private placeFor(score: number, buf: Uint8Array, off: number, len: number): number {
     const { bytes, at } = this
     const end = at + lpTotal(bytes, at) - 1
+    const { other } = this
     let p = at + LP_HEADER
     // Items often come in order.
-    if (p === end || !this.isAbove(lpPrev(bytes, lpPrev(bytes, end)), score, buf, off, len)) return end - at
-    while (!this.isAbove(p, score, buf, off, len)) p = lpNext(bytes, lpNext(bytes, p))
+    if (p < end && this.scoreAt(bytes, lpPrev(bytes, end)) < score) return end - at
+    while (p < end) {
+      const scoreAt = lpNext(bytes, p)
+      const here = this.scoreAt(bytes, scoreAt)
+      if (here > score) break
+      if (here === score) {
+        lpRead(bytes, p, other)
+        if (compareBytes(other.bytes, other.off, other.len, buf, off, len) > 0) break
+      }
+      p = lpNext(bytes, scoreAt)
+    }
     return p - at
-  }
-
-  /** Whether the item at `p` is greater than a member with a score. */
-  private isAbove(p: number, score: number, buf: Uint8Array, off: number, len: number): boolean {
-    const { bytes, other } = this
-    const here = this.scoreAt(bytes, lpNext(bytes, p))
-    if (here !== score) return here > score
-    lpRead(bytes, p, other)
-    return compareBytes(other.bytes, other.off, other.len, buf, off, len) > 0
   }
 
   /** Changes the score of the current member. */
