@@ -176,7 +176,9 @@ export class Sets {
     // Only an integer's entry may be shorter than its text: any other text longer than the value is not in
     // it.
     if (len > INT64_TEXT_MAX && len > lpTotal(this.bytes, this.at)) return -1
-    return lpFind(this.bytes, this.at, this.encoded, 0, this.encode(buf, off, len), 0)
+    // Encoding may replace the buffer.
+    const size = this.encode(buf, off, len)
+    return lpFind(this.bytes, this.at, this.encoded, 0, size, 0)
   }
 
   private encode(buf: Uint8Array, off: number, len: number): number {

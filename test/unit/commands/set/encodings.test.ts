@@ -112,3 +112,10 @@ describe('encodings of sets', () => {
     expect([encodingOf(room, 'v'), encodingOf(room, 'w')]).toEqual(['listpack', 'hashtable'])
   })
 })
+
+it('finds a member of a listpack that is longer than any looked up before', () => {
+  const room = new ServerRoom({ 'set-max-listpack-value': '300' })
+  for (const key of ['a', 'b']) room.say(`SADD ${key} ${'x'.repeat(200)}`)
+  expect(encodingOf(room, 'b')).toBe('listpack')
+  expect(room.say('SINTERCARD 2 a b')).toBe(':1')
+})
