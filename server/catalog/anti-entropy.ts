@@ -64,13 +64,13 @@ export class AntiEntropy<Entry extends Stamped> {
    * A shard whose clock is ahead may have stamped an earlier change that has not reached us. It would undo
    * ours, so ours is stamped again, once.
    */
-  spread(entries: readonly Entry[], done: Done = () => {}): void {
+  spread(entries: readonly Entry[], done: Done = () => {}, skipsFailed = this.codec.skipsFailed): void {
     const { state } = this.local.server.keyspace
     const followed = state.primariesFollowed
     const own = [...new Map(entries.map(entry => [keyOf(entry), entry])).values()]
     // The commit offset of another primary says nothing about this change.
     const end = (): void => done(state.primariesFollowed === followed ? null : NEW_PRIMARY)
-    this.sendToAll(own, rivals => this.sendToAll(this.restamp(own, rivals), end))
+    this.sendToAll(own, skipsFailed, rivals => this.sendToAll(this.restamp(own, rivals), skipsFailed, end))
   }
 
   cron(): void {
@@ -100,9 +100,8 @@ export class AntiEntropy<Entry extends Stamped> {
     return again
   }
 
-  private sendToAll(entries: readonly Entry[], done: (rivals: Rivals) => void): void {
-    const isAwaited = (node: ClusterNode): boolean =>
-      !this.codec.skipsFailed || this.contact(node).failure === null
+  private sendToAll(entries: readonly Entry[], skipsFailed: boolean, done: (rivals: Rivals) => void): void {
+    const isAwaited = (node: ClusterNode): boolean => !skipsFailed || this.contact(node).failure === null
     const left = new Set(entries.length === 0 ? [] : this.primaries().filter(isAwaited))
     const rivals: Rivals = new Map()
     if (left.size === 0) return done(rivals)

@@ -112,9 +112,11 @@ export class Changes {
         if (error instanceof SearchError) return done(error.message)
         throw error
       }
-      antiEntropy.spread(changes, failure =>
-        failure !== null || to >= words.length ? done(failure) : local.after(1, () => step(to, done)),
-      )
+      const next: Done = failure =>
+        failure !== null || to >= words.length ? done(failure) : local.after(1, () => step(to, done))
+      // Or each batch would wait for a silent shard anew.
+      const skipsFailed = from > 0
+      antiEntropy.spread(changes, next, skipsFailed)
     }
     replyAfter(
       ctx,

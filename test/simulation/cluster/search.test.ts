@@ -346,3 +346,16 @@ test('a dictionary takes many words in batches, through a pause and with a shard
   cluster.restart(c)
   cluster.until(() => cluster.servers.every(server => sizeAt(server) === 0))
 })
+
+test('only one batch of words waits for a shard that is silent', () => {
+  const cluster = new Searched(1, 3)
+  const [a, , c] = cluster.servers as [Machine, Machine, Machine]
+  for (const server of cluster.servers) cluster.demand(server, 'CONFIG SET cluster-node-timeout 15000')
+  const writer = new VirtualClient(cluster.world, a.host)
+  writer.ask('PING')
+  c.pause(4000)
+  writer.send(`FT.DICTADD d ${Array.from({ length: 600 }, (_, n) => `w${n}`).join(' ')}`)
+  cluster.world.run(1900)
+  expect(writer.replies.at(-1)).toMatch(/^:600/)
+  cluster.until(() => c.node.search.indexes.lexicon.dictionary('d')?.size === 600)
+})
