@@ -38,7 +38,7 @@ import { reportCrashes } from './io/process/crash.ts'
 import { OomScore } from './io/process/oom-score.ts'
 import { type Given, readConfiguration } from './io/process/read-config.ts'
 import { confirmRole, tellRole, tellRoles } from './io/process/role-channel.ts'
-import { SystemProcessInfo, systemProcess } from './io/process/system-process.ts'
+import { keepStatmOpen, SystemProcessInfo, systemProcess } from './io/process/system-process.ts'
 import { limitYoungHeap } from './io/process/young-heap.ts'
 import { loadRe2 } from './io/re2-module.ts'
 import { searchModules } from './io/search-modules.ts'
@@ -107,6 +107,7 @@ async function run(given: Given, build: Build): Promise<void> {
   const cluster = store.bool('cluster-enabled') ? await import('./node/cluster/cluster-code.ts') : null
   role = () => 'M'
   const descriptors = makeClientRoom(store, log)
+  if (!descriptors.tight) keepStatmOpen()
   announceMode(log, {
     ...build,
     mode: cluster === null ? 'standalone' : 'cluster',

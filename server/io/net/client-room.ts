@@ -8,6 +8,8 @@ import type { Log } from '../../../shared/ports/log.ts'
 const LINK = 1
 /** Those of io_uring. */
 const RINGS = 2
+/** The file that tells the resident size. */
+const STATM = 1
 /** Worker threads that stay. */
 const WORKERS = 1
 const TOO_MANY = 'The operating system is not able to handle the specified number of clients'
@@ -17,7 +19,7 @@ const TOO_MANY = 'The operating system is not able to handle the specified numbe
  * none is left for clients.
  */
 export function makeClientRoom(store: ConfigStore, log: Log): Descriptors {
-  const optional = WORKERS * THREAD_DESCRIPTORS + (store.text('io-uring') === 'auto' ? RINGS : 0)
+  const optional = STATM + WORKERS * THREAD_DESCRIPTORS + (store.text('io-uring') === 'auto' ? RINGS : 0)
   const descriptors = new Descriptors(planned(store), store.number('control-port') > 0, optional)
   const wanted = store.number('maxclients')
   const room = descriptors.fit(wanted, log)

@@ -81,8 +81,10 @@ function sleep(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 }
 
-/** Reads the resident size in bytes. Node opens a file for each reading, and one that is slow to make. */
-function residentReader(): () => number {
+let residentBytes: () => number = process.memoryUsage.rss
+
+/** Spends a descriptor on the resident size. Node opens a file for each reading, one that is slow to make. */
+export function keepStatmOpen(): void {
   try {
     const file = openSync('/proc/self/statm', 'r')
     const text = Buffer.alloc(128)
@@ -91,14 +93,13 @@ function residentReader(): () => number {
       return Number.parseInt(line.slice(line.indexOf(' ')), 10)
     }
     const pageBytes = 2 ** Math.round(Math.log2(process.memoryUsage.rss() / pages()))
-    if (pageBytes === USUAL_PAGE) return () => pages() * USUAL_PAGE
+    if (pageBytes === USUAL_PAGE) residentBytes = () => pages() * USUAL_PAGE
   } catch {
     // Only Linux has the file.
   }
-  return process.memoryUsage.rss
 }
 
-let host: { readonly os: string; readonly totalMemory: number; readonly resident: () => number } | null = null
+let host: { readonly os: string; readonly totalMemory: number } | null = null
 
 /** Each figure costs a system call, so it is read when it is first asked for. */
 export class SystemProcessInfo implements ProcessInfo {
@@ -122,7 +123,6 @@ export class SystemProcessInfo implements ProcessInfo {
     host ??= {
       os: `${type()} ${release()} ${arch() === 'x64' ? 'x86_64' : arch()}`,
       totalMemory: totalmem(),
-      resident: residentReader(),
     }
     this.configFile = configFile
     this.os = host.os
@@ -134,7 +134,7 @@ export class SystemProcessInfo implements ProcessInfo {
   }
 
   get rss(): number {
-    return (this.resident ??= host!.resident())
+    return (this.resident ??= residentBytes())
   }
 
   get heapUsed(): number {
