@@ -65,7 +65,7 @@ export const xnack = command<ServerContext>({
     reply.integer(released)
     if (released === 0) return
     ctx.dirty += released
-    for (const run of runs) log(ctx, args, run)
+    if (ctx.server.replicationLog.active) for (const run of runs) log(ctx, args, run)
     // Wakes clients that wait in XREADGROUP CLAIM.
     ctx.db.grew()
   },

@@ -8,7 +8,7 @@ import type { IdIndex } from '../../../values/stream/indexes.ts'
 import { ID_BYTES, StreamId } from '../../../values/stream/stream-id.ts'
 
 /** Further IDs are assumed to be distributed like the first ones. */
-const LOOKS_MAX = 10_000
+const LOOKS_MAX = 32
 
 /** `readId` reads the ID of a node. */
 export function radixNodes(nodes: IdIndex, readId: (ref: number) => StreamId): number {
