@@ -10,6 +10,7 @@
 import { chmodSync, cpSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
+import { writeLazyParts } from './lazy-parts.ts'
 
 /** The name of each bundle by its source. A bundle that imports another one loads that file at run time. */
 const BUNDLES: Record<string, string> = {
@@ -60,8 +61,12 @@ const toUrl = "process.getBuiltinModule('node:url').pathToFileURL"
  */
 export async function bundlePrograms(root: string, directory: string): Promise<string[]> {
   const modules: string[] = []
-  for (const [source, target] of Object.entries(BUNDLES))
-    await bundle({ root, directory: join(directory, dirname(target)), modules }, source, basename(target))
+  for (const [source, target] of Object.entries(BUNDLES)) {
+    const place: Place = { root, directory: join(directory, dirname(target)), chunks: [] }
+    const [main] = await bundle(place, source, basename(target))
+    if (source === 'server/boot.ts') writeLazyParts(place.directory, main!, place.chunks)
+    modules.push(...place.chunks.flatMap(chunk => chunk.moduleIds))
+  }
   for (const source of COMMANDS) chmodSync(join(directory, BUNDLES[source]!), 0o755)
   cpSync(join(root, 'cli/library/api.d.ts'), join(directory, 'library/index.d.ts'))
   for (const path of READ) cpSync(join(root, path), join(directory, path), { recursive: true })
@@ -72,8 +77,8 @@ interface Place {
   readonly root: string
   /** The directory of the bundle, one level below dist/. */
   readonly directory: string
-  /** Receives the paths of the bundled files, also those of threads. */
-  readonly modules: string[]
+  /** Receives the files that are made, also those of threads. */
+  readonly chunks: OutputChunk[]
 }
 
 async function bundle(place: Place, source: string, fileName: string): Promise<OutputChunk[]> {
@@ -103,7 +108,7 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
   })
   await build.close()
   const chunks = output.filter(each => each.type === 'chunk')
-  place.modules.push(...chunks.flatMap(chunk => chunk.moduleIds))
+  place.chunks.push(...chunks)
   return chunks
 }
 

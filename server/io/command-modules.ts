@@ -5,15 +5,17 @@ import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as Series from '../commands/time-series/queries.ts'
 import type { LazyCode } from '../subsystems.ts'
 import type * as Json from '../values/json/code.ts'
+import { lazyModule } from './lazy-module.ts'
 
 export const lazyCode: LazyCode = {
-  debug: once<typeof Debug>(() => createRequire(import.meta.url)('../commands/server/debug/subcommands.ts')),
-  json: once<typeof Json>(() => createRequire(import.meta.url)('../values/json/code.ts')),
-  proxy: once<typeof Attach>(() => createRequire(import.meta.url)('../commands/connection/proxy-attach.ts')),
-  series: once<typeof Series>(() => createRequire(import.meta.url)('../commands/time-series/queries.ts')),
-}
-
-function once<Module>(load: () => Module): () => Module {
-  let loaded: Module | undefined
-  return () => (loaded ??= load())
+  debug: lazyModule<typeof Debug>(() =>
+    createRequire(import.meta.url)('../commands/server/debug/subcommands.ts'),
+  ),
+  json: lazyModule<typeof Json>(() => createRequire(import.meta.url)('../values/json/code.ts')),
+  proxy: lazyModule<typeof Attach>(() =>
+    createRequire(import.meta.url)('../commands/connection/proxy-attach.ts'),
+  ),
+  series: lazyModule<typeof Series>(() =>
+    createRequire(import.meta.url)('../commands/time-series/queries.ts'),
+  ),
 }

@@ -6,18 +6,16 @@ import type { Heap } from '../../shared/ports/heap.ts'
 import '../../shared/io/typescript-modules.ts'
 import type * as Interpreters from '../scripting/lua/index.ts'
 import { openHeap } from './heap.ts'
+import { lazyModule } from './lazy-module.ts'
 
 /** Written in this form, the file becomes a bundle of its own (bundle/programs.ts). */
 const FILE = new URL('../scripting/lua/index.ts', import.meta.url)
 /** The most that the heap may hold while a script allocates, bytes; half of V8's limit if that is less. */
 const HEAP_MAX = 1024 * 1024 * 1024
 
-let loaded: (typeof Interpreters & { heap: Heap }) | undefined
-
 export const luaWorld = {
-  loadLua: () =>
-    (loaded ??= {
-      ...(createRequire(FILE)(fileURLToPath(FILE)) as typeof Interpreters),
-      heap: openHeap(HEAP_MAX, 1 / 2),
-    }),
+  loadLua: lazyModule<typeof Interpreters & { heap: Heap }>(() => ({
+    ...createRequire(FILE)(fileURLToPath(FILE)),
+    heap: openHeap(HEAP_MAX, 1 / 2),
+  })),
 }

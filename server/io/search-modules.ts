@@ -5,16 +5,15 @@ import '../../shared/io/typescript-modules.ts'
 import type * as Code from '../search/code.ts'
 import type { SearchPort } from '../search/search.ts'
 import type * as Libraries from './languages.ts'
+import { lazyModule } from './lazy-module.ts'
 
 /** Written in this form, the file becomes a bundle of its own (bundle/programs.ts). */
 const LIBRARIES = new URL('./languages.ts', import.meta.url)
 
-let code: typeof Code | undefined
-let libraries: typeof Libraries | undefined
-
 export const searchModules: SearchPort = {
   // In this form, it becomes a part of the server's bundle, and shares the modules that are loaded already.
-  loadCode: () => (code ??= createRequire(import.meta.url)('../search/code.ts') as typeof Code),
-  loadLanguages: () =>
-    (libraries ??= createRequire(LIBRARIES)(fileURLToPath(LIBRARIES)) as typeof Libraries).languages,
+  loadCode: lazyModule<typeof Code>(() => createRequire(import.meta.url)('../search/code.ts')),
+  loadLanguages: lazyModule(
+    () => (createRequire(LIBRARIES)(fileURLToPath(LIBRARIES)) as typeof Libraries).languages,
+  ),
 }
