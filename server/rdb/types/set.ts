@@ -42,11 +42,11 @@ export const storedSet: StoredType = {
   },
   parts: {
     writeRdb(out, { sets }, ref) {
-      sets.show(ref)
+      sets.loadEntry(ref)
       writeMember(out, sets.element)
     },
     writeCommands(out, { sets }, ref) {
-      sets.show(ref)
+      sets.loadEntry(ref)
       addMember(out, sets.element)
     },
   },

@@ -303,7 +303,7 @@ export class Sets {
     if (this.encoding === SET_TABLE) {
       const next = this.table.walk(position)
       if (this.table.walked === 0) return -1
-      this.show(this.table.walked)
+      this.loadEntry(this.table.walked)
       return next
     }
     if (this.encoding === SET_INTSET) {
@@ -327,7 +327,7 @@ export class Sets {
   /** Loads a random member into `element`; the set must not be empty. */
   sample(random: Random): void {
     if (this.encoding === SET_TABLE) {
-      this.show(this.table.sample(random))
+      this.loadEntry(this.table.sample(random))
       return
     }
     if (this.encoding === SET_INTSET) {
@@ -337,9 +337,14 @@ export class Sets {
     this.walk(lpSeek(this.bytes, this.at, random.below(lpCount(this.bytes, this.at))) - this.at)
   }
 
-  /** Loads the member at a place into `element`. */
+  /** Loads the member at a place of the open set into `element`. */
   show(place: number): void {
-    if (this.encoding !== SET_TABLE) return void this.walk(place)
+    if (this.encoding === SET_TABLE) this.loadEntry(place)
+    else this.walk(place)
+  }
+
+  /** Loads an entry of any table into `element`: snapshots call it without opening the set. */
+  loadEntry(place: number): void {
     const { table } = this
     table.load(place)
     this.element.set(table.keyBytes, table.keyAt, table.keyLength)
