@@ -86,7 +86,7 @@ export interface Report extends Receipt {
   /** The address of `backs`, if that is a leader. */
   readonly leader: Address | null
   readonly leading: boolean
-  /** It takes writes without a quorum. */
+  /** It takes writes without a quorum, and is not founding a set. */
   readonly asynchronous: boolean
   /** It has everything that it ever confirmed, and this data. */
   readonly intact: boolean

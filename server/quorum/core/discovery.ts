@@ -15,7 +15,7 @@ export interface DiscoveryFacts extends Pick<FollowerFacts, 'primary' | 'isLinkU
 export class Discovery {
   /**
    * Whether the primary that we follow, or followed until we became one, takes writes without a quorum. Then
-   * so do we, until a sync set can be founded: a rolling change of `quorum-writes` does not stop them.
+   * so do we, until a sync set has its members: a rolling change of `quorum-writes` does not stop them.
    */
   asynchronous = false
   /** The last connection found to lead to the leader under another name, and the last in question. */

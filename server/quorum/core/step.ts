@@ -63,6 +63,7 @@ export class Core {
     if (leadership.takingOver !== null) return
     this.rivals.review()
     if (ctx.state.set?.mode === 'no') leadership.withdraw()
+    if (governs(ctx.state.set)) this.discovery.asynchronous = false
     this.state = this.currentState()
     ctx.emit({ type: 'changed', state: this.state, set: ctx.state.set })
   }
@@ -162,7 +163,6 @@ function dispatch(core: Core, event: Event): void {
     case 'directive':
       return setDirective(core, event.mode)
     case 'found':
-      discovery.asynchronous = false
       return leadership.found()
     case 'acceptLoss':
       return leadership.acceptLoss(core.rivals.other)
@@ -276,10 +276,11 @@ function answer(core: Core, { request, connection, seen }: Asked, agreed: boolea
     if (accepted) core.discovery.asynchronous = false
     return ctx.emit({ type: 'answer', connection, answer: follower.receipt(accepted, seen) })
   }
+  const leading = core.leadership.leader !== null
   const report: Report = {
     ...follower.report(agreed && request.kind === 'fence' && follower.hasVotedFor(request), seen),
-    leading: core.leadership.leader !== null,
-    asynchronous: !ctx.facts.isReplica() && (state === 'off' || state === 'pending'),
+    leading,
+    asynchronous: !leading && !ctx.facts.isReplica() && (state === 'off' || state === 'pending'),
     ...(core.leadership.leader?.isRecorded && { history: ctx.facts.branches() }),
   }
   ctx.emit({ type: 'answer', connection, answer: report })

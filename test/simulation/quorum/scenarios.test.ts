@@ -129,6 +129,27 @@ describe('the mode', () => {
     expect(it.ask(b, 'INCR n')).toBe(':4')
   })
 
+  test('stops no write during such a change while a replica in sync does not join', () => {
+    const it = new Trio('replica-announced no', 1)
+    const [a] = it.servers
+    const [b, c] = [1, 2].map(() => it.add('replica-announced yes\nquorum-writes receipt\n'))
+    it.world.run(1000)
+    it.ask(a, `FAILOVER TO ${b.host} 6379`)
+    it.world.run(100)
+    it.ask(c, `REPLICAOF ${b.host} 6379`)
+    it.until(b, 'trouble', 'the replicas have not joined the sync set yet')
+    it.world.run(5000)
+    expect([it.ask(b, 'INCR n'), it.info(b, 'state')]).toEqual([':1', 'pending'])
+    const foreign = it.connect(b)
+    foreign.ask('REPLCONF listening-port 7000')
+    expect(foreign.ask('PSYNC ? -1')).toMatch(/^-NOMASTERLINK/)
+    it.ask(a, 'CONFIG SET replica-announced yes')
+    it.until(b, 'state', 'leader')
+    expect(it.ask(b, 'INCR n')).toBe(':2')
+    it.isolate(b)
+    expect(it.ask(b, 'INCR n')).toBe(null)
+  })
+
   test('is refused with too few servers, and beside replicas and sentinels that do not know it', () => {
     const it = new Trio('', 2)
     const [a] = it.servers
