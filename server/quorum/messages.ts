@@ -18,6 +18,7 @@ import {
   type Schema,
   word,
 } from '../peers/schema.ts'
+import type { Term } from './core/member-state.ts'
 import { MEMBERS_MAX, type Member, type SyncSet } from './sync-set.ts'
 
 /** Asks for the server's state; it binds nobody. A `join` also asks a primary to contact the sender. */
@@ -92,6 +93,8 @@ export interface Report extends Receipt {
   readonly intact: boolean
   /** It is not intact, and no waiting changes that, as it does for one that loads. 0.3 never says so. */
   readonly lost?: true
+  /** With `lost`: the last stream that it had confirmed. */
+  readonly lostTerm?: Term
   readonly dataEpoch: number
   readonly replid: string
   readonly offset: number
@@ -176,6 +179,7 @@ const REPORT = record({
   leading: flag,
   asynchronous: flag,
   intact: flag,
+  lostTerm: optional(record({ epoch: count, replid: id, from: count })),
   dataEpoch: count,
   replid: id,
   offset: count,

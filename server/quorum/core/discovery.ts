@@ -89,6 +89,7 @@ export class Discovery {
     if (!facts.isReplica()) return
     ctx.seenAs ||= report?.seen ?? ''
     follower.learn(report?.set ?? null)
+    if (report !== null) follower.recognizeData(report)
     if (governs(ctx.state.set) || !sameAddress(link.address, facts.primary)) return
     // We are new, and were configured with the address of a primary that has been replaced since. That
     // server knows the leader, so we turn there.

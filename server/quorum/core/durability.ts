@@ -11,7 +11,7 @@ import { assert } from '../../../shared/bytes/assert.ts'
 import { governs } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Started } from './events.ts'
-import { Level, type MemberState } from './member-state.ts'
+import { Level, type MemberState, type Term } from './member-state.ts'
 
 export interface DurabilityFacts {
   /** The append only file, with the offsets up to which it is written and synced. */
@@ -23,14 +23,6 @@ export interface DurabilityFacts {
     }
     readonly synced: number
   }
-}
-
-/** One leader's time: its epoch, and its stream. */
-export interface Term {
-  readonly epoch: number
-  readonly replid: string
-  /** The data counts from this offset on: the epoch's first entry, or all that we may have confirmed. */
-  readonly from: number
 }
 
 const EARLIER_EPOCHS_MAX = 8
@@ -90,6 +82,25 @@ export class Durability {
   private milestones(): NonNullable<MemberState['earlierData']> {
     const { dataEpoch, dataOffset, earlierData = [] } = this.ctx.state
     return dataEpoch === 0 ? [] : [...earlierData, { epoch: dataEpoch, offset: dataOffset }]
+  }
+
+  /** The last stream that the data is known to have reached. */
+  get lastTerm(): Term {
+    const { dataEpoch, dataOffset, replid } = this.ctx.state
+    return { epoch: dataEpoch, replid, from: dataOffset }
+  }
+
+  /** Whether the data has reached that stream before this server could note it. */
+  hasUnnoted({ epoch, from, replid }: Term): boolean {
+    const { facts, state } = this.ctx
+    if (state.intact || state.dataEpoch >= epoch || facts.isLoading()) return false
+    return facts.history.known && facts.history.id === replid && facts.log.committed >= from
+  }
+
+  /** The fields of the state for data that has reached that stream. */
+  reached({ epoch, from, replid }: Term): Partial<MemberState> {
+    const earlierData = this.milestones().slice(-EARLIER_EPOCHS_MAX)
+    return { dataEpoch: epoch, replid, dataOffset: from, earlierData }
   }
 
   /** Finds out what has survived. */
@@ -165,14 +176,7 @@ export class Durability {
     const held = this.offsetAt(level)
     const { state } = ctx
     if (!counts(state, term) && held >= term.from) {
-      ctx.save({
-        intact: true,
-        dataEpoch: term.epoch,
-        replid: term.replid,
-        dataOffset: term.from,
-        earlierData: this.milestones().slice(-EARLIER_EPOCHS_MAX),
-        level,
-      })
+      ctx.save({ ...this.reached(term), intact: true, level })
     } else if (level < state.level || (level > state.level && held >= this.confirmed && held >= 0)) {
       ctx.save({ level })
     }

@@ -8,8 +8,8 @@ import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt, Report, RequestVote } from '../messages.ts'
 import { governs, replaces, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
-import type { Durability, Term } from './durability.ts'
-import { BLANK } from './member-state.ts'
+import type { Durability } from './durability.ts'
+import { BLANK, type Term } from './member-state.ts'
 
 export interface FollowerFacts {
   /** Where a replica takes its stream from, and whether it does. */
@@ -82,6 +82,18 @@ export class Follower {
   learn(set: SyncSet | null): void {
     const ours = this.ctx.state.set
     if (set !== null && ours !== null && ours.mode !== 'no' && replaces(set, ours)) this.adopt(set)
+  }
+
+  /**
+   * We copy a leader's data, and before its first heartbeat all members lose theirs. An operator who accepts
+   * the loss chooses by set and data epoch, and would overwrite the last copy. So we take both from a member
+   * that has lost the stream which we have. That does not make us count in elections.
+   */
+  recognizeData({ lostTerm, set }: Report): void {
+    const { ctx, durability } = this
+    if (lostTerm === undefined || !governs(set) || !durability.hasUnnoted(lostTerm)) return
+    if (ctx.state.set === null && this.mayJoin(set)) this.adopt(set)
+    if (ctx.state.set?.id === set.id) ctx.save(durability.reached(lostTerm))
   }
 
   /** Makes this our set. Promises and data of another one mean nothing in it. */
@@ -253,7 +265,7 @@ export class Follower {
       leading: false,
       asynchronous: false,
       intact: durability.intact,
-      ...(this.hasLost && { lost: true as const }),
+      ...(this.hasLost && { lost: true as const, lostTerm: durability.lastTerm }),
       dataEpoch: durability.dataEpoch,
       replid: ctx.facts.history.id,
       offset: ctx.facts.log.committed,

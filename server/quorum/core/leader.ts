@@ -17,9 +17,9 @@ import {
   sameAddress,
 } from '../sync-set.ts'
 import type { Context } from './context.ts'
-import type { Durability, Term } from './durability.ts'
+import type { Durability } from './durability.ts'
 import type { Ask, Confirmation, Feed, Link } from './events.ts'
-import { Level } from './member-state.ts'
+import { Level, type Term } from './member-state.ts'
 import { Contact, nextMembers, Progress, type Standing } from './progress.ts'
 
 export interface LeaderFacts {

@@ -6,6 +6,14 @@ import type { SyncSet } from '../sync-set.ts'
 export const Level = { memory: 0, written: 1, synced: 2 } as const
 export type Level = (typeof Level)[keyof typeof Level]
 
+/** One leader's time: its epoch, and its stream. */
+export interface Term {
+  readonly epoch: number
+  readonly replid: string
+  /** The data counts from this offset on: the epoch's first entry, or all that we may have confirmed. */
+  readonly from: number
+}
+
 export interface MemberState {
   readonly format: 1
   readonly id: string

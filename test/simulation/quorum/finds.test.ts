@@ -295,4 +295,26 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a loss is accepted on the new replica that has the last copy',
+    'operator 10.0.1.4 QUORUM ACCEPT-LOSS: +OK',
+    {
+      seed: 903420,
+      setup: {
+        servers: 3,
+        sentinels: 3,
+        downAfterMs: 200,
+        failoverTimeoutMs: 1000,
+        directives: [],
+        lastNeverPromoted: false,
+      },
+      quorum: { mode: 'receipt', late: false, leaseMs: 500, timeoutMs: 200, priorities: [100, 100, 10] },
+      faults: [
+        { atMs: 33, kind: 'kill', ms: 200, dice: 4264 },
+        { atMs: 79, kind: 'scale up', ms: 5, dice: 9560 },
+        { atMs: 109, kind: 'swapped addresses', ms: 5, dice: 7540 },
+      ],
+      documents: 'slow',
+    },
+  ],
 ])
