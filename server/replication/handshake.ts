@@ -80,6 +80,8 @@ export class Handshake {
   /** The ID that PSYNC names; and the primary's branches, if our log is the beginning of its own. */
   asked: string
   branches: readonly Branch[] = []
+  /** The primary does not know REPLCONF version. */
+  isRedis = false
   private bulkLeft: number
   private info: string
   /** The primary has answered PING without a login. */
@@ -137,7 +139,8 @@ export class Handshake {
     // An appliance without a password can follow a server that has none, and does not know the nodes' user.
     if (step === 'auth' && this.isOpen && this.options.user === NODE_USER) return this.next()
     if (step === 'auth' && text[0] === '-') return failed(`Unable to AUTH to MASTER: ${shown(text)}`)
-    if (text[0] === '-' && step !== 'version') {
+    if (step === 'version') this.isRedis = text.startsWith('-ERR')
+    else if (text[0] === '-') {
       this.logger.notice(`(Non critical) Master does not understand REPLCONF ${step}: ${shown(text)}`)
     }
     return this.next()

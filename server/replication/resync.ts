@@ -112,6 +112,7 @@ export class Resync {
     if ('replid' in verdict && !this.wiring.consensus.accepts(verdict.replid)) {
       return events.failed(NOT_THE_LEADER, RETRY.first)
     }
+    this.wiring.server.divergence.isPrimaryRedis = this.handshake.isRedis
     switch (verdict.is) {
       case 'more':
         if (verdict.send !== null) events.send(verdict.send)

@@ -5,7 +5,7 @@
  * bytes, so there a path that 0.3.0 accepts always has the rules of 0.3.0. A client's write is therefore
  * logged as it came only if both rules match the same values.
  */
-import type { Client } from '../../../shared/client/client.ts'
+import { type Client, clientState } from '../../../shared/client/client.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { JsonError, workAllowed } from '../../values/json/limits.ts'
 import type { Path } from '../../values/json/path.ts'
@@ -33,12 +33,7 @@ export function targetOf(ctx: NodeContext, text: JsonText, path: Path): Target {
   const before = text.work
   const target = { steps, matches: selectOnce(text, steps), scopeOf: null }
   if (isFromLog) {
-    if (warned.has(client) || agrees(text, target, path.steps, workAllowed(text.length))) return target
-    warned.add(client)
-    server.logger.warning(
-      'A JSON write from the master or a file was applied by the path rules of Holdfast 0.3.0, and Redis ' +
-        'would match other values. If Redis made it, our data differs until a full resynchronization.',
-    )
+    if (!warned.has(client) && !agrees(text, target, path.steps, workAllowed(text.length))) mayDiffer(ctx)
     return target
   }
   if (!server.replicationLog.active) return target
@@ -46,6 +41,17 @@ export function targetOf(ctx: NodeContext, text: JsonText, path: Path): Target {
   const allowed = 4 * (before - text.work) + COMPARISON_SPARE_WORK
   const isPortable = !path.isNew && (loggedSteps === null || agrees(text, target, loggedSteps, allowed))
   return isPortable ? target : { ...target, scopeOf: path.scopeOf }
+}
+
+/** A write from a log has matched other values than it would in Redis. */
+function mayDiffer({ client, server: { divergence, keyspace, logger } }: NodeContext): void {
+  warned.add(client)
+  logger.warning(
+    'A JSON write from the master or a file was applied by the path rules of Holdfast 0.3.0, and Redis ' +
+      'would match other values. If Redis made it, our data differs until a full resynchronization.',
+  )
+  if (keyspace.state.isReplica && divergence.isPrimaryRedis && client.has(clientState.master))
+    divergence.begin('json-path')
 }
 
 /** A value that the path names twice changes once. */
