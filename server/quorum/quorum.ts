@@ -137,6 +137,11 @@ export class Quorum {
     return this.state !== 'off' && this.state !== 'pending'
   }
 
+  /** Whether only servers that may be members can follow this one. */
+  get needsMembers(): boolean {
+    return this.enforced || this.leader !== null
+  }
+
   status(): QuorumStatus {
     return statusOf(this)
   }

@@ -96,12 +96,15 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
 function ready(replication: Replication, ctx: NodeContext): boolean {
   const { quorum } = ctx.node
   const { announcedIp, port } = ReplicaPeer.of(ctx.client)
-  const needsMembers = quorum.enforced || quorum.leader !== null
-  if (needsMembers && (port !== 0 || announcedIp !== '') && !maySpeakAsMember(ctx.server, ctx.client)) {
+  if (
+    quorum.needsMembers &&
+    (port !== 0 || announcedIp !== '') &&
+    !maySpeakAsMember(ctx.server, ctx.client)
+  ) {
     ctx.reply.error(`NOPERM ${notMember(ctx.server, ctx.client, 'replication in a sync set')}`)
     return false
   }
-  if (needsMembers && isForeign(ReplicaPeer.of(ctx.client))) {
+  if (quorum.needsMembers && isForeign(ReplicaPeer.of(ctx.client))) {
     ctx.reply.error(quorum.founding.refuse(ReplicaPeer.of(ctx.client).name))
     return false
   }

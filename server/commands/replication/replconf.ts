@@ -74,7 +74,7 @@ function answerMember(ctx: NodeContext, args: Args): void {
   const { client, node, reply, server } = ctx
   if (!maySpeakAsMember(server, client)) {
     // ERR tells a replica that its primary takes writes without a quorum, so that it goes on serving reads.
-    const code = node.quorum.enforced || node.replication.isReplica() ? 'NOPERM' : 'ERR'
+    const code = node.quorum.needsMembers || node.replication.isReplica() ? 'NOPERM' : 'ERR'
     return reply.error(`${code} ${notMember(server, client, 'REPLCONF QUORUM')}`)
   }
   if (server.busy !== null) return reply.error(server.busy)

@@ -3,10 +3,13 @@ import type { Address } from '../../peers/address.ts'
 import type { Report } from '../messages.ts'
 import { governs, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
-import type { Ask } from './events.ts'
+import type { Ask, Link } from './events.ts'
 import type { Follower, FollowerFacts } from './follower.ts'
+import type { LeaderFacts } from './leader.ts'
 
-export interface DiscoveryFacts extends Pick<FollowerFacts, 'primary' | 'isLinkUp'> {
+export interface DiscoveryFacts
+  extends Pick<FollowerFacts, 'primary' | 'isLinkUp'>,
+    Pick<LeaderFacts, 'leaseMs' | 'minServers' | 'replicas'> {
   /** Identifies the present connection to our primary. */
   primaryConnection(): unknown
   inCluster(): boolean
@@ -21,6 +24,8 @@ export class Discovery {
   /** The last connection found to lead to the leader under another name, and the last in question. */
   private direct: unknown = null
   private doubted: { readonly term: Follower['term']; readonly connection: unknown } | null = null
+  /** When the server behind a link last answered a survey. */
+  private readonly reachedAt = new WeakMap<Link, number>()
   private readonly ctx: Context<DiscoveryFacts>
   private readonly follower: Follower
 
@@ -74,6 +79,26 @@ export class Discovery {
       if (governs(set) && ctx.isIdle(link))
         ctx.ask(link, { kind: 'probe', from: ctx.self, set: null }, 'survey')
     }
+  }
+
+  /**
+   * Asks our replicas, and returns whether enough for a sync set have just answered. The former primary of a
+   * rolling change follows us with its port closed while it shuts down. A founding would last until its
+   * restart, and the replicas that had joined would serve no reads meanwhile.
+   */
+  reachesReplicas(): boolean {
+    const { ctx } = this
+    const { facts } = ctx
+    let reached = 1
+    for (const link of ctx.linksTo(facts.replicas())) {
+      if (this.reachedAt.has(link) && ctx.now - this.reachedAt.get(link)! < facts.leaseMs()) reached++
+      else if (ctx.isIdle(link)) ctx.ask(link, { kind: 'probe', from: ctx.self, set: null }, 'survey')
+    }
+    return reached >= facts.minServers()
+  }
+
+  surveyAnswered({ link }: Ask): void {
+    this.reachedAt.set(link, this.ctx.now)
   }
 
   /** Asks a server to contact us if it leads or stands for election, and learns about its sync set. */

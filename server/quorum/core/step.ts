@@ -163,7 +163,8 @@ function dispatch(core: Core, event: Event): void {
     case 'directive':
       return setDirective(core, event.mode)
     case 'found':
-      return leadership.found()
+      if (!discovery.asynchronous || discovery.reachesReplicas()) leadership.found()
+      return
     case 'acceptLoss':
       return leadership.acceptLoss(core.rivals.other)
     case 'stand':
@@ -228,6 +229,7 @@ function reported(core: Core, ask: Ask, report: Report | null): void {
   if (ask.purpose === 'election') leadership.election?.answered(ask, report)
   else if (ask.purpose === 'join') discovery.joinAnswered(ask, report)
   else if (ask.purpose === 'chain' && report !== null) discovery.chainAnswered(ask, report)
+  else if (ask.purpose === 'survey' && report !== null) discovery.surveyAnswered(ask)
   else if (ask.purpose === 'rival') learn(core, report?.set ?? null)
 }
 

@@ -150,6 +150,24 @@ describe('the mode', () => {
     expect(it.ask(b, 'INCR n')).toBe(null)
   })
 
+  test('stops no read during such a change while the former primary cannot be reached', () => {
+    const it = new Trio('', 1)
+    const [a] = it.servers
+    const [b, c] = [1, 2].map(() => it.add('quorum-writes receipt\n'))
+    it.ask(a, 'CONFIG SET replica-announce-port 1')
+    it.world.run(1000)
+    it.ask(a, `FAILOVER TO ${b.host} 6379`)
+    it.world.run(100)
+    it.ask(c, `REPLICAOF ${b.host} 6379`)
+    it.until(b, 'trouble', 'the replicas have not joined the sync set yet')
+    expect(it.ask(b, 'INCR n')).toBe(':1')
+    it.world.run(5000)
+    expect(it.ask(c, 'GET n')).toBe('$1\r\n1')
+    it.ask(a, 'CONFIG SET replica-announce-port 0')
+    it.ask(a, 'CLIENT KILL TYPE master')
+    it.until(b, 'members_online', '3')
+  })
+
   test('is refused with too few servers, and beside replicas and sentinels that do not know it', () => {
     const it = new Trio('', 2)
     const [a] = it.servers
