@@ -63,6 +63,7 @@ async function inTurns(trials: Trial[], { quick, rounds }: Sweep): Promise<numbe
   for (const trial of trials) {
     const warmUs = trial.runner.server.maker !== 'holdfast' ? 0 : quick ? 40_000 : 100_000
     counts.push(await warmUp(trial, quick ? 3000 : 6000, warmUs))
+    trial.renew()
   }
   const times = trials.map((): number[] => [])
   for (let round = 0; round < rounds; round++) {
@@ -96,7 +97,7 @@ export async function sweep(options: Sweep): Promise<Result[]> {
           await enter(peer)
         } catch (error) {
           if (!(error instanceof ErrorReply)) throw error
-          await trials.pop()!.end()
+          await trials.pop()!.end(true)
           continue
         }
         if (!options.quick) await enter({ ...peer, name: `control of ${peer.name}` })

@@ -104,11 +104,20 @@ export class Trial {
     return end - start
   }
 
-  async end(): Promise<void> {
+  /** The next batch gets a new shared copy, so that a longer warm-up leaves no other value. */
+  renew(): void {
+    this.used = this.n
+  }
+
+  /** A server that has refused the case may refuse its `after` too. */
+  async end(hasRefused = false): Promise<void> {
     this.pipe.close()
     this.listener?.close()
     await this.runner.admin.send('DEL', 'out', ...this.scratchKeys())
-    if (this.each.after && this.line) await this.ask(this.each.after)
+    if (!this.each.after || !this.line) return
+    await this.ask(this.each.after).catch(error => {
+      if (!hasRefused || !(error instanceof ErrorReply)) throw error
+    })
   }
 
   private async ask(line: string): Promise<string> {

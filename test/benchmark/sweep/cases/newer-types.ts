@@ -18,7 +18,8 @@ const array: Suite = {
     ARSCAN sparse 0 1000000000
     ARLASTITEMS array $half
     ARGREP sparse 0 1000000000 EXACT|MATCH element:15
-    ARGREP sparse 0 1000000000 GLOB|RE :1*5
+    ARGREP sparse 0 1000000000 GLOB *:1*5
+    ARGREP sparse 0 1000000000 RE :1*5
     AROP array 0 $n SUM|MAX|XOR|USED
     ARSET|ARMSET array~ $any v
     ARSET new@ 0 <<e:$k>>
@@ -164,6 +165,7 @@ const timeSeries: Suite = {
 
 const vector = (k: number) => Array.from({ length: 8 }, (_, at) => (random(k * 8 + at) - 0.5).toFixed(3))
 
+/** Without NOTHREAD, Redis searches in a thread that has ended before its CPU time can be read. */
 const vectorSet: Suite = {
   group: 'vector-set',
   divisor: 50,
@@ -180,9 +182,9 @@ const vectorSet: Suite = {
     VRANDMEMBER vectors $half
     VRANGE vectors - + $n
     VRANGE vectors [e:$any + 10
-    VSIM vectors ELE e:$any
-    VSIM vectors ELE e:$any FILTER .a==1
-    VSIM vectors ELE e:$any TRUTH
+    VSIM vectors ELE e:$any NOTHREAD
+    VSIM vectors ELE e:$any NOTHREAD FILTER .a==1
+    VSIM vectors ELE e:$any NOTHREAD TRUTH
     VSETATTR vectors e:1 {"a":1}
     VADD vectors VALUES 8 ${vector(-1).slice(1).join(' ')} 0.$any new ; VREM vectors new`,
     ...wholeValue('vectors'),

@@ -6,7 +6,7 @@ const string = cases(
   `APPEND bytes~ 0123456789
   GET|STRLEN|DIGEST bytes
   GETDEL bytes@
-  GETEX bytes PERSIST
+  GETEX bytes EX 1000 ; GETEX bytes PERSIST
   GETRANGE|SUBSTR bytes 5 $n
   SETRANGE bytes~ $any abcdef
   SETRANGE out 5 $value
