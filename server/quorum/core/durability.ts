@@ -32,6 +32,8 @@ export class Durability {
   private confirmed = -1
   /** Where we left the stream of a set that we knew only as being founded. */
   private left: { readonly replid: string; readonly offset: number } | null = null
+  /** The replication ID at the start, which a restart may have given to the data of the last stream. */
+  private startedAs = ''
   private closed = false
   private readonly ctx: Context<DurabilityFacts>
 
@@ -64,7 +66,8 @@ export class Durability {
     const { facts, state } = this.ctx
     if (state.intact || this.left?.replid !== state.replid) return undefined
     const { replid, offset } = this.left
-    return facts.history.shares(replid, offset + 1) && facts.log.committed >= offset ? offset : undefined
+    const isShared = [replid, this.startedAs].some(id => facts.history.shares(id, offset + 1))
+    return isShared && facts.log.committed >= offset ? offset : undefined
   }
 
   /**
@@ -120,6 +123,8 @@ export class Durability {
       )
     }
     ctx.save({ intact, bootId: started.bootId, closedAt: -1, level: this.wanted() })
+    if (intact) this.startedAs = ctx.facts.history.id
+    if (set?.founding && !ctx.facts.isReplica()) this.leaveStream()
   }
 
   private survived({ closedAt, level, bootId, dataOffset }: MemberState, started: Started): boolean {
