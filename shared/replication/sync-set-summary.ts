@@ -56,7 +56,10 @@ export function shareSyncSet(one: Info, other: Info): boolean {
   return lists(one, other) && lists(other, one)
 }
 
-/** The servers that have a sync set, the one with the latest data first. Equal ones keep their order. */
+/**
+ * The servers that have a sync set, the one with the latest data first. Among equals a primary comes first:
+ * it may lead without ever having had a lease, and then its followers refuse to accept a loss.
+ */
 export function byLatestData<Server extends ServerInfo>(servers: readonly Server[]): Server[] {
   const holders = servers.filter(server => numberIn(server, 'quorum_generation') > 0)
   // A candidate copies a member's data before it is elected, and keeps its earlier data epoch until then.
@@ -72,7 +75,8 @@ export function byLatestData<Server extends ServerInfo>(servers: readonly Server
       by(a, b, 'quorum_generation') ||
       epochOf(b) - epochOf(a) ||
       by(a, b, 'master_repl_offset') ||
-      by(a, b, 'quorum_intact'),
+      by(a, b, 'quorum_intact') ||
+      Number(b.info!.role === 'master') - Number(a.info!.role === 'master'),
   )
 }
 

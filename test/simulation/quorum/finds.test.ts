@@ -317,4 +317,34 @@ keepFinds([
       documents: 'slow',
     },
   ],
+  [
+    'a loss is accepted on a leader that never got its lease',
+    'operator 10.0.1.4 QUORUM ACCEPT-LOSS: +OK',
+    {
+      seed: 921146,
+      setup: {
+        servers: 4,
+        sentinels: 3,
+        downAfterMs: 200,
+        failoverTimeoutMs: 1000,
+        directives: [
+          'appendonly yes',
+          'appendfsync everysec',
+          'save ""',
+          'aof-use-rdb-preamble no',
+          'rdb-key-save-delay 10000',
+          'key-load-delay 5000',
+        ],
+        lastNeverPromoted: false,
+      },
+      quorum: { mode: 'receipt', late: false, leaseMs: 500, timeoutMs: 200, priorities: [100, 10, 10, 100] },
+      faults: [
+        { atMs: 96, kind: 'empty disk', ms: 900, dice: 5076 },
+        { atMs: 978, kind: 'promotion', ms: 5, dice: 7401 },
+        { atMs: 986, kind: 'empty disk', ms: 500, dice: 4975 },
+        { atMs: 986, kind: 'partition', ms: 50, dice: 8535 },
+        { atMs: 1375, kind: 'partition', ms: 5, dice: 4358 },
+      ],
+    },
+  ],
 ])

@@ -200,16 +200,12 @@ export class QuorumRun extends Run {
     if (now - Math.max(this.lastAcceptAt, history.latest?.completedAt ?? 0) < PATIENCE_MS) return
     this.lastAcceptAt = now
     if (!deployment.servers.every(({ isReady }) => isReady) || !this.damage.hasNoMajority()) return
-    // Among equals the tool takes the primary, and the followers of one without a majority refuse.
-    const rank = ({ node }: Machine): number => Number(node.quorum.state !== 'isolated')
     const [best] = byLatestData(
-      deployment.servers
-        .toSorted((a, b) => rank(a) - rank(b))
-        .map(server => ({
-          server,
-          address: server.host,
-          info: parseInfo(infoAt(server, 'replication', 'quorum')),
-        })),
+      deployment.servers.map(server => ({
+        server,
+        address: server.host,
+        info: parseInfo(infoAt(server, 'replication', 'quorum')),
+      })),
     )
     count(this.tally, 'QUORUM ACCEPT-LOSS')
     this.damage.accepted()
