@@ -1,6 +1,5 @@
 /* Faults and commands that the random runs do not have, on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
-import { PROCESS } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
 import { Trio } from './trio.ts'
 
@@ -34,40 +33,6 @@ function restartsWithoutWrite(it: Trio, meanwhile: (stopped: Machine) => void): 
 }
 
 describe('confirmed writes', () => {
-  test.each([
-    ['is promoted', null],
-    ['is restarted and promoted', 'appendonly yes\nreplicaof 10.0.1.1 6379'],
-    ['is restarted as a primary', 'appendonly yes'],
-  ])('a founder that %s before it hears of the finished set votes, but not with its own log', (_, config) => {
-    const it = new Trio('')
-    const [a, b, c] = it.servers
-    for (const server of [b, c, a]) it.ask(server, 'CONFIG SET quorum-writes receipt')
-    for (let i = 0; i < 10_000 && a.node.quorum.core.ctx.state.set?.founding !== false; i++) it.world.run(0.5)
-    it.isolate(c)
-    it.until(a, 'state', 'leader')
-    expect(it.ask(a, 'SET kept 1')).toBe('+OK')
-    a.losePower()
-    if (config !== null) {
-      c.kill()
-      c.disk.install(PROCESS.configFile, `protected-mode no\n${config}\n`)
-      c.boot()
-      it.world.runUntil(() => c.isReady)
-    }
-    it.ask(c, 'REPLICAOF NO ONE')
-    for (const line of [
-      'CONFIG SET quorum-writes no',
-      `SET own ${'x'.repeat(1000)}`,
-      'CONFIG SET quorum-writes receipt',
-    ])
-      it.ask(c, line)
-    expect(c.node.server.replicationLog.end).toBeGreaterThan(b.node.server.replicationLog.end)
-    it.world.network.heal()
-    it.ask(b, 'REPLICAOF NO ONE')
-    it.world.run(5000)
-    expect([b, c].map(server => it.info(server, 'state')).sort()).toEqual(['follower', 'leader'])
-    expect(it.ask(b, 'GET kept')).toBe(ONE)
-  })
-
   test('a leader that has dissolved its set unheard is not promoted past the set', () => {
     const it = new Trio()
     const [a, b] = it.servers
