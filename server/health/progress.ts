@@ -7,6 +7,8 @@ import type { Aof } from '../persistence/aof/aof.ts'
 
 /** A longer time between two ticks was a stall of this process, in which nothing could be heard. */
 const TICK_MAX_MS = 1000
+/** A shorter sync counts as no wait. */
+const SYNC_MIN_MS = 20
 const MARK_EVERY_MS = 100
 const MARKS_MAX = 600
 
@@ -106,7 +108,12 @@ export class Progress {
     const writes = isWatched && file.waiting > 0 && file.written === this.written
     const syncs = isWatched && file.syncsNow && file.durable === this.durable
     const durable = isWatched ? file.durable : -1
-    if (durable !== this.lastSync.durable) this.lastSync = { ms: this.syncingMs, durable }
+    if (durable !== this.lastSync.durable) {
+      this.lastSync = { ms: this.syncingMs, durable }
+      // The ticks miss up to one interval at each end of a sync, so a slow disk could look fast.
+      const ms = Math.min(file?.lastSyncMs ?? 0, this.syncingMs + 2 * elapsedMs)
+      if (ms >= SYNC_MIN_MS) this.shortPeak.add(ms, this.now)
+    }
     this.writingMs = writes ? this.writingMs + elapsedMs : 0
     this.syncingMs = syncs ? this.syncingMs + elapsedMs : 0
     this.written = isWatched && file.waiting > 0 ? file.written : -1

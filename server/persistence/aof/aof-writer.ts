@@ -57,6 +57,8 @@ export class AofWriter implements LogReader {
   suspect: boolean
   /** Number of syncs that were due while another was under way. */
   delayed: number
+  /** How long the last sync took, including any time in which this thread was busy. */
+  lastSyncMs = 0
   /** Size of the earlier files, in bytes. */
   sizeBefore: number
   private readonly server: Server
@@ -405,7 +407,8 @@ export class AofWriter implements LogReader {
     this.segment.file.sync(error => {
       this.syncing = false
       if (this.gone) return
-      observe.fsync((clock.monotonicUs() - before) / 1e6)
+      this.lastSyncMs = (clock.monotonicUs() - before) / 1000
+      observe.fsync(this.lastSyncMs / 1000)
       if (error !== null) {
         const isNew = this.failures.sync === null
         this.failures.sync = error
