@@ -19,6 +19,7 @@ export function factsOf(replication: Replication, links: MemberLinks, founding: 
     random: server.random,
     entryBytes: PING.length,
     branches: () => printBranches(server.replicationLog.ancestry.branches),
+    sharedEnd: replid => Math.min(history.sharedEnd(replid), server.replicationLog.end),
     ownAddress: () => ({ host: store.text('replica-announce-ip'), port: wiring.ownPort() }),
     link: (address): MemberLink => links.to(address),
     isReplica: () => replication.isReplica(),

@@ -204,5 +204,6 @@ export function readReceipt(text: string): Receipt | null {
 }
 
 export function readReport(text: string): Report | null {
-  return parsed(text, REPORT)
+  const report = parsed<Report>(text, REPORT)
+  return report?.leftAt === undefined || report.lost ? report : { ...report, intact: true }
 }

@@ -437,10 +437,8 @@ export class Quorum {
     confirmation.quorumSyncs = set?.mode === 'fsync'
     // A primary that has lost the lead expires a key, and logs that under its old replication ID. Another
     // member may have other bytes at that offset, and offsets could not be compared in an election. So its
-    // log stands still. So does that of a promoted founder, until `Durability.leaveStream` is saved.
-    const isVouchedFor =
-      this.governs || (this.enforced && set?.founding === true && this.protocol.ctx.saved.intact)
-    pauses.freeze(isVouchedFor && this.leader === null && !replication.isReplica())
+    // log stands still.
+    pauses.freeze(this.governs && this.leader === null && !replication.isReplica())
     if (this.enforced) confirmation.commit.begin(admission)
     else confirmation.commit.end()
     if (!this.governs) this.retention.end()

@@ -58,6 +58,12 @@ export class History {
     this.ancestry.branch(id, offset)
   }
 
+  /** The offset at which we left history `id`: beyond the log if we have not, -1 if it is unknown. */
+  sharedEnd(id: string): number {
+    const named = this.ancestry.branches.find(branch => branch.id === id)
+    return named?.end ?? (id === this.secondId ? this.secondOffset - 1 : -1)
+  }
+
   /**
    * Whether a server that wants byte `wanted` (starting at one) of history `id` next shares everything before
    * it with us.

@@ -12,11 +12,7 @@ import type { MemberState } from './member-state.ts'
 /** What every part may read. Each declares what else it needs. */
 export interface ServerFacts {
   readonly log: { readonly end: number; readonly committed: number }
-  readonly history: {
-    readonly id: string
-    readonly known: boolean
-    shares(id: string, wanted: number): boolean
-  }
+  readonly history: { readonly id: string; readonly known: boolean }
   /** The host is '' unless this server announces one. */
   ownAddress(): Address
   isReplica(): boolean

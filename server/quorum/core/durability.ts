@@ -14,6 +14,8 @@ import type { Started } from './events.ts'
 import { Level, type MemberState, type Term } from './member-state.ts'
 
 export interface DurabilityFacts {
+  /** Up to which offset our log is the stream with that replication ID; -1 if nothing of it is known to be. */
+  sharedEnd(replid: string): number
   /** The append only file, with the offsets up to which it is written and synced. */
   readonly aof: {
     readonly file: {
@@ -32,8 +34,6 @@ export class Durability {
   private confirmed = -1
   /** Where we left the stream of a set that we knew only as being founded. */
   private left: { readonly replid: string; readonly offset: number } | null = null
-  /** The replication ID at the start, which a restart may have given to the data of the last stream. */
-  private startedAs = ''
   private closed = false
   private readonly ctx: Context<DurabilityFacts>
 
@@ -49,25 +49,30 @@ export class Durability {
   }
 
   /**
-   * No set governs us, and our log is about to go on with other bytes than the leader's. A founder may not
-   * have heard yet that the founding has succeeded. In a later election, those bytes must not pass for the
-   * epoch's, or it would win against a member with committed writes. It counts with what it had until now.
+   * We hear that the set is complete which we knew as being founded. Meanwhile no set has governed us, and we
+   * may have been a primary. What we logged then must not pass for the epoch's stream in an election, or we
+   * would win against a member with committed writes. We vote only from now on, so this is early enough.
    */
+  founded(): void {
+    const { facts, state } = this.ctx
+    if (facts.sharedEnd(state.replid) < facts.log.end) this.leaveStream()
+  }
+
+  /** Our log goes on with other bytes than the leader's. A founder counts with what it has of those. */
   leaveStream(): void {
     const { ctx } = this
     const { intact, replid, set } = ctx.state
     if (!intact) return
-    this.left = set?.founding ? { replid, offset: ctx.facts.log.committed } : null
+    const offset = ctx.facts.sharedEnd(replid)
+    this.left = set?.founding && offset >= 0 ? { replid, offset } : null
     ctx.save({ intact: false })
   }
 
-  /** The offset at `leaveStream`, while the data includes the stream up to there. */
+  /** The offset of `leaveStream`, while the data includes the stream up to there. */
   get leftAt(): number | undefined {
     const { facts, state } = this.ctx
     if (state.intact || this.left?.replid !== state.replid) return undefined
-    const { replid, offset } = this.left
-    const isShared = [replid, this.startedAs].some(id => facts.history.shares(id, offset + 1))
-    return isShared && facts.log.committed >= offset ? offset : undefined
+    return facts.sharedEnd(state.replid) >= this.left.offset ? this.left.offset : undefined
   }
 
   /**
@@ -123,8 +128,6 @@ export class Durability {
       )
     }
     ctx.save({ intact, bootId: started.bootId, closedAt: -1, level: this.wanted() })
-    if (intact) this.startedAs = ctx.facts.history.id
-    if (set?.founding && !ctx.facts.isReplica()) this.leaveStream()
   }
 
   private survived({ closedAt, level, bootId, dataOffset }: MemberState, started: Started): boolean {

@@ -105,6 +105,7 @@ export class Follower {
     if (!same) ctx.emit({ type: 'forget' })
     // A later leader has dissolved the set, and may not have what we could not commit.
     else if (set.mode === 'no' && !ctx.facts.isReplica()) ctx.emit({ type: 'giveUp' })
+    if (same && before.founding && governs(set)) this.durability.founded()
     const mode = (of: SyncSet | null): QuorumMode | undefined => (of?.ending ? 'no' : of?.mode)
     const directive = mode(before) === mode(set) ? ctx.state.directive : mode(set)!
     if (directive !== ctx.state.directive) ctx.emit({ type: 'setDirective', mode: directive })
@@ -269,7 +270,7 @@ export class Follower {
       dataEpoch: durability.dataEpoch,
       replid: ctx.facts.history.id,
       offset: ctx.facts.log.committed,
-      leftAt: durability.leftAt,
+      leftAt: durability.intact ? durability.leftAt : undefined,
       leaseHolder: holder,
       leaseLeftMs: Math.max(0, Math.ceil(until - this.ctx.now)),
       holderGone: hungUp,

@@ -208,7 +208,7 @@ function roleChanged(core: Core): void {
     if (!leadership.election?.pullsFrom(primary)) leadership.withdraw()
     core.follower.pointedAt(primary)
     if (!core.mayConnect && !ctx.facts.isLoading()) core.discovery.join(primary)
-  } else if (ctx.state.set?.founding && leadership.leader === null) core.durability.leaveStream()
+  }
   ctx.changed()
 }
 
@@ -279,8 +279,11 @@ function answer(core: Core, { request, connection, seen }: Asked, agreed: boolea
     return ctx.emit({ type: 'answer', connection, answer: follower.receipt(accepted, seen) })
   }
   const leading = core.leadership.leader !== null
+  const own = follower.report(agreed && request.kind === 'fence' && follower.hasVotedFor(request), seen)
   const report: Report = {
-    ...follower.report(agreed && request.kind === 'fence' && follower.hasVotedFor(request), seen),
+    ...own,
+    // 0.3 ignores `leftAt`, and would count our whole log. `readReport` undoes this.
+    intact: own.intact && own.leftAt === undefined,
     leading,
     asynchronous: !leading && !ctx.facts.isReplica() && (state === 'off' || state === 'pending'),
     ...(core.leadership.leader?.isRecorded && { history: ctx.facts.branches() }),

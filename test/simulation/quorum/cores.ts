@@ -45,7 +45,6 @@ class Process {
     this.history = {
       id: world.random.hex(40),
       known: this.primary === null,
-      shares: (id: string) => id === this.history.id,
     }
     this.core = new Core(this.facts(), server.state)
     this.handle({ type: 'loaded', state: server.state })
@@ -69,6 +68,7 @@ class Process {
       random,
       entryBytes: 1,
       branches: () => '',
+      sharedEnd: (id: string) => (id === this.history.id ? this.entries.length : -1),
       ownAddress: () => this.server.address,
       link: ({ host, port }) =>
         this.links.getOrInsert(port, { address: { host, port }, idle: true, failure: null, refused: false }),

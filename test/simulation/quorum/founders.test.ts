@@ -22,7 +22,6 @@ function writeAlone(it: Trio, server: Machine): void {
 const WAYS: Record<string, (it: Trio, founder: Machine) => void> = {
   'is promoted': (it, founder) => {
     it.ask(founder, 'REPLICAOF NO ONE')
-    it.world.run(500)
     it.ask(founder, `PUBLISH __sentinel__:hello ${LONG}`)
     expect(founder.node.server.replicationLog.end).toBeGreaterThan(LONG.length)
   },
@@ -35,16 +34,20 @@ const WAYS: Record<string, (it: Trio, founder: Machine) => void> = {
     restart(it, founder, '')
     writeAlone(it, founder)
   },
-  'is promoted, and killed before it has saved that': (it, founder) => {
-    founder.node.quorum.file.write = () => {}
+  'is restarted as a primary twice': (it, founder) => {
+    restart(it, founder, '')
+    it.world.run(500)
+    restart(it, founder, '')
+  },
+  'is promoted, writes, and is killed at once': (it, founder) => {
     it.ask(founder, 'REPLICAOF NO ONE')
-    it.ask(founder, `PUBLISH __sentinel__:hello ${LONG}`)
-    it.world.run(100)
+    writeAlone(it, founder)
     restart(it, founder, AS_REPLICA)
   },
 }
 
-test.each(Object.entries(WAYS))('a confirmed write outlasts a founder that %s', (_, stray) => {
+/** The first two servers confirm a write, and the first dies. The third knows the set only as being founded. */
+function foundedUnheard(): Trio {
   const it = new Trio('')
   const [a, b, c] = it.servers
   for (const server of [b, c, a]) it.ask(server, 'CONFIG SET quorum-writes receipt')
@@ -53,10 +56,28 @@ test.each(Object.entries(WAYS))('a confirmed write outlasts a founder that %s', 
   it.until(a, 'state', 'leader')
   expect(it.ask(a, 'SET kept 1')).toBe('+OK')
   a.losePower()
+  return it
+}
+
+test.each(Object.entries(WAYS))('a confirmed write outlasts a founder that %s', (_, stray) => {
+  const it = foundedUnheard()
+  const [, b, c] = it.servers
   stray(it, c)
   it.world.network.heal()
   it.ask(b, 'REPLICAOF NO ONE')
   it.world.run(5000)
   expect([b, c].map(server => it.info(server, 'state')).sort()).toEqual(['follower', 'leader'])
   expect(it.ask(b, 'GET kept')).toBe('$1\r\n1')
+})
+
+test('such a founder is not intact for a candidate that ignores where it left', () => {
+  const it = foundedUnheard()
+  const [, b, c] = it.servers
+  WAYS['is promoted'](it, c)
+  const { self, state } = b.node.quorum.core.ctx
+  const reply = it.ask(c, `REPLCONF QUORUM ${JSON.stringify({ kind: 'probe', from: self, set: state.set })}`)!
+  expect(JSON.parse(reply.slice(reply.indexOf('{')))).toMatchObject({
+    intact: false,
+    leftAt: expect.any(Number),
+  })
 })
