@@ -55,7 +55,8 @@ export class Durability {
    */
   founded(): void {
     const { facts, state } = this.ctx
-    if (facts.sharedEnd(state.replid) < facts.log.end) this.leaveStream()
+    const { end } = facts.log
+    if (end !== state.dataOffset && facts.sharedEnd(state.replid) < end) this.leaveStream()
   }
 
   /** Our log goes on with other bytes than the leader's. A founder counts with what it has of those. */
@@ -127,7 +128,12 @@ export class Durability {
           'until it has caught up with a primary.',
       )
     }
-    ctx.save({ intact, bootId: started.bootId, closedAt: -1, level: this.wanted() })
+    // For `founded`: the next file may no longer name that stream.
+    const dataOffset = Math.max(
+      ctx.state.dataOffset,
+      intact && set?.founding ? ctx.facts.sharedEnd(replid) : 0,
+    )
+    ctx.save({ intact, dataOffset, bootId: started.bootId, closedAt: -1, level: this.wanted() })
   }
 
   private survived({ closedAt, level, bootId, dataOffset }: MemberState, started: Started): boolean {

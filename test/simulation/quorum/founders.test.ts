@@ -34,8 +34,9 @@ const WAYS: Record<string, (it: Trio, founder: Machine) => void> = {
     restart(it, founder, '')
     writeAlone(it, founder)
   },
-  'is restarted as a primary twice': (it, founder) => {
+  'is restarted as a primary before and after a rewrite': (it, founder) => {
     restart(it, founder, '')
+    it.ask(founder, 'BGREWRITEAOF')
     it.world.run(500)
     restart(it, founder, '')
   },
