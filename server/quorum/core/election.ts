@@ -220,6 +220,7 @@ export class Election {
     // The others save their promises while we save ours.
     for (const link of this.links()) this.ask(link)
     this.follower.promise(this.epoch, ctx.state.id)
+    this.obstacle = 'saving its own vote'
     this.promiseDueAt = ctx.now + PROMISE_LEASES * this.set.leaseMs
     ctx.whenSaved({ type: 'voted', round: this.answers })
   }

@@ -239,18 +239,15 @@ function requested(core: Core, asked: Asked, isDiskWaiting = false): void {
   const event = { type: 'answer', asked, agreed: consider(core, asked) } as const
   const { saved, state } = ctx
   const hasLed = state.set?.leader === state.id
+  const isQuestion = (request.kind === 'probe' || request.kind === 'join') && ctx.isSaving
+  const isUnsavedVote = request.kind === 'fence' && event.agreed && saved.epoch < request.epoch
   if (request.kind === 'heartbeat' && saved.set === state.set && saved.epoch === state.epoch) {
     // A receipt vouches only for the set and the epoch, so the lease does not wait for other saves.
     ctx.emit({ type: 'next', event })
-  } else if (
-    request.kind === 'fence' &&
-    event.agreed &&
-    hasLed &&
-    isDiskWaiting &&
-    saved.epoch < request.epoch
-  ) {
-    // Our vote may never be saved, but the candidate need not wait for the end of our lease. It asks again.
-    const answer = { ...core.follower.report(false, seen), set: saved.set, epoch: saved.epoch }
+  } else if (hasLed && isDiskWaiting && (isQuestion || isUnsavedVote)) {
+    // The save may never end, and our successor's later requests wait behind this one. It need not wait for
+    // the end of our lease, and asks again for our vote.
+    const answer = { ...reportOf(core, false, seen), set: saved.set, epoch: saved.epoch }
     ctx.emit({ type: 'answer', connection, answer })
   } else ctx.whenSaved(event)
 }
@@ -272,21 +269,25 @@ function consider(core: Core, { request }: Asked): boolean {
 }
 
 function answer(core: Core, { request, connection, seen }: Asked, agreed: boolean): void {
-  const { ctx, follower, state } = core
+  const { ctx, follower } = core
   if (request.kind === 'heartbeat') {
     const accepted = agreed && follower.grantLease(request, connection)
     if (accepted) core.discovery.asynchronous = false
     return ctx.emit({ type: 'answer', connection, answer: follower.receipt(accepted, seen) })
   }
-  const leading = core.leadership.leader !== null
-  const own = follower.report(agreed && request.kind === 'fence' && follower.hasVotedFor(request), seen)
-  const report: Report = {
+  const hasVoted = agreed && request.kind === 'fence' && follower.hasVotedFor(request)
+  ctx.emit({ type: 'answer', connection, answer: reportOf(core, hasVoted, seen) })
+}
+
+function reportOf({ ctx, follower, leadership, state }: Core, hasVoted: boolean, seen: string): Report {
+  const leading = leadership.leader !== null
+  const own = follower.report(hasVoted, seen)
+  return {
     ...own,
     // 0.3 ignores `leftAt`, and would count our whole log. `readReport` undoes this.
     intact: own.intact && own.leftAt === undefined,
     leading,
     asynchronous: !leading && !ctx.facts.isReplica() && (state === 'off' || state === 'pending'),
-    ...(core.leadership.leader?.isRecorded && { history: ctx.facts.branches() }),
+    ...(leadership.leader?.isRecorded && { history: ctx.facts.branches() }),
   }
-  ctx.emit({ type: 'answer', connection, answer: report })
 }
