@@ -9,8 +9,8 @@
  */
 
 import { nameOf } from '../../peers/address.ts'
-import type { Request } from '../messages.ts'
-import { governs, majority, replaces, type SyncSet } from '../sync-set.ts'
+import type { Report, Request } from '../messages.ts'
+import { governs, majority, mostMembers, replaces, type SyncSet } from '../sync-set.ts'
 import { CALLER_MS, type Context } from './context.ts'
 import type { Follower } from './follower.ts'
 
@@ -33,6 +33,8 @@ export class Rivals {
   private stranger: Heard | null = null
   /** A set that has ours as its rival. */
   private challenger: Heard | null = null
+  /** Members that were found in another set of our generation, with the ID of the set that we had then. */
+  private readonly refounded = new Map<string, string>()
   private readonly ctx: Context<RivalsFacts>
   private readonly follower: Follower
 
@@ -83,6 +85,22 @@ export class Rivals {
     const { facts, state } = this.ctx
     if (!facts.mayHaveLostSet() || governs(state.set) || !this.isCalled) return false
     return set.id !== this.stranger!.set.id && replaces(set, this.stranger!.set)
+  }
+
+  /**
+   * We have completed a set, but its other founders never heard of that, and founded another. Nobody changes
+   * between complete sets of one generation. So if most members are there, ours never had a lease, and has
+   * confirmed nothing.
+   */
+  hearReport({ id, set }: Report): void {
+    const { ctx, refounded } = this
+    const ours = ctx.state.set
+    if (!governs(ours) || !governs(set) || set.id === ours.id) return
+    if (set.origin !== ours.origin || set.generation !== ours.generation) return
+    if (ours.members.some(member => member.id === id)) refounded.set(id, ours.id)
+    if (!mostMembers(ours, member => refounded.get(member) === ours.id)) return
+    ctx.log('warning', 'most members have founded another sync set, which this server joins.')
+    this.follower.adopt(set)
   }
 
   /** After each change of our set, so that a new one is stopped before it has confirmed anything. */

@@ -226,6 +226,7 @@ function learn({ follower, leadership }: Core, set: SyncSet | null): void {
 
 function reported(core: Core, ask: Ask, report: Report | null): void {
   const { discovery, leadership } = core
+  if (report !== null) core.rivals.hearReport(report)
   if (ask.purpose === 'election') leadership.election?.answered(ask, report)
   else if (ask.purpose === 'join') discovery.joinAnswered(ask, report)
   else if (ask.purpose === 'chain' && report !== null) discovery.chainAnswered(ask, report)

@@ -447,4 +447,26 @@ keepFinds([
       trial: "the primary's disk hangs",
     },
   ],
+  [
+    'a leader that completed its set unheard joins the one that the others have founded',
+    'founded another sync set',
+    {
+      seed: 984163,
+      setup: {
+        servers: 4,
+        sentinels: 3,
+        downAfterMs: 200,
+        failoverTimeoutMs: 1000,
+        directives: ['appendonly no', 'save 1 1', 'repl-diskless-load swapdb', 'disk-stall-timeout 400'],
+        lastNeverPromoted: false,
+      },
+      quorum: { mode: 'receipt', late: true, leaseMs: 200, timeoutMs: 600, priorities: [10, 100, 100, 100] },
+      faults: [
+        { atMs: 73, kind: 'large values', ms: 300, dice: 8829 },
+        { atMs: 75, kind: 'hung disk', ms: 900, dice: 5688 },
+        { atMs: 75, kind: 'power loss', ms: 500, dice: 4049 },
+        { atMs: 1054, kind: 'power loss', ms: 5, dice: 6274 },
+      ],
+    },
+  ],
 ])
