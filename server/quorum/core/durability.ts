@@ -14,7 +14,7 @@ import type { Started } from './events.ts'
 import { Level, type MemberState, type Term } from './member-state.ts'
 
 export interface DurabilityFacts {
-  /** Up to which offset our log is the stream with that replication ID; -1 if nothing of it is known to be. */
+  /** Up to which offset our log is the stream with that replication ID; -1 if that is unknown. */
   sharedEnd(replid: string): number
   /** The append only file, with the offsets up to which it is written and synced. */
   readonly aof: {

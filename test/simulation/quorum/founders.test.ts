@@ -47,7 +47,7 @@ const WAYS: Record<string, (it: Trio, founder: Machine) => void> = {
   },
 }
 
-/** The first two servers confirm a write, and the first dies. The third knows the set only as being founded. */
+/** The first two servers confirm a write, and the first dies. The third has not heard of the complete set. */
 function foundedUnheard(): Trio {
   const it = new Trio('')
   const [a, b, c] = it.servers
