@@ -19,7 +19,6 @@ const pageRows: readonly PageRow[] = [
   ['HSET, pipeline 16'],
   ['ZADD, pipeline 16'],
   ['LRANGE 100, pipeline 16'],
-  ['PFCOUNT of 3, pipeline 16'],
   ['PUBLISH to 50, pipeline 16'],
   ['cache, pipeline 16'],
   ['cache, pipeline 16', 'appliance', 'hitRate'],
