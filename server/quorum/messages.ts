@@ -79,6 +79,8 @@ export interface Receipt {
   readonly waiting: boolean
   /** The host that the request came from. */
   readonly seen: string
+  /** It is a member of the provisional set in the request, and will never take that. 0.3 omits this. */
+  readonly declines?: boolean
 }
 
 /** The answer to the other requests. */
@@ -98,8 +100,6 @@ export interface Report extends Receipt {
   readonly dataEpoch: number
   readonly replid: string
   readonly offset: number
-  /** Only so much of the data is the stream of `dataEpoch`; see `Durability.leaveStream`. */
-  readonly leftAt?: number | undefined
   /** The last lease that it granted: to whom, for how much longer, and whether that server has hung up. */
   readonly leaseHolder: string
   readonly leaseLeftMs: number
@@ -108,11 +108,11 @@ export interface Report extends Receipt {
   readonly history?: string
 }
 
-export type Position = Pick<Report, 'dataEpoch' | 'offset' | 'leftAt'>
+export type Position = Pick<Report, 'dataEpoch' | 'offset'>
 
 /** Positive if `a` has later data than `b`. */
 export function compareData(a: Position, b: Position): number {
-  return a.dataEpoch - b.dataEpoch || (a.leftAt ?? a.offset) - (b.leftAt ?? b.offset)
+  return a.dataEpoch - b.dataEpoch || a.offset - b.offset
 }
 
 export const mode: Schema = oneOf(QUORUM_MODES)
@@ -144,6 +144,7 @@ export const syncSet: Schema = record({
   version: count,
   mode,
   founding: flag,
+  provisionalIn: optional(count),
   ending: flag,
   leaseMs: count,
   members: list => Array.isArray(list) && list.length > 0 && list.length <= MEMBERS_MAX && list.every(member),
@@ -183,7 +184,6 @@ const REPORT = record({
   dataEpoch: count,
   replid: id,
   offset: count,
-  leftAt: optional(count),
   leaseHolder: id,
   leaseLeftMs: count,
   holderGone: flag,
@@ -204,6 +204,5 @@ export function readReceipt(text: string): Receipt | null {
 }
 
 export function readReport(text: string): Report | null {
-  const report = parsed<Report>(text, REPORT)
-  return report?.leftAt === undefined || report.lost ? report : { ...report, intact: true }
+  return parsed(text, REPORT)
 }

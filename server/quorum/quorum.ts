@@ -99,7 +99,7 @@ export class Quorum {
       now,
       governsShard: () => this.shard !== null && this.governs,
       awaitsRole: () => this.shard?.isSettled === false,
-      leaseUntil: () => this.leader?.leaseUntil ?? 0,
+      leaseUntil: () => (this.leader?.isRatified ? this.leader.leaseUntil : 0),
       cause: () => troubleOf(this.status()) ?? UNCONFIRMED,
       isJoining: () => this.isJoining || this.protocol.ctx.state.rival !== undefined,
       tellCommit: () => this.leader?.hasNews && this.handle(STALLING),

@@ -26,6 +26,8 @@ export interface SyncSet {
   readonly mode: QuorumMode
   /** Its first members are still catching up: it has promised nothing, and elects nobody. */
   readonly founding: boolean
+  /** See `isProvisional`. An epoch, not a flag: a leader of 0.3 would pass a flag on, and serve. */
+  readonly provisionalIn?: number | undefined
   /** It will be dissolved as soon as a majority knows that, so that no election can go on with it. */
   readonly ending: boolean
   readonly leaseMs: number
@@ -39,6 +41,24 @@ export const MEMBERS_MAX = 9
 /** Whether the set decides who is the primary. */
 export function governs(set: SyncSet | null): set is SyncSet {
   return set !== null && set.mode !== 'no' && !set.founding
+}
+
+/** Whether the set governs, but has confirmed no write, and may yet be abandoned (`Founder`). */
+export function isProvisional(set: SyncSet): boolean {
+  return set.provisionalIn === set.epoch && governs(set)
+}
+
+export function isRatified(set: SyncSet): boolean {
+  return governs(set) && !isProvisional(set)
+}
+
+/** The set as the winner of an election takes it over. */
+export function ledBy(set: SyncSet, leader: string, epoch: number): SyncSet {
+  return { ...set, epoch, leader, provisionalIn: isProvisional(set) ? epoch : undefined }
+}
+
+export function isMember({ members }: SyncSet, id: string): boolean {
+  return members.some(member => member.id === id)
 }
 
 export function majority({ members }: SyncSet): number {

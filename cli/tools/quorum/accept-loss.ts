@@ -8,6 +8,7 @@ import { isUnseen, reportOf, type ServerRow } from '../../../shared/health/repor
 import { disputeIn } from '../../../shared/health/sync-set.ts'
 import {
   byLatestData,
+  provisionalLeader,
   type ServerInfo,
   summarizeSyncSet,
 } from '../../../shared/replication/sync-set-summary.ts'
@@ -67,10 +68,11 @@ export function chooseSurvivor(
   if (set.leader !== null) throw refusal(`${set.leader} leads the sync set, and there is no loss to accept`)
   const named = (wanted: string) => set.members.filter(({ state }) => state === wanted).map(m => m.address)
   refuseUnseen(rows)
-  if (named('intact').length >= set.needed) {
+  const founder = provisionalLeader(ranked)
+  if (named('intact').length >= set.needed && founder === undefined) {
     throw refusal(`${named('intact').join(', ')} are intact, and elect a leader if they reach each other`)
   }
-  const chosen = wanted === null ? ranked[0]! : servers.find(({ address }) => address === wanted)
+  const chosen = wanted === null ? (founder ?? ranked[0]!) : servers.find(({ address }) => address === wanted)
   if (chosen?.info?.quorum_state === undefined) throw refusal(`${wanted} is down or has quorum writes off`)
   const position = ({ info }: typeof chosen) =>
     `generation ${info!.quorum_generation}, epoch ${info!.quorum_data_epoch}, ` +

@@ -96,7 +96,9 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   }
 
   mayTakeEpoch(): boolean {
-    return !this.governs || (this.isEstablished && this.quorum.core.leadership.leader!.hasLease)
+    if (!this.governs) return true
+    const { leader } = this.quorum.core.leadership
+    return this.isEstablished && leader!.hasLease && leader!.isRatified
   }
 
   isChangingLeader(): boolean {
@@ -285,6 +287,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     if (isOutbid && this.mayTakeEpoch()) cluster.request('bumpEpoch')
     else if (state.manual !== null) cluster.handle({ kind: 'review' })
     this.keepRecord()
+    if (this.governs && !leader.isRatified) return
     this.release(this.engine.server.confirmation.commit.offset)
     if (!this.isRecording || !leader.isRecorded) return
     this.isRecording = false

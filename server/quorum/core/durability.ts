@@ -32,8 +32,6 @@ const EARLIER_EPOCHS_MAX = 8
 export class Durability {
   /** The offset that was last confirmed; -1: none in this process, or since the data was replaced. */
   private confirmed = -1
-  /** Where we left the stream of a set that we knew only as being founded. */
-  private left: { readonly replid: string; readonly offset: number } | null = null
   private closed = false
   private readonly ctx: Context<DurabilityFacts>
 
@@ -44,36 +42,18 @@ export class Durability {
   /** Whether this server may answer for its data in an election. */
   get intact(): boolean {
     const { intact, rival } = this.ctx.state
-    const hasAll = intact || this.leftAt !== undefined
-    return hasAll && rival === undefined && this.ctx.facts.history.known && !this.ctx.facts.isLoading()
+    return intact && rival === undefined && this.ctx.facts.history.known && !this.ctx.facts.isLoading()
   }
 
-  /**
-   * We hear that the set is complete which we knew as being founded. Meanwhile no set has governed us, and we
-   * may have been a primary. What we logged then must not pass for the epoch's stream in an election, or we
-   * would win against a member with committed writes. We vote only from now on, so this is early enough.
-   */
-  founded(): void {
+  /** Whether our log has other bytes than the leader's. While no set governs us, we may become a primary. */
+  get hasStrayed(): boolean {
     const { facts, state } = this.ctx
-    const { end } = facts.log
-    if (end !== state.dataOffset && facts.sharedEnd(state.replid) < end) this.leaveStream()
+    return facts.sharedEnd(state.replid) < facts.log.end
   }
 
-  /** Our log goes on with other bytes than the leader's. A founder counts with what it has of those. */
+  /** Such bytes must not pass for the epoch's stream, or we would win against a member with its writes. */
   leaveStream(): void {
-    const { ctx } = this
-    const { intact, replid, set } = ctx.state
-    if (!intact) return
-    const offset = ctx.facts.sharedEnd(replid)
-    this.left = set?.founding && offset >= 0 ? { replid, offset } : null
-    ctx.save({ intact: false })
-  }
-
-  /** The offset of `leaveStream`, while the data includes the stream up to there. */
-  get leftAt(): number | undefined {
-    const { facts, state } = this.ctx
-    if (state.intact || this.left?.replid !== state.replid) return undefined
-    return facts.sharedEnd(state.replid) >= this.left.offset ? this.left.offset : undefined
+    if (this.ctx.state.intact) this.ctx.save({ intact: false })
   }
 
   /**
@@ -128,12 +108,7 @@ export class Durability {
           'until it has caught up with a primary.',
       )
     }
-    // For `founded`: the next file may no longer name that stream.
-    const dataOffset = Math.max(
-      ctx.state.dataOffset,
-      intact && set?.founding ? ctx.facts.sharedEnd(replid) : 0,
-    )
-    ctx.save({ intact, dataOffset, bootId: started.bootId, closedAt: -1, level: this.wanted() })
+    ctx.save({ intact, bootId: started.bootId, closedAt: -1, level: this.wanted() })
   }
 
   private survived({ closedAt, level, bootId, dataOffset }: MemberState, started: Started): boolean {

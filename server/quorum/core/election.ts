@@ -13,7 +13,7 @@
 import type { Random } from '../../../shared/ports/random.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import { compareData, type Report, type Request } from '../messages.ts'
-import { governs, majority, mostMembers, type SyncSet, sameAddress } from '../sync-set.ts'
+import { governs, isMember, majority, mostMembers, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Ask, Link } from './events.ts'
 import type { Follower } from './follower.ts'
@@ -162,9 +162,7 @@ export class Election {
   }
 
   private intactMembers(answers: Answer[]): Answer[] {
-    return answers.filter(
-      ({ report }) => report.intact && this.set.members.some(({ id }) => id === report.id),
-    )
+    return answers.filter(({ report }) => report.intact && isMember(this.set, report.id))
   }
 
   private lackOf(voters: Answer[]): string {

@@ -6,7 +6,15 @@
 import type { QuorumMode } from '../../config/settings.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt, Report, RequestVote } from '../messages.ts'
-import { governs, replaces, type SyncSet, sameAddress } from '../sync-set.ts'
+import {
+  governs,
+  isMember,
+  isProvisional,
+  isRatified,
+  replaces,
+  type SyncSet,
+  sameAddress,
+} from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import { BLANK, type Term } from './member-state.ts'
@@ -30,6 +38,8 @@ export class Follower {
   private promisedTo = ''
   /** The ID of the set that we have left, until the next REPLICAOF. */
   left = ''
+  /** The IDs of sets that we have declined: a heartbeat with an earlier version may still be on its way. */
+  readonly declined = new Set<string>()
   /** The last lease that we granted, and the connection on which we did. */
   private lease = { holder: '', until: 0, connection: -1, hungUp: false }
   private readonly ctx: Context<FollowerFacts>
@@ -81,7 +91,8 @@ export class Follower {
   /** Takes a version of the set that replaces ours. */
   learn(set: SyncSet | null): void {
     const ours = this.ctx.state.set
-    if (set !== null && ours !== null && ours.mode !== 'no' && replaces(set, ours)) this.adopt(set)
+    if (set !== null && ours !== null && ours.mode !== 'no' && replaces(set, ours) && this.mayTake(set))
+      this.adopt(set)
   }
 
   /**
@@ -92,7 +103,7 @@ export class Follower {
   recognizeData({ lostTerm, set }: Report): void {
     const { ctx, durability } = this
     if (lostTerm === undefined || !governs(set) || !durability.hasUnnoted(lostTerm)) return
-    if (ctx.state.set === null && this.mayJoin(set)) this.adopt(set)
+    if (ctx.state.set === null && this.mayJoin(set) && this.mayTake(set)) this.adopt(set)
     if (ctx.state.set?.id === set.id) ctx.save(durability.reached(lostTerm))
   }
 
@@ -105,7 +116,7 @@ export class Follower {
     if (!same) ctx.emit({ type: 'forget' })
     // A later leader has dissolved the set, and may not have what we could not commit.
     else if (set.mode === 'no' && !ctx.facts.isReplica()) ctx.emit({ type: 'giveUp' })
-    if (same && before.founding && governs(set)) this.durability.founded()
+    if (same && before.founding && governs(set) && this.durability.hasStrayed) this.durability.leaveStream()
     const mode = (of: SyncSet | null): QuorumMode | undefined => (of?.ending ? 'no' : of?.mode)
     const directive = mode(before) === mode(set) ? ctx.state.directive : mode(set)!
     if (directive !== ctx.state.directive) ctx.emit({ type: 'setDirective', mode: directive })
@@ -204,11 +215,19 @@ export class Follower {
   private accepts({ set, replid }: Heartbeat): boolean {
     const { facts, state } = this.ctx
     const { set: ours, epoch, rival } = state
+    if (!this.mayTake(set)) return false
     if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch && rival === undefined
     if (governs(ours)) return replaces(set, ours)
     // A member of another deployment had our address, and its leader still calls it. So a server without a
     // set joins only the leader whose stream it is taking already.
     return facts.history.id === replid && facts.isLinkUp() && this.mayJoin(set)
+  }
+
+  /** No member returns to a set before that is ratified: others may have abandoned it on its word. */
+  private mayTake(set: SyncSet): boolean {
+    const { id, set: ours } = this.ctx.state
+    if (ours?.id === set.id || isRatified(set)) return true
+    return !this.declined.has(set.id) && !(isProvisional(set) && isMember(set, id))
   }
 
   mayJoin(set: SyncSet | null): boolean {
@@ -270,7 +289,6 @@ export class Follower {
       dataEpoch: durability.dataEpoch,
       replid: ctx.facts.history.id,
       offset: ctx.facts.log.committed,
-      leftAt: durability.intact ? durability.leftAt : undefined,
       leaseHolder: holder,
       leaseLeftMs: Math.max(0, Math.ceil(until - this.ctx.now)),
       holderGone: hungUp,

@@ -10,6 +10,9 @@ import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt } from '../messages.ts'
 import {
   governs,
+  isMember,
+  isProvisional,
+  isRatified,
   MEMBERS_MAX,
   mostMembers,
   reachedByMajority,
@@ -52,6 +55,8 @@ export class Leader {
   /** Monotonic ms. */
   leaseUntil = 0
   hadLease = false
+  /** Whether the set is ratified, and every later leader will know that. Until then it serves no client. */
+  isRatified: boolean
   /** The version in effect. A later one takes effect when saving it has ended. */
   set: SyncSet
   private isAnnounced = false
@@ -82,6 +87,7 @@ export class Leader {
     this.outdated = outdated
     this.since = ctx.now
     this.set = ctx.state.set!
+    this.isRatified = isRatified(this.set)
     // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
     // elected again and copies its write to a majority. If that committed it, B could still win with its
     // later data epoch, and undo it. So inherited writes are committed only with this first entry of our own
@@ -179,9 +185,8 @@ export class Leader {
     const { ctx } = this
     const { set, commit } = request as Heartbeat
     const { id, accepted, epoch, backs } = receipt
-    const isMember = this.set.members.some(member => member.id === id)
     const there = this.set.members.find(member => sameAddress(member, link.address))
-    if (there !== undefined && !isMember) {
+    if (there !== undefined && !isMember(this.set, id)) {
       const former = this.contact(there.id)
       former.displaced ||= accepted
       // The member's old address has passed to another server. If the member answers at a new address, it has
@@ -206,7 +211,9 @@ export class Leader {
     contact.version = set.version
     contact.waiting = receipt.waiting
     contact.told = commit
-    if (!set.founding) contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
+    contact.cannotAbandon = receipt.declines === undefined
+    contact.isBound = !set.founding
+    if (contact.isBound) contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
     this.ctx.seenAs ||= receipt.seen
     this.renew()
     if (this.unsaved.length > 0) this.advance()
@@ -217,7 +224,7 @@ export class Leader {
   /** That server is busy, and so not gone. Returns whether it completes a majority that is not. */
   waitsFor(id: string): boolean {
     const { ctx, set } = this
-    if (!set.members.some(member => member.id === id)) return false
+    if (!isMember(set, id)) return false
     this.contact(id).heardAt = ctx.now
     return mostMembers(set, each => each === ctx.state.id || this.isHeard(this.contact(each)))
   }
@@ -251,6 +258,7 @@ export class Leader {
       id === state.id ? own : this.contact(id).grantedUntil,
     )
     this.hadLease ||= this.hasLease
+    this.isRatified ||= isRatified(this.set) && this.isSaved()
     this.ctx.changed()
   }
 
@@ -357,10 +365,13 @@ export class Leader {
       const ready = members.length >= least && members.some(({ id }) => id === ctx.state.id)
       if (ready || mode === 'no') {
         const founders = ready ? members.slice(0, MEMBERS_MAX) : set.members
-        this.change({ founding: false, mode, members: founders, shard: ctx.facts.describeShard() })
+        const shard = ctx.facts.describeShard()
+        const provisionalIn = this.contacts.values().some(each => each.cannotAbandon) ? undefined : set.epoch
+        this.change({ founding: false, provisionalIn, mode, members: founders, shard })
       } else if (mode !== set.mode) this.change({ mode })
       return
     }
+    if (isProvisional(set) && this.isAgreed) return this.change({ provisionalIn: undefined })
     if (!this.hasLease || !ctx.facts.isShardSettled() || this.owesMode(mode)) return
     if (set.ending || mode === 'no') {
       if (!set.ending) this.change({ ending: true })
@@ -391,12 +402,20 @@ export class Leader {
     return false
   }
 
+  /** Whether all members have saved the present version. */
+  private get isAgreed(): boolean {
+    return this.set.members.every(({ id }) => this.hasSaved(id, this.set.version))
+  }
+
   /** Whether a majority has saved that version. */
   private isSaved(version = this.set.version): boolean {
-    const { set } = this
+    return mostMembers(this.set, id => this.hasSaved(id, version))
+  }
+
+  private hasSaved(id: string, version: number): boolean {
     const { failure, saved, state } = this.ctx
-    const isOurs = failure === null && saved.set?.epoch === set.epoch && set.version >= version
-    return mostMembers(set, id => (id === state.id ? isOurs : this.contact(id).version >= version))
+    if (id !== state.id) return this.contact(id).version >= version
+    return failure === null && saved.set?.epoch === this.set.epoch && this.set.version >= version
   }
 
   /**
@@ -425,7 +444,7 @@ export class Leader {
       const heard = this.isHeard(contact)
       const address = heard ? contact.link!.address : listed(id)
       const gone = contact.displaced || ctx.now - contact.heardAt > GONE_LEASES * set.leaseMs
-      const caughtUp = heard && !gone && this.confirmedBy(id) >= target
+      const caughtUp = heard && !gone && (set.founding || contact.isBound) && this.confirmedBy(id) >= target
       if (address !== undefined) {
         statuses.push({ member: { id, host: address.host, port: address.port }, caughtUp, gone })
       } else if (gone) this.contacts.delete(id)
@@ -437,13 +456,14 @@ export class Leader {
     const { ctx } = this
     const set = { ...this.set, ...changes, version: this.set.version + 1 }
     const isGrowing = (set.founders?.length ?? 0) < ctx.facts.minServers()
-    if (isGrowing && !set.founding) set.founders = set.members.map(nameOf)
+    if (isGrowing && isRatified(set)) set.founders = set.members.map(nameOf)
     this.propose(set)
     // From here on, a change of roles needs an election.
     if (this.set.founding && governs(set)) ctx.changed()
     const members = set.members.map(nameOf).join(', ')
     const mode = set.ending && set.mode !== 'no' ? 'ending' : `mode ${set.mode}`
-    ctx.log('notice', `version ${set.version} of the sync set, ${mode}: ${members}.`)
+    const kind = isProvisional(set) ? 'provisional sync set' : 'sync set'
+    ctx.log('notice', `version ${set.version} of the ${kind}, ${mode}: ${members}.`)
   }
 
   private propose(set: SyncSet): void {

@@ -1,7 +1,7 @@
 /** How this server becomes the leader, by an election or with a new sync set, and how it stops being one. */
 import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
 import type { Address } from '../../peers/address.ts'
-import { governs, type SyncSet } from '../sync-set.ts'
+import { governs, ledBy, type SyncSet } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import { Election, type ElectionFacts } from './election.ts'
@@ -69,7 +69,7 @@ export class Leadership {
     this.withdraw()
     // A sentinel sends CONFIG REWRITE together with its order.
     ctx.emit({ type: 'setReplicaof', listed: false })
-    const won = (epoch: number): void => this.lead({ ...ctx.state.set!, epoch, leader: ctx.state.id })
+    const won = (epoch: number): void => this.lead(ledBy(ctx.state.set!, ctx.state.id, epoch))
     const election = new Election(ctx, this.follower, { ordered, after, won })
     this.election = election
     ctx.changed()

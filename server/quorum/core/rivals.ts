@@ -9,8 +9,8 @@
  */
 
 import { nameOf } from '../../peers/address.ts'
-import type { Report, Request } from '../messages.ts'
-import { governs, majority, mostMembers, replaces, type SyncSet } from '../sync-set.ts'
+import type { Request } from '../messages.ts'
+import { governs, isMember, isProvisional, majority, replaces, type SyncSet } from '../sync-set.ts'
 import { CALLER_MS, type Context } from './context.ts'
 import type { Follower } from './follower.ts'
 
@@ -33,8 +33,6 @@ export class Rivals {
   private stranger: Heard | null = null
   /** A set that has ours as its rival. */
   private challenger: Heard | null = null
-  /** Members that were found in another set of our generation, with the ID of the set that we had then. */
-  private readonly refounded = new Map<string, string>()
   private readonly ctx: Context<RivalsFacts>
   private readonly follower: Follower
 
@@ -87,22 +85,6 @@ export class Rivals {
     return set.id !== this.stranger!.set.id && replaces(set, this.stranger!.set)
   }
 
-  /**
-   * We have completed a set, but its other founders never heard of that, and founded another. Nobody changes
-   * between complete sets of one generation. So if most members are there, ours never had a lease, and has
-   * confirmed nothing.
-   */
-  hearReport({ id, set }: Report): void {
-    const { ctx, refounded } = this
-    const ours = ctx.state.set
-    if (!governs(ours) || !governs(set) || set.id === ours.id) return
-    if (set.origin !== ours.origin || set.generation !== ours.generation) return
-    if (ours.members.some(member => member.id === id)) refounded.set(id, ours.id)
-    if (!mostMembers(ours, member => refounded.get(member) === ours.id)) return
-    ctx.log('warning', 'most members have founded another sync set, which this server joins.')
-    this.follower.adopt(set)
-  }
-
   /** After each change of our set, so that a new one is stopped before it has confirmed anything. */
   review(): void {
     const { ctx, stranger } = this
@@ -145,6 +127,8 @@ function isFoundedOn(set: SyncSet, earlier: SyncSet): boolean {
   const founders = set.members.map(nameOf).filter(name => set.founders?.includes(name))
   const isRelated = [set.origin, set.absorbed].includes(earlier.origin) || earlier.absorbed === set.origin
   if (isRelated || set.shard?.id !== earlier.shard?.id) return false
+  // A common member declines it.
+  if (isProvisional(earlier) && earlier.members.some(({ id }) => isMember(set, id))) return false
   const taken = earlier.members.filter(member => founders.includes(nameOf(member))).length
   const isSmaller = taken > 0 && taken === set.founders!.length
   return taken < earlier.members.length && (taken >= majority(earlier) || isSmaller)

@@ -4,13 +4,14 @@
  */
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { QuorumMode } from '../../config/settings.ts'
-import type { Report } from '../messages.ts'
+import type { Receipt, Report } from '../messages.ts'
 import { governs, type SyncSet } from '../sync-set.ts'
 import { Context, type ServerFacts } from './context.ts'
 import { Discovery, type DiscoveryFacts } from './discovery.ts'
 import { Durability, type DurabilityFacts } from './durability.ts'
 import type { Action, Ask, Asked, Event, QuorumState, Sequel } from './events.ts'
 import { Follower, type FollowerFacts } from './follower.ts'
+import { Founder } from './founder.ts'
 import { Leadership, type LeadershipFacts } from './leadership.ts'
 import { BLANK, type MemberState } from './member-state.ts'
 import { Rivals, type RivalsFacts } from './rivals.ts'
@@ -26,6 +27,7 @@ export class Core {
   readonly ctx: Context<Facts>
   readonly durability: Durability
   readonly follower: Follower
+  readonly founder: Founder
   readonly leadership: Leadership
   readonly discovery: Discovery
   readonly rivals: Rivals
@@ -38,6 +40,7 @@ export class Core {
     this.ctx = ctx
     this.durability = new Durability(ctx)
     this.follower = new Follower(ctx, this.durability, () => this.leadership.withdraw())
+    this.founder = new Founder(ctx, this.follower, this.durability)
     this.leadership = new Leadership(ctx, this.follower, this.durability)
     this.discovery = new Discovery(ctx, this.follower)
     this.rivals = new Rivals(ctx, this.follower)
@@ -77,7 +80,7 @@ export class Core {
       if (this.discovery.asynchronous || facts.isReplica()) return 'pending'
       return callers.list().some(({ set }) => governs(set) && set.id !== ours) ? 'outsider' : 'forming'
     }
-    if (leader?.hasLease) return 'leader'
+    if (leader?.hasLease) return leader.isRatified ? 'leader' : 'forming'
     if (leader?.hadLease) return 'isolated'
     if (leader !== null && state.set.epoch === 1) return 'forming'
     return election !== null || !facts.isReplica() ? 'candidate' : 'follower'
@@ -121,8 +124,9 @@ function dispatch(core: Core, event: Event): void {
     case 'request':
       return requested(core, event.asked, event.isDiskWaiting)
     case 'receipt':
-      if (event.receipt !== null && event.ask.round === leader) leader!.answered(event.ask, event.receipt)
-      return
+      if (event.receipt === null || event.ask.round !== leader) return
+      leader!.answered(event.ask, event.receipt)
+      return core.founder.answered(event.ask.request.set, event.receipt)
     case 'report':
       return reported(core, event.ask, event.report)
     case 'linkLost':
@@ -226,12 +230,13 @@ function learn({ follower, leadership }: Core, set: SyncSet | null): void {
 
 function reported(core: Core, ask: Ask, report: Report | null): void {
   const { discovery, leadership } = core
-  if (report !== null) core.rivals.hearReport(report)
+  core.founder.consider(report?.set ?? null)
   if (ask.purpose === 'election') leadership.election?.answered(ask, report)
   else if (ask.purpose === 'join') discovery.joinAnswered(ask, report)
   else if (ask.purpose === 'chain' && report !== null) discovery.chainAnswered(ask, report)
   else if (ask.purpose === 'survey' && report !== null) discovery.surveyAnswered(ask)
   else if (ask.purpose === 'rival') learn(core, report?.set ?? null)
+  if (report !== null) core.founder.answered(ask.request.set, report)
 }
 
 function requested(core: Core, asked: Asked, isDiskWaiting = false): void {
@@ -256,6 +261,7 @@ function requested(core: Core, asked: Asked, isDiskWaiting = false): void {
 /** Acts on a request, and returns whether we agree to it, provided that what we have noted can be saved. */
 function consider(core: Core, { request }: Asked): boolean {
   const { ctx, follower, leadership, rivals } = core
+  core.founder.consider(request.set)
   rivals.hear(request)
   if (request.kind === 'heartbeat') return follower.heartbeat(request)
   const { kind, from, set } = request
@@ -270,23 +276,22 @@ function consider(core: Core, { request }: Asked): boolean {
 }
 
 function answer(core: Core, { request, connection, seen }: Asked, agreed: boolean): void {
-  const { ctx, follower } = core
+  const { ctx, follower, founder } = core
+  const send = (answer: Receipt): void =>
+    ctx.emit({ type: 'answer', connection, answer: { ...answer, declines: founder.declines(request.set) } })
   if (request.kind === 'heartbeat') {
     const accepted = agreed && follower.grantLease(request, connection)
     if (accepted) core.discovery.asynchronous = false
-    return ctx.emit({ type: 'answer', connection, answer: follower.receipt(accepted, seen) })
+    return send(follower.receipt(accepted, seen))
   }
   const hasVoted = agreed && request.kind === 'fence' && follower.hasVotedFor(request)
-  ctx.emit({ type: 'answer', connection, answer: reportOf(core, hasVoted, seen) })
+  send(reportOf(core, hasVoted, seen))
 }
 
 function reportOf({ ctx, follower, leadership, state }: Core, hasVoted: boolean, seen: string): Report {
   const leading = leadership.leader !== null
-  const own = follower.report(hasVoted, seen)
   return {
-    ...own,
-    // 0.3 ignores `leftAt`, and would count our whole log. `readReport` undoes this.
-    intact: own.intact && own.leftAt === undefined,
+    ...follower.report(hasVoted, seen),
     leading,
     asynchronous: !leading && !ctx.facts.isReplica() && (state === 'off' || state === 'pending'),
     ...(leadership.leader?.isRecorded && { history: ctx.facts.branches() }),

@@ -26,6 +26,19 @@ describe('the mode', () => {
     expect(it.ask(a, `INCR ${KEY}`)).toBe(':2')
   })
 
+  test('comes on although a founder takes over before it has heard of the set', () => {
+    const it = new Scene(1, [])
+    const [a, b, c] = it.a
+    it.demand(a, `SET ${KEY} 1`)
+    for (const server of [b, c, a]) it.demand(server, 'CONFIG SET quorum-writes receipt')
+    it.reach(() => a.node.quorum.governs)
+    it.isolate(a)
+    it.demand(b, 'CLUSTER FAILOVER TAKEOVER')
+    it.world.run(2000)
+    it.heal()
+    expect(it.ask(b, `INCR ${KEY}`)).toBe(':2')
+  })
+
   test('is refused with the reason where a shard is too small', () => {
     const reason = '2 of 3 servers (quorum-min-servers) are in sync'
     const running = new Scene(1, [], 2)

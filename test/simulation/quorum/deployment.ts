@@ -14,6 +14,8 @@ export interface QuorumSetup {
   readonly mode: Mode | 'no'
   /** They start without the mode, and an operator sets it while they serve. */
   readonly late: boolean
+  /** With `late`: the dice of faults that strike as a set is completed. */
+  readonly ambush?: number
   readonly leaseMs: number
   readonly timeoutMs: number
   /** `replica-priority` of the first servers. */

@@ -12,6 +12,8 @@ const SERVERS_MAX = 5
 /** How long after down-after an election may still begin and be struck. */
 const ELECTION_WAIT_MS = 500
 const LAG_MS = 150
+/** Enough for a failover and a second founding. */
+const FOUNDING_MS = 3000
 
 function isolate(outgoing: boolean, incoming: boolean): Strike {
   return ({ hosts, world }, server, ms) => {
@@ -75,6 +77,41 @@ function ambush(deployment: Deployment, dice: SeededRandom, ms: number): void {
   }
   deployment.onElection.add(spring)
   world.time.after(setup.downAfterMs + ELECTION_WAIT_MS, () => deployment.onElection.delete(spring))
+}
+
+/** Two servers are cut off from all other hosts, for so long that those can replace them. */
+function cutOff({ hosts, world }: Deployment, pair: Machine[], ms: number): void {
+  for (const { host } of hosts.filter(other => !pair.includes(other as Machine))) {
+    for (const server of pair) {
+      world.network.cut(server.host, host)
+      world.network.cut(host, server.host)
+    }
+  }
+  world.time.after(ms, () => world.network.heal())
+}
+
+/** Strikes while the founders hear that their set is complete, each time until the result is called. */
+export function ambushFounding(deployment: Deployment, dice: SeededRandom): () => void {
+  const { world } = deployment
+  const founders = new Set<Machine>()
+  const spring = (who: string, text: string): void => {
+    const founder =
+      text.includes('of the provisional sync set') && deployment.servers.find(({ host }) => host === who)
+    if (!founder || founders.has(founder)) return
+    founders.add(founder)
+    const delayMs = dice.unit() * dice.pick([1, 4, 10])
+    const ms = dice.pick([50, 900, FOUNDING_MS])
+    deployment.troubledUntil = Math.max(deployment.troubledUntil, world.time.now + delayMs + ms)
+    world.time.after(delayMs, () => {
+      const server = dice.pick([founder, ...deployment.servers])
+      const name = dice.chance(0.5) ? dice.pick(STRIKE_NAMES) : 'partition'
+      world.note('*', `FAULT in the founding by ${who}: ${name} at ${server.host} (${ms} ms)`)
+      if (name === 'partition') cutOff(deployment, [founder, server], ms)
+      else STRIKES[name](deployment, server, ms)
+    })
+  }
+  world.onNote.add(spring)
+  return () => world.onNote.delete(spring)
 }
 
 export const QUORUM_FAULTS = {

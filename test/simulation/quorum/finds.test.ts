@@ -212,7 +212,7 @@ keepFinds([
     },
   ],
   [
-    'a founder that was promoted before it heard of the finished set still votes',
+    'a founder that was promoted before it heard of the finished set does not stop the others',
     'MASTER MODE enabled',
     {
       seed: 800616,
@@ -449,7 +449,7 @@ keepFinds([
   ],
   [
     'a leader that completed its set unheard joins the one that the others have founded',
-    'founded another sync set',
+    'abandoning the provisional sync set',
     {
       seed: 984163,
       setup: {

@@ -1,7 +1,12 @@
-/* A founder becomes a primary before it hears of the finished set. It votes, but not with its own log. */
-import { expect, test } from 'vitest'
+/* Faults between the moment at which a leader completes a new set, and that at which all founders know it. */
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { chooseSurvivor } from '../../../cli/tools/quorum/accept-loss.ts'
+import { Founder } from '../../../server/quorum/core/founder.ts'
+import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { PROCESS } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
+import { infoAt } from './status.ts'
 import { Trio } from './trio.ts'
 
 const LONG = 'x'.repeat(1000)
@@ -47,38 +52,125 @@ const WAYS: Record<string, (it: Trio, founder: Machine) => void> = {
   },
 }
 
-/** The first two servers confirm a write, and the first dies. The third has not heard of the complete set. */
+const setOf = (server: Machine) => server.node.quorum.core.ctx.state.set
+const statesOf = (it: Trio) => it.servers.map(server => it.info(server, 'state'))
+
+/** The first server has completed a set of three. The second hears of that, and the third is cut off. */
 function foundedUnheard(): Trio {
   const it = new Trio('')
   const [a, b, c] = it.servers
+  expect(it.ask(a, 'SET early 1')).toBe('+OK')
   for (const server of [b, c, a]) it.ask(server, 'CONFIG SET quorum-writes receipt')
-  for (let i = 0; i < 10_000 && a.node.quorum.core.ctx.state.set?.founding !== false; i++) it.world.run(0.5)
+  for (let i = 0; i < 10_000 && setOf(a)?.founding !== false; i++) it.world.run(0.5)
   it.isolate(c)
-  it.until(a, 'state', 'leader')
-  expect(it.ask(a, 'SET kept 1')).toBe('+OK')
-  a.losePower()
+  it.until(b, 'state', 'follower')
+  it.world.run(100)
   return it
 }
 
-test.each(Object.entries(WAYS))('a confirmed write outlasts a founder that %s', (_, stray) => {
-  const it = foundedUnheard()
-  const [, b, c] = it.servers
-  stray(it, c)
-  it.world.network.heal()
-  it.ask(b, 'REPLICAOF NO ONE')
-  it.world.run(5000)
-  expect([b, c].map(server => it.info(server, 'state')).sort()).toEqual(['follower', 'leader'])
-  expect(it.ask(b, 'GET kept')).toBe('$1\r\n1')
+describe('a set that a founder has not heard of', () => {
+  test('serves nobody until it has, under any leader', () => {
+    const it = foundedUnheard()
+    const [a, b] = it.servers
+    expect(it.ask(a, 'INCR early')).toMatch(/^-NOREPLICAS .*have not joined/)
+    it.ask(b, 'REPLICAOF NO ONE')
+    it.until(b, 'state', 'forming')
+    expect(it.ask(b, 'INCR early')).toMatch(/^-NOREPLICAS/)
+    it.world.network.heal()
+    it.until(b, 'state', 'leader')
+    expect(it.ask(b, 'INCR early')).toBe(':2')
+  })
+
+  test('gives way to one that this founder makes with two other servers', () => {
+    const it = foundedUnheard()
+    const [a, b, c] = it.servers
+    it.ask(c, 'REPLICAOF NO ONE')
+    for (let i = 0; i < 2; i++) it.add(`replicaof ${c.host} 6379\n`)
+    it.until(c, 'state', 'leader')
+    expect(it.ask(c, 'INCR early')).toBe(':2')
+    expect(it.ask(a, 'INCR early')).toMatch(/^-NOREPLICAS/)
+    it.world.network.heal()
+    for (const server of [a, b]) it.ask(server, `REPLICAOF ${c.host} 6379`)
+    it.until(c, 'members', '5')
+    expect(it.ask(a, 'GET early')).toBe('$1\r\n2')
+  })
+
+  test.each(Object.entries(WAYS))('is abandoned if that one %s', (_, stray) => {
+    const it = foundedUnheard()
+    const [a, , c] = it.servers
+    const { id } = setOf(a)
+    stray(it, c)
+    it.world.network.heal()
+    it.world.run(3000)
+    expect(it.servers.map(server => setOf(server).id)).not.toContain(id)
+    it.ask(c, `REPLICAOF ${a.host} 6379`)
+    it.until(a, 'state', 'leader')
+    expect(it.ask(a, 'INCR early')).toBe(':2')
+  })
+
+  test.each<[string, (it: Trio) => unknown]>([
+    ['a new server', it => it.add()],
+    ['a lower minimum', it => it.ask(it.servers[0], 'CONFIG SET quorum-min-servers 2')],
+    ['the mode switched off', it => it.ask(it.servers[0], 'CONFIG SET quorum-writes no')],
+    ['an accepted loss', it => it.ask(it.servers[0], 'QUORUM ACCEPT-LOSS')],
+  ])('does without it after %s', (_, remedy) => {
+    const it = foundedUnheard()
+    it.servers[2].kill()
+    remedy(it)
+    it.world.run(15_000)
+    expect(it.ask(it.servers[0], 'INCR early')).toBe(':2')
+  })
+
+  test('is forming for the tools, which accept a loss on its leader', () => {
+    const [a, b] = foundedUnheard().servers
+    const servers = [b, a].map(server => ({
+      address: server.host,
+      info: parseInfo(infoAt(server, 'replication', 'quorum')),
+    }))
+    expect(summarizeSyncSet(servers)).toMatchObject({ state: 'forming', leader: null })
+    expect(chooseSurvivor('m', servers, [], null).where).toBe(a.host)
+  })
 })
 
-test('such a founder is not intact for a candidate that ignores where it left', () => {
+test('a set that its leader cannot save serves nobody until it can', () => {
+  const it = new Trio('')
+  const [a] = it.servers
+  const { file, world } = a.node.quorum
+  const write = file.write.bind(file)
+  file.write = (state, done) => (state.set.founding ? write(state, done) : world.after(1, () => done('full')))
+  it.ask(a, 'CONFIG SET quorum-writes receipt')
+  expect(it.ask(a, 'SET k 1')).toMatch(/^-NOREPLICAS .*cannot be written/)
+  file.write = write
+  it.until(a, 'state', 'leader')
+})
+
+test('a set outlives its leader from the moment at which that serves', () => {
   const it = foundedUnheard()
-  const [, b, c] = it.servers
-  WAYS['is promoted'](it, c)
-  const { self, state } = b.node.quorum.core.ctx
-  const reply = it.ask(c, `REPLCONF QUORUM ${JSON.stringify({ kind: 'probe', from: self, set: state.set })}`)!
-  expect(JSON.parse(reply.slice(reply.indexOf('{')))).toMatchObject({
-    intact: false,
-    leftAt: expect.any(Number),
+  const [a, b] = it.servers
+  it.world.network.heal()
+  for (let i = 0; i < 100_000 && a.node.quorum.state !== 'leader'; i++) it.world.run(0.05)
+  it.isolate(a)
+  a.losePower()
+  it.ask(b, 'REPLICAOF NO ONE')
+  it.until(b, 'state', 'leader')
+  expect(it.ask(b, 'INCR early')).toBe(':2')
+})
+
+describe('where the members answer as 0.3 does, and the set serves at once', () => {
+  test.each(Object.entries(WAYS))('a confirmed write outlasts a founder that %s', (_, stray) => {
+    const spy = vi.spyOn(Founder.prototype, 'declines').mockReturnValue(undefined)
+    onTestFinished(() => spy.mockRestore())
+    const it = foundedUnheard()
+    const [a, b, c] = it.servers
+    expect(it.ask(a, 'SET kept 1')).toBe('+OK')
+    a.kill()
+    stray(it, c)
+    it.world.network.heal()
+    it.ask(b, 'REPLICAOF NO ONE')
+    it.world.run(3000)
+    a.boot()
+    it.world.run(5000)
+    expect(statesOf(it).sort()).toEqual(['follower', 'follower', 'leader'])
+    expect(it.ask(b, 'GET kept')).toBe('$1\r\n1')
   })
 })

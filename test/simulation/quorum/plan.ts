@@ -67,12 +67,9 @@ export function quorumPlanOf(seed: number): QuorumPlan {
     timeoutMs: random.pick([200, 600]),
     priorities: prioritiesOf(setup.servers, random),
   }
-  return {
-    seed,
-    setup,
-    quorum,
-    faults: strained<QuorumFaultKind | Strain>(seed, faultsOf(random), QUORUM_STRAINS),
-  }
+  const faults = strained<QuorumFaultKind | Strain>(seed, faultsOf(random), QUORUM_STRAINS)
+  const isAmbushed = quorum.late && random.chance(0.5)
+  return { seed, setup, quorum: isAmbushed ? { ...quorum, ambush: random.below(10_000) } : quorum, faults }
 }
 
 /** The same clients and faults without quorum writes. */

@@ -21,9 +21,10 @@ import { checkCalm } from '../scenarios/long-commands.ts'
 import { type Hooks, Run } from '../scenarios/run.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
+import { SeededRandom } from '../world/random.ts'
 import { Damage } from './damage.ts'
 import { Deployment } from './deployment.ts'
-import { beginFault, type QuorumFaultKind } from './faults.ts'
+import { ambushFounding, beginFault, type QuorumFaultKind } from './faults.ts'
 import { elementsOf, type Habits, History, LISTS, ListClient } from './list-client.ts'
 import type { QuorumPlan } from './plan.ts'
 import { infoAt, setIllness } from './status.ts'
@@ -54,6 +55,8 @@ export class QuorumRun extends Run {
   /** Also those that were scaled down, which may still run. */
   private readonly everyServer: Machine[] = []
   private lastAcceptAt = 0
+  /** The ID of the first set that has had a leader. */
+  private servingSet: string | null = null
 
   constructor(plan: QuorumPlan, hooks: Hooks) {
     const deployment = new Deployment(plan.seed, plan.setup, plan.quorum)
@@ -84,6 +87,8 @@ export class QuorumRun extends Run {
   protected toTheEnd(): Violation[] {
     const { deployment, history, plan } = this
     const { world } = deployment
+    const { ambush } = plan.quorum
+    const endAmbush = ambush === undefined ? null : ambushFounding(deployment, new SeededRandom(ambush))
     const clients = this.start()
     const keeper = listKeeper(
       applianceSite(deployment),
@@ -97,6 +102,7 @@ export class QuorumRun extends Run {
     )
     while (world.time.now <= Math.max(end, deployment.troubledUntil)) this.step()
     deployment.onElection.clear()
+    endAmbush?.()
     world.note('*', 'the faults have ended')
     const loss = this.heal(clients)
     if (plan.trial) {
@@ -147,6 +153,7 @@ export class QuorumRun extends Run {
     const { world } = deployment
     world.run(STEP_MS)
     this.verdicts.check(world.time.now)
+    this.checkSets()
     const { latest } = history
     const serving = latest !== null && world.time.now - latest.completedAt < SERVING_MS ? latest.server : null
     this.damage.look(deployment.servers.find(({ host }) => host === serving) ?? null)
@@ -158,10 +165,20 @@ export class QuorumRun extends Run {
     world.note('*', 'the promise holds from here on')
   }
 
+  /** This holds before the promise does, by which the clients' history is judged. */
+  private checkSets(): void {
+    for (const { host, isReady, node } of this.everyServer) {
+      if (!isReady || node.quorum.state !== 'leader' || this.losses.isAccepted) continue
+      const { id } = node.quorum.set!
+      this.servingSet ??= id
+      demand(id === this.servingSet, 'writers', () => `${host} leads a second sync set`)
+    }
+  }
+
   private start(): ListClient[] {
     const { deployment, history } = this
     const { random } = deployment.world
-    const { late, mode } = this.plan.quorum
+    const { ambush, late, mode } = this.plan.quorum
     for (const [i, server] of deployment.servers.entries())
       deployment.bootIn(server, i && random.between(0, 20))
     for (const sentinel of deployment.sentinels) deployment.bootIn(sentinel, random.between(25, 50))
@@ -170,7 +187,8 @@ export class QuorumRun extends Run {
     const habits = Object.entries(random.chance(0.5) ? { ...CLIENTS, e: OPTED_OUT } : CLIENTS)
     const clients = habits.map(([name, each]) => new ListClient(deployment, name, each, history))
     // Otherwise the faults meet the change of mode.
-    if (random.chance(0.5)) this.await(() => (history.isPromised ? null : this.illness()))
+    if (random.chance(0.5) && ambush === undefined)
+      this.await(() => (history.isPromised ? null : this.illness()))
     if (!late) history.isPromised = true
     return clients
   }

@@ -1,0 +1,64 @@
+/**
+ * A and B have saved the new set ABC. C has not heard of it, and founds another with D and E: both sets would
+ * have a majority. So a founding ends with a two-phase commit. The set is *provisional*, and takes no
+ * write, until all members have saved the same version; then its leader *ratifies* it. A member that has
+ * gone another way *declines* it, and whoever hears that *abandons* it and is free for the next founding.
+ */
+import type { Random } from '../../../shared/ports/random.ts'
+import type { Receipt } from '../messages.ts'
+import { isMember, isProvisional, replaces, type SyncSet } from '../sync-set.ts'
+import type { Context } from './context.ts'
+import type { Durability } from './durability.ts'
+import type { Follower } from './follower.ts'
+
+interface FounderFacts {
+  readonly random: Pick<Random, 'hex'>
+}
+
+export class Founder {
+  private readonly ctx: Context<FounderFacts>
+  private readonly durability: Durability
+  private readonly follower: Follower
+
+  constructor(ctx: Context<FounderFacts>, follower: Follower, durability: Durability) {
+    this.ctx = ctx
+    this.follower = follower
+    this.durability = durability
+  }
+
+  /** Before we take a set that another server tells of. */
+  consider(set: SyncSet | null): void {
+    const { ctx, durability } = this
+    const ours = ctx.state.set
+    if (!this.isAskedBy(set) || ours?.id !== set.id || !ours.founding || ctx.facts.isLoading()) return
+    const follows = ctx.facts.isReplica() && durability.intact && !durability.hasStrayed
+    if (!follows) this.abandon('this server has left its stream')
+  }
+
+  /** Whether we answer that we will never take that set. A restart must not undo that. */
+  declines(set: SyncSet | null): boolean {
+    const { saved, state } = this.ctx
+    if (!this.isAskedBy(set) || state.set?.id === set.id || saved.set !== state.set) return false
+    this.follower.declined.add(set.id)
+    return true
+  }
+
+  /** `set`: the version in our request. A later one may be ratified without that member. */
+  answered(set: SyncSet | null, { declines }: Receipt): void {
+    const ours = this.ctx.state.set
+    if (declines && ours !== null && ours.id === set?.id && isProvisional(ours) && !replaces(ours, set))
+      this.abandon('a member has declined it')
+  }
+
+  /** What remains is a founding without a leader, which keeps the origin and generation for the next. */
+  private abandon(reason: string): void {
+    const { ctx } = this
+    const id = ctx.facts.random.hex(40)
+    ctx.log('notice', `abandoning the provisional sync set: ${reason}.`)
+    this.follower.adopt({ ...ctx.state.set!, id, founding: true, provisionalIn: undefined })
+  }
+
+  private isAskedBy(set: SyncSet | null): set is SyncSet {
+    return set !== null && isProvisional(set) && isMember(set, this.ctx.state.id)
+  }
+}
