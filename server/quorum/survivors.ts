@@ -5,20 +5,14 @@
  */
 
 import { type Address, nameOf } from '../peers/address.ts'
-import { CALLER_MS } from './core/context.ts'
+import { CALLER_MS, type Caller } from './core/context.ts'
 import { compareData, type Position, type Report } from './messages.ts'
-import { governs, type Member, mostMembers, type SyncSet } from './sync-set.ts'
+import { governs, isMember, type Member, mostMembers, type SyncSet } from './sync-set.ts'
 
 interface Heard {
   readonly address: Address
   readonly report: Report
   readonly at: number
-}
-
-/** A server that has lately asked this one. */
-interface Caller {
-  readonly member: Member
-  readonly set: SyncSet | null
 }
 
 export class Survivors {
@@ -63,11 +57,12 @@ export class Survivors {
     const set = [own, ...heard.map(({ report }) => report.set)].find(governs)
     if (!set) return false
     const isNew = (id: string, known: SyncSet | null): boolean =>
-      !set.members.some(member => member.id === id) && (!governs(known) || known.id === set.id)
+      !isMember(set, id) && (!governs(known) || known.id === set.id)
     const blanks = heard
       .filter(({ report }) => isNew(report.id, report.set))
       .map(each => nameOf(each.address))
-    for (const { member, set } of callers) if (isNew(member.id, set)) blanks.push(nameOf(member))
+    for (const { isIntroduced, member, set } of callers)
+      if (!isIntroduced && isNew(member.id, set)) blanks.push(nameOf(member))
     if (isNew(self.id, own))
       for (const { report } of heard) blanks.push(nameOf({ host: self.host || report.seen, port: self.port }))
     return !mostMembers(set, id => {

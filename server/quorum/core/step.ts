@@ -184,7 +184,7 @@ function dispatch(core: Core, event: Event): void {
     case 'record':
       return leader?.record(event.shard)
     case 'introduced':
-      return ctx.callers.add(event.member, null)
+      return ctx.callers.introduce(event.member)
     default:
       return resume(core, event)
   }

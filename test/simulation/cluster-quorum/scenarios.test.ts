@@ -111,6 +111,16 @@ describe('failovers', () => {
     expect([it.ask(successor, `GET ${KEY}`), it.ask(a, `GET ${KEY}`)]).toEqual([ONE, movedTo(successor)])
   })
 
+  test('a node that merely reaches no other member advises no loss', () => {
+    const it = new Scene(1)
+    const [a, b] = it.a
+    for (const server of [a, b]) it.isolate(server)
+    it.world.run(15_000)
+    const advice = it.world.trace.filter(line => line.includes('writes have stopped')).join('\n')
+    expect(advice).toContain('Start the missing members')
+    expect(advice).not.toContain('accept-loss')
+  })
+
   test('TAKEOVER on the side of a minority makes no primary', () => {
     const it = new Scene(1)
     const [a, b] = it.a

@@ -3,6 +3,7 @@
  * Only when these, with the members whose disks are gone, leave no majority may a set wait for its operator.
  */
 import type { Losses } from '../checkers/losses.ts'
+import { demand } from '../checkers/violation.ts'
 import { isLimited } from '../scenarios/strains.ts'
 import type { VirtualClock } from '../world/clock.ts'
 import type { VirtualDisk } from '../world/disk.ts'
@@ -32,6 +33,8 @@ export class Damage {
   private readonly unproven = new Set<VirtualDisk>()
   /** Where the stream of the last acknowledging primary was at the previous look. */
   private mark: { id: string; offset: number } | null = null
+  /** No disk has been damaged, replaced or taken away so far. */
+  private isUnharmed = true
 
   constructor(group: Group, time: VirtualClock, losses: Losses) {
     this.group = group
@@ -78,6 +81,7 @@ export class Damage {
   }
 
   private strike(disk: VirtualDisk): void {
+    this.isUnharmed = false
     this.damaged.set(disk, null)
     this.losses.damaged(disk)
   }
@@ -97,6 +101,17 @@ export class Damage {
       else this.damaged.set(disk, since)
     }
     this.mark = primary?.isReady ? primary.node.replication.place() : null
+    this.checkAdvice()
+  }
+
+  private checkAdvice(): void {
+    const servers = this.group.servers()
+    this.isUnharmed &&= this.used.keys().every(disk => servers.some(server => server.disk === disk))
+    for (const server of this.isUnharmed ? servers.filter(({ isReady }) => isReady) : []) {
+      const { quorum } = server.node
+      const advises = server.unnoticed(() => quorum.isStopped && quorum.status().isHalted)
+      demand(!advises, 'verdict', () => `${server.host} advises to accept a loss, but nothing is lost`)
+    }
   }
 
   /** The servers only tell who the members are. */
