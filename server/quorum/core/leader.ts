@@ -1,11 +1,10 @@
 /**
  * This server as the leader of one epoch: it renews its lease with heartbeats, finds the commit offset from
- * what the members confirm, and changes the sync set.
+ * what the members confirm, and spreads the versions of the sync set.
  */
 
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
-import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt } from '../messages.ts'
 import {
@@ -13,7 +12,6 @@ import {
   isMember,
   isProvisional,
   isRatified,
-  MEMBERS_MAX,
   mostMembers,
   reachedByMajority,
   type SyncSet,
@@ -23,9 +21,10 @@ import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import type { Ask, Confirmation, Feed, Link } from './events.ts'
 import { Level, type Term } from './member-state.ts'
-import { Contact, nextMembers, Progress, type Standing } from './progress.ts'
+import { Contact, Progress } from './progress.ts'
+import { Reconfiguration, type ReconfigurationFacts } from './reconfiguration.ts'
 
-export interface LeaderFacts {
+export interface LeaderFacts extends ReconfigurationFacts {
   /** See `Commit`. */
   readonly commit: Readonly<Record<'offset' | 'recentOffset' | 'target' | 'stalledMs', number>>
   /** The length of what `appendEntry` logs. */
@@ -35,19 +34,10 @@ export interface LeaderFacts {
   /** Our replicas that could be members. */
   replicas(): Address[]
   isConnected(feed: Feed | null): boolean
-  /** `quorum-lease`, `quorum-min-servers` and `quorum-timeout`. */
-  leaseMs(): number
-  minServers(): number
-  timeoutMs(): number
-  /** See `Shard`. */
-  isShardSettled(): boolean
-  describeShard(): ShardRecord | undefined
 }
 
 /** The share of the lease time that the leader uses: clocks run at slightly different speeds. */
 const LEASE_USED = 0.95
-/** A member is removed when it has not answered for this many lease times. */
-const GONE_LEASES = 10
 
 export class Leader {
   readonly term: Term
@@ -62,6 +52,7 @@ export class Leader {
   private isAnnounced = false
   private readonly ctx: Context<LeaderFacts>
   private readonly durability: Durability
+  private readonly reconfiguration: Reconfiguration
   /** A member has promised a later epoch to a candidate that is no longer at work. */
   private readonly outdated: (epoch: number) => void
   private readonly since: number
@@ -77,13 +68,12 @@ export class Leader {
   private readonly unsaved: { readonly version: number; readonly offset: number }[] = []
   /** The offset after the entry that goes with the last record. */
   private recordedAt: number
-  /** The end of the log when a weaker mode was asked for; -1 if none is. */
-  private weakenedAt = -1
 
   /** The state has the set with the new epoch. The replication ID must be one that no epoch has used. */
   constructor(ctx: Context<LeaderFacts>, durability: Durability, outdated: (epoch: number) => void) {
     this.ctx = ctx
     this.durability = durability
+    this.reconfiguration = new Reconfiguration(ctx, this)
     this.outdated = outdated
     this.since = ctx.now
     this.set = ctx.state.set!
@@ -108,7 +98,7 @@ export class Leader {
     return this.ctx.facts.log.end + this.ctx.facts.entryBytes
   }
 
-  private get commitOffset(): number {
+  get commitOffset(): number {
     return Math.max(this.committed, this.ctx.facts.commit.offset)
   }
 
@@ -298,7 +288,7 @@ export class Leader {
     this.committed = offset
     this.ctx.emit({ type: 'commit', offset })
     for (const contact of this.contacts.values()) this.tellCommit(contact)
-    if (this.weakenedAt >= 0 && offset >= this.weakenedAt) this.reconfigureSoon()
+    if (this.reconfiguration.awaits(offset)) this.reconfigureSoon()
   }
 
   /** Whether the commit offset has advanced since `tellAll`. Requests ask this, so that few take a step. */
@@ -355,60 +345,17 @@ export class Leader {
   reconfigure(): void {
     const { ctx, set } = this
     if (this.over || !this.isAnnounced || set !== ctx.state.set) return
-    const statuses = this.statuses()
-    const current = new Map(statuses.map(({ member }) => [member.id, member]))
-    const least = ctx.facts.minServers()
-    const mode = ctx.state.directive
-    const leaseMs = ctx.facts.leaseMs()
-    if (set.founding) {
-      const members = statuses.filter(({ caughtUp }) => caughtUp).map(({ member }) => member)
-      const ready = members.length >= least && members.some(({ id }) => id === ctx.state.id)
-      if (ready || mode === 'no') {
-        const founders = ready ? members.slice(0, MEMBERS_MAX) : set.members
-        const shard = ctx.facts.describeShard()
-        const provisionalIn = this.contacts.values().some(each => each.cannotAbandon) ? undefined : set.epoch
-        this.change({ founding: false, provisionalIn, mode, members: founders, shard })
-      } else if (mode !== set.mode) this.change({ mode })
-      return
-    }
-    if (isProvisional(set) && this.isAgreed) return this.change({ provisionalIn: undefined })
-    if (!this.hasLease || !ctx.facts.isShardSettled() || this.owesMode(mode)) return
-    if (set.ending || mode === 'no') {
-      if (!set.ending) this.change({ ending: true })
-      else if (this.isSaved()) this.change({ mode: 'no' })
-      return
-    }
-    const members = this.mayChangeMembers() ? nextMembers(set, statuses, least) : null
-    const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
-    if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return
-    this.change({ mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) })
-  }
-
-  /**
-   * A write waits for a majority's fsync, and an operator sets a weaker mode. If that took effect at once,
-   * the write would be confirmed with less than it was promised. So the change waits while this is true:
-   * until the writes before it are committed or given up.
-   */
-  private owesMode(mode: QuorumMode): boolean {
-    const { facts } = this.ctx
-    if (QUORUM_MODES.indexOf(mode) >= QUORUM_MODES.indexOf(this.set.mode) || this.set.ending) {
-      this.weakenedAt = -1
-      return false
-    }
-    if (this.weakenedAt < 0) this.weakenedAt = facts.log.end
-    // After the timeout their connections are closed, and the weaker mode may be the way out.
-    if (this.commitOffset < this.weakenedAt && facts.commit.stalledMs < facts.timeoutMs()) return true
-    this.weakenedAt = -1
-    return false
+    const changes = this.reconfiguration.due()
+    if (changes !== null) this.change(changes)
   }
 
   /** Whether all members have saved the present version. */
-  private get isAgreed(): boolean {
+  get isAgreed(): boolean {
     return this.set.members.every(({ id }) => this.hasSaved(id, this.set.version))
   }
 
   /** Whether a majority has saved that version. */
-  private isSaved(version = this.set.version): boolean {
+  isSaved(version = this.set.version): boolean {
     return mostMembers(this.set, id => this.hasSaved(id, version))
   }
 
@@ -416,40 +363,6 @@ export class Leader {
     const { failure, saved, state } = this.ctx
     if (id !== state.id) return this.contact(id).version >= version
     return failure === null && saved.set?.epoch === this.set.epoch && this.set.version >= version
-  }
-
-  /**
-   * A write is committed on A and B of the set ABC. D and E are added, and C, D and E are a majority without
-   * the write, which could elect one of them. So the members change only when a majority of the present
-   * version has saved that version and holds all that is committed.
-   */
-  private mayChangeMembers(): boolean {
-    const offset = this.commitOffset
-    const hasAll = (id: string): boolean => this.confirmedBy(id) >= offset
-    return offset >= this.term.from && this.isSaved() && mostMembers(this.set, hasAll)
-  }
-
-  private statuses(): Standing[] {
-    const { ctx, set } = this
-    const me = ctx.self
-    const listed = (id: string): Address | undefined => set.members.find(member => member.id === id)
-    const host = me.host || ctx.seenAs || (listed(me.id)?.host ?? '')
-    // Under load a replica never has the latest commit offset, so one that has a recent one counts as caught
-    // up.
-    const target = Math.max(this.term.from, ctx.facts.commit.recentOffset)
-    const statuses = [{ member: { ...me, host }, caughtUp: this.confirmedBy(me.id) >= target, gone: false }]
-    for (const id of new Set([...set.members.map(member => member.id), ...this.contacts.keys()])) {
-      if (id === me.id) continue
-      const contact = this.contact(id)
-      const heard = this.isHeard(contact)
-      const address = heard ? contact.link!.address : listed(id)
-      const gone = contact.displaced || ctx.now - contact.heardAt > GONE_LEASES * set.leaseMs
-      const caughtUp = heard && !gone && (set.founding || contact.isBound) && this.confirmedBy(id) >= target
-      if (address !== undefined) {
-        statuses.push({ member: { id, host: address.host, port: address.port }, caughtUp, gone })
-      } else if (gone) this.contacts.delete(id)
-    }
-    return statuses
   }
 
   private change(changes: Partial<SyncSet>): void {

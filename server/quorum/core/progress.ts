@@ -1,5 +1,5 @@
-/** What the leader knows of the other servers, and what follows from that for the set and for timeouts. */
-import { MEMBERS_MAX, type Member, mostMembers, type SyncSet } from '../sync-set.ts'
+/** What the leader knows of the other servers, and what follows from that for timeouts. */
+import { mostMembers, type SyncSet } from '../sync-set.ts'
 import type { Feed, Link } from './events.ts'
 import { Level } from './member-state.ts'
 
@@ -67,27 +67,4 @@ export class Progress {
     if (advances) moved.clear()
     return advances
   }
-}
-
-export interface Standing {
-  /** With its current address. */
-  readonly member: Member
-  /** It answers, and has the committed writes. */
-  readonly caughtUp: boolean
-  /** It has not answered for long, or a new server answers at its address. */
-  readonly gone: boolean
-}
-
-/**
- * The members of the next version; null if they stay. A set grows before it shrinks, and never shrinks below
- * `least`. If ABC became ABCDE in one step, A and B could commit by the old version while C, D and E elect by
- * the new one. So each version differs from the last by one member, and their majorities overlap.
- */
-export function nextMembers({ members }: SyncSet, statuses: Standing[], least: number): Member[] | null {
-  const isMember = ({ member }: Standing): boolean => members.some(({ id }) => id === member.id)
-  const newcomer = statuses.find(status => status.caughtUp && !isMember(status))
-  if (newcomer !== undefined && members.length < MEMBERS_MAX) return [...members, newcomer.member]
-  const gone = statuses.find(status => status.gone && isMember(status))
-  const spare = members.length > least || newcomer !== undefined
-  return gone !== undefined && spare ? members.filter(({ id }) => id !== gone.member.id) : null
 }

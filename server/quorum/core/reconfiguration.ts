@@ -1,0 +1,172 @@
+/** Which change of the sync set is due next: of its stage, its mode or its members. */
+import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
+import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
+import type { Address } from '../../peers/address.ts'
+import {
+  isProvisional,
+  MEMBERS_MAX,
+  type Member,
+  mostMembers,
+  type SyncSet,
+  sameAddress,
+} from '../sync-set.ts'
+import type { Context } from './context.ts'
+import type { Term } from './member-state.ts'
+import type { Contact } from './progress.ts'
+
+export interface ReconfigurationFacts {
+  /** See `Commit`. */
+  readonly commit: Readonly<Record<'recentOffset' | 'stalledMs', number>>
+  /** `quorum-lease`, `quorum-min-servers` and `quorum-timeout`. */
+  leaseMs(): number
+  minServers(): number
+  timeoutMs(): number
+  /** See `Shard`. */
+  isShardSettled(): boolean
+  describeShard(): ShardRecord | undefined
+}
+
+/** See `Leader`. */
+interface LeaderView {
+  readonly set: SyncSet
+  readonly term: Term
+  readonly contacts: Map<string, Contact>
+  readonly commitOffset: number
+  readonly hasLease: boolean
+  readonly isAgreed: boolean
+  contact(id: string): Contact
+  confirmedBy(id: string): number
+  isHeard(contact: Contact): boolean
+  isSaved(): boolean
+}
+
+/** A member is removed when it has not answered for this many lease times. */
+const GONE_LEASES = 10
+
+export class Reconfiguration {
+  /** The end of the log when a weaker mode was asked for; -1 if none is. */
+  private weakenedAt = -1
+  private readonly ctx: Context<ReconfigurationFacts>
+  private readonly leader: LeaderView
+
+  constructor(ctx: Context<ReconfigurationFacts>, leader: LeaderView) {
+    this.ctx = ctx
+    this.leader = leader
+  }
+
+  /** Whether a change has waited for that commit offset. */
+  awaits(offset: number): boolean {
+    return this.weakenedAt >= 0 && offset >= this.weakenedAt
+  }
+
+  due(): Partial<SyncSet> | null {
+    const { ctx, leader } = this
+    const { set } = leader
+    const statuses = this.statuses()
+    const mode = ctx.state.directive
+    if (set.founding) return this.whileFounding(statuses, mode)
+    if (isProvisional(set) && leader.isAgreed) return { provisionalIn: undefined }
+    if (!leader.hasLease || !ctx.facts.isShardSettled() || this.owesMode(mode)) return null
+    if (set.ending) return leader.isSaved() ? { mode: 'no' } : null
+    if (mode === 'no') return { ending: true }
+    const current = new Map(statuses.map(({ member }) => [member.id, member]))
+    const leaseMs = ctx.facts.leaseMs()
+    const members = this.mayChangeMembers() ? nextMembers(set, statuses, ctx.facts.minServers()) : null
+    const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
+    if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return null
+    return { mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) }
+  }
+
+  private whileFounding(statuses: Standing[], mode: QuorumMode): Partial<SyncSet> | null {
+    const { facts, state } = this.ctx
+    const { contacts, set } = this.leader
+    const members = statuses.filter(({ caughtUp }) => caughtUp).map(({ member }) => member)
+    const ready = members.length >= facts.minServers() && members.some(({ id }) => id === state.id)
+    if (!ready && mode !== 'no') return mode === set.mode ? null : { mode }
+    return {
+      founding: false,
+      provisionalIn: contacts.values().some(each => each.cannotAbandon) ? undefined : set.epoch,
+      mode,
+      members: ready ? members.slice(0, MEMBERS_MAX) : set.members,
+      shard: facts.describeShard(),
+    }
+  }
+
+  /**
+   * A write waits for a majority's fsync, and an operator sets a weaker mode. If that took effect at once,
+   * the write would be confirmed with less than it was promised. So the change waits while this is true:
+   * until the writes before it are committed or given up.
+   */
+  private owesMode(mode: QuorumMode): boolean {
+    const { leader } = this
+    const { facts } = this.ctx
+    if (QUORUM_MODES.indexOf(mode) >= QUORUM_MODES.indexOf(leader.set.mode) || leader.set.ending) {
+      this.weakenedAt = -1
+      return false
+    }
+    if (this.weakenedAt < 0) this.weakenedAt = facts.log.end
+    // After the timeout their connections are closed, and the weaker mode may be the way out.
+    if (leader.commitOffset < this.weakenedAt && facts.commit.stalledMs < facts.timeoutMs()) return true
+    this.weakenedAt = -1
+    return false
+  }
+
+  /**
+   * A write is committed on A and B of the set ABC. D and E are added, and C, D and E are a majority without
+   * the write, which could elect one of them. So the members change only when a majority of the present
+   * version has saved that version and holds all that is committed.
+   */
+  private mayChangeMembers(): boolean {
+    const { leader } = this
+    const offset = leader.commitOffset
+    const hasAll = (id: string): boolean => leader.confirmedBy(id) >= offset
+    return offset >= leader.term.from && leader.isSaved() && mostMembers(leader.set, hasAll)
+  }
+
+  private statuses(): Standing[] {
+    const { ctx, leader } = this
+    const { set } = leader
+    const me = ctx.self
+    const listed = (id: string): Address | undefined => set.members.find(member => member.id === id)
+    const host = me.host || ctx.seenAs || (listed(me.id)?.host ?? '')
+    // Under load a replica never has the latest commit offset, so one that has a recent one counts as caught
+    // up.
+    const target = Math.max(leader.term.from, ctx.facts.commit.recentOffset)
+    const statuses = [{ member: { ...me, host }, caughtUp: leader.confirmedBy(me.id) >= target, gone: false }]
+    for (const id of new Set([...set.members.map(member => member.id), ...leader.contacts.keys()])) {
+      if (id === me.id) continue
+      const contact = leader.contact(id)
+      const heard = leader.isHeard(contact)
+      const address = heard ? contact.link!.address : listed(id)
+      const gone = contact.displaced || ctx.now - contact.heardAt > GONE_LEASES * set.leaseMs
+      const caughtUp = heard && !gone && (set.founding || contact.isBound) && leader.confirmedBy(id) >= target
+      if (address !== undefined) {
+        statuses.push({ member: { id, host: address.host, port: address.port }, caughtUp, gone })
+      } else if (gone) leader.contacts.delete(id)
+    }
+    return statuses
+  }
+}
+
+interface Standing {
+  /** With its current address. */
+  readonly member: Member
+  /** It answers, and has the committed writes. */
+  readonly caughtUp: boolean
+  /** It has not answered for long, or a new server answers at its address. */
+  readonly gone: boolean
+}
+
+/**
+ * The members of the next version; null if they stay. A set grows before it shrinks, and never shrinks below
+ * `least`. If ABC became ABCDE in one step, A and B could commit by the old version while C, D and E elect by
+ * the new one. So each version differs from the last by one member, and their majorities overlap.
+ */
+function nextMembers({ members }: SyncSet, statuses: Standing[], least: number): Member[] | null {
+  const isMember = ({ member }: Standing): boolean => members.some(({ id }) => id === member.id)
+  const newcomer = statuses.find(status => status.caughtUp && !isMember(status))
+  if (newcomer !== undefined && members.length < MEMBERS_MAX) return [...members, newcomer.member]
+  const gone = statuses.find(status => status.gone && isMember(status))
+  const spare = members.length > least || newcomer !== undefined
+  return gone !== undefined && spare ? members.filter(({ id }) => id !== gone.member.id) : null
+}
