@@ -131,7 +131,7 @@ export class SlotExport extends SlotOffer {
       case 'waiting-for-replicas':
         return this.forward()
       case 'paused':
-        return this.log!.offset < this.pausedAt ? this.forward() : this.offer()
+        return this.log!.offset < this.pausedAt || this.log!.isInTransaction ? this.forward() : this.offer()
       case 'offering':
         if (this.offered.isReached('brief') && !this.parts.cluster.isUnsaved)
           this.commit(this.offering!, 'committing')

@@ -12,6 +12,9 @@
  *
  * The commands run as those of a file do, so nothing expires, and are logged as they came. Before COMMIT any
  * error, and the loss of the connection, deletes what was imported.
+ *
+ * A transaction is logged as one, because a replica or a file may be left with only the start of our log. It
+ * comes between `SELECT 0 MULTI` and `SELECT 0 EXEC`: earlier releases refuse MULTI, and skip any SELECT.
  */
 
 import { withView } from '../../../shared/bytes/view.ts'
@@ -37,6 +40,8 @@ export class SlotImport extends SlotAcceptance {
   readonly client: Client
   /** Runs the commands. */
   private readonly applier: Client
+  /** The commands of a transaction whose end has not arrived. */
+  private queue: Args[] | null = null
 
   constructor(
     parts: MigrationParts,
@@ -108,18 +113,44 @@ export class SlotImport extends SlotAcceptance {
     }
     let found = parser.next()
     for (; found === REQUEST; found = parser.next()) {
-      const error = parser.args.argc === 0 ? null : this.apply(parser.args)
+      const error = parser.args.argc === 0 ? null : this.receive(parser.args)
       if (error !== null) return error
     }
     parser.retain()
     return found === BAD ? parser.error : null
   }
 
+  private receive(args: Args): string | null {
+    if (!args.is(0, 'SELECT')) {
+      if (this.queue === null) return this.apply(args)
+      this.queue.push(args.clone())
+    } else if (args.argc === 3) {
+      if (args.is(2, 'EXEC')) return this.applyQueue()
+      if (args.is(2, 'MULTI')) this.queue ??= []
+    }
+    return null
+  }
+
+  private applyQueue(): string | null {
+    const { propagation } = this.parts.engine
+    const queue = this.queue ?? []
+    this.queue = null
+    propagation.begin()
+    try {
+      for (const args of queue) {
+        const error = this.apply(args)
+        if (error !== null) return error
+      }
+      return null
+    } finally {
+      propagation.commit()
+    }
+  }
+
   private apply(logged: Args): string | null {
     const { engine, gates } = this.parts
     const { reply, keyspace } = engine.server
     const args = unwrapOptional(logged)
-    if (args.is(0, 'SELECT')) return null
     const entry = engine.find(args)
     if (entry === null) return `Unknown command '${args.text(0, 64)}'`
     const refusal = arityError(entry, args) ?? gates.checks.permission(this.client, entry, args)
@@ -150,6 +181,7 @@ export class SlotImport extends SlotAcceptance {
     const { shardId: shard } = cluster.topology.myself
     this.review()
     if (this.applier.parser.heldBytes() > 0) this.end('failed', 'The stream ends inside a command')
+    else if (this.queue !== null) this.end('failed', 'The stream ends inside a transaction')
     if (this.isOver) return
     const ends = { shard, peerId: source.id, peerShard: source.shardId }
     writeMarker(engine.server.metadata, { slots, commit: { state: 'taken', name, version, ...ends } })
@@ -159,6 +191,11 @@ export class SlotImport extends SlotAcceptance {
   /** Whether it still takes data. */
   get isOpen(): boolean {
     return !this.isOver && !this.isCommitted
+  }
+
+  protected override release(): boolean {
+    this.queue = null
+    return super.release()
   }
 
   protected override pass(): void {

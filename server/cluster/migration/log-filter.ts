@@ -1,6 +1,7 @@
 /** A reader of the command log that passes on the commands of some slots. */
 import { withView } from '../../../shared/bytes/view.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
+import { encodeRequest } from '../../../shared/resp/request.ts'
 import { MORE, REQUEST, RequestParser } from '../../../shared/resp/request-parser.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { CROSS_SLOT, slotOfRequest } from '../../engine/request-slot.ts'
@@ -9,12 +10,17 @@ import { unwrapOptional } from '../../log/optional-commands.ts'
 import type { CommandStream } from './job.ts'
 
 const STEP_BYTES = 16 * 1024
+/** See `import.ts`. */
+const MULTI = withView(encodeRequest(['SELECT', '0', 'MULTI']))
+const EXEC = withView(encodeRequest(['SELECT', '0', 'EXEC']))
 
 export class LogFilter implements LogReader {
   offset: number
   private readonly engine: Engine
   private readonly members: Uint8Array
   private readonly parser = new RequestParser()
+  /** A transaction is `begun` in the stream with its first command for our slots. */
+  private transaction: 'none' | 'read' | 'begun' = 'none'
 
   /** Begins at the end of the log, which is written from now on. `members` has a 1 for each slot. */
   constructor(engine: Engine, members: Uint8Array) {
@@ -32,10 +38,11 @@ export class LogFilter implements LogReader {
     return this.engine.server.replicationLog.committed - this.offset
   }
 
-  /**
-   * Reads some more; false if there is a command that cannot be assigned to a slot. MULTI and EXEC are left
-   * out: no client of the target sees the keys before the last command has arrived.
-   */
+  get isInTransaction(): boolean {
+    return this.transaction === 'begun'
+  }
+
+  /** Reads some more; false if there is a command that cannot be assigned to a slot. */
   read(stream: CommandStream): boolean {
     const { engine, parser } = this
     const bytes = withView(engine.server.replicationLog.read(this.offset, Math.min(this.lag, STEP_BYTES)))
@@ -44,12 +51,22 @@ export class LogFilter implements LogReader {
     for (; found === REQUEST; found = parser.next()) {
       const { buf, start, end } = parser.args
       const args = unwrapOptional(parser.args)
+      if (args.is(0, 'MULTI')) this.transaction = 'read'
+      else if (args.is(0, 'EXEC')) {
+        if (this.isInTransaction) stream.raw(EXEC, 0, EXEC.length)
+        this.transaction = 'none'
+      }
       const entry = engine.find(args)
       if (entry === null && !FRAMING.test(args.text(0))) return false
       if (entry === null || (entry.flags & flagBit.write) === 0) continue
       const slot = slotOfRequest(entry, args)
       if (slot === CROSS_SLOT) return false
-      if (slot >= 0 && this.members[slot] === 1) stream.raw(buf, start, end - start)
+      if (slot < 0 || this.members[slot] !== 1) continue
+      if (this.transaction === 'read') {
+        stream.raw(MULTI, 0, MULTI.length)
+        this.transaction = 'begun'
+      }
+      stream.raw(buf, start, end - start)
     }
     parser.retain()
     this.offset += bytes.length

@@ -58,6 +58,28 @@ test('values of every type arrive as they are, with the changes meanwhile, also 
   expect(scene.job(target)!.state).toBe('success')
 })
 
+test('a transaction during a migration is one in the log of the target, although it comes in pieces', () => {
+  const scene = new Scene(6, ['repl-backlog-size 10mb'])
+  const { source, target } = scene
+  scene.fill()
+  scene.begin()
+  scene.reach(source, 'snapshotting')
+  scene.world.network.cut(source.host, target.host)
+  scene.load(source, ['MULTI', 'INCR {b}n', `APPEND {b}long ${'y'.repeat(300_000)}`, 'DECR {b}n', 'EXEC'])
+  scene.load(source, ['INCR {b}n'])
+  const log = target.node.server.replicationLog
+  const from = log.end
+  scene.world.network.heal()
+  scene.reach(source, 'success')
+  let text = ''
+  while (from + text.length < log.end)
+    text += Buffer.from(log.read(from + text.length, log.end - from - text.length)).toString('latin1')
+  expect(text.match(/^(MULTI|EXEC|INCR|DECR|APPEND)/gm).join(' ')).toContain(
+    'MULTI INCR APPEND DECR EXEC INCR',
+  )
+  expect(scene.ask(target, 'INCR {b}n')).toBe(':2')
+})
+
 test('slots move to a target with an append only file, whose reply to WAITAOF has several lines', () => {
   const scene = new Scene(3, ['appendonly yes'])
   scene.fill()
