@@ -18,12 +18,13 @@
  */
 
 import { withView } from '../../../shared/bytes/view.ts'
-import { Client, clientState } from '../../../shared/client/client.ts'
+import { Client, clientState, type Queued } from '../../../shared/client/client.ts'
 import { NullTransport } from '../../../shared/client/null-transport.ts'
-import { flagBit } from '../../../shared/command/entry.ts'
+import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../../shared/resp/request-parser.ts'
 import { arityError } from '../../engine/admission/unknown-command.ts'
+import { pushCopy } from '../../engine/queued-copy.ts'
 import { slotOfRequest } from '../../engine/request-slot.ts'
 import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
@@ -41,7 +42,7 @@ export class SlotImport extends SlotAcceptance {
   /** Runs the commands. */
   private readonly applier: Client
   /** The commands of a transaction whose end has not arrived. */
-  private queue: Args[] | null = null
+  private queue: Queued[] | null = null
 
   constructor(
     parts: MigrationParts,
@@ -120,15 +121,22 @@ export class SlotImport extends SlotAcceptance {
     return found === BAD ? parser.error : null
   }
 
-  private receive(args: Args): string | null {
-    if (!args.is(0, 'SELECT')) {
-      if (this.queue === null) return this.apply(args)
-      this.queue.push(args.clone())
-    } else if (args.argc === 3) {
-      if (args.is(2, 'EXEC')) return this.applyQueue()
-      if (args.is(2, 'MULTI')) this.queue ??= []
+  private receive(logged: Args): string | null {
+    const args = unwrapOptional(logged)
+    if (args.is(0, 'SELECT')) {
+      if (args.argc === 3 && args.is(2, 'MULTI')) this.queue ??= []
+      return args.argc === 3 && args.is(2, 'EXEC') ? this.applyQueue() : null
     }
-    return null
+    const entry = this.parts.engine.find(args)
+    if (entry === null) return `Unknown command '${args.text(0, 64)}'`
+    if (this.queue === null) return this.apply(entry, args, logged)
+    try {
+      pushCopy(this.queue, entry, logged)
+      return null
+    } catch (error) {
+      if (isLackOfRoom(error)) return DOES_NOT_FIT
+      throw error
+    }
   }
 
   private applyQueue(): string | null {
@@ -137,8 +145,8 @@ export class SlotImport extends SlotAcceptance {
     this.queue = null
     propagation.begin()
     try {
-      for (const args of queue) {
-        const error = this.apply(args)
+      for (const { entry, args } of queue) {
+        const error = this.apply(entry, unwrapOptional(args), args)
         if (error !== null) return error
       }
       return null
@@ -147,12 +155,9 @@ export class SlotImport extends SlotAcceptance {
     }
   }
 
-  private apply(logged: Args): string | null {
+  private apply(entry: CommandEntry, args: Args, logged: Args): string | null {
     const { engine, gates } = this.parts
     const { reply, keyspace } = engine.server
-    const args = unwrapOptional(logged)
-    const entry = engine.find(args)
-    if (entry === null) return `Unknown command '${args.text(0, 64)}'`
     const refusal = arityError(entry, args) ?? gates.checks.permission(this.client, entry, args)
     if (refusal !== null) return refusal
     const unknown = CHUNK_COMMANDS.includes(entry.name) ? this.parts.chunkRefusal() : null

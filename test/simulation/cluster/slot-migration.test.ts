@@ -66,7 +66,7 @@ test('a transaction during a migration is one in the log of the target, although
   scene.reach(source, 'snapshotting')
   scene.world.network.cut(source.host, target.host)
   scene.load(source, ['MULTI', 'INCR {b}n', `APPEND {b}long ${'y'.repeat(300_000)}`, 'DECR {b}n', 'EXEC'])
-  scene.load(source, ['INCR {b}n'])
+  scene.load(source, ['INCR {b}n', 'MULTI', ...times(1000, () => 'INCR {b}n'), 'EXEC'])
   const log = target.node.server.replicationLog
   const from = log.end
   scene.world.network.heal()
@@ -77,7 +77,7 @@ test('a transaction during a migration is one in the log of the target, although
   expect(text.match(/^(MULTI|EXEC|INCR|DECR|APPEND)/gm).join(' ')).toContain(
     'MULTI INCR APPEND DECR EXEC INCR',
   )
-  expect(scene.ask(target, 'INCR {b}n')).toBe(':2')
+  expect(scene.ask(target, 'INCR {b}n')).toBe(':1002')
 })
 
 test('slots move to a target with an append only file, whose reply to WAITAOF has several lines', () => {
