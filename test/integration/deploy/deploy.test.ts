@@ -125,6 +125,8 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   }
   for (const name of names) run(name)
   await until(() => ask('server-1', 'INFO', 'replication'), /role:slave[\s\S]*master_link_status:up/)
+  // After a partial resync the link is up before the backlog is applied.
+  await until(() => ask('server-1', 'EXISTS', 'late'), /1/)
   expect(await ask('server-1', 'MGET', 'k', 'late')).toEqual(['v', 'write'])
 })
 
