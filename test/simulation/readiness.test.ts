@@ -56,7 +56,8 @@ describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
     const d = it.add('appendonly no')
     it.world.run(500)
     for (let n = 0; n < count; n++) it.ask(a, `SET ${n} x`)
-    it.world.runUntil(() => d.node.replication.linkUp())
+    // It catches up within a round trip.
+    for (let n = 0; n < 250_000 && !d.node.replication.linkUp(); n++) it.world.run(0.02)
     expect(seen(d)).toEqual({ codes: `catching-up${newcomer}`, ready: false, serving: false })
     it.world.runUntil(() => seen(d).ready || seen(d).serving, 1500)
     expect([seen(d).ready, d.node.server.keyspace.keys()]).toEqual([true, 20 + count])
