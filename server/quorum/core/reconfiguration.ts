@@ -3,6 +3,7 @@ import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
 import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
 import type { Address } from '../../peers/address.ts'
 import {
+  isMember,
   isProvisional,
   MEMBERS_MAX,
   type Member,
@@ -162,11 +163,11 @@ interface Standing {
  * `least`. If ABC became ABCDE in one step, A and B could commit by the old version while C, D and E elect by
  * the new one. So each version differs from the last by one member, and their majorities overlap.
  */
-function nextMembers({ members }: SyncSet, statuses: Standing[], least: number): Member[] | null {
-  const isMember = ({ member }: Standing): boolean => members.some(({ id }) => id === member.id)
-  const newcomer = statuses.find(status => status.caughtUp && !isMember(status))
+function nextMembers(set: SyncSet, statuses: Standing[], least: number): Member[] | null {
+  const { members } = set
+  const newcomer = statuses.find(status => status.caughtUp && !isMember(set, status.member.id))
   if (newcomer !== undefined && members.length < MEMBERS_MAX) return [...members, newcomer.member]
-  const gone = statuses.find(status => status.gone && isMember(status))
+  const gone = statuses.find(status => status.gone && isMember(set, status.member.id))
   const spare = members.length > least || newcomer !== undefined
   return gone !== undefined && spare ? members.filter(({ id }) => id !== gone.member.id) : null
 }
