@@ -29,7 +29,7 @@ const clusterErrors = {
   notServed: 'CLUSTERDOWN Hash slot not served',
 } as const
 
-const { asked, master, readsReplica } = clientState
+const { asked, master, multi, readsReplica } = clientState
 
 export class SlotRouter implements Router {
   readonly topology: Topology
@@ -84,6 +84,9 @@ export class SlotRouter implements Router {
     // MIGRATE moves what is here, and can move keys back.
     if ((importing || target !== undefined) && entry.name === 'migrate') return null
     if (target !== undefined) {
+      // EXEC decides for all keys. After an ASK for one, the client would write the others at the target too,
+      // where a failed MIGRATE may have left their copies.
+      if (client.has(multi) && entry.name !== 'exec') return null
       const { present, missing } = this.presence(requests)
       if (!missing) return null
       // With quorum writes the reply waits, as a read does: the keys' deletion could be undone.

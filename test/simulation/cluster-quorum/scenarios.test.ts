@@ -289,6 +289,26 @@ describe('slots that move', () => {
     expect([client.ask('ASKING'), client.ask(`GET ${KEY}`)]).toEqual(['+OK', ONE])
   })
 
+  test('a transaction is sent to the target only when all its keys have left', () => {
+    const it = new Scene(2)
+    const [[a], [b]] = [it.a, it.b]
+    const copied = `{${KEY}}copied`
+    it.demand(a, `MSET ${KEY} 1 ${copied} 1`)
+    it.openSlot()
+    const migrate = (key, option) => it.demand(a, `MIGRATE ${b.host} ${PORT} ${key} 0 1000 ${option}`)
+    const client = new VirtualClient(it.world, a.host)
+    const errors = () =>
+      ['MULTI', `INCR ${KEY}`, `INCR ${copied}`, 'EXEC']
+        .map(line => client.ask(line))
+        .filter(reply => reply[0] === '-')
+    // As after a MIGRATE of both that has got one reply.
+    migrate(KEY, 'REPLACE')
+    migrate(copied, 'COPY')
+    expect(errors()).toEqual([expect.stringMatching(/^-TRYAGAIN/)])
+    migrate(copied, 'REPLACE')
+    expect(errors()).toEqual([movedTo(b, 'ASK')])
+  })
+
   test('neither ASK nor the reply to SETSLOT leaves before a majority has its reason', () => {
     const it = new Scene(2)
     const [a, ...ofA] = it.a

@@ -122,8 +122,8 @@ export class Writer extends Client {
   private readonly mayDelete: boolean
   private count = 0
   private isStocked = false
-  /** The node that the last reply has named with ASK. */
-  private asked: Machine | undefined
+  /** After ASK: the node that it has named, and the dice that draw a change of the same keys again. */
+  private asked: { readonly server: Machine; readonly dice: SeededRandom } | undefined
 
   constructor(keeper: Keeper, history: History, tag: string, mayDelete: boolean) {
     super(keeper, history)
@@ -133,13 +133,15 @@ export class Writer extends Client {
 
   protected *act(): Task {
     const { asked, keeper, tag } = this
-    const server = asked ?? this.serverFor(tag, 0.1)
+    const server = asked?.server ?? this.serverFor(tag, 0.1)
     this.asked = undefined
     // If MULTI is refused, the lines of a pipeline run on their own.
     const opening = asked === undefined ? ['MULTI'] : ['ASKING', 'MULTI']
     if ((yield* this.ask(server, opening))[opening.length - 1] !== '+OK') return
     const n = this.count++
-    const change = this.isStocked ? drawChange(this.random, tag, n, this.mayDelete) : stock(tag, n)
+    const random = asked?.dice ?? this.random
+    const dice = random.copy()
+    const change = this.isStocked ? drawChange(random, tag, n, this.mayDelete) : stock(tag, n)
     const witness = keeper.witness(tag, server)
     const lines = [witness.line, ...change.lines, 'EXEC']
     const [request, replies] = yield* this.timed(server, lines)
@@ -148,8 +150,9 @@ export class Writer extends Client {
     witness.end(outcome, Number(/^\*\d+\r\n:(\d+)/.exec(reply ?? '')?.[1] ?? 0))
     this.history.writes.push({ ...request, ...change, tag, witness, outcome })
     this.isStocked ||= outcome === 'acknowledged'
-    const named = /^-ASK \d+ (.*):/.exec(replies[0] ?? '')?.[1]
-    this.asked = keeper.servers.find(({ host }) => host === named)
+    const named = /^-ASK \d+ (.*):/.exec(replies.find(each => each.startsWith('-')) ?? '')?.[1]
+    const target = keeper.servers.find(({ host }) => host === named)
+    this.asked = target && { server: target, dice }
   }
 }
 

@@ -15,6 +15,11 @@ export class SeededRandom implements Random {
     return random
   }
 
+  /** One that draws the same numbers from here on. */
+  copy(): SeededRandom {
+    return SeededRandom.fromState(this.state)
+  }
+
   /** Uniform in [0, 1). */
   unit(): number {
     this.state = (this.state + 0x6d2b79f5) >>> 0
