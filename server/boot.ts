@@ -84,7 +84,7 @@ async function check(argv: string[]): Promise<void> {
 async function run(given: Given, build: Build): Promise<void> {
   const config = defaultConfig()
   const { store, settings } = config
-  const files = new SystemFiles()
+  const files = new SystemFiles(workers.syncs)
   const { configFile, warnings } = readConfiguration(given, config, files, build.redisVersion)
   if (mustDaemonize(store.bool('daemonize'), supervisor(store.text('supervised')) !== null)) {
     await startDaemon(given.stdin ? readStdin() : null)

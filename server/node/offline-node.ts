@@ -84,6 +84,7 @@ function noFiles(): Files {
     directory: () => '/',
     resolve: name => name,
     existsNow: () => false,
+    isSyncing: () => false,
     changeDirectoryNow: missing,
     infoNow: missing,
     listNow: missing,

@@ -69,6 +69,8 @@ export interface OpenFile {
 }
 
 export interface Files {
+  /** Whether any file or directory is being synced. A write to another file may have to wait for that. */
+  isSyncing(): boolean
   /** The working directory. */
   directory(): string
   changeDirectoryNow(path: string): void

@@ -38,7 +38,7 @@ export type ToWorker =
 
 /** Begins a job. A stream goes to the given sockets; without any, in pieces to the main thread. */
 export type JobOrder = { order: ImageOrder; counters: Int32Array } & (
-  | ({ kind: 'file' } & Replacement)
+  | ({ kind: 'file'; syncs: SharedArrayBuffer } & Replacement)
   | { kind: 'stream'; sockets: readonly number[] }
 )
 

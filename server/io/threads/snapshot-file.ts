@@ -8,6 +8,7 @@ import type { ImageOrder } from '../../persistence/worker-image.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import { ImageThread } from './image-thread.ts'
 import type { ToWorker } from './messages.ts'
+import { workers } from './workers.ts'
 
 export class SnapshotFile extends ImageThread implements WorkerFile {
   error: string | null
@@ -34,7 +35,7 @@ export class SnapshotFile extends ImageThread implements WorkerFile {
     const { order, counters } = this
     const early = this.early!
     this.early = null
-    this.post({ kind: 'file', order, counters, ...this.place })
+    this.post({ kind: 'file', order, counters, syncs: workers.syncs.memory, ...this.place })
     for (const [message, transfer] of early) this.post(message, ...transfer)
   }
 

@@ -8,6 +8,7 @@ import { copyOf } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import { AtomicFile } from '../../../shared/disk/atomic-file.ts'
 import { SystemFiles } from '../../../shared/io/disk/files.ts'
+import { SyncCount } from '../../../shared/io/disk/sync-count.ts'
 import { yieldProcessor } from '../../../shared/io/libc.ts'
 import { RecordCopies } from '../../keyspace/snapshot/record-copies.ts'
 import { WorkerImage } from '../../persistence/worker-image.ts'
@@ -50,7 +51,7 @@ export class SnapshotJob {
   constructor(port: MessagePort, job: JobOrder) {
     this.port = port
     this.counters = job.counters
-    if (job.kind === 'file') this.file = new AtomicFile(new SystemFiles(), job)
+    if (job.kind === 'file') this.file = new AtomicFile(new SystemFiles(new SyncCount(job.syncs)), job)
     else if (job.sockets.length > 0) {
       Atomics.store(job.counters, Counter.adopted, 1)
       const sent = (bytes: number): void => this.say({ kind: 'sent', bytes })

@@ -10,6 +10,7 @@
 
 import { availableParallelism } from 'node:os'
 import type { Worker } from 'node:worker_threads'
+import { SyncCount } from '../../../shared/io/disk/sync-count.ts'
 import { loadLibc } from '../../../shared/io/libc.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
 import { CHUNK_BYTES } from '../../memory/chunk.ts'
@@ -38,6 +39,8 @@ export interface WorkerUser {
 }
 
 class Workers {
+  /** Of the data's disk, by the main thread and the workers. */
+  readonly syncs = new SyncCount()
   /** False when there are too few descriptors for a thread that has no snapshot to make. */
   keepsOne = true
   /** The directive `warm-up`. */

@@ -7,8 +7,8 @@
  * written and synced as one group.
  *
  * Unless each group is synced, what a turn has logged is written at once, before its replies leave: that is a
- * copy into the system's cache (3 us). While a sync is under way, such a write may have to wait for it (46
- * ms, measured on ext4); so another thread does it, and the replies wait.
+ * copy into the system's cache (3 us). While any file is being synced, such a write may have to wait for
+ * that (46 ms, measured on ext4), or hang with it; so another thread does it, and the replies wait.
  *
  * A failed write is cut off and retried a second later, as long as necessary; meanwhile `error` has the
  * reason, and the log keeps the unwritten bytes. After a failed sync it is unknown what the system has kept:
@@ -221,7 +221,7 @@ export class AofWriter implements LogReader {
 
   /** Writes what was logged, unless that could block or must wait. Not used with `always`. */
   writeNow(): void {
-    if (!this.always) this.writeAtOnce()
+    if (!this.always && !this.file.isDiskSyncing()) this.writeAtOnce()
   }
 
   /** Writes everything logged so far, followed by `line`; false if that is not possible at once. */

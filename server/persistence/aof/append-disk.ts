@@ -28,6 +28,8 @@ export interface AppendFile extends LogPart {
    * another call is under way: the system would block us until that ends.
    */
   writeNow(bytes: Uint8Array): number | string
+  /** Whether the sync of another file could block `writeNow`. */
+  isDiskSyncing(): boolean
   /**
    * Why the disk has no room for much more, although what was written so far fits; null when there is enough
    * room, or when the system cannot tell. If there was none, it is looked for again.

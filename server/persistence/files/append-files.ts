@@ -173,6 +173,7 @@ class Appending implements AppendFile {
   write(bytes: Uint8Array, done: (written: number, error: string | null) => void): void {
     this.busy++
     this.file.write(bytes, 0, bytes.length, (error, written) => {
+      if (error === null) this.reserved -= written
       this.answer(error, reason => done(reason === null ? written : 0, reason))
     })
   }
@@ -187,6 +188,10 @@ class Appending implements AppendFile {
       if (error instanceof FileError) return error.message
       throw error
     }
+  }
+
+  isDiskSyncing(): boolean {
+    return this.files.isSyncing()
   }
 
   shortage(): string | null {

@@ -49,6 +49,7 @@ import {
 import { dropCache, reserveSpace } from '../libc.ts'
 import { systemReason } from './config-files.ts'
 import { FileLock } from './file-lock.ts'
+import { SyncCount } from './sync-count.ts'
 import { syncDirectory, syncDirectoryNow } from './sync-directory.ts'
 
 type Failure = NodeJS.ErrnoException | null
@@ -88,9 +89,18 @@ function bitsOf(model: Stats | null, otherwise = PERMISSIONS): number {
 
 export class SystemFiles implements Files {
   readonly opened = new Set<OpenFile>()
+  readonly syncs: SyncCount
   private readonly lock = new FileLock()
   private readonly clusterLock = new FileLock()
   private closed = false
+
+  constructor(syncs: SyncCount = new SyncCount()) {
+    this.syncs = syncs
+  }
+
+  isSyncing(): boolean {
+    return this.syncs.value > 0
+  }
 
   directory(): string {
     return process.cwd()
@@ -151,7 +161,7 @@ export class SystemFiles implements Files {
   }
 
   syncDirectoryNow(path: string): void {
-    now(() => syncDirectoryNow(path))
+    this.syncs.during(() => now(() => syncDirectoryNow(path)))
   }
 
   renameNow(from: string, to: string): void {
@@ -186,7 +196,8 @@ export class SystemFiles implements Files {
   }
 
   syncDirectory(path: string, done: Done): void {
-    syncDirectory(path, error => this.report(done, error, null))
+    const synced = (error: Failure): void => this.report(done, error, null)
+    syncDirectory(path, this.syncs.until(synced))
   }
 
   rename(from: string, to: string, done: Done): void {
@@ -244,7 +255,8 @@ class SystemFile implements OpenFile {
   }
 
   syncNow(scope: SyncScope): void {
-    now(() => (scope === 'data' ? fdatasyncSync(this.fd) : fsyncSync(this.fd)))
+    const sync = scope === 'data' ? fdatasyncSync : fsyncSync
+    this.files.syncs.during(() => now(() => sync(this.fd)))
   }
 
   truncateNow(length: number): void {
@@ -274,8 +286,8 @@ class SystemFile implements OpenFile {
   }
 
   sync(scope: SyncScope, done: Done): void {
-    if (scope === 'data') fdatasync(this.fd, this.call(done))
-    else fsync(this.fd, this.call(done))
+    const sync = scope === 'data' ? fdatasync : fsync
+    sync(this.fd, this.files.syncs.until(this.call(done)))
   }
 
   truncate(length: number, done: Done): void {

@@ -63,6 +63,19 @@ describe.each(Object.keys(SITES))('with %s', kind => {
     expect(primary.node.replication.isReplica()).toBe(true)
   })
 
+  test(`${HANGS} in the sync of a snapshot`, () => {
+    const { group, key, world } = SITES[kind](['quorum-writes receipt'])
+    const primary = group.find(({ node }) => !node.replication.isReplica())!
+    const client = new VirtualClient(world, primary.host)
+    primary.disk.hangs = 'at a sync'
+    client.ask('BGSAVE')
+    world.runUntil(() => primary.disk.hangs === 'yes')
+    expect(primary.node.persistence.aof.progress.syncsNow).toBe(false)
+    client.send(`SET ${key} 1`)
+    world.run(3000)
+    expect([primary.isPaused, primary.node.replication.isReplica()]).toEqual([false, true])
+  })
+
   test('the primary stays if only a replica that is never promoted has a faster disk', () => {
     const { group, key, world } = SITES[kind]([])
     const [fast, slow] = group.filter(({ node }) => node.replication.isReplica())

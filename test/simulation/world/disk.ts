@@ -169,6 +169,7 @@ export class VirtualFiles implements Files {
   private readonly life: Life
   private cwd = '/'
   private isInBackground = false
+  private syncs = 0
 
   constructor(disk: VirtualDisk, life: Life) {
     this.disk = disk
@@ -189,8 +190,12 @@ export class VirtualFiles implements Files {
       this.isInBackground = true
       const result = attempt(call)
       this.isInBackground = false
-      life.in(delayMs(), () => done(result instanceof FileError ? result : null, result as T))
+      life.in(delayMs(), () => {
+        if (kind === 'sync') this.syncs--
+        done(result instanceof FileError ? result : null, result as T)
+      })
     }
+    if (kind === 'sync') this.syncs++
     life.in(delayMs() + (kind === 'sync' ? disk.syncMs : 0), make)
   }
 
@@ -233,6 +238,10 @@ export class VirtualFiles implements Files {
     if (old !== undefined) old.links--
     if (entry === null) names.delete(base)
     else names.set(base, entry)
+  }
+
+  isSyncing(): boolean {
+    return this.syncs > 0
   }
 
   directory(): string {

@@ -232,6 +232,10 @@ class ModelFile implements AppendFile {
     return taken === 0 ? 'No space left on device' : taken
   }
 
+  isDiskSyncing(): boolean {
+    return false
+  }
+
   shortage(): string | null {
     return this.disk.shortage
   }
