@@ -203,6 +203,11 @@ export class Confirmation {
     return logged > this.confirmed
   }
 
+  /** Whether popped elements are to leave before the replicas get the log (`Outbox.sendAhead`). */
+  get popsGoFirst(): boolean {
+    return this.replicas.size > 0 && !this.commit.isEnforced
+  }
+
   /** Writes what was logged as the first reply would, so that the replicas get it after the file. */
   writeAhead(): void {
     this.holds(this.log.committed)

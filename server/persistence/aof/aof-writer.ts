@@ -7,7 +7,7 @@
  * written and synced as one group.
  *
  * Unless each group is synced, what a turn has logged is written at once, before its replies leave: that is a
- * copy into the system's cache (3 us). While any file is being synced, such a write may have to wait for
+ * copy into the system's cache (3 us). While a file is being synced, such a write may have to wait for
  * that (46 ms, measured on ext4), or hang with it; so another thread does it, and the replies wait.
  *
  * A failed write is cut off and retried a second later, as long as necessary; meanwhile `error` has the
@@ -221,7 +221,9 @@ export class AofWriter implements LogReader {
 
   /** Writes what was logged, unless that could block or must wait. Not used with `always`. */
   writeNow(): void {
-    if (!this.always && !this.file.isDiskSyncing()) this.writeAtOnce()
+    if (this.always) return
+    // The replicas would overtake a pop whose reply waits, and a kill would then lose the element.
+    if (this.server.confirmation.popsGoFirst || !this.file.isDiskSyncing()) this.writeAtOnce()
   }
 
   /** Writes everything logged so far, followed by `line`; false if that is not possible at once. */
@@ -336,6 +338,7 @@ export class AofWriter implements LogReader {
       observe.aofWrite((clock.monotonicUs() - before) / 1e6)
       if (written < piece.length) this.cutOff(written, piece.length, error)
       else {
+        if (!this.always && !this.syncing) this.file.keepReserve()
         this.accept(written)
         this.recovered(null, this.failures.sync)
       }

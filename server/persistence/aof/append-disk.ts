@@ -35,6 +35,8 @@ export interface AppendFile extends LogPart {
    * room, or when the system cannot tell. If there was none, it is looked for again.
    */
   shortage(): string | null
+  /** Reserves more room if little is left, as `writeNow` does, and under the same condition. */
+  keepReserve(): void
   /** `writeNow` for all bytes or none; returns whether they were written. */
   writeWholeNow(bytes: Uint8Array): boolean
   /** Whether the file has been deleted, so that further writes are lost. */

@@ -182,7 +182,7 @@ class Appending implements AppendFile {
     try {
       const written = this.file.writeNow(bytes, 0, bytes.length)
       this.reserved -= written
-      if (this.reserved < RESERVE_MIN) this.reserve()
+      this.keepReserve()
       return written
     } catch (error) {
       if (error instanceof FileError) return error.message
@@ -197,6 +197,10 @@ class Appending implements AppendFile {
   shortage(): string | null {
     if (this.noRoom !== null && this.busy === 0 && !this.closed) this.reserve()
     return this.noRoom
+  }
+
+  keepReserve(): void {
+    if (this.reserved < RESERVE_MIN) this.reserve()
   }
 
   private reserve(): void {

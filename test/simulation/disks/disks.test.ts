@@ -1,6 +1,7 @@
 /* Slow and hung disks, with the settings of `holdfast up`. */
 import { describe, expect, test } from 'vitest'
 import { runTask } from '../../../server/scheduler/task.ts'
+import { FileError } from '../../../shared/ports/files.ts'
 import { Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
 import { Appliance, SERVER_PORT } from '../scenarios/appliance.ts'
@@ -105,6 +106,39 @@ test('a replica whose disk has recovered takes over from one that hangs', () => 
   it.world.run(4000)
   for (const { disk } of replicas) disk.repair()
   expect(holdTrial(sentinelSite(it), HANGS, 0)).toBeLessThan(3000)
+})
+
+describe('while a snapshot is being synced', () => {
+  function syncing(config: string) {
+    const it = new Trio(`appendfsync no\n${config}`)
+    const [primary] = it.servers
+    expect(it.ask(primary, 'RPUSH jobs one')).toBe(':1')
+    primary.disk.syncMs = 5000
+    it.ask(primary, 'BGSAVE')
+    it.world.run(500)
+    return { it, primary }
+  }
+
+  test('without quorum writes, a popped element does not wait for another thread', () => {
+    const { it, primary } = syncing('')
+    primary.disk.slowestMs = 1000
+    const client = it.connect(primary)
+    client.send('LPOP jobs')
+    it.world.run(5)
+    expect(client.replies).toEqual(['$3\r\none'])
+  })
+
+  test('a disk that fills refuses a write before it runs', () => {
+    const { it, primary } = syncing('quorum-writes receipt')
+    const { file } = primary.node.persistence.aof.progress
+    // The simulated disk reserves nothing by itself.
+    file.reserved = 0
+    file.file.reserveNow = () => {
+      throw new FileError('ENOSPC', 'No space left on device')
+    }
+    expect(it.ask(primary, 'SET a 1')).toBe('+OK')
+    expect(it.ask(primary, 'SET b 1')).toMatch(/^-MISCONF/)
+  })
 })
 
 test('sentinels with slow disks need one election', () => {

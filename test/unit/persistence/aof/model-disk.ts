@@ -240,6 +240,8 @@ class ModelFile implements AppendFile {
     return this.disk.shortage
   }
 
+  keepReserve(): void {}
+
   reader() {
     const read = (bytes: Uint8Array, position: number, done: (ok: boolean) => void) =>
       this.disk.ask(() => done(this.file.content.copy(bytes, 0, position) === bytes.length))
