@@ -215,7 +215,7 @@ keepFinds([
     'a founder that was promoted before it heard of the finished set does not stop the others',
     'MASTER MODE enabled',
     {
-      seed: 800616,
+      seed: 800642,
       setup: {
         servers: 3,
         sentinels: 3,
