@@ -15,14 +15,14 @@ const LAG_MS = 150
 /** Enough for a failover and a second founding. */
 const FOUNDING_MS = 3000
 
-function isolate(outgoing: boolean, incoming: boolean): Strike {
-  return ({ hosts, world }, server, ms) => {
-    for (const { host } of hosts.filter(other => other !== server)) {
-      if (outgoing) world.network.cut(server.host, host)
-      if (incoming) world.network.cut(host, server.host)
+function cutOff({ hosts, world }: Deployment, servers: Machine[], ms: number, only?: 'out' | 'in'): void {
+  for (const { host } of hosts.filter(other => !servers.includes(other as Machine))) {
+    for (const server of servers) {
+      if (only !== 'in') world.network.cut(server.host, host)
+      if (only !== 'out') world.network.cut(host, server.host)
     }
-    world.time.after(ms, () => world.network.heal())
   }
+  world.time.after(ms, () => world.network.heal())
 }
 
 const STRIKES = {
@@ -35,9 +35,9 @@ const STRIKES = {
     deployment.bootIn(server, ms)
   },
   pause: (_, server, ms) => server.pause(ms),
-  isolation: isolate(true, true),
-  'nothing leaves': isolate(true, false),
-  'nothing arrives': isolate(false, true),
+  isolation: (deployment, server, ms) => cutOff(deployment, [server], ms),
+  'nothing leaves': (deployment, server, ms) => cutOff(deployment, [server], ms, 'out'),
+  'nothing arrives': (deployment, server, ms) => cutOff(deployment, [server], ms, 'in'),
   reset({ world }, server) {
     for (const socket of [...world.network.sockets]) if (socket.life.host === server.host) socket.reset()
   },
@@ -80,16 +80,6 @@ function ambush(deployment: Deployment, dice: SeededRandom, ms: number): void {
 }
 
 /** Two servers are cut off from all other hosts, for so long that those can replace them. */
-function cutOff({ hosts, world }: Deployment, pair: Machine[], ms: number): void {
-  for (const { host } of hosts.filter(other => !pair.includes(other as Machine))) {
-    for (const server of pair) {
-      world.network.cut(server.host, host)
-      world.network.cut(host, server.host)
-    }
-  }
-  world.time.after(ms, () => world.network.heal())
-}
-
 /** Strikes while the founders hear that their set is complete, each time until the result is called. */
 export function ambushFounding(deployment: Deployment, dice: SeededRandom): () => void {
   const { world } = deployment
