@@ -1,5 +1,5 @@
 /* A cluster in which each shard has a sync set. */
-import { type ClusterSetup, clusterOf, Shards } from '../cluster/shards.ts'
+import { type ClusterSetup, clusterOf, idOf, Shards } from '../cluster/shards.ts'
 import { statusOf } from '../quorum/status.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
@@ -41,6 +41,20 @@ export class QuorumShards extends Shards {
     )
     this.homes.set(server.disk, shard)
     if (nodes !== null) server.disk.install('/nodes.conf', nodes)
+  }
+
+  /**
+   * A server is told to replicate a node. `holdfast cluster fix` knows a blank disk only by its address, so
+   * after a change of addresses it may take the place of another blank one, which gets its place in return.
+   */
+  rehome({ disk }: Machine, primaryId: string, blank: ReadonlySet<VirtualDisk>): void {
+    const { homes } = this
+    const primary = this.servers.find(server => server.isReady && idOf(server) === primaryId)
+    if (primary === undefined || !blank.has(disk)) return
+    const other = this.nodesOf(this.shardOf(primary)).find(each => each !== primary && blank.has(each.disk))
+    if (other === undefined) return
+    homes.set(other.disk, homes.get(disk)!)
+    homes.set(disk, this.shardOf(primary))
   }
 
   /** Also what is wrong with a sync set. */

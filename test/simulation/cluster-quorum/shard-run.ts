@@ -87,7 +87,8 @@ export class ShardRun {
         new Damage({ servers: () => shards.nodesOf(shard), syncedSince }, shards.world.time, this.losses),
     )
     this.operator = new Operator(shards, this.grounds(), this.tally)
-    shards.onRequest = (server, [, subcommand]) => {
+    shards.onRequest = (server, [, subcommand, id]) => {
+      if (subcommand === 'REPLICATE') shards.rehome(server, String(id), this.operator.blank)
       if (subcommand === 'ACCEPT-LOSS') this.damageAt(server).accepted()
       if (subcommand === 'SETSLOT') this.journal.moves++
     }
