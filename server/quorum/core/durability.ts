@@ -160,13 +160,17 @@ export class Durability {
    */
   settle(term: Term | null): void {
     const { ctx } = this
-    if (term === null || !this.follows(term) || ctx.failure !== null || ctx.isSaving) return
+    if (this.closed || ctx.failure !== null || ctx.isSaving) return
     const level = this.wanted()
     const held = this.offsetAt(level)
     const { state } = ctx
-    if (!counts(state, term) && held >= term.from) {
+    const rises = level > state.level && held >= this.confirmed && held >= 0
+    if (term === null || !this.follows(term)) {
+      // A new file may be complete only after the leader is gone; it must count after a restart.
+      if (rises && this.confirmed >= 0 && this.intact) ctx.save({ level })
+    } else if (!counts(state, term) && held >= term.from) {
       ctx.save({ ...this.reached(term), intact: true, level })
-    } else if (level < state.level || (level > state.level && held >= this.confirmed && held >= 0)) {
+    } else if (level < state.level || rises) {
       ctx.save({ level })
     }
   }

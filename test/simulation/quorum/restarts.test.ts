@@ -280,3 +280,27 @@ describe('an uncommitted tail', () => {
     },
   )
 })
+
+test('an append only file that gets its base between two leaders counts after a kill', () => {
+  const it = new Trio('quorum-writes receipt\nappendonly no\nsave ""\nrdb-key-save-delay 500000')
+  const [leader, ...others] = it.servers
+  it.ask(leader, 'MSET a 1 b 1 c 1')
+  for (const server of others) {
+    it.ask(server, 'CONFIG SET appendonly yes')
+    it.ask(server, 'CONFIG REWRITE')
+  }
+  expect(it.ask(leader, 'INCR a')).toBe(':2')
+  leader.kill()
+  // This ends the leader's term for them, as a vote does.
+  for (const server of others) it.ask(server, 'REPLICAOF 10.0.1.9 6379')
+  const states = () => others.map(({ node }) => node.persistence.aof.state)
+  expect(states()).toEqual(['starting', 'starting'])
+  it.world.run(3000)
+  expect(states()).toEqual(['on', 'on'])
+  for (const server of others) server.kill()
+  for (const server of others) server.boot()
+  it.world.runUntil(() => others.every(({ isReady }) => isReady))
+  it.ask(others[0], 'REPLICAOF NO ONE')
+  it.until(others[0], 'state', 'leader')
+  expect(it.ask(others[0], 'INCR a')).toBe(':3')
+})
