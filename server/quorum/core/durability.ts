@@ -161,18 +161,24 @@ export class Durability {
   settle(term: Term | null): void {
     const { ctx } = this
     if (this.closed || ctx.failure !== null || ctx.isSaving) return
+    if (term === null || !this.follows(term)) return this.settleAlone()
     const level = this.wanted()
     const held = this.offsetAt(level)
     const { state } = ctx
-    const rises = level > state.level && held >= this.confirmed && held >= 0
-    if (term === null || !this.follows(term)) {
-      // A new file may be complete only after the leader is gone; it must count after a restart.
-      if (rises && this.confirmed >= 0 && this.intact) ctx.save({ level })
-    } else if (!counts(state, term) && held >= term.from) {
+    if (!counts(state, term) && held >= term.from) {
       ctx.save({ ...this.reached(term), intact: true, level })
-    } else if (level < state.level || rises) {
+    } else if (level < state.level || (level > state.level && held >= this.confirmed && held >= 0)) {
       ctx.save({ level })
     }
+  }
+
+  /** Between two leaders nothing is confirmed, but the file may get its base, or lose bytes in a sync. */
+  private settleAlone(): void {
+    const { facts, state } = this.ctx
+    if (!governs(state.set) || !this.intact) return
+    const level = this.wanted()
+    const rises = level > state.level && this.offsetAt(level) >= facts.log.committed
+    if (rises || (level < state.level && facts.aof.file.suspect)) this.ctx.save({ level })
   }
 
   /** The offset up to which we have that stream, at `level`; -1 while we do not count. */

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { encodeRequest } from '../../../shared/resp/request.ts'
 import type { Machine } from '../world/machine.ts'
+import { statusOf } from './status.ts'
 import { Trio } from './trio.ts'
 
 const command = (line: string) => Buffer.from(encodeRequest(line.split(' '))).toString('latin1')
@@ -303,4 +304,22 @@ test('an append only file that gets its base between two leaders counts after a 
   it.ask(others[0], 'REPLICAOF NO ONE')
   it.until(others[0], 'state', 'leader')
   expect(it.ask(others[0], 'INCR a')).toBe(':3')
+})
+
+test('a member whose sync fails between two leaders does not count after a kill', () => {
+  const it = new Trio('quorum-writes receipt\nrdb-key-save-delay 1000000')
+  const [leader, member] = it.servers
+  it.ask(leader, 'SET a 1')
+  it.world.run(5)
+  leader.kill()
+  it.ask(member, 'REPLICAOF 10.0.1.9 6379')
+  member.disk.failsSyncs = true
+  it.world.runUntil(() => member.node.persistence.aof.suspect)
+  member.disk.failsSyncs = false
+  it.world.run(500)
+  expect(member.node.persistence.aof.suspect).toBe(true)
+  member.kill()
+  member.boot()
+  it.world.runUntil(() => member.isReady)
+  expect(statusOf(member).isIntact).toBe(false)
 })
