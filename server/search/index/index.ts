@@ -89,6 +89,8 @@ export class Index {
   private completeFields = -1
   /** The latest expiry for which it has left something out. */
   private lapsed = 0
+  /** `KeyspaceState.setBack` at the last query. */
+  private setBack = 0
   private scan: Scan | null = newScan()
   /** It goes before the scan. */
   private restoration: Restoration | null = null
@@ -300,7 +302,7 @@ export class Index {
     const { keyspace } = this.surroundings
     // In a cluster, a query comes back after it has waited for other shards.
     this.checkAlive()
-    if (this.lapsed > keyspace.state.now + JITTER_MS) this.scanAgain()
+    this.followClock()
     while (this.completeFields < fields) {
       this.build()
       yield* this.pause(pause)
@@ -335,8 +337,12 @@ export class Index {
     return this.catchUp(this.isRebuilding ? 0 : -1, UNTIMED)
   }
 
-  /** The clock has been set back, so what was left out as expired may be alive again. */
-  private scanAgain(): void {
+  /** Scans again if the clock has been set back so far that what was left out as expired is alive. */
+  private followClock(): void {
+    const { now, setBack } = this.surroundings.keyspace.state
+    const jitterMs = setBack === this.setBack ? JITTER_MS : 0
+    this.setBack = setBack
+    if (hasPassed(this.lapsed, now + jitterMs)) return
     this.scan = newScan()
     this.isRebuilding = true
     this.completeFields = -1

@@ -156,6 +156,8 @@ test('what has expired and is still there is found again when the clock is set b
     return room.found('@t:{x}')
   }
   expect([after(60_000), after(-45_000), after(-15_000)]).toEqual(['', 'field', 'field key'])
+  // To the field's last millisecond.
+  expect([after(60_000), after(-40_000)]).toEqual(['', 'field'])
 })
 
 test('a transaction finds what it has written', () => {
