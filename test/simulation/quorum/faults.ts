@@ -79,7 +79,6 @@ function ambush(deployment: Deployment, dice: SeededRandom, ms: number): void {
   world.time.after(setup.downAfterMs + ELECTION_WAIT_MS, () => deployment.onElection.delete(spring))
 }
 
-/** Two servers are cut off from all other hosts, for so long that those can replace them. */
 /** Strikes while the founders hear that their set is complete, each time until the result is called. */
 export function ambushFounding(deployment: Deployment, dice: SeededRandom): () => void {
   const { world } = deployment
