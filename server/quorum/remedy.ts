@@ -100,7 +100,9 @@ export class Remedy {
     if (hasMoved) return moved
     if (state === 'follower' && status.canElect)
       return `No sentinel calls an election; "${cli} replicaof no one" does.`
-    return state === 'isolated' || ahead !== null ? remedy : `${remedy} ${moved}`
+    if (ahead !== null)
+      return `${remedy} ${hostAndPort(ahead.host, ahead.port)} has the latest data of those that answer.`
+    return state === 'isolated' ? remedy : `${remedy} ${moved}`
   }
 }
 

@@ -132,7 +132,7 @@ export function statusOf({
     isHalted:
       leader === null &&
       core.follower.leader === null &&
-      survivors.isHalted(set, self, core.follower.hasLost, core.ctx.callers.list()),
+      survivors.isHalted(set, core.follower.hasLost ? self.id : null),
     expiredAt: links.all().find(each => EXPIRED.test(each.failure ?? ''))?.address ?? null,
     shard: shard && { givingUp: shard.givingUp(), hasSlots: shard.hasSlots },
     lossAcceptedAt,

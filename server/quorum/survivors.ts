@@ -4,10 +4,10 @@
  * lost everything.
  */
 
-import { type Address, nameOf } from '../peers/address.ts'
-import { CALLER_MS, type Caller } from './core/context.ts'
+import type { Address } from '../peers/address.ts'
+import { CALLER_MS } from './core/context.ts'
 import { compareData, type Position, type Report } from './messages.ts'
-import { governs, isMember, type Member, mostMembers, type SyncSet } from './sync-set.ts'
+import { governs, mostMembers, type SyncSet } from './sync-set.ts'
 
 interface Heard {
   readonly address: Address
@@ -49,29 +49,13 @@ export class Survivors {
 
   /**
    * Whether so many members are known to have lost their data that no majority is left, whoever returns.
-   * Known means that they say so, or that a new server answers at their address. Silence proves nothing.
+   * Known means that they say so. Silence proves nothing, nor does a new server at a member's address: the
+   * member may be loading its data at another. `lost` is this server's ID if it is one of them.
    */
-  isHalted(own: SyncSet | null, self: Member, hasLost: boolean, callers: readonly Caller[]): boolean {
+  isHalted(own: SyncSet | null, lost: string | null): boolean {
     this.forgetOld()
-    const heard = [...this.byId.values()]
-    const set = [own, ...heard.map(({ report }) => report.set)].find(governs)
-    if (!set) return false
-    const isNew = (id: string, known: SyncSet | null): boolean =>
-      !isMember(set, id) && (!governs(known) || known.id === set.id)
-    const blanks = heard
-      .filter(({ report }) => isNew(report.id, report.set))
-      .map(each => nameOf(each.address))
-    for (const { isIntroduced, member, set } of callers)
-      if (!isIntroduced && isNew(member.id, set)) blanks.push(nameOf(member))
-    if (isNew(self.id, own))
-      for (const { report } of heard) blanks.push(nameOf({ host: self.host || report.seen, port: self.port }))
-    return !mostMembers(set, id => {
-      if (id === self.id) return !hasLost
-      const report = this.byId.get(id)?.report
-      return report
-        ? report.lost !== true
-        : !blanks.includes(nameOf(set.members.find(each => each.id === id)!))
-    })
+    const set = [own, ...this.byId.values().map(({ report }) => report.set)].find(governs)
+    return !!set && !mostMembers(set, id => id !== lost && this.byId.get(id)?.report.lost !== true)
   }
 
   private forgetOld(): void {

@@ -143,13 +143,21 @@ function membersOf(source: ServerInfo, servers: readonly ServerInfo[] | null): M
     const [, id, host, port, state] = (/^quorum_member\d+$/.test(name) && MEMBER.exec(line)) || []
     if (state === undefined) return []
     const address = host!.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
-    if (servers === null) return [{ address, state }]
-    const own = servers.find(({ info }) => info?.quorum_member_id === id)
-    const info = (own ?? servers.find(server => server.address === address))?.info ?? null
-    if (info === null) return [{ address, state: 'down' }]
-    if (own !== undefined && info.loading === '1') return [{ address, state: 'loading' }]
-    // A server with another ID at the member's address has lost its disk.
-    return [{ address, state: own !== undefined && info.quorum_intact === '1' ? 'intact' : 'not-intact' }]
+    return [{ id, address, state }]
   })
-  return members.sort((a, b) => (a.address < b.address ? -1 : 1))
+  // A server with another ID at a member's address has lost its disk, unless the member may be elsewhere.
+  const mayHaveMoved = servers?.some(
+    ({ address, info }) => info === null && !members.some(member => member.address === address),
+  )
+  const stateOf = ({ id, address, state }: (typeof members)[number]): string => {
+    if (servers === null) return state
+    const own = servers.find(({ info }) => info?.quorum_member_id === id)?.info
+    if (own?.loading === '1') return 'loading'
+    if (own) return own.quorum_intact === '1' ? 'intact' : 'not-intact'
+    const isReplaced = servers.some(server => server.address === address && server.info !== null)
+    return isReplaced && !mayHaveMoved ? 'not-intact' : 'down'
+  }
+  return members
+    .map(member => ({ address: member.address, state: stateOf(member) }))
+    .sort((a, b) => (a.address < b.address ? -1 : 1))
 }

@@ -152,12 +152,10 @@ export class Context<Facts = unknown> {
   }
 }
 
-export interface Caller {
+interface Caller {
   readonly member: Member
   /** The set that it belongs to. */
   readonly set: SyncSet | null
-  /** Only the cluster bus has named it: the ID is that of its node, and its set is unknown. */
-  readonly isIntroduced?: true
   readonly until: number
 }
 
@@ -175,16 +173,8 @@ class Callers {
   }
 
   add(member: Member, set: SyncSet | null, forMs = CALLER_MS): void {
-    this.put({ member, set, until: this.clock.now + forMs })
-  }
-
-  introduce(member: Member): void {
-    this.put({ member, set: null, isIntroduced: true, until: this.clock.now + CALLER_MS })
-  }
-
-  private put(caller: Caller): void {
-    this.byId.delete(caller.member.id)
-    this.byId.set(caller.member.id, caller)
+    this.byId.delete(member.id)
+    this.byId.set(member.id, { member, set, until: this.clock.now + forMs })
     if (this.byId.size > CALLERS_MAX) this.byId.delete(this.byId.keys().next().value!)
   }
 

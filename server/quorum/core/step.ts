@@ -184,7 +184,7 @@ function dispatch(core: Core, event: Event): void {
     case 'record':
       return leader?.record(event.shard)
     case 'introduced':
-      return ctx.callers.introduce(event.member)
+      return ctx.callers.add(event.member, null)
     default:
       return resume(core, event)
   }

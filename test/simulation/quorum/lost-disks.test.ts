@@ -1,6 +1,9 @@
 /* Servers that come back empty, or with other data than they had; on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
+import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
+import { infoAt } from './status.ts'
 import { Trio } from './trio.ts'
 
 const ONE = '$1\r\n1'
@@ -79,14 +82,41 @@ test.each([
     it.world.run(apartMs)
   }
   it.world.run(3000)
-  const command = `"holdfast cli ${last.host}:6379 quorum accept-loss"`
-  for (const server of [a, ...it.servers.slice((size + 1) / 2)])
-    expect(it.ask(server, 'GET kept')).toContain(command)
+  for (const server of [a, ...it.servers.slice((size + 1) / 2, -1)])
+    expect(it.ask(server, 'GET kept')).toContain(`${last.host}:6379 has the latest data`)
+  expect(it.ask(last, 'GET kept')).toContain('Stops that need an operator')
   expect(it.ask(a, 'QUORUM ACCEPT-LOSS')).toMatch(
     `-ERR this server is empty, and ${last.host}:6379 has later`,
   )
   expect(it.ask(last, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
   expectUnited(it, last, 'kept')
+})
+
+test('no loss is advised while new servers have the addresses of members that will return', () => {
+  const it = new Trio('quorum-writes receipt', 3)
+  const [a, b, c] = it.servers
+  it.ask(a, 'SET kept 1')
+  it.world.run(1500)
+  for (const server of it.servers) server.kill()
+  const disks = [a.disk, b.disk]
+  for (const server of [a, b]) it.wipe(server)
+  for (const server of it.servers) server.boot()
+  it.world.run(12_000)
+  expect(everywhere(it, 'GET kept')).toEqual(it.servers.map(() => REFUSED))
+  expect(it.world.trace.join()).not.toContain('accept-loss')
+  const answering = it.servers.map(each => ({
+    address: `${each.host}:6379`,
+    info: parseInfo(infoAt(each, 'quorum')),
+  }))
+  expect(summarizeSyncSet([...answering, { address: '10.0.1.4:6379', info: null }]).state).toBe('leaderless')
+  expect(summarizeSyncSet(answering).state).toBe('halted')
+  for (const [i, server] of [a, b].entries()) {
+    server.kill()
+    server.disk = disks[i]
+    server.boot()
+  }
+  expectUnited(it, a, 'kept')
+  expect(it.info(c, 'generation')).toBe('1')
 })
 
 test('each sentinel can lower only its own count of servers', () => {
