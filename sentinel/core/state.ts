@@ -123,6 +123,7 @@ export function createInstance(
     guards: false,
     guardsAgainst: '',
     quorum: null,
+    memberId: '',
     failedPromotions: 0,
     diskPeakMs: 0,
     unready: false,

@@ -21,6 +21,7 @@ const ELECTION_MAX_MS = 60_000
 /** A member whose disk has taken this long is promoted only after those whose disks take half as long. */
 const SLOW_DISK_MS = 1000
 const UNLED_STATES = ['isolated', 'candidate', 'follower']
+const MEMBER = /^member\d+:id=(\w+)/
 
 /** The `quorum_` fields of an INFO, without that prefix; null if the server replicates asynchronously. */
 export function quorumReport(
@@ -34,11 +35,34 @@ export function quorumReport(
   return {
     state,
     generation: number('generation'),
+    members: [...fields].flatMap(([name, line]) => MEMBER.exec(`${name}:${line}`)?.[1] ?? []),
     epoch: number('epoch'),
     dataEpoch: number('data_epoch'),
     intact: fields.get('intact') === '1',
     unledSince: UNLED_STATES.includes(state) ? before?.unledSince || now : 0,
   }
+}
+
+/**
+ * A founder reports a provisional set and goes down for good. The other members have not heard of that set,
+ * or abandon it, and we would wait for them to elect a leader. So we drop the report when half of its members
+ * have since said that they have no set. One that has lost its disk cannot say so: it has a new ID.
+ */
+export function forgetAbandonedSets(master: Master): void {
+  const servers = serversOf(master)
+  for (const server of servers) {
+    const { quorum } = server
+    if (!quorum?.members.length || !server.sdown || hasCurrentInfo(server)) continue
+    const since = Math.max(server.sdownSince, server.infoRefresh)
+    const free = servers.filter(each => hasCurrentInfo(each) && each.infoRefresh > since && !hasSet(each))
+    const outside = quorum.members.filter(id => free.some(({ memberId }) => memberId === id))
+    if (2 * outside.length >= quorum.members.length)
+      server.quorum = { ...quorum, state: 'forming', generation: 0, members: [], unledSince: 0 }
+  }
+}
+
+function hasSet({ quorum }: Instance): boolean {
+  return quorum !== null && quorum.generation > 0
 }
 
 /**
@@ -49,8 +73,7 @@ export function quorumReport(
 export function tellKnownServers(step: Step, master: Master, founder: Instance): void {
   const isEmpty = !founder.holdsKeys && !founder.loading
   const counts = (server: Instance): boolean =>
-    (hasCurrentInfo(server) && !server.sdown) ||
-    (server.infoRefresh === 0 ? isEmpty : (server.quorum?.generation ?? 0) > 0)
+    (hasCurrentInfo(server) && !server.sdown) || (server.infoRefresh === 0 ? isEmpty : hasSet(server))
   // A server may be known under two addresses.
   const known = new Set(
     serversOf(master)

@@ -36,6 +36,8 @@ export interface QuorumReport {
   readonly state: string
   /** 0: it has no sync set. */
   readonly generation: number
+  /** The member IDs of that set. */
+  readonly members: readonly string[]
   readonly epoch: number
   readonly dataEpoch: number
   readonly intact: boolean
@@ -119,6 +121,8 @@ export interface Instance {
   guardsAgainst: string
   /** null: its last INFO showed no quorum writes. */
   quorum: QuorumReport | null
+  /** Its ID in sync sets; '' with quorum writes off. */
+  memberId: string
   /** How often our promotion of it has timed out in this outage. */
   failedPromotions: number
   /** The longest that it has lately waited for its disk, ms; 0 if it does not say. */

@@ -18,7 +18,7 @@ import {
 import { noteReconfProgress } from '../failover/reconf.ts'
 import { addReplica } from '../failover/switch.ts'
 import { findReplica, sameAddress } from '../state.ts'
-import { isMember, lacksLease, quorumReport, tellKnownServers } from '../sync-set.ts'
+import { forgetAbandonedSets, isMember, lacksLease, quorumReport, tellKnownServers } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
 import { listedReplicas } from './listed-replicas.ts'
 import { noteReturn, primaryRebooted } from './reboot.ts'
@@ -63,6 +63,8 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   inst.lineage = lineage
   const generation = inst.quorum?.generation || Number.POSITIVE_INFINITY
   inst.quorum = quorumReport(quorum, inst.quorum, now)
+  inst.memberId = quorum.get('member_id') ?? ''
+  forgetAbandonedSets(master)
   if (inst.kind === 'master') noteReturn(step, master)
   if (role === null) return
   if (role === 'slave') {

@@ -6,6 +6,7 @@ import { Founder } from '../../../server/quorum/core/founder.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { PROCESS } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
+import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { infoAt } from './status.ts'
 import { Trio } from './trio.ts'
 
@@ -130,6 +131,26 @@ describe('a set that a founder has not heard of', () => {
     expect(summarizeSyncSet(servers)).toMatchObject({ state: 'forming', leader: null })
     expect(chooseSurvivor('m', servers, [], null).where).toBe(a.host)
   })
+})
+
+test('sentinels replace a founder that is gone with a set which only they have heard of', () => {
+  const it = new Trio('')
+  const [a, b, c] = it.servers
+  const config = `sentinel monitor m ${a.host} 6379 1\nsentinel down-after-milliseconds m 5000\n`
+  new SentinelMachine(it.world, '10.0.2.1', config).boot()
+  it.ask(c, 'CONFIG SET replica-priority 0')
+  expect(it.ask(a, 'SET early 1')).toBe('+OK')
+  it.world.run(1500)
+  for (const server of [b, c, a]) it.ask(server, 'CONFIG SET quorum-writes receipt')
+  for (let i = 0; i < 10_000 && setOf(a)?.founding !== false; i++) it.world.run(0.5)
+  it.isolate(a)
+  it.world.run(3000)
+  expect(it.servers.map(server => it.info(server, 'generation'))).toEqual(['1', '0', '0'])
+  a.losePower()
+  it.until(b, 'state', 'forming')
+  it.add(`replicaof ${b.host} 6379\n`)
+  it.until(b, 'state', 'leader')
+  expect(it.ask(b, 'INCR early')).toBe(':2')
 })
 
 test('a set that its leader cannot save serves nobody until it can', () => {
