@@ -4,7 +4,7 @@
  * safe whatever the sentinels do. Their task is to choose a candidate when no server leads, and always to end
  * up naming the one that does. All of it follows from INFO; nothing is stored.
  */
-import { KNOWN_SERVERS } from '../../shared/replication/hello.ts'
+import { KNOWN_SERVERS, MERELY_UP } from '../../shared/replication/hello.ts'
 import { helloCommand, type Step } from './context.ts'
 import { currentAddress, hasCurrentInfo, sameAddress, serversOf } from './state.ts'
 import type { Instance, Master, QuorumReport, SentinelState } from './types.ts'
@@ -72,15 +72,14 @@ function hasSet({ quorum }: Instance): boolean {
  */
 export function tellKnownServers(step: Step, master: Master, founder: Instance): void {
   const isEmpty = !founder.holdsKeys && !founder.loading
-  const counts = (server: Instance): boolean =>
-    (hasCurrentInfo(server) && !server.sdown) || (server.infoRefresh === 0 ? isEmpty : hasSet(server))
+  const isAwaited = (server: Instance): boolean => (server.infoRefresh === 0 ? isEmpty : hasSet(server))
+  const known = serversOf(master).filter(each => (hasCurrentInfo(each) && !each.sdown) || isAwaited(each))
   // A server may be known under two addresses.
-  const known = new Set(
-    serversOf(master)
-      .filter(counts)
-      .map(server => server.runId || server),
-  )
-  step.send(founder, 'hello', [helloCommand(master, founder, `${KNOWN_SERVERS}${known.size}`)])
+  const count = `${KNOWN_SERVERS}${new Set(known.map(server => server.runId || server)).size}`
+  const hasMore = (server: Instance): boolean =>
+    isAwaited(server) || (isEmpty && (server.holdsKeys || server.loading))
+  for (const text of known.some(hasMore) ? [count] : [count, count + MERELY_UP])
+    step.send(founder, 'hello', [helloCommand(master, founder, text)])
 }
 
 /** The highest generation of a sync set among the servers; 0: they have none. */

@@ -8,7 +8,7 @@
  */
 import { latin1 } from '../../shared/bytes/text.ts'
 import { isSentinel } from '../../shared/client/peers.ts'
-import { HELLO_CHANNEL, KNOWN_SERVERS, SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
+import { HELLO_CHANNEL, KNOWN_SERVERS, MERELY_UP, SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
@@ -19,7 +19,9 @@ export const FOREIGN = 'is Redis, Valkey or an earlier Holdfast'
 const OTHER_USER = "logs in neither as this server's masteruser nor as a user who may run REPLICAOF"
 /** Sentinels connect again within a second, and the members of a set call sooner; ms. */
 const LISTEN_MS = 1250
-const COUNT = new RegExp(`^${KNOWN_SERVERS}(\\d{1,4})$`)
+const COUNT = new RegExp(`^${KNOWN_SERVERS}(\\d{1,4})(${MERELY_UP})?$`)
+/** A sentinel repeats its count every 10 s. If it is gone, one of servers that were merely up expires; ms. */
+const UP_MS = 25_000
 const SENTINELS_MAX = 64
 /** A refused replica tries again every second; one that has not for this long has gone. */
 const REMEMBERED_MS = 3000
@@ -34,7 +36,7 @@ export class Founding {
   /** Null without a cluster. */
   shard: Shard | null = null
   /** The last count of each sentinel, by the name of its connection. It falls when a server has left. */
-  private readonly counts = new Map<string, number>()
+  private readonly counts = new Map<string, { readonly servers: number; readonly until: number }>()
   private listensUntil = 0
   private refusal = ''
   private refusedAt = Number.NEGATIVE_INFINITY
@@ -46,13 +48,16 @@ export class Founding {
     this.replication = replication
     this.now = now
     replication.server.pubsub.listen(HELLO_CHANNEL, message => {
-      const count = message.length < 64 ? COUNT.exec(latin1(message))?.[1] : undefined
+      const [, count, up] = (message.length < 64 && COUNT.exec(latin1(message))) || []
       if (count === undefined) return
       const sender = replication.server.clients.current
       const { counts } = this
+      const servers = Number(count)
+      const until = up ? now() + UP_MS : Number.POSITIVE_INFINITY
       if (sender !== null && isSentinel(sender) && counts.size < SENTINELS_MAX)
-        counts.set(sender.name, Number(count))
-      else if (!replication.isReplica()) counts.set('', Math.max(counts.get('') ?? 0, Number(count)))
+        counts.set(sender.name, { servers, until })
+      else if (!replication.isReplica() && servers > (counts.get('')?.servers ?? 0))
+        counts.set('', { servers, until: Number.POSITIVE_INFINITY })
     })
   }
 
@@ -108,7 +113,10 @@ export class Founding {
   }
 
   private get known(): number {
-    return Math.max(0, ...this.counts.values())
+    return Math.max(
+      0,
+      ...this.counts.values().map(({ servers, until }) => (this.now() < until ? servers : 0)),
+    )
   }
 
   private get inSync(): number {

@@ -13,7 +13,10 @@ const REFUSED = expect.stringMatching(/^-(NOREPLICAS|READONLY|MASTERDOWN)/)
 function afterLoss(size: number, withSentinel = false) {
   const it = new Trio('quorum-writes receipt', size)
   const [a] = it.servers
-  if (withSentinel) new SentinelMachine(it.world, '10.0.2.1', `sentinel monitor m ${a.host} 6379 1\n`).boot()
+  const sentinel = withSentinel
+    ? new SentinelMachine(it.world, '10.0.2.1', `sentinel monitor m ${a.host} 6379 1\n`)
+    : null
+  sentinel?.boot()
   it.until(a, 'members_online', String(size))
   it.ask(a, 'SET kept 1')
   it.world.run(1500)
@@ -29,7 +32,7 @@ function afterLoss(size: number, withSentinel = false) {
     for (const server of survivors) server.boot()
     it.world.run(3000)
   }
-  return { it, a, survivor: survivors[0], comeBack }
+  return { it, a, sentinel, survivor: survivors[0], comeBack }
 }
 
 const everywhere = (it: Trio, line: string) => it.servers.map(server => it.ask(server, line))
@@ -139,6 +142,13 @@ test('each sentinel can lower only its own count of servers', () => {
   tell('one', 4)
   for (const server of replicas) server.boot()
   expect([tell('two', 3), tell('one', 3)]).toEqual(['forming', 'leader'])
+})
+
+test('the count of servers with a sync set outlasts its sentinel', () => {
+  const { it, a, sentinel } = afterLoss(4, true)
+  sentinel.kill()
+  it.world.run(40_000)
+  expect(it.info(a, 'absent_servers')).toBe('1')
 })
 
 test('an operator can go on without the servers that a sentinel knows', () => {

@@ -1,0 +1,80 @@
+/* Plans with which the simulation has found a fault in a founding. */
+import { keepFinds } from '../keep-finds.ts'
+
+keepFinds([
+  [
+    'the count of a sentinel that has lost its disk does not hold up a founding',
+    'FAULT empty disk: 10.0.2.3',
+    {
+      seed: 1081736,
+      setup: {
+        servers: 4,
+        sentinels: 3,
+        downAfterMs: 200,
+        failoverTimeoutMs: 1000,
+        directives: ['appendonly no', 'save 1 1', 'auto-aof-rewrite-min-size 1kb'],
+        lastNeverPromoted: false,
+      },
+      quorum: {
+        mode: 'receipt',
+        late: true,
+        leaseMs: 300,
+        timeoutMs: 200,
+        priorities: [100, 10, 100, 10],
+        ambush: 5976,
+      },
+      faults: [
+        { atMs: 52, kind: 'other mode', ms: 200, dice: 9771 },
+        { atMs: 637, kind: 'usurper', ms: 200, dice: 101 },
+        { atMs: 637, kind: 'other mode', ms: 900, dice: 38 },
+        { atMs: 718, kind: 'usurper', ms: 500, dice: 420 },
+        { atMs: 724, kind: 'usurper', ms: 5, dice: 2774 },
+        { atMs: 734, kind: 'other mode', ms: 500, dice: 466 },
+        { atMs: 971, kind: 'memory limit', ms: 50, dice: 8902 },
+        { atMs: 1004, kind: 'scale down', ms: 5, dice: 6297 },
+        { atMs: 1004, kind: 'empty disk', ms: 5, dice: 1162 },
+        { atMs: 1031, kind: 'other mode', ms: 5, dice: 2446 },
+        { atMs: 1130, kind: 'empty disk', ms: 500, dice: 2209 },
+      ],
+    },
+  ],
+  [
+    'sentinels do not wait for a provisional set whose founder is gone',
+    'abandoning the provisional sync set',
+    {
+      seed: 1084927,
+      setup: {
+        servers: 3,
+        sentinels: 3,
+        downAfterMs: 400,
+        failoverTimeoutMs: 1000,
+        directives: [
+          'appendonly yes',
+          'appendfsync everysec',
+          'save ""',
+          'aof-use-rdb-preamble no',
+          'disk-stall-timeout 400',
+        ],
+        lastNeverPromoted: false,
+      },
+      quorum: { mode: 'fsync', late: true, leaseMs: 300, timeoutMs: 600, priorities: [10, 0, 10] },
+      faults: [
+        { atMs: 45, kind: 'scripts', ms: 300, dice: 9261 },
+        { atMs: 45, kind: 'SIGTERM', ms: 900, dice: 6557 },
+        { atMs: 599, kind: 'SIGTERM', ms: 5, dice: 1637 },
+        { atMs: 628, kind: 'SIGTERM', ms: 5, dice: 2113 },
+        { atMs: 634, kind: 'scale down', ms: 200, dice: 917 },
+        { atMs: 885, kind: 'SIGTERM', ms: 200, dice: 8474 },
+        { atMs: 891, kind: 'slow syncs', ms: 2000, dice: 9704 },
+        { atMs: 893, kind: 'election', ms: 50, dice: 895 },
+        { atMs: 981, kind: 'scale up', ms: 900, dice: 3245 },
+        { atMs: 1130, kind: 'scale down', ms: 200, dice: 823 },
+        { atMs: 1131, kind: 'SIGTERM', ms: 900, dice: 4648 },
+        { atMs: 1133, kind: 'scale up', ms: 900, dice: 1028 },
+        { atMs: 1392, kind: 'kill', ms: 50, dice: 9764 },
+        { atMs: 1417, kind: 'election', ms: 50, dice: 8350 },
+      ],
+      documents: 'slow',
+    },
+  ],
+])
