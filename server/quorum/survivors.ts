@@ -50,7 +50,7 @@ export class Survivors {
   /**
    * Whether so many members are known to have lost their data that no majority is left, whoever returns.
    * Known means that they say so. Silence proves nothing, nor does a new server at a member's address: the
-   * member may be loading its data at another. `lost` is this server's ID if it is one of them.
+   * member may be loading its data at another. `lost` is this server's ID if it has lost writes.
    */
   isHalted(own: SyncSet | null, lost: string | null): boolean {
     this.forgetOld()

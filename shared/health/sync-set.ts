@@ -78,8 +78,11 @@ export function* ofQuorumWrites(
   } else {
     const down = named('down')
     const lacking = down.length > 0 && named('intact').length + named('loading').length < needed
+    // A member whose address another server has taken may be any of the silent ones.
+    const hasMoved = servers.some(server => answerOf(server) && down.includes(server.where))
+    const silent = hasMoved ? servers.filter(server => !answerOf(server)).map(each => each.where) : down
     const remedy = lacking
-      ? `Start ${down.join(', ')}, or wait if they are busy: that loses nothing. ${IF_GONE}`
+      ? `Start ${silent.join(', ')}, or wait if they are busy: that loses nothing. ${IF_GONE}`
       : ''
     const why = trouble === null ? '' : `: ${trouble}`
     yield problem('no-leader', null, `Writes have stopped, because the sync set has no leader${why}.`, {

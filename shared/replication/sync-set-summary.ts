@@ -145,9 +145,10 @@ function membersOf(source: ServerInfo, servers: readonly ServerInfo[] | null): M
     const address = host!.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
     return [{ id, address, state }]
   })
+  const missing = members.filter(({ id }) => !servers?.some(({ info }) => info?.quorum_member_id === id))
   // A server with another ID at a member's address has lost its disk, unless the member may be elsewhere.
   const mayHaveMoved = servers?.some(
-    ({ address, info }) => info === null && !members.some(member => member.address === address),
+    ({ address, info }) => info === null && !missing.some(member => member.address === address),
   )
   const stateOf = ({ id, address, state }: (typeof members)[number]): string => {
     if (servers === null) return state
