@@ -20,8 +20,10 @@ const OTHER_USER = "logs in neither as this server's masteruser nor as a user wh
 /** Sentinels connect again within a second, and the members of a set call sooner; ms. */
 const LISTEN_MS = 1250
 const COUNT = new RegExp(`^${KNOWN_SERVERS}(\\d{1,4})(${MERELY_UP})?$`)
-/** A sentinel repeats its count every 10 s. If it is gone, one of servers that were merely up expires; ms. */
+/** A count marked `MERELY_UP` expires unless it is repeated within this time; ms. */
 const UP_MS = 25_000
+/** A replica behind a partition stays online until `repl-timeout`. It must stop counting before `UP_MS`. */
+const LAG_MAX_SECONDS = 10
 const SENTINELS_MAX = 64
 /** A refused replica tries again every second; one that has not for this long has gone. */
 const REMEMBERED_MS = 3000
@@ -41,7 +43,7 @@ export class Founding {
   private refusal = ''
   private refusedAt = Number.NEGATIVE_INFINITY
   private loggedAt = Number.NEGATIVE_INFINITY
-  private readonly replication: Pick<Replication, 'isReplica' | 'primary' | 'server'>
+  private readonly replication: Pick<Replication, 'isReplica' | 'primary' | 'server' | 'wiring'>
   private readonly now: () => number
 
   constructor(replication: Founding['replication'], now: () => number) {
@@ -112,15 +114,17 @@ export class Founding {
     return this.isCounting ? Math.max(0, (this.shard?.knownServers() ?? this.known) - this.inSync) : 0
   }
 
+  /** Of an expired count a majority remains: the others may be founding a set behind a partition. */
   private get known(): number {
-    return Math.max(
-      0,
-      ...this.counts.values().map(({ servers, until }) => (this.now() < until ? servers : 0)),
-    )
+    let known = 0
+    for (const { servers, until } of this.counts.values())
+      known = Math.max(known, this.now() < until ? servers : (servers >> 1) + 1)
+    return known
   }
 
   private get inSync(): number {
-    const peers = [...this.replication.primary.peers]
+    const { primary, wiring } = this.replication
+    const peers = [...primary.peers].filter(peer => peer.lagSeconds(wiring.now()) <= LAG_MAX_SECONDS)
     return 1 + peers.filter(({ knowsQuorum, state }) => knowsQuorum && state === 'online').length
   }
 

@@ -24,8 +24,8 @@ export const BUSY_SHOWN_MS = 1000
 /** Published on the channel, with a number, by a sentinel on a primary that is about to found a sync set. */
 export const KNOWN_SERVERS = 'known-servers '
 /**
- * Follows the number if those servers count only because they are up: none has a sync set, or keys that an
- * empty primary lacks. Release 0.3 ignores such a message, so the plain one is sent first.
+ * Follows the number if those servers count only because they are up, not for their data. Release 0.3 ignores
+ * such a message, so the plain one is sent first.
  */
 export const MERELY_UP = ' up'
 

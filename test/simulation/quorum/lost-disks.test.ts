@@ -1,6 +1,7 @@
 /* Servers that come back empty, or with other data than they had; on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { ofQuorumWrites } from '../../../shared/health/sync-set.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { infoAt } from './status.ts'
@@ -111,7 +112,11 @@ test('no loss is advised while new servers have the addresses of members that wi
     address: `${each.host}:6379`,
     info: parseInfo(infoAt(each, 'quorum')),
   }))
-  expect(summarizeSyncSet([...answering, { address: '10.0.1.4:6379', info: null }]).state).toBe('leaderless')
+  const all = [...answering, { address: '10.0.1.4:6379', info: null }]
+  const servers = all.map(({ address, info }) => ({ where: address, answer: info ?? new Error('silent') }))
+  expect([...ofQuorumWrites({ servers }, summarizeSyncSet(all))]).toMatchObject([
+    { code: 'no-leader', message: expect.stringContaining('Start 10.0.1.4:6379,') },
+  ])
   expect(summarizeSyncSet(answering).state).toBe('halted')
   for (const [i, server] of [a, b].entries()) {
     server.kill()
@@ -122,6 +127,17 @@ test('no loss is advised while new servers have the addresses of members that wi
   expect(it.info(c, 'generation')).toBe('1')
 })
 
+/** Returns the primary's state after a sentinel's count. */
+function tell(it, sentinel, count) {
+  const [a] = it.servers
+  const client = it.connect(a)
+  client.ask(`CLIENT SETNAME sentinel-${sentinel}-cmd`)
+  client.ask('CLIENT SETINFO LIB-NAME holdfast-sentinel')
+  client.write(`PUBLISH __sentinel__:hello "known-servers ${count}"\r\n`)
+  it.world.run(2000)
+  return it.info(a, 'state')
+}
+
 test('each sentinel can lower only its own count of servers', () => {
   const it = new Trio()
   const [a, ...replicas] = it.servers
@@ -131,17 +147,28 @@ test('each sentinel can lower only its own count of servers', () => {
   }
   a.boot()
   it.world.run(100)
-  const tell = (sentinel, count) => {
-    const client = it.connect(a)
-    client.ask(`CLIENT SETNAME sentinel-${sentinel}-cmd`)
-    client.ask('CLIENT SETINFO LIB-NAME holdfast-sentinel')
-    client.write(`PUBLISH __sentinel__:hello "known-servers ${count}"\r\n`)
-    it.world.run(2000)
-    return it.info(a, 'state')
-  }
-  tell('one', 4)
+  tell(it, 'one', 4)
   for (const server of replicas) server.boot()
-  expect([tell('two', 3), tell('one', 3)]).toEqual(['forming', 'leader'])
+  expect([tell(it, 'two', 3), tell(it, 'one', 3)]).toEqual(['forming', 'leader'])
+})
+
+test('a count that has expired still asks for a majority', () => {
+  const it = new Trio()
+  const [a] = it.servers
+  for (const server of it.servers) {
+    server.kill()
+    it.wipe(server)
+    server.boot()
+  }
+  it.world.run(100)
+  tell(it, 'one', '6 up')
+  const cutOff = it.add()
+  it.until(a, 'absent_servers', '2')
+  it.isolate(cutOff)
+  it.world.run(30_000)
+  expect(it.info(a, 'absent_servers')).toBe('1')
+  it.add()
+  it.until(a, 'state', 'leader')
 })
 
 test('the count of servers with a sync set outlasts its sentinel', () => {
