@@ -1,5 +1,5 @@
 /**
- * What persistence needs from the disk; implemented in server/node/disk/. Names are relative to the working
+ * What persistence needs from the disk; implemented in files/. Names are relative to the working
  * directory (`dir`). Errors are the system's texts, such as `No space left on device`.
  */
 import type { ImageWorker } from './image-worker.ts'
@@ -21,6 +21,8 @@ export interface NewFile {
    * or null.
    */
   commit(done: (error: string | null) => void): void
+  /** After the last write: begins the sync of `commit`, which then takes less time. */
+  syncAhead?(): void
   /** Abandons and removes the file. */
   abandon(): void
 }

@@ -8,6 +8,7 @@ type Step = (done: Done) => void
 export class BackgroundFile {
   /** The temporary file, while it is open. */
   file: OpenFile | null = null
+  private isSynced = false
   private readonly files: Files
   private readonly place: Replacement
 
@@ -29,9 +30,19 @@ export class BackgroundFile {
   }
 
   write(bytes: Uint8Array, done: Done, from = 0): void {
+    this.isSynced = false
     this.file!.write(bytes, from, bytes.length, (error, n) => {
       if (error === null && from + n < bytes.length) this.write(bytes, done, from + n)
       else done(error)
+    })
+  }
+
+  /** The first step of `commit`, which may be taken ahead. */
+  sync(done: Done): void {
+    if (this.isSynced) return done(null)
+    this.file!.sync('all', error => {
+      this.isSynced = error === null
+      done(error)
     })
   }
 
@@ -40,7 +51,7 @@ export class BackgroundFile {
     const { files } = this
     const { temporary, name } = this.place
     const steps: Step[] = [
-      then => this.file!.sync('all', then),
+      then => this.sync(then),
       then => this.close(then),
       then => files.rename(temporary, name, then),
       then => files.syncDirectory(directoryOf(name), then),

@@ -15,7 +15,7 @@
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { utf8 } from '../../../shared/config/split-args.ts'
 import type { Server } from '../../engine/server.ts'
-import type { Disk } from '../disk.ts'
+import type { Disk, NewFile } from '../disk.ts'
 import { type AppendDisk, type AppendFile, Refused } from './append-disk.ts'
 import {
   type AofPart,
@@ -27,7 +27,7 @@ import {
   withBase,
   withIncremental,
 } from './manifest.ts'
-import { AofDirectory, saveManifest } from './manifest-file.ts'
+import { AofDirectory, draftManifest } from './manifest-file.ts'
 import { type FoundPart, numberedAbove, partsAmong, unnamed } from './part-names.ts'
 
 /** An incremental file that is not in any manifest yet. */
@@ -53,6 +53,7 @@ export class AofFiles {
   private saving: boolean
   private planned: Manifest | null
   private prepared: FreshPart | null
+  private drafted: { readonly manifest: Manifest; readonly file: NewFile } | null = null
   /** Whether the next manifest moves it to another directory. */
   private moving: boolean
   /** The directory of its files if that is no longer the working directory, else null. */
@@ -315,10 +316,27 @@ export class AofFiles {
     this.appendDisk.remove(this.directory.file(this.directory.planName), () => {})
   }
 
+  /** Writes and syncs a manifest that `save` may be asked for next. The result drops it unless it was. */
+  draft(manifest: Manifest): () => void {
+    this.dropDraft()
+    const file = draftManifest(this.manifests, this.directory, manifest)
+    file.syncAhead?.()
+    this.drafted = { manifest, file }
+    return () => this.dropDraft()
+  }
+
+  private dropDraft(): void {
+    this.drafted?.file.abandon()
+    this.drafted = null
+  }
+
   /** Replaces the manifest on disk; one call at a time. */
   save(manifest: Manifest, done: (error: string | null) => void): void {
     this.saving = true
-    saveManifest(this.manifests, this.directory, manifest, error => {
+    if (this.drafted?.manifest !== manifest || this.drafted.file.error !== null) this.dropDraft()
+    const file = this.drafted?.file ?? draftManifest(this.manifests, this.directory, manifest)
+    this.drafted = null
+    file.commit(error => {
       this.saving = false
       if (error === null) {
         const incrementalSeq = Math.max(manifest.incrementalSeq, this.manifest.incrementalSeq)

@@ -139,20 +139,26 @@ export class AofRewrite {
     })
   }
 
-  /** Called when the writer reaches the new file: the manifest must name it now. */
-  private readonly enter = (done: (error: string | null) => void): void => {
-    if (this.entered) return done(null)
+  /** How the manifest comes to name the new file when the writer reaches it. */
+  private entrance(): Pick<Segment, 'approach' | 'enter'> {
+    const { files } = this.parts
     const { incremental, incrementalSeq } = this.manifest
     const named = {
       ...this.before,
       incremental: [...this.before.incremental, ...incremental],
       incrementalSeq,
     }
-    this.parts.files.save(named, error => {
-      this.entered = error === null
-      done(error)
-      this.nameBase()
-    })
+    return {
+      approach: () => (this.entered ? undefined : files.draft(named)),
+      enter: done => {
+        if (this.entered) return done(null)
+        files.save(named, error => {
+          this.entered = error === null
+          done(error)
+          this.nameBase()
+        })
+      },
+    }
   }
 
   /** Works for a slice: begins the snapshot when possible, or continues it; true when there is more. */
@@ -204,8 +210,8 @@ export class AofRewrite {
     if (this.file !== null) {
       const header = headerOf(replicationLog, streamDb())
       const unsynced = writeFirstLines(this.file, replicationLog, origin(), streamDb())
-      const { file, enter } = this
-      this.events.began({ file, at: replicationLog.end, header, size: unsynced.length, unsynced, enter })
+      const start = { file: this.file, at: replicationLog.end, header, size: unsynced.length, unsynced }
+      this.events.began({ ...start, ...this.entrance() })
     }
     if (this.kind !== 'start') logger.notice('Background append only file rewriting started')
     const temporary = directory.file(directory.temporaryName('base'))

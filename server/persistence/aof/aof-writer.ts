@@ -402,28 +402,32 @@ export class AofWriter implements LogReader {
 
   private sync(): void {
     this.syncing = true
-    const { clock, observe } = this.server.parts
-    const { written } = this
+    const { next, written } = this
     const mark = this.cursor.mark()
     this.syncedAt = this.server.keyspace.state.now
-    const before = clock.monotonicUs()
+    const beganUs = this.server.parts.clock.monotonicUs()
+    const release = next?.at === written ? next.approach?.() : undefined
     this.segment.file.sync(error => {
       this.syncing = false
-      if (this.gone) return
-      this.lastSyncMs = (clock.monotonicUs() - before) / 1000
-      observe.fsync(this.lastSyncMs / 1000)
-      if (error !== null) {
-        const isNew = this.failures.sync === null
-        this.failures.sync = error
-        this.unsynced()
-        this.failed(`Fail to fsync the AOF file: ${error}`, isNew)
-        return
-      }
-      assert(written >= this.durable, 'what is synced stays synced')
-      this.durable = written
-      this.synced = mark
-      this.recovered(this.failures.write, null)
+      if (!this.gone) this.syncEnded(error, written, mark, beganUs)
+      release?.()
     })
+  }
+
+  private syncEnded(error: string | null, written: number, mark: FileMark, beganUs: number): void {
+    const { clock, observe } = this.server.parts
+    this.lastSyncMs = (clock.monotonicUs() - beganUs) / 1000
+    observe.fsync(this.lastSyncMs / 1000)
+    if (error !== null) {
+      const isNew = this.failures.sync === null
+      this.failures.sync = error
+      this.unsynced()
+      return this.failed(`Fail to fsync the AOF file: ${error}`, isNew)
+    }
+    assert(written >= this.durable, 'what is synced stays synced')
+    this.durable = written
+    this.synced = mark
+    this.recovered(this.failures.write, null)
   }
 
   /** After a failed sync: writes again what the log still has of the affected bytes. */

@@ -1,6 +1,6 @@
 /**
  * What the append only file needs from the disk besides complete new files (`Disk`); implemented in
- * server/node/disk/. Names are relative to the working directory. Errors are the system's texts, such as
+ * ../files/. Names are relative to the working directory. Errors are the system's texts, such as
  * `No space left on device`. No call opens anything but regular files, and none truncates an existing one
  * to nothing.
  *

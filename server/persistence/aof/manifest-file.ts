@@ -1,6 +1,6 @@
 /** The location of an append only file's parts, and how its manifest is replaced completely and durably. */
 import type { ConfigStore } from '../../../shared/config/store.ts'
-import type { Disk } from '../disk.ts'
+import type { Disk, NewFile } from '../disk.ts'
 import { type Manifest, printManifest } from './manifest.ts'
 
 /** File names below the working directory, or below the previous one if that has changed since. */
@@ -66,16 +66,11 @@ export class AofDirectory {
   }
 }
 
-/** Replaces the manifest on disk; calls `done` with the reason why that failed, or null. */
-export function saveManifest(
-  disk: Disk,
-  directory: AofDirectory,
-  manifest: Manifest,
-  done: (error: string | null) => void,
-): void {
+/** A file that replaces the manifest on disk when it is committed. */
+export function draftManifest(disk: Disk, directory: AofDirectory, manifest: Manifest): NewFile {
   const name = directory.file(directory.manifestName)
   const file = disk.create(directory.file(directory.temporaryName('manifest')), name, () => {})
   const bytes = printManifest(manifest)
   file.write(bytes, bytes.length)
-  file.commit(done)
+  return file
 }

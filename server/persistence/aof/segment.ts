@@ -18,6 +18,11 @@ export interface Segment {
   /** The last of those bytes, which are not synced yet: a failed sync may lose them. */
   readonly unsynced: Uint8Array
   /**
+   * Called when the last sync of the previous file begins, to prepare `enter` meanwhile: writes wait for both.
+   * The result is called after that sync, and undoes the preparation unless `enter` has used it.
+   */
+  readonly approach?: () => (() => void) | undefined
+  /**
    * Called before the first write to it, when everything earlier is durable; called again until it succeeds.
    */
   readonly enter: (done: (error: string | null) => void) => void

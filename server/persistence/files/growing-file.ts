@@ -42,6 +42,7 @@ export class GrowingFile implements NewFile {
   private filled: number
   private busy: boolean
   private unsynced: number
+  private syncsAhead = false
   private done: ((error: string | null) => void) | null
   private abandoned: boolean
   private removed: boolean
@@ -81,6 +82,12 @@ export class GrowingFile implements NewFile {
       from += n
       if (this.filled === PIECE) this.enqueue()
     }
+  }
+
+  syncAhead(): void {
+    this.enqueue()
+    this.syncsAhead = true
+    if (!this.busy && this.error === null) this.go()
   }
 
   commit(done: (error: string | null) => void): void {
@@ -127,6 +134,11 @@ export class GrowingFile implements NewFile {
     if (bytes !== undefined) this.writePiece(bytes)
     else if (this.unsynced >= SYNC_EVERY && this.done === null && this.place.syncsEarly) this.sync()
     else if (this.done !== null) this.settle()
+    else if (this.syncsAhead) {
+      this.syncsAhead = false
+      this.busy = true
+      this.draft.sync(error => this.next(error))
+    }
   }
 
   private writePiece(bytes: Uint8Array): void {
