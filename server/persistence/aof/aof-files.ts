@@ -322,7 +322,9 @@ export class AofFiles {
     const file = draftManifest(this.manifests, this.directory, manifest)
     file.syncAhead?.()
     this.drafted = { manifest, file }
-    return () => this.dropDraft()
+    return () => {
+      if (this.drafted?.file === file) this.dropDraft()
+    }
   }
 
   private dropDraft(): void {

@@ -18,7 +18,7 @@ export interface Segment {
   /** The last of those bytes, which are not synced yet: a failed sync may lose them. */
   readonly unsynced: Uint8Array
   /**
-   * Called when the last sync of the previous file begins, to prepare `enter` meanwhile: writes wait for both.
+   * Called if the previous file needs one more sync, to prepare `enter` meanwhile: writes wait for both.
    * The result is called after that sync, and undoes the preparation unless `enter` has used it.
    */
   readonly approach?: () => (() => void) | undefined
