@@ -56,6 +56,10 @@ import { WarmUp } from './warm-up/warm-up.ts'
 /** After the warm-up, V8's threads go on compiling for some hundred ms. */
 const COMPILED_AFTER_MS = 1000
 
+// Four syncs of a rewrite and those of the state files may hang at once, and a handover still has to look
+// up names on one of libuv's threads. libuv reads this at their first use; its default is 4.
+process.env.UV_THREADPOOL_SIZE ??= '8'
+
 const PROGRAM = 'holdfast server'
 
 /** Starts the server with the arguments after the program's name. */

@@ -28,3 +28,17 @@ test.each([
   disk.repair()
   expect(show(await writer.next())).toMatch(/^\+OK/)
 })
+
+test('a server looks up a name while the syncs of a rewrite are slow', async () => {
+  const disk = new SlowDisk(library, join(parent, 'rewrite'))
+  const server = await startHoldfast({ args: ['--appendonly', 'yes', '--appendfsync', 'no'], env: disk.env })
+  const other = await startHoldfast()
+  const [client, watcher] = [await server.connect(), await other.connect()]
+  await client.send('SET', 'k', '1')
+  disk.slowDown(600_000)
+  await client.send('BGREWRITEAOF')
+  await expect.poll(async () => show(await client.send('INFO', 'everything'))).toContain('disk-stalled')
+  await client.send('REPLICAOF', 'localhost', other.port)
+  await expect.poll(async () => show(await watcher.send('INFO', 'stats'))).toContain('sync_full:1')
+  await server.kill9()
+})
