@@ -73,7 +73,11 @@ export function* ofQuorumWrites(
     yield problem('stale-sync-set', where, `${what}, and do not follow it.`, { remedy })
   } else if (state === 'halted') {
     const facts = `Writes have stopped: ${named('not-intact').join(', ')} may have lost confirmed writes.`
-    const remedy = acceptingWith(accept)
+    const isBlank = (address: string): boolean =>
+      servers.some(each => each.where === address && !Number(answerOf(each)?.quorum_generation))
+    const blanks = named('not-intact').filter(isBlank)
+    const first = `Restart ${blanks.join(', ')} with the former data directory. Only if that is gone, `
+    const remedy = (blanks.length > 0 ? first : '') + acceptingWith(accept)
     yield problem('possible-loss', null, facts, { remedy })
   } else {
     const down = named('down')
