@@ -1,9 +1,13 @@
 /** CONFIG SET of the directives that quorum writes depend on: a mode that cannot be kept is refused. */
 import type { Objection, Prepared } from '../../shared/config/change.ts'
+import { MODE_UNCONFIRMED } from '../../shared/replication/remedies.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Quorum } from './quorum.ts'
 import { troubleOf } from './trouble.ts'
+
+const POLL_MIN_MS = 4
+const POLL_MAX_MS = 100
 
 export function watchDirectives(quorum: Quorum): void {
   const { replication, server } = quorum
@@ -46,4 +50,29 @@ function foreseen({ primary, server }: Replication, mode: QuorumMode): string | 
   const peers = [...primary.peers]
   const lacking = mode === 'fsync' ? peers.find(peer => peer.knowsQuorum && !peer.hasFile) : undefined
   return lacking === undefined ? null : `the replica ${lacking.name} has no append only file`
+}
+
+/** Whether the directive of this primary could still be lost with it: no majority has saved that mode. */
+export function isModeUnconfirmed({ core, governs, leader, replication }: Quorum): boolean {
+  if (!governs || replication.isReplica()) return false
+  const { directive, set } = core.ctx.state
+  if (!leader?.hasLease || !leader.isSaved()) return true
+  return [set!, leader.set].some(({ ending, mode }) => ending || mode !== directive)
+}
+
+/** Calls `done` with null or an error. A weaker mode may first wait for a whole `quorum-timeout`. */
+export function awaitMode(quorum: Quorum, done: (error: string | null) => void): void {
+  const { settings } = quorum.server
+  const mode = settings.quorumWrites
+  const deadline = quorum.now() + 2 * settings.quorumTimeoutMillis
+  const fail = (reason: string): void =>
+    done(`${MODE_UNCONFIRMED}, and may or may not take effect: ${reason}`)
+  const look = (ms: number): void => {
+    if (quorum.replication.isReplica()) fail('this server is no longer the primary')
+    else if (settings.quorumWrites !== mode) fail('another change has followed')
+    else if (quorum.governs ? !isModeUnconfirmed(quorum) : mode === 'no') done(null)
+    else if (quorum.now() >= deadline) fail(troubleOf(quorum.status()) ?? 'no majority has saved it in time')
+    else quorum.after(ms, () => look(Math.min(2 * ms, POLL_MAX_MS)))
+  }
+  quorum.after(POLL_MIN_MS, () => look(POLL_MIN_MS))
 }

@@ -287,7 +287,7 @@ export class Quorum {
   }
 
   /** Runs `work` in a turn in `ms`, or after the script that is suspended then. */
-  private after(ms: number, work: () => void): void {
+  after(ms: number, work: () => void): void {
     this.world.after(ms, () => this.server.outsideScript(work))
   }
 

@@ -34,3 +34,6 @@ export const RELOCATE = 'relocate --servers <their addresses>'
 export function relocateTo(primary: string, known: readonly string[]): string {
   return `relocate --servers ${[primary, ...known].join(',')}`
 }
+
+/** Begins the error of a CONFIG SET quorum-writes whose outcome is unknown. */
+export const MODE_UNCONFIRMED = 'NOREPLICAS The mode is not confirmed'

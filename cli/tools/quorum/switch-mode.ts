@@ -4,7 +4,9 @@
  */
 
 import { answerOf } from '../../../shared/health/observation.ts'
+import { MODE_UNCONFIRMED } from '../../../shared/replication/remedies.ts'
 import { Mistake } from '../../mistake.ts'
+import { Declined } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes, sentence } from '../failure.ts'
@@ -54,10 +56,12 @@ export async function switchServers(
     )
   }
   const setMode = async (session: Session) => {
-    const error = await session.errorOf('CONFIG', 'SET', 'quorum-writes', mode)
-    const reason = error?.replace(/^ERR CONFIG SET failed .*?\) - /, '')
-    if (reason !== undefined)
-      throw new Mistake(sentence(`${session.where} refuses the mode ${mode}: ${reason}`))
+    const patienceMs = Math.max(target.timeoutMs, seconds * 1000)
+    const reply = await session.request(['CONFIG', 'SET', 'quorum-writes', mode], false, patienceMs)
+    // On slow disks it takes longer than the server waits.
+    if (!(reply instanceof Declined) || reply.text.startsWith(MODE_UNCONFIRMED)) return
+    const reason = reply.text.replace(/^ERR CONFIG SET failed .*?\) - /, '')
+    throw new Mistake(sentence(`${session.where} refuses the mode ${mode}: ${reason}`))
   }
   if (info.quorum_mode !== undefined) await Session.with(address, 'server', target, setMode)
   const obstacle = await awaitLook(look, seconds, now => obstacleTo(mode, now))

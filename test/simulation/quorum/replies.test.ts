@@ -51,6 +51,39 @@ describe('what a reply waits for is fixed when its command runs', () => {
   })
 })
 
+describe.each(['no', 'optional', 'fsync'])('a change to the mode %s', mode => {
+  const line = `CONFIG SET quorum-writes ${mode}`
+
+  test('outlasts its primary once it is confirmed', () => {
+    const it = new Trio()
+    const [a, b] = it.servers
+    for (const { disk } of it.servers) disk.syncMs = 50
+    expect(it.ask(a, line)).toBe('+OK')
+    a.losePower()
+    it.ask(b, 'REPLICAOF NO ONE')
+    it.world.run(5000)
+    expect([it.ask(b, 'SET k 1'), it.info(b, 'mode')]).toEqual(['+OK', mode])
+  })
+
+  test('is not confirmed by a primary that is cut off, however often it is sent', () => {
+    const it = new Trio()
+    const [a] = it.servers
+    it.isolate(a)
+    for (let i = 0; i < 2; i++)
+      expect(it.ask(a, line)).toMatch(/^-NOREPLICAS The mode is not confirmed.*1 of 3/)
+    it.world.network.heal()
+    expect([it.ask(a, line), it.info(a, 'mode')]).toEqual(['+OK', mode])
+  })
+})
+
+test('a primary without its lease does not confirm the mode that it had', () => {
+  const it = new Trio()
+  const [a] = it.servers
+  it.isolate(a)
+  it.until(a, 'state', 'isolated')
+  expect(it.ask(a, 'CONFIG SET quorum-writes receipt')).toMatch(/^-NOREPLICAS The mode is not confirmed/)
+})
+
 describe('a read waits only for the writes that concern it', () => {
   /** Of each pipeline: whether its replies come while `write` is not committed. */
   function answered(write: string, pipelines: string[][]): boolean[] {

@@ -1,9 +1,11 @@
 /** CONFIG SET: changes any number of directives, all of them or none. */
 
+import { lowerCase } from '../../../../shared/bytes/ascii.ts'
 import { isLocal } from '../../../../shared/client/local.ts'
 import { command } from '../../../../shared/command/command.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import { isShared } from '../../../config/shared-directives.ts'
+import { awaitMode, isModeUnconfirmed } from '../../../quorum/directives.ts'
 import type { NodeContext } from '../../../subsystems.ts'
 
 export const configSet = command<NodeContext>({
@@ -17,7 +19,8 @@ export const configSet = command<NodeContext>({
   flags: ['admin', 'noscript', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   history: [['7.0.0', 'Takes several directives.']],
-  run({ client, node, reply, server }, args) {
+  run(ctx, args) {
+    const { client, engine, node, reply, server } = ctx
     if (args.argc % 2 !== 0) {
       reply.error(errors.syntax)
       return
@@ -27,7 +30,10 @@ export const configSet = command<NodeContext>({
     if (node.sharing !== null && pairs.some(([name]) => isShared(name)))
       return node.sharing.setDirectives(pairs)
     const error = server.store.set(pairs, { local: isLocal(client), loading: server.loading })
-    if (error === null) reply.ok()
-    else reply.error(error)
+    if (error !== null) return reply.error(error)
+    const setsMode = pairs.some(([name]) => lowerCase(name) === 'quorum-writes')
+    if (!setsMode || !ctx.mayWait() || !isModeUnconfirmed(node.quorum)) return reply.ok()
+    const outcome = ctx.waitForOutcome()
+    awaitMode(node.quorum, failure => engine.waiting.report(outcome, failure))
   },
 })
