@@ -41,6 +41,7 @@ export function acceptingWith(command: string): string {
 const RENEW =
   'Replace the file, which is read within a minute. ' +
   'For a deployment from init, "holdfast init --renew --hosts <all>" makes new ones.'
+const START_MEMBERS = 'Start the missing members with their data, or wait for busy ones: that loses nothing.'
 const WAIT = 'It ends by itself.'
 
 /** The order is that of the reasons of a probe: the first that holds is given. */
@@ -204,7 +205,7 @@ const OF_A_PROCESS = {
   'no-leader': {
     severity: 'critical',
     cause: 'The sync set has no leader',
-    remedy: `Start the missing members, or wait for those that are busy: that loses nothing. ${IF_GONE}`,
+    remedy: `${START_MEMBERS} ${IF_GONE}`,
     writes: 'refused',
     unready: true,
     inFailover: true,

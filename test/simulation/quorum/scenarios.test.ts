@@ -7,8 +7,8 @@ import { PROCESS } from '../world/host.ts'
 import { Trio } from './trio.ts'
 
 const NO_QUORUM =
-  '-NOREPLICAS No quorum: 1 of 3 members answer, 2 are needed. Start the missing members, or wait for those that ' +
-  'are busy: that loses nothing. If they are gone for good, see "Stops that need an operator" in the runbook.'
+  '-NOREPLICAS No quorum: 1 of 3 members answer, 2 are needed. Start the missing members with their data, or wait ' +
+  'for busy ones: that loses nothing. If they are gone for good, see "Stops that need an operator" in the runbook.'
 
 describe('without a quorum', () => {
   test('an applied write ends with a closed connection, later ones are refused, and INFO answers', () => {
