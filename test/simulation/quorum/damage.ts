@@ -35,6 +35,8 @@ export class Damage {
   private mark: { id: string; offset: number } | null = null
   /** No disk has been damaged, replaced or taken away so far. */
   private isUnharmed = true
+  /** The member IDs of the sync set with which a process has last ended. */
+  private lastMembers: readonly string[] = []
 
   constructor(group: Group, time: VirtualClock, losses: Losses) {
     this.group = group
@@ -45,6 +47,8 @@ export class Damage {
   /** A process ends in any way. */
   ended(server: Machine): void {
     if (!server.isReady) return
+    const { governs, set } = server.node.quorum
+    if (governs) this.lastMembers = set!.members.map(({ id }) => id)
     this.losses.note(server)
     const hasFile = server.node.persistence.aof.state === 'on' && !this.unproven.has(server.disk)
     // A server tries a failed disk again only once a second.
@@ -120,6 +124,14 @@ export class Damage {
     const intact = ready.filter(({ disk }) => !this.damaged.has(disk)).map(server => statusOf(server).id)
     const sets = ready.map(server => statusOf(server).members).filter(members => members.length > 0)
     return sets.some(members => members.filter(id => intact.includes(id)).length <= members.length / 2)
+  }
+
+  /** Whether most members are gone for good, and no server that is left knows their set or has a key. */
+  hasVanished(): boolean {
+    const nodes = this.group.servers().map(({ node }) => node)
+    if (nodes.some(({ quorum, server }) => quorum.governs || server.keyspace.keys() > 0)) return false
+    const gone = this.lastMembers.filter(id => !nodes.some(({ quorum }) => quorum.memberId === id))
+    return 2 * gone.length > this.lastMembers.length
   }
 
   private keepsUp({ disk, isPaused, isReady, node }: Machine): boolean {

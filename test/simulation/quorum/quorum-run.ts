@@ -217,17 +217,24 @@ export class QuorumRun extends Run {
     const { now } = deployment.world.time
     if (now - Math.max(this.lastAcceptAt, history.latest?.completedAt ?? 0) < PATIENCE_MS) return
     this.lastAcceptAt = now
-    if (!deployment.servers.every(({ isReady }) => isReady) || !this.damage.hasNoMajority()) return
-    const [best] = byLatestData(
-      deployment.servers.map(server => ({
-        server,
-        address: server.host,
-        info: parseInfo(infoAt(server, 'replication', 'quorum')),
-      })),
-    )
+    const survivor = deployment.servers.every(({ isReady }) => isReady) ? this.survivor() : undefined
+    if (survivor === undefined) return
     count(this.tally, 'QUORUM ACCEPT-LOSS')
     this.damage.accepted()
-    deployment.command(best!.server, 'QUORUM ACCEPT-LOSS')
+    deployment.command(survivor, 'QUORUM ACCEPT-LOSS')
+  }
+
+  /** The server to go on with, if the faults have left no majority. */
+  private survivor(): Machine | undefined {
+    const { damage, deployment } = this
+    if (damage.hasVanished()) return deployment.primaries.find(({ node }) => node.quorum.founding.absent > 0)
+    if (!damage.hasNoMajority()) return undefined
+    const infos = deployment.servers.map(server => ({
+      server,
+      address: server.host,
+      info: parseInfo(infoAt(server, 'replication', 'quorum')),
+    }))
+    return byLatestData(infos)[0]!.server
   }
 
   private illness(): string | null {
