@@ -75,7 +75,7 @@ export class ServerProcess {
   program: string | undefined
   /** `ulimit -d`, likewise. */
   dataKib: number | undefined
-  private readonly ownsDirectory: boolean
+  private ownsDirectory: boolean
   private child: ChildProcess | undefined
   private exit: Promise<void> = Promise.resolve()
   /** Wall-clock ms when it was last started. */
@@ -186,8 +186,7 @@ export class ServerProcess {
       await this.exit
       clearTimeout(patience)
     }
-    running.delete(this)
-    this.removeDirectory()
+    this.release()
   }
 
   /** Kills it at once, as in a power cut; the directory remains, and start() restarts it. */
@@ -207,7 +206,7 @@ export class ServerProcess {
   /** Called when this process ends and nothing can be awaited any more. */
   destroy(): void {
     this.child?.kill('SIGKILL')
-    this.removeDirectory()
+    this.release()
   }
 
   private commandLine(): [string, string[]] {
@@ -243,8 +242,13 @@ export class ServerProcess {
     throw new Error(`${this.maker} on port ${this.port} ${ended}\n${said}`)
   }
 
-  private removeDirectory(): void {
-    if (this.ownsDirectory) rmSync(this.directory, { recursive: true, force: true })
+  /** Another server in the same directory may still write to it, so the last one removes it. */
+  private release(): void {
+    running.delete(this)
+    if (!this.ownsDirectory) return
+    const other = running.values().find(each => each.directory === this.directory)
+    if (other === undefined) rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 })
+    else other.ownsDirectory = true
   }
 }
 
@@ -312,7 +316,6 @@ export async function stopAll(): Promise<void> {
 
 function destroyAll(): void {
   for (const server of running) server.destroy()
-  running.clear()
 }
 
 process.once('exit', destroyAll)
