@@ -5,6 +5,7 @@
  * up naming the one that does. All of it follows from INFO; nothing is stored.
  */
 import { KNOWN_SERVERS, MERELY_UP } from '../../shared/replication/hello.ts'
+import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
 import { helloCommand, type Step } from './context.ts'
 import { currentAddress, hasCurrentInfo, sameAddress, serversOf } from './state.ts'
 import type { Instance, Master, QuorumReport, SentinelState } from './types.ts'
@@ -21,24 +22,23 @@ const ELECTION_MAX_MS = 60_000
 /** A member whose disk has taken this long is promoted only after those whose disks take half as long. */
 const SLOW_DISK_MS = 1000
 const UNLED_STATES = ['isolated', 'candidate', 'follower']
-const MEMBER = /^member\d+:id=(\w+)/
 
-/** The `quorum_` fields of an INFO, without that prefix; null if the server replicates asynchronously. */
+/** From the `quorum_` fields of an INFO; null if the server replicates asynchronously. */
 export function quorumReport(
-  fields: ReadonlyMap<string, string>,
+  fields: Readonly<Record<string, string>>,
   before: QuorumReport | null,
   now: number,
 ): QuorumReport | null {
-  const state = fields.get('state') ?? 'pending'
-  if (state === 'pending' || fields.get('mode') === 'no') return null
-  const number = (name: string) => Number(fields.get(name)) || 0
+  const state = fields.quorum_state ?? 'pending'
+  if (state === 'pending' || fields.quorum_mode === 'no') return null
+  const number = (name: string) => Number(fields[name]) || 0
   return {
     state,
-    generation: number('generation'),
-    members: [...fields].flatMap(([name, line]) => MEMBER.exec(`${name}:${line}`)?.[1] ?? []),
-    epoch: number('epoch'),
-    dataEpoch: number('data_epoch'),
-    intact: fields.get('intact') === '1',
+    generation: number('quorum_generation'),
+    members: listedMembers(fields).map(({ id }) => id),
+    epoch: number('quorum_epoch'),
+    dataEpoch: number('quorum_data_epoch'),
+    intact: fields.quorum_intact === '1',
     unledSince: UNLED_STATES.includes(state) ? before?.unledSince || now : 0,
   }
 }

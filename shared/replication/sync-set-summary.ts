@@ -43,6 +43,19 @@ export interface SyncSetSummary {
 
 const MEMBER = /^id=(\w+),ip=(.*),port=(\d+),state=(\w+)/
 
+interface ListedMember extends MemberSummary {
+  readonly id: string
+}
+
+/** The members of a server's sync set, as that server sees them. */
+export function listedMembers(info: Info): ListedMember[] {
+  return Object.entries(info).flatMap(([name, line = '']) => {
+    const [, id, host, port, state] = (/^quorum_member\d+$/.test(name) && MEMBER.exec(line)) || []
+    if (id === undefined || state === undefined) return []
+    return [{ id, address: host!.includes(':') ? `[${host}]:${port}` : `${host}:${port}`, state }]
+  })
+}
+
 function numberIn({ info }: ServerInfo, name: string): number {
   return Number(info?.[name]) || 0
 }
@@ -50,9 +63,7 @@ function numberIn({ info }: ServerInfo, name: string): number {
 /** Whether each of two servers has the other in its sync set. */
 export function shareSyncSet(one: Info, other: Info): boolean {
   const lists = (info: Info, { quorum_member_id: id }: Info): boolean =>
-    Array.from({ length: Number(info.quorum_members) || 0 }).some((_, i) =>
-      info[`quorum_member${i}`]?.startsWith(`id=${id},`),
-    )
+    listedMembers(info).some(member => member.id === id)
   return lists(one, other) && lists(other, one)
 }
 
@@ -139,18 +150,13 @@ export function summarizeSyncSet(servers: readonly ServerInfo[]): SyncSetSummary
 
 /** @param servers where to look for the members' states; null: `source` knows them */
 function membersOf(source: ServerInfo, servers: readonly ServerInfo[] | null): MemberSummary[] {
-  const members = Object.entries(source.info!).flatMap(([name, line = '']) => {
-    const [, id, host, port, state] = (/^quorum_member\d+$/.test(name) && MEMBER.exec(line)) || []
-    if (state === undefined) return []
-    const address = host!.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
-    return [{ id, address, state }]
-  })
+  const members = listedMembers(source.info!)
   const missing = members.filter(({ id }) => !servers?.some(({ info }) => info?.quorum_member_id === id))
   // A server with another ID at a member's address has lost its disk, unless the member may be elsewhere.
   const mayHaveMoved = servers?.some(
     ({ address, info }) => info === null && !missing.some(member => member.address === address),
   )
-  const stateOf = ({ id, address, state }: (typeof members)[number]): string => {
+  const stateOf = ({ id, address, state }: ListedMember): string => {
     if (servers === null) return state
     const own = servers.find(({ info }) => info?.quorum_member_id === id)?.info
     if (own?.loading === '1') return 'loading'

@@ -48,7 +48,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   const lineage = unknownLineage()
   let role: Instance['roleReported'] | null = null
   const following = { host: inst.masterHost, port: inst.masterPort }
-  const quorum = new Map<string, string>()
+  const quorum: Record<string, string> = {}
   for (const field of reply.matchAll(FIELD)) {
     const name = field[1]!
     const value = field[2]!
@@ -57,13 +57,13 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
     else if (name === 'run_id') noteRunId(step, master, inst, value)
     else if (name === 'master_host') following.host = value
     else if (name === 'master_port') following.port = Number(value)
-    else if (name.startsWith(QUORUM)) quorum.set(name.slice(QUORUM.length), value)
+    else if (name.startsWith(QUORUM)) quorum[name] = value
     else noteField(inst, name, value)
   }
   inst.lineage = lineage
   const generation = inst.quorum?.generation || Number.POSITIVE_INFINITY
   inst.quorum = quorumReport(quorum, inst.quorum, now)
-  inst.memberId = quorum.get('member_id') ?? ''
+  inst.memberId = quorum.quorum_member_id ?? ''
   forgetAbandonedSets(master)
   if (inst.kind === 'master') noteReturn(step, master)
   if (role === null) return
