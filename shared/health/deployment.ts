@@ -29,7 +29,10 @@ export function deploymentVerdict(seen: Observation, limits: LagLimits = LAG_LIM
     ...replicas.flatMap((replica, at) => [...ofReplica(replica, report.replicas[at]!, primary!, limits)]),
     ...ofSentinels(seen, report),
   ]
-  return verdictOf(withStops(primary!, found))
+  const problems = withStops(primary!, found)
+  // The sentinels keep trying, but such a failover does not end by itself.
+  const isHalted = problems.some(({ code }) => code === 'possible-loss')
+  return verdictOf(problems.filter(({ code }) => !isHalted || code !== 'failover'))
 }
 
 /** What ends the lack of a primary, if the sentinels will not. */

@@ -67,12 +67,7 @@ function rankOf(each: Problem): number {
 }
 
 export function verdictOf(found: Iterable<Problem>): Verdict {
-  const all = [...found]
-  // The sentinels keep trying, but such a failover does not end by itself.
-  const isHalted = all.some(({ code }) => code === 'possible-loss')
-  const problems = all
-    .filter(({ code }) => !isHalted || code !== 'failover')
-    .sort((a, b) => rankOf(a) - rankOf(b))
+  const problems = [...found].sort((a, b) => rankOf(a) - rankOf(b))
   const [worst] = problems
   return {
     status: worst?.severity ?? 'healthy',

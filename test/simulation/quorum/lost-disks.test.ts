@@ -2,7 +2,6 @@
 import { describe, expect, test } from 'vitest'
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
 import { ofQuorumWrites } from '../../../shared/health/sync-set.ts'
-import { problem, verdictOf } from '../../../shared/health/verdict.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { infoAt } from './status.ts'
@@ -119,7 +118,7 @@ test('no loss is advised while new servers have the addresses of members that wi
     { code: 'no-leader', message: expect.stringContaining('Start 10.0.1.4:6379,') },
   ])
   const halted = ofQuorumWrites({ servers: servers.slice(0, 3) }, summarizeSyncSet(answering))
-  expect(verdictOf([...halted, problem('failover', null, '')]).problems).toMatchObject([
+  expect([...halted]).toMatchObject([
     { code: 'possible-loss', message: expect.stringContaining('Restart 10.0.1.1:6379, 10.0.1.2:6379 with') },
   ])
   for (const [i, server] of [a, b].entries()) {

@@ -112,6 +112,14 @@ function members(...states: string[]) {
   })
 }
 
+test.each([
+  ['follower', ['no-leader', 'failover']],
+  ['follower!', ['possible-loss']],
+])('a failover is shown only while it can end: %s', (state, codes) => {
+  const { problems } = judge({ servers: members('candidate', state, state), flags: 'failover_in_progress' })
+  expect(problems.map(({ code }) => code)).toEqual(codes)
+})
+
 const unfounded = (quorum_state: string) => withPrimary({ quorum_state, quorum_trouble: 'few' }).servers
 
 test.each([
