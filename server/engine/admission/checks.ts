@@ -153,13 +153,14 @@ export class Checks {
 
   /**
    * The data is complete and the link to the primary is up, or the command does not need that (or
-   * replica-serve-stale-data allows stale reads). Under quorum writes, no data is not stale data.
+   * replica-serve-stale-data allows stale reads).
    */
   staleness(flags: number): string | null {
     const { admission } = this
     if ((flags & flagBit.stale) !== 0 || !admission.isReplica() || admission.linkUp()) return null
-    const isEmpty = (flags & READS) !== 0 && admission.awaitsData()
-    return isEmpty || !this.server.settings.replicaServeStaleData ? errors.masterDown : null
+    if (!this.server.settings.replicaServeStaleData) return errors.masterDown
+    // Under quorum writes, no data is not stale data.
+    return (flags & READS) !== 0 && admission.awaitsData() ? NO_DATA : null
   }
 
   /** The data set is loaded, or the command does not need it. */
@@ -204,6 +205,7 @@ export class Checks {
 
 /** Connections that receive a stream; Redis treats both kinds alike. */
 const FED = clientState.replica | clientState.monitor
+const NO_DATA = 'MASTERDOWN Link with MASTER is down and this replica has no data yet.'
 const NO_MULTI = 'ERR Command not allowed inside a transaction'
 const REPLICA_CONNECTION = "ERR Replica can't interact with the keyspace"
 

@@ -76,9 +76,9 @@ export class ScriptChecks {
     if ((flags & flagBit.noscript) !== 0 && !this.server.debug.allowsAllToScripts)
       return 'This Redis command is not allowed from script'
     const obeyed = client.has(clientState.master)
-    if ((flags & flagBit.stale) === 0 && !obeyed && this.stale()) {
-      return 'Can not execute the command on a stale replica'
-    }
+    const staleness = obeyed ? null : this.checks.staleness(flags)
+    if (staleness !== null)
+      return this.stale() ? 'Can not execute the command on a stale replica' : `-${staleness}`
     const denied = this.checks.permission(client, entry, args, 'lua')
     if (denied !== null) return `ACL failure in script: ${denied.slice('NOPERM '.length)}`
     // A command that must reach the replicas counts as a write here.

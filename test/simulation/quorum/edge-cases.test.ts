@@ -179,11 +179,24 @@ describe('replies', () => {
     it.isolate(c)
     c.boot()
     it.world.run(500)
-    expect(it.ask(c, 'GET kept')).toMatch(/^-MASTERDOWN/)
+    expect(it.ask(c, 'GET kept')).toMatch(/^-MASTERDOWN .* has no data yet/)
     expect(it.ask(c, 'PING')).toBe('+PONG')
     it.world.network.heal()
     it.until(c, 'intact', '1')
     expect(it.ask(c, 'GET kept')).toBe(ONE)
+  })
+
+  test('nor to a script, on a replica that stays outside the set', () => {
+    const it = new Trio()
+    const script = "EVAL return(redis.call('get','kept')) 0"
+    it.ask(it.servers[0], 'SET kept 1')
+    const outside = it.add('replica-announced no')
+    it.isolate(outside)
+    it.world.run(500)
+    expect(it.ask(outside, script)).toMatch(/^-MASTERDOWN .* has no data yet/)
+    it.world.network.heal()
+    it.world.run(5000)
+    expect(it.ask(outside, script)).toBe(ONE)
   })
 
   test('FUNCTION LIST shows no uncommitted library', () => {
