@@ -52,18 +52,17 @@ function foreseen({ primary, server }: Replication, mode: QuorumMode): string | 
   return lacking === undefined ? null : `the replica ${lacking.name} has no append only file`
 }
 
-/** Whether the directive of this primary could still be lost with it: no majority has saved that mode. */
+/** Whether the directive of this primary could still be lost with it, or does not hold yet. */
 export function isModeUnconfirmed({ core, governs, leader, replication }: Quorum): boolean {
   if (!governs || replication.isReplica()) return false
   const { directive, set } = core.ctx.state
-  if (!leader?.hasLease || !leader.isSaved()) return true
+  if (!leader?.hasLease || !leader.isModeInForce) return true
   return [set!, leader.set].some(({ ending, mode }) => ending || mode !== directive)
 }
 
 /** Calls `done` with null or an error. A weaker mode may first wait for a whole `quorum-timeout`. */
-export function awaitMode(quorum: Quorum, done: (error: string | null) => void): void {
+export function awaitMode(quorum: Quorum, mode: string, done: (error: string | null) => void): void {
   const { settings } = quorum.server
-  const mode = settings.quorumWrites
   const deadline = quorum.now() + 2 * settings.quorumTimeoutMillis
   const fail = (reason: string): void =>
     done(`${MODE_UNCONFIRMED}, and may or may not take effect: ${reason}`)

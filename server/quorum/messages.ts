@@ -81,6 +81,8 @@ export interface Receipt {
   readonly seen: string
   /** It is a member of the provisional set in the request, and will never take that. 0.3 omits this. */
   readonly declines?: boolean
+  /** See `Durability`. 0.3 never says so. */
+  readonly lacksSync?: true
 }
 
 /** The answer to the other requests. */

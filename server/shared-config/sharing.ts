@@ -130,22 +130,20 @@ export class Sharing implements SharedUsers {
   }
 
   /** At least one of them is shared. A replica sets its own first, and back if its primary refuses. */
-  setDirectives(pairs: Pairs): void {
+  setDirectives(pairs: Pairs, done: Done): void {
     const { ctx, server } = this
     const { store } = server
-    if (!server.keyspace.state.isReplica) return this.submit({ does: 'config', pairs })
+    if (!server.keyspace.state.isReplica) return this.make({ does: 'config', pairs }, done)
     const own = pairs.filter(([name]) => !isShared(name))
     const previous = store.get(own.map(([name]) => directiveName(name)))
     const refusal = store.set(own, { local: isLocal(ctx.client), loading: server.loading })
-    if (refusal !== null) return ctx.reply.error(refusal)
+    if (refusal !== null) return done(refusal)
     const password = valueIn(pairs, 'requirepass')
-    replyAfter(ctx, done =>
-      this.make({ does: 'config', pairs: pairs.filter(([name]) => isShared(name)) }, error => {
-        if (error !== null) store.set(previous)
-        else if (password !== undefined) store.put('requirepass', [password])
-        done(error)
-      }),
-    )
+    this.make({ does: 'config', pairs: pairs.filter(([name]) => isShared(name)) }, error => {
+      if (error !== null) store.set(previous)
+      else if (password !== undefined) store.put('requirepass', [password])
+      done(error)
+    })
   }
 
   /** It is in the cache. What only a replica has loaded stays there. */

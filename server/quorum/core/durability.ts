@@ -138,6 +138,13 @@ export class Durability {
     return Math.max(this.wanted(), this.ctx.state.level, this.ctx.saved.level) as Level
   }
 
+  /** Whether the mode is fsync, but the state file would not yet vouch for the data after a power loss. */
+  get lacksSync(): boolean {
+    const { saved, state } = this.ctx
+    const vouches = ({ intact, level }: MemberState): boolean => intact && level === Level.synced
+    return state.set?.mode === 'fsync' && !(vouches(saved) && vouches(state))
+  }
+
   private wanted(): Level {
     const { file } = this.ctx.facts.aof
     const { set, level } = this.ctx.state

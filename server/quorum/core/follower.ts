@@ -271,6 +271,7 @@ export class Follower {
       backs: this.backs,
       waiting: ctx.facts.commit.waiting > 0,
       seen,
+      ...(this.durability.lacksSync && { lacksSync: true as const }),
     }
   }
 

@@ -199,6 +199,7 @@ export class Leader {
     contact.displaced = false
     contact.hasLeft = false
     contact.version = set.version
+    contact.lacksSync = receipt.lacksSync === true
     contact.waiting = receipt.waiting
     contact.told = commit
     contact.cannotAbandon = receipt.declines === undefined
@@ -357,6 +358,13 @@ export class Leader {
   /** Whether a majority has saved that version. */
   isSaved(version = this.set.version): boolean {
     return mostMembers(this.set, id => this.hasSaved(id, version))
+  }
+
+  /** Whether a majority has saved the present version, and keeps what its mode promises. */
+  get isModeInForce(): boolean {
+    const { ctx, durability, set } = this
+    const lacksSync = (id: string): boolean => (id === ctx.state.id ? durability : this.contact(id)).lacksSync
+    return mostMembers(set, id => this.hasSaved(id, set.version) && !lacksSync(id))
   }
 
   private hasSaved(id: string, version: number): boolean {

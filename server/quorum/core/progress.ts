@@ -11,6 +11,8 @@ export class Contact {
   grantedUntil = 0
   /** The version of the set that it has saved; 0 for none of this epoch. */
   version = 0
+  /** See `Durability`; as of the receipt for that version. */
+  lacksSync = false
   /** That version is past the founding, so it joins no other set. */
   isBound = false
   /** It is of release 0.3, and would stay in a provisional set that the others have abandoned. */

@@ -54,11 +54,11 @@ describe('what a reply waits for is fixed when its command runs', () => {
 describe.each(['no', 'optional', 'fsync'])('a change to the mode %s', mode => {
   const line = `CONFIG SET quorum-writes ${mode}`
 
-  test('outlasts its primary once it is confirmed', () => {
-    const it = new Trio()
+  test.each([line, `${line} timeout 60`])('outlasts its primary once %s is confirmed', request => {
+    const it = new Trio('quorum-writes receipt\nshared-config yes')
     const [a, b] = it.servers
     for (const { disk } of it.servers) disk.syncMs = 50
-    expect(it.ask(a, line)).toBe('+OK')
+    expect(it.ask(a, request)).toBe('+OK')
     a.losePower()
     it.ask(b, 'REPLICAOF NO ONE')
     it.world.run(5000)
@@ -74,6 +74,29 @@ describe.each(['no', 'optional', 'fsync'])('a change to the mode %s', mode => {
     it.world.network.heal()
     expect([it.ask(a, line), it.info(a, 'mode')]).toEqual(['+OK', mode])
   })
+})
+
+test.each([
+  [50, 50, 50],
+  [5, 100, 100],
+  [100, 5, 5],
+  [100, 5, 150],
+])('once fsync is confirmed, all servers may lose power (syncs of %i, %i and %i ms)', (...times) => {
+  const it = new Trio()
+  const [a] = it.servers
+  for (const [i, { disk }] of it.servers.entries()) disk.syncMs = times[i]
+  expect([it.ask(a, 'SET k 1'), it.ask(a, 'CONFIG SET quorum-writes fsync')]).toEqual(['+OK', '+OK'])
+  for (const server of it.servers) server.losePower()
+  for (const server of it.servers) server.boot()
+  it.until(a, 'state', 'leader')
+  expect(it.ask(a, 'GET k')).toBe('$1\r\n1')
+})
+
+test('a change of the mode is confirmed while a write is not', () => {
+  const it = new Trio('quorum-writes optional')
+  const [a, ...replicas] = it.servers
+  for (const replica of replicas) it.ask(replica, 'CLIENT PAUSE 60000 WRITE')
+  expect([it.ask(a, 'SET k 1'), it.ask(a, 'CONFIG SET quorum-writes RECEIPT')]).toEqual(['+OK', '+OK'])
 })
 
 test('a primary without its lease does not confirm the mode that it had', () => {

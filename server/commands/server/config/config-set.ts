@@ -4,6 +4,7 @@ import { lowerCase } from '../../../../shared/bytes/ascii.ts'
 import { isLocal } from '../../../../shared/client/local.ts'
 import { command } from '../../../../shared/command/command.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
+import { replyAfter } from '../../../catalog/forwarding.ts'
 import { isShared } from '../../../config/shared-directives.ts'
 import { awaitMode, isModeUnconfirmed } from '../../../quorum/directives.ts'
 import type { NodeContext } from '../../../subsystems.ts'
@@ -27,13 +28,21 @@ export const configSet = command<NodeContext>({
     }
     const pairs: [string, string][] = []
     for (let i = 2; i < args.argc; i += 2) pairs.push([args.text(i), args.text(i + 1)])
-    if (node.sharing !== null && pairs.some(([name]) => isShared(name)))
-      return node.sharing.setDirectives(pairs)
+    const { quorum, replication, sharing } = node
+    const mode = lowerCase(pairs.find(([name]) => lowerCase(name) === 'quorum-writes')?.[1] ?? '')
+    const awaitsMode = mode !== '' && ctx.mayWait() && quorum.governs && !replication.isReplica()
+    if (sharing !== null && pairs.some(([name]) => isShared(name))) {
+      return replyAfter(ctx, done =>
+        sharing.setDirectives(pairs, error =>
+          error === null && awaitsMode ? awaitMode(quorum, mode, done) : done(error),
+        ),
+      )
+    }
     const error = server.store.set(pairs, { local: isLocal(client), loading: server.loading })
     if (error !== null) return reply.error(error)
-    const setsMode = pairs.some(([name]) => lowerCase(name) === 'quorum-writes')
-    if (!setsMode || !ctx.mayWait() || !isModeUnconfirmed(node.quorum)) return reply.ok()
+    if (!awaitsMode || !isModeUnconfirmed(quorum)) return reply.ok()
+    // Nothing was logged, so this reply does not wait for the commit offset.
     const outcome = ctx.waitForOutcome()
-    awaitMode(node.quorum, failure => engine.waiting.report(outcome, failure))
+    awaitMode(quorum, mode, failure => engine.waiting.report(outcome, failure))
   },
 })
