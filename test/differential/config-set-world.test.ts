@@ -2,7 +2,7 @@
  * CONFIG SET of directives that the system may refuse, compared with a real redis-server: the reply, and the
  * values of the directives afterwards, whatever else the same command sets.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { freePort } from '../support/free-port.ts'
 import type { RawClient } from '../support/raw-client.ts'
 import { show } from '../support/reply.ts'
-import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
+import { removeDirectory, type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
 
 /**
  * `F` is the server's own directory, which contains a file, a directory `bad` where no AOF can be created,
@@ -79,7 +79,7 @@ beforeAll(async () => {
 })
 afterAll(() => {
   taken.close()
-  rmSync(root, { recursive: true, force: true })
+  return removeDirectory(root)
 })
 
 test('a change that cannot be made says so, and nothing of it is left', async () => {

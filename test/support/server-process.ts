@@ -68,7 +68,7 @@ export class ServerProcess {
   readonly port: number
   readonly directory: string
   readonly configPath: string
-  private readonly args: readonly string[]
+  readonly args: readonly string[]
   private readonly openFiles: number | undefined
   private readonly env: Readonly<Record<string, string>>
   /** As in the options; a change counts from the next start. */
@@ -312,6 +312,13 @@ export function startSentinel(options: ProcessOptions = {}, maker: Maker = subje
 
 export async function stopAll(): Promise<void> {
   await Promise.all([...running].map(server => server.stop()))
+}
+
+/** First stops the servers that may write to it: those with a path below it in their arguments. */
+export async function removeDirectory(directory: string): Promise<void> {
+  const users = [...running].filter(({ args }) => args.some(arg => `${arg}/`.includes(`${directory}/`)))
+  await Promise.all(users.map(server => server.stop()))
+  rmSync(directory, { recursive: true, force: true })
 }
 
 function destroyAll(): void {

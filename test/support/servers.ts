@@ -7,6 +7,7 @@ import { running, stopAll } from './server-process.ts'
 
 export {
   type ProcessOptions,
+  removeDirectory,
   ServerProcess,
   startHoldfast,
   startProxy,

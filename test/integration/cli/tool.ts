@@ -1,7 +1,7 @@
 /* Runs `holdfast` as a user does, and starts the deployments that its tools are tried on. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, vi } from 'vitest'
@@ -10,11 +10,11 @@ import { node, program } from '../../support/programs.ts'
 import type { Arg } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import type { Maker } from '../../support/server-process.ts'
-import { type ServerProcess, startSentinel, startServer } from '../../support/servers.ts'
+import { removeDirectory, type ServerProcess, startSentinel, startServer } from '../../support/servers.ts'
 
 /** The working directory of the tools. */
 export const directory = mkdtempSync(join(tmpdir(), 'holdfast-tools-'))
-afterAll(() => rmSync(directory, { recursive: true, force: true }))
+afterAll(() => removeDirectory(directory))
 
 /** As after a global installation, so hints say `holdfast`. */
 const bin = join(directory, '.bin')

@@ -31,6 +31,7 @@ import {
   startAppliance,
 } from '../../support/appliance.ts'
 import { node } from '../../support/programs.ts'
+import { stopAll } from '../../support/server-process.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const page = readFileSync(join(root, 'docs/applications.md'), 'utf8')
@@ -42,6 +43,7 @@ beforeAll(async () => {
   appliance = await startAppliance()
   redis = new Redis({ name: masterName, sentinels: sentinelAddresses(appliance) })
 })
+afterAll(stopAll)
 afterAll(() => redis?.disconnect())
 beforeEach(() => redis.flushall())
 

@@ -1,11 +1,11 @@
 /* Questions to servers, and data to fill them with, for the tests of the append only file. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, beforeEach } from 'vitest'
 import { plain } from '../../support/reply.ts'
-import type { ServerProcess } from '../../support/servers.ts'
+import { removeDirectory, type ServerProcess } from '../../support/servers.ts'
 import { until as untilSeen } from '../sentinel/sentinel-fixture.ts'
 import { info } from './saving-fixture.ts'
 
@@ -19,7 +19,7 @@ export function directoryOfEachTest(): void {
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'holdfast-aof-'))
   })
-  afterEach(() => rmSync(directory, { recursive: true, force: true }))
+  afterEach(() => removeDirectory(directory))
 }
 
 /** The names of the files that contain the data. */

@@ -3,7 +3,7 @@
  * them.
  */
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,7 +11,7 @@ import { afterEach } from 'vitest'
 import { streamState } from '../../differential/streams/stream-replies.ts'
 import { type Arg, encodeRequest } from '../../support/raw-client.ts'
 import { type Reply, show } from '../../support/reply.ts'
-import { running, type ServerProcess } from '../../support/server-process.ts'
+import { removeDirectory, type ServerProcess } from '../../support/server-process.ts'
 import { until } from '../sentinel/sentinel-fixture.ts'
 import { fillStreams } from './stream-fixture.ts'
 
@@ -67,9 +67,7 @@ export async function shutDown(server: ServerProcess, ...how: string[]): Promise
 export function directoriesOfEachTest(): () => string {
   let directories: string[] = []
   afterEach(async () => {
-    const inThem = [...running].filter(server => directories.includes(server.directory))
-    await Promise.all(inThem.map(server => server.stop()))
-    for (const directory of directories) rmSync(directory, { recursive: true, force: true })
+    await Promise.all(directories.map(removeDirectory))
     directories = []
   })
   return () => {

@@ -1,13 +1,13 @@
 // Configuration and ACL files as editors save them, and bytes above 0x7F in what they contain.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { plain } from '../../support/reply.ts'
-import { startHoldfast, startSentinel } from '../../support/servers.ts'
+import { removeDirectory, startHoldfast, startSentinel } from '../../support/servers.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-édité-'))
-afterAll(() => rmSync(directory, { recursive: true }))
+afterAll(() => removeDirectory(directory))
 
 const bytes = (text: string) => Buffer.from(text).toString('latin1')
 const notepad = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').toString('latin1')
