@@ -1,11 +1,8 @@
 /** What ACL and CONFIG SET ask for, in a form that a replica can pass to its primary. */
-import { NODE_USER } from '../../shared/acl/node-user.ts'
 import type { User } from '../../shared/acl/user.ts'
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
-import { isOneWord } from '../../shared/acl/words.ts'
-import { directiveName, isShared, SHARED_DIRECTIVES } from '../config/shared-directives.ts'
+import { directiveName, SHARED_DIRECTIVES } from '../config/shared-directives.ts'
 import type { Server } from '../engine/server.ts'
-import { listOf, oneOf, pairsOf, record, type Schema, text } from '../peers/schema.ts'
 import type { Fact } from './entry.ts'
 import { userOf, valueOfUser } from './in-force.ts'
 import { keepsOthersOut, lockOut } from './node-login.ts'
@@ -17,17 +14,6 @@ export type Change =
   | { readonly does: 'rules'; readonly name: string; readonly rules: readonly string[] }
   /** The pairs of `users` have the values of entries. */
   | { readonly does: 'users' | 'config'; readonly pairs: Pairs }
-
-const RULES = record({ does: oneOf(['rules']), name: text, rules: listOf(text) })
-const PAIRS = record({ does: oneOf(['users', 'config']), pairs: pairsOf(text) })
-
-/** Another server may ask only for what is shared. */
-export const CHANGE: Schema = value => {
-  if (!RULES(value) && !PAIRS(value)) return false
-  const change = value as Change
-  const names = change.does === 'rules' ? [change.name] : change.pairs.map(([name]) => name)
-  return names.every(change.does === 'config' ? isShared : name => isOneWord(name) && name !== NODE_USER)
-}
 
 /**
  * The facts that a change amounts to, or its error; then nothing has changed. Directives are set at once.

@@ -1,11 +1,14 @@
 /** What servers ask each other about users and settings, and how the ledger travels between shards. */
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { isOneWord } from '../../shared/acl/words.ts'
 import type { Codec } from '../catalog/anti-entropy.ts'
 import { stamp } from '../catalog/stamp.ts'
 import { keyOf, type Versions, versions } from '../catalog/stamped-map.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
+import { isShared } from '../config/shared-directives.ts'
 import type { Peers, Protocol } from '../peers/peers.ts'
-import { count, flag, listOf, pairsOf, parsed, text } from '../peers/schema.ts'
-import { CHANGE } from './change.ts'
+import { count, flag, listOf, oneOf, pairsOf, parsed, record, type Schema, text } from '../peers/schema.ts'
+import type { Change } from './change.ts'
 import { type Entry, entries, FLUSH } from './entry.ts'
 import type { SharedState } from './shared-state.ts'
 
@@ -13,6 +16,17 @@ export type Verb = 'CHANGE' | 'MERGE' | 'INDEX' | 'COMPARE' | 'ELSEWHERE'
 
 /** A link is closed when it has been silent or unused for so long beyond `quorum-timeout`. */
 export const SILENCE_MS = 5000
+
+const RULES = record({ does: oneOf(['rules']), name: text, rules: listOf(text) })
+const PAIRS = record({ does: oneOf(['users', 'config']), pairs: pairsOf(text) })
+
+/** Another server may ask only for what is shared. */
+const CHANGE: Schema = value => {
+  if (!RULES(value) && !PAIRS(value)) return false
+  const change = value as Change
+  const names = change.does === 'rules' ? [change.name] : change.pairs.map(([name]) => name)
+  return names.every(change.does === 'config' ? isShared : name => isOneWord(name) && name !== NODE_USER)
+}
 
 export const SHARED_PROTOCOL: Protocol<Verb> = {
   prefix: 'SHARED',

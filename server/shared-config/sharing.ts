@@ -1,6 +1,7 @@
 /**
  * `shared-config` as a whole (docs/internals/shared-config.md), and what ACL, CONFIG SET and SCRIPT do under
- * it. The methods for these commands write the reply. A server without the directive has no such object.
+ * it. The methods for these commands write the reply, unless they take `done`. A server without the directive
+ * has no such object.
  */
 
 import { NODE_USER } from '../../shared/acl/node-user.ts'
