@@ -182,7 +182,7 @@ const REPORT = record({
   leading: flag,
   asynchronous: flag,
   intact: flag,
-  lostTerm: optional(record({ epoch: count, replid: id, from: count })),
+  lostTerm: optional(record({ epoch: count, replid: id, from: count, start: optional(count) })),
   dataEpoch: count,
   replid: id,
   offset: count,

@@ -24,7 +24,9 @@ const STATE = record({
   dataEpoch: count,
   replid: id,
   dataOffset: count,
-  earlierData: optional(list => Array.isArray(list) && list.every(record({ epoch: count, offset: count }))),
+  earlierData: optional(
+    list => Array.isArray(list) && list.every(record({ epoch: count, offset: count, replid: optional(id) })),
+  ),
   intact: flag,
   level: oneOf(Object.values(Level)),
   bootId: word,

@@ -11,7 +11,7 @@ import { assert } from '../../../shared/bytes/assert.ts'
 import { governs } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Started } from './events.ts'
-import { Level, type MemberState, type Term } from './member-state.ts'
+import { Level, type MemberState, type Milestone, type Term } from './member-state.ts'
 
 export interface DurabilityFacts {
   /** Up to which offset our log is the stream with that replication ID; -1 if that is unknown. */
@@ -64,19 +64,25 @@ export class Durability {
   get dataEpoch(): number {
     const { intact, dataEpoch } = this.ctx.state
     if (intact) return dataEpoch
-    const { committed } = this.ctx.facts.log
-    return this.milestones().findLast(({ offset }) => offset <= committed)?.epoch ?? Math.min(dataEpoch, 1)
+    const { facts } = this.ctx
+    const { committed } = facts.log
+    const passed = this.milestones().filter(({ offset }) => offset <= committed)
+    // A snapshot of an abandoned branch may have the offsets of later epochs.
+    const own = passed.find(({ replid }) => replid !== undefined && facts.sharedEnd(replid) >= committed)
+    return (own ?? passed.at(-1))?.epoch ?? Math.min(dataEpoch, 1)
   }
 
-  private milestones(): NonNullable<MemberState['earlierData']> {
-    const { dataEpoch, dataOffset, earlierData = [] } = this.ctx.state
-    return dataEpoch === 0 ? [] : [...earlierData, { epoch: dataEpoch, offset: dataOffset }]
+  /** A file of 0.3 does not list the latest epoch. */
+  private milestones(): readonly Milestone[] {
+    const { dataEpoch, dataOffset, earlierData = [], replid } = this.ctx.state
+    if (earlierData.at(-1)?.epoch === dataEpoch) return earlierData
+    return dataEpoch === 0 ? [] : [...earlierData, { epoch: dataEpoch, offset: dataOffset, replid }]
   }
 
   /** The last stream that the data is known to have reached. */
   get lastTerm(): Term {
-    const { dataEpoch, dataOffset, replid } = this.ctx.state
-    return { epoch: dataEpoch, replid, from: dataOffset }
+    const { dataEpoch, replid } = this.ctx.state
+    return { epoch: dataEpoch, replid, from: this.milestones().at(-1)?.offset ?? 0 }
   }
 
   /** Whether the data has reached that stream before this server could note it. */
@@ -87,8 +93,9 @@ export class Durability {
   }
 
   /** The fields of the state for data that has reached that stream. */
-  reached({ epoch, from, replid }: Term): Partial<MemberState> {
-    const earlierData = this.milestones().slice(-EARLIER_EPOCHS_MAX)
+  reached({ epoch, from, replid, start = from }: Term): Partial<MemberState> {
+    const earlier = this.milestones().filter(each => each.epoch !== epoch)
+    const earlierData = [...earlier.slice(-EARLIER_EPOCHS_MAX), { epoch, offset: start, replid }]
     return { dataEpoch: epoch, replid, dataOffset: from, earlierData }
   }
 

@@ -239,7 +239,7 @@ export class Follower {
     const { ctx } = this
     // We have confirmed writes and lost them in a crash. The leader may have committed them on our word, so
     // we count again only when we have all that it has logged by now, not just its first entry.
-    this.term = { epoch: set.epoch, replid, from: ctx.state.intact ? mark : end, leader: from }
+    this.term = { epoch: set.epoch, replid, from: ctx.state.intact ? mark : end, start: mark, leader: from }
     this.promisedTo = ''
     ctx.log('notice', `following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
     if (set.shard !== undefined && !ctx.facts.isReplica()) ctx.emit({ type: 'deposed', shard: set.shard })

@@ -12,6 +12,15 @@ export interface Term {
   readonly replid: string
   /** The data counts from this offset on: the epoch's first entry, or all that we may have confirmed. */
   readonly from: number
+  /** The epoch's first entry; `from` by default. */
+  readonly start?: number
+}
+
+/** An epoch's first entry. 0.3 has noted a later offset for a member that joined late, and no ID. */
+export interface Milestone {
+  readonly epoch: number
+  readonly offset: number
+  readonly replid?: string
 }
 
 export interface MemberState {
@@ -26,8 +35,8 @@ export interface MemberState {
   readonly dataEpoch: number
   readonly replid: string
   readonly dataOffset: number
-  /** The same for the epochs before, oldest first: a crash may take the data back to one of them. */
-  readonly earlierData?: readonly { readonly epoch: number; readonly offset: number }[] | undefined
+  /** Where the epochs of its data begin, oldest first: a crash may take the data back into any of them. */
+  readonly earlierData?: readonly Milestone[] | undefined
   /** It has everything that it ever confirmed. */
   readonly intact: boolean
   /** All of that has at least this level. */

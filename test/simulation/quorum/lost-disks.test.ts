@@ -309,3 +309,48 @@ test.each(['yes', 'no'])(
     expect([b.node.server.replicationLog.end, b.node.server.keyspace.keys()]).toEqual([end, 1])
   },
 )
+
+test('data of the epoch in which a server has joined keeps that epoch through many crashes', () => {
+  const it = new Trio()
+  const [, b] = it.servers
+  it.ask(b, 'REPLICAOF NO ONE')
+  it.until(b, 'state', 'leader')
+  const late = it.add(`replicaof ${b.host} 6379\nappendonly no\nsave ""\nreplica-announced no`)
+  it.world.run(6000)
+  expect(it.ask(late, 'SAVE')).toBe('+OK')
+  for (let crashes = 0; crashes < 12; crashes++) {
+    it.world.network.heal()
+    it.ask(b, 'INCR n')
+    it.ask(late, 'CONFIG SET replica-announced yes')
+    it.until(late, 'intact', '1')
+    it.world.run(100)
+    late.kill()
+    it.isolate(late)
+    late.boot()
+    it.until(late, 'intact', '0')
+    expect(it.info(late, 'data_epoch')).toBe('2')
+  }
+})
+
+test('a snapshot of an abandoned branch does not pass for a later epoch', () => {
+  const it = new Trio('quorum-writes optional\nappendonly no\nsave ""')
+  const [, a, b] = it.servers
+  it.ask(a, 'REPLICAOF NO ONE')
+  it.until(a, 'state', 'leader')
+  it.world.run(100)
+  it.isolate(a)
+  expect([it.ask(a, `SET abandoned ${'x'.repeat(500)}`), it.ask(a, 'SAVE')]).toEqual(['+OK', '+OK'])
+  a.kill()
+  it.ask(b, 'REPLICAOF NO ONE')
+  it.until(b, 'state', 'leader')
+  it.ask(b, `SET kept ${'x'.repeat(2000)}`)
+  it.world.network.heal()
+  a.boot()
+  it.until(a, 'intact', '1')
+  it.world.run(100)
+  a.kill()
+  it.isolate(a)
+  a.boot()
+  it.until(a, 'intact', '0')
+  expect(it.info(a, 'data_epoch')).toBe('2')
+})
