@@ -91,7 +91,9 @@ export class Rivals {
     const { set } = ctx.state
     if (stranger === null || !governs(set) || !isFoundedOn(set, stranger.set)) return
     this.stranger = null
-    if (ctx.now - stranger.at < HEARD_MS) this.meet(stranger.set)
+    // A provisional set may have been abandoned since its call. If it has not, it calls again.
+    const validMs = isProvisional(stranger.set) ? 0 : HEARD_MS
+    if (ctx.now - stranger.at <= validMs) this.meet(stranger.set)
   }
 
   /** A member with a rival tells both sets, and so hears of the generation that ends the dispute. */

@@ -127,4 +127,37 @@ keepFinds([
       trial: "a replica's disk hangs",
     },
   ],
+  [
+    'a new set does not give way to one that was abandoned after its call',
+    'abandoning the provisional sync set: a member has declined it',
+    {
+      seed: 1150183,
+      setup: {
+        servers: 4,
+        sentinels: 3,
+        downAfterMs: 200,
+        failoverTimeoutMs: 1000,
+        directives: ['appendonly yes', 'save ""', 'auto-aof-rewrite-min-size 1kb', 'repl-backlog-size 1'],
+        lastNeverPromoted: false,
+      },
+      quorum: {
+        mode: 'fsync',
+        late: true,
+        leaseMs: 500,
+        timeoutMs: 200,
+        priorities: [10, 100, 100, 100],
+        ambush: 3836,
+      },
+      faults: [
+        { atMs: 50, kind: 'pause', ms: 5, dice: 8104 },
+        { atMs: 175, kind: 'empty disk', ms: 50, dice: 7549 },
+        { atMs: 1158, kind: 'empty disk', ms: 900, dice: 4028 },
+        { atMs: 1163, kind: 'usurper', ms: 5, dice: 4196 },
+        { atMs: 1172, kind: 'usurper', ms: 50, dice: 6595 },
+        { atMs: 1230, kind: 'pause', ms: 200, dice: 621 },
+        { atMs: 1431, kind: 'usurper', ms: 900, dice: 3672 },
+      ],
+      documents: 'quick',
+    },
+  ],
 ])
