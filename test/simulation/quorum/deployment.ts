@@ -100,7 +100,9 @@ export class Deployment extends Appliance {
       server.isReady && server.node.server.settings.quorumWrites !== this.mode
     if (left.length === 0) left.push(...this.servers.filter(undone))
     if (left.length === 0) {
-      this.modeSince = time.now
+      // A value that only replicas have takes effect when one is promoted (docs/guarantees.md).
+      if (this.primaries.length === 0) time.after(RETRY_MS, () => this.switchNext(switched))
+      else this.modeSince = time.now
       return
     }
     const server = random.pick(left)
