@@ -314,11 +314,11 @@ export async function stopAll(): Promise<void> {
   await Promise.all([...running].map(server => server.stop()))
 }
 
-/** First stops the servers that may write to it: those with a path below it in their arguments. */
-export async function removeDirectory(directory: string): Promise<void> {
-  const users = [...running].filter(({ args }) => args.some(arg => `${arg}/`.includes(`${directory}/`)))
-  await Promise.all(users.map(server => server.stop()))
-  rmSync(directory, { recursive: true, force: true })
+/** First stops the servers that may write to any of them: those with such a path in their arguments. */
+export async function removeDirectory(...paths: string[]): Promise<void> {
+  const isInside = (arg: string): boolean => paths.some(path => `${arg}/`.includes(`${path}/`))
+  await Promise.all([...running].filter(({ args }) => args.some(isInside)).map(server => server.stop()))
+  for (const path of paths) rmSync(path, { recursive: true, force: true })
 }
 
 function destroyAll(): void {

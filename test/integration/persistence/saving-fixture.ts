@@ -67,7 +67,7 @@ export async function shutDown(server: ServerProcess, ...how: string[]): Promise
 export function directoriesOfEachTest(): () => string {
   let directories: string[] = []
   afterEach(async () => {
-    await Promise.all(directories.map(removeDirectory))
+    await removeDirectory(...directories)
     directories = []
   })
   return () => {
