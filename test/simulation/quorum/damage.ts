@@ -126,12 +126,13 @@ export class Damage {
     return sets.some(members => members.filter(id => intact.includes(id)).length <= members.length / 2)
   }
 
-  /** Whether most members are gone for good, and no server that is left knows their set or has a key. */
+  /** Whether a member is gone for good, no majority is intact, and no server knows their set or has a key. */
   hasVanished(): boolean {
-    const nodes = this.group.servers().map(({ node }) => node)
-    if (nodes.some(({ quorum, server }) => quorum.governs || server.keyspace.keys() > 0)) return false
-    const gone = this.lastMembers.filter(id => !nodes.some(({ quorum }) => quorum.memberId === id))
-    return 2 * gone.length > this.lastMembers.length
+    const servers = this.group.servers()
+    if (servers.some(({ node }) => node.quorum.governs || node.server.keyspace.keys() > 0)) return false
+    const left = servers.filter(({ node }) => this.lastMembers.includes(node.quorum.memberId))
+    const intact = left.filter(({ disk }) => !this.damaged.has(disk))
+    return left.length < this.lastMembers.length && 2 * intact.length < this.lastMembers.length
   }
 
   private keepsUp({ disk, isPaused, isReady, node }: Machine): boolean {
