@@ -18,7 +18,7 @@ import {
   type Schema,
   word,
 } from '../peers/schema.ts'
-import type { Term } from './core/member-state.ts'
+import type { Milestone, Term } from './core/member-state.ts'
 import { MEMBERS_MAX, type Member, type SyncSet } from './sync-set.ts'
 
 /** Asks for the server's state; it binds nobody. A `join` also asks a primary to contact the sender. */
@@ -55,6 +55,8 @@ export interface Heartbeat {
    */
   readonly stalledMs?: number
   readonly needed?: number
+  /** Of the earlier epochs in the leader's log. 0.3 sends none. */
+  readonly milestones?: readonly Milestone[] | undefined
 }
 
 /** From a leader that has resigned: the receiver should stand for election. */
@@ -100,6 +102,8 @@ export interface Report extends Receipt {
   /** With `lost`: the last stream that it had confirmed. */
   readonly lostTerm?: Term
   readonly dataEpoch: number
+  /** Later while an intact member catches up: elections go by the epoch that it has saved. Not from 0.3. */
+  readonly heldEpoch?: number
   readonly replid: string
   readonly offset: number
   /** The last lease that it granted: to whom, for how much longer, and whether that server has hung up. */
@@ -153,6 +157,9 @@ export const syncSet: Schema = record({
   shard: optional(shardRecord),
 })
 
+const milestone = record({ epoch: count, offset: count, replid: optional(id) })
+export const milestones: Schema = list => Array.isArray(list) && list.every(milestone)
+
 const PRE_VOTE = record({
   kind: oneOf(['probe', 'join']),
   from: member,
@@ -171,6 +178,7 @@ const HEARTBEAT = record({
   end: count,
   stalledMs: optional(count),
   needed: optional(count),
+  milestones: optional(milestones),
 })
 
 const RECEIPT_FIELDS = { id, accepted: flag, setId: id, epoch: count, backs: id, waiting: flag, seen: word }
@@ -182,8 +190,9 @@ const REPORT = record({
   leading: flag,
   asynchronous: flag,
   intact: flag,
-  lostTerm: optional(record({ epoch: count, replid: id, from: count, start: optional(count) })),
+  lostTerm: optional(record({ epoch: count, replid: id, from: count })),
   dataEpoch: count,
+  heldEpoch: optional(count),
   replid: id,
   offset: count,
   leaseHolder: id,

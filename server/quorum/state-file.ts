@@ -13,7 +13,7 @@ import type { Done, Files, OpenFile } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
 import { count, flag, id, oneOf, optional, orNull, parsed, record, word } from '../peers/schema.ts'
 import { Level, type MemberState } from './core/member-state.ts'
-import { mode, syncSet } from './messages.ts'
+import { milestones, mode, syncSet } from './messages.ts'
 
 const STATE = record({
   format: oneOf([1]),
@@ -24,9 +24,7 @@ const STATE = record({
   dataEpoch: count,
   replid: id,
   dataOffset: count,
-  earlierData: optional(
-    list => Array.isArray(list) && list.every(record({ epoch: count, offset: count, replid: optional(id) })),
-  ),
+  earlierData: optional(milestones),
   intact: flag,
   level: oneOf(Object.values(Level)),
   bootId: word,

@@ -25,7 +25,8 @@ export class Survivors {
 
   note(address: Address, report: Report): void {
     this.forgetOld()
-    this.byId.set(report.id, { address, report, at: this.now() })
+    const dataEpoch = report.heldEpoch ?? report.dataEpoch
+    this.byId.set(report.id, { address, report: { ...report, dataEpoch }, at: this.now() })
   }
 
   /** The member with the latest data, if that is later than ours; for a server without a set, any is. */

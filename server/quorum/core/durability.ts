@@ -12,6 +12,7 @@ import { governs } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Started } from './events.ts'
 import { Level, type MemberState, type Milestone, type Term } from './member-state.ts'
+import { latestOf, milestonesOf } from './milestones.ts'
 
 export interface DurabilityFacts {
   /** Up to which offset our log is the stream with that replication ID; -1 if that is unknown. */
@@ -26,8 +27,6 @@ export interface DurabilityFacts {
     readonly synced: number
   }
 }
-
-const EARLIER_EPOCHS_MAX = 8
 
 export class Durability {
   /** The offset that was last confirmed; -1: none in this process, or since the data was replaced. */
@@ -62,27 +61,25 @@ export class Durability {
    * operator who accepts the loss would replace the others' data by its own.
    */
   get dataEpoch(): number {
-    const { intact, dataEpoch } = this.ctx.state
-    if (intact) return dataEpoch
-    const { facts } = this.ctx
-    const { committed } = facts.log
-    const passed = this.milestones().filter(({ offset }) => offset <= committed)
-    // A snapshot of an abandoned branch may have the offsets of later epochs.
-    const own = passed.find(({ replid }) => replid !== undefined && facts.sharedEnd(replid) >= committed)
-    return (own ?? passed.at(-1))?.epoch ?? Math.min(dataEpoch, 1)
+    const { facts, state } = this.ctx
+    const passed = milestonesOf(state).filter(({ offset }) => offset <= facts.log.committed)
+    // An abandoned branch may have the offsets of later epochs, so they decide only if no ID is known.
+    const proven = passed.findLast(each => this.hasPassed(each))
+    if (state.intact) return Math.max(state.dataEpoch, proven?.epoch ?? 0)
+    const likely = passed.findLast(({ epoch }) => epoch <= state.dataEpoch)
+    return (proven ?? likely)?.epoch ?? Math.min(state.dataEpoch, 1)
   }
 
-  /** A file of 0.3 does not list the latest epoch. */
-  private milestones(): readonly Milestone[] {
-    const { dataEpoch, dataOffset, earlierData = [], replid } = this.ctx.state
-    if (earlierData.at(-1)?.epoch === dataEpoch) return earlierData
-    return dataEpoch === 0 ? [] : [...earlierData, { epoch: dataEpoch, offset: dataOffset, replid }]
+  /** Whether our log is known to have that epoch's first entry. */
+  hasPassed({ replid, offset }: Milestone): boolean {
+    return replid !== undefined && this.ctx.facts.sharedEnd(replid) >= offset
   }
 
   /** The last stream that the data is known to have reached. */
   get lastTerm(): Term {
-    const { dataEpoch, replid } = this.ctx.state
-    return { epoch: dataEpoch, replid, from: this.milestones().at(-1)?.offset ?? 0 }
+    const { state } = this.ctx
+    const from = milestonesOf(state).find(({ epoch }) => epoch === state.dataEpoch)?.offset ?? 0
+    return { epoch: state.dataEpoch, replid: state.replid, from }
   }
 
   /** Whether the data has reached that stream before this server could note it. */
@@ -93,9 +90,11 @@ export class Durability {
   }
 
   /** The fields of the state for data that has reached that stream. */
-  reached({ epoch, from, replid, start = from }: Term): Partial<MemberState> {
-    const earlier = this.milestones().filter(each => each.epoch !== epoch)
-    const earlierData = [...earlier.slice(-EARLIER_EPOCHS_MAX), { epoch, offset: start, replid }]
+  reached({ epoch, from, replid }: Term): Partial<MemberState> {
+    const { state } = this.ctx
+    // An epoch that we have only heard of may have been abandoned.
+    const own = milestonesOf(state).filter(each => each.epoch <= state.dataEpoch || this.hasPassed(each))
+    const earlierData = latestOf([{ epoch, offset: from, replid }], own, epoch)
     return { dataEpoch: epoch, replid, dataOffset: from, earlierData }
   }
 

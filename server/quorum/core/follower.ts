@@ -17,7 +17,8 @@ import {
 } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
-import { BLANK, type Term } from './member-state.ts'
+import { BLANK, type MemberState, type Term } from './member-state.ts'
+import { latestOf, milestonesOf } from './milestones.ts'
 
 export interface FollowerFacts {
   /** Where a replica takes its stream from, and whether it does. */
@@ -107,8 +108,8 @@ export class Follower {
     if (ctx.state.set?.id === set.id) ctx.save(durability.reached(lostTerm))
   }
 
-  /** Makes this our set. Promises and data of another one mean nothing in it. */
-  adopt(set: SyncSet, epoch = 0): void {
+  /** Makes this our set. Promises and data of another one mean nothing in it. `more` shares the save. */
+  adopt(set: SyncSet, epoch = 0, more: Partial<MemberState> | null = null): void {
     const { ctx } = this
     const before = ctx.state.set
     const same = before?.id === set.id
@@ -120,7 +121,8 @@ export class Follower {
     const mode = (of: SyncSet | null): QuorumMode | undefined => (of?.ending ? 'no' : of?.mode)
     const directive = mode(before) === mode(set) ? ctx.state.directive : mode(set)!
     if (directive !== ctx.state.directive) ctx.emit({ type: 'setDirective', mode: directive })
-    ctx.save({ ...(same ? {} : BLANK), set, directive, epoch: Math.max(same ? ctx.state.epoch : 0, epoch) })
+    const promised = Math.max(same ? ctx.state.epoch : 0, epoch)
+    ctx.save({ ...(same ? {} : BLANK), set, directive, epoch: promised, ...more })
     ctx.changed()
   }
 
@@ -189,12 +191,28 @@ export class Follower {
     const ours = ctx.state.set
     const fresh = ours?.id !== set.id || this.term?.replid !== beat.replid
     if (fresh) this.superseded()
-    if (ours?.id !== set.id || replaces(set, ours) || set.epoch > ctx.state.epoch) this.adopt(set, set.epoch)
+    const table = fresh ? this.milestonesFrom(beat) : null
+    if (ours?.id !== set.id || replaces(set, ours) || set.epoch > ctx.state.epoch)
+      this.adopt(set, set.epoch, table)
+    // A failover would wait for this save, and a member that has missed nothing needs none.
+    else if (table !== null && this.hasMissed(beat)) ctx.save(table)
     if (fresh) this.enter(beat)
     else if (this.strays(from)) ctx.emit({ type: 'follow', address: from })
     this.back(from.id)
     ctx.emit({ type: 'takeOffsets', beat })
     return true
+  }
+
+  private milestonesFrom({ set, mark, replid, milestones = [] }: Heartbeat): Partial<MemberState> {
+    const { state } = this.ctx
+    const known = state.set?.id === set.id ? milestonesOf(state) : []
+    const heard = [...milestones, { epoch: set.epoch, offset: mark, replid }]
+    return { earlierData: latestOf(heard, known, state.dataEpoch) }
+  }
+
+  private hasMissed({ milestones = [] }: Heartbeat): boolean {
+    const { dataEpoch, intact } = this.ctx.state
+    return !intact || milestones.some(({ epoch }) => epoch > dataEpoch)
   }
 
   /** That server is busy. Returns whether it is our leader, which we then go on backing, without a lease. */
@@ -239,7 +257,7 @@ export class Follower {
     const { ctx } = this
     // We have confirmed writes and lost them in a crash. The leader may have committed them on our word, so
     // we count again only when we have all that it has logged by now, not just its first entry.
-    this.term = { epoch: set.epoch, replid, from: ctx.state.intact ? mark : end, start: mark, leader: from }
+    this.term = { epoch: set.epoch, replid, from: ctx.state.intact ? mark : end, leader: from }
     this.promisedTo = ''
     ctx.log('notice', `following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
     if (set.shard !== undefined && !ctx.facts.isReplica()) ctx.emit({ type: 'deposed', shard: set.shard })
@@ -287,7 +305,8 @@ export class Follower {
       asynchronous: false,
       intact: durability.intact,
       ...(this.hasLost && { lost: true as const, lostTerm: durability.lastTerm }),
-      dataEpoch: durability.dataEpoch,
+      dataEpoch: ctx.state.intact ? ctx.state.dataEpoch : durability.dataEpoch,
+      heldEpoch: durability.dataEpoch,
       replid: ctx.facts.history.id,
       offset: ctx.facts.log.committed,
       leaseHolder: holder,

@@ -20,7 +20,8 @@ import {
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import type { Ask, Confirmation, Feed, Link } from './events.ts'
-import { Level, type Term } from './member-state.ts'
+import { Level, type Milestone, type Term } from './member-state.ts'
+import { milestonesOf } from './milestones.ts'
 import { Contact, Progress } from './progress.ts'
 import { Reconfiguration, type ReconfigurationFacts } from './reconfiguration.ts'
 
@@ -68,6 +69,8 @@ export class Leader {
   private readonly unsaved: { readonly version: number; readonly offset: number }[] = []
   /** The offset after the entry that goes with the last record. */
   private recordedAt: number
+  /** Of the earlier epochs in our log. */
+  private readonly milestones: readonly Milestone[]
 
   /** The state has the set with the new epoch. The replication ID must be one that no epoch has used. */
   constructor(ctx: Context<LeaderFacts>, durability: Durability, outdated: (epoch: number) => void) {
@@ -78,6 +81,7 @@ export class Leader {
     this.since = ctx.now
     this.set = ctx.state.set!
     this.isRatified = isRatified(this.set)
+    this.milestones = milestonesOf(ctx.state).filter(each => durability.hasPassed(each))
     // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
     // elected again and copies its write to a majority. If that committed it, B could still win with its
     // later data epoch, and undo it. So inherited writes are committed only with this first entry of our own
@@ -154,7 +158,8 @@ export class Leader {
     if (this.isAnnounced && this.ctx.isIdle(link)) this.beat(link)
   }
 
-  private beat(link: Link): void {
+  /** `isBrief`: it only tells a follower the commit offset, which may happen after each write. */
+  private beat(link: Link, isBrief = false): void {
     const { commitOffset, ctx, set, term } = this
     const { commit, log } = ctx.facts
     const beat: Heartbeat = {
@@ -167,6 +172,7 @@ export class Leader {
       end: log.committed,
       needed: this.needed,
       stalledMs: commitOffset > commit.offset ? 0 : Math.ceil(commit.stalledMs),
+      milestones: isBrief ? undefined : this.milestones,
     }
     ctx.ask(link, beat, 'lease', this)
   }
@@ -301,7 +307,8 @@ export class Leader {
   tellAll(): void {
     const offset = this.commitOffset
     this.toldAll = offset
-    for (const { link, told } of this.contacts.values()) if (link !== null && told < offset) this.beat(link)
+    for (const { link, told } of this.contacts.values())
+      if (link !== null && told < offset) this.beat(link, true)
   }
 
   /** At each tick, before the deadlines of requests. */
@@ -315,7 +322,7 @@ export class Leader {
   }
 
   private tellCommit({ link, waiting, told }: Contact): void {
-    if (waiting && link !== null && told < this.commitOffset && this.ctx.isIdle(link)) this.beat(link)
+    if (waiting && link !== null && told < this.commitOffset && this.ctx.isIdle(link)) this.beat(link, true)
   }
 
   // The set -------------------------------------------------------------------------------------------------

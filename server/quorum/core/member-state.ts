@@ -12,8 +12,6 @@ export interface Term {
   readonly replid: string
   /** The data counts from this offset on: the epoch's first entry, or all that we may have confirmed. */
   readonly from: number
-  /** The epoch's first entry; `from` by default. */
-  readonly start?: number
 }
 
 /** An epoch's first entry. 0.3 has noted a later offset for a member that joined late, and no ID. */
@@ -35,7 +33,7 @@ export interface MemberState {
   readonly dataEpoch: number
   readonly replid: string
   readonly dataOffset: number
-  /** Where the epochs of its data begin, oldest first: a crash may take the data back into any of them. */
+  /** Where the epochs that it has heard of begin, oldest first: after a crash the data may end in any. */
   readonly earlierData?: readonly Milestone[] | undefined
   /** It has everything that it ever confirmed. */
   readonly intact: boolean

@@ -91,9 +91,10 @@ export class VirtualDisk {
     this.wallMs = wallMs
   }
 
-  /** Of a file in the root; null if there is none. */
-  text(name: string): string | null {
-    const entry = this.root.names.get(name)
+  /** Of a file, by its path from the root; null if there is none. */
+  text(path: string): string | null {
+    let entry: Inode | Directory | undefined = this.root
+    for (const name of path.split('/')) entry = entry instanceof Directory ? entry.names.get(name) : undefined
     return entry instanceof Inode ? entry.content.toString('latin1') : null
   }
 
