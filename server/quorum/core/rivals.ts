@@ -69,7 +69,10 @@ export class Rivals {
       this.stranger = null
       this.follower.adopt(set)
     } else if (set.origin !== ours?.origin) {
-      this.stranger = { set, at: ctx.now }
+      // This caller may have missed a ratification that another has told us of.
+      const known = this.stranger?.set
+      const isStale = known?.id === set.id && isProvisional(set) && !isProvisional(known)
+      this.stranger = { set: isStale ? known : set, at: ctx.now }
       this.review()
     }
   }

@@ -96,6 +96,29 @@ test.each([
   expectUnited(it, last, 'kept')
 })
 
+test('a caller that has missed the ratification does not make emptied servers forget their set', () => {
+  const it = new Trio('quorum-writes receipt', 5)
+  const [a, , , d, e] = it.servers
+  it.until(a, 'members_online', '5')
+  it.ask(a, 'SET kept 1')
+  const { state } = e.node.quorum.core.ctx
+  const set = { ...state.set, version: state.set.version - 1, provisionalIn: state.set.epoch }
+  for (const server of it.servers) server.kill()
+  e.disk.install('/quorum.state', JSON.stringify({ ...state, set }))
+  const wiped = it.servers.slice(0, 3)
+  for (const server of wiped) {
+    it.wipe(server)
+    server.boot()
+  }
+  for (const caller of [d, e]) {
+    caller.boot()
+    it.world.run(1000)
+    caller.kill()
+  }
+  it.world.run(15_000)
+  expect(wiped.map(server => it.ask(server, 'SET new 1'))).toEqual([REFUSED, REFUSED, REFUSED])
+})
+
 test('no loss is advised while new servers have the addresses of members that will return', () => {
   const it = new Trio('quorum-writes receipt', 3)
   const [a, b, c] = it.servers
