@@ -104,6 +104,8 @@ export interface Report extends Receipt {
   readonly dataEpoch: number
   /** Later while an intact member catches up: elections go by the epoch that it has saved. Not from 0.3. */
   readonly heldEpoch?: number
+  /** For a candidate that copies the data. Not from 0.3. */
+  readonly milestones?: readonly Milestone[]
   readonly replid: string
   readonly offset: number
   /** The last lease that it granted: to whom, for how much longer, and whether that server has hung up. */
@@ -193,6 +195,7 @@ const REPORT = record({
   lostTerm: optional(record({ epoch: count, replid: id, from: count })),
   dataEpoch: count,
   heldEpoch: optional(count),
+  milestones: optional(milestones),
   replid: id,
   offset: count,
   leaseHolder: id,

@@ -70,8 +70,19 @@ export class Durability {
     return (proven ?? likely)?.epoch ?? Math.min(state.dataEpoch, 1)
   }
 
-  /** Whether our log is known to have that epoch's first entry. */
-  hasPassed({ replid, offset }: Milestone): boolean {
+  /** Of the epochs that our log is known to have. */
+  get milestones(): Milestone[] {
+    return milestonesOf(this.ctx.state).filter(each => this.hasPassed(each))
+  }
+
+  /** Our table with the epochs of another log, but for those that a full sync has skipped. */
+  tableWith(heard: readonly Milestone[]): Milestone[] {
+    const { state } = this.ctx
+    const wanted = heard.filter(each => each.epoch > state.dataEpoch || this.hasPassed(each))
+    return latestOf(wanted, milestonesOf(state), state.dataEpoch)
+  }
+
+  private hasPassed({ replid, offset }: Milestone): boolean {
     return replid !== undefined && this.ctx.facts.sharedEnd(replid) >= offset
   }
 

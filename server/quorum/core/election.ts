@@ -237,6 +237,7 @@ export class Election {
     const source = this.donor ?? (own.report.intact ? own : null)
     if (source === null || moreAdvanced(source, best) !== source) {
       this.donor = best
+      this.follower.noteEpochs(best.report.milestones ?? [])
       this.obstacle = `copying the data of ${nameOf(best.link!.address)}`
       ctx.log('notice', `${this.obstacle}, which has more than this server.`)
       ctx.emit({ type: 'follow', address: best.link!.address })

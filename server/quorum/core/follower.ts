@@ -17,8 +17,7 @@ import {
 } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
-import { BLANK, type MemberState, type Term } from './member-state.ts'
-import { latestOf, milestonesOf } from './milestones.ts'
+import { BLANK, type Milestone, type Term } from './member-state.ts'
 
 export interface FollowerFacts {
   /** Where a replica takes its stream from, and whether it does. */
@@ -108,8 +107,8 @@ export class Follower {
     if (ctx.state.set?.id === set.id) ctx.save(durability.reached(lostTerm))
   }
 
-  /** Makes this our set. Promises and data of another one mean nothing in it. `more` shares the save. */
-  adopt(set: SyncSet, epoch = 0, more: Partial<MemberState> | null = null): void {
+  /** Makes this our set. Promises and data of another one mean nothing in it. */
+  adopt(set: SyncSet, epoch = 0, heard: readonly Milestone[] = []): void {
     const { ctx } = this
     const before = ctx.state.set
     const same = before?.id === set.id
@@ -122,7 +121,8 @@ export class Follower {
     const directive = mode(before) === mode(set) ? ctx.state.directive : mode(set)!
     if (directive !== ctx.state.directive) ctx.emit({ type: 'setDirective', mode: directive })
     const promised = Math.max(same ? ctx.state.epoch : 0, epoch)
-    ctx.save({ ...(same ? {} : BLANK), set, directive, epoch: promised, ...more })
+    const earlierData = same ? this.durability.tableWith(heard) : heard
+    ctx.save({ ...(same ? {} : BLANK), set, directive, epoch: promised, earlierData })
     ctx.changed()
   }
 
@@ -191,11 +191,10 @@ export class Follower {
     const ours = ctx.state.set
     const fresh = ours?.id !== set.id || this.term?.replid !== beat.replid
     if (fresh) this.superseded()
-    const table = fresh ? this.milestonesFrom(beat) : null
+    const heard = [...(beat.milestones ?? []), { epoch: set.epoch, offset: beat.mark, replid: beat.replid }]
     if (ours?.id !== set.id || replaces(set, ours) || set.epoch > ctx.state.epoch)
-      this.adopt(set, set.epoch, table)
-    // A failover would wait for this save, and a member that has missed nothing needs none.
-    else if (table !== null && this.hasMissed(beat)) ctx.save(table)
+      this.adopt(set, set.epoch, heard)
+    else if (fresh) this.noteEpochs(heard, set.epoch)
     if (fresh) this.enter(beat)
     else if (this.strays(from)) ctx.emit({ type: 'follow', address: from })
     this.back(from.id)
@@ -203,16 +202,11 @@ export class Follower {
     return true
   }
 
-  private milestonesFrom({ set, mark, replid, milestones = [] }: Heartbeat): Partial<MemberState> {
-    const { state } = this.ctx
-    const known = state.set?.id === set.id ? milestonesOf(state) : []
-    const heard = [...milestones, { epoch: set.epoch, offset: mark, replid }]
-    return { earlierData: latestOf(heard, known, state.dataEpoch) }
-  }
-
-  private hasMissed({ milestones = [] }: Heartbeat): boolean {
+  /** We are about to take a log with these epochs. A failover would wait for a needless save. */
+  noteEpochs(heard: readonly Milestone[], except = 0): void {
     const { dataEpoch, intact } = this.ctx.state
-    return !intact || milestones.some(({ epoch }) => epoch > dataEpoch)
+    if (!intact || heard.some(({ epoch }) => epoch > dataEpoch && epoch !== except))
+      this.ctx.save({ earlierData: this.durability.tableWith(heard) })
   }
 
   /** That server is busy. Returns whether it is our leader, which we then go on backing, without a lease. */
@@ -307,6 +301,7 @@ export class Follower {
       ...(this.hasLost && { lost: true as const, lostTerm: durability.lastTerm }),
       dataEpoch: ctx.state.intact ? ctx.state.dataEpoch : durability.dataEpoch,
       heldEpoch: durability.dataEpoch,
+      milestones: durability.milestones,
       replid: ctx.facts.history.id,
       offset: ctx.facts.log.committed,
       leaseHolder: holder,

@@ -21,7 +21,6 @@ import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import type { Ask, Confirmation, Feed, Link } from './events.ts'
 import { Level, type Milestone, type Term } from './member-state.ts'
-import { milestonesOf } from './milestones.ts'
 import { Contact, Progress } from './progress.ts'
 import { Reconfiguration, type ReconfigurationFacts } from './reconfiguration.ts'
 
@@ -81,7 +80,7 @@ export class Leader {
     this.since = ctx.now
     this.set = ctx.state.set!
     this.isRatified = isRatified(this.set)
-    this.milestones = milestonesOf(ctx.state).filter(each => durability.hasPassed(each))
+    this.milestones = durability.milestones
     // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
     // elected again and copies its write to a majority. If that committed it, B could still win with its
     // later data epoch, and undo it. So inherited writes are committed only with this first entry of our own

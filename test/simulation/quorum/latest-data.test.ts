@@ -9,18 +9,24 @@ import { Trio } from './trio.ts'
 const WRITES = [1, 2, 3, 4, 5, 6]
 
 /** Three epochs with two writes each. The last server is down for the whole of the second. */
-function threeEpochs(): Trio {
+function threeEpochs(lastLeader = 0): Trio {
   const it = new Trio()
   const [a, b, c] = it.servers
-  for (const [i, leader] of [a, b, a].entries()) {
+  for (const [i, leader] of [a, b, it.servers[lastLeader]].entries()) {
     if (i === 1) c.kill()
+    if (leader === c) {
+      it.isolate(b)
+      c.boot()
+      it.world.runUntil(() => c.isReady)
+    }
     it.ask(leader, 'REPLICAOF NO ONE')
     it.until(leader, 'state', 'leader')
     for (const n of WRITES.slice(2 * i, 2 * i + 2)) expect(it.ask(leader, `SET key${n} v`)).toBe('+OK')
     it.world.run(200)
   }
-  c.boot()
-  it.until(c, 'data_epoch', '3')
+  it.world.network.heal()
+  if (!c.isReady) c.boot()
+  for (const server of it.servers) it.until(server, 'data_epoch', '3')
   it.world.run(2000)
   return it
 }
@@ -50,6 +56,36 @@ test.each(cases)('server %i is chosen if no other has write %i', (index, write) 
   expect(it.ask(best, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
   it.until(best, 'members_online', '3')
   for (const server of it.servers) expect(it.ask(server, 'DBSIZE')).toBe(`:${write}`)
+})
+
+test('a candidate learns of the epoch that it has missed from the member whose data it copies', () => {
+  const it = threeEpochs(2)
+  const c = it.servers[2]
+  it.isolate(c)
+  fallBack(c, 4)
+  c.boot()
+  it.until(c, 'intact', '0')
+  expect(it.info(c, 'data_epoch')).toBe('2')
+})
+
+test('a snapshot from before a full sync does not pass for an epoch that the member has only heard of', () => {
+  const it = threeEpochs()
+  const [a, b] = it.servers
+  it.ask(a, `SET long ${'x'.repeat(1000)}`)
+  const late = it.add('replicaof no one\nappendonly no\nsave ""\nquorum-writes no\nrepl-diskless-load swapdb')
+  it.world.run(100)
+  it.add(`replicaof ${late.host} 6379\nquorum-writes no`)
+  it.world.run(6000)
+  expect([it.ask(late, `SET other ${'x'.repeat(100)}`), it.ask(late, 'SAVE')]).toEqual(['+OK', '+OK'])
+  it.ask(late, `REPLICAOF ${a.host} 6379`)
+  it.until(late, 'data_epoch', '3')
+  it.ask(b, 'REPLICAOF NO ONE')
+  it.until(late, 'data_epoch', '4')
+  late.kill()
+  it.isolate(late)
+  late.boot()
+  it.until(late, 'intact', '0')
+  expect(it.info(late, 'data_epoch')).toBe('1')
 })
 
 test.each(['kill', 'losePower'])('a member that had not finished catching up knows its epoch (%s)', end => {
