@@ -99,7 +99,7 @@ export interface Report extends Receipt {
   readonly intact: boolean
   /** It is not intact, and no waiting changes that, as it does for one that loads. 0.3 never says so. */
   readonly lost?: true
-  /** With `lost`: the last stream that it had confirmed. */
+  /** With `lost`, or without a leader: the last stream that it had confirmed. */
   readonly lostTerm?: Term
   readonly dataEpoch: number
   /** Later while an intact member catches up: elections go by the epoch that it has saved. Not from 0.3. */

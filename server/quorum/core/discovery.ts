@@ -43,6 +43,8 @@ export class Discovery {
     this.join(ctx.facts.primary)
     // Our address may have changed, or the leader may have removed us.
     if (governs(set)) for (const member of set.members) if (!ctx.isSelf(member)) this.join(member)
+    // Our primary may have lost the set whose data we have copied.
+    if (set === null && !ctx.facts.isLinkUp()) this.askCallers()
   }
 
   /**
@@ -71,7 +73,7 @@ export class Discovery {
     else ctx.emit({ type: 'follow', address: term!.leader })
   }
 
-  /** On an outsider: finds out what the members have that call it. */
+  /** On a server without a set: finds out what the members have that call it. */
   askCallers(): void {
     const { ctx } = this
     for (const { member, set } of ctx.callers.list()) {
@@ -97,8 +99,12 @@ export class Discovery {
     return reached >= facts.minServers()
   }
 
-  surveyAnswered({ link }: Ask): void {
-    this.reachedAt.set(link, this.ctx.now)
+  surveyAnswered({ link }: Ask, report: Report): void {
+    const { facts, now } = this.ctx
+    this.reachedAt.set(link, now)
+    // A set that we have left for another primary calls us too.
+    if (facts.isReplica() && report.set?.members.some(member => sameAddress(member, facts.primary)))
+      this.follower.recognizeData(report)
   }
 
   /** Asks a server to contact us if it leads or stands for election, and learns about its sync set. */
@@ -114,7 +120,8 @@ export class Discovery {
     if (!facts.isReplica()) return
     ctx.seenAs ||= report?.seen ?? ''
     follower.learn(report?.set ?? null)
-    if (report !== null) follower.recognizeData(report)
+    // An election alone is no reason: a member takes no stream until a leader can call it.
+    if (report?.lost) follower.recognizeData(report)
     if (governs(ctx.state.set) || !sameAddress(link.address, facts.primary)) return
     // We are new, and were configured with the address of a primary that has been replaced since. That
     // server knows the leader, so we turn there.

@@ -97,7 +97,7 @@ export class Durability {
   hasUnnoted({ epoch, from, replid }: Term): boolean {
     const { facts, state } = this.ctx
     if (state.intact || state.dataEpoch >= epoch || facts.isLoading()) return false
-    return facts.history.known && facts.history.id === replid && facts.log.committed >= from
+    return facts.sharedEnd(replid) >= Math.max(from, facts.log.end)
   }
 
   /** The fields of the state for data that has reached that stream. */

@@ -96,13 +96,13 @@ export class Follower {
   }
 
   /**
-   * We copy a leader's data, and before its first heartbeat all members lose theirs. An operator who accepts
+   * We copy a leader's data, and before its first heartbeat most members lose theirs. An operator who accepts
    * the loss chooses by set and data epoch, and would overwrite the last copy. So we take both from a member
-   * that has lost the stream which we have. That does not make us count in elections.
+   * that has lost the stream which we have, or its leader. That does not make us count in elections.
    */
-  recognizeData({ lostTerm, set }: Report): void {
+  recognizeData({ leading, lostTerm, set }: Report): void {
     const { ctx, durability } = this
-    if (lostTerm === undefined || !governs(set) || !durability.hasUnnoted(lostTerm)) return
+    if (leading || lostTerm === undefined || !governs(set) || !durability.hasUnnoted(lostTerm)) return
     if (ctx.state.set === null && this.mayJoin(set) && this.mayTake(set)) this.adopt(set)
     if (ctx.state.set?.id === set.id) ctx.save(durability.reached(lostTerm))
   }
@@ -291,6 +291,7 @@ export class Follower {
   report(accepted: boolean, seen: string): Report {
     const { ctx, durability } = this
     const { holder, until, hungUp } = this.lease
+    const isLeaderless = this.leader === null && ctx.state.set !== null && isRatified(ctx.state.set)
     return {
       ...this.receipt(accepted, seen),
       set: ctx.state.set,
@@ -298,7 +299,8 @@ export class Follower {
       leading: false,
       asynchronous: false,
       intact: durability.intact,
-      ...(this.hasLost && { lost: true as const, lostTerm: durability.lastTerm }),
+      ...(this.hasLost && { lost: true as const }),
+      ...((this.hasLost || isLeaderless) && { lostTerm: durability.lastTerm }),
       dataEpoch: ctx.state.intact ? ctx.state.dataEpoch : durability.dataEpoch,
       heldEpoch: durability.dataEpoch,
       milestones: durability.milestones,

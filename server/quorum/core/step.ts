@@ -234,7 +234,7 @@ function reported(core: Core, ask: Ask, report: Report | null): void {
   if (ask.purpose === 'election') leadership.election?.answered(ask, report)
   else if (ask.purpose === 'join') discovery.joinAnswered(ask, report)
   else if (ask.purpose === 'chain' && report !== null) discovery.chainAnswered(ask, report)
-  else if (ask.purpose === 'survey' && report !== null) discovery.surveyAnswered(ask)
+  else if (ask.purpose === 'survey' && report !== null) discovery.surveyAnswered(ask, report)
   else if (ask.purpose === 'rival') learn(core, report?.set ?? null)
   if (report !== null) core.founder.answered(ask.request.set, report)
 }

@@ -40,6 +40,17 @@ function fallBack(server: Machine, write: number, end = 'losePower'): void {
   server.disk.install(`/${path}`, text.slice(0, text.indexOf(last) + last.length))
 }
 
+function expectChosen(it: Trio, best: Machine, keys: number): void {
+  const infos = it.servers.map(server => ({
+    address: server.host,
+    info: parseInfo(infoAt(server, 'replication', 'quorum')),
+  }))
+  expect(byLatestData(infos)[0].address).toBe(best.host)
+  expect(it.ask(best, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
+  it.until(best, 'members_online', '3')
+  for (const server of it.servers) expect(it.ask(server, 'DBSIZE')).toBe(`:${keys}`)
+}
+
 const cases = [0, 1, 2].flatMap(index => WRITES.slice(1).map(write => [index, write]))
 
 test.each(cases)('server %i is chosen if no other has write %i', (index, write) => {
@@ -48,14 +59,7 @@ test.each(cases)('server %i is chosen if no other has write %i', (index, write) 
   for (const server of it.servers) fallBack(server, server === best ? write : write - 1)
   for (const server of it.servers) server.boot()
   it.world.run(3000)
-  const infos = it.servers.map(server => ({
-    address: server.host,
-    info: parseInfo(infoAt(server, 'replication', 'quorum')),
-  }))
-  expect(byLatestData(infos)[0].address).toBe(best.host)
-  expect(it.ask(best, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
-  it.until(best, 'members_online', '3')
-  for (const server of it.servers) expect(it.ask(server, 'DBSIZE')).toBe(`:${write}`)
+  expectChosen(it, best, write)
 })
 
 test('a candidate learns of the epoch that it has missed from the member whose data it copies', () => {
@@ -86,6 +90,39 @@ test('a snapshot from before a full sync does not pass for an epoch that the mem
   late.boot()
   it.until(late, 'intact', '0')
   expect(it.info(late, 'data_epoch')).toBe('1')
+})
+
+test.each([
+  ['losePower', false],
+  ['losePower', true],
+  ['kill', true],
+])('a copy that no leader has admitted counts (%s of the last member, restart: %s)', (end, restarts) => {
+  const it = new Trio('quorum-writes receipt\nrepl-diskless-sync-delay 0')
+  const [a, b, c] = it.servers
+  b[end]()
+  expect(it.ask(a, 'SET kept 1')).toBe('+OK')
+  c.kill()
+  it.wipe(c)
+  c.boot()
+  it.world.runUntil(() => c.isReady && c.node.replication.linkUp())
+  a.kill()
+  it.wipe(a)
+  it.world.run(2000)
+  expect(c.node.quorum.governs).toBe(false)
+  if (restarts) c.kill()
+  for (const server of restarts ? [a, b, c] : [a, b]) server.boot()
+  it.world.run(3000)
+  expectChosen(it, c, 1)
+})
+
+test('a server on its way to another primary is not drawn back by the calls of its old set', () => {
+  const it = new Trio()
+  const [a, , c] = it.servers
+  a.kill()
+  for (const line of ['QUORUM LEAVE', 'REPLICAOF 10.0.1.9 6379', 'CONFIG SET quorum-writes receipt'])
+    expect(it.ask(c, line)).toBe('+OK')
+  it.world.run(5000)
+  expect(c.node.quorum.governs).toBe(false)
 })
 
 test.each(['kill', 'losePower'])('a member that had not finished catching up knows its epoch (%s)', end => {
