@@ -22,7 +22,7 @@ import type { ShardQuery } from './search/cluster/shard-query.ts'
 import type { Search } from './search/search.ts'
 import type { Drift } from './shared-config/drift.ts'
 import type { Sharing } from './shared-config/sharing.ts'
-import type { Expressions } from './values/array/expressions.ts'
+import type { Expressions, LoadPosix } from './values/array/expressions.ts'
 import type { parsePath } from './values/json/path.ts'
 import type { Patterns } from './values/json/pattern.ts'
 
@@ -30,6 +30,7 @@ import type { Patterns } from './values/json/pattern.ts'
 export interface LazyCode {
   debug(): { runDebug(ctx: NodeContext, args: Args): void }
   json(): { readonly parsePath: typeof parsePath }
+  readonly posix: LoadPosix
   proxy(): { runProxy(ctx: NodeContext, args: Args): void }
   series(): {
     replyRange(ctx: NodeContext, args: Args, isReversed: boolean): void

@@ -4,6 +4,7 @@ import type * as Attach from '../commands/connection/proxy-attach.ts'
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as Series from '../commands/time-series/queries.ts'
 import type { LazyCode } from '../subsystems.ts'
+import type * as Posix from '../values/array/posix-expression.ts'
 import type * as Json from '../values/json/code.ts'
 import { lazyModule } from './lazy-module.ts'
 
@@ -12,6 +13,9 @@ export const lazyCode: LazyCode = {
     createRequire(import.meta.url)('../commands/server/debug/subcommands.ts'),
   ),
   json: lazyModule<typeof Json>(() => createRequire(import.meta.url)('../values/json/code.ts')),
+  posix: lazyModule<typeof Posix>(() =>
+    createRequire(import.meta.url)('../values/array/posix-expression.ts'),
+  ),
   proxy: lazyModule<typeof Attach>(() =>
     createRequire(import.meta.url)('../commands/connection/proxy-attach.ts'),
   ),

@@ -234,7 +234,7 @@ export function createNode(
     patterns,
     search,
     clusterSearch,
-    expressions: new Expressions(ports.loadRe2),
+    expressions: new Expressions(ports.loadRe2, ports.lazyCode.posix),
     ...createSharing({ local, scripting, cluster, files }, cron, configFile, sharingCode),
     migrations,
     routing,

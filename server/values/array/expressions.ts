@@ -1,15 +1,28 @@
 /** Compiles the regular expressions of ARGREP, within limits. */
 import { EXPRESSIONS_KEPT, ExpressionCache } from '../expression-cache.ts'
 import type { Expression, LoadRe2 } from '../load-re2.ts'
-import { ExpressionError, translate } from './posix-expression.ts'
+
+/** Its message is the error reply. */
+export class ExpressionError extends Error {}
+
+/** Source for RE2, and about how many instructions it compiles to. */
+export interface Translation {
+  readonly source: string
+  readonly size: number
+}
+
+/** Loads posix-expression.ts. */
+export type LoadPosix = () => { translate(pattern: string, ignoresCase: boolean): Translation }
 
 /** Of all expressions of a request, with repetitions written out. */
 const SIZE_MAX = 20_000
 
 export class Expressions {
   private readonly cache: ExpressionCache
+  private readonly loadPosix: LoadPosix
 
-  constructor(load: LoadRe2) {
+  constructor(load: LoadRe2, loadPosix: LoadPosix) {
+    this.loadPosix = loadPosix
     this.cache = new ExpressionCache(load, source => `(?s)${source}`)
   }
 
@@ -20,7 +33,7 @@ export class Expressions {
   compile(patterns: readonly string[], ignoresCase: boolean, needsAll: boolean): Expression[] {
     let total = 0
     const sources = patterns.map(pattern => {
-      const { source, size } = translate(pattern, ignoresCase)
+      const { source, size } = this.loadPosix().translate(pattern, ignoresCase)
       total += size
       if (total > SIZE_MAX)
         throw new ExpressionError(`ERR regular expressions are too large, maximum is ${SIZE_MAX} steps`)

@@ -4,15 +4,7 @@
  * class becomes an explicit class of RE2, because RE2 would ignore case beyond ASCII too.
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
-
-/** Its message is the error reply. */
-export class ExpressionError extends Error {}
-
-/** Source for RE2, and about how many instructions it compiles to. */
-interface Translation {
-  readonly source: string
-  readonly size: number
-}
+import { ExpressionError, type Translation } from './expressions.ts'
 
 const REPEAT_MAX = 255
 const DEPTH_MAX = 100
