@@ -242,6 +242,18 @@ describe.each<[string, (...directives: string[]) => Stage]>([
   })
 })
 
+test('a replica that has applied a long write does not suspect the primary that it had waited for', () => {
+  // With two shards, that would put it in a minority.
+  const { keys, servers, world } = new Scene(2, ['quorum-writes receipt'])
+  world.run(1000)
+  const start = world.trace.length
+  const client = new VirtualClient(world, servers[0].host)
+  for (let times = 0; times < 3; times++, world.run(2 * LONG_MS + 1000))
+    client.send(`LPUSH ${longKey(keys[0], LONG_MS)} x`)
+  expect(client.replies).toEqual([':1', ':2', ':3'])
+  expect(disturbance(world.trace.slice(start), servers)).toBe(null)
+})
+
 test('the timeouts stand still without sentinels too', () => expectNoTimeout(unwatched()))
 
 test.each<[string, (stage: Stage) => void]>([

@@ -67,7 +67,10 @@ export function advanceTo(state: ClusterState, now: number): void {
   const stalled = now - state.now
   state.now = now
   if (stalled <= STALL_MS) return
-  for (const node of state.members.values()) if (node.pingSent !== null) node.pingSent += stalled
+  for (const node of state.members.values()) {
+    if (node.pingSent !== null) node.pingSent += stalled
+    node.dataReceived += stalled
+  }
 }
 
 function handle(state: ClusterState, event: Event): void {
