@@ -17,6 +17,8 @@ import { restored } from './restored.ts'
 const MOMENTS = 6
 /** A store that is back is tried again within 5 s. */
 const CATCH_UP_MAX_MS = 20_000
+/** Enough for a lost packet to be sent again. */
+const SETTLE_MS = 300
 
 export type BackupPlan = (QuorumPlan | ShardPlan) & {
   readonly backups: {
@@ -68,8 +70,24 @@ export async function runWithBackups(
     ended: seen => (ending = seen),
   })
   if (outcome.violation !== null) return outcome
-  const violation = await judge(ending!, skewMs, random).then(() => null, violationOf)
+  const violation = await judge(settled(ending!), skewMs, random).then(() => null, violationOf)
   return { ...outcome, violation, broken: violation === null ? [] : [violation.rule] }
+}
+
+/** The last request of a client that has hung up may reach the server after the last read. */
+function settled(ending: Ending): Ending {
+  const { operations, servers, world } = ending
+  const lists = new Map(ending.lists)
+  const open = new Set(operations.filter(({ outcome }) => outcome === 'unknown').map(each => each.element))
+  world.run(SETTLE_MS)
+  for (const [list, read] of ending.lists)
+    for (const { node } of servers.filter(({ node }) => !node.replication.isReplica())) {
+      const late = [...new Set(listAt(node, list))].filter(each => open.has(each) && !read.includes(each))
+      if (late.length === 0) continue
+      world.note('*', `LATE WRITES to ${list}: ${late}`)
+      lists.set(list, [...read, ...late])
+    }
+  return { ...ending, lists }
 }
 
 async function judge(ending: Ending, skewMs: number, random: SeededRandom): Promise<void> {
