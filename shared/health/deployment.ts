@@ -59,6 +59,9 @@ function* ofPrimary(seen: Observation, report: Report): Problems {
   const { where, answer } = servers[0]!
   const views = sentinels.map(answerOf).filter(view => view !== null)
   const seeing = (flag: string) => views.filter(view => hasFlag(view.primary, flag)).length
+  // A sentinel's page has only its own view.
+  const some = (n: number): string =>
+    `${n}${views.length < report.quorum.known ? ' or more' : ''} of ${report.quorum.known} sentinels`
   if (primary.state === 'busy') yield ofLongCommand(where, true)
   else if (answer instanceof Error && primary.state === 'down') {
     yield problem('primary-down', where, `The primary is down. ${answer.message}`, { remedy })
@@ -66,7 +69,7 @@ function* ofPrimary(seen: Observation, report: Report): Problems {
     const silence = ofSilence(where, answer, true)
     yield silence
     if (silence.code === 'unreachable' && seeing('s_down') > 0) {
-      const facts = `${seeing('s_down')} of ${views.length} sentinels count the primary ${where} as down.`
+      const facts = `${some(seeing('s_down'))} count the primary ${where} as down.`
       yield problem('primary-down', where, facts, { remedy: 'Check their auth-pass.' })
     }
   } else if (primary.role === 'replica') {
@@ -74,7 +77,7 @@ function* ofPrimary(seen: Observation, report: Report): Problems {
     const facts = `The sentinels name ${where}, but it is a replica of ${follows}.`
     yield problem('primary-is-replica', where, facts, { remedy })
   } else if (seeing('s_down') + seeing('disconnected') > 0) {
-    const who = `${Math.max(seeing('s_down'), seeing('disconnected'))} of ${views.length} sentinels`
+    const who = some(Math.max(seeing('s_down'), seeing('disconnected')))
     const unled = !['leader', 'pending', undefined].includes(answer.quorum_state)
     const text = unled ? `has no quorum, so ${who} count it as down` : `answers here, but not to ${who}`
     yield problem('primary-suspected', where, `The primary ${where} ${text}.`, unled ? { remedy: '' } : {})
