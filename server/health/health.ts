@@ -176,13 +176,16 @@ export class Health {
   }
 
   private *ofQuorum(): Findings {
-    const { gates, quorum } = this.parts
+    const { gates, quorum, replication } = this.parts
     if (quorum.state === 'off') return
     const status = quorum.status()
     const { state } = status
     const trouble = troubleOf(status)
     const refusal = gates.quorum?.writesRefused() ?? null
-    if (state === 'pending') yield { code: 'sync-set-pending', detail: trouble! }
+    if (state === 'pending' && quorum.admission.awaitsSet && replication.linkUp()) {
+      // Without a leader no server answers reads, and a rolling update may be what brings one.
+      yield { code: 'not-admitted', detail: trouble!, keepsClients: quorum.survivors.isLeaderless() }
+    } else if (state === 'pending') yield { code: 'sync-set-pending', detail: trouble! }
     else if (state === 'isolated' && !quorum.isStopped && !status.loading)
       yield { code: 'writes-stalled', detail: 'it waits for members that work on a long command' }
     else if (state === 'leader' && status.rival === null) {

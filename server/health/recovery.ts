@@ -36,13 +36,14 @@ export class Recovery {
   }
 
   review(): void {
-    const { replication, server } = this.parts
+    const { quorum, replication, server } = this.parts
     const now = replication.wiring.now()
     if (replication.link.phase !== 'transfer') this.syncBeganAt = Number.POSITIVE_INFINITY
     else if (now - this.syncBeganAt >= LONG_SYNC_MS) this.expectsBacklogUntil = now + FIRST_READ_MS
     else this.syncBeganAt = Math.min(this.syncBeganAt, now)
     if (this.isOver || server.loading) return
-    if (replication.isReplica() && (!replication.linkUp() || this.hasLostWrites)) return
+    const isOutside = this.hasLostWrites || quorum.admission.awaitsSet
+    if (replication.isReplica() && (!replication.linkUp() || isOutside)) return
     this.isOver = this.findings().next().done === true
   }
 

@@ -135,6 +135,11 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     return Math.max(this.leaselessMs, stalledMs) >= this.server.settings.quorumTimeoutMillis
   }
 
+  /** Whether this replica holds ordinary reads until it has joined a sync set. */
+  get awaitsSet(): boolean {
+    return this.byDefault && this.facts.isJoining()
+  }
+
   /** The error that a write would get now, or null. */
   writesRefused(): string | null {
     return !this.replication.isReplica() && this.timedOut(this.byDefault) ? this.error() : null

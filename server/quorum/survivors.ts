@@ -7,7 +7,7 @@
 import type { Address } from '../peers/address.ts'
 import { CALLER_MS } from './core/context.ts'
 import { compareData, type Position, type Report } from './messages.ts'
-import { governs, mostMembers, type SyncSet } from './sync-set.ts'
+import { governs, isRatified, mostMembers, type SyncSet } from './sync-set.ts'
 
 interface Heard {
   readonly address: Address
@@ -40,6 +40,14 @@ export class Survivors {
       if (compareData(report, best?.report ?? own) > 0) best = heard
     }
     return best?.address ?? null
+  }
+
+  /** Whether other servers answer, and none of them knows the leader of a set that serves. */
+  isLeaderless(): boolean {
+    this.forgetOld()
+    const isLed = ({ report: { leader, leading, set } }: Heard): boolean =>
+      (leading || leader !== null) && set !== null && isRatified(set)
+    return this.byId.size > 0 && !this.byId.values().some(isLed)
   }
 
   /** Whether a majority is known to count in an election; `own` is this server's ID if it does. */

@@ -274,6 +274,15 @@ const OF_A_PROCESS = {
     sheds: 'stale',
     alert: 'HoldfastNotReady',
   },
+  'not-admitted': {
+    severity: 'warning',
+    cause: 'A replica waits to join a sync set',
+    remedy: 'The primary must lead one, and reach the replica at the address that it announces.',
+    unready: true,
+    inFailover: true,
+    sheds: 'always',
+    alert: 'HoldfastNotReady',
+  },
   'no-slots': {
     severity: 'warning',
     cause: 'A primary has no slots',
@@ -366,7 +375,10 @@ const OF_A_DEPLOYMENT = {
   'primary-down': stop('The primary is down', 'If no replica takes over, start it with its data.'),
   'primary-is-replica': stop('The primary is a replica', 'If no failover follows, run "holdfast relocate".'),
   'two-primaries': critical('There are two primaries', 'Let the sentinels reach both.'),
-  'nobody-promotable': critical('No replica could take over', 'Start a replica with a priority above 0.'),
+  'nobody-promotable': critical(
+    'No replica could take over',
+    'One must answer, have the data, and have a priority above 0.',
+  ),
   'stale-sync-set': critical(
     'Replicas have a sync set that the primary lacks',
     'If the primary has the right data, send them QUORUM LEAVE.',

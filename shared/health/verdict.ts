@@ -12,6 +12,8 @@ export interface Finding {
   readonly isMinor?: boolean
   /** Writes go on here, whatever its row says. */
   readonly sparesWrites?: boolean
+  /** /servingz stays 200 here, whatever its row says. */
+  readonly keepsClients?: boolean
 }
 
 /** A condition as an operator reads it. */
@@ -127,7 +129,8 @@ export function isReadyToLead({ findings }: Checkup): boolean {
 /** /servingz: whether it should get clients. */
 export function servingOf(checkup: Checkup): Readiness {
   const { role, findings, servesStale } = checkup
-  const bar = findings.find(({ code }) => {
+  const bar = findings.find(({ code, keepsClients }) => {
+    if (keepsClients) return false
     const { sheds } = CONDITIONS[code]
     return (
       sheds === 'always' || (role === 'slave' && (sheds === 'replica' || (sheds === 'stale' && !servesStale)))

@@ -1,6 +1,8 @@
 /* A server that has loaded its data is ready only when it can serve, and elections prefer one that is. */
 import { describe, expect, test } from 'vitest'
 import { Subject } from '../../server/info/subject.ts'
+import { parseInfo } from '../../shared/health/fields.ts'
+import { ofProcess } from '../../shared/health/process.ts'
 import { readinessOf, servingOf } from '../../shared/health/verdict.ts'
 import { formed } from './cluster/formed.ts'
 import { Trio } from './quorum/trio.ts'
@@ -32,7 +34,7 @@ function restartIndexing(world: World, server: Machine): void {
 
 describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
   const directives = ['appendonly yes', `quorum-writes ${mode}`]
-  const newcomer = mode === 'no' ? '' : ',sync-set-pending'
+  const newcomer = mode === 'no' ? '' : ',not-admitted'
 
   test('a replica is not ready before it has what it had missed', () => {
     const it = new Trio(`quorum-writes ${mode}`)
@@ -60,7 +62,7 @@ describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
     for (let n = 0; n < 250_000 && !d.node.replication.linkUp(); n++) it.world.run(0.02)
     expect(seen(d)).toEqual({ codes: `catching-up${newcomer}`, ready: false, serving: false })
     it.world.runUntil(() => seen(d).ready || seen(d).serving, 1500)
-    expect([seen(d).ready, d.node.server.keyspace.keys()]).toEqual([true, 20 + count])
+    expect([seen(d), d.node.server.keyspace.keys()]).toEqual([WELL, 20 + count])
   })
 
   test('nor before the data of a full sync is on its disk', () => {
@@ -144,4 +146,42 @@ describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
       expect(elected([1], 2)).toBe(mode === 'no' ? 1 : 2)
     })
   })
+})
+
+describe('a replica that refuses reads until a leader admits it', () => {
+  test('is not ready, and gets no clients while there is a leader', () => {
+    const it = new Trio()
+    const [a] = it.servers
+    const d = it.add('replica-announce-port 6400')
+    it.world.run(3000)
+    expect(it.ask(d, 'GET k')).toMatch(/^-NOREPLICAS/)
+    expect(seen(d)).toEqual({ codes: 'not-admitted', ready: false, serving: false })
+    const answer = parseInfo(it.ask(d, 'INFO health'))
+    expect([...ofProcess({ where: 'd', answer }, false)]).toMatchObject([{ code: 'not-admitted' }])
+    it.ask(d, 'CONFIG SET replica-announce-port 0')
+    it.ask(d, 'CLIENT KILL TYPE master')
+    it.until(a, 'members_online', '4')
+    expect([seen(d), it.ask(d, 'GET k')]).toEqual([WELL, '$-1'])
+  })
+
+  test('does not halt a rolling update while there is none', () => {
+    const it = new Trio('quorum-writes receipt\nreplica-serve-stale-data no', 2)
+    const [a, b] = it.servers
+    it.world.run(3000)
+    expect(it.ask(b, 'GET k')).toMatch(/^-NOREPLICAS/)
+    expect(seen(b)).toEqual({ codes: 'not-admitted', ready: false, serving: true })
+    it.add()
+    it.until(a, 'state', 'leader')
+    expect(seen(b)).toEqual(WELL)
+  })
+})
+
+test.each([
+  ['no', 'quorum-writes receipt'],
+  ['optional', 'replica-announce-port 6400'],
+])('a replica that serves reads outside a sync set is ready: quorum-writes %s', (mode, own) => {
+  const it = new Trio(`quorum-writes ${mode}`)
+  const d = it.add(own)
+  it.world.run(3000)
+  expect([seen(d), it.ask(d, 'GET k')]).toEqual([{ ...WELL, codes: 'sync-set-pending' }, '$-1'])
 })
