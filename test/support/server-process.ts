@@ -159,7 +159,8 @@ export class ServerProcess {
     this.child = child
     countStart()
     running.add(this)
-    this.exit = new Promise(resolve => child.once('exit', () => resolve()))
+    // Its last output may be read only in the event loop's next poll. 'close' would also wait for its forks.
+    this.exit = new Promise(resolve => child.once('exit', () => setImmediate(() => setImmediate(resolve))))
     child.once('error', error => this.hear(`${command} did not start: ${error.message}\n`))
     for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => this.hear(String(chunk)))
     await this.untilReady(performance.now() + readyWithinMs)
@@ -237,6 +238,7 @@ export class ServerProcess {
       await sleep(20)
     }
     const ended = this.isRunning ? `is not ready: ${why}` : `ended with ${this.exitCode}`
+    if (!this.isRunning && this.child?.pid !== undefined) await this.exit
     const said = this.said
     await this.stop()
     throw new Error(`${this.maker} on port ${this.port} ${ended}\n${said}`)
