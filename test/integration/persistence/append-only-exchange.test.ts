@@ -59,22 +59,26 @@ test('commands and times as we write them redis-server loads, and redis-check-ao
   await ask(ours, 'PUBLISH', 'channel', 'message')
   await fill(ours)
   const logged = (): string => readFileSync(part('appendonly.aof.2.incr.aof'), 'latin1')
-  await untilSeen(
-    'the next PING',
-    () => Promise.resolve(logged()),
-    text => text.includes('PING'),
-  )
+  const untilLogged = (word: string): Promise<string> =>
+    untilSeen(
+      `${word} in the file`,
+      () => Promise.resolve(logged()),
+      text => text.includes(word),
+    )
+  await untilLogged('PING')
   const then = await digest(ours)
   const second = await nextSecond()
   await ask(ours, 'SET', 'later', 1)
-  await ask(ours, 'WAIT', 1, 1000)
+  // Only a WAIT that has to wait sends GETACK, and the one replica may have acknowledged already.
+  await ask(ours, 'WAIT', 2, 1)
+  await untilLogged('GETACK')
   const whole = await digest(ours)
   await ours.kill9()
   await replica.stop()
   expect(parts()).toContain('appendonly.aof.2.base.aof')
-  for (const text of ['PING', 'PUBLISH', 'GETACK', `#TS:${second}`]) {
-    expect(logged()).toContain(text)
-  }
+  expect(logged()).toContain('PUBLISH')
+  const times = Array.from(logged().matchAll(/^#TS:(\d+)/gm), ([, time]) => Number(time))
+  expect(times.at(-1)).toBeGreaterThanOrEqual(second)
   const theirs = await startRedis({ directory, args })
   expect(await digest(theirs)).toBe(whole)
   await theirs.kill9()
