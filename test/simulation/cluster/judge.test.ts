@@ -77,3 +77,31 @@ test('a torn slot excuses the keys that have moved, and the time until it is clo
   write(ofB, 'moved')
   expect(excuses()).toEqual(['torn key', '', '', 'torn key', ''])
 })
+
+test.each([
+  [1, true],
+  [2, false],
+])('a successor with %i of the 2 keys of a closed import: cut short is %s', (replicated, isCut) => {
+  const { shards, judge, a, b, ofB, tag, write, order, excuses } = watched()
+  const setSlot = (server: Machine, how: string, node: Machine): void =>
+    order(server, `CLUSTER SETSLOT ${slotOf(tag)} ${how} ${idOf(node)}`)
+  for (const name of ['0', '1']) write(a, name)
+  setSlot(b, 'IMPORTING', a)
+  setSlot(a, 'MIGRATING', b)
+  for (const at of [0, 1]) {
+    if (at === replicated) {
+      // Only replication stops: the bus still tells the replica of the new owner.
+      shards.demand(ofB, 'CONFIG SET masteruser nobody masterauth wrong')
+      shards.ask(b, 'CLIENT KILL TYPE replica')
+    }
+    order(a, `MIGRATE ${b.host} ${PORT} {${tag}}${at} 0 1000`)
+  }
+  for (const server of [b, a]) setSlot(server, 'NODE', b)
+  shards.until(() => {
+    judge.moves.look(false)
+    return !judge.moves.isOpen(slotOf(tag))
+  })
+  order(ofB, 'CLUSTER FAILOVER TAKEOVER')
+  expect(excuses()).toEqual(['', isCut ? 'successor lacks it' : ''])
+  expect(judge.moves.cutShort.has(slotOf(tag))).toBe(isCut)
+})

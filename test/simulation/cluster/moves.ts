@@ -31,6 +31,14 @@ interface Opening {
   isTorn: boolean
 }
 
+/** The offsets of a target's log between which a slot was open. MIGRATE adds one record for each key. */
+interface Import {
+  readonly slot: number
+  readonly target: Reign
+  readonly from: number
+  to: number
+}
+
 export class Moves {
   /** The slots that anybody has tried to move. */
   readonly moved = new Set<number>()
@@ -38,6 +46,9 @@ export class Moves {
   readonly tornKeys = new Set<string>()
   /** The slots that a node has opened by itself after an accident, because it has older keys of them. */
   readonly reopened = new Set<number>()
+  /** The slots whose target has kept only the beginning of their import, and so only some of their keys. */
+  readonly cutShort = new Set<number>()
+  private readonly imports: Import[] = []
   private handovers: Handover[] = []
   private readonly openings = new Map<number, Opening>()
   private readonly shards: Shards
@@ -89,8 +100,7 @@ export class Moves {
       servers.some(each => owns(each, slot))
     this.handovers = this.handovers.filter(({ slot, isTaken }) => !isTaken || !isAgreed(slot))
     for (const slot of isMoving ? [] : this.openings.keys()) {
-      if (isAgreed(slot) && !servers.some(each => openSlotsAt(each).includes(slot)))
-        this.openings.delete(slot)
+      if (isAgreed(slot) && !servers.some(each => openSlotsAt(each).includes(slot))) this.close(slot)
     }
   }
 
@@ -113,10 +123,20 @@ export class Moves {
     this.moved.add(slot)
     ;(isSource ? opening.sources : opening.targets).add(end.shard)
     if (isSource) this.reigns.serves(end, slot)
+    else this.imports.push({ slot, target: end, from: offsetOf(end), to: Infinity })
     if (end.replacedWith !== null && this.reigns.hasAccident) this.tear(slot, opening, end)
   }
 
+  private close(slot: number): void {
+    this.openings.delete(slot)
+    for (const each of this.imports)
+      if (each.slot === slot && each.to === Infinity) each.to = offsetOf(each.target)
+  }
+
   private succeeded(former: Reign, heir: Reign | null): void {
+    const kept = heir === null ? 0 : offsetOf(heir)
+    for (const { slot, target, from, to } of this.imports)
+      if (target.shard === former.shard && kept > from && kept < to) this.cutShort.add(slot)
     for (const [slot, opening] of this.openings) {
       if (opening.sources.has(former.shard) || opening.targets.has(former.shard))
         this.tear(slot, opening, former)
@@ -175,4 +195,8 @@ export class Moves {
       if (excuse === 'torn key') this.tornKeys.add(write.key)
     }
   }
+}
+
+function offsetOf({ server }: Reign): number {
+  return server.isReady ? server.node.server.replicationLog.end : 0
 }

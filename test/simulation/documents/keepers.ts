@@ -41,7 +41,7 @@ export interface Keeper extends Site {
   idsAt(node: Node, tag: string): string[]
   /** Whether no write that is acknowledged now can be lost, or missed by a primary. */
   isPromised(): boolean
-  /** Whether an accident may have mixed keys of the shelf from two shards. */
+  /** Whether an accident may have mixed keys of the shelf from two shards, or kept only some that moved. */
   isTorn?(tag: string): boolean
 }
 
@@ -87,7 +87,10 @@ export function ledgerKeeper(shards: Shards, judge: Judge): Keeper {
     },
     idsAt: (node, tag) => stringAt(node, witnessKeyOf(tag)).split(',').slice(0, -1),
     isPromised: () => !judge.reigns.hasAccident,
-    isTorn: tag => judge.moves.tornKeys.has(witnessKeyOf(tag)) || judge.moves.reopened.has(slotOf(tag)),
+    isTorn(tag) {
+      const { tornKeys, reopened, cutShort } = judge.moves
+      return tornKeys.has(witnessKeyOf(tag)) || reopened.has(slotOf(tag)) || cutShort.has(slotOf(tag))
+    },
   }
 }
 
