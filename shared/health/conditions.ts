@@ -368,6 +368,7 @@ const critical = (cause: string, remedy: string): Row => ({ severity: 'critical'
 const warning = (cause: string, remedy: string): Row => ({ severity: 'warning', cause, remedy })
 const stop = (cause: string, remedy: string): Row => ({ ...critical(cause, remedy), writes: 'refused' })
 
+const START_OR_REACH = 'Start it. If it is running, it hangs or cannot be reached.'
 const NETWORK = 'Check the network and the passwords between them.'
 
 /** These show only to one who compares several processes. */
@@ -394,7 +395,7 @@ const OF_A_DEPLOYMENT = {
   },
   failover: warning('Failing over', WAIT),
   'primary-suspected': warning('Sentinels do not reach the primary', NETWORK),
-  'replica-down': warning('A replica is missing', 'Start it.'),
+  'replica-down': warning('A replica is missing', START_OR_REACH),
   'replica-suspected': warning('The sentinels do not reach a replica', NETWORK),
   'replica-errors': warning(
     'A replica of Redis or Valkey has skipped commands',
@@ -403,7 +404,7 @@ const OF_A_DEPLOYMENT = {
   'wrong-primary': warning('A server does not follow the primary', 'If that lasts, send it REPLICAOF.'),
   lag: warning('A replica is behind', 'Look at its load, its disk and its network.'),
   unreachable: warning('A process cannot be asked', 'Its state is unknown until it can.'),
-  'sentinel-down': warning('A sentinel is missing', 'Start it.'),
+  'sentinel-down': warning('A sentinel is missing', START_OR_REACH),
   'sentinel-cut-off': warning('A sentinel does not reach the others', NETWORK),
   'quorums-differ': warning('The sentinels have different quorums', 'SENTINEL SET makes them alike.'),
   'users-differ': warning('The servers have different users', '"holdfast user set" makes them alike.'),
