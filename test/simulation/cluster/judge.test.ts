@@ -85,23 +85,23 @@ test.each([
   const { shards, judge, a, b, ofB, tag, write, order, excuses } = watched()
   const setSlot = (server: Machine, how: string, node: Machine): void =>
     order(server, `CLUSTER SETSLOT ${slotOf(tag)} ${how} ${idOf(node)}`)
-  for (const name of ['0', '1']) write(a, name)
+  for (const name of ['1', '2']) write(a, name)
   setSlot(b, 'IMPORTING', a)
   setSlot(a, 'MIGRATING', b)
-  for (const at of [0, 1]) {
-    if (at === replicated) {
-      // Only replication stops: the bus still tells the replica of the new owner.
-      shards.demand(ofB, 'CONFIG SET masteruser nobody masterauth wrong')
-      shards.ask(b, 'CLIENT KILL TYPE replica')
-    }
-    order(a, `MIGRATE ${b.host} ${PORT} {${tag}}${at} 0 1000`)
+  for (const count of [1, 2]) {
+    order(a, `MIGRATE ${b.host} ${PORT} {${tag}}${count} 0 1000`)
+    if (count !== replicated) continue
+    // Only replication stops: the bus still tells the replica of the new owner.
+    shards.demand(ofB, 'CONFIG SET masteruser nobody masterauth wrong')
+    shards.ask(b, 'CLIENT KILL TYPE replica')
   }
   for (const server of [b, a]) setSlot(server, 'NODE', b)
+  write(b, 'later')
   shards.until(() => {
     judge.moves.look(false)
     return !judge.moves.isOpen(slotOf(tag))
   })
   order(ofB, 'CLUSTER FAILOVER TAKEOVER')
-  expect(excuses()).toEqual(['', isCut ? 'successor lacks it' : ''])
+  expect(excuses()).toEqual(['', isCut ? 'successor lacks it' : '', 'successor lacks it'])
   expect(judge.moves.cutShort.has(slotOf(tag))).toBe(isCut)
 })

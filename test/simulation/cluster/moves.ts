@@ -28,15 +28,17 @@ interface Handover {
 interface Opening {
   readonly sources: Set<string>
   readonly targets: Set<string>
+  /** The offset of each target when it was first told to import. */
+  readonly starts: Map<Reign, number>
   isTorn: boolean
 }
 
-/** The offsets of a target's log between which a slot was open. MIGRATE adds one record for each key. */
+/** The part of a target's log from SETSLOT IMPORTING to NODE. MIGRATE adds one record for each key. */
 interface Import {
   readonly slot: number
-  readonly target: Reign
+  readonly shard: string
   readonly from: number
-  to: number
+  readonly to: number
 }
 
 export class Moves {
@@ -46,9 +48,9 @@ export class Moves {
   readonly tornKeys = new Set<string>()
   /** The slots that a node has opened by itself after an accident, because it has older keys of them. */
   readonly reopened = new Set<number>()
-  /** The slots whose target has kept only the beginning of their import, and so only some of their keys. */
+  /** The slots whose target has kept only the beginning of their import, and so may lack some keys. */
   readonly cutShort = new Set<number>()
-  private readonly imports: Import[] = []
+  private imports: Import[] = []
   private handovers: Handover[] = []
   private readonly openings = new Map<number, Opening>()
   private readonly shards: Shards
@@ -78,8 +80,9 @@ export class Moves {
     for (const slot of this.shards.keys.map(slotOf)) {
       if (subcommand === 'MIGRATESLOTS' && slot >= Number(words[1]) && slot <= Number(words[2]))
         this.offer(reign, slot)
-      if (subcommand === 'SETSLOT' && slot === Number(words[0]) && /ING$/.test(words[1]!))
-        this.open(reign, slot, words[1] === 'MIGRATING')
+      if (subcommand !== 'SETSLOT' || slot !== Number(words[0])) continue
+      if (/ING$/.test(words[1]!)) this.open(reign, slot, words[1] === 'MIGRATING')
+      else this.endImport(reign, slot)
     }
   }
 
@@ -100,7 +103,8 @@ export class Moves {
       servers.some(each => owns(each, slot))
     this.handovers = this.handovers.filter(({ slot, isTaken }) => !isTaken || !isAgreed(slot))
     for (const slot of isMoving ? [] : this.openings.keys()) {
-      if (isAgreed(slot) && !servers.some(each => openSlotsAt(each).includes(slot))) this.close(slot)
+      if (isAgreed(slot) && !servers.some(each => openSlotsAt(each).includes(slot)))
+        this.openings.delete(slot)
     }
   }
 
@@ -119,24 +123,36 @@ export class Moves {
   }
 
   private open(end: Reign, slot: number, isSource: boolean): void {
-    const opening = this.openings.getOrInsert(slot, { sources: new Set(), targets: new Set(), isTorn: false })
+    const opening = this.openings.getOrInsert(slot, {
+      sources: new Set(),
+      targets: new Set(),
+      starts: new Map(),
+      isTorn: false,
+    })
     this.moved.add(slot)
     ;(isSource ? opening.sources : opening.targets).add(end.shard)
     if (isSource) this.reigns.serves(end, slot)
-    else this.imports.push({ slot, target: end, from: offsetOf(end), to: Infinity })
+    else opening.starts.getOrInsert(end, offsetOf(end))
     if (end.replacedWith !== null && this.reigns.hasAccident) this.tear(slot, opening, end)
   }
 
-  private close(slot: number): void {
-    this.openings.delete(slot)
-    for (const each of this.imports)
-      if (each.slot === slot && each.to === Infinity) each.to = offsetOf(each.target)
+  private endImport(target: Reign, slot: number): void {
+    const starts = this.openings.get(slot)?.starts
+    if (!starts?.has(target)) return
+    this.imports.push({ slot, shard: target.shard, from: starts.get(target)!, to: offsetOf(target) })
+    starts.delete(target)
+  }
+
+  /** The shard's log goes on from where the heir's ends. */
+  private cutImports(heir: Reign): void {
+    const kept = offsetOf(heir)
+    const cut = this.imports.filter(({ shard, to }) => shard === heir.shard && kept < to)
+    for (const { slot, from } of cut) if (kept > from) this.cutShort.add(slot)
+    this.imports = this.imports.filter(each => !cut.includes(each))
   }
 
   private succeeded(former: Reign, heir: Reign | null): void {
-    const kept = heir === null ? 0 : offsetOf(heir)
-    for (const { slot, target, from, to } of this.imports)
-      if (target.shard === former.shard && kept > from && kept < to) this.cutShort.add(slot)
+    if (heir !== null) this.cutImports(heir)
     for (const [slot, opening] of this.openings) {
       if (opening.sources.has(former.shard) || opening.targets.has(former.shard))
         this.tear(slot, opening, former)
