@@ -24,6 +24,14 @@ import { digest, info, shutDown } from './saving-fixture.ts'
 
 directoryOfEachTest()
 
+/** A PING may take the replica past the offset that the primary has now. */
+async function caughtUp(replica: ServerProcess, primary: ServerProcess): Promise<void> {
+  const offset = Number(await info(primary, 'master_repl_offset'))
+  await expect
+    .poll(async () => Number(await info(replica, 'slave_repl_offset')))
+    .toBeGreaterThanOrEqual(offset)
+}
+
 /** Clients that count up, each in its own key, until they are stopped or lose the server. */
 class Counting {
   readonly confirmed: number[]
@@ -298,7 +306,7 @@ describe('replicas', () => {
     await ask(replica, 'REPLICAOF', '127.0.0.1', primary.port)
     await until(replica, 'master_link_status', 'up')
     await ask(primary, 'SET', 'streamed', 1)
-    await until(replica, 'slave_repl_offset', (await info(primary, 'master_repl_offset'))!)
+    await caughtUp(replica, primary)
     await until(replica, 'aof_rewrite_in_progress', '0')
     await until(replica, 'aof_buffer_length', '0')
     const whole = await digest(primary)
@@ -360,7 +368,7 @@ describe('replicas', () => {
     await sleep(50)
     await until(replica, 'master_link_status', 'up')
     await load.stop()
-    await until(replica, 'slave_repl_offset', (await info(primary, 'master_repl_offset'))!)
+    await caughtUp(replica, primary)
     expect(await digest(replica)).toBe(await digest(primary))
   })
 })

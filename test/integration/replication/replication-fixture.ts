@@ -206,3 +206,6 @@ export class Wire {
     return (await until(`bytes like ${pattern}`, found, match => match !== null, timeoutMs))!
   }
 }
+
+/** For a primary whose offset must stand still between two steps. */
+export const NO_PINGS = ['--repl-ping-replica-period', '3600']

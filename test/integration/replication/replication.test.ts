@@ -12,6 +12,7 @@ import {
   info,
   type Kind,
   linked,
+  NO_PINGS,
   same,
   serversOfEachTest,
   Writing,
@@ -88,7 +89,7 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
   })
 
   test('a promoted replica keeps the history: the old primary continues from there', async () => {
-    const primary = await start(first, base)
+    const primary = await start(first, base, ...NO_PINGS)
     const replica = await start(second, base + 1)
     await fill(primary, 1000)
     await follow(replica, primary)
@@ -157,7 +158,7 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
     await follow(replica, primary)
     await primary.ask('SET', 'k', 'v')
     expect(await primary.ask('WAIT', 1, 5000)).toBe(1)
-    expect(await primary.ask('WAIT', 2, 50)).toBe(1)
+    await expect.poll(() => primary.ask('WAIT', 2, 50)).toBe(1)
     expect(await replica.ask('WAIT', 1, 50)).toMatch(/^ERR WAIT cannot be used with replica instances/)
     expect(await replica.ask('SET', 'k', 'v')).toBe("READONLY You can't write against a read only replica.")
   })
