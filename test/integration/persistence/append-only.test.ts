@@ -19,18 +19,11 @@ import { describe, expect, test } from 'vitest'
 import type { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../../support/servers.ts'
+import { NO_PINGS } from '../replication/replication-fixture.ts'
 import { ask, directory, directoryOfEachTest, fill, ON, part, parts, until } from './append-only-fixture.ts'
 import { digest, info, shutDown } from './saving-fixture.ts'
 
 directoryOfEachTest()
-
-/** A PING may take the replica past the offset that the primary has now. */
-async function caughtUp(replica: ServerProcess, primary: ServerProcess): Promise<void> {
-  const offset = Number(await info(primary, 'master_repl_offset'))
-  await expect
-    .poll(async () => Number(await info(replica, 'slave_repl_offset')))
-    .toBeGreaterThanOrEqual(offset)
-}
 
 /** Clients that count up, each in its own key, until they are stopped or lose the server. */
 class Counting {
@@ -299,14 +292,14 @@ describe('replicas', () => {
   })
 
   test('a replica keeps its own, begins anew after a full sync, and goes on with it as a primary', async () => {
-    const primary = await startHoldfast()
+    const primary = await startHoldfast({ args: NO_PINGS })
     await fill(primary)
     const replica = await startHoldfast({ directory, args: ON })
     await ask(replica, 'SET', 'old', 1)
     await ask(replica, 'REPLICAOF', '127.0.0.1', primary.port)
     await until(replica, 'master_link_status', 'up')
     await ask(primary, 'SET', 'streamed', 1)
-    await caughtUp(replica, primary)
+    await until(replica, 'slave_repl_offset', (await info(primary, 'master_repl_offset'))!)
     await until(replica, 'aof_rewrite_in_progress', '0')
     await until(replica, 'aof_buffer_length', '0')
     const whole = await digest(primary)
@@ -359,7 +352,7 @@ describe('replicas', () => {
   })
 
   test('always: a replica comes, and follows, while clients write', async () => {
-    const primary = await startHoldfast({ directory, args: [...ON, '--appendfsync', 'always'] })
+    const primary = await startHoldfast({ directory, args: [...ON, '--appendfsync', 'always', ...NO_PINGS] })
     const load = await new Counting(4).start(primary)
     const replica = await startHoldfast()
     await ask(replica, 'REPLICAOF', '127.0.0.1', primary.port)
@@ -368,7 +361,7 @@ describe('replicas', () => {
     await sleep(50)
     await until(replica, 'master_link_status', 'up')
     await load.stop()
-    await caughtUp(replica, primary)
+    await until(replica, 'slave_repl_offset', (await info(primary, 'master_repl_offset'))!)
     expect(await digest(replica)).toBe(await digest(primary))
   })
 })

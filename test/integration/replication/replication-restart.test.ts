@@ -7,6 +7,7 @@ import { freePort } from '../../support/free-port.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../../support/servers.ts'
 import { ask, digest, directoriesOfEachTest, info, saved, shutDown } from '../persistence/saving-fixture.ts'
 import { until } from '../sentinel/sentinel-fixture.ts'
+import { NO_PINGS } from './replication-fixture.ts'
 
 type Kind = 'holdfast' | 'redis'
 
@@ -214,7 +215,7 @@ test('a chain goes on through the restart of its middle', async () => {
 })
 
 test('killed servers know their offsets from the append only file, also after a rewrite', async () => {
-  const args = ['--appendonly', 'yes', '--repl-ping-replica-period', '3600', '--repl-timeout', '7200']
+  const args = ['--appendonly', 'yes', ...NO_PINGS, '--repl-timeout', '7200']
   const primary = await start('holdfast', ...args)
   const replica = await start('holdfast', ...args, '--replicaof', `127.0.0.1 ${primary.port}`)
   const both = [replica, primary]

@@ -4,6 +4,7 @@ import type { RawClient } from '../../support/raw-client.ts'
 import { show } from '../../support/reply.ts'
 import { startHoldfast } from '../../support/servers.ts'
 import { directoriesOfEachTest } from '../persistence/saving-fixture.ts'
+import { NO_PINGS } from './replication-fixture.ts'
 
 const newDirectory = directoriesOfEachTest()
 
@@ -40,7 +41,7 @@ async function offsetOf(client: RawClient): Promise<number> {
 test.each(['always', 'everysec'])('with appendfsync %s', async appendfsync => {
   const directory = newDirectory()
   const args = ['--appendonly', 'yes', '--appendfsync', appendfsync, '--aof-timestamp-enabled', 'yes']
-  args.push('--repl-diskless-sync-delay', '0', '--repl-ping-replica-period', '3600')
+  args.push('--repl-diskless-sync-delay', '0', ...NO_PINGS)
   const primary = await startHoldfast({ directory, args })
   const replica = await startHoldfast({ args: ['--replicaof', '127.0.0.1', String(primary.port)] })
   const [writer, reader] = [await primary.connect({ patienceMs: 60_000 }), await replica.connect()]

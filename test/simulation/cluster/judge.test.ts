@@ -24,8 +24,12 @@ function watched() {
     shards.demand(server, line)
     shards.world.run(20)
   }
+  const setSlot = (server: Machine, how: string, node: Machine): void =>
+    order(server, `CLUSTER SETSLOT ${slotOf(tag)} ${how} ${idOf(node)}`)
+  const migrate = (name: string, to: Machine): void =>
+    order(a, `MIGRATE ${to.host} ${PORT} {${tag}}${name} 0 1000`)
   const excuses = (): string[] => judge.ledger.writes.map(write => [...write.excuses].join())
-  return { shards, judge, a, b, ofA, ofB, tag, write, order, excuses }
+  return { shards, judge, a, b, ofA, ofB, tag, write, order, setSlot, migrate, excuses }
 }
 
 test('a failover excuses what the successor lacks, and what its predecessor takes afterwards', () => {
@@ -54,11 +58,7 @@ test('a restart excuses nothing that a replica has kept', () => {
 })
 
 test('a torn slot excuses the keys that have moved, and the time until it is closed', () => {
-  const { shards, judge, a, b, ofB, tag, write, order, excuses } = watched()
-  const setSlot = (server: Machine, how: string, node: Machine): void =>
-    order(server, `CLUSTER SETSLOT ${slotOf(tag)} ${how} ${idOf(node)}`)
-  const migrate = (name: string, to: Machine): void =>
-    order(a, `MIGRATE ${to.host} ${PORT} {${tag}}${name} 0 1000`)
+  const { shards, judge, a, b, ofB, write, order, setSlot, migrate, excuses } = watched()
   write(a, 'moved')
   write(a, 'left')
   setSlot(b, 'IMPORTING', a)
@@ -82,14 +82,12 @@ test.each([
   [1, true],
   [2, false],
 ])('a successor with %i of the 2 keys of a closed import: cut short is %s', (replicated, isCut) => {
-  const { shards, judge, a, b, ofB, tag, write, order, excuses } = watched()
-  const setSlot = (server: Machine, how: string, node: Machine): void =>
-    order(server, `CLUSTER SETSLOT ${slotOf(tag)} ${how} ${idOf(node)}`)
+  const { shards, judge, a, b, ofB, tag, write, order, setSlot, migrate, excuses } = watched()
   for (const name of ['1', '2']) write(a, name)
   setSlot(b, 'IMPORTING', a)
   setSlot(a, 'MIGRATING', b)
   for (const count of [1, 2]) {
-    order(a, `MIGRATE ${b.host} ${PORT} {${tag}}${count} 0 1000`)
+    migrate(String(count), b)
     if (count !== replicated) continue
     // Only replication stops: the bus still tells the replica of the new owner.
     shards.demand(ofB, 'CONFIG SET masteruser nobody masterauth wrong')
