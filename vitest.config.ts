@@ -60,7 +60,7 @@ const ofChart = 'test/integration/helm/{chart,objects,cluster-objects,proxy-obje
 
 /** Whole deployments and installations for which `make test` has no time: `make test SUITE=long`. */
 const long = [
-  'test/integration/**/*.long.test.ts',
+  'test/{integration,differential,released}/**/*.long.test.ts',
   'test/integration/clients/job-queues.test.ts',
   'test/integration/clients/word-list-freeze.test.ts',
   'test/integration/cluster/migration-guide.test.ts',
@@ -128,7 +128,7 @@ function project(name: string, options: Options) {
       setupFiles: ['test/support/equal-bytes.ts', ...(options.setupFiles ?? [])],
       globalSetup: options.globalSetup ?? [],
       include: options.include ?? [`test/${name}/**/*.test.ts`],
-      exclude: options.exclude ?? [],
+      exclude: [...(options.exclude ?? []), ...(name.startsWith('long') ? [] : ['**/*.long.test.ts'])],
       isolate: options.isolate ?? true,
       env: options.env ?? {},
       maxWorkers: 2,
@@ -190,6 +190,11 @@ export const suites = {
     ],
     computing: [
       computing('long-simulation', { include: seededSimulations, isolate: false, env: ofLongSuite }),
+      computing('long-computing', {
+        include: ['test/{unit,property,simulation}/**/*.long.test.ts'],
+        setupFiles: ['test/support/property-seed.ts'],
+        isolate: false,
+      }),
     ],
   },
 }
