@@ -28,7 +28,7 @@ repl-diskless-sync repl-diskless-sync-delay repl-diskless-sync-max-replicas repl
 rdb-del-sync-files propagation-error-behavior dual-channel-replication-enabled repl-rdb-channel
 replica-full-sync-buffer-limit import-mode availability-zone dbfilename save rdbcompression rdbchecksum
 rdb-save-incremental-fsync rdb-version-check stop-writes-on-bgsave-error sanitize-dump-payload appendonly
-appendfilename appenddirname appendfsync no-appendfsync-on-rewrite auto-aof-rewrite-percentage
+appendfilename appenddirname appendfsync no-appendfsync-on-rewrite auto-aof-rewrite-percentage scrub-interval
 auto-aof-rewrite-min-size aof-load-truncated aof-use-rdb-preamble aof-timestamp-enabled
 aof-rewrite-incremental-fsync aof-disable-auto-gc rdb-key-save-delay key-load-delay
 loading-process-events-interval-bytes hash-max-listpack-entries/hash-max-ziplist-entries

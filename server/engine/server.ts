@@ -33,6 +33,7 @@ import { HeapRoom } from './admission/heap-room.ts'
 import { Pauses } from './admission/pauses.ts'
 import { BusyTime } from './busy-time.ts'
 import { ClientBuffers } from './client-buffers.ts'
+import { Damage } from './damage.ts'
 import { Divergence } from './divergence.ts'
 import { Metadata } from './metadata/metadata.ts'
 import { MigratingKeys } from './migrating-keys.ts'
@@ -117,6 +118,7 @@ export class Server {
   readonly tracking: Tracking
   readonly migratingKeys: MigratingKeys
   readonly divergence: Divergence
+  readonly damage: Damage
   readonly stats: Stats
   readonly rates: Rates
   readonly monitors: Monitors
@@ -192,6 +194,7 @@ export class Server {
     state.events.tracking = this.tracking
     this.migratingKeys = new MigratingKeys(inCluster)
     this.divergence = new Divergence(this)
+    this.damage = new Damage(parts.log)
     this.stats = new Stats()
     this.stats.onFlood = words => {
       this.logger.warning(

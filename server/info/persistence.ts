@@ -1,5 +1,13 @@
 /** INFO persistence, in Redis 7.2's order. */
-import { field, gauge, hundredths, type InfoField, metricOnly, status } from '../../shared/info/field.ts'
+import {
+  counter,
+  field,
+  gauge,
+  hundredths,
+  type InfoField,
+  metricOnly,
+  status,
+} from '../../shared/info/field.ts'
 import type { LoadProgress, Persistence } from '../persistence/persistence.ts'
 import type { Subject } from './subject.ts'
 
@@ -241,6 +249,25 @@ const LOADING: Fields = [
   ),
 ]
 
+const DAMAGE: Fields = [
+  field(
+    'damage_found',
+    s => s.server.damage.count,
+    counter('holdfast_damage_found_total', 'Damaged files that the server has found.'),
+  ),
+  field(
+    'damage_unrepaired',
+    s => s.server.damage.unrepaired.size > 0,
+    gauge('holdfast_damage_unrepaired', '1 while a damaged file is not repaired.'),
+  ),
+  field('damage_withholds_data', s => s.server.damage.withholdsData),
+  field(
+    'scrub_passes',
+    ofPersistence(({ scrub }) => scrub.passes),
+    counter('holdfast_scrub_passes_total', 'Complete passes of the scrub over the files.'),
+  ),
+]
+
 export const PERSISTENCE: Fields = [
   field(
     'loading',
@@ -250,6 +277,7 @@ export const PERSISTENCE: Fields = [
   ...SNAPSHOT,
   ...RDB,
   ...AOF,
+  ...DAMAGE,
   field(
     'module_fork_in_progress',
     () => 0,

@@ -1,4 +1,5 @@
 /** Creates what writes the data set to the disk: saves and the append only file. */
+
 import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import { Aof } from '../persistence/aof/aof.ts'
@@ -6,6 +7,7 @@ import { reloadAof } from '../persistence/aof/aof-reload.ts'
 import { AppendFiles } from '../persistence/files/append-files.ts'
 import { FileDisk } from '../persistence/files/file-disk.ts'
 import { Persistence } from '../persistence/persistence.ts'
+import { Scrub } from '../persistence/scrub.ts'
 import type { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Background } from '../scheduler/background.ts'
@@ -64,6 +66,7 @@ export function createPersistence(
   const persistence: Persistence = new Persistence(server, aof, {
     snapshots,
     disk: disks.saves,
+    scrub: new Scrub(server, turns, files),
     place: () => replication.place(),
     copiedBytes: () => threads?.copiedBytes ?? 0,
     wake: background.add({ slice: us => persistence.slice(us), begins: () => persistence.saver.scheduled }),

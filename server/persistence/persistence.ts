@@ -1,4 +1,5 @@
 /** The whole of persistence: what is on disk, saving and loading. */
+
 import { errors } from '../../shared/resp/errors.ts'
 import type { Server } from '../engine/server.ts'
 import { SLICE_US } from '../engine/slices.ts'
@@ -12,6 +13,7 @@ import { RdbLoader } from './rdb-loader.ts'
 import { RdbSaver, savePoints } from './rdb-saver.ts'
 import type { StreamPlace } from './rdb-start.ts'
 import { dropDatabases, freshDatabases, replaceData } from './replace-data.ts'
+import type { Scrub } from './scrub.ts'
 import { keepSkipped } from './skipped-keys.ts'
 import type { SnapshotQueue } from './snapshot-queue.ts'
 
@@ -26,6 +28,7 @@ export interface LoadProgress {
 /** What persistence needs from other parts. */
 interface PersistenceParts {
   readonly disk: Disk
+  readonly scrub: Scrub
   readonly snapshots: SnapshotQueue
   /**
    * The position of the data in the replication history, or null when no replica could continue from there.
@@ -46,6 +49,7 @@ export class Persistence {
   readonly saver: RdbSaver
   readonly aof: Aof
   readonly held: HeldMemory
+  readonly scrub: Scrub
   /** The current load, or null. */
   load: LoadProgress | null
   /** Reloads the append only file (DEBUG LOADAOF): returns null, or the error. */
@@ -63,6 +67,7 @@ export class Persistence {
     this.server = server
     this.aof = aof
     this.parts = parts
+    this.scrub = parts.scrub
     this.saver = new RdbSaver(server, {
       disk: parts.disk,
       snapshots: parts.snapshots,
@@ -89,6 +94,7 @@ export class Persistence {
     if (this.onSettled.length > 0 && this.aof.isSettled) for (const run of this.onSettled.splice(0)) run()
     this.parts.snapshots.tick()
     this.saver.cron()
+    this.scrub.cron()
     // It may have been waiting for a delay that is over now.
     if (this.saver.running) this.parts.wake()
     this.lookAtHeld()

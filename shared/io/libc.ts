@@ -190,9 +190,9 @@ let fadvise: Fadvise | null | undefined
 const POSIX_FADV_DONTNEED = 4
 
 /** Removes the pages of an open file from the system's cache, as far as they are on disk. Only on Linux. */
-export function dropCache(fd: number): void {
+export function dropCache(fd: number, from = 0, length = 0): void {
   fadvise ??= findInLinux('posix_fadvise', ['i32', 'i64', 'i64', 'i32'])
-  fadvise?.(fd, 0n, 0n, POSIX_FADV_DONTNEED)
+  fadvise?.(fd, BigInt(from), BigInt(length), POSIX_FADV_DONTNEED)
 }
 
 type Fallocate = (fd: number, mode: number, from: bigint, length: bigint) => number

@@ -32,9 +32,10 @@ export interface FileInfo {
 
 /**
  * Those that create fail if the name exists. The two that append write at the end, wherever that is after a
- * truncation, and do not wait for the reader of a pipe.
+ * truncation, and do not wait for the reader of a pipe. `overwrite` creates a missing file, and each write
+ * begins at the first byte; one of up to 512 bytes is kept whole or not at all in a loss of power.
  */
-export type OpenMode = 'read' | 'append' | 'create' | 'create-append' | 'create-read'
+export type OpenMode = 'read' | 'append' | 'create' | 'create-append' | 'create-read' | 'overwrite'
 
 /** Of a new file, less the umask: those of the file `like` if there is one, otherwise `bits`, or 0644. */
 export interface Permissions {
@@ -57,8 +58,8 @@ export interface OpenFile {
   truncateNow(length: number): void
   /** Reserves disk space beyond the end; false if the system cannot do that. Throws if there is none. */
   reserveNow(bytes: number): boolean
-  /** Removes what is synced from the system's cache. */
-  dropCache(): void
+  /** Removes what is synced from the system's cache; by default of the whole file. */
+  dropCache(from?: number, length?: number): void
   closeNow(): void
   read(bytes: Uint8Array, position: number, done: Result<number>): void
   write(bytes: Uint8Array, start: number, end: number, done: Result<number>): void

@@ -64,6 +64,10 @@ export const CONSTANT: Record<string, string> = {
   aof_rewrites_consecutive_failures: `${HELD}a disk that fails`,
   rdb_last_load_keys_expired: `${HELD}a start with a file`,
   rdb_last_load_keys_skipped: `${HELD}a file with a type that we lack`,
+  damage_found: `${HELD}a damaged file`,
+  damage_unrepaired: `${HELD}a damaged file`,
+  damage_withholds_data: `${HELD}a damaged file`,
+  scrub_passes: `${HELD}minutes`,
   second_repl_offset: `${HELD}a change of roles`,
 }
 

@@ -63,7 +63,8 @@ function importViolations(source: Source): Violation[] {
 /** Buffers and digests only compute; any other package may have side effects. */
 function allowedPackage(specifier: string, names: string[]): boolean {
   if (specifier === 'node:buffer') return true
-  return specifier === 'node:crypto' && names.length > 0 && names.every(name => name === 'createHash')
+  const digest = { 'node:crypto': 'createHash', 'node:zlib': 'crc32' }[specifier]
+  return names.length > 0 && names.every(name => name === digest)
 }
 
 function bannedSyntax(node: Node): string | undefined {

@@ -59,6 +59,12 @@ export const persistence = [
     default: 'no',
     ignored: 'every byte of a payload is looked at in any case',
   }),
+  directive({
+    name: 'scrub-interval',
+    kind: integer(0, 31_536_000),
+    default: '300',
+    about: 'seconds between two passes that read the files and repair damage from memory; 0: never',
+  }),
   directive({ name: 'appendonly', kind: bool(), default: 'no', flags: ['deny-loading'] }),
   directive({
     name: 'appendfilename',

@@ -54,7 +54,7 @@ import { syncDirectory, syncDirectoryNow } from './sync-directory.ts'
 
 type Failure = NodeJS.ErrnoException | null
 
-const { O_RDONLY, O_WRONLY, O_RDWR, O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK } = constants
+const { O_RDONLY, O_WRONLY, O_RDWR, O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_NOFOLLOW } = constants
 const APPEND = O_WRONLY | O_APPEND | O_NONBLOCK
 const FLAGS: Readonly<Record<OpenMode, number>> = {
   read: O_RDONLY,
@@ -62,6 +62,7 @@ const FLAGS: Readonly<Record<OpenMode, number>> = {
   create: O_WRONLY | O_CREAT | O_EXCL,
   'create-append': APPEND | O_CREAT | O_EXCL,
   'create-read': O_RDWR | O_CREAT | O_EXCL,
+  overwrite: O_WRONLY | O_CREAT | O_NONBLOCK | O_NOFOLLOW,
 }
 const PERMISSIONS = 0o644
 const PIECE = 256 * 1024
@@ -136,7 +137,7 @@ export class SystemFiles implements Files {
 
   openNow(path: string, mode: OpenMode, { like, bits }: Permissions = {}): OpenFile {
     const model = like === undefined ? null : orNull(() => now(() => statSync(like)))
-    return now(() => new SystemFile(this, openSync(path, FLAGS[mode], bitsOf(model, bits))))
+    return now(() => new SystemFile(this, openSync(path, FLAGS[mode], bitsOf(model, bits)), mode))
   }
 
   truncateNow(path: string, length: number): void {
@@ -183,7 +184,7 @@ export class SystemFiles implements Files {
   open(path: string, mode: OpenMode, done: Result<OpenFile>, { like, bits }: Permissions = {}): void {
     const openLike = (model: Stats | null): void =>
       open(path, FLAGS[mode], bitsOf(model, bits), (error, fd) => {
-        const file = error === null ? new SystemFile(this, fd) : null
+        const file = error === null ? new SystemFile(this, fd, mode) : null
         if (this.closed) file?.close()
         this.report(done, error, file!)
       })
@@ -230,8 +231,10 @@ class SystemFile implements OpenFile {
   /** Number of calls under way. Until they have ended, the descriptor must not become another file's. */
   private busy = 0
   private closing: Done | null = null
+  private readonly writesAt: 0 | null
 
-  constructor(files: SystemFiles, fd: number) {
+  constructor(files: SystemFiles, fd: number, mode: OpenMode) {
+    this.writesAt = mode === 'overwrite' ? 0 : null
     this.files = files
     this.fd = fd
     files.opened.add(this)
@@ -248,7 +251,7 @@ class SystemFile implements OpenFile {
   /** Called in every turn that writes to the append only file, so it creates no closure. */
   writeNow(bytes: Uint8Array, start: number, end: number): number {
     try {
-      return writeSync(this.fd, bytes, start, end - start)
+      return writeSync(this.fd, bytes, start, end - start, this.writesAt)
     } catch (error) {
       throw fileError(error as Error)
     }
@@ -269,8 +272,8 @@ class SystemFile implements OpenFile {
     return errno === 0
   }
 
-  dropCache(): void {
-    dropCache(this.fd)
+  dropCache(from?: number, length?: number): void {
+    dropCache(this.fd, from, length)
   }
 
   closeNow(): void {
@@ -282,7 +285,7 @@ class SystemFile implements OpenFile {
   }
 
   write(bytes: Uint8Array, start: number, end: number, done: Result<number>): void {
-    write(this.fd, bytes, start, end - start, null, this.call(done))
+    write(this.fd, bytes, start, end - start, this.writesAt, this.call(done))
   }
 
   sync(scope: SyncScope, done: Done): void {

@@ -39,6 +39,8 @@ class Inode {
   dropped: [start: number, end: number][] = []
   modifiedMs = 0
   links = 1
+  /** It is one sector that is overwritten, which a loss of power does not tear. */
+  isSector = false
   /** The result of the last `extended`, and its memory, which has room behind it. */
   private extension: Buffer | null = null
   private memory: Buffer = this.content
@@ -138,8 +140,9 @@ export class VirtualDisk {
   }
 
   /** What is on the disk: a file may have become longer than the blocks that were written. */
-  private survivor({ content, synced, dropped }: Inode): Buffer {
+  private survivor({ content, synced, dropped, isSector }: Inode): Buffer {
     const { random } = this
+    if (isSector) return random.below(2) === 0 ? content : synced
     const unsynced = content.subarray(0, synced.length).equals(synced) ? content.length - synced.length : 0
     const written = synced.length + random.below(unsynced + 1)
     const length = random.below(4) === 0 ? synced.length + unsynced : written
@@ -280,6 +283,10 @@ export class VirtualFiles implements Files {
       if (this.existsNow(path)) fail('EEXIST')
       this.link(path, new Inode())
     }
+    if (mode === 'overwrite') {
+      if (!this.existsNow(path)) this.link(path, new Inode())
+      this.fileAt(path).isSector = true
+    }
     return new VirtualFile(this, this.fileAt(path))
   }
 
@@ -358,7 +365,7 @@ function infoOf({ content, modifiedMs, links }: Inode): FileInfo {
   return { isFile: true, size: content.length, modifiedMs, links }
 }
 
-/** Every write goes to the end: the server never seeks. */
+/** Every write goes to the end, or to the beginning of a sector. */
 class VirtualFile implements OpenFile {
   readonly fd = -1
   private readonly files: VirtualFiles
@@ -389,6 +396,11 @@ class VirtualFile implements OpenFile {
 
   writeNow(bytes: Uint8Array, start: number, end: number): number {
     const { disk } = this.files
+    if (this.inode.isSector) {
+      if (this.inode.content.length === 0 && disk.room < end - start) fail('ENOSPC')
+      this.change(Buffer.concat([bytes.subarray(start, end), this.inode.content.subarray(end - start)]))
+      return end - start
+    }
     const n = Math.min(end - start, disk.room)
     if (n < end - start) disk.refusals++
     if (n === 0 && end > start) fail('ENOSPC')

@@ -1,0 +1,53 @@
+/**
+ * What this server knows of damage to its files (docs/internals/damage.md). Each part lists the files that it
+ * keeps, so that the scrub can read them, and reports what it finds itself.
+ */
+import { printable } from '../../shared/bytes/printable.ts'
+import type { Log } from '../../shared/ports/log.ts'
+
+/** The first `size` bytes of a file have the CRC32 `sum`. */
+export interface Summed {
+  readonly size: number
+  readonly sum: number
+}
+
+/** A file as this process has written or loaded it. */
+export interface KeptFile extends Summed {
+  /** Absolute. */
+  readonly path: string
+  /** False once this process has begun to replace, shorten or remove it. */
+  isCurrent(): boolean
+  /** Writes it anew from memory, and then calls `Damage.mended`. */
+  mend(): void
+}
+
+/** What the name of a damaged file ends in when it is kept as evidence. */
+export const EVIDENCE = '.damaged'
+
+export class Damage {
+  /** Since the start. */
+  count = 0
+  /** What is wrong, by the path of the file. */
+  readonly unrepaired: Map<string, string> = new Map()
+  /** The start could load only a part of the data, which is neither served nor saved. */
+  withholdsData = false
+  /** Each returns the files of one part as they should be now. */
+  readonly keepers: (() => KeptFile[])[] = []
+  private readonly logger: Log
+
+  constructor(logger: Log) {
+    this.logger = logger
+  }
+
+  /** `what` is a clause about the file, and `next` a sentence about what happens now. */
+  found(path: string, what: string, next: string): void {
+    if (this.unrepaired.has(path)) return
+    this.count++
+    this.unrepaired.set(path, what)
+    this.logger.warning(printable(`Damage found in ${path}: ${what}. ${next}`))
+  }
+
+  mended(path: string): void {
+    if (this.unrepaired.delete(path)) this.logger.notice(printable(`The damage in ${path} is repaired.`))
+  }
+}
