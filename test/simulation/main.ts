@@ -9,6 +9,7 @@ import { SingleBar } from 'cli-progress'
 import type { Summary } from './batch.ts'
 import { EXCUSES, STEPS, type Tally } from './checkers/excuses.ts'
 import { largeClusterPlanOf } from './cluster/plan.ts'
+import { EXTENTS } from './damage/plan.ts'
 import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report, shrink } from './scenarios/shrink.ts'
 
@@ -90,6 +91,9 @@ if (first === undefined || Number(last) < Number(first)) {
   process.exitCode = 2
 } else if (!FAMILIES.has(mode)) {
   console.error(`MODE must be ${[...FAMILIES.keys()].join(' or ')}.`)
+  process.exitCode = 2
+} else if (process.env.DAMAGE && !EXTENTS.some(extent => extent === process.env.DAMAGE)) {
+  console.error(`DAMAGE must be ${EXTENTS.join(' or ')}.`)
   process.exitCode = 2
 } else if (
   nodes !== 0 &&

@@ -17,6 +17,7 @@ export const EXCUSES = {
   'old copy': 'Meanwhile a search may find the key by the values of that copy.',
   'reply in a snapshot': 'A primary that has a write only from a snapshot cannot repeat its reply.',
   evicted: 'Keys still expire and are evicted',
+  'damaged majority': 'Where the table says **stops**, a majority may have lost confirmed writes.',
   'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
 } as const
 

@@ -2,6 +2,7 @@
 import { currentAddress } from '../../../sentinel/core/state.ts'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import type { Appliance } from '../scenarios/appliance.ts'
+import type { Machine } from '../world/machine.ts'
 
 /** What is wrong, or null. */
 export function illness({ hosts, primaries, sentinels, servers }: Appliance): string | null {
@@ -25,7 +26,7 @@ export function illness({ hosts, primaries, sentinels, servers }: Appliance): st
 }
 
 /** Which server lacks what the others have, or null. */
-export function difference({ servers }: Appliance): string | null {
+export function difference({ servers }: { servers: readonly Machine[] }): string | null {
   const digests = servers.map(({ node }) => dataDigest(node.server.keyspace))
   const other = digests.findIndex(digest => digest !== digests[0])
   return other < 0 ? null : `${servers[0]!.host} and ${servers[other]!.host} have different digests`

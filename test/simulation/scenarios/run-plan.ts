@@ -1,9 +1,12 @@
 /* The families of plans, and how a plan of any of them is run. */
 import { type BackupPlan, backupPlanOf, runWithBackups } from '../backup/backup-run.ts'
+import { falseAlarmIn } from '../checkers/alarms.ts'
 import { ClusterRun } from '../cluster/cluster-run.ts'
 import { type ClusterPlan, clusterPlanOf } from '../cluster/plan.ts'
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
 import { ShardRun } from '../cluster-quorum/shard-run.ts'
+import { DamageRun } from '../damage/damage-run.ts'
+import { type DamagePlan, damagePlanOf } from '../damage/plan.ts'
 import { withDisks, withSlowFiles } from '../disks/plan.ts'
 import { slowDown, withDocuments } from '../documents/workload.ts'
 import { type ProxyPlan, ProxyRun } from '../proxy/proxy-run.ts'
@@ -14,7 +17,7 @@ import { busyPlanOf, withLongCommands } from './long-commands.ts'
 import { type Plan, planOf } from './plan.ts'
 import type { Hooks, Outcome } from './run.ts'
 
-export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan | ProxyPlan
+export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan | ProxyPlan | DamagePlan
 
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
@@ -25,6 +28,8 @@ export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['backup', backupPlanOf],
   ['busy', busyPlanOf],
   ['proxy', seed => ({ ...withLongCommands(quorumPlanOf(seed)), proxies: true })],
+  ['damage', seed => damagePlanOf(seed, 'sentinels')],
+  ['cluster-damage', seed => damagePlanOf(seed, 'cluster')],
 ])
 
 export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome> {
@@ -33,7 +38,13 @@ export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome
     if (plan.documents === 'slow') slowDown(node)
     given.created?.(node, server)
   }
-  const hooks = { ...given, created }
+  const outcome = await outcomeOf(plan, { ...given, created })
+  const alarm = falseAlarmIn(outcome.trace)
+  return alarm === null ? outcome : { ...outcome, violation: alarm, broken: [alarm.rule, ...outcome.broken] }
+}
+
+function outcomeOf(plan: AnyPlan, hooks: Hooks): Outcome | Promise<Outcome> {
+  if ('damage' in plan) return new DamageRun(plan, hooks).outcome()
   if ('proxies' in plan) return new ProxyRun(plan, hooks).outcome()
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()

@@ -50,8 +50,11 @@ export class Manners {
   }
 }
 
+/** A value whose padding is damaged stays as it is. */
 export function unpadded(value: string): string {
-  return value.endsWith(PADDING) ? value.slice(0, value.indexOf(PADDING)) : value
+  if (!value.endsWith(PADDING)) return value
+  const id = value.slice(0, value.indexOf(PADDING))
+  return value === id.padEnd(value.length, PADDING) ? id : value
 }
 
 /** An appliance or a cluster. */

@@ -32,11 +32,13 @@ function fail(code: keyof typeof REASONS): never {
 }
 
 /** The bytes of `content` and `synced` are never changed in place. */
-class Inode {
+export class Inode {
   content: Buffer = Buffer.alloc(0)
   synced: Buffer = this.content
   /** The ranges that a failed sync has dropped; on the disk they are zeros. */
   dropped: [start: number, end: number][] = []
+  /** The ranges with bad sectors. */
+  unreadable: [start: number, end: number][] = []
   modifiedMs = 0
   links = 1
   /** It is one sector that is overwritten, which a loss of power does not tear. */
@@ -44,6 +46,14 @@ class Inode {
   /** The result of the last `extended`, and its memory, which has room behind it. */
   private extension: Buffer | null = null
   private memory: Buffer = this.content
+
+  read(from: number, length: number): Buffer {
+    const bytes = this.content.subarray(from, from + length)
+    const isBad = this.unreadable.some(
+      ([start, end]) => Math.max(start, from) < Math.min(end, from + bytes.length),
+    )
+    return isBad ? fail('EIO') : bytes
+  }
 
   /** The content with these bytes after it. */
   extended(bytes: Uint8Array): Buffer {
@@ -58,7 +68,7 @@ class Inode {
   }
 }
 
-class Directory {
+export class Directory {
   names = new Map<string, Inode | Directory>()
   synced = new Map<string, Inode | Directory>()
 }
@@ -275,7 +285,7 @@ export class VirtualFiles implements Files {
   }
 
   readNow(path: string): Uint8Array {
-    return this.fileAt(path).content
+    return this.fileAt(path).read(0, Number.POSITIVE_INFINITY)
   }
 
   openNow(path: string, mode: OpenMode): OpenFile {
@@ -389,7 +399,7 @@ class VirtualFile implements OpenFile {
   }
 
   readNow(bytes: Uint8Array, position?: number): number {
-    const n = this.inode.content.subarray(position ?? this.position).copy(bytes)
+    const n = this.inode.read(position ?? this.position, bytes.length).copy(bytes)
     if (position === undefined) this.position += n
     return n
   }
@@ -425,6 +435,7 @@ class VirtualFile implements OpenFile {
     const { inode } = this
     this.change(inode.content.subarray(0, length))
     inode.dropped = inode.dropped.map(([start, end]) => [start, Math.min(end, length)])
+    inode.unreadable = inode.unreadable.filter(([start]) => start < length)
   }
 
   reserveNow(): boolean {
@@ -435,7 +446,7 @@ class VirtualFile implements OpenFile {
   closeNow(): void {}
 
   read(bytes: Uint8Array, position: number, done: Result<number>): void {
-    this.files.later(() => this.inode.content.subarray(position).copy(bytes), done, 'read')
+    this.files.later(() => this.inode.read(position, bytes.length).copy(bytes), done, 'read')
   }
 
   write(bytes: Uint8Array, start: number, end: number, done: Result<number>): void {

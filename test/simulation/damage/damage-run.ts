@@ -1,0 +1,233 @@
+/*
+ * A run in which files are damaged. It has no operator. When the members have healed, each damaged one starts
+ * once more, so that what is still wrong in its files comes to light.
+ */
+import { ALARM, type Harm, type Image, imageOf, inflict } from '../../support/harms.ts'
+import { HARMED } from '../checkers/alarms.ts'
+import { listAt } from '../checkers/data.ts'
+import { count, type Tally } from '../checkers/excuses.ts'
+import { difference } from '../checkers/health.ts'
+import { checkLists } from '../checkers/lists.ts'
+import type { Append } from '../checkers/operation.ts'
+import { demand, Violation, violationOf } from '../checkers/violation.ts'
+import { checkWriters } from '../checkers/writers.ts'
+import { infoAt, statusOf } from '../quorum/status.ts'
+import type { Hooks, Outcome } from '../scenarios/run.ts'
+import type { Machine } from '../world/machine.ts'
+import { VirtualMedium } from '../world/medium.ts'
+import { SeededRandom } from '../world/random.ts'
+import { ACCIDENTS, DAMAGES, type Script } from './faults.ts'
+import { type Client, type Group, groupOf } from './groups.ts'
+import type { DamageFault, DamagePlan } from './plan.ts'
+import { Auditor, toldList } from './values.ts'
+
+const STEP_MS = 100
+const HEALING_MAX_MS = 90_000
+/** A deployment that may stop, and says why, counts as stopped after this long. */
+const STOPPED_MS = 8000
+/** A longer wait is no reason for a long history. */
+const PATIENCE_MS = 2000
+/** The init system doubles it with each start that fails. */
+const RESTART_MS = 300
+/** The longest that a client waits for a reply. */
+const REPLY_MS = 1300
+/** More than two passes at `scrub-interval 1`. */
+const SCRUBBED_MS = 3000
+
+const isUnrepaired = (server: Machine): boolean =>
+  infoAt(server, 'persistence').includes('damage_unrepaired:1')
+const alarmOf = ({ log }: Machine): string | undefined => log.find(line => line.includes(ALARM))
+
+export class DamageRun {
+  private readonly plan: DamagePlan
+  private readonly group: Group
+  private readonly auditor: Auditor
+  private readonly past = new Map<Machine, Image[]>()
+  private readonly harmed = new Set<Machine>()
+  private readonly tally: Tally = {}
+  private clients: Client[] = []
+  /** The writes that all members had on their disks before the first fault. */
+  private early: Append[] = []
+  private unfinishedFaults = 0
+  private healedAfterMs = 0
+
+  constructor(plan: DamagePlan, hooks: Hooks) {
+    this.plan = plan
+    this.group = groupOf(plan)
+    this.auditor = new Auditor(this.group)
+    for (const server of this.group.members) {
+      let failures = 0
+      server.onCreate = node => hooks.created?.(node, server)
+      server.onReady = () => (failures = 0)
+      server.onExit = () => this.group.bootIn(server, RESTART_MS * 2 ** failures++)
+    }
+  }
+
+  outcome(): Outcome {
+    const { trace, time } = this.group.world
+    let violations: Violation[]
+    try {
+      violations = this.toTheEnd()
+    } catch (error) {
+      violations = [violationOf(error)]
+    }
+    return {
+      violation: violations[0] ?? null,
+      broken: [...new Set(violations.map(({ rule }) => rule))],
+      trace,
+      virtualMs: time.now,
+      healedAfterMs: this.healedAfterMs,
+      acknowledged: this.acknowledged().length,
+      tally: this.tally,
+    }
+  }
+
+  private toTheEnd(): Violation[] {
+    const { group, plan } = this
+    const { world } = group
+    this.prepare()
+    this.unfinishedFaults = plan.faults.length
+    for (const fault of plan.faults) world.time.after(fault.atMs, () => this.play(this.scriptOf(fault)))
+    while (this.unfinishedFaults > 0) this.step()
+    world.note('*', 'the faults have ended')
+    const end = world.time.now
+    const isServed = (): boolean => this.acknowledged().at(-1)!.invokedAt >= end
+    let wrong = this.await(() => this.illness() ?? (isServed() ? null : 'no write is acknowledged'))
+    this.healedAfterMs = world.time.now - end
+    for (const client of this.clients) client.stop()
+    this.pass(wrong === null ? STEP_MS : REPLY_MS)
+    const scrubs = plan.setup.directives.includes('scrub-interval 1')
+    if (scrubs) this.pass(end + SCRUBBED_MS - world.time.now)
+    wrong ??= this.settle()
+    const overlooked: Violation[] = []
+    for (const server of this.harmed) {
+      if (wrong !== null) break
+      world.note('*', `${server.host} is killed, to show its files`)
+      server.kill()
+      group.bootIn(server, 0)
+      wrong = this.settle()
+      const alarm = alarmOf(server)
+      if (scrubs && alarm)
+        overlooked.push(new Violation('scrub', `only a restart of ${server.host} says: ${alarm}`))
+    }
+    return [
+      ...this.auditor.check(),
+      ...this.checkHistory(wrong === null),
+      ...this.checkStop(wrong),
+      ...overlooked,
+    ]
+  }
+
+  /** Leaves data in a snapshot, in a base and in the log behind it, and earlier versions of all. */
+  private prepare(): void {
+    const { group } = this
+    group.start()
+    const wrong = this.await(() => this.illness())
+    demand(wrong === null, 'healing', () => `before the first fault: ${wrong}`)
+    this.clients = group.startClients()
+    this.await(() => (this.acknowledged().length > 2 ? null : 'no write is acknowledged'))
+    this.early = this.acknowledged()
+    for (const line of ['BGSAVE', 'BGREWRITEAOF']) {
+      for (const server of group.members) group.command(server, line)
+      group.manners.sizes.push(3000)
+      this.pass(2 * STEP_MS)
+    }
+  }
+
+  private scriptOf({ kind, harm, ms, dice: seed }: DamageFault): Script {
+    const { group } = this
+    const { extent, mode } = this.plan.damage
+    const victim = group.members[this.plan.damage.victim]!
+    const damage = (atLog?: number): void => {
+      // The script must draw the same numbers with and without damage.
+      const dice = new SeededRandom(~seed)
+      const others = group.members.filter(each => each !== victim && extent === 'several' && dice.chance(0.7))
+      if (harm !== undefined) for (const server of [victim, ...others]) this.harm(server, harm, dice, atLog)
+    }
+    group.world.note('*', `FAULT ${kind} (${ms} ms)`)
+    const scene = { group, victim, dice: new SeededRandom(seed), ms, isSynced: mode === 'fsync', damage }
+    return { ...DAMAGES, ...ACCIDENTS }[kind](scene)
+  }
+
+  private play(script: Script): void {
+    const next = script.next()
+    if (next.done) this.unfinishedFaults--
+    else this.group.world.time.after(next.value, () => this.play(script))
+  }
+
+  private harm(server: Machine, harm: Harm, dice: SeededRandom, atLog?: number): void {
+    const done = inflict(harm, new VirtualMedium(server.disk), this.past.get(server)!, dice, atLog)
+    if (done === null) return
+    this.harmed.add(server)
+    this.group.world.note('*', `${HARMED} ${server.host} ${done}`)
+  }
+
+  private checkHistory(isWhole: boolean): Violation[] {
+    const { group } = this
+    const { operations } = group
+    const finalOf = (list: string) =>
+      isWhole ? listAt(group.primary()!.node, list) : toldList(operations, list)
+    const lists = new Map(group.lists.map(list => [list, finalOf(list)]))
+    if (this.plan.damage.mode === 'no')
+      return checkLists(this.early, lists).filter(({ rule }) => rule === 'lost')
+    const isOfHoles = ({ rule }: Violation): boolean => !isWhole && ['invented', 'duplicated'].includes(rule)
+    return [...checkLists(operations, lists).filter(each => !isOfHoles(each)), ...checkWriters(operations)]
+  }
+
+  private checkStop(wrong: string | null): Violation[] {
+    if (wrong === null) return []
+    if (!this.mayStop()) return [new Violation(this.harmed.size > 1 ? 'silent stop' : 'healing', wrong)]
+    count(this.tally, 'damaged majority')
+    return []
+  }
+
+  /** Several members are damaged, and one that is still out of order has said so. */
+  private mayStop(): boolean {
+    const { trace } = this.group.world
+    const explains = (server: Machine): boolean =>
+      (!server.isReady || isUnrepaired(server) || !statusOf(server).isIntact) &&
+      trace.some(line => line.includes(ALARM) && line.trim().split(' ')[1] === server.host)
+    return this.harmed.size > 1 && this.harmed.values().some(explains)
+  }
+
+  private acknowledged(): Append[] {
+    const appends = this.group.operations.filter(each => each.kind === 'append')
+    return appends.filter(({ outcome }) => outcome === 'acknowledged')
+  }
+
+  private illness(): string | null {
+    const { members } = this.group
+    const refusing = members.find(({ exitCode }) => exitCode)
+    if (refusing !== undefined) return `${refusing.host} has exited: ${refusing.log.at(-1)}`
+    const unrepaired = members.find(server => server.isReady && isUnrepaired(server))
+    return unrepaired ? `${unrepaired.host} has unrepaired damage` : this.group.illness()
+  }
+
+  private settle(): string | null {
+    return this.await(() => this.illness() ?? difference({ servers: this.group.members }))
+  }
+
+  /** Lets time pass until there is no problem any more. Returns one that stays. */
+  private await(problem: () => string | null): string | null {
+    for (let waitedMs = 0; ; waitedMs += STEP_MS) {
+      const wrong = problem()
+      if (wrong === null || waitedMs >= HEALING_MAX_MS) return wrong
+      if (waitedMs > 0 && waitedMs % STOPPED_MS === 0 && this.mayStop()) return wrong
+      if (waitedMs === PATIENCE_MS) for (const client of this.clients) client.slowdown = 10
+      if (waitedMs < PATIENCE_MS || waitedMs % PATIENCE_MS === 0) this.step()
+      else this.group.world.run(STEP_MS)
+    }
+  }
+
+  private pass(ms: number): void {
+    for (let passedMs = 0; passedMs < ms; passedMs += STEP_MS) this.step()
+  }
+
+  private step(): void {
+    const { members, world } = this.group
+    world.run(STEP_MS)
+    this.auditor.look()
+    for (const server of members)
+      this.past.getOrInsert(server, []).push(imageOf(new VirtualMedium(server.disk)))
+  }
+}
