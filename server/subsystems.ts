@@ -25,9 +25,11 @@ import type { Sharing } from './shared-config/sharing.ts'
 import type { Expressions, LoadPosix } from './values/array/expressions.ts'
 import type { parsePath } from './values/json/path.ts'
 import type { Patterns } from './values/json/pattern.ts'
+import type { LoadChecks, Verifier } from './verify/verifier.ts'
 
 /** Code of commands that is loaded at its first use. */
 export interface LazyCode {
+  readonly checks: LoadChecks
   debug(): { runDebug(ctx: NodeContext, args: Args): void }
   json(): { readonly parsePath: typeof parsePath }
   readonly posix: LoadPosix
@@ -44,6 +46,7 @@ export interface Subsystems {
   readonly quorum: Quorum
   readonly persistence: Persistence
   readonly health: Health
+  readonly verifier: Verifier
   /** Null without `backup-to`. */
   readonly backups: {
     status(): BackupStatus

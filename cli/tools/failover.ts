@@ -45,15 +45,21 @@ const REFUSALS: Readonly<Record<string, string>> = {
 }
 
 export async function failover(argument: string | undefined, flags: FailoverFlags): Promise<number> {
-  const wanted = flags.to === undefined ? null : parseAddress(flags.to, SERVER_PORT)
   const read = flags.acceptLoss ? readCertainTarget : readTarget
-  const plan = await makePlan(read(argument, flags, 'sentinel'))
+  const { line, ...result } = await promote(read(argument, flags, 'sentinel'), flags)
+  if (flags.json) printJson(result)
+  else print(line)
+  return exitCodes.ok
+}
+
+/** Returns what has happened, and a `line` that says so. */
+export async function promote(target: Target, flags: FailoverFlags) {
+  const wanted = flags.to === undefined ? null : parseAddress(flags.to, SERVER_PORT)
+  const plan = await makePlan(target)
   const { name, before } = plan
   const former = whereIs(before.primary)
   const tell = (primary: string, coordinated: boolean, line: string) => {
-    if (flags.json) printJson({ name, primary, formerPrimary: former, coordinated })
-    else print(line)
-    return exitCodes.ok
+    return { name, primary, formerPrimary: former, coordinated, line }
   }
   const successor = wanted === null ? null : await findServer(wanted, plan)
   if (flags.acceptLoss) {

@@ -12,6 +12,7 @@ export function addTools(program: Command): void {
   const tools = [
     addStatus,
     addDoctor,
+    addVerify,
     addFailover,
     addRelocate,
     addSettings,
@@ -46,6 +47,17 @@ function addDoctor(program: Command): void {
     .option('--scan <seconds>', 'the longest time for the scan of the keys', seconds, 10)
     .option('--json', 'print JSON')
     .action((target, flags) => run(async () => (await import('./doctor.ts')).doctor(target, flags)))
+  addTargetFlags(command)
+}
+
+function addVerify(program: Command): void {
+  const summary = 'compare the data of the primary and its replicas while they serve, and repair it'
+  const command = tool(program, 'verify', summary, '0 all are equal, 2 they differ, 1 not all were compared')
+    .argument('[target]', 'sentinels, a server, or a node of a cluster')
+    .option('--repair', 'give a member that differs the data of the majority, by a full sync')
+    .option('--wait <seconds>', 'the longest time for each shard', seconds, 3600)
+    .option('--json', 'print JSON')
+    .action((target, flags) => run(async () => (await import('./verify/verify.ts')).verify(target, flags)))
   addTargetFlags(command)
 }
 

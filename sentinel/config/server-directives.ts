@@ -56,6 +56,7 @@ ts-retention-policy ts-chunk-size-bytes ts-duplicate-policy ts-ignore-max-time-d
 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled cluster-databases
 cluster-fast-failover cluster-secret cluster-compatibility-sample-ratio active-expire-effort activerehashing
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up io-uring
+verify-interval
 cluster-bus-auth rdb-dialect repl-dialect skip-unsupported-keys
 quorum-writes quorum-min-servers quorum-lease quorum-timeout quorum-state-file disk-stall-timeout busy-limit
 `

@@ -99,9 +99,9 @@ export class Upkeep {
 
   /** Expires the IDs that streams remember of idempotent producers, then keys, then fields of hashes. */
   private expireStep(effort: number): boolean {
-    const { state, values, snapshotRunning } = this.server.keyspace
+    const { state, values, isWalked } = this.server.keyspace
     // A snapshot learns of changes through their keys, and this visits none.
-    const mayForget = !state.paused && !snapshotRunning
+    const mayForget = !state.paused && !isWalked
     if (mayForget && values.streams.producers.forgetDue(state.now, FORGOTTEN_PER_STEP)) return true
     if (this.server.keyspace.state.isReplica) return this.ownCycle.step()
     if (this.keysDone) return this.fieldCycle.step()

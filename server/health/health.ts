@@ -8,12 +8,14 @@ import { type Checkup, type Finding, isReadyToLead } from '../../shared/health/v
 import { size } from '../../shared/health/words.ts'
 import type { ClientLimit } from '../../shared/net/client-limit.ts'
 import type { Certificates } from '../../shared/ports/process.ts'
+import { BY_REPAIR } from '../../shared/replication/verification.ts'
 import { errors } from '../../shared/resp/errors.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import { evictionPolicy } from '../engine/import-mode.ts'
 import { shownExpiring } from '../keyspace/table/slot-table.ts'
 import { conditionOf, troubleOf } from '../quorum/trouble.ts'
+import type { Verifier } from '../verify/verifier.ts'
 import { Progress } from './progress.ts'
 import { Recovery, type RecoveryParts } from './recovery.ts'
 
@@ -27,6 +29,7 @@ type Findings = Generator<Finding, void>
 interface Parts extends RecoveryParts {
   readonly gates: Gates
   readonly limit: ClientLimit
+  readonly verifier: Verifier
   readonly cluster: Cluster | null
 }
 
@@ -63,6 +66,7 @@ export class Health {
       ...(isReplica ? this.ofReplica() : this.ofPrimary()),
       ...this.ofQuorum(),
       ...this.recovery.findings(),
+      ...this.parts.verifier.findings(),
       ...more,
     ]
     const refusal = isReplica || findings.some(each => each.refusal) ? null : gates.writesRefused()
@@ -163,7 +167,8 @@ export class Health {
     const { link } = replication
     const { command } = server.divergence
     if (link.payloadRefused) yield { code: 'sync-refused', detail: 'the last full sync failed' }
-    if (command !== null)
+    if (command === BY_REPAIR) yield { code: 'replica-diverged', detail: 'a full sync is repairing it' }
+    else if (command !== null)
       yield { code: 'replica-diverged', detail: `could not apply the command '${command}' of MASTER` }
     if (link.waitsForDisk)
       yield { code: 'link-down', detail: 'not following MASTER while the disk refuses writes' }

@@ -22,6 +22,16 @@ export const HEALTH: readonly InfoField<Subject>[] = [
       (ms: number) => ms / 1000,
     ),
   ),
+  field('verify_in_progress', s => s.context.node.verifier.loaded?.isRunning ?? false),
+  field('verify_last_status', s => s.context.node.verifier.loaded?.status ?? 'none'),
+  field(
+    'verify_last_time',
+    s => Math.floor((s.context.node.verifier.loaded?.endedAt ?? 0) / 1000),
+    gauge(
+      'holdfast_verify_last_timestamp_seconds',
+      "When this server last led a comparison of the members' data; 0 if never.",
+    ),
+  ),
   metricOnly(
     refusesWrites,
     gauge('holdfast_writes_refused', '1 while a client that writes is answered with an error.'),

@@ -6,9 +6,11 @@ import type * as Series from '../commands/time-series/queries.ts'
 import type { LazyCode } from '../subsystems.ts'
 import type * as Posix from '../values/array/posix-expression.ts'
 import type * as Json from '../values/json/code.ts'
+import type * as Checks from '../verify/checks.ts'
 import { lazyModule } from './lazy-module.ts'
 
 export const lazyCode: LazyCode = {
+  checks: lazyModule<typeof Checks>(() => createRequire(import.meta.url)('../verify/checks.ts')),
   debug: lazyModule<typeof Debug>(() =>
     createRequire(import.meta.url)('../commands/server/debug/subcommands.ts'),
   ),

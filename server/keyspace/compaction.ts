@@ -26,7 +26,7 @@ interface Keyspace {
   readonly state: KeyspaceState
   readonly limits: Limits
   readonly databases: readonly Database[]
-  readonly snapshotRunning: boolean
+  readonly isWalked: boolean
   reclaimable(): boolean
   reclaim(): boolean
   isPinned(root: number): boolean
@@ -206,7 +206,7 @@ export class Compaction {
     const { mover, records } = this
     const meta = records.word0(found)
     const hasBlob = (meta & BLOB) !== 0
-    if (hasBlob && this.keyspace.snapshotRunning && this.isAwaited(db.table, found)) return true
+    if (hasBlob && this.keyspace.isWalked && this.isAwaited(db.table, found)) return true
     this.told = false
     let ref = found
     if (mover.takes(ref)) {

@@ -54,8 +54,10 @@ export class Keyspace {
   readonly payloads: PayloadReader
   readonly chunks: ChunkReaders
   readonly compaction: Compaction
-  /** While a snapshot walks the tables, none may be freed. */
+  /** Whether a snapshot runs for which any other has to wait. */
   snapshotRunning: boolean
+  /** Set instead while one runs that gives way to any other: stops it. */
+  giveWay: (() => void) | null = null
   /** Number of keys of emptied databases, and of large values, that slices have freed. */
   lazyFreed: number
   /** Called when `reclaim` has something to do. */
@@ -158,7 +160,12 @@ export class Keyspace {
    * were flushed.
    */
   held(): number {
-    return this.keptForReaders() + (this.snapshotRunning ? this.discardedBytes() : 0)
+    return this.keptForReaders() + (this.isWalked ? this.discardedBytes() : 0)
+  }
+
+  /** While a snapshot of either kind walks the tables, none may be freed. */
+  get isWalked(): boolean {
+    return this.snapshotRunning || this.giveWay !== null
   }
 
   private keptForReaders(): number {
@@ -258,9 +265,7 @@ export class Keyspace {
 
   /** Whether `reclaim` can free anything now. */
   reclaimable(): boolean {
-    return (
-      this.orphans.length + this.derived.length > 0 || (this.discarded.length > 0 && !this.snapshotRunning)
-    )
+    return this.orphans.length + this.derived.length > 0 || (this.discarded.length > 0 && !this.isWalked)
   }
 
   private reclaimOrphan(): void {

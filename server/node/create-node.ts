@@ -36,6 +36,7 @@ import { demandsOfChange } from '../shared-config/demands.ts'
 import type { Subsystems } from '../subsystems.ts'
 import { Expressions } from '../values/array/expressions.ts'
 import { Patterns } from '../values/json/pattern.ts'
+import { Verifier } from '../verify/verifier.ts'
 import { keepWatchdog } from './busy/watchers.ts'
 import type { NodeConfig } from './config.ts'
 import { ConfigFile } from './config-file.ts'
@@ -118,7 +119,10 @@ export function createNode(
   replication.attach(engine, gates, links, {
     snapshots,
     cancel: why => persistence.saver.cancel(why),
-    replaced: why => persistence.replaced(why),
+    replaced(why) {
+      verifier.loaded?.member.forget()
+      persistence.replaced(why)
+    },
     receive: () => aof.rewriter.receive(),
     holdsLink: () => aof.rewriter.holdsLink(),
   })
@@ -148,6 +152,7 @@ export function createNode(
     now: () => replication.wiring.monotonicMs(),
     after: (ms, work) => after(ms, () => server.outsideScript(work)),
   }
+  const verifier = new Verifier({ ...local, quorum, snapshots, background }, ports.lazyCode.checks)
   const patterns = new Patterns(ports.loadRe2)
   const search = new Search(engine, ports.search, patterns, work => background.add(work))
   const graphFile = new GraphFile(
@@ -163,6 +168,7 @@ export function createNode(
     reportLink(ports.process, replication),
     () => persistence.cron(),
     () => aof.tick(),
+    () => verifier.cron(),
     () => search.cron(),
     () => graphFile.cron(),
     () => engine.proxyLinks.cron(),
@@ -203,6 +209,7 @@ export function createNode(
     quorum,
     cluster,
     search,
+    verifier,
   })
   const listenedMs = (): number => turns.nowMs() - server.busyTime.totalMs()
   const sentinels = clusterMode === null ? watchSentinels(server.pubsub, listenedMs) : () => []
@@ -229,6 +236,7 @@ export function createNode(
     quorum,
     persistence,
     health,
+    verifier,
     backups,
     scripting,
     patterns,

@@ -5,7 +5,7 @@
  * stream continues from a consistent point. It never advances over a command at which the replica diverges
  * (server/engine/divergence.ts).
  */
-import { copyOf } from '../../shared/bytes/text.ts'
+import { copyOf, latin1 } from '../../shared/bytes/text.ts'
 import { withView } from '../../shared/bytes/view.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
@@ -99,6 +99,7 @@ export class StreamApplier {
       if (control === 'metadata') wrong = this.note(readRequest(parser.args))
       else if (control === 'backup') this.notes.push([readNote(parser.args), this.fed - parser.unparsed()])
       else if (control === 'proxy') server.sessionTable.stage(controlBody(parser.args, control))
+      else if (control === 'verify') this.wiring.onCheck(latin1(controlBody(parser.args, control)))
       else this.run(unwrapOptional(parser.args), isChecked)
       if (wrong !== null || server.divergence.command !== null) break
       if (client.has(clientState.multi)) continue

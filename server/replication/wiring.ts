@@ -87,6 +87,8 @@ export class Wiring {
   /** Set by backups: a note of our primary is in the log, before offset `end`; a replica has reported. */
   onNote: (note: Note, end: number) => void = () => {}
   onReport: (peer: ReplicaPeer, text: string) => void = () => {}
+  /** Set by the verifier: all before this order of our primary has been applied, and nothing after it. */
+  onCheck: (order: string) => void = () => {}
 
   constructor(server: Server) {
     this.server = server

@@ -15,6 +15,7 @@ import {
   type SlowCall,
 } from '../health/examination.ts'
 import { type Fields, keyCount, linesOf, parseInfo, parsePairs, product } from '../health/fields.ts'
+import { reports } from '../health/process.ts'
 import { count } from '../health/words.ts'
 import type { Channel } from './sampler.ts'
 
@@ -70,6 +71,8 @@ export async function examine(examinees: readonly Examinee[], wishes: Wishes): P
     visits.sort((a, b) => byAddress(a.found, b.found))
     await sleep(SAMPLE_S * 1000)
     await inLanes(visits, AT_ONCE.asked, finish)
+    for (const { found, ask } of showsData ? visits : [])
+      found.info = await withDifferingKeys(found.info, ask)
     const chosen = showsData ? oneOfEachShard(visits) : []
     const eachMs = scanMs / Math.ceil(chosen.length / AT_ONCE.scanned)
     await inLanes(chosen, AT_ONCE.scanned, visit => orGap(visit, 'big keys', () => scanKeys(visit, eachMs)))
@@ -109,6 +112,15 @@ async function orGap({ found }: Visit, what: string, work: () => Promise<void>):
     const isLacking = /^ERR unknown (sub)?command/i.test(reason)
     found.gaps.push(`no ${what}: ${isLacking ? `${product(found.info)} lacks the command` : reason}`)
   }
+}
+
+/** INFO names no keys, so an observer that may show them asks for them. `ask` may reject. */
+export async function withDifferingKeys(
+  info: Fields,
+  ask: (...words: string[]) => Promise<unknown>,
+): Promise<Fields> {
+  if (!reports(info, 'data-differs')) return info
+  return { ...info, differing_keys: await ask('REPLCONF', 'VERIFY-KEYS', '').then(String, () => '') }
 }
 
 async function infoOf(ask: Ask): Promise<Fields> {

@@ -154,6 +154,13 @@ const OF_A_PROCESS = {
     sheds: 'stale',
     alert: 'HoldfastReplicaDiverged',
   },
+  'data-differs': {
+    severity: 'critical',
+    cause: "A server's data differs from that of the others",
+    remedy:
+      '"holdfast verify" names the keys, and "holdfast verify --repair" gives it the data of the majority.',
+    alert: 'HoldfastDataDiffers',
+  },
   syncing: {
     severity: 'warning',
     cause: 'A replica is in a full sync',

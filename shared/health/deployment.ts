@@ -1,5 +1,7 @@
 /** The verdict on a deployment with sentinels: what its processes report, and what only an observer sees. */
+
 import { IF_GONE, RELOCATE, relocateTo } from '../replication/remedies.ts'
+import { BY_REPAIR } from '../replication/verification.ts'
 import { type Fields, hasFlag, isOurs } from './fields.ts'
 import {
   answerOf,
@@ -136,7 +138,9 @@ function* ofLink(where: string, info: Fields, row: ReplicaRow, primary: Heard<Fi
       yield problem('wrong-primary', where, facts, { remedy: 'Let the sentinels reach both.' })
     }
   } else if (info.master_diverged === '1') {
-    const what = `could not apply the command ${info.master_diverged_command} of its primary`
+    const command = info.master_diverged_command
+    const what =
+      command === BY_REPAIR ? 'is being repaired' : `could not apply the command ${command} of its primary`
     yield problem('replica-diverged', where, `${replica} ${what}, and its data differs.`)
   } else if (info.master_sync_refused === '1') {
     yield problem('sync-refused', where, `${replica} could not load its primary's data.`)

@@ -85,7 +85,8 @@ export function withStops({ where, answer }: Heard<Fields>, found: readonly Prob
 }
 
 function* reported(where: string, info: Fields, isPrimary: boolean): Problems {
-  for (const { code = '', severity, detail = '', writes } of reportedIn(info)) {
+  for (const { code = '', severity, detail: own = '', writes } of reportedIn(info)) {
+    const detail = code === 'data-differs' && info.differing_keys ? `${own}: ${info.differing_keys}` : own
     const isMinor = severity !== 'critical'
     if (rowOf(code) !== undefined)
       yield told(where, { code: code as Code, detail, isMinor, sparesWrites: writes === 'ok' }, isPrimary)

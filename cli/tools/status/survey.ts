@@ -3,6 +3,7 @@
  * target names lead to the other sentinels, and all of them to the servers.
  */
 
+import { withDifferingKeys } from '../../../shared/control/examine.ts'
 import { answerOf, isSameServer, type Observation, type View } from '../../../shared/health/observation.ts'
 import { lacksDirective, MIN_REPLICAS } from '../../../shared/health/process.ts'
 import { Mistake } from '../../mistake.ts'
@@ -28,7 +29,7 @@ export interface Survey extends Observation {
 /** The INFO of a server. Of one that reports no conditions, also what else they are derived from. */
 export async function examine(session: Questioner): Promise<Fields> {
   const info = await session.info()
-  if (info.health_status !== undefined) return info
+  if (info.health_status !== undefined) return withDifferingKeys(info, session.ask.bind(session))
   const [tls, least] = await Promise.all([
     attempt(session.info('tls')),
     lacksDirective(info) ? attempt(session.ask('CONFIG', 'GET', MIN_REPLICAS)) : [],

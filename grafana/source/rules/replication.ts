@@ -28,6 +28,16 @@ export const replication: Group<Alert> = {
       description: 'Until a full sync succeeds, it acknowledges nothing and cannot be promoted.',
     },
     {
+      name: 'HoldfastDataDiffers',
+      of: 'holdfast_condition{code="data-differs"}',
+      when: '== 1',
+      for: '0m',
+      severity: 'critical',
+      component: 'replication',
+      summary: 'The data of {{ $labels.instance }} of {{ $labels.job }} differs from that of the others',
+      description: 'It may answer with wrong values. "holdfast verify" names the keys.',
+    },
+    {
       name: 'HoldfastConfigDiffers',
       of: 'holdfast_config_differs',
       when: '== 1',

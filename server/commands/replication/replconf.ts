@@ -24,11 +24,14 @@ import { answerBusy } from './replconf-busy.ts'
 import { answerRestore } from './replconf-restore.ts'
 import { answerSearch } from './replconf-search.ts'
 import { answerShared } from './replconf-shared.ts'
+import { answerVerify } from './replconf-verify.ts'
 
 /** Redis's limit for the length of a host name. */
 const HOST_MAX = 256
 /** Of a report on backups, which has the place of an offset (server/backup/appointment.ts). */
 const REPORT_MAX = 1024
+/** Of one on a check, which is JSON (server/verify/messages.ts). */
+const SUMS_MAX = 2 ** 20
 
 export const replconf = command<NodeContext>({
   name: 'REPLCONF',
@@ -59,6 +62,7 @@ export const replconf = command<NodeContext>({
       }
       if (args.argc === 3 && (answerShared(ctx, args) || answerSearch(ctx, args) || answerRestore(ctx, args)))
         return
+      if (answerVerify(ctx, args)) return
       const wrong = announce(ctx, args, i)
       if (wrong !== null) {
         ctx.reply.error(wrong)
@@ -113,6 +117,8 @@ function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: 
   if (!ctx.client.has(clientState.replica)) return
   const offset = args.integer(i + 1)
   const peer = ReplicaPeer.of(ctx.client)
+  if (Number.isNaN(offset) && args.text(i + 1, 1) === '{')
+    return ctx.node.verifier.loaded?.takeReport(peer, args.text(i + 1, SUMS_MAX))
   if (Number.isNaN(offset)) return replication.wiring.onReport(peer, args.text(i + 1, REPORT_MAX))
   peer.hasFile = i + 3 < args.argc && args.is(i + 2, 'FACK')
   const next = i + (peer.hasFile ? 4 : 2)

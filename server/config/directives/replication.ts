@@ -96,6 +96,12 @@ export const replication = [
     default: '0',
     ignored: 'the command log is read where the snapshot began, on one channel',
   }),
+  directive({
+    name: 'verify-interval',
+    kind: integer(0),
+    default: '86400',
+    about: 'the seconds between two comparisons of the data with the replicas; 0 for none',
+  }),
   directive({ name: 'import-mode', kind: bool(), default: 'no' }),
   directive({
     name: 'availability-zone',

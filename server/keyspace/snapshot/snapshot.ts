@@ -18,7 +18,7 @@
  *
  * Records are therefore not sorted by database: SELECTDB is repeated at each change of database, which the
  * format allows; the RESIZEDB hints come first. Tables that FLUSHALL or SWAPDB remove from their database
- * remain part of the walk (`snapshotRunning` keeps them).
+ * remain part of the walk (`isWalked` keeps them).
  *
  * Backpressure: the owner calls `step` only while its consumer has room. What commands change meanwhile is
  * written anyway: at most the records they touch, once each, however long the consumer takes.
@@ -144,7 +144,8 @@ export class Snapshot {
    * what is left.
    */
   constructor(keyspace: Keyspace, form: ImageForm, policy: string, worker: SnapshotWorker | null = null) {
-    assert(!keyspace.snapshotRunning, 'one snapshot at a time')
+    keyspace.giveWay?.()
+    assert(!keyspace.isWalked, 'one snapshot at a time')
     keyspace.snapshotRunning = true
     this.keyspace = keyspace
     this.values = new Values(keyspace.arena, keyspace.limits)
@@ -174,6 +175,12 @@ export class Snapshot {
     const tables = this.parts.flatMap(({ db, table }) => table.maps(db))
     worker.begin(tables, keyspace.arena.beginReading())
     this.read = 'buckets'
+  }
+
+  /** No other snapshot waits for this one: before one begins, `stop` is called, which must stop this one. */
+  giveWayWith(stop: () => void): void {
+    this.keyspace.snapshotRunning = false
+    this.keyspace.giveWay = stop
   }
 
   /** From here on entries may be lent to the worker. */
@@ -262,6 +269,7 @@ export class Snapshot {
     this.waiting.clear()
     for (const { table } of this.parts) table.endSnapshot()
     this.keyspace.snapshotRunning = false
+    this.keyspace.giveWay = null
     if (this.walked !== null) this.close(this.walked)
     for (const rooted of this.rooted) this.close(rooted)
     this.keyspace.arena.walks.starved = false

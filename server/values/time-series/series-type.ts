@@ -38,14 +38,10 @@ export const seriesType: PagedType = {
   versions: [WITH_NAN, WITH_IGNORE, OLDEST],
   *save(blocks, out, key) {
     const series = new Series(blocks).open()
-    const { chunks, rules, labels } = series
+    const { chunks } = series
     out.string(key)
     saveHead(series, out)
-    out.integer(labels.length / 2)
-    for (const text of labels) out.string(latin1Bytes(text))
-    out.integer(rules.length)
-    for (const [index, destination] of rules.destinations.entries())
-      saveRule(destination, rules.at(index), out)
+    saveLabelsAndRules(series, out)
     out.integer(chunks.length)
     for (let index = 0; index < chunks.length; index++) {
       saveChunk(chunks.at(index), blocks, out)
@@ -81,6 +77,13 @@ function saveHead(series: Series, out: ItemWriter): void {
   if (source !== null) out.string(latin1Bytes(source))
   out.integer(settings.ignoredInterval)
   out.double(settings.ignoredChange)
+}
+
+export function saveLabelsAndRules({ labels, rules }: Series, out: ItemWriter): void {
+  out.integer(labels.length / 2)
+  for (const text of labels) out.string(latin1Bytes(text))
+  out.integer(rules.length)
+  for (const [index, destination] of rules.destinations.entries()) saveRule(destination, rules.at(index), out)
 }
 
 function readHead(source: Source, items: ItemReader): { settings: Settings; sourceKey: string | null } {

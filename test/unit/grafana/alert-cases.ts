@@ -173,6 +173,13 @@ const replication: Record<string, AlertCase> = {
     labels: { command: 'my.do' },
     summary: 'The replica a:1 of JOB could not apply my.do',
   },
+  HoldfastDataDiffers: {
+    series: { 'holdfast_condition{@,code="data-differs"}': flat(1) },
+    quiet: { 'holdfast_condition{@,code="data-differs"}': flat(0) },
+    at: '1m',
+    labels: { code: 'data-differs' },
+    summary: 'The data of a:1 of JOB differs from that of the others',
+  },
   HoldfastConfigDiffers: {
     series: { 'holdfast_config_differs{@,kind="user",name="shop"}': flat(1) },
     quiet: { 'holdfast_config_differs{@,kind="user",name="shop"}': gone },

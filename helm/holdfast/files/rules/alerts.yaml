@@ -222,6 +222,16 @@ groups:
           summary: "The replica {{ $labels.instance }} of {{ $labels.job }} could not apply {{ $labels.command }}"
           description: "Until a full sync succeeds, it acknowledges nothing and cannot be promoted."
           runbook_url: "docs/runbook.md#holdfastreplicadiverged"
+      - alert: "HoldfastDataDiffers"
+        expr: "holdfast_condition{code=\"data-differs\"} == 1"
+        for: "0m"
+        labels:
+          severity: "critical"
+          component: "replication"
+        annotations:
+          summary: "The data of {{ $labels.instance }} of {{ $labels.job }} differs from that of the others"
+          description: "It may answer with wrong values. \"holdfast verify\" names the keys."
+          runbook_url: "docs/runbook.md#holdfastdatadiffers"
       - alert: "HoldfastConfigDiffers"
         expr: "holdfast_config_differs == 1"
         for: "15m"

@@ -1,0 +1,173 @@
+/**
+ * Has the primary of a group lead a check, and repairs what differs. Each step of a repair rests on a check
+ * of its own, and the last check decides the result.
+ */
+import { answerOf } from '../../../shared/health/observation.ts'
+import { reports } from '../../../shared/health/process.ts'
+import type { Outcome, Progress } from '../../../shared/replication/verification.ts'
+import type { ToolPorts } from '../../cluster/ports.ts'
+import { Mistake } from '../../mistake.ts'
+import type { Fields } from '../connect/fields.ts'
+import { Declined, type Questioner } from '../connect/questioner.ts'
+import { attempt, Refused, sentence } from '../failure.ts'
+import type { Asked } from '../status/survey.ts'
+import { type Compared, type Comparison, comparisonOf, obstacleOf } from './comparison.ts'
+import type { Group } from './groups.ts'
+
+export interface Verified extends Comparison {
+  readonly name: string
+  /** As they were before their repair. */
+  readonly repaired: readonly Compared[]
+  /** Why the check or the repair has ended early. */
+  readonly error: string | null
+}
+
+const POLL_MS = 100
+/** They outlast a usual failover. */
+const RETRIES_MS = [500, 1000, 2000, 4000]
+
+export class Verification {
+  private readonly group: Group
+  private readonly ports: ToolPorts
+  private readonly deadline: number
+  private servers: readonly Asked<Fields>[] = []
+  private comparison = comparisonOf([], null)
+  private readonly repaired: Compared[] = []
+
+  constructor(group: Group, ports: ToolPorts, waitMs: number) {
+    this.group = group
+    this.ports = ports
+    this.deadline = ports.nowMs() + waitMs
+  }
+
+  async run(repairs: boolean): Promise<Verified> {
+    const failure = await attempt(repairs ? this.repairAll() : this.compare())
+    const error = failure instanceof Mistake ? failure.message : null
+    return { name: this.group.name, ...this.comparison, repaired: this.repaired, error }
+  }
+
+  private async compare(): Promise<void> {
+    for (const pauseMs of [...RETRIES_MS, null]) {
+      const outcome = await attempt(this.check())
+      const hasFailed = outcome instanceof Mistake
+      this.comparison = comparisonOf(this.servers, hasFailed ? null : outcome)
+      const isLast = pauseMs === null || outcome instanceof Refused || this.ports.nowMs() > this.deadline
+      if (hasFailed && isLast) throw outcome
+      if (isLast || !(hasFailed || outcome.wasDisturbed || this.isAnyLinking())) return
+      await this.ports.sleep(pauseMs)
+    }
+  }
+
+  /** Whether a server runs that only lacks its link, as just after a failover. */
+  private isAnyLinking(): boolean {
+    return this.servers.some(
+      (server, at) =>
+        this.comparison.members[at]!.state === 'absent' &&
+        obstacleOf(server) === null &&
+        answerOf(server)!.master_link_status !== 'up',
+    )
+  }
+
+  /** A member that drops out of sight between two checks still counts. */
+  private async look(): Promise<void> {
+    const found = await this.group.look()
+    const isFound = (old: Asked<Fields>): boolean =>
+      found.some(each => each.where === old.where || answerOf(each)?.run_id === (answerOf(old)?.run_id ?? ''))
+    const unlinked = (old: Asked<Fields>): Asked<Fields> =>
+      old.answer instanceof Mistake ? old : { ...old, answer: { ...old.answer, master_link_status: 'down' } }
+    this.servers = [...found, ...this.servers.filter(old => !isFound(old)).map(unlinked)]
+  }
+
+  private async check(): Promise<Outcome> {
+    await this.look()
+    const primary = this.servers[0]!
+    if (primary.answer instanceof Mistake) throw primary.answer
+    const obstacle = obstacleOf(primary)
+    if (obstacle !== null) throw new Refused(`The primary ${primary.where} cannot lead a check: ${obstacle}.`)
+    const outcome = await this.withPrimary(async session => {
+      for (const number = await ask(session, 'BEGIN', ''); ; ) {
+        const progress: Progress = JSON.parse(await ask(session, 'RESULT', number))
+        if ('members' in progress) return progress
+        if ('failure' in progress)
+          throw new Mistake(`${session.where} gave up the check: ${progress.failure}.`)
+        await this.pause(progress.waitsFor)
+      }
+    })
+    // The address may be that of a proxy.
+    if (outcome.members[0]!.runId !== primary.answer.run_id) throw new Mistake('The primary has changed.')
+    return outcome
+  }
+
+  private async repairAll(): Promise<void> {
+    await this.compare()
+    for (let hasHandedOver = false; this.comparison.result === 'different'; ) {
+      const odd = this.comparison.members.find(({ state }) => state === 'differs')
+      if (odd === undefined) throw new Mistake('A repair needs a majority of the members that agrees.')
+      if (this.repaired.some(({ runId }) => runId === odd.runId))
+        throw new Mistake(`${odd.address} differs again after its full sync.`)
+      if (odd.role === 'replica') await this.resync(odd)
+      else if (hasHandedOver) throw new Mistake(`The new primary ${odd.address} differs too.`)
+      else await this.handOver(odd)
+      hasHandedOver ||= odd.role === 'primary'
+      await this.compare()
+    }
+  }
+
+  /** A full sync from this primary would spread its data, so it becomes a replica first. */
+  private async handOver(primary: Compared): Promise<void> {
+    const successor = this.servers.find(
+      (server, at) =>
+        this.comparison.members[at]!.state === 'equal' && Number(answerOf(server)?.slave_priority) > 0,
+    )
+    if (successor === undefined)
+      throw new Mistake('The primary differs, and no member of the majority may replace it.')
+    this.ports.warn(
+      `The primary ${primary.address} differs from the majority; ${successor.where} is to take over.`,
+    )
+    await this.group.handOver(successor.where)
+  }
+
+  private async resync(odd: Compared): Promise<void> {
+    const order = `${this.comparison.check} ${odd.runId}`
+    const orderedAt = await attempt(this.withPrimary(session => ask(session, 'REPAIR', order)))
+    if (orderedAt instanceof Refused) throw orderedAt
+    if (orderedAt instanceof Mistake)
+      return this.pause(`a repair to begin (${orderedAt.message})`, 10 * POLL_MS)
+    this.ports.warn(`${odd.address} differs from the majority, and makes a full sync.`)
+    const { address } = this.servers.find(({ where }) => where === odd.address) ?? {}
+    if (address === undefined)
+      throw new Mistake(`${odd.address} cannot be watched; verify again after its sync.`)
+    const session = await this.ports.open(address, this.group.target)
+    try {
+      // Its verdict has reached it when the order has.
+      const isDone = (info: Fields): boolean =>
+        info.master_link_status === 'up' &&
+        Number(info.slave_repl_offset) >= Number(orderedAt) &&
+        !reports(info, 'data-differs')
+      while (!isDone(await session.info())) await this.pause(`the full sync of ${odd.address}`)
+    } finally {
+      session.close()
+    }
+    this.repaired.push(odd)
+  }
+
+  private async withPrimary<T>(use: (session: Questioner) => Promise<T>): Promise<T> {
+    const session = await this.ports.open(this.servers[0]!.address, this.group.target)
+    return use(session).finally(() => session.close())
+  }
+
+  private async pause(waitsFor: string, ms = POLL_MS): Promise<void> {
+    if (this.ports.nowMs() > this.deadline)
+      throw new Mistake(`The time of --wait is over, while waiting for ${waitsFor}.`)
+    await this.ports.sleep(ms)
+  }
+}
+
+/** @throws Refused if another try is of no use */
+async function ask(session: Questioner, verb: string, argument: string): Promise<string> {
+  const reply = await session.request<Buffer | number>(['REPLCONF', `VERIFY-${verb}`, argument], true)
+  if (!(reply instanceof Declined))
+    return typeof reply === 'number' ? String(reply) : reply.toString('latin1')
+  const message = sentence(`${session.where} refused: ${reply.text}`)
+  throw /^(ERR|NOPERM|NOAUTH) /.test(reply.text) ? new Refused(message) : new Mistake(message)
+}

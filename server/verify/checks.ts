@@ -1,0 +1,129 @@
+/**
+ * The checks of a server, one at a time, and the repairs that follow from them. This code is loaded for the
+ * first one.
+ */
+import {
+  haveDifferentData,
+  majorityOf,
+  type Outcome,
+  type Progress,
+} from '../../shared/replication/verification.ts'
+import { encodeRequest } from '../../shared/resp/request.ts'
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
+import { runTask, type Task } from '../scheduler/task.ts'
+import { Abandoned, Check } from './check.ts'
+import { Member } from './member.ts'
+import { type Order, readOrder, readReport } from './messages.ts'
+import { logOrder, mayOrder, replicasOf } from './orders.ts'
+import type { VerifyParts } from './parts.ts'
+
+export class Checks {
+  readonly member: Member
+  /** Of the last check that this server has led, and when that ended, ms since 1970. */
+  status: 'none' | 'equal' | 'different' | 'incomplete' = 'none'
+  endedAt = 0
+  /** Whether the last check that it knows of has to be repeated soon. */
+  isInDoubt = true
+  private readonly parts: VerifyParts
+  private running: Check | null = null
+  /** The numbers of the last check that has begun, and that an operator has asked for. */
+  private begun = 0
+  private asked = 0
+  private last: { readonly number: number; readonly result: Progress } | null = null
+  /** The last check, until it has led to a repair. */
+  private grounds: { readonly check: Check; readonly outcome: Outcome } | null = null
+
+  constructor(parts: VerifyParts) {
+    this.parts = parts
+    this.member = new Member(parts)
+  }
+
+  get isRunning(): boolean {
+    return this.running !== null
+  }
+
+  /** Returns the number of a check that begins after this call. Operators who wait share the next one. */
+  ask(): number {
+    this.asked = this.begun + 1
+    if (this.running === null) this.begin()
+    else if (!this.running.isAsked) this.running.isSuperseded = true
+    return this.asked
+  }
+
+  begin(): void {
+    runTask(this.run(++this.begun))
+  }
+
+  /** Of that check or a later one; null if nobody has asked for it. */
+  progressOf(number: number): Progress | null {
+    if (!(number > 0 && number <= this.asked)) return null
+    const { last, running } = this
+    return last !== null && last.number >= number ? last.result : { waitsFor: running!.waitsFor }
+  }
+
+  /** From our primary, at its place in the log. */
+  takeOrder(json: string): void {
+    const order = readOrder(json)
+    if (order === null) return
+    const { link } = this.parts.replication
+    this.isInDoubt = !clearsAll(order)
+    this.member.obey(order, report => link.send(encodeRequest(['REPLCONF', 'ACK', JSON.stringify(report)])))
+  }
+
+  takeReport(peer: ReplicaPeer, json: string): void {
+    const report = this.running && readReport(json)
+    if (report !== null) this.running!.hear(peer, report)
+  }
+
+  /** Orders a replica to replace its data by ours. Returns null, or the error. */
+  repair(id: string, runId: string): string | null {
+    const { grounds, parts } = this
+    if (grounds?.check.id !== id) return 'TRYAGAIN Another check or a repair has followed that check'
+    const { members } = grounds.outcome
+    const majority = majorityOf(members)
+    const group = members.find(each => each.runId === runId)?.group ?? null
+    if (majority === null || members[0]!.group !== majority) return 'ERR No majority agrees with this primary'
+    if (group === null || group === majority) return 'ERR That check has found no difference on that server'
+    const isSyncing = replicasOf(parts).some(peer => peer.state !== 'online' || peer.ackOffset <= 0)
+    if (isSyncing || !grounds.check.seats.every(seat => seat.isLinked))
+      return 'TRYAGAIN A replica has lost its link, or is in a full sync'
+    if (!mayOrder(parts)) return 'TRYAGAIN This server takes no writes now'
+    if (this.running !== null) return 'TRYAGAIN Another check is running'
+    this.grounds = null
+    logOrder(parts, { does: 'repair', check: id, runId })
+    return null
+  }
+
+  private *run(number: number): Task {
+    const { keyspace, logger } = this.parts.server
+    const check = new Check(this.parts, this.member, number, number === this.asked)
+    this.running = check
+    try {
+      const outcome = yield* check.run()
+      const { members, offset } = outcome
+      const absent = members.filter(({ group }) => group === null)
+      const isComplete = absent.length === 0 && members.length > 1
+      this.status = haveDifferentData(members) ? 'different' : isComplete ? 'equal' : 'incomplete'
+      this.last = { number, result: outcome }
+      this.grounds = { check, outcome }
+      const gaps = absent.map(({ address, reason }) => ` Without ${address || 'this server'}: ${reason}.`)
+      logger.notice(
+        `The members have compared their data at offset ${offset}: ${this.status}.${gaps.join('')}`,
+      )
+    } catch (error) {
+      if (!(error instanceof Abandoned)) throw error
+      this.member.stopOwn()
+      this.status = 'incomplete'
+      this.last = { number, result: { failure: error.message } }
+      logger.notice(`The comparison of the members' data was given up: ${error.message}.`)
+    }
+    this.endedAt = keyspace.state.now
+    this.isInDoubt = this.status !== 'equal'
+    this.running = null
+    if (this.asked > number) this.begin()
+  }
+}
+
+function clearsAll(order: Order): boolean {
+  return order.does === 'end' && order.verdicts.length > 0 && order.verdicts.every(each => !each.difference)
+}

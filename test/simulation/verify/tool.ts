@@ -1,0 +1,42 @@
+/* The code of `holdfast verify` on virtual servers. */
+import { bareTarget } from '../../../cli/tools/connect/target.ts'
+import { attempt } from '../../../cli/tools/failure.ts'
+import { Verification, type Verified } from '../../../cli/tools/verify/verification.ts'
+import { answerOf } from '../../../shared/health/observation.ts'
+import { toolPorts, type Witness } from '../world/tool-ports.ts'
+import type { World } from '../world/world.ts'
+
+interface Options {
+  repair?: boolean
+  witness?: Witness
+}
+
+/** Lets time pass until the servers of one deployment or shard are verified. A handover is a FAILOVER. */
+export async function verify(
+  world: World,
+  servers: readonly { host: string }[],
+  options: Options = {},
+): Promise<Verified> {
+  const ports = toolPorts(world, options.witness ?? (() => undefined))
+  const target = bareTarget([])
+  const on = async (address, use) => {
+    const session = await ports.open(address, target)
+    return use(session).finally(() => session.close())
+  }
+  const ask = async ({ host }) => {
+    const address = { host, port: 6379 }
+    return { address, where: `${host}:6379`, answer: await attempt(on(address, session => session.info())) }
+  }
+  const leads = server => Number(answerOf(server)?.role === 'master')
+  const look = async () => (await Promise.all(servers.map(ask))).sort((a, b) => leads(b) - leads(a))
+  const handOver = async (to: string) => {
+    await on((await look())[0].address, session => session.ask('FAILOVER', 'TO', ...to.split(':')))
+    await ports.sleep(1000)
+  }
+  let isDone = false
+  const verified = new Verification({ name: 'virtual', target, look, handOver }, ports, 120_000)
+    .run(options.repair === true)
+    .finally(() => (isDone = true))
+  while (!isDone) await world.pass(10)
+  return verified
+}
