@@ -50,7 +50,7 @@ sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=
 	@$(BIN)/node --external-memory-accounted-in-global-limit --initial-old-space-size=512 --single-threaded-gc \
 	  --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)" "$(MODE)"
 
-lab: dist ## real faults, beside Valkey: make lab [SYSTEMS="quorum:200 async valkey"] [DEPLOYMENT=cluster] [PART=recovery]; see docs/contributing.md
+lab: dist ## real faults, beside Valkey: make lab [SYSTEMS="quorum:200 async valkey"] [DEPLOYMENT=cluster] [PART=recovery|damage]; see docs/contributing.md
 	@exec $(BIN)/node --import ./shared/io/typescript-modules.ts test/lab/main.ts \
 	  --systems="$(SYSTEMS)" --faults="$(FAULTS)" --kinds="$(KINDS)" \
 	  --part="$(PART)" --megabytes="$(MEGABYTES)" --vectors="$(VECTORS)" \

@@ -14,6 +14,7 @@ import { buildSlowDisk } from '../support/slow-disk.ts'
 import { type Result, runCampaign } from './campaign.ts'
 import { python } from './clients/client.ts'
 import { compareClusterFailover } from './cluster-failover.ts'
+import { runDamage } from './damage/part.ts'
 import { incidents, isIncident, tlsPort } from './incidents.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
 import { type Options, parseOptions } from './options.ts'
@@ -37,8 +38,11 @@ const needs = ({ kinds, counts }: Options, what: 'needsSlowDisk' | 'needsTls') =
 
 function missingProgram(options: Options): string | undefined {
   const { counts } = options
-  if (needs(options, 'needsSlowDisk') && spawnSync('cc', ['--version']).error) {
-    return 'The lab needs a C compiler for slow and hung disks: install the packages gcc and libc6-dev.'
+  if (
+    (options.part === 'damage' || needs(options, 'needsSlowDisk')) &&
+    spawnSync('cc', ['--version']).error
+  ) {
+    return 'The lab needs a C compiler for slow, hung and failing disks: install the packages gcc and libc6-dev.'
   }
   if (needs(options, 'needsTls') && spawnSync('openssl', ['version']).error) {
     return 'The lab needs certificates for storm-tls: install the package openssl.'
@@ -160,7 +164,8 @@ if (options.part === 'faults') {
   process.exitCode = passed(results) ? 0 : 1
 } else {
   const proxy = () => withProgress('faults', total, step => runProxy(options, directory, step))
-  const wrong = await { recovery: runRecovery, search: runSearch, proxy }[options.part](options, directory)
+  const parts = { recovery: runRecovery, search: runSearch, proxy, damage: runDamage, 'damage-up': runDamage }
+  const wrong = await parts[options.part](options, directory)
   console.log(['', machine(), ...wrong].join('\n'))
   keep ||= wrong.length > 0
   process.exitCode = wrong.length > 0 ? 1 : 0

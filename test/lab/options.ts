@@ -1,5 +1,6 @@
 // The lab's command line, which `make lab` fills from its variables.
 import { parseArgs } from 'node:util'
+import { FILE_HARMS, type Harm } from '../support/harms.ts'
 import type { Plan } from './campaign.ts'
 import { libraries } from './clients/client.ts'
 import { deployments } from './deployment.ts'
@@ -7,15 +8,17 @@ import { type FaultName, faultNames, faults } from './faults.ts'
 import { defaultCommandMs } from './long-commands.ts'
 import { type SystemName, systems } from './systems.ts'
 
-const parts = ['faults', 'recovery', 'search', 'proxy'] as const
+const parts = ['faults', 'recovery', 'search', 'proxy', 'damage', 'damage-up'] as const
 
 export interface Options extends Omit<Plan, 'directory'> {
   part: (typeof parts)[number]
-  /** The data of the part `recovery`. */
+  /** The data of the parts `recovery`, `damage` and `damage-up`. */
   megabytes: number
   /** The data of the part `search`. */
   vectors: number
-  /** Rounds of the throughput comparison. */
+  /** The kinds of damage. */
+  harms: (Harm | 'none')[]
+  /** Rounds of the throughput comparison, or of damage. */
   rounds: number
   /** Kills of a cluster's primary, for each system. */
   kills: number
@@ -42,6 +45,9 @@ const systemNames = Object.keys(systems) as SystemName[]
 
 /** What a part takes, and its kinds of faults by default. */
 function choicesOf(part: Options['part']) {
+  if (part === 'damage') return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
+  if (part === 'damage-up')
+    return { systems: ['quorum'], deployments: ['sentinels'], kinds: [], usualKinds: [] } as const
   if (part !== 'proxy')
     return { systems: systemNames, deployments, kinds: faultNames, usualKinds: faultNames }
   return {
@@ -50,6 +56,18 @@ function choicesOf(part: Options['part']) {
     kinds: Object.keys(faults) as FaultName[],
     usualKinds: ['kill', 'freeze', 'partition', 'handover'],
   } as const
+}
+
+interface DamagePart {
+  harms: Harm[]
+  megabytes: string
+  rounds: string
+}
+
+/** Their defaults. A plain `holdfast up` has no library that could fail its reads. */
+const damageParts: Partial<Record<Options['part'], DamagePart>> = {
+  damage: { harms: [...FILE_HARMS, 'rollback'], megabytes: '2', rounds: '28' },
+  'damage-up': { harms: FILE_HARMS.filter(harm => harm !== 'failing-reads'), megabytes: '1000', rounds: '6' },
 }
 
 /** An empty value stands for the default, as make passes a variable that is not set. */
@@ -75,6 +93,8 @@ export function parseOptions(args: string[]): Options {
   const given = parseArgs({ args, options }).values
   const part = oneOf('PART', given.part || 'faults', parts)
   const choices = choicesOf(part)
+  const damage = damageParts[part]
+  const kinds = words(given.kinds, damage?.harms ?? choices.usualKinds)
   const each = integer('FAULTS', given.faults || `${2 * faultNames.length}`, 0, 100_000)
   const counts = words(given.systems, choices.systems).map(word => {
     const [name = '', count] = word.split(/:(.*)/)
@@ -83,10 +103,11 @@ export function parseOptions(args: string[]): Options {
   })
   return {
     part,
-    megabytes: integer('MEGABYTES', given.megabytes || '2000', 2, 200_000),
+    megabytes: integer('MEGABYTES', given.megabytes || damage?.megabytes || '2000', 2, 200_000),
     vectors: integer('VECTORS', given.vectors || '30000', 10, 10_000_000),
     counts: new Map(counts),
-    kinds: words(given.kinds, choices.usualKinds).map(word => oneOf('KINDS', word, choices.kinds)),
+    harms: damage ? kinds.map(word => oneOf('KINDS', word, [...damage.harms, 'none'])) : [],
+    kinds: damage ? [] : kinds.map(word => oneOf('KINDS', word, choices.kinds)),
     downAfterMs: integer('DOWN_AFTER', given['down-after'] || '1000', 100, 30_000),
     deployment: oneOf('DEPLOYMENT', given.deployment || 'sentinels', choices.deployments),
     commandMs: integer('COMMAND_MS', given['command-ms'] || `${defaultCommandMs}`, 100, 20_000),
@@ -100,7 +121,7 @@ export function parseOptions(args: string[]): Options {
     ],
     libraries: words(given.libraries, libraries).map(word => oneOf('LIBRARIES', word, libraries)),
     jobs: integer('JOBS', given.jobs || '2', 1, 64),
-    rounds: integer('ROUNDS', given.rounds || '5', 0, 1000),
+    rounds: integer('ROUNDS', given.rounds || damage?.rounds || '5', 0, 1000),
     kills: integer('KILLS', given.kills || '9', 0, 1000),
     logs: given.logs || undefined,
   }

@@ -1,6 +1,8 @@
 // The first process of a sandbox: it runs an appliance or a cluster, and performs the calls of sandbox.ts.
 import { Appliance } from './appliance/appliance.ts'
 import { LabCluster } from './cluster.ts'
+import { Rounds } from './damage/rounds.ts'
+import { startLabSite, startUpSite } from './damage/sites.ts'
 import type { DeploymentName, Settings } from './deployment.ts'
 import { Experiment, type ExperimentSettings } from './experiment.ts'
 import type { FaultName, faults } from './faults.ts'
@@ -16,6 +18,7 @@ let experiment: Experiment
 let appliance: Appliance
 let cluster: LabCluster
 let crashes: Crashes
+let rounds: Rounds
 let proxy: ProxyExperiment
 let search: VectorSearch
 
@@ -39,6 +42,14 @@ const calls = {
   },
   fill: (keys: number) => crashes.fill(keys),
   crash: (crash: CrashName) => crashes.run(crash),
+  async startDamage(deployment: DeploymentName, settings: Settings, megabytes: number) {
+    rounds = await Rounds.start(await startLabSite(network, deployment, settings), megabytes)
+  },
+  async startDamageOfUp(directory: string, megabytes: number) {
+    rounds = await Rounds.start(await startUpSite(directory), megabytes)
+  },
+  damage: (...round: Parameters<Rounds['run']>) => rounds.run(...round),
+  finishDamage: () => rounds.finish(),
   async startProxy(settings: Settings) {
     proxy = await ProxyExperiment.start(network, settings)
   },

@@ -70,8 +70,9 @@ const HARMS = {
     return 'it is gone'
   },
   'older-file'({ medium, path, size, past, dice }) {
-    const content = medium.read(path, 0, size)
-    const versions = past.flatMap(image => image.get(path) ?? []).filter(each => !each.equals(content))
+    const differs = (other: Buffer): boolean =>
+      other.length !== size || !other.equals(medium.read(path, 0, size))
+    const versions = past.flatMap(image => image.get(path) ?? []).filter(differs)
     if (versions.length === 0) return null
     const older = dice.pick(versions)
     medium.put(path, older)
@@ -88,8 +89,9 @@ export const FILE_HARMS = Object.keys(HARMS) as (keyof typeof HARMS)[]
 /** After a `rollback` all files agree with each other, so only other servers can tell. */
 export type Harm = keyof typeof HARMS | 'rollback'
 
-export function imageOf(medium: Medium): Image {
-  return new Map([...medium.sizes()].map(([path, size]) => [path, medium.read(path, 0, size)]))
+export function imageOf(medium: Medium, fileBytesMax = Number.POSITIVE_INFINITY): Image {
+  const files = [...medium.sizes()].filter(([, size]) => size <= fileBytesMax)
+  return new Map(files.map(([path, size]) => [path, medium.read(path, 0, size)]))
 }
 
 /** Harms one file, with the chance `atLog` one of the log. Says what it has done; null if nothing. */

@@ -23,8 +23,8 @@ export class Daemon {
   readonly connection: Connection
   /** Holds its data, configuration and log. */
   readonly disk: SlowDisk | undefined
+  readonly path: string
   private readonly command: readonly string[]
-  private readonly path: string
   private child: ChildProcess | undefined
   /** Where the lines of its last start begin. */
   private logOffset = 0
@@ -48,6 +48,10 @@ export class Daemon {
     writeFileSync(`${path}.conf`, `${[...common, ...config].join('\n')}\n`)
   }
 
+  get logPath(): string {
+    return `${this.path}.log`
+  }
+
   get pid(): number {
     return this.child!.pid!
   }
@@ -58,13 +62,13 @@ export class Daemon {
 
   /** How long its last start took to load the files, as its log says; NaN if it has loaded none. */
   get loadMs(): number {
-    const log = readFileSync(`${this.path}.log`, 'latin1').slice(this.logOffset)
+    const log = readFileSync(this.logPath, 'latin1').slice(this.logOffset)
     return 1000 * Number(/DB loaded from (?:append only file|disk): ([\d.]+)/.exec(log)?.[1])
   }
 
   start(): void {
     mkdirSync(this.path, { recursive: true })
-    const log = openSync(`${this.path}.log`, 'a')
+    const log = openSync(this.logPath, 'a')
     this.logOffset = fstatSync(log).size
     this.child = this.host.spawn([...this.command, `${this.path}.conf`], {
       stdio: ['ignore', log, log],

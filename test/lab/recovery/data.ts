@@ -9,8 +9,9 @@ import { Pipeline } from './pipeline.ts'
 /** For anything that takes longer with more data. */
 export const patienceMs = 600_000
 /** They share a slot. */
-const keysPerRequest = 500
+export const keysPerRequest = 500
 const requestsPerPipeline = 20
+export const keysPerPipeline = keysPerRequest * requestsPerPipeline
 const valueBytes = 200
 const nameBytes = 16
 
@@ -21,25 +22,28 @@ const tags = Array.from({ length: 9000 }, (_, at) => `{${1000 + at}}`).filter(ta
 )
 const values = Array.from({ length: 10_007 }, () => randomBytes(0.75 * valueBytes).toString('base64'))
 
+export const nameOf = (key: number) => `${tags[Math.floor(key / keysPerRequest) % tags.length]}${1e9 + key}`
+export const textOf = (key: number) => values[key % values.length]!
+
 /** The name and value of a key, as two arguments of a request. */
 export function pair(key: number, version = 0): string {
-  const name = `${tags[Math.floor(key / keysPerRequest) % tags.length]}${1e9 + key}`
-  return `$${nameBytes}\r\n${name}\r\n$${valueBytes}\r\n${values[(key + version) % values.length]}\r\n`
+  return `$${nameBytes}\r\n${nameOf(key)}\r\n$${valueBytes}\r\n${textOf(key + version)}\r\n`
 }
 
 /** The number of keys whose names and values have about this size. */
 export function keysIn(megabytes: number): number {
-  const step = keysPerRequest * requestsPerPipeline
-  return step * Math.ceil((megabytes * 1e6) / (nameBytes + valueBytes) / step)
+  return keysPerPipeline * Math.ceil((megabytes * 1e6) / (nameBytes + valueBytes) / keysPerPipeline)
 }
 
-function msets(first: number): string {
+/** Sets `keysPerPipeline` keys. @returns the first error */
+export function setKeys(pipeline: Pipeline, first: number): Promise<string | undefined> {
   let text = ''
-  for (let at = 0; at < keysPerRequest * requestsPerPipeline; at++) {
+  for (let at = 0; at < keysPerPipeline; at++) {
     if (at % keysPerRequest === 0) text += `*${1 + 2 * keysPerRequest}\r\n$4\r\nMSET\r\n`
     text += pair(first + at)
   }
-  return text
+  // Without WAIT a replica would fall behind until it needs a full sync.
+  return pipeline.send(`${text}WAIT 2 10000\r\n`, requestsPerPipeline + 1)
 }
 
 /** Sets the keys from 0 on, and rewrites the append only files once instead of at every doubling. */
@@ -49,11 +53,9 @@ export async function fill(deployment: Deployment, keys: number): Promise<void> 
   const [, usual] = (await deployment.primary.connection.demand('CONFIG', 'GET', name)) as string[]
   for (const { connection } of servers) await connection.demand('CONFIG', 'SET', name, 0)
   const pipelines = new Map(servers.map(server => [server, new Pipeline(server)]))
-  for (let first = 0; first < keys; first += keysPerRequest * requestsPerPipeline) {
+  for (let first = 0; first < keys; first += keysPerPipeline) {
     await until(async () => {
-      // Without WAIT a replica would fall behind until it needs a full sync.
-      const requests = `${msets(first)}WAIT 2 10000\r\n`
-      const refusal = await pipelines.get(deployment.primary)!.send(requests, requestsPerPipeline + 1)
+      const refusal = await setKeys(pipelines.get(deployment.primary)!, first)
       return refusal && ((await deployment.defect()) ?? `MSET gets ${refusal}`)
     }, patienceMs)
   }

@@ -18,7 +18,7 @@ const emptyMegabytes = 2
 const ratio = (a: number, b: number | undefined) => (b === undefined ? '' : `${(a / b).toFixed(2)}x`)
 
 /** Prints the head of a Markdown table, and returns a function that prints a row. */
-function startTable(title: string, head: readonly string[]): (cells: readonly string[]) => void {
+export function startTable(title: string, head: readonly string[]): (cells: readonly string[]) => void {
   const widths = head.map(name => Math.max(name.length, 7))
   const print = (cells: readonly string[]) =>
     console.log(`| ${cells.map((cell, at) => cell.padEnd(widths[at]!)).join(' | ')} |`)

@@ -1,15 +1,19 @@
 // A connection for many requests whose replies have one line each. It only counts them, which is cheap.
 import { connect, type Socket } from 'node:net'
-import type { Daemon } from '../appliance/daemon.ts'
+
+interface Server {
+  readonly host: { readonly address: string }
+  readonly port: number
+}
 
 export class Pipeline {
-  private readonly server: Daemon
+  private readonly server: Server
   private socket: Socket | undefined
   private replies = ''
   private missing = 0
   private resolve: (refusal: string | undefined) => void = () => {}
 
-  constructor(server: Daemon) {
+  constructor(server: Server) {
     this.server = server
   }
 

@@ -52,6 +52,7 @@ export function damagePlanOf(seed: number, deployment: 'sentinels' | 'cluster'):
   const directives = [
     `appendfsync ${random.pick(['everysec', 'everysec', 'always', 'no'])}`,
     ...(random.chance(0.7) ? ['repl-backlog-size 1'] : []),
+    `scrub-interval ${seed % 2}`,
     ...OPTIONS.filter(() => random.chance(0.25)),
   ]
   // Without a sync set, only a majority of three primaries can replace one.
