@@ -4,14 +4,19 @@ import { findAof } from './aof-files.ts'
 
 interface CheckAofFlags {
   readonly fix?: boolean
+  readonly acceptEdits?: boolean
   readonly truncateToTimestamp?: number
 }
 
 /** The server sets the exit code. */
 export async function checkAof(
   path: string,
-  { fix, truncateToTimestamp }: CheckAofFlags,
+  { acceptEdits, fix, truncateToTimestamp }: CheckAofFlags,
 ): Promise<undefined> {
   const until = truncateToTimestamp === undefined ? [] : ['--truncate-to-timestamp', `${truncateToTimestamp}`]
-  await become('server', ['--check-aof', ...(fix ? ['--fix'] : until), findAof(path)])
+  await become('server', [
+    '--check-aof',
+    ...(fix ? ['--fix'] : acceptEdits ? ['--accept-edits'] : until),
+    findAof(path),
+  ])
 }

@@ -201,6 +201,9 @@ function addFileChecks(program: Command): void {
   tool(program, 'check-aof', 'check an append only file, or repair it', '0 valid or repaired, 1 otherwise')
     .argument('<path>', 'a manifest, its directory, or a single file')
     .option('--fix', 'cut off a damaged end, after asking')
-    .addOption(until.argParser(unixSeconds).conflicts('fix'))
+    .addOption(
+      new Option('--accept-edits', 'renew the checksums of a file that you have changed').conflicts('fix'),
+    )
+    .addOption(until.argParser(unixSeconds).conflicts(['fix', 'acceptEdits']))
     .action((path, flags) => run(async () => (await import('./check-aof.ts')).checkAof(path, flags)))
 }

@@ -24,6 +24,8 @@ export interface KeptFile extends Summed {
 /** What the name of a damaged file ends in when it is kept as evidence. */
 export const EVIDENCE = '.damaged'
 
+export const FROM_MEMORY = 'It is written anew from memory.'
+
 export class Damage {
   /** Since the start. */
   count = 0

@@ -7,6 +7,7 @@
  * Two kinds of failure are no divergence, because the operator has asked for them: those that the local
  * writes of a writable replica can cause, and those about keys of types that are skipped.
  */
+
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { Clients } from '../../shared/client/clients.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
@@ -16,12 +17,14 @@ import type { Args } from '../../shared/resp/args.ts'
 import { errors } from '../../shared/resp/errors.ts'
 import type { Settings } from '../config/settings.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
+import type { Damage } from './damage.ts'
 import { isOfModule, targetOfSkipped } from './skipped-commands.ts'
 import type { Stats } from './stats.ts'
 
 /** The server, as far as this file needs it. */
 interface Server {
   readonly clients: Clients
+  readonly damage: Damage
   readonly keyspace: Keyspace
   readonly logger: Log
   readonly settings: Settings
@@ -66,6 +69,7 @@ export class Divergence {
   isPrimaryRedis = false
   /** Set by replication: the data no longer matches its replication ID and offset. */
   onBegin: () => void = () => {}
+  private onEnd: (() => void) | undefined
   private readonly server: Server
 
   constructor(server: Server) {
@@ -122,6 +126,14 @@ export class Divergence {
     this.onBegin()
   }
 
+  /** The start has found damage. That is a divergence in either role, and no client gets the data. */
+  withhold(onEnd?: () => void): void {
+    this.server.damage.withholdsData = true
+    this.command = 'damaged-file'
+    this.onEnd = onEnd
+    this.onBegin()
+  }
+
   /** The file that the data was loaded from says that it had diverged at `command`. */
   restore(command: string): void {
     const { keyspace, logger } = this.server
@@ -135,6 +147,8 @@ export class Divergence {
   /** The data was replaced by the primary's, or has become that of a primary. */
   end(): void {
     this.command = null
+    if (this.server.damage.withholdsData) this.onEnd?.()
+    this.server.damage.withholdsData = false
   }
 
   /** Whether propagation-error-behavior ends the process for a failure. As in Redis, no writable replica. */
@@ -147,8 +161,11 @@ export class Divergence {
   /** The error for a promotion, or null when this server may become a primary. */
   promotionRefused(): string | null {
     if (this.command === null || this.server.store.bool('replica-promote-diverged')) return null
+    const cause = this.server.damage.withholdsData
+      ? 'has started on damaged files'
+      : `could not apply the command '${this.command}' of its master`
     return (
-      `ERR This replica could not apply the command '${this.command}' of its master, so its data differs. ` +
+      `ERR This replica ${cause}, so its data differs. ` +
       'Wait for a full resynchronization, or set replica-promote-diverged to yes to promote it as it is.'
     )
   }

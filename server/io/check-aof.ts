@@ -1,7 +1,8 @@
 /**
  * redis-check-aof: reports up to where an append only file can be loaded, and cuts off the rest (`--fix`), or
  * everything written after a given time (`--truncate-to-timestamp`, if `aof-timestamp-enabled` was on). What
- * it cuts off is kept beside the file.
+ * it cuts off is kept beside the file. `--accept-edits` gives a file that was changed on purpose
+ * new checksums.
  *
  * Departs from Redis: it loads the file into a server without clients. So it finds everything that would
  * abort a start, and needs as much memory. The lines that report progress and verdicts are those of Redis,
@@ -21,18 +22,22 @@ import { DOES_NOT_FIT, TOOL_ADVICE } from '../memory/reserve.ts'
 import { AofError } from '../persistence/aof/aof-error.ts'
 import { AofLoader, MAGICS } from '../persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest } from '../persistence/aof/manifest.ts'
+import { PartCheck, WrongSum } from '../persistence/aof/part-check.ts'
 import { cutOff } from '../persistence/files/cut-off.ts'
 import { isBeyondUs } from '../rdb/rdb-error.ts'
 import { sizeOfflineArenas } from './offline-arena.ts'
+import { SealedDirectory, sumAnew } from './sealed-directory.ts'
 
 const CHECK_USAGE =
   'Usage: redis-check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>\n'
 
+const ON_PURPOSE = 'If you have changed it on purpose, use the --accept-edits option.'
 const PIECE = 1024 * 1024
 
 interface Asked {
   readonly path: string
   readonly fix: boolean
+  readonly accepts?: true
   /** Seconds since 1970. */
   readonly until: number
   /** Whether a file so far has had a timestamp. */
@@ -44,6 +49,7 @@ interface Part {
   readonly path: string
   readonly kind: 'AOF' | 'BASE AOF' | 'INCR AOF'
   readonly isLast: boolean
+  readonly sealed: SealedDirectory
 }
 
 /** Parses the command line; null when it is invalid. */
@@ -52,6 +58,8 @@ function read(argv: readonly string[]): Asked | null {
   if (path === undefined || path.startsWith('--')) return null
   if (argv.length === 1) return { path, fix: false, until: Number.POSITIVE_INFINITY }
   if (argv.length === 2 && argv[0] === '--fix') return { path, fix: true, until: Number.POSITIVE_INFINITY }
+  if (argv.length === 2 && argv[0] === '--accept-edits')
+    return { path, fix: false, accepts: true, until: Number.POSITIVE_INFINITY }
   if (argv.length !== 3 || argv[0] !== '--truncate-to-timestamp') return null
   return /^\d{1,15}$/.test(argv[1]!) ? { path, fix: true, until: Number(argv[1]) } : null
 }
@@ -72,7 +80,9 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
     accessSync(asked.path)
     engine.server.setLoading(true)
     const check = asked.path.endsWith('.manifest') ? checkManifest : checkSingle
-    if (!check(asked, engine)) return 1
+    const sealed = new SealedDirectory(asked.path)
+    if (!check(asked, sealed, engine)) return 1
+    if (asked.accepts) say(sealed.noteChange('edited') ?? 'The edits are accepted')
     if (asked.isDated || asked.until === Number.POSITIVE_INFINITY) return 0
     say(`Nothing was cut off: ${asked.path} has no timestamps, because aof-timestamp-enabled was off.`)
     return 1
@@ -84,25 +94,32 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
   }
 }
 
-function checkSingle(asked: Asked, engine: Engine): boolean {
+function checkSingle(asked: Asked, sealed: SealedDirectory, engine: Engine): boolean {
   say('Start checking Old-Style AOF')
-  return checkPart({ path: asked.path, kind: 'AOF', isLast: true }, asked, engine)
+  return checkPart({ path: asked.path, kind: 'AOF', isLast: true, sealed }, asked, engine)
 }
 
 /** Checks the files that a manifest names, in the order in which they are loaded. */
-function checkManifest(asked: Asked, engine: Engine): boolean {
+function checkManifest(asked: Asked, sealed: SealedDirectory, engine: Engine): boolean {
   say('Start checking Multi Part AOF')
-  const { base, incremental } = parseManifest(readFileSync(asked.path, 'latin1'))
+  const manifest = parseManifest(readFileSync(asked.path, 'latin1'))
+  const { base, incremental } = manifest
+  const omission = asked.accepts ? null : sealed.omissionIn(manifest)
+  if (omission !== null) {
+    say(`${asked.path}: ${omission}. ${ON_PURPOSE}`)
+    return false
+  }
   const pathOf = ({ name }: { name: string }): string => join(dirname(asked.path), name)
   if (base !== null) {
     const path = pathOf(base)
     say(`Start to check BASE AOF (${beginsWithImage(path) ? 'RDB' : 'RESP'} format).`)
-    if (!checkPart({ path, kind: 'BASE AOF', isLast: incremental.length === 0 }, asked, engine)) return false
+    if (!checkPart({ path, kind: 'BASE AOF', isLast: incremental.length === 0, sealed }, asked, engine))
+      return false
   }
   if (incremental.length > 0) say('Start to check INCR files.')
   for (const part of incremental) {
     const isLast = part === incremental.at(-1)
-    if (!checkPart({ path: pathOf(part), kind: 'INCR AOF', isLast }, asked, engine)) return false
+    if (!checkPart({ path: pathOf(part), kind: 'INCR AOF', isLast, sealed }, asked, engine)) return false
   }
   say('All AOF files and manifest are valid')
   return true
@@ -113,40 +130,45 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
   const { fix, until } = asked
   const { path, kind } = part
   const { size } = statSync(path)
-  if (size === 0) {
+  const check = new PartCheck(asked.accepts ? [] : part.sealed.of(path))
+  if (asked.accepts) check.lines = []
+  if (size === 0 && check.finish() === null) {
     say(`${kind} ${path} is empty`)
     return true
   }
-  const loader = new AofLoader(engine, until)
+  const loader = new AofLoader(engine, until, null, check)
   const reason = load(path, loader)
+  const isWrong = reason instanceof WrongSum
   asked.isDated ||= loader.firstTimestamp > 0
-  if (reason instanceof AofError) {
+  if (reason instanceof AofError && !isWrong) {
     const what = lacksRoom(reason) ? 'cannot be checked' : 'holds data that Holdfast lacks'
     say(`${path} ${what}: ${reason.message}. That is no damage, and nothing is cut off.`)
     if (lacksRoom(reason)) say(TOOL_ADVICE)
     return false
   }
-  const { valid, image } = loader
+  const { image } = loader
+  const valid = isWrong ? check.lastLine : loader.valid
   if (image?.done) say('RDB preamble is OK, proceeding with AOF tail...')
   else if (image !== null) say('RDB preamble of AOF file is not sane, aborting.')
   say(
     `AOF analyzed: filename=${path}, size=${size}, ok_up_to=${valid}, ` +
       `ok_up_to_line=${lineAt(path, valid)}, diff=${size - valid}`,
   )
-  if (valid === size) {
+  if (valid === size && reason === null) {
+    if (check.lines !== null) sumAnew(path, check.lines)
     say(`${kind} ${path} is valid`)
     return true
   }
-  if (reason !== null) say(`${path}: ${reason}`)
-  if (fix) return shorten(part, size, valid, loader.done ? until : null)
+  if (reason !== null) say(`${path}: ${isWrong ? `${reason.message}. ${ON_PURPOSE}` : reason}`)
+  if (fix) return shorten(part, size, valid, loader.done && !isWrong ? until : null)
   say(`AOF ${path} is not valid. Use the --fix option to try fixing it.`)
   return false
 }
 
 /** Shortens the file to `valid` bytes: because of a time, `until`, or after asking because of damage. */
-function shorten({ path, isLast }: Part, size: number, valid: number, until: number | null): boolean {
+function shorten({ path, isLast, sealed }: Part, size: number, valid: number, until: number | null): boolean {
   const what = until === null ? `AOF ${path}` : `AOF ${path} to timestamp ${until}`
-  if (!isLast || valid === 0) {
+  if (!isLast || (valid === 0 && sealed.of(path).length === 0)) {
     const why = isLast ? 'nothing would be left, aborting...' : 'it is not the last file'
     say(`Failed to truncate ${what} because ${why}`)
     return false
@@ -156,6 +178,8 @@ function shorten({ path, isLast }: Part, size: number, valid: number, until: num
     say('Aborting...')
     return false
   }
+  const note = sealed.noteChange(until === null ? 'cut' : 'edited')
+  if (note !== null) say(note)
   const kept = cutOff(new SystemFiles(), path, valid)
   if (kept instanceof FileError) {
     say(`Failed to truncate ${what}. ${kept.message}.`)
@@ -194,17 +218,15 @@ function lineAt(path: string, offset: number): number {
   return line
 }
 
-/** Loads the file with `loader`; returns null, a text about damage, or the error if it is none. */
+/** Loads the file with `loader`; returns null, a text about the format, or another error. */
 function load(path: string, loader: AofLoader): string | AofError | null {
   try {
-    for (const piece of piecesOf(path)) {
-      loader.push(piece, 0, piece.length)
-      if (loader.done) break
-    }
-    return loader.finish().torn && !loader.done ? 'it ends inside a command or a transaction' : null
+    for (const piece of piecesOf(path)) loader.push(piece, 0, piece.length)
+    const { shortfall, torn } = loader.finish()
+    return torn && !loader.done ? 'it ends inside a command or a transaction' : shortfall
   } catch (error) {
     if (!(error instanceof AofError)) throw error
-    if (isForeign(error) || lacksRoom(error)) return error
+    if (error instanceof WrongSum || isForeign(error) || lacksRoom(error)) return error
     const remedy = error.remedy === null ? '' : `. ${error.remedy}.`
     return `${error.message} at byte offset ${error.offset}${remedy}`
   }

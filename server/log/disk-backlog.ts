@@ -5,8 +5,8 @@
  */
 
 export interface ReadableFile {
-  /** Fills `bytes`, and tells later, in a turn and outside scripts, whether it could. */
-  read(bytes: Uint8Array, position: number, done: (ok: boolean) => void): void
+  /** Calls `done` later, in a turn and outside scripts: with null, or with bytes that last for that call. */
+  read(start: number, end: number, done: (bytes: Uint8Array | null) => void): void
   isRemoved(): boolean
   close(): void
 }
@@ -31,8 +31,8 @@ interface Held {
   readAt: number
 }
 
-/** With `aof-timestamp-enabled` each second has an extent. */
-export const EXTENTS_MAX = 16_384
+/** Each line with a checksum ends an extent, and with `aof-timestamp-enabled` so does each second. */
+export const EXTENTS_MAX = 262_144
 /** A file counts as in use for this long after a read. */
 const READING_MS = 10_000
 /** A replica may never catch up, and old files may keep a name. */
@@ -73,19 +73,39 @@ export class DiskBacklog {
   /** Fills `bytes` with the log from `offset` on. */
   read(offset: number, bytes: Uint8Array, done: (ok: boolean) => void): void {
     if (bytes.length === 0) return done(true)
-    const extent = this.extents.findLast(each => each.offset <= offset)
-    if (extent === undefined || offset >= this.end) return done(false)
-    const skipped = offset - extent.offset
-    const n = Math.min(bytes.length, extent.length - skipped)
-    const held = this.held.get(extent.part)!
+    const ranges = this.rangesOf(offset, offset + bytes.length)
+    if (ranges.length === 0) return done(false)
+    const { part, position: start } = ranges[0]!
+    const last = ranges.at(-1)!
+    const held = this.held.get(part)!
     held.readAt = this.now
-    held.file.read(bytes.subarray(0, n), extent.position + skipped, ok => {
-      if (this.held.get(extent.part) !== held) return done(false)
-      if (ok) return this.read(offset + n, bytes.subarray(n), done)
-      // Otherwise the replica would ask for the same bytes again and again.
-      this.clear()
-      done(false)
+    held.file.read(start, last.position + last.length, read => {
+      if (this.held.get(part) !== held) return done(false)
+      if (read === null) {
+        // Otherwise the replica would ask for the same bytes again and again.
+        this.clear()
+        return done(false)
+      }
+      for (const { position, length, offset: at } of ranges)
+        bytes.set(read.subarray(position - start, position - start + length), at - offset)
+      const end = last.offset + last.length
+      this.read(end, bytes.subarray(end - offset), done)
     })
+  }
+
+  /** Where the log is from one offset towards another, as far as one file has it. */
+  private rangesOf(from: number, to: number): Extent[] {
+    const { extents } = this
+    const ranges: Extent[] = []
+    const first = extents.findLastIndex(each => each.offset <= from)
+    if (first < 0 || from >= this.end) return ranges
+    for (let i = first, offset = from; offset < to && extents[i]?.part === extents[first]!.part; i++) {
+      const { part, position, length, offset: begins } = extents[i]!
+      const end = Math.min(to, begins + length)
+      ranges.push({ part, position: position + offset - begins, offset, length: end - offset })
+      offset = end
+    }
+    return ranges
   }
 
   /** A few times a second. `needsRoom`: the disk refuses writes. */

@@ -136,7 +136,13 @@ export function createNode(
   const { aof } = persistence
   const after = (ms: number, work: () => void): void => void turns.after(ms, work)
   const outsideScript = (work: () => void): void => turns.outsideScript(work)
-  const quorum = new Quorum(replication, { files, bootId: ports.process.bootId, after, outsideScript })
+  const quorum = new Quorum(replication, {
+    files,
+    bootId: ports.process.bootId,
+    seal: aof.files.seal,
+    after,
+    outsideScript,
+  })
   replication.wiring.consensus = quorum.stream
   watchDirectives(quorum)
   engine.proxyLinks.reign = {

@@ -7,6 +7,7 @@ import { reloadAof } from '../persistence/aof/aof-reload.ts'
 import { AppendFiles } from '../persistence/files/append-files.ts'
 import { FileDisk } from '../persistence/files/file-disk.ts'
 import { Persistence } from '../persistence/persistence.ts'
+import { SavedSnapshot } from '../persistence/saved-snapshot.ts'
 import { Scrub } from '../persistence/scrub.ts'
 import type { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import type { Replication } from '../replication/replication.ts'
@@ -56,6 +57,7 @@ export function createPersistence(
     payloads: disks.payloads,
     manifests: disks.manifests,
     appendDisk: disks.appends,
+    system: { turns, files, bootId: ports.process.bootId },
     streamDb: () => replication.selectedDb(),
     origin: () => replication.origin,
     wake: background.add({ slice: us => aof.rewriter.slice(us) }),
@@ -66,6 +68,7 @@ export function createPersistence(
   const persistence: Persistence = new Persistence(server, aof, {
     snapshots,
     disk: disks.saves,
+    file: new SavedSnapshot(server, files),
     scrub: new Scrub(server, turns, files),
     place: () => replication.place(),
     copiedBytes: () => threads?.copiedBytes ?? 0,

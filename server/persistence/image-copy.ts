@@ -3,6 +3,7 @@
  * never waits for it: if the disk falls behind, or the sync ends early, the file is lost and its owner walks
  * later.
  */
+import { crc32 } from '../../shared/bytes/crc32.ts'
 import type { NewFile } from './disk.ts'
 import type { WrittenImage } from './image-file.ts'
 
@@ -20,6 +21,7 @@ interface CopyEvents {
 export class ImageCopy implements WrittenImage {
   readonly isWalking = false
   bytesWritten = 0
+  sum = 0
   private state: 'open' | 'whole' | 'lost' | 'closing' | 'over' = 'open'
   private readonly file: NewFile
   private readonly events: CopyEvents
@@ -38,6 +40,7 @@ export class ImageCopy implements WrittenImage {
     if (this.state !== 'open') return
     this.file.write(chunk, length)
     this.bytesWritten += length
+    this.sum = crc32(chunk.subarray(0, length), this.sum)
   }
 
   /** No more bytes follow. That may be found within a command, so the owner hears of it in a slice. */

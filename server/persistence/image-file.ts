@@ -2,6 +2,7 @@
  * Writes the current data into a new file: a snapshot that is walked in slices and pauses while too much
  * waits for the disk. Used for saves, and for the bases of append only files.
  */
+import { crc32 } from '../../shared/bytes/crc32.ts'
 import type { Server } from '../engine/server.ts'
 import type { Snapshot } from '../keyspace/snapshot/snapshot.ts'
 import type { ImageForm, ImageSink } from '../rdb/write/image.ts'
@@ -31,6 +32,8 @@ interface ImageFileOptions {
 /** An image that is being written to a file, wherever its bytes come from. */
 export interface WrittenImage {
   readonly bytesWritten: number
+  /** The CRC32 of the file, once it is complete. */
+  readonly sum: number
   /** The file has all its bytes, and is being completed: it may get its name even if it is stopped. */
   readonly isClosing: boolean
   /** Whether it has a walk of its own that has not ended. */
@@ -47,6 +50,7 @@ export class ImageFile implements WrittenImage {
   private readonly worker: WorkerFile | null
   private readonly image: OpenImage
   private readonly ended: (error: string | null) => void
+  private ownSum = 0
   private over: boolean
   /** Whether the snapshot has failed, and not the file. */
   private isStarved: boolean
@@ -59,7 +63,10 @@ export class ImageFile implements WrittenImage {
     this.server = server
     this.file = file
     this.worker = worker
-    this.image = open((chunk, length) => file.write(chunk, length))
+    this.image = open((chunk, length) => {
+      if (worker === null) this.ownSum = crc32(chunk.subarray(0, length), this.ownSum)
+      file.write(chunk, length)
+    })
     this.snapshot = beginSnapshot(server, this.image.form, worker)
     this.ended = ended
     this.isClosing = false
@@ -73,6 +80,10 @@ export class ImageFile implements WrittenImage {
 
   get bytesWritten(): number {
     return this.worker?.size ?? this.image.bytesWritten
+  }
+
+  get sum(): number {
+    return this.worker?.sum ?? this.ownSum
   }
 
   /** Works for a slice; true when there is more to do at once, not when it waits for the disk. */

@@ -9,6 +9,8 @@ export interface ImageWorker extends SnapshotWorker {
   readonly walking: boolean
   /** Size of the whole image in bytes, once it is complete. */
   readonly size: number
+  /** Its CRC32, if it is a file. */
+  readonly sum: number
 }
 
 /** The image for the sockets of replicas, written by the worker itself or, in pieces, by the main thread. */

@@ -13,6 +13,7 @@ import { RdbLoader } from './rdb-loader.ts'
 import { RdbSaver, savePoints } from './rdb-saver.ts'
 import type { StreamPlace } from './rdb-start.ts'
 import { dropDatabases, freshDatabases, replaceData } from './replace-data.ts'
+import type { SavedSnapshot } from './saved-snapshot.ts'
 import type { Scrub } from './scrub.ts'
 import { keepSkipped } from './skipped-keys.ts'
 import type { SnapshotQueue } from './snapshot-queue.ts'
@@ -28,6 +29,7 @@ export interface LoadProgress {
 /** What persistence needs from other parts. */
 interface PersistenceParts {
   readonly disk: Disk
+  readonly file: SavedSnapshot
   readonly scrub: Scrub
   readonly snapshots: SnapshotQueue
   /**
@@ -70,6 +72,7 @@ export class Persistence {
     this.scrub = parts.scrub
     this.saver = new RdbSaver(server, {
       disk: parts.disk,
+      file: parts.file,
       snapshots: parts.snapshots,
       place: () => parts.place(),
       begins: () => (aof.state === 'on' ? () => {} : aof.files.outdate()),

@@ -3,6 +3,7 @@
  * by other threads, without a fork and without blocking clients; or at once, without serving clients
  * meanwhile (SAVE, SHUTDOWN). A failed save leaves the old file as it was.
  */
+
 import { sha1Into } from '../../shared/bytes/sha1.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Server } from '../engine/server.ts'
@@ -12,6 +13,7 @@ import { ImageCopy } from './image-copy.ts'
 import { ImageFile } from './image-file.ts'
 import { beginRdbFile, rdbImage } from './open-image.ts'
 import type { StreamPlace } from './rdb-start.ts'
+import type { SavedSnapshot } from './saved-snapshot.ts'
 import { Rank, type SnapshotQueue, type Walker } from './snapshot-queue.ts'
 
 /** After a failed background save, the next attempt waits at least this long, ms. */
@@ -32,6 +34,7 @@ interface SaverParts {
   /** A save begins; the returned function is called when it has succeeded. */
   begins(): () => void
   readonly disk: Disk
+  readonly file: SavedSnapshot
   readonly snapshots: SnapshotQueue
   /**
    * The position of the data in the replication history, or null when no replica could continue from there.
@@ -54,6 +57,7 @@ export class RdbSaver implements Walker {
   saved: number
   /** BGSAVE SCHEDULE: a save must begin when the current snapshot, which has another purpose, ends. */
   scheduled: boolean
+  readonly file: SavedSnapshot
   private readonly server: Server
   private readonly parts: SaverParts
   private readonly pid: number
@@ -84,6 +88,8 @@ export class RdbSaver implements Walker {
     this.pid = server.parts.world.process().pid
     this.run = null
     this.triedAt = 0
+    this.file = parts.file
+    server.damage.keepers.push(() => this.file.kept(() => this.scheduleRoutine()))
   }
 
   /** Whether a background save is running. */
@@ -136,6 +142,7 @@ export class RdbSaver implements Walker {
 
   private follow(image: Run['image']): void {
     const { parts, server } = this
+    this.file.mayChange()
     this.run = { image, startedAt: this.now, dirty: server.dirty, succeeded: parts.begins() }
     parts.snapshots.began(this, image)
     parts.wake()
@@ -160,6 +167,7 @@ export class RdbSaver implements Walker {
   saveNow(): boolean {
     const { server, parts, pid } = this
     const file = parts.disk.createNow(`temp-${pid}${temporaryEnding(server)}`, this.name)
+    this.file.mayChange()
     let failure: string | null = null
     const ended = (error: string | null): void => {
       failure = error
@@ -172,7 +180,7 @@ export class RdbSaver implements Walker {
       server.logger.warning(`Write error saving DB on disk: ${failure}`)
       return false
     }
-    this.succeeded(server.dirty)
+    this.succeeded(server.dirty, image)
     parts.begins()()
     server.logger.notice('DB saved on disk')
     return true
@@ -195,7 +203,7 @@ export class RdbSaver implements Walker {
 
   private get isDue(): boolean {
     const { server } = this
-    if (this.running || server.loading || server.shuttingDown) return false
+    if (this.running || server.loading || server.damage.withholdsData || server.shuttingDown) return false
     // After a failure the server takes no writes, so it might never reach a save point.
     return this.scheduled || (this.lastOk ? this.reachedPoint() !== null : savePoints(server).length > 0)
   }
@@ -261,7 +269,7 @@ export class RdbSaver implements Walker {
     }
     this.lastSeconds = Math.floor((this.now - startedAt) / 1000)
     if (error === null) {
-      this.succeeded(dirty)
+      this.succeeded(dirty, image)
       succeeded()
       logger.notice('Background saving terminated with success')
     } else {
@@ -273,8 +281,9 @@ export class RdbSaver implements Walker {
   }
 
   /** `changes` more changes are on disk. */
-  private succeeded(changes: number): void {
+  private succeeded(changes: number, { bytesWritten: size, sum }: Run['image']): void {
     const { server } = this
+    this.file.is(this.name, { size, sum })
     this.lastOk = true
     this.saved++
     server.dirty = Math.max(0, server.dirty - changes)

@@ -21,3 +21,11 @@ export function replaceData({ keyspace }: Server, fresh: readonly Database[]): v
 export function dropDatabases({ keyspace }: Server, fresh: readonly Database[]): void {
   for (const db of fresh) keyspace.flush(db)
 }
+
+/** Removes all that a load of the files brings, for another load. */
+export function emptyData({ keyspace, metadata, scripts, sessionTable }: Server): void {
+  keyspace.state.events.asOneFlush(() => keyspace.flushAll())
+  scripts.functions().adopt(null)
+  metadata.replace([])
+  sessionTable.replace()
+}

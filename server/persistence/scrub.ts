@@ -3,7 +3,7 @@
  * data to repair it.
  */
 import type { Files } from '../../shared/ports/files.ts'
-import type { KeptFile } from '../engine/damage.ts'
+import { FROM_MEMORY, type KeptFile } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
 import { runTask, type Task } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
@@ -50,7 +50,7 @@ export class Scrub {
     if (what === null) return
     yield* this.turns.scriptEnded()
     if (!file.isCurrent()) return
-    this.server.damage.found(file.path, what, 'It is written anew from memory.')
+    this.server.damage.found(file.path, what, FROM_MEMORY)
     file.mend()
   }
 

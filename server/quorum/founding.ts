@@ -66,6 +66,7 @@ export class Founding {
   /** What keeps this primary from founding a set, or null. */
   obstacle(mode: QuorumMode): string | null {
     const { primary, server } = this.replication
+    if (server.damage.withholdsData) return 'its files are damaged'
     const foreign = [...primary.peers].find(isForeign)
     if (foreign !== undefined)
       return `the replica ${foreign.name} ${foreign.mayBeMember ? OTHER_USER : FOREIGN}`

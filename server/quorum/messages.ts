@@ -99,6 +99,8 @@ export interface Report extends Receipt {
   readonly intact: boolean
   /** It is not intact, and no waiting changes that, as it does for one that loads. 0.3 never says so. */
   readonly lost?: true
+  /** No leader has seen its data since it came from the disk. Not from 0.4. */
+  readonly restarted?: true
   /** With `lost`, or without a leader: the last stream that it had confirmed. */
   readonly lostTerm?: Term
   readonly dataEpoch: number

@@ -25,7 +25,7 @@ import { MemberLinks } from './member-links.ts'
 import { type Heartbeat, type Receipt, type Request, readReceipt, readReport } from './messages.ts'
 import { Remedy } from './remedy.ts'
 import type { Shard } from './shard.ts'
-import { StateFile } from './state-file.ts'
+import { StateFile, type Witness } from './state-file.ts'
 import { type QuorumStatus, statusOf } from './status.ts'
 import { QuorumStream, Retention } from './stream.ts'
 import { Survivors } from './survivors.ts'
@@ -35,6 +35,7 @@ import { troubleOf } from './trouble.ts'
 interface QuorumWorld {
   readonly files: Files
   readonly bootId: string
+  readonly seal: Witness
   /** Runs `work` in a turn in `ms`. */
   after(ms: number, work: () => void): void
   /** Runs `work` in a turn: now, or after the script that is suspended. */
@@ -85,7 +86,7 @@ export class Quorum {
     this.server = server
     this.replication = replication
     this.world = world
-    this.file = new StateFile(server, world.files)
+    this.file = new StateFile(server, world.files, world.seal)
     this.links = new MemberLinks(wiring, link => this.handle({ type: 'linkLost', link }))
     this.retention = new Retention(server)
     this.survivors = new Survivors(now)
@@ -105,6 +106,7 @@ export class Quorum {
       tellCommit: () => this.leader?.hasNews && this.handle(STALLING),
       trouble: () => this.remedy.explain(this) ?? UNCONFIRMED,
     })
+    server.damage.keepers.push(() => this.file.kept(() => this.handle({ type: 'saveAgain' })))
     wiring.engine.propagation.onGrown.push(() => this.state !== 'off' && this.work())
   }
 
@@ -402,6 +404,7 @@ export class Quorum {
   private promote({ founding, shard: last }: SyncSet): void {
     const { replication, server } = this
     const shard = last && this.shard?.succeed(last)
+    server.divergence.end()
     if (replication.isReplica()) replication.promote()
     else if (!founding || !replication.backlogActive()) replication.branch(this.usedReplid)
     // Without a backlog, the first replica's full sync would begin a new history, and so change the

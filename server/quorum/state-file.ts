@@ -4,14 +4,25 @@
  * An election waits for several saves in a row, so a save appends a line and takes one sync, where replacing
  * the file takes two. The last complete line counts. The file is replaced by one line at the first save of a
  * process, after a failure, when it has grown, and at an orderly shutdown; 0.3 can read only that form.
+ *
+ * A line begins with `{"format":"<CRC32 of the rest> <number of the save>[ sealed]",`. JSON lets the second
+ * `format` override that, so an earlier release or an operator's tool drops it instead of leaving it stale.
+ * This file and the seal of the append only file vouch for each other: the seal has the number of the last
+ * save, and `sealed` says that there is a seal.
  */
+
+import { trim } from '../../shared/bytes/ascii.ts'
+import { crc32 } from '../../shared/bytes/crc32.ts'
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { plainText } from '../../shared/config/edited-text.ts'
-import { orMissing } from '../../shared/disk/attempt.ts'
+import { attempt } from '../../shared/disk/attempt.ts'
 import { SavedFile } from '../../shared/disk/saved-file.ts'
-import type { Done, Files, OpenFile } from '../../shared/ports/files.ts'
+import { type Done, FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
+import { EVIDENCE, type KeptFile, type Summed } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
 import { count, flag, id, oneOf, optional, orNull, parsed, record, word } from '../peers/schema.ts'
+import { damageIn, WRONG_SUM } from '../persistence/files/compare-file.ts'
+import { NO_BYTES } from '../persistence/files/running-sum.ts'
 import { Level, type MemberState } from './core/member-state.ts'
 import { milestones, mode, syncSet } from './messages.ts'
 
@@ -34,19 +45,34 @@ const STATE = record({
 })
 
 const FILE_BYTES_MAX = 64 * 1024
+const SUMMED = /^\{"format":"(\w{8})( (\d+)( sealed)?",.*)/s
+
+type Owner = Pick<Server, 'damage' | 'logger' | 'settings' | 'store'>
+
+/** See `SealFile`. */
+export interface Witness {
+  readonly exists: boolean
+  readonly saves: number
+  noteSaves(saves: number): void
+}
 
 export class StateFile {
+  /** Whether the append only file had a seal when the state that was read was saved. */
+  hadSeal = false
+  private saves = 0
+  private readonly seal: Witness
   private hasFailed = false
   private line: Uint8Array = new Uint8Array(0)
   /** The file that ends with our last line, and its size; null if there is none, or a save is under way. */
-  private complete: { readonly path: string; readonly bytes: number } | null = null
+  private complete: (Summed & { readonly path: string }) | null = null
   /** Counts the times that the file was changed behind the back of a save. */
   private overtaken = 0
-  private readonly server: Pick<Server, 'logger' | 'store'>
+  private readonly server: Owner
   private readonly files: Files
   private readonly whole: SavedFile
 
-  constructor(server: Pick<Server, 'logger' | 'store'>, files: Files) {
+  constructor(server: Owner, files: Files, seal: Witness) {
+    this.seal = seal
     this.server = server
     this.files = files
     this.whole = new SavedFile(files, () => ({
@@ -65,31 +91,66 @@ export class StateFile {
    * @throws FileError
    */
   read(): MemberState | string | null {
-    const bytes = orMissing(() => this.files.readNow(this.path), null)
-    if (bytes === null) return null
+    const bytes = attempt(() => this.files.readNow(this.path))
+    if (bytes instanceof FileError) {
+      const what = damageIn(bytes)
+      if (what === null) throw bytes
+      return bytes.code === 'ENOENT' ? null : this.setAside(what)
+    }
+    const line = trim(lastLine(plainText(latin1(bytes))))
+    const [, sum, rest = '', saves, sealed] = SUMMED.exec(line) ?? []
+    const isRight = sum === sumOf(rest)
+    if (!isRight && line.includes('","format":')) return this.setAside(WRONG_SUM)
+    if (Number(saves) < this.seal.saves) return this.setAside('it lacks its last saves')
+    this.saves = Number(saves ?? 0)
+    this.hadSeal = sealed !== undefined
+    const state = parsed<MemberState>(line, STATE)
+    const isLater = isRight || (sum === undefined && /^\{"format":[2-9]/.test(line))
+    return state ?? (isLater ? this.refusal() : this.setAside('it cannot be parsed'))
+  }
+
+  /** A member that has forgotten a vote must not vote again under the same ID. */
+  private setAside(what: string): string | null {
+    const { path, server } = this
+    // Only this file knew of the sync set: without it, the server could take writes on its own.
+    if (server.settings.quorumWrites === 'no') {
+      server.damage.found(path, what, 'Add quorum-writes to the configuration before you remove it.')
+      return this.refusal()
+    }
+    server.damage.found(path, what, 'This server joins its sync set again as a new member.')
+    this.files.renameNow(path, path + EVIDENCE)
+    return null
+  }
+
+  private refusal(): string {
     return (
-      parsed<MemberState>(lastLine(plainText(latin1(bytes))), STATE) ??
       `The quorum state file ${this.path} is damaged, or from a later release. Remove it, and this ` +
-        'server joins its sync set again as a new member.'
+      'server joins its sync set again as a new member.'
     )
   }
 
   /** One at a time. Calls `done` later: with null when the state is on disk, or with why it is not. */
   write(state: MemberState, done: (failure: string | null) => void): void {
     const { complete, overtaken, path } = this
-    const line = lineOf(state)
-    const before = complete?.path === path && complete.bytes < FILE_BYTES_MAX ? complete.bytes : 0
+    const line = this.lineOf(state)
+    const mayGrow = complete?.path === path && !this.server.damage.unrepaired.has(path)
+    let before = mayGrow && complete.size < FILE_BYTES_MAX ? complete : NO_BYTES
     const isWanted = (): boolean => this.overtaken === overtaken
     const end = (failure: string | null): void => {
-      if (failure === null && isWanted()) this.complete = { path, bytes: before + line.length }
+      if (failure === null && isWanted())
+        this.complete = { path, size: before.size + line.length, sum: crc32(line, before.sum) }
       done(isWanted() ? this.noted(failure) : 'the file was removed')
+    }
+    const replace = (): void => {
+      before = NO_BYTES
+      this.whole.save(end)
     }
     this.line = line
     this.complete = null
-    if (before === 0) return this.whole.save(end)
+    if (before.size === 0) return replace()
     this.files.open(path, 'append', (error, file) => {
       // A file that takes no line may still be replaced, for example if it is missing.
-      const appended: Done = failure => (failure === null || !isWanted() ? end(null) : this.whole.save(end))
+      const appended: Done = failure => (failure === null || !isWanted() ? end(null) : replace())
       if (error !== null) appended(error)
       else if (isWanted()) append(file, line, failure => file.close(() => appended(failure)))
       else file.close(() => end(null))
@@ -99,7 +160,8 @@ export class StateFile {
   /** The last save of the process; it blocks. */
   writeNow(state: MemberState): void {
     this.overtaken++
-    this.line = lineOf(state)
+    this.complete = null
+    this.line = this.lineOf(state)
     this.noted(this.whole.saveNow())
   }
 
@@ -123,12 +185,28 @@ export class StateFile {
       server.logger.warning(`Quorum: can't write ${path}: ${failure}. This server does not count meanwhile.`)
     }
     this.hasFailed = failure !== null
-    return failure
+    if (failure !== null) return failure
+    this.seal.noteSaves(this.saves)
+    server.damage.mended(path)
+    return null
+  }
+
+  /** For the scrub. `save` has the present state written. */
+  kept(save: () => void): KeptFile[] {
+    const { complete } = this
+    return complete === null ? [] : [{ ...complete, isCurrent: () => this.complete === complete, mend: save }]
+  }
+
+  private lineOf(state: MemberState): Uint8Array {
+    const { exists, saves } = this.seal
+    this.saves = Math.max(this.saves, saves) + 1
+    const rest = ` ${this.saves}${exists ? ' sealed' : ''}",${JSON.stringify(state).slice(1)}`
+    return latin1Bytes(`{"format":"${sumOf(rest)}${rest}\n`)
   }
 }
 
-function lineOf(state: MemberState): Uint8Array {
-  return latin1Bytes(`${JSON.stringify(state)}\n`)
+function sumOf(text: string): string {
+  return crc32(latin1Bytes(text)).toString(16).padStart(8, '0')
 }
 
 /** A crash may cut an appended line short, or leave zeros in it. Nobody has relied on that one. */

@@ -39,6 +39,11 @@ export function isBeyondUs({ fault }: RdbError): boolean {
   return fault === 'unsupported' || fault === 'version' || fault === 'later'
 }
 
+/** Whether the bytes are wrong, whichever server reads them. */
+export function isDamage(error: RdbError): boolean {
+  return !isBeyondUs(error) && error.fault !== 'room' && error.fault !== 'databases'
+}
+
 /** Redis's text for data in more databases than the server has. */
 export function tooManyDatabases(count: number): string {
   return (

@@ -140,7 +140,8 @@ export class LineageGuard {
     if (!this.watches(address)) return this.objection(false, address, theirs)
     const ours = this.us.lineage()
     const behind =
-      this.startedLately(theirs) && isBehind(theirs, ours) && !this.onlyLostKeepalives(theirs, ours)
+      isBehind(theirs, ours) &&
+      (theirs.damaged || (this.startedLately(theirs) && !this.onlyLostKeepalives(theirs, ours)))
     return this.objection(behind, address, theirs)
   }
 
@@ -150,7 +151,7 @@ export class LineageGuard {
    */
   objectsToOffer(address: string, offer: { replid: string; offset: number }): boolean {
     const { replid: id, offset } = offer
-    const theirs = { id, offset, runId: '', keys: -1 }
+    const theirs = { id, offset, runId: '', keys: -1, damaged: false }
     const started = this.active || this.us.now() - this.startingAt <= STARTING_FRESH_MS
     if (!started || !this.watches(address)) return this.objection(false, address, theirs)
     const ours = this.us.lineage()
@@ -186,7 +187,7 @@ export class LineageGuard {
       this.against = theirs.runId
       this.explain(address, theirs)
     }
-    if (now - this.since < this.us.seconds() * 1000) return true
+    if (theirs.damaged || now - this.since < this.us.seconds() * 1000) return true
     this.logger.warning(
       `Lineage guard: nobody decided in ${this.us.seconds()} seconds (replica-lineage-guard-seconds). ` +
         `Giving in: the data set of MASTER ${shown(address)} replaces ours.`,
@@ -210,7 +211,7 @@ export class LineageGuard {
 }
 
 /** What is known of the data that a primary offers; `keys` is -1 when unknown. */
-type Offer = Pick<Lineage, 'id' | 'offset' | 'keys' | 'runId'>
+type Offer = Pick<Lineage, 'id' | 'offset' | 'keys' | 'runId' | 'damaged'>
 
 function shown(address: string): string {
   return address.replace(' ', ':')

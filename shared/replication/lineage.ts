@@ -15,6 +15,8 @@ export interface Lineage {
   runId: string
   uptimeSeconds: number
   loading: boolean
+  /** It has started on damaged files. */
+  damaged: boolean
   appendOnly: boolean
   /** Number of keys that the process loaded from an RDB file or base, -1 while unknown. */
   loadedKeys: number
@@ -38,6 +40,7 @@ export function unknownLineage(): Lineage {
     runId: '',
     uptimeSeconds: 0,
     loading: false,
+    damaged: false,
     appendOnly: false,
     loadedKeys: -1,
     id: '',
@@ -52,7 +55,7 @@ export function unknownLineage(): Lineage {
 /** The names that `noteLineage` needs, as a regular expression. */
 export const LINEAGE_FIELDS =
   'role|run_id|uptime_in_seconds|loading|aof_enabled|rdb_last_load_keys_loaded|master_repl\\w+|' +
-  'second_repl_offset|db\\d+'
+  'damage_withholds_data|second_repl_offset|db\\d+'
 
 /** Processes one `name:value` line of INFO. */
 export function noteLineage(lineage: Lineage, name: string, value: string): void {
@@ -68,6 +71,9 @@ export function noteLineage(lineage: Lineage, name: string, value: string): void
       return
     case 'loading':
       lineage.loading = value === '1'
+      return
+    case 'damage_withholds_data':
+      lineage.damaged = value === '1'
       return
     case 'aof_enabled':
       lineage.appendOnly = value === '1'
@@ -137,7 +143,9 @@ export function sharedOffset(primary: Lineage, replica: Lineage): number {
  */
 export function isBehind(primary: Lineage, replica: Lineage): boolean {
   if (primary.role !== 'master' || primary.loading || primary.id === '') return false
-  if (replica.id === '' || replica.loading || replica.keys === 0) return false
+  if (replica.id === '' || replica.loading) return false
+  if (primary.damaged) return true
+  if (replica.keys === 0) return false
   const shared = sharedOffset(primary, replica)
   if (shared >= 0) return replica.offset > shared
   if (primary.keys === 0) return true

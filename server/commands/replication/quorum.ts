@@ -37,7 +37,7 @@ const acceptLoss = command<NodeContext>({
     const ahead = server.keyspace.keys() === 0 && rival === null ? memberAhead : null
     if (ahead !== null)
       return reply.error(`ERR this server is empty, and ${nameOf(ahead)} has later data: run this there`)
-    const refusal = server.divergence.promotionRefused()
+    const refusal = server.damage.withholdsData ? null : server.divergence.promotionRefused()
     if (refusal !== null) return reply.error(refusal)
     quorum.acceptLoss()
     reply.ok()

@@ -157,6 +157,8 @@ export class Checks {
    */
   staleness(flags: number): string | null {
     const { admission } = this
+    if (this.server.damage.withholdsData && (flags & OF_DATA) !== 0 && (flags & flagBit.stale) === 0)
+      return DAMAGED
     if ((flags & flagBit.stale) !== 0 || !admission.isReplica() || admission.linkUp()) return null
     if (!this.server.settings.replicaServeStaleData) return errors.masterDown
     // Under quorum writes, no data is not stale data.
@@ -205,6 +207,9 @@ export class Checks {
 
 /** Connections that receive a stream; Redis treats both kinds alike. */
 const FED = clientState.replica | clientState.monitor
+/** `noscript` covers saves, syncs and the dump of functions. */
+const OF_DATA = READS | flagBit.write | flagBit.noscript
+const DAMAGED = 'MASTERDOWN This server has started on damaged files, and waits for the data of another.'
 const NO_DATA = 'MASTERDOWN Link with MASTER is down and this replica has no data yet.'
 const NO_MULTI = 'ERR Command not allowed inside a transaction'
 const REPLICA_CONNECTION = "ERR Replica can't interact with the keyspace"

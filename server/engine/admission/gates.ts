@@ -85,7 +85,7 @@ export class Gates {
     const writes = flagBit.write | flagBit.no_mandatory_keys
     if (settings.minReplicasToWrite > 0 || server.migratingKeys.size > 0) closed |= writes
     if (server.keyspace.arena.crowded) closed |= writes
-    if (admission.isReplica() || server.pauses.deferring) closed |= -1
+    if (admission.isReplica() || server.pauses.deferring || server.damage.withholdsData) closed |= -1
     if (this.quorum !== null) closed |= this.quorum.flags
     if (server.busy !== null || server.router?.stats.enabled) closed |= -1
     if (server.loading || server.pauses.until > 0 || server.monitors.size > 0) closed |= -1

@@ -69,7 +69,7 @@ export function systemProcess(
 }
 
 /** Linux has one; containers share that of their host. */
-function bootId(): string {
+export function bootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').slice(0, UUID_LENGTH)
   } catch {

@@ -35,6 +35,7 @@ export abstract class ImageThread implements ImageWorker, WorkerUser {
   walking: boolean
   started: boolean
   size: number
+  sum = 0
   /** No further messages are expected. */
   protected over: boolean
   private readonly turns: Turns
@@ -159,6 +160,7 @@ export abstract class ImageThread implements ImageWorker, WorkerUser {
     if (message.kind === 'ended') {
       workers.release(this.thread!)
       this.size = message.size
+      this.sum = message.sum
       this.close(message.error)
     }
     if (this.over) return

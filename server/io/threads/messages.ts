@@ -67,7 +67,7 @@ export type FromWorker =
   | { kind: 'returned' }
   | { kind: 'walked' }
   /** The last message of every job, also of an abandoned one. */
-  | { kind: 'ended'; error: string | null; size: number }
+  | { kind: 'ended'; error: string | null; size: number; sum: number }
 
 /** Claims the batch with this number, which only one thread can do; false when the other thread has it. */
 export function claimBatch(counters: Int32Array, number: number): boolean {

@@ -3,7 +3,9 @@
  * file, for the sockets of replicas, or in pieces for the main thread. `image-thread.ts` is the other side.
  * The job frees large buffers itself, because an idle thread collects no garbage.
  */
+
 import type { MessagePort } from 'node:worker_threads'
+import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { copyOf } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import { AtomicFile } from '../../../shared/disk/atomic-file.ts'
@@ -37,6 +39,7 @@ export class SnapshotJob {
   private readonly file: AtomicFile | null = null
   private readonly sockets: ReplicaSockets | null = null
   private ahead = 0
+  private sum = 0
   /** Copies from the main thread that wait, and how many bytes of the first have been written. */
   private readonly copies: RecordCopies[] = []
   private copiesAt = 0
@@ -105,6 +108,7 @@ export class SnapshotJob {
   }
 
   private send(chunk: Uint8Array, length: number): void {
+    if (this.file !== null) this.sum = crc32(chunk.subarray(0, length), this.sum)
     const destination = this.file ?? this.sockets
     if (destination !== null) return destination.write(chunk, length)
     const bytes = copyOf(chunk, 0, length)
@@ -194,7 +198,7 @@ export class SnapshotJob {
   private end(error: string | null): void {
     if (this.over) return
     this.confinement.end()
-    this.say({ kind: 'ended', error, size: this.image.bytesWritten })
+    this.say({ kind: 'ended', error, size: this.image.bytesWritten, sum: this.sum })
     this.over = true
     for (const { memory } of this.copies.splice(0)) discard(memory)
     this.image.free()

@@ -21,7 +21,7 @@ export function finalSave(
     // Its temporary file must be gone, and must not replace the last saved file.
     yield* waitFor(resume => disk.whenIdle(resume))
     // Half-loaded data must not replace the complete file.
-    if (server.loading) return true
+    if (server.loading || server.damage.withholdsData) return true
     const wanted = save ?? persistence.savesByItself()
     if (!wanted && (!persistence.owesSave || server.busy !== null)) return true
     yield* turns.scriptEnded()

@@ -14,8 +14,12 @@ import type { Turns } from '../../scheduler/turns.ts'
  * With `failover` the shutdown waits for the base, for supervisors that send SIGTERM only once.
  */
 export function awaitFirstBase(aof: Aof, turns: Turns, log: Log): ShutdownStep {
-  const isOnDisk = (): boolean => aof.state !== 'starting' || aof.atStart
+  const isOnDisk = (): boolean => aof.state !== 'starting' || aof.atStart || aof.awaitsData
+  // Only the memory has what a damaged file lacks.
+  const isRepairing = (): boolean =>
+    aof.state === 'on' && aof.files.repair.isDue && aof.rewriter.history.lastOk
   return function* ({ failover, force }, abandoned) {
+    if (isRepairing() && !force) yield* turns.until(() => abandoned() || !isRepairing())
     if (failover && !force) yield* turns.until(() => abandoned() || isOnDisk())
     if (isOnDisk()) return true
     log.warning(force ? 'Writing initial AOF. Exit anyway.' : "Writing initial AOF, can't exit.")

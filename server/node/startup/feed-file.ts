@@ -17,13 +17,19 @@ const DELAYED_STEP = 1024
 /** The longest single pause for a delay, in ms, because the setting may change meanwhile. */
 const DELAY_PIECE_MS = 50
 
-/** Processes the bytes of a file; `done` means that it does not need the rest. */
-interface FileTaker {
+/** Processes the bytes of a file. */
+export interface FileTaker {
   /** `sum`: the CRC64 of the file up to the end of these bytes, if known. */
   push(bytes: Uint8Array, off: number, len: number, sum?: Crc64): void
-  readonly done: boolean
   /** Number of keys or commands loaded so far. */
   readonly taken: number
+}
+
+interface Feeding {
+  /** May delay each piece. */
+  readonly beforePiece?: ((bytesAfter: number) => Task) | undefined
+  /** The most bytes to pass on. */
+  readonly limit?: number
 }
 
 export function openToRead({ files }: LoadContext, path: string): Task<OpenFile | FileError> {
@@ -31,7 +37,7 @@ export function openToRead({ files }: LoadContext, path: string): Task<OpenFile 
 }
 
 /**
- * Passes the file to `taker` in slices, each in a turn, and closes it. `beforePiece` may delay that.
+ * Passes the file to `taker` in slices, each in a turn, and closes it.
  * @throws FileError, or what `taker` throws
  */
 export function* feedFile(
@@ -39,7 +45,7 @@ export function* feedFile(
   file: OpenFile,
   taker: FileTaker,
   progress: LoadProgress,
-  beforePiece?: (bytesAfter: number) => Task,
+  { beforePiece, limit = Number.POSITIVE_INFINITY }: Feeding = {},
 ): Task {
   const { server, turns, threads } = context
   const { size } = file.infoNow()
@@ -49,14 +55,15 @@ export function* feedFile(
   let owedUs = 0
   let until = turns.nowMs() + SLICE_MS
   try {
-    for (let piece = yield* pieces.next(); piece !== null && !taker.done; piece = yield* pieces.next()) {
-      const { bytes, length, sums } = piece
+    for (let piece = yield* pieces.next(); piece !== null; piece = yield* pieces.next()) {
+      const { bytes, sums } = piece
+      const length = Math.min(piece.length, limit - (size - left))
       left -= length
       if (beforePiece !== undefined) yield* beforePiece(left)
-      for (let from = 0, to = 0; from < length && !taker.done; from = to) {
+      for (let from = 0, to = 0; from < length; from = to) {
         const delayed = server.store.number('key-load-delay') !== 0
         to = Math.min(length, from + (delayed ? DELAYED_STEP : STEP))
-        const isSummed = sums !== null && (to === length || to % STEP === 0)
+        const isSummed = sums !== null && (to === piece.length || to % STEP === 0)
         const at = 2 * Math.ceil(to / STEP)
         if (isSummed) sum.set(sums[at - 2]!, sums[at - 1]!)
         turns.begin()
@@ -68,6 +75,7 @@ export function* feedFile(
         yield* waitFor(resume => turns.timers.soon(resume))
         until = turns.nowMs() + SLICE_MS
       }
+      if (size - left >= limit) break
     }
   } finally {
     pieces.close()

@@ -2,7 +2,7 @@
  * Finds the parts of the append only file when the server starts: those in the manifest, or the single file
  * of an older Redis, which becomes the base once it has been loaded.
  *
- * Anything unexpected ends the process, with the names of the files and possible remedies: parts without a
+ * Anything unexpected is thrown, with the names of the files and possible remedies: parts without a
  * manifest (Redis would start empty and overwrite them), or a directory, pipe or file where something else
  * should be. What a killed process left behind is repaired, removed, or reported and left alone.
  */
@@ -31,6 +31,8 @@ import {
   unnamed,
 } from '../../persistence/aof/part-names.ts'
 import { NOT_REGULAR } from '../../persistence/files/append-files.ts'
+import { damageIn } from '../../persistence/files/compare-file.ts'
+import { Damaged } from './damaged-start.ts'
 import { removeKilledRewrites, removeKilledSaves } from './leftovers.ts'
 import { Fatal } from './load-context.ts'
 
@@ -52,7 +54,7 @@ export class FindAof {
 
   /**
    * The manifest; `EMPTY_MANIFEST` when there is no append only file.
-   * @throws Fatal
+   * @throws Fatal or Damaged
    */
   manifest(): Manifest {
     const { directory } = this
@@ -70,6 +72,11 @@ export class FindAof {
     return manifest
   }
 
+  /** A manifest of the parts that are there. */
+  reconstruct(): Manifest {
+    return manifestOf(partsAmong(this.names(), this.directory.stem))
+  }
+
   /** The manifest; null if it is missing or cannot be read, which is reported later. */
   private readable(): Manifest | null {
     if (!this.infoOf(this.directory.file(this.directory.manifestName))?.isFile) return null
@@ -85,19 +92,20 @@ export class FindAof {
   }
 
   private read(path: string): Manifest {
-    const { logger } = this.server
     try {
       if (!this.files.infoNow(path).isFile)
         throw new Fatal(`Can't read the AOF manifest ${path}: ${NOT_REGULAR}`)
       return parseManifest(latin1(this.files.readNow(path)))
     } catch (error) {
-      if (error instanceof FileError) throw new Fatal(`Can't read the AOF manifest ${path}: ${error.message}`)
+      if (error instanceof FileError) throw failure(path, error, `Can't read the AOF manifest ${path}`)
       if (!(error instanceof ManifestError)) throw error
-      logger.warning(`The manifest ${path} of the append only file cannot be read: line ${error.line}`)
-      logger.warning('*** FATAL AOF MANIFEST FILE ERROR ***')
-      if (error.text !== null) logger.warning(`Reading the manifest file, at line ${error.line}`)
-      if (error.text !== null) logger.warning(`>>> '${error.text}'`)
-      throw new Fatal(error.message)
+      const { line, message, text } = error
+      throw new Damaged(path, `its line ${line} cannot be read`, [
+        `The manifest ${path} of the append only file cannot be read: line ${line}`,
+        '*** FATAL AOF MANIFEST FILE ERROR ***',
+        ...(text === null ? [] : [`Reading the manifest file, at line ${line}`, `>>> '${text}'`]),
+        message,
+      ])
     }
   }
 
@@ -123,15 +131,14 @@ export class FindAof {
   private refuse(parts: readonly FoundPart[], found: readonly FoundPart[]): never {
     const { directory, server } = this
     const lines = trim(Buffer.from(printManifest(manifestOf(found))).latin1Slice()).split('\n')
-    server.logger.warning(
-      `The AOF manifest ${directory.file(directory.manifestName)} does not exist, but these files do in ` +
+    const path = directory.file(directory.manifestName)
+    throw new Damaged(path, 'it is missing', [
+      `The AOF manifest ${path} does not exist, but these files do in ` +
         `${directory.path}: ${parts.map(({ name }) => name).join(', ')}`,
-    )
-    throw new Fatal(
       'To start without them would lose what they hold. You can: 1) Put the manifest back; if these files ' +
         `belong together its lines are: '${lines.join("', '")}'. 2) Move the files away: the server then ` +
         `begins with what ${server.store.path('dbfilename')} holds, or empty.`,
-    )
+    ])
   }
 
   /**
@@ -221,7 +228,7 @@ export class FindAof {
 
   /**
    * Size in bytes of a part that the manifest names.
-   * @throws Fatal when it is not a regular file
+   * @throws Fatal or Damaged when it is not a regular file
    */
   sizeOf(part: AofPart): number {
     const { directory } = this
@@ -232,16 +239,16 @@ export class FindAof {
       this.files.renameNow(name, path)
     const stats = attempt(() => this.files.infoNow(path))
     if (stats instanceof FileError) {
-      throw new Fatal(`Unable to obtain the AOF file ${name} length. stat: ${stats.message}`)
+      throw failure(path, stats, `Unable to obtain the AOF file ${name} length. stat`)
     }
     if (!stats.isFile) throw new Fatal(`The AOF file ${name} cannot be loaded: ${NOT_REGULAR}`)
     // A base of commands may be empty; from an empty RDB file Redis would start without data.
     if (stats.size === 0 && name.endsWith('.base.rdb')) {
-      throw new Fatal(
+      throw new Damaged(path, 'it is empty', [
         `The AOF file ${name} is empty, which no RDB image is: its data was lost. Put a copy of it back, ` +
           'or, to start with what was written after it, take its line out of ' +
           directory.file(directory.manifestName),
-      )
+      ])
     }
     return stats.size
   }
@@ -269,4 +276,9 @@ export class FindAof {
         all.join(', '),
     )
   }
+}
+
+function failure(path: string, error: FileError, doing: string): Error {
+  const [what, line] = [damageIn(error), `${doing}: ${error.message}`]
+  return what === null ? new Fatal(line) : new Damaged(path, what, ['Put back a copy of the file.', line])
 }

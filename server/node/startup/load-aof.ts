@@ -1,60 +1,41 @@
 /**
- * Loads the append only file when the server starts: finds its parts (`find-aof.ts`), loads one after the
- * other while clients get LOADING errors, cuts off a torn end, and opens the file for appending. If a part
- * cannot be loaded, the process ends: continuing without it would destroy it.
+ * Starts a server from its append only file: finds the parts (`find-aof.ts`), loads them while clients get
+ * LOADING errors (`load-parts.ts`), cuts off a torn end, and opens the file for appending.
  */
+import { crc32 } from '../../../shared/bytes/crc32.ts'
+import { orNull } from '../../../shared/disk/attempt.ts'
 import { FileError } from '../../../shared/ports/files.ts'
+import { EVIDENCE } from '../../engine/damage.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
-import { AofError } from '../../persistence/aof/aof-error.ts'
-import { type AofEnd, AofLoader } from '../../persistence/aof/aof-loader.ts'
-import { LoadedLog } from '../../persistence/aof/loaded-log.ts'
-import { type AofPart, EMPTY_MANIFEST, type Manifest } from '../../persistence/aof/manifest.ts'
+import { EMPTY_MANIFEST, partsOf } from '../../persistence/aof/manifest.ts'
+import { omissionIn, type Seal, sealedNames, sealedOf } from '../../persistence/aof/seal.ts'
+import { compareFile } from '../../persistence/files/compare-file.ts'
 import { cutOff } from '../../persistence/files/cut-off.ts'
-import { ReadingFile } from '../../persistence/files/reading-file.ts'
-import { reportAof } from '../../persistence/load-report.ts'
-import type { LoadProgress } from '../../persistence/persistence.ts'
-import type { StreamPlace } from '../../persistence/rdb-start.ts'
-import { askLeader } from '../../quorum/leading-history.ts'
+import { emptyData } from '../../persistence/replace-data.ts'
 import { TAIL_MAX } from '../../replication/comparison.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
-import { feedFile, openToRead } from './feed-file.ts'
+import { Damaged, hasOtherCopies, isMember, reportDamage } from './damaged-start.ts'
 import { FindAof } from './find-aof.ts'
 import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
+import { type Excess, PartsLoad } from './load-parts.ts'
 import { loadRdb } from './load-rdb.ts'
-
-/** A base of this name was complete and durable before it got the name. */
-const WRITTEN_WHOLE = /\.base\.(rdb|aof)$/
 
 export class AofLoad {
   private readonly context: LoadContext
   private readonly aof: Aof
   private readonly finder: FindAof
-  /** Size in bytes of the last incremental part. */
-  private last: number
-  /** The position of the loaded data in the replication history, as far as it is known. */
-  private place: StreamPlace | null
-  /** Address of the primary that it comes from, or null. */
-  private origin: string | null
-  /** See `AofEnd`. */
-  private diverged: string | null
-  /** Its replication offset, which is known even where its history is not. */
-  private offset: number
-  /** Whether a part has something that was not loaded. */
-  private hasSkipped: boolean
-  private readonly log = new LoadedLog()
-  /** The leader is asked when fewer bytes than this are left to load. */
-  private askBelow = Number.POSITIVE_INFINITY
+  private readonly manifestPath: string
+  private seal: Seal | null
+  private manifest = EMPTY_MANIFEST
 
   constructor(context: LoadContext) {
+    const { aof } = context.persistence
+    const { directory, seal } = aof.files
     this.context = context
-    this.aof = context.persistence.aof
-    this.finder = new FindAof(this.aof.files, context.server, context.files)
-    this.last = 0
-    this.place = null
-    this.origin = null
-    this.diverged = null
-    this.offset = 0
-    this.hasSkipped = false
+    this.aof = aof
+    this.finder = new FindAof(aof.files, context.server, context.files)
+    this.manifestPath = directory.file(directory.manifestName)
+    this.seal = typeof seal.found === 'string' ? null : seal.found
   }
 
   /**
@@ -62,187 +43,200 @@ export class AofLoad {
    * @throws Fatal or FileError
    */
   *run(): Task {
-    const { server, persistence, replication } = this.context
-    this.context.turns.begin()
-    const manifest = this.finder.manifest()
-    if (manifest === EMPTY_MANIFEST) yield* this.loadSaved()
-    const total = yield* this.loadParts(manifest)
-    if (this.diverged !== null) server.divergence.restore(this.diverged)
-    // Must come before any write: the file continues with the log from this position.
-    if (this.place !== null) replication.restore(this.place)
-    else {
-      server.replicationLog.reset(this.offset)
-      if (this.origin !== null) replication.comesFrom(this.origin)
+    const { persistence, server, turns } = this.context
+    turns.begin()
+    try {
+      yield* this.start()
+    } catch (error) {
+      if (!(error instanceof Damaged)) throw error
+      if (yield* this.isReplaced()) {
+        server.logger.warning('The append only file is not the one that this server has last written.')
+        this.seal = null
+        this.unload()
+        return yield* this.run()
+      }
+      yield* this.withhold(error)
     }
-    if (this.diverged === null && !this.hasSkipped) yield* this.restoreLog()
-    yield* this.open(manifest, total)
     persistence.load = null
   }
 
+  /** @throws Damaged */
+  private *start(): Task {
+    const { context, finder, seal } = this
+    const { replication, server, turns } = context
+    const startedAt = turns.clock.wallMs()
+    const manifest = finder.manifest()
+    const load = new PartsLoad(context, finder, seal)
+    this.manifest = manifest
+    this.checkSeal()
+    if (manifest === EMPTY_MANIFEST) yield* this.loadSaved(load)
+    else yield* load.all(manifest)
+    if (server.damage.withholdsData) return this.aof.awaitData(manifest)
+    finder.adoptOldFile()
+    yield* this.sealAndCut(load)
+    if (load.sums.size > 0) {
+      if (load.hasSkipped) this.keepSkipped()
+      server.logger.notice(`DB loaded from append only file: ${secondsSince(context, startedAt)} seconds`)
+    }
+    if (load.diverged !== null) server.divergence.restore(load.diverged)
+    // Edited data belongs to no history that a replica could continue.
+    const isEdited = seal?.changed === 'edited' && seal.replicated
+    // Must come before any write: the file continues with the log from this position.
+    if (load.place !== null && !isEdited) replication.restore(load.place)
+    else {
+      server.replicationLog.reset(load.offset)
+      if (load.origin !== null) replication.comesFrom(load.origin)
+    }
+    if (load.diverged === null && !load.hasSkipped && !isEdited) yield* this.restoreLog(load)
+    turns.begin()
+    const error = yield* waitFor<string | null>(done =>
+      this.aof.open(manifest, [...load.sums.values()], done),
+    )
+    if (error !== null) throw new Fatal(error)
+    this.aof.rewriter.scheduled ||= isEdited
+  }
+
   /** Makes the files the backlog, and their history ours, if they name one. */
-  private *restoreLog(): Task {
+  private *restoreLog({ log, offset: loadedEnd, place }: PartsLoad): Task {
     const { replication, server } = this.context
     const { end, onDisk } = server.replicationLog
-    const { branches, db, extents, namedAt } = this.log
-    if (branches.length === 0 || end !== this.offset || db >= server.keyspace.databases.length) return
+    const { branches, db, extents, namedAt } = log
+    if (branches.length === 0 || end !== loadedEnd || db >= server.keyspace.databases.length) return
     for (const { part, position, offset, length } of extents) onDisk.add(part, position, offset, length)
     const tail = Buffer.alloc(Math.min(TAIL_MAX, end - namedAt))
     if (!(yield* waitFor<boolean>(resume => onDisk.read(end - tail.length, tail, resume)))) return
-    const isUnproven = tail.length > 0 && this.place?.id !== branches[0]!.id
+    const isUnproven = tail.length > 0 && place?.id !== branches[0]!.id
     replication.restoreAncestry(
       branches,
       { offset: end, at: server.keyspace.state.steadyNow, tail, isUnproven },
-      this.place?.db ?? db,
+      place?.db ?? db,
     )
-  }
-
-  /** A leader may be elected during the load, so it is looked for again as the end comes nearer. */
-  private *findCut(bytesAfter: number): Task {
-    if (bytesAfter >= this.askBelow) return
-    const leading = yield* askLeader(this.context.quorum, this.context.turns)
-    this.askBelow = leading === null ? bytesAfter / 16 : 0
-    if (leading !== null) this.log.follow(leading)
   }
 
   /**
    * There is no append only file yet, because it was just switched on in the configuration: loads the last
    * RDB file, which becomes its base. Redis would start empty, and save that.
    */
-  private *loadSaved(): Task {
+  private *loadSaved(load: PartsLoad): Task {
     const { store, logger } = this.context.server
     if (!this.context.files.existsNow(store.path('dbfilename'))) return
     logger.notice(`There is no append only file yet: it begins with the data of ${store.path('dbfilename')}`)
-    this.place = yield* loadRdb(this.context)
+    load.place = yield* loadRdb(this.context)
   }
 
-  private *open(manifest: Manifest, total: number): Task {
-    this.context.turns.begin()
-    const sizes = { total, last: this.last }
-    const error = yield* waitFor<string | null>(resume => this.aof.open(manifest, sizes, resume))
-    if (error !== null) throw new Fatal(error)
-  }
-
-  // The parts -----------------------------------------------------------------------------------------------
-
-  /** Loads all parts; returns their total size in bytes. */
-  private *loadParts({ base, incremental }: Manifest): Task<number> {
-    const parts = [...(base === null ? [] : [base]), ...incremental]
-    if (parts.length === 0) return 0
-    const { logger } = this.context.server
-    const startedAt = this.context.turns.clock.wallMs()
-    const sizes = parts.map(part => this.finder.sizeOf(part))
-    const load = { startedAt, totalBytes: sizes.reduce((a, b) => a + b), loadedBytes: 0 }
-    this.context.persistence.load = load
-    let total = 0
-    for (const [i, part] of parts.entries()) {
-      const since = this.context.turns.clock.wallMs()
-      // If the later parts are empty, this one may also have an incomplete end.
-      const mayBeTorn = sizes.slice(i + 1).every(size => size === 0)
-      const size = yield* this.loadPart(part, sizes[i]!, mayBeTorn, load)
-      total += size
-      if (part === incremental.at(-1)) this.last = size
-      const kind = part === base ? 'base' : 'incr'
-      logger.notice(`DB loaded from ${kind} file ${part.name}: ${secondsSince(this.context, since)} seconds`)
-    }
-    this.finder.adoptOldFile()
+  private keepSkipped(): void {
     const { directory } = this.aof.files
-    const files = parts.map(part => directory.file(part.name))
-    const unkept = this.hasSkipped ? this.context.persistence.keepSkipped(directory.stem, files) : null
+    const files = partsOf(this.manifest).map(part => directory.file(part.name))
+    const unkept = this.context.persistence.keepSkipped(directory.stem, files)
     if (unkept !== null) throw new Fatal(unkept)
-    logger.notice(`DB loaded from append only file: ${secondsSince(this.context, startedAt)} seconds`)
-    return total
   }
 
-  /** Loads one part; returns its size in bytes afterwards. */
-  private *loadPart(part: AofPart, size: number, mayBeTorn: boolean, load: LoadProgress): Task<number> {
+  /** The seal comes first: after a crash in between, it must not claim what was cut off. */
+  private *sealAndCut({ excess, sums }: PartsLoad): Task {
+    const { directory, seal } = this.aof.files
+    const size = excess?.sums.size ?? 0
+    if (excess !== null) this.shorten(excess)
+    for (const [name, each] of sums) seal.sums.set(name, each)
+    yield* waitFor(resume => seal.describe(directory, this.manifest, resume))
+    if (excess !== null) this.cut(excess, size - excess.valid)
+  }
+
+  private shorten({ part, sums, valid }: Excess): void {
+    const from = sums.before(valid)
+    const bytes = Buffer.alloc(valid - from.size)
+    const file = this.context.files.openNow(this.finder.pathOf(part), 'read')
+    file.readNow(bytes, from.size)
+    file.closeNow()
+    sums.cutTo({ size: valid, sum: crc32(bytes, from.sum) })
+  }
+
+  private cut({ part, valid, why }: Excess, bytes: number): void {
     const { name } = part
-    if (size === 0) return 0
-    const file = yield* openToRead(this.context, this.finder.pathOf(part))
-    if (file instanceof FileError) {
-      throw new Fatal(`Can't open the append-only file ${name} for reading: ${file.message}`)
-    }
-    const { engine, files, turns } = this.context
-    const path = files.resolve(this.finder.pathOf(part))
-    const loader = new AofLoader(engine, undefined, this.log)
-    const mayBeCut = mayBeTorn && !WRITTEN_WHOLE.test(name)
-    this.log.enter({ reader: () => new ReadingFile(turns, files, path) })
-    try {
-      yield* feedFile(this.context, file, loader, load, mayBeCut ? left => this.findCut(left) : undefined)
-      this.context.turns.begin()
-      const end = loader.finish()
-      this.log.leave(end.offset ?? (loader.image === null ? null : 0))
-      this.place = end.place
-      this.diverged = end.diverged
-      this.hasSkipped ||= loader.hasSkipped
-      this.offset = end.offset ?? this.offset
-      if (end.origin !== undefined) this.origin = end.origin
-      if (loader.image !== null) this.context.persistence.loaded(loader.image)
-      if (loader.done) return this.cutUncommitted(part, size, end.valid)
-      return end.torn ? this.cutTornEnd(part, size, end, mayBeTorn) : size
-    } catch (error) {
-      if (!(error instanceof AofError)) throw error
-      loader.discard()
-      reportAof(this.context.server.logger, name, error, this.repairOf(part, loader.valid, mayBeTorn))
-      throw new Fatal(null)
-    }
-  }
-
-  /** What to do about a part that is whole up to byte `valid`. Redis's own advice stays the last line. */
-  private repairOf(part: AofPart, valid: number, isLast: boolean): string {
-    const path = this.context.files.resolve(this.finder.pathOf(part))
-    if (valid === 0) {
-      return `Nothing in ${path} can be loaded. Put back a copy; or, to give it up, put an empty file there`
-    }
-    const gap = isLast ? '' : ', which the later parts may build on'
-    return (
-      `Put back a copy of the file. Or, to give up what follows byte ${valid}${gap}, run: ` +
-      `holdfast check-aof --fix ${path}`
-    )
-  }
-
-  /** Returns the size of the part afterwards. */
-  private cutUncommitted(part: AofPart, size: number, valid: number): number {
+    const { logger } = this.context.server
+    if (why === 'open transaction')
+      logger.warning(`Revert incomplete MULTI/EXEC transaction in AOF file ${name}`)
+    if (why !== 'uncommitted') logger.warning(`!!! Warning: short read while loading the AOF file ${name}!!!`)
     const kept = cutOff(this.context.files, this.finder.pathOf(part), valid)
     if (kept instanceof FileError) throw new Fatal(kept.message)
-    this.context.server.logger.warning(
-      `Quorum: the last ${size - valid} bytes of ${part.name} were never committed, and the leader goes on ` +
-        `without them. They are not loaded, and kept in ${kept}`,
-    )
-    return valid
-  }
-
-  /** Returns the size of the part afterwards. */
-  private cutTornEnd(
-    part: AofPart,
-    size: number,
-    { valid, openTransaction }: AofEnd,
-    isLast: boolean,
-  ): number {
-    const { name } = part
-    const { logger, store } = this.context.server
-    if (valid === 0 && WRITTEN_WHOLE.test(name)) throw new AofError('a base without any complete data', 0)
-    if (openTransaction) logger.warning(`Revert incomplete MULTI/EXEC transaction in AOF file ${name}`)
-    if (!isLast || !store.bool('aof-load-truncated')) {
-      logger.warning(`The append only file ${name} ends inside a command: it is whole up to byte ${valid}`)
-      logger.warning(this.repairOf(part, valid, isLast))
-      throw new Fatal(isLast ? unexpectedEnd(name) : 'Fatal error: the truncated file is not the last file')
+    if (why === 'uncommitted') {
+      return logger.warning(
+        `Quorum: the last ${bytes} bytes of ${name} were never committed, and the leader goes on ` +
+          `without them. They are not loaded, and kept in ${kept}`,
+      )
     }
-    logger.warning(`!!! Warning: short read while loading the AOF file ${name}!!!`)
-    this.finder.adoptOldFile()
-    const kept = cutOff(this.context.files, this.finder.pathOf(part), valid)
-    if (kept instanceof FileError) throw new Fatal(kept.message)
     logger.warning(`!!! Truncating the AOF ${name} at offset ${valid} !!!`)
-    logger.warning(`The ${size - valid} bytes that were cut off are kept in ${kept}`)
+    logger.warning(`The ${bytes} bytes that were cut off are kept in ${kept}`)
     logger.warning(`AOF ${name} loaded anyway because aof-load-truncated is enabled`)
-    return valid
   }
-}
 
-function unexpectedEnd(name: string): string {
-  return (
-    `Unexpected end of file reading the append only file ${name}. You can: ` +
-    '1) Make a backup of your AOF file, then use holdfast check-aof --fix <filename.manifest>. ' +
-    "2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart " +
-    'the server.'
-  )
+  // Damage --------------------------------------------------------------------------------------------------
+
+  /** @throws Damaged for what the seal shows before any part is read */
+  private checkSeal(): void {
+    const { context, manifest, seal } = this
+    const { directory, seal: file } = this.aof.files
+    const path = file.pathIn(directory)
+    const isLost = file.found === null && context.quorum.file.hadSeal && isMember(context)
+    const wrong = isLost ? 'it is missing' : typeof file.found === 'string' ? file.found : null
+    // Without any part the server knows that it lacks its data.
+    const mends = manifest !== EMPTY_MANIFEST && hasOtherCopies(context)
+    if (wrong !== null && mends) throw new Damaged(path, wrong, [])
+    if (wrong !== null && !isLost)
+      context.server.damage.found(path, wrong, 'The end of the append only file is loaded unverified.')
+    if (seal === null || manifest === EMPTY_MANIFEST) return
+    const decides = seal.changed === 'edited' && !isMember(context) && !context.replication.isReplica()
+    if (seal.changed !== undefined && mends && !decides)
+      throw new Damaged(path, `check-aof has noted there that the append only file was ${seal.changed}`, [])
+    const omission = omissionIn(manifest, seal)
+    if (omission === null) return
+    throw new Damaged(this.manifestPath, omission, [
+      `Put back a manifest that names ${sealedNames(seal).join(', ')}. If you have changed it on purpose, ` +
+        `run: holdfast check-aof --accept-edits ${context.files.resolve(this.manifestPath)}`,
+    ])
+  }
+
+  /** Whether an operator has put another append only file in the place of ours: no sealed part is left. */
+  private *isReplaced(): Task<boolean> {
+    const { context, seal } = this
+    if (seal === null || seal.changed !== undefined || hasOtherCopies(context)) return false
+    const named = partsOf(this.manifest)
+    if (named.length > 0 && !named.some(({ name }) => sealedNames(seal).includes(name))) return true
+    for (const name of sealedNames(seal)) {
+      const sealed = sealedOf(seal, name, '').at(-1)!
+      if (name === seal.last && sealed.size === 0) continue
+      if ((yield* compareFile(context.files, this.aof.files.directory.file(name), sealed)) === null)
+        return false
+    }
+    return true
+  }
+
+  /** Keeps the verified data in memory, for an operator who has to accept a loss. */
+  private *withhold(damaged: Damaged): Task {
+    const { aof, context, finder, manifestPath } = this
+    const { files, server } = context
+    reportDamage(context, damaged)
+    const isManifest = damaged.path === manifestPath
+    const manifest = isManifest ? finder.reconstruct() : this.manifest
+    const text = isManifest ? orNull(() => files.readNow(manifestPath)) : null
+    if (text !== null) server.parts.world.writeFile(manifestPath + EVIDENCE, text)
+    const part = partsOf(manifest).find(each => finder.pathOf(each) === damaged.path)
+    const name = isManifest ? aof.files.directory.manifestName : part?.name
+    if (name !== undefined) aof.files.repair.add(name, files.resolve(damaged.path))
+
+    const sealed = this.seal === null ? [] : sealedNames(this.seal).map(name => ({ name, seq: 0 }))
+    const load = new PartsLoad(context, finder, this.seal)
+    this.unload()
+    const isLoaded = yield* load.before(isManifest ? sealed : partsOf(manifest), damaged)
+    if (!isLoaded) this.unload()
+    server.replicationLog.reset(isLoaded ? load.offset : 0)
+    server.divergence.withhold()
+    aof.awaitData(manifest)
+  }
+
+  private unload(): void {
+    const { server, turns } = this.context
+    turns.begin()
+    emptyData(server)
+    while (server.keyspace.reclaim());
+  }
 }

@@ -1,19 +1,25 @@
 /**
  * Loads the RDB file when the server starts. If it cannot be loaded the process ends, as in Redis: starting
- * empty and saving that would destroy the file.
+ * empty and saving that would destroy the file. For damage, see `damaged-start.ts`.
  */
 
-import { orMissing } from '../../../shared/disk/attempt.ts'
+import { Crc64 } from '../../../shared/bytes/crc64.ts'
+import { attempt, orMissing } from '../../../shared/disk/attempt.ts'
 import { FileError, type OpenFile } from '../../../shared/ports/files.ts'
+import { EVIDENCE } from '../../engine/damage.ts'
 import { SESSIONS_FIELD } from '../../log/session-table.ts'
 import { noteWriter } from '../../persistence/file-dialect.ts'
 import { NOT_REGULAR } from '../../persistence/files/append-files.ts'
+import { damageIn } from '../../persistence/files/compare-file.ts'
+import { RunningSum } from '../../persistence/files/running-sum.ts'
 import { isInvalid, reportRdb } from '../../persistence/load-report.ts'
 import { RdbLoader } from '../../persistence/rdb-loader.ts'
 import type { StreamPlace } from '../../persistence/rdb-start.ts'
-import { RdbError } from '../../rdb/rdb-error.ts'
+import { emptyData } from '../../persistence/replace-data.ts'
+import { isDamage, RdbError } from '../../rdb/rdb-error.ts'
 import type { Task } from '../../scheduler/task.ts'
-import { feedFile, openToRead } from './feed-file.ts'
+import { Damaged, linesOf, reportDamage } from './damaged-start.ts'
+import { type FileTaker, feedFile, openToRead } from './feed-file.ts'
 import { removeKilledSaves } from './leftovers.ts'
 import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
 
@@ -26,6 +32,7 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
   removeKilledSaves(context.server, context.files)
   const { server, persistence, turns } = context
   const name = server.store.path('dbfilename')
+  let partial: RdbLoader | null = null
   try {
     const file = yield* openFile(context, name)
     if (file === null) return null
@@ -33,8 +40,20 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
     persistence.load = load
     turns.begin()
     const loader = RdbLoader.ofFile(server)
-    yield* feedFile(context, file, loader, load)
+    const sums = new RunningSum()
+    const taker: FileTaker = {
+      get taken() {
+        return loader.taken
+      },
+      push(bytes, off, len, sum) {
+        sums.add(bytes.subarray(off, off + len))
+        if (!loader.done) loader.push(bytes, off, len, sum)
+      },
+    }
+    partial = loader
+    yield* feedFile(context, file, taker, load)
     loader.finish()
+    persistence.saver.file.is(name, sums)
     const unkept = loader.skipped.count > 0 ? persistence.keepSkipped(name) : null
     if (unkept !== null) throw fatal(unkept)
     persistence.loaded(loader)
@@ -48,11 +67,55 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
     if (diverged !== undefined) server.divergence.restore(diverged)
     return loader.place()
   } catch (error) {
-    if (error instanceof FileError) throw fatal(error.message)
-    if (!(error instanceof RdbError)) throw error
-    reportRdb(server.logger, `The RDB file ${name}`, error)
-    throw isInvalid(error) ? fatal('Invalid argument') : new Fatal(null)
+    if (!(error instanceof FileError || error instanceof RdbError)) throw error
+    partial?.discard()
+    reportDamage(context, yield* explain(context, name, error))
+    withhold(context, context.files.resolve(name))
+    return null
   }
+}
+
+/** @throws Fatal unless the file is damaged */
+function* explain(context: LoadContext, name: string, error: FileError | RdbError): Task<Damaged> {
+  const advice = 'Put back a copy of the file; or move it away, to start without its data.'
+  if (error instanceof FileError) {
+    const what = damageIn(error)
+    if (what === null) throw fatal(error.message)
+    return new Damaged(name, what, [advice, fatal(error.message).message])
+  }
+  const lines = linesOf(log => reportRdb(log, `The RDB file ${name}`, error))
+  if (isInvalid(error)) lines.push(fatal('Invalid argument').message)
+  if (isDamage(error) || (yield* failsChecksum(context, name)))
+    return new Damaged(name, error.message, [advice, ...lines])
+  for (const line of lines) context.server.logger.warning(line)
+  throw new Fatal(null)
+}
+
+/** A flipped bit may look like a later version or a module's type. A file and its CRC64 have the CRC64 0. */
+function* failsChecksum(context: LoadContext, name: string): Task<boolean> {
+  const file = yield* openToRead(context, name)
+  if (file instanceof FileError) return false
+  const stated = Buffer.alloc(8)
+  const crc = new Crc64()
+  file.readNow(stated, Math.max(0, file.infoNow().size - stated.length))
+  const progress = { startedAt: 0, totalBytes: 0, loadedBytes: 0 }
+  yield* feedFile(
+    context,
+    file,
+    { taken: 0, push: (bytes, off, len) => crc.update(bytes, off, len) },
+    progress,
+  )
+  return stated.some(byte => byte !== 0) && crc.value() !== 0n
+}
+
+function withhold({ files, persistence, server, turns }: LoadContext, path: string): void {
+  turns.begin()
+  emptyData(server)
+  persistence.load = null
+  server.divergence.withhold(() => {
+    attempt(() => files.renameNow(path, path + EVIDENCE))
+    server.damage.mended(path)
+  })
 }
 
 /** Null when there is no such file. */

@@ -12,6 +12,7 @@ import type { ClusterMode } from '../cluster/cluster-mode.ts'
 import type { Listeners, NodePorts } from '../ports.ts'
 import type { Sessions } from '../sessions.ts'
 import type { Shutdown } from '../shutdown/shutdown.ts'
+import { awaitSuccessor } from './damaged-start.ts'
 import { AofLoad } from './load-aof.ts'
 import { Fatal, type LoadContext } from './load-context.ts'
 import { loadRdb } from './load-rdb.ts'
@@ -39,6 +40,7 @@ interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
 export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Task {
   const { server, replication, sessions } = parts
   const { store, logger } = server
+  const context = { ...parts, files: ports.files, threads: ports.threads }
   try {
     check(parts.clusterMode?.open() ?? null)
     yield* listen(parts, ports)
@@ -47,7 +49,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
     tellOfUnloaded(server, parts.persistence.aof.files, ports.files)
     if (hooks.beforeLoad !== undefined) check(yield* waitFor(hooks.beforeLoad))
     parts.graphFile.load()
-    yield* load({ ...parts, files: ports.files, threads: ports.threads })
+    yield* load(context)
     patience.cancel()
   } catch (error) {
     if (!(error instanceof Fatal || error instanceof FileError)) throw error
@@ -65,6 +67,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
   if (store.number('tls-port') > 0) logger.notice('Ready to accept connections tls')
   if (store.path('unixsocket') !== '') logger.notice('Ready to accept connections unix')
   hooks.ready?.()
+  if (!(yield* awaitSuccessor(context))) ports.process.exit(1)
 }
 
 function* listen(parts: Parts, ports: NodePorts): Task {
@@ -74,6 +77,8 @@ function* listen(parts: Parts, ports: NodePorts): Task {
   // Clients must neither see nor change incomplete data.
   server.setLoading(true)
   replication.takeRole()
+  const { directory, seal } = parts.persistence.aof.files
+  if (server.store.bool('appendonly')) seal.read(directory)
   check(quorum.load())
   gates.refresh()
   check(yield* waitFor(resume => listeners.open(resume)))

@@ -2,14 +2,17 @@
  * Which bytes come next in the append only file: those of the command log, with a file's header and the
  * annotations in between. It can go back to what was synced. The writer decides when they are written.
  */
+import type { Summed } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
-import type { LogPart } from '../../log/disk-backlog.ts'
 import { Annotations } from './annotations.ts'
+import { sumLine } from './part-check.ts'
 import type { Segment } from './segment.ts'
 
+/** A line with a checksum follows the turn in which the log has grown by this many bytes. */
+const SUMMED_BYTES = 64 * 1024
+
 /** A place in the current file: the bytes and annotations before it, and what had to be written next. */
-export interface FileMark {
-  readonly size: number
+export interface FileMark extends Summed {
   readonly taken: number
   readonly lead: Uint8Array
 }
@@ -19,25 +22,28 @@ export class AofCursor {
   written: number
   /** Of the current file, in bytes. */
   size: number
+  private sum: number
   private readonly server: Server
   private readonly origin: () => string | null
   private readonly annotations = new Annotations()
   /** The end of the log when it was last examined, between two commands. */
   private seen: number
-  private file: LogPart
-  private header: Uint8Array
+  private summedAt: number
+  private segment: Segment
   /** Must be written before the log's next byte: a header, an annotation. */
   private lead: Uint8Array
 
   /** @param origin the address of the primary that the log comes from, or null */
-  constructor(server: Server, origin: () => string | null, { at, file, size, header }: Segment) {
-    this.file = file
+  constructor(server: Server, origin: () => string | null, segment: Segment) {
+    const { at, header, sums } = segment
+    this.segment = segment
     this.written = at
-    this.size = size
+    this.size = sums.size
+    this.sum = sums.sum
     this.server = server
     this.origin = origin
     this.seen = at
-    this.header = header
+    this.summedAt = at
     this.lead = header
     server.replicationLog.differences = this.annotations
   }
@@ -53,6 +59,10 @@ export class AofCursor {
     const { keyspace, replicationLog, settings } = this.server
     const end = replicationLog.committed
     if (end === seen) return
+    if (seen - this.summedAt >= SUMMED_BYTES) {
+      this.summedAt = seen
+      annotations.checksum(seen)
+    }
     annotations.belongsTo(seen, replicationLog.replicated ? replicationLog.ancestry.branches : null)
     if (settings.aofTimestampEnabled) annotations.add(seen, keyspace.state.now)
     annotations.comesFrom(seen, this.origin())
@@ -70,9 +80,9 @@ export class AofCursor {
     if (end <= written) return end
     if (annotations.at > written) return Math.min(end, annotations.at)
     // The annotation precedes a header, unless part of that has already been written.
-    if (lead.length > 0 && lead !== this.header) return end
+    if (lead.length > 0 && lead !== this.segment.header) return end
     const annotation = annotations.take()
-    this.lead = Buffer.concat([annotation.line, lead])
+    this.lead = Buffer.concat([annotation.line ?? sumLine(this.sum), lead])
     this.written = annotation.end ?? written
     return end
   }
@@ -82,38 +92,43 @@ export class AofCursor {
     return this.hasLead ? this.lead : this.server.replicationLog.read(this.written, limit - this.written)
   }
 
-  /** That many bytes of the last `peek` are in the file. */
+  /** That many bytes of the last `peek` are in the file, and in its sums. */
   advance(bytes: number): void {
     const { onDisk, recorded, replicated } = this.server.replicationLog
     if (this.hasLead) this.lead = this.lead.subarray(bytes)
     else {
-      if (replicated && recorded) onDisk.add(this.file, this.size, this.written, bytes)
+      if (replicated && recorded) onDisk.add(this.segment.readable, this.size, this.written, bytes)
       this.written += bytes
     }
-    this.size += bytes
+    this.goToEnd()
+  }
+
+  /** Moves past all that the file has. */
+  goToEnd(): void {
+    this.size = this.segment.sums.size
+    this.sum = this.segment.sums.sum
   }
 
   /** Goes on in another file. */
-  enter({ file, size, header }: Segment): void {
-    this.file = file
-    this.size = size
-    this.header = header
-    this.lead = header
+  enter(segment: Segment): void {
+    this.segment = segment
+    this.lead = segment.header
+    this.goToEnd()
   }
 
   mark(): FileMark {
-    return { size: this.size, taken: this.annotations.taken, lead: this.lead }
+    return { size: this.size, sum: this.sum, taken: this.annotations.taken, lead: this.lead }
   }
 
   /** The end of what is synced of a file that has just been entered. */
-  firstMark({ size, unsynced, header }: Segment): FileMark {
+  firstMark({ sums, unsynced, header }: Segment): FileMark {
     const lead = unsynced.length === 0 ? header : Buffer.concat([unsynced, header])
-    return { size: size - unsynced.length, taken: this.annotations.taken, lead }
+    return { ...sums.durable, taken: this.annotations.taken, lead }
   }
 
   /** The file was cut back to a mark. */
-  rewind({ size, taken, lead }: FileMark): void {
-    this.size = size
+  rewind({ taken, lead }: FileMark): void {
+    this.goToEnd()
     this.annotations.rewind(taken)
     this.lead = lead
   }

@@ -12,10 +12,15 @@
  * directory, or one that is newer than what the server started from. Redis removes its files when the new one
  * is complete; here they stay, with their manifest under another name next to them.
  */
-import { latin1 } from '../../../shared/bytes/text.ts'
+
+import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { utf8 } from '../../../shared/config/split-args.ts'
+import type { Files } from '../../../shared/ports/files.ts'
 import type { Server } from '../../engine/server.ts'
+import type { Turns } from '../../scheduler/turns.ts'
 import type { Disk, NewFile } from '../disk.ts'
+import { RunningSum } from '../files/running-sum.ts'
+import { AofRepair } from './aof-repair.ts'
 import { type AppendDisk, type AppendFile, Refused } from './append-disk.ts'
 import {
   type AofPart,
@@ -29,6 +34,8 @@ import {
 } from './manifest.ts'
 import { AofDirectory, draftManifest } from './manifest-file.ts'
 import { type FoundPart, numberedAbove, partsAmong, unnamed } from './part-names.ts'
+import { SealFile } from './seal-file.ts'
+import type { GrowingPart } from './segment.ts'
 
 /** An incremental file that is not in any manifest yet. */
 interface FreshPart {
@@ -36,9 +43,20 @@ interface FreshPart {
   readonly file: AppendFile
 }
 
+export interface FileParts {
+  /** Writes manifests, which must not wait for a base. */
+  readonly manifests: Disk
+  readonly appendDisk: AppendDisk
+  readonly system: { readonly turns: Turns; readonly files: Files; readonly bootId: string }
+}
+
 export class AofFiles {
   readonly directory: AofDirectory
+  readonly seal: SealFile
+  readonly repair: AofRepair
   manifest: Manifest
+  /** What the manifest on disk contains; null while that is uncertain. */
+  manifestBytes: Uint8Array | null = null
   /** At start: the existing append only file is older than what is loaded instead; see `outdate`. */
   isOutdated: boolean
   private readonly server: Server
@@ -63,7 +81,9 @@ export class AofFiles {
   /** Called when old parts have been removed. */
   private readonly cleaned: () => void
 
-  constructor(server: Server, manifests: Disk, appendDisk: AppendDisk, cleaned: () => void) {
+  constructor(server: Server, { manifests, appendDisk, system }: FileParts, cleaned: () => void) {
+    this.seal = new SealFile(server, system.turns, system.files, system.bootId)
+    this.repair = new AofRepair(server, system.turns, system.files, this)
     this.directory = new AofDirectory(server.store)
     this.manifest = EMPTY_MANIFEST
     this.server = server
@@ -98,8 +118,16 @@ export class AofFiles {
   found(manifest: Manifest): void {
     this.manifest = manifest
     this.known = !this.isOutdated
+    const text = this.appendDisk.textNow(this.directory.file(this.directory.manifestName))
+    if (typeof text === 'string') this.manifestBytes = latin1Bytes(text)
     // Left by a process that ended after it had saved its first manifest.
     if (manifest.base !== null || manifest.incremental.length > 0) this.removePlan()
+  }
+
+  /** An incremental file that is about to be written to. */
+  growing(name: string, file: AppendFile, sums: RunningSum = new RunningSum()): GrowingPart {
+    this.seal.sums.set(name, sums)
+    return { file, sums, readable: this.repair.readable(name, sums) }
   }
 
   /** Whether the next rewrite creates it in another directory. */
@@ -149,6 +177,7 @@ export class AofFiles {
   /** Stops using the files, so that another server may have them. */
   leave(): void {
     this.forget()
+    this.seal.close()
     this.appendDisk.disclaim()
   }
 
@@ -338,6 +367,7 @@ export class AofFiles {
     if (this.drafted?.manifest !== manifest || this.drafted.file.error !== null) this.dropDraft()
     const file = this.drafted?.file ?? draftManifest(this.manifests, this.directory, manifest)
     this.drafted = null
+    this.manifestBytes = null
     file.commit(error => {
       this.saving = false
       if (error === null) {
@@ -351,6 +381,8 @@ export class AofFiles {
           this.appendDisk.remove(this.directory.file(this.directory.outdatedName), () => {})
         this.isOutdated = false
         if (this.planned !== null) this.removePlan()
+        this.manifestBytes = printManifest(manifest)
+        if (this.server.store.bool('appendonly')) this.seal.describe(this.directory, manifest)
       }
       done(error)
     })
@@ -365,12 +397,14 @@ export class AofFiles {
     if (history.length === 0 || store.bool('aof-disable-auto-gc')) return
     this.cleaning = true
     let left = history.length
+    const gone = (): void => {
+      if (--left === 0) this.forgetHistory()
+    }
     for (const { name } of history) {
+      this.seal.sums.delete(name)
+      if (this.repair.setAside(name, gone)) continue
       logger.notice(`Removing the history file ${name} in the background`)
-      this.appendDisk.remove(this.directory.file(name), () => {
-        left--
-        if (left === 0) this.forgetHistory()
-      })
+      this.appendDisk.remove(this.directory.file(name), gone)
     }
   }
 

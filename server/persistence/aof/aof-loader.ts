@@ -28,6 +28,7 @@ import { writtenAt } from './annotations.ts'
 import { AofError, badFormat } from './aof-error.ts'
 import { AofReader, type EntryTaker } from './aof-reader.ts'
 import type { LoadedLog } from './loaded-log.ts'
+import { PartCheck } from './part-check.ts'
 import { readDiverged, readOffset, readOrigin, readPlace } from './place-line.ts'
 
 /** The state of a file at its end. */
@@ -36,6 +37,8 @@ export interface AofEnd {
   readonly valid: number
   /** More bytes follow: the beginning of a command or transaction (`torn-end.ts`), or zeros. */
   readonly torn: boolean
+  /** How it falls short of what the seal says, or null. */
+  readonly shortfall: string | null
   /** It is a transaction without its EXEC. */
   readonly openTransaction: boolean
   /** The position of the data in the replication history, if the file ends with it. */
@@ -62,7 +65,7 @@ const nowhere: Transport = {
 }
 
 export class AofLoader implements EntryTaker {
-  /** See `FileTaker`. True when the rest was written after `until`, or is to be cut (`LoadedLog.cutAt`). */
+  /** True when the rest was written after `until`, or is to be cut (`LoadedLog.cutAt`). */
   done: boolean
   /** The loader of the RDB image, if the file begins with one. */
   image: RdbLoader | null
@@ -71,6 +74,7 @@ export class AofLoader implements EntryTaker {
   /** With `until`: the first timestamp, or 0; and whether commands come before it. */
   firstTimestamp = 0
   hasUndated = false
+  readonly check: PartCheck
   private readonly engine: Engine
   private readonly client: Client
   /** The first bytes of the file, until its form is known. */
@@ -93,8 +97,14 @@ export class AofLoader implements EntryTaker {
   private offset: number
   private validOffset: number
 
-  constructor(engine: Engine, until = Number.POSITIVE_INFINITY, log: LoadedLog | null = null) {
+  constructor(
+    engine: Engine,
+    until = Number.POSITIVE_INFINITY,
+    log: LoadedLog | null = null,
+    check = new PartCheck(),
+  ) {
     const { server } = engine
+    this.check = check
     this.log = log
     this.done = false
     this.until = until
@@ -128,10 +138,17 @@ export class AofLoader implements EntryTaker {
   }
 
   /**
-   * Loads the next bytes of the file, `chunk[off, off + len)`; see `FileTaker`.
+   * Loads the next bytes of the file, `chunk[off, off + len)`; see `FileTaker`. Once it is `done`, they only
+   * serve to verify the earlier ones.
    * @throws AofError
    */
   push(chunk: Uint8Array, off: number, len: number, sum?: Crc64): void {
+    this.check.enter(chunk.subarray(off, off + len))
+    if (!this.done) this.parse(chunk, off, len, sum)
+    this.check.leave()
+  }
+
+  private parse(chunk: Uint8Array, off: number, len: number, sum?: Crc64): void {
     const end = off + len
     let from = off
     if (this.head !== null) {
@@ -158,6 +175,7 @@ export class AofLoader implements EntryTaker {
     const { image } = this
     if (image !== null && !image.done) this.guard(() => image.finish())
     this.reader.finish()
+    const shortfall = this.check.finish()
     this.log?.reach(this.valid, this.validOffset)
     const torn = this.valid < this.reader.size
     const { diverged, origin, place, queue, valid } = this
@@ -165,6 +183,7 @@ export class AofLoader implements EntryTaker {
     return {
       valid,
       torn,
+      shortfall,
       openTransaction: queue !== null,
       place: torn ? null : place,
       origin,
@@ -254,6 +273,7 @@ export class AofLoader implements EntryTaker {
   }
 
   takeAnnotation(line: Args, end: number): void {
+    this.check.annotation(line, this.reader.at, end)
     const time = this.until === Number.POSITIVE_INFINITY ? 0 : writtenAt(line)
     if (this.firstTimestamp === 0) this.hasUndated = this.commandsTaken > 0
     this.firstTimestamp ||= time

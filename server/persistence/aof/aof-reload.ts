@@ -3,13 +3,16 @@
  * has written them, then what is logged but not written yet. If the file is off, or waits for its first
  * rewrite, the existing files are loaded. No client is served meanwhile.
  */
+
 import type { Engine } from '../../engine/engine.ts'
 import type { Disk } from '../disk.ts'
 import { reportAof } from '../load-report.ts'
+import { emptyData } from '../replace-data.ts'
 import { AofError } from './aof-error.ts'
 import type { AofFiles } from './aof-files.ts'
 import { AofLoader } from './aof-loader.ts'
 import type { AofWriter } from './aof-writer.ts'
+import { partsOf } from './manifest.ts'
 
 /** A part of the file, and how many of its bytes are valid. */
 interface WrittenPart {
@@ -32,8 +35,7 @@ export interface AofPosition {
 export function positionOf(files: AofFiles, writer: AofWriter | null, logEnd: number): AofPosition | string {
   const manifest = writer === null ? files.onDisk() : files.manifest
   if (typeof manifest === 'string') return manifest
-  const { base, incremental } = manifest
-  const all = [...(base === null ? [] : [base]), ...incremental]
+  const all = partsOf(manifest)
   if (all.length === 0) return 'there is none'
   const parts = all.map((part, i) => {
     const size = i === all.length - 1 ? writer?.size : undefined
@@ -44,13 +46,10 @@ export function positionOf(files: AofFiles, writer: AofWriter | null, logEnd: nu
 
 /** Returns null, or why it failed, which has been logged. */
 export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPosition): string | null {
-  const { clients, keyspace, replicationLog, logger } = engine.server
+  const { clients, replicationLog, logger } = engine.server
   const { current } = clients
   engine.server.setLoading(true)
-  keyspace.state.events.asOneFlush(() => keyspace.flushAll())
-  engine.server.scripts.functions().adopt(null)
-  engine.server.metadata.replace([])
-  engine.server.sessionTable.replace()
+  emptyData(engine.server)
   let loader: AofLoader | null = null
   let name = ''
   try {

@@ -209,8 +209,9 @@ export class AofRewrite {
     this.manifest = withBase(this.manifest, directory.stem, form, this.kind !== 'alone')
     if (this.file !== null) {
       const header = headerOf(replicationLog, streamDb())
-      const unsynced = writeFirstLines(this.file, replicationLog, origin(), streamDb())
-      const start = { file: this.file, at: replicationLog.end, header, size: unsynced.length, unsynced }
+      const part = files.growing(this.manifest.incremental.at(-1)!.name, this.file)
+      const unsynced = writeFirstLines(part, replicationLog, origin(), streamDb())
+      const start = { ...part, at: replicationLog.end, header, unsynced }
       this.events.began({ ...start, ...this.entrance() })
     }
     if (this.kind !== 'start') logger.notice('Background append only file rewriting started')
@@ -224,6 +225,8 @@ export class AofRewrite {
     const when = this.kind === 'start' ? ' on server start' : ''
     this.parts.server.logger.notice(`Created AOF base file ${this.manifest.base!.name}${when}`)
     this.based = true
+    const { bytesWritten: size, sum } = this.base!
+    this.parts.files.seal.sums.set(this.manifest.base!.name, { size, sum })
     this.nameBase()
   }
 

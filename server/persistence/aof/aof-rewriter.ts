@@ -120,8 +120,8 @@ export class AofRewriter implements Walker {
   }
 
   mayBegin(): boolean {
-    const { keyspace, logger, shuttingDown } = this.server
-    if (this.running !== null || this.aof.isNaming) return false
+    const { damage, keyspace, logger, shuttingDown } = this.server
+    if (this.running !== null || this.aof.isNaming || damage.withholdsData) return false
     const urgency = shuttingDown ? 'shutdown' : this.rank === Rank.base ? 'no file' : null
     if (!this.history.limit(keyspace.state.now, logger, urgency)) return false
     // To ride on the walk of a full sync, it needs its incremental file before that begins.
@@ -156,8 +156,8 @@ export class AofRewriter implements Walker {
   private readonly mayWalk = (): boolean => {
     const { loading, shuttingDown } = this.server
     if (this.received() !== null) return true
-    // A shutdown waits for the first base, so that rewrite may still begin.
-    const ending = shuttingDown && this.aof.state !== 'starting'
+    // A shutdown waits for the first base and for a repair, so those rewrites may still begin.
+    const ending = shuttingDown && this.aof.state !== 'starting' && !this.aof.files.repair.isDue
     return !ending && (!loading || this.aof.atStart) && this.parts.snapshots.admits(this)
   }
 

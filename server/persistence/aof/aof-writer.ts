@@ -14,12 +14,15 @@
  * reason, and the log keeps the unwritten bytes. After a failed sync it is unknown what the system has kept:
  * what the log still has is written again; otherwise `suspect` asks for a new base.
  */
+
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { Server } from '../../engine/server.ts'
 import type { CommandLog, LogReader } from '../../log/command-log.ts'
 import { AofCursor, type FileMark } from './aof-cursor.ts'
 import { type AppendFile, SUPERSEDED } from './append-disk.ts'
+import { sumLine } from './part-check.ts'
 import { divergedLine } from './place-line.ts'
+import type { SealFile } from './seal-file.ts'
 import type { Segment } from './segment.ts'
 import { WriteFailures } from './write-failures.ts'
 
@@ -64,6 +67,7 @@ export class AofWriter implements LogReader {
   private readonly server: Server
   private readonly replicationLog: CommandLog
   private readonly events: WriterEvents
+  private readonly seal: SealFile
   private segment: Segment
   private next: Segment | null
   private readonly cursor: AofCursor
@@ -82,7 +86,7 @@ export class AofWriter implements LogReader {
   private flushing: Flush | null
   private gone: boolean
 
-  constructor(server: Server, events: WriterEvents, segment: Segment) {
+  constructor(server: Server, events: WriterEvents, seal: SealFile, segment: Segment) {
     const { replicationLog } = server
     this.offset = segment.at
     this.durable = segment.at
@@ -92,6 +96,7 @@ export class AofWriter implements LogReader {
     this.server = server
     this.replicationLog = replicationLog
     this.events = events
+    this.seal = seal
     this.segment = segment
     this.next = null
     this.cursor = new AofCursor(server, events.origin, segment)
@@ -196,6 +201,8 @@ export class AofWriter implements LogReader {
       }
     }
     this.work()
+    const isIdle = !this.writing && !this.syncing && !this.gone && this.error === null
+    if (isIdle && this.server.confirmation.quorumSyncs && this.seal.isBehind) this.sync()
   }
 
   /**
@@ -226,13 +233,17 @@ export class AofWriter implements LogReader {
     if (this.server.confirmation.popsGoFirst || !this.file.isDiskSyncing()) this.writeAtOnce()
   }
 
-  /** Writes everything logged so far, followed by `line`; false if that is not possible at once. */
+  /** Writes everything logged so far, a checksum and `line`; false if that is not possible at once. */
   close(line: Uint8Array): boolean {
     this.writeAtOnce()
     if (this.writing || this.syncing || this.gone || this.turning || this.waiting > 0) return false
-    const written = this.segment.file.writeWholeNow(line)
-    if (written) this.cursor.size += line.length
-    return written
+    const { file, sums } = this.segment
+    const lines = Buffer.concat([sumLine(sums.sum), line])
+    if (this.rewinding || !file.writeWholeNow(lines)) return false
+    sums.add(lines)
+    this.cursor.goToEnd()
+    this.seal.writeNow()
+    return true
   }
 
   private markDivergence(): void {
@@ -244,7 +255,7 @@ export class AofWriter implements LogReader {
   private writeAtOnce(): void {
     this.cursor.annotate()
     if (this.writing || this.syncing || this.gone || this.error !== null) return
-    const { file } = this.segment
+    const { file, sums } = this.segment
     const { clock, observe } = this.server.parts
     const start = this.written
     let left = AT_ONCE_MAX
@@ -255,11 +266,14 @@ export class AofWriter implements LogReader {
       observe.aofWrite((clock.monotonicUs() - before) / 1e6)
       const written = typeof result === 'number' ? result : 0
       if (written < bytes.length) {
-        return this.cutOff(written, bytes.length, typeof result === 'string' ? result : null)
+        this.seal.writeNow()
+        return this.cutOff(written, bytes, typeof result === 'string' ? result : null)
       }
+      sums.add(bytes)
       this.accept(written)
       left -= written
     }
+    if (left < AT_ONCE_MAX) this.seal.writeNow()
     if (this.written > start) this.events.progress()
   }
 
@@ -336,13 +350,21 @@ export class AofWriter implements LogReader {
       this.writing = false
       if (this.gone) return
       observe.aofWrite((clock.monotonicUs() - before) / 1e6)
-      if (written < piece.length) this.cutOff(written, piece.length, error)
-      else {
+      if (written < piece.length) return this.cutOff(written, piece, error)
+      this.segment.sums.add(piece)
+      this.afterSeal(() => {
+        this.writing = false
         if (!this.always && !this.syncing) this.file.keepReserve()
         this.accept(written)
         this.recovered(null, this.failures.sync)
-      }
+      })
     })
+  }
+
+  /** Nothing else is written until the seal has the file's new end, nor after that until `next` allows it. */
+  private afterSeal(next: () => void): void {
+    this.writing = true
+    this.seal.write(() => this.gone || next())
   }
 
   private accept(bytes: number): void {
@@ -374,13 +396,13 @@ export class AofWriter implements LogReader {
   }
 
   /** After a partial write: cuts off the incomplete part. */
-  private cutOff(written: number, expected: number, error: string | null): void {
+  private cutOff(written: number, bytes: Uint8Array, error: string | null): void {
     const isNew = this.failures.write === null
     this.failures.write = error ?? FULL
     const complaint =
       error !== null
         ? `Error writing to the AOF file: ${error}`
-        : `Short write while writing to the AOF file: (nwritten=${written}, expected=${expected})`
+        : `Short write while writing to the AOF file: (nwritten=${written}, expected=${bytes.length})`
     if (written === 0) {
       this.failed(complaint, isNew)
       return
@@ -394,6 +416,8 @@ export class AofWriter implements LogReader {
       if (refusal !== null) {
         this.server.logger.warning(`Could not remove a short write from the append only file: ${refusal}`)
         // So the part remains, and the rest will follow it.
+        this.segment.sums.add(bytes.subarray(0, written))
+        this.seal.writeNow()
         this.accept(written)
       }
       this.failed(complaint, isNew)
@@ -407,7 +431,7 @@ export class AofWriter implements LogReader {
     this.syncedAt = this.server.keyspace.state.now
     const beganUs = this.server.parts.clock.monotonicUs()
     const release = next?.at === written ? next.approach?.() : undefined
-    this.segment.file.sync(error => {
+    this.seal.syncWith(this.segment.file, error => {
       this.syncing = false
       if (!this.gone) this.syncEnded(error, written, mark, beganUs)
       release?.()
@@ -427,6 +451,8 @@ export class AofWriter implements LogReader {
     assert(written >= this.durable, 'what is synced stays synced')
     this.durable = written
     this.synced = mark
+    this.segment.sums.durable = mark
+    this.seal.write()
     this.recovered(this.failures.write, null)
   }
 
@@ -438,7 +464,11 @@ export class AofWriter implements LogReader {
     if (!this.rewinding) return
     this.cursor.written = this.durable
     this.target = this.durable
-    this.writing = true
+    this.segment.sums.cutTo(this.synced)
+    this.afterSeal(() => this.rewind())
+  }
+
+  private rewind(): void {
     this.segment.file.truncate(this.synced.size, refusal => {
       this.writing = false
       if (this.gone) return

@@ -1,34 +1,26 @@
 /** The append only file as a whole: whether it is on, its files, its writer, its rewriter. */
+
 import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { Server } from '../../engine/server.ts'
 import type { LogFile } from '../../log/confirmation.ts'
-import type { Disk } from '../disk.ts'
+import type { RunningSum } from '../files/running-sum.ts'
 import { savePoints } from '../rdb-saver.ts'
 import type { StreamPlace } from '../rdb-start.ts'
-import { AofFiles } from './aof-files.ts'
+import { AofFiles, type FileParts } from './aof-files.ts'
 import { type AofPosition, positionOf } from './aof-reload.ts'
 import type { RewriteKind } from './aof-rewrite.ts'
 import { AofRewriter, type AofState, type RewriterParts, type Rewritten } from './aof-rewriter.ts'
 import { AofWriter } from './aof-writer.ts'
 import type { Opened } from './append-disk.ts'
 import { FlushDelay } from './flush-delay.ts'
-import { type Manifest, withIncremental } from './manifest.ts'
+import { EMPTY_MANIFEST, type Manifest, withIncremental } from './manifest.ts'
 import { placeLine } from './place-line.ts'
 import { continuing, type Segment } from './segment.ts'
 
 /** `disk` writes bases. */
-interface AofParts extends RewriterParts {
-  /** Writes manifests, which must not wait for a base. */
-  readonly manifests: Disk
+interface AofParts extends RewriterParts, FileParts {
   /** The snapshot has ended, or writes have to be refused or allowed again. */
   changed(): void
-}
-
-/** Sizes in bytes of the parts found at start. */
-interface AofSizes {
-  /** Of all parts, and of the last incremental one. */
-  readonly total: number
-  readonly last: number
 }
 
 export class Aof implements LogFile, Rewritten {
@@ -53,7 +45,7 @@ export class Aof implements LogFile, Rewritten {
   constructor(server: Server, parts: AofParts) {
     this.state = 'off'
     this.flushDelay = new FlushDelay(server)
-    this.files = new AofFiles(server, parts.manifests, parts.appendDisk, () => {
+    this.files = new AofFiles(server, parts, () => {
       if (this.rewriter.scheduled) parts.wake()
     })
     this.rewriter = new AofRewriter(server, parts, this)
@@ -67,6 +59,7 @@ export class Aof implements LogFile, Rewritten {
     this.refused = false
     this.onStarted = null
     server.confirmation.file = this
+    server.damage.keepers.push(() => this.files.repair.kept(() => this.state === 'on' && !this.files.moves))
     server.replicationLog.onReset.push(() => this.replaced())
     server.store.onPrepare(['appendonly'], () => this.prepareSwitch(), { last: true })
     server.store.onChange('aof-disable-auto-gc', () => {
@@ -81,12 +74,17 @@ export class Aof implements LogFile, Rewritten {
     return this.onStarted !== null
   }
 
+  /** See `awaitData`. */
+  get awaitsData(): boolean {
+    return this.server.damage.withholdsData
+  }
+
   /** Size of all parts in use, in bytes. */
   get size(): number {
     return this.settled + (this.writer === null ? 0 : this.writer.sizeBefore + this.writer.size)
   }
 
-  /** That size after the last rewrite, or at start. */
+  /** That size after the last rewrite; after a start, that of the base. */
   get baseSize(): number {
     return this.sizeAtRewrite
   }
@@ -150,10 +148,10 @@ export class Aof implements LogFile, Rewritten {
   // On and off ----------------------------------------------------------------------------------------------
 
   /**
-   * Starts with the parts that were found and loaded, or without any. Calls `done` when writes go to a file,
-   * or with the reason why they cannot.
+   * Starts with the parts that were loaded, which have these sums, or without any. Calls `done` when writes
+   * go to a file, or with the reason why they cannot.
    */
-  open(manifest: Manifest, sizes: AofSizes, done: (error: string | null) => void): void {
+  open(manifest: Manifest, loaded: readonly RunningSum[], done: (error: string | null) => void): void {
     const { files } = this
     const { replicationLog, logger } = this.server
     files.found(manifest)
@@ -171,20 +169,23 @@ export class Aof implements LogFile, Rewritten {
     const opened: Opened = (file, error) => {
       if (file === null) return done(`Can't open the append-only file ${name}: ${error}`)
       logger.notice(`${known ? 'Opening' : 'Creating'} AOF incr file ${name} on server start`)
+      const part = files.growing(name, file, known ? loaded.at(-1) : undefined)
       const named = (error: string | null): void => {
         if (error !== null) return done(`Error trying to write the AOF manifest: ${error}`)
         this.state = 'on'
-        this.settled = sizes.total - sizes.last
-        this.sizeAtRewrite = sizes.total
+        this.settled = loaded.reduce((total, { size }) => total + size, 0) - part.sums.size
+        // Not the whole size, or a server that restarts before each doubling would never rewrite.
+        this.sizeAtRewrite = manifest.base === null ? 0 : loaded[0]!.size
         // After our own writes the stream selects its database again; a primary's stream continues in the one
         // it was in.
         replicationLog.selected = -1
-        this.startWriter(continuing(file, sizes.last, replicationLog, this.parts.streamDb()))
+        this.startWriter(continuing(part, replicationLog, this.parts.streamDb()))
+        files.seal.write()
         files.clean()
         done(null)
       }
       if (!known) return files.save(next, named)
-      if (sizes.last === 0) return named(null)
+      if (part.sums.size === 0) return named(null)
       // A killed process leaves bytes that are not synced. If they are lost, nothing may follow the hole.
       file.sync(failure => {
         if (failure === null) return named(null)
@@ -198,6 +199,14 @@ export class Aof implements LogFile, Rewritten {
     const path = files.directory.file(name)
     if (known) this.parts.appendDisk.open(path, opened)
     else this.parts.appendDisk.make(path, opened)
+  }
+
+  /** Starts with damaged parts. They stay as they are until the server has data that it may serve. */
+  awaitData(manifest: Manifest): void {
+    this.files.found(manifest)
+    this.files.repair.keepsAll = true
+    this.state = 'starting'
+    this.rewriter.scheduled = true
   }
 
   /** Prepares CONFIG SET appendonly. */
@@ -227,6 +236,7 @@ export class Aof implements LogFile, Rewritten {
     this.rewriter.abort()
     this.rewriter.dropPayload()
     this.files.dropPrepared()
+    this.files.repair.settle(EMPTY_MANIFEST)
     this.state = 'off'
     this.rewriter.scheduled = false
     this.letGoOf(writer)
@@ -256,6 +266,7 @@ export class Aof implements LogFile, Rewritten {
     for (const client of this.server.clients.byId.values()) client.logged = 0
     for (const writer of this.retiring) writer.abandon()
     this.retiring.clear()
+    this.files.repair.keepsAll &&= this.awaitsData
     if (this.state === 'off') return
     const { writer } = this
     this.rewriter.abort()
@@ -271,7 +282,7 @@ export class Aof implements LogFile, Rewritten {
   private startWriter(segment: Segment): void {
     const { origin } = this.parts
     const events = { progress: () => this.tell(), syncsPaused: () => this.syncsPaused(), origin }
-    this.writer = new AofWriter(this.server, events, segment)
+    this.writer = new AofWriter(this.server, events, this.files.seal, segment)
     this.server.replicationLog.mode({ recorded: true })
   }
 
@@ -319,7 +330,8 @@ export class Aof implements LogFile, Rewritten {
     writer?.tick()
     this.tell()
     this.server.confirmation.tick(this.server.keyspace.state.now)
-    if (this.suspect && rewriter.running === null && writer?.error === null) rewriter.scheduled = true
+    const needsBase = this.suspect || this.files.repair.isDue
+    if (needsBase && rewriter.running === null && writer?.error === null) rewriter.scheduled = true
     if (!rewriter.scheduled && this.state === 'on' && writer?.file.isRemoved() && rewriter.mayBegin()) {
       this.server.logger.warning(
         `The append only file in ${this.files.directory.path} was removed while it was written to: ` +
@@ -369,6 +381,7 @@ export class Aof implements LogFile, Rewritten {
     this.sizeAtRewrite = this.size
     if (this.state === 'starting') this.state = 'on'
     this.files.clean()
+    this.files.repair.settle(this.files.manifest)
   }
 
   /** Switching the file on has failed: schedules another attempt. */

@@ -8,8 +8,6 @@
  * they return: for results that are needed before a client gets its reply.
  */
 
-import type { LogPart } from '../../log/disk-backlog.ts'
-
 /** The reason why something was impossible. */
 export class Refused {
   readonly reason: string
@@ -20,7 +18,7 @@ export class Refused {
 }
 
 /** A file that grows at its end. */
-export interface AppendFile extends LogPart {
+export interface AppendFile {
   /** Appends `bytes`, which must not change until `done`. Possibly only some of them are written. */
   write(bytes: Uint8Array, done: (written: number, error: string | null) => void): void
   /**

@@ -33,6 +33,11 @@ export const EMPTY_MANIFEST: Manifest = {
   incrementalSeq: 0,
 }
 
+/** Those in use, in the order in which they are loaded. */
+export function partsOf({ base, incremental }: Manifest): AofPart[] {
+  return [...(base === null ? [] : [base]), ...incremental]
+}
+
 /** A line that cannot be parsed. */
 export class ManifestError extends Error {
   /** The first line is 1. */

@@ -7,6 +7,7 @@
  * has its incremental file, which has to begin exactly there. It does not wait long: a replica with a bad
  * disk is still a copy in memory, and the primary's walk may feed others too.
  */
+import { crc32 } from '../../../shared/bytes/crc32.ts'
 import type { Server } from '../../engine/server.ts'
 import type { DraftDisk, DraftFile } from '../disk.ts'
 import { isOurDialect } from '../file-dialect.ts'
@@ -24,6 +25,7 @@ const LOOK_MAX_MS = 1000
 export class ReceivedBase implements WrittenImage {
   readonly isWalking = false
   bytesWritten = 0
+  sum = 0
   isClosing = false
   private readonly server: Server
   private readonly file: DraftFile
@@ -53,6 +55,7 @@ export class ReceivedBase implements WrittenImage {
     if (this.over) return
     this.file.write(bytes, bytes.length)
     this.bytesWritten += bytes.length
+    this.sum = crc32(bytes, this.sum)
   }
 
   /** The payload has replaced the data. */

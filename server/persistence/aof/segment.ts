@@ -1,21 +1,28 @@
 /** An incremental file as the writer sees it, and what precedes the log's bytes in it. */
+
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { CommandLog } from '../../log/command-log.ts'
+import type { LogPart } from '../../log/disk-backlog.ts'
+import type { RunningSum } from '../files/running-sum.ts'
 import type { AppendFile } from './append-disk.ts'
 import { historyLine, offsetLine, originLine } from './place-line.ts'
 
 const NOTHING = new Uint8Array(0)
 
-/** A file that part of the log is written to. */
-export interface Segment {
+export interface GrowingPart {
   readonly file: AppendFile
+  /** Of the bytes that it has. */
+  readonly sums: RunningSum
+  readonly readable: LogPart
+}
+
+/** A file that part of the log is written to. */
+export interface Segment extends GrowingPart {
   /** Log offset of its first byte after the header. */
   readonly at: number
   /** Written before the log's bytes: see `headerOf`. */
   readonly header: Uint8Array
-  /** Its current size in bytes. */
-  readonly size: number
-  /** The last of those bytes, which are not synced yet: a failed sync may lose them. */
+  /** Its last bytes, which are not synced yet: a failed sync may lose them. */
   readonly unsynced: Uint8Array
   /**
    * Called if the previous file needs one more sync, to prepare `enter` meanwhile: writes wait for both.
@@ -43,7 +50,7 @@ export function headerOf(log: CommandLog, db: number): Uint8Array {
  * follow. Returns what was written.
  */
 export function writeFirstLines(
-  file: AppendFile,
+  { file, sums }: GrowingPart,
   log: CommandLog,
   origin: string | null,
   db: number,
@@ -52,10 +59,13 @@ export function writeFirstLines(
   if (log.replicated)
     lines.push(offsetLine(log.end), historyLine(log.end, log.ancestry.proven(log.end), Math.max(0, db)))
   const bytes = Buffer.concat(lines)
-  return bytes.length > 0 && file.writeWholeNow(bytes) ? bytes : NOTHING
+  if (bytes.length === 0 || !file.writeWholeNow(bytes)) return NOTHING
+  sums.add(bytes)
+  return bytes
 }
 
-/** The segment that continues a file of `size` bytes, which the manifest names already. */
-export function continuing(file: AppendFile, size: number, log: CommandLog, db: number): Segment {
-  return { file, at: log.end, header: headerOf(log, db), size, unsynced: NOTHING, enter: done => done(null) }
+/** The segment that continues a file that is synced, and which the manifest names already. */
+export function continuing(part: GrowingPart, log: CommandLog, db: number): Segment {
+  part.sums.durable = { size: part.sums.size, sum: part.sums.sum }
+  return { ...part, at: log.end, header: headerOf(log, db), unsynced: NOTHING, enter: done => done(null) }
 }

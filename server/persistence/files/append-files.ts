@@ -7,10 +7,8 @@ import { replaceFile } from '../../../shared/disk/atomic-file.ts'
 import { attempt, directoryOf, failureOf, orMissing } from '../../../shared/disk/attempt.ts'
 import { replaceFileLater } from '../../../shared/disk/background-file.ts'
 import { type Done, FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
-import type { ReadableFile } from '../../log/disk-backlog.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import { type AppendDisk, type AppendFile, type Opened, Refused } from '../aof/append-disk.ts'
-import { ReadingFile } from './reading-file.ts'
 
 /**
  * Disk space that a file has beyond its end, and how much may be left of it before more is reserved. Thus
@@ -207,10 +205,6 @@ class Appending implements AppendFile {
     this.noRoom = failureOf(() => {
       this.reserved = this.file.reserveNow(RESERVE) ? RESERVE : Number.POSITIVE_INFINITY
     })
-  }
-
-  reader(): ReadableFile {
-    return new ReadingFile(this.turns, this.files, this.path)
   }
 
   isRemoved(): boolean {

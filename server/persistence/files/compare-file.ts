@@ -7,6 +7,10 @@ import { type Task, waitFor } from '../../scheduler/task.ts'
 export const COMPARED_PIECE: number = 256 * 1024
 export const WRONG_SUM = 'its bytes do not match their checksum'
 
+export function wrongBytes(from: number, to: number): string {
+  return `the bytes ${from} to ${to} do not match their checksum`
+}
+
 export function endsEarly(size: number, expected: number): string {
   return `it ends at byte ${size}, but had ${expected} bytes`
 }

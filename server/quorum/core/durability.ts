@@ -44,6 +44,10 @@ export class Durability {
     return intact && rival === undefined && this.ctx.facts.history.known && !this.ctx.facts.isLoading()
   }
 
+  get hasConfirmed(): boolean {
+    return this.confirmed >= 0
+  }
+
   /** Whether our log has other bytes than the leader's. While no set governs us, we may become a primary. */
   get hasStrayed(): boolean {
     const { facts, state } = this.ctx

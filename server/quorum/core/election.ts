@@ -13,7 +13,15 @@
 import type { Random } from '../../../shared/ports/random.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import { compareData, type Report, type Request } from '../messages.ts'
-import { governs, isMember, majority, mostMembers, type SyncSet, sameAddress } from '../sync-set.ts'
+import {
+  governs,
+  isMember,
+  type Member,
+  majority,
+  mostMembers,
+  type SyncSet,
+  sameAddress,
+} from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Ask, Link } from './events.ts'
 import type { Follower } from './follower.ts'
@@ -42,6 +50,8 @@ interface Answer {
 const BACK_OFF = 0.25
 /** For so many lease times it shows that it is at work although its own promise is not saved. */
 const PROMISE_LEASES = 4
+/** For this share of the lease time, a majority that needs a restarted member waits for the other votes. */
+const LATE_VOTES = 0.25
 
 export class Election {
   /** Somebody has chosen this server. Otherwise it stands only while no member knows another. */
@@ -54,6 +64,7 @@ export class Election {
   epoch = 0
   private notBefore = 0
   private promiseDueAt = 0
+  private lateVotesUntil = 0
   private over = false
   /** Answers to requests of an earlier round are ignored. */
   private answers = new Map<string, Answer>()
@@ -152,6 +163,7 @@ export class Election {
     const promised = [...this.answers.values()].filter(({ report }) => report.accepted)
     const voters = this.intactMembers(promised)
     if (voters.length >= majority(this.set)) {
+      if (this.awaitsLateVotes(voters)) return
       if (this.hasDataOf(voters.reduce(moreAdvanced)) && this.leaseIsOver(promised))
         this.options.won(this.epoch)
     } else if (
@@ -159,6 +171,24 @@ export class Election {
     ) {
       this.restart()
     } else this.obstacle = this.lackOf(voters)
+  }
+
+  /**
+   * A member cannot tell that its whole disk has gone back in time, but the vote of one more member makes up
+   * for that. It also spares that member a full sync, if its log is the longest.
+   */
+  private awaitsLateVotes(voters: Answer[]): boolean {
+    const { answers, ctx, set } = this
+    const mayVote = (member: Member): boolean =>
+      !answers.get(member.id)?.report.accepted && !ctx.facts.link(member).refused
+    const isProven = voters.filter(({ report }) => !report.restarted).length >= majority(set)
+    if (isProven || !set.members.some(mayVote)) return false
+    this.lateVotesUntil ||= ctx.now + set.leaseMs * LATE_VOTES
+    const left = this.lateVotesUntil - ctx.now
+    if (left <= 0) return false
+    this.obstacle = 'waiting a moment for the other members'
+    ctx.emit({ type: 'after', ms: left, event: { type: 'decide', round: this } })
+    return true
   }
 
   private intactMembers(answers: Answer[]): Answer[] {
@@ -214,6 +244,7 @@ export class Election {
     this.epoch =
       1 + Math.max(this.options.after, ...[...this.answers.values()].map(({ report }) => report.epoch))
     this.answers = new Map()
+    this.lateVotesUntil = 0
     ctx.log('notice', `standing for election in epoch ${this.epoch}.`)
     // The others save their promises while we save ours.
     for (const link of this.links()) this.ask(link)

@@ -299,6 +299,7 @@ export class Follower {
       leading: false,
       asynchronous: false,
       intact: durability.intact,
+      ...(!durability.hasConfirmed && { restarted: true as const }),
       ...(this.hasLost && { lost: true as const }),
       ...((this.hasLost || isLeaderless) && { lostTerm: durability.lastTerm }),
       dataEpoch: ctx.state.intact ? ctx.state.dataEpoch : durability.dataEpoch,

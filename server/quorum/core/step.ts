@@ -139,6 +139,8 @@ function dispatch(core: Core, event: Event): void {
     case 'retrySave':
       if (ctx.failure !== null && !ctx.isSaving) ctx.save({})
       return
+    case 'saveAgain':
+      return ctx.save({})
     case 'review':
       ctx.changed()
       if (ctx.now < core.busyUntil) ctx.emit({ type: 'progressed' })

@@ -148,7 +148,8 @@ test('a malformed change is damage', () => {
   expect(b.log.join('\n')).toContain('an entry of the metadata is malformed')
   a.kill()
   a.boot()
-  group.world.runUntil(() => !a.isRunning)
+  group.world.runUntil(() => a.isReady)
+  expect(a.node.server.damage.withholdsData).toBe(true)
   expect(a.log.join('\n')).toContain('an entry of the metadata is malformed')
 })
 

@@ -17,6 +17,7 @@ test('INFO is read', () => {
   expect(told(`${PRIMARY} run_id:x uptime_in_seconds:7 ${REPLICA}`)).toEqual({
     role: 'slave',
     runId: 'x',
+    damaged: false,
     uptimeSeconds: 7,
     loading: false,
     appendOnly: false,

@@ -2,11 +2,14 @@
  * A server with an append only file on a simulated disk, whose clients know what was acknowledged to them;
  * and the data that a server loads from such a disk.
  */
+
 import { scriptingCommands } from '../../../../server/commands/scripting/index.ts'
 import { dataDigest } from '../../../../server/keyspace/digest.ts'
 import type { Aof } from '../../../../server/persistence/aof/aof.ts'
 import { AofLoader } from '../../../../server/persistence/aof/aof-loader.ts'
 import { EMPTY_MANIFEST, type Manifest, parseManifest } from '../../../../server/persistence/aof/manifest.ts'
+import type { RunningSum } from '../../../../server/persistence/files/running-sum.ts'
+import { crc32 } from '../../../../shared/bytes/crc32.ts'
 import type { Client } from '../../../../shared/client/client.ts'
 import type { Keeper, ReplyBarrier, Transport } from '../../../../shared/ports/transport.ts'
 import { SeededRandom } from '../../../simulation/world/random.ts'
@@ -88,9 +91,9 @@ export class AofRoom {
   /** Loads what the disk contains, and continues with it. */
   static started(disk?: ModelDisk, options: Record<string, string> = {}): AofRoom {
     const it = new AofRoom(disk, { appendonly: 'yes', ...options })
-    const { manifest, total, last } = load(it.room, it.disk)
+    const { manifest, sums } = load(it.room, it.disk)
     let error: string | null = 'not open'
-    it.aof.open(manifest, { total, last }, failure => {
+    it.aof.open(manifest, sums, failure => {
       error = failure
     })
     it.settle()
@@ -179,18 +182,16 @@ function takeHeard(wire: KeepingWire): string {
 
 interface Loaded {
   manifest: Manifest
-  total: number
-  last: number
+  sums: RunningSum[]
   origin: string | null
 }
 
 /** Loads the files into `room`; only the last one with content may be truncated. */
 function load(room: ServerRoom, disk: ModelDisk): Loaded {
-  if (!disk.files.has(MANIFEST)) return { manifest: EMPTY_MANIFEST, total: 0, last: 0, origin: null }
+  if (!disk.files.has(MANIFEST)) return { manifest: EMPTY_MANIFEST, sums: [], origin: null }
   const manifest = parseManifest(disk.bytes(MANIFEST).latin1Slice())
   const { base, incremental } = manifest
-  let total = 0
-  let last = 0
+  const sums: RunningSum[] = []
   let torn = false
   let origin: string | null = null
   room.server.setLoading(true)
@@ -205,11 +206,11 @@ function load(room: ServerRoom, disk: ModelDisk): Loaded {
     torn ||= end.torn
     file.content = file.content.subarray(0, end.valid)
     file.sync()
-    total += end.valid
-    last = end.valid
+    loader.check.sums.cutTo({ size: end.valid, sum: crc32(file.content) })
+    sums.push(loader.check.sums)
   }
   room.server.setLoading(false)
-  return { manifest, total, last: incremental.length > 0 ? last : 0, origin }
+  return { manifest, sums, origin }
 }
 
 /** The primary that the data on the disk comes from. */

@@ -1,0 +1,77 @@
+/** The seal of an append only file, and the checksums within it, for tools. */
+import { closeSync, fsyncSync, openSync, readSync, writeFileSync, writeSync } from 'node:fs'
+import { basename, dirname, resolve } from 'node:path'
+import { crc32 } from '../../shared/bytes/crc32.ts'
+import { SystemFiles } from '../../shared/io/disk/files.ts'
+import type { Manifest } from '../persistence/aof/manifest.ts'
+import { sumLine } from '../persistence/aof/part-check.ts'
+import {
+  omissionIn,
+  readSeal,
+  type Seal,
+  type Sealed,
+  sealedOf,
+  sealPath,
+  sealPrinter,
+} from '../persistence/aof/seal.ts'
+import { bootId } from './process/system-process.ts'
+
+export class SealedDirectory {
+  private readonly name: string
+  private readonly path: string
+  private readonly seal: Seal | null
+
+  /**
+   * @param file a manifest or a part
+   * @throws FileError
+   */
+  constructor(file: string) {
+    this.name = basename(file)
+    const stem = this.name.replace(/\.(manifest|\d+\.(base|incr)\.(rdb|aof))$/, '')
+    this.path = sealPath(dirname(resolve(file)), stem)
+    const seal = readSeal(new SystemFiles(), this.path)
+    this.seal = typeof seal === 'string' ? null : seal
+  }
+
+  of(path: string): Sealed[] {
+    return sealedOf(this.seal, basename(path), bootId())
+  }
+
+  omissionIn(manifest: Manifest): string | null {
+    return this.seal && omissionIn(manifest, this.seal)
+  }
+
+  /** Takes the file out of the seal, and all parts for a manifest. Returns what the operator must know. */
+  noteChange(changed: 'cut' | 'edited'): string | null {
+    if (this.seal === null) return null
+    const { durable, written, ...text } = this.seal
+    const stays = (name: string | null): boolean => name !== this.name && !this.name.endsWith('.manifest')
+    const whole = text.whole.filter(([name]) => stays(name))
+    const print = sealPrinter({ ...text, changed, whole, last: stays(text.last) ? text.last : null })
+    // In place, so that it keeps its owner.
+    writeFileSync(this.path, print(written, durable), { flag: 'r+', flush: true })
+    if (!text.replicated) return null
+    return changed === 'cut'
+      ? 'This server had other copies, so at its start it takes their data instead of this file.'
+      : 'The change is accepted. A replica or a member of a sync set still takes the data of the others.'
+  }
+}
+
+/** Corrects the lines with checksums, which begin at these positions. */
+export function sumAnew(path: string, lines: readonly number[]): void {
+  const bytes = Buffer.allocUnsafeSlow(256 * 1024)
+  const fd = openSync(path, 'r+')
+  try {
+    let [at, sum] = [0, 0]
+    for (const position of lines) {
+      for (let n = 1; at < position && n > 0; at += n) {
+        n = readSync(fd, bytes, 0, Math.min(bytes.length, position - at), at)
+        sum = crc32(bytes.subarray(0, n), sum)
+      }
+      writeSync(fd, sumLine(sum), 0, null, position)
+    }
+    fsyncSync(fd)
+  } finally {
+    closeSync(fd)
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * A start on damaged files. A server that has other copies withholds what it could load, and leaves its files
+ * as they are until a full sync has brought the data; so a second start finds the same. A server alone ends.
+ */
+import { governs } from '../../quorum/sync-set.ts'
+import type { Task } from '../../scheduler/task.ts'
+import { Fatal, type LoadContext } from './load-context.ts'
+
+/** How long a primary without quorum writes waits to be replaced. */
+const REPLACED_MS = 60_000
+
+export class Damaged extends Error {
+  /** Relative to `dir`, or absolute. */
+  readonly path: string
+  /** What a server alone logs before it ends. Where other copies exist, this advice could lose writes. */
+  readonly lastWords: readonly string[]
+  /** So many of its first bytes are right. */
+  readonly verified: number
+
+  constructor(path: string, what: string, lastWords: readonly string[], verified = 0) {
+    super(what)
+    this.path = path
+    this.lastWords = lastWords
+    this.verified = verified
+  }
+}
+
+/** The lines that `report` would log. */
+export function linesOf(report: (log: { warning(text: string): void }) => void): string[] {
+  const lines: string[] = []
+  report({ warning: text => void lines.push(text) })
+  return lines
+}
+
+/** Whether other servers count on what this one has confirmed. */
+export function isMember({ quorum: { set } }: LoadContext): boolean {
+  return governs(set) && set.members.length > 1
+}
+
+export function hasOtherCopies(context: LoadContext): boolean {
+  const { persistence, quorum, replication, server } = context
+  const { found } = persistence.aof.files.seal
+  if (replication.isReplica() || isMember(context)) return true
+  if (quorum.enforced) return server.store.number('quorum-min-servers') > 1
+  return server.store.bool('appendonly') && typeof found === 'object' && found?.replicated === true
+}
+
+/** @throws Fatal on a server alone */
+export function reportDamage(context: LoadContext, { lastWords, message, path }: Damaged): void {
+  const { damage, logger } = context.server
+  const mends = hasOtherCopies(context)
+  const next = mends
+    ? 'This server serves no data until another has sent it a full copy. Leave its files as they are.'
+    : 'This server knows of no other copy.'
+  damage.found(context.files.resolve(path), message, next)
+  if (mends) return
+  for (const line of lastWords) logger.warning(line)
+  throw new Fatal(null)
+}
+
+/**
+ * The replicas of a primary that withholds its data make the sentinels or the cluster replace it
+ * (`lineage-guard.ts`). Returns false if nobody has, and the process should end.
+ */
+export function* awaitSuccessor({ quorum, replication, server, turns }: LoadContext): Task<boolean> {
+  if (!server.damage.withholdsData) return true
+  yield* turns.sleep(REPLACED_MS)
+  if (!server.damage.withholdsData || replication.isReplica() || quorum.enforced) return true
+  server.logger.warning(
+    'No other server has taken over from this damaged primary. Promote a replica, and start this server ' +
+      'as a replica of it. Only if there is no other copy, run "holdfast check-aof --fix" and then ' +
+      `"holdfast check-aof --accept-edits" on ${server.store.path('appenddirname')}.`,
+  )
+  return false
+}

@@ -1,0 +1,234 @@
+/**
+ * Keeps the seal (`seal.ts`) up to date. It is written after the bytes that it describes, and before anybody
+ * is told of them. A seal that cannot be written stops nothing: an old one only proves less.
+ */
+
+import { crc32 } from '../../../shared/bytes/crc32.ts'
+import { directoryOf } from '../../../shared/disk/attempt.ts'
+import { FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
+import { EVIDENCE, type KeptFile, type Summed } from '../../engine/damage.ts'
+import type { Server } from '../../engine/server.ts'
+import type { Turns } from '../../scheduler/turns.ts'
+import { RunningSum } from '../files/running-sum.ts'
+import type { AppendFile } from './append-disk.ts'
+import { type Manifest, partsOf } from './manifest.ts'
+import type { AofDirectory } from './manifest-file.ts'
+import { readSeal, type Seal, type SealText, sealPath, sealPrinter } from './seal.ts'
+
+/** Less than the time between two syncs of `appendfsync everysec`. */
+const SYNC_MS = 500
+const NOBODY = (): void => {}
+
+export class SealFile {
+  /** What the start has found; see `readSeal`. */
+  found: Seal | string | null = null
+  /** Whether a later start can count on finding a seal. */
+  exists = false
+  /** By name: the parts that this process has loaded or written. */
+  readonly sums: Map<string, Summed> = new Map()
+  readonly bootId: string
+  private readonly server: Server
+  private readonly turns: Turns
+  private readonly files: Files
+  private path = ''
+  private file: OpenFile | null = null
+  /** Counts the calls of `close`, after each of which earlier work is void. */
+  private closings = 0
+  private text: SealText
+  private print: ReturnType<typeof sealPrinter>
+  private last = new RunningSum()
+  /** What the last sync of the seal has made known as durable. */
+  private synced: Summed | null = null
+  private syncedAt = Number.NEGATIVE_INFINITY
+  private writes = 0
+  /** While another thread writes: those who wait for the write after that. */
+  private waiting: (() => void)[] | null = null
+  private hasFailed = false
+
+  constructor(server: Server, turns: Turns, files: Files, bootId: string) {
+    this.server = server
+    this.turns = turns
+    this.files = files
+    this.bootId = bootId
+    this.text = { bootId, replicated: false, saves: 0, whole: [], last: null }
+    this.print = sealPrinter(this.text)
+    server.damage.keepers.push(() => this.kept())
+  }
+
+  pathIn({ path, stem }: AofDirectory): string {
+    return this.files.resolve(sealPath(path, stem))
+  }
+
+  /** @throws FileError */
+  read(directory: AofDirectory): void {
+    const found = readSeal(this.files, this.pathIn(directory))
+    this.found = found
+    if (found === null || typeof found === 'string') return
+    this.exists = true
+    this.change({ saves: found.saves })
+  }
+
+  /** See `SealText`. */
+  get saves(): number {
+    return this.text.saves
+  }
+
+  noteSaves(saves: number): void {
+    this.change({ saves })
+    this.write()
+  }
+
+  /** Whether a loss of power would now leave a seal that knows less than what is durable. */
+  get isBehind(): boolean {
+    return this.file !== null && this.synced?.size !== this.last.durable.size
+  }
+
+  /** The manifest on disk names these parts. Calls `done` in a turn; the first time, when that is durable. */
+  describe(directory: AofDirectory, manifest: Manifest, done: () => void = NOBODY): void {
+    const { sums } = this
+    const names = partsOf(manifest).flatMap(({ name }) => (sums.has(name) ? [name] : []))
+    const last = sums.get(manifest.incremental.at(-1)?.name ?? '')
+    const grows = last instanceof RunningSum
+    this.last = grows ? last : new RunningSum()
+    this.change({
+      last: grows ? names.pop()! : null,
+      whole: names.map(name => [name, sums.get(name)!.size, sums.get(name)!.sum]),
+    })
+    this.synced = null
+    const path = this.pathIn(directory)
+    if (path === this.path) this.write(done)
+    else this.open(path, done)
+  }
+
+  private change(changes: Partial<SealText>): void {
+    this.text = { ...this.text, ...changes }
+    this.print = sealPrinter(this.text)
+  }
+
+  private open(path: string, done: () => void): void {
+    this.close()
+    this.path = path
+    const { closings, files, server } = this
+    const end = (error: FileError | null): void => {
+      this.turns.begin()
+      this.report(error)
+      if (error === null) server.damage.mended(path)
+      else if (closings === this.closings) this.close()
+      this.exists ||= error === null
+      done()
+    }
+    const create = (): void =>
+      files.open(path, 'overwrite', (error, file) => {
+        if (error !== null) return end(error)
+        if (closings !== this.closings) return file.close(done)
+        const isNew = file.infoNow().size === 0
+        this.file = file
+        this.write(() =>
+          this.sync(error => {
+            if (error !== null || this.hasFailed) done()
+            else if (isNew) files.syncDirectory(directoryOf(path), end)
+            else end(null)
+          }),
+        )
+      })
+    if (server.damage.unrepaired.has(path)) files.rename(path, path + EVIDENCE, create)
+    else create()
+  }
+
+  close(): void {
+    this.closings++
+    this.file?.close()
+    this.file = null
+    this.path = ''
+  }
+
+  private bytes(): Uint8Array {
+    const { replicated } = this.server.replicationLog
+    if (replicated !== this.text.replicated) this.change({ replicated })
+    return this.print(this.last, this.last.durable)
+  }
+
+  /** For a caller that has just blocked on the same disk. It runs in each turn, and creates no closure. */
+  writeNow(): void {
+    if (this.file === null) return
+    // The older write may land after this one.
+    if (this.waiting?.length === 0) this.waiting.push(NOBODY)
+    const bytes = this.bytes()
+    this.writes++
+    try {
+      this.file.writeNow(bytes, 0, bytes.length)
+      this.hasFailed = false
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error
+      this.report(error)
+    }
+  }
+
+  /** Calls `done` at once, or in a turn if a sync could block the write. */
+  write(done: () => void = NOBODY): void {
+    const { file } = this
+    if (this.waiting !== null) return void this.waiting.push(done)
+    if (file === null || !this.files.isSyncing()) {
+      this.writeNow()
+      return done()
+    }
+    const bytes = Buffer.from(this.bytes())
+    const waiting: (() => void)[] = []
+    this.waiting = waiting
+    this.writes++
+    file.write(bytes, 0, bytes.length, error => {
+      this.turns.begin()
+      this.waiting = null
+      this.report(error)
+      if (waiting.length > 0) {
+        this.write(() => {
+          for (const next of waiting) next()
+        })
+      }
+      done()
+    })
+  }
+
+  /** Syncs a part, and at the same time the seal: always if a sync set relies on it, otherwise at times. */
+  syncWith(part: AppendFile, done: (error: string | null) => void): void {
+    const now = this.turns.nowMs()
+    if (!this.server.confirmation.quorumSyncs && now - this.syncedAt < SYNC_MS) return part.sync(done)
+    this.syncedAt = now
+    let awaited = 2
+    let failure: string | null = null
+    part.sync(error => {
+      failure = error
+      if (--awaited === 0) done(failure)
+    })
+    this.sync(() => --awaited === 0 && done(failure))
+  }
+
+  /** Calls `done` in a turn, or at once if there is no file. */
+  private sync(done: (error: FileError | null) => void): void {
+    if (this.file === null) return done(null)
+    if (this.waiting === null) this.synced = this.last.durable
+    this.file.sync('data', error => {
+      this.turns.begin()
+      done(error)
+    })
+  }
+
+  private report(error: FileError | null): void {
+    if (error !== null && !this.hasFailed) {
+      this.server.logger.warning(
+        `Can't write ${this.path}: ${error.message}. The end of the append only file stays unverified.`,
+      )
+    }
+    this.hasFailed = error !== null
+  }
+
+  private kept(): KeptFile[] {
+    const { file, path, writes } = this
+    if (file === null || this.hasFailed || this.waiting !== null) return []
+    const bytes = this.print(this.last, this.last.durable)
+    // Each write repairs it, unless it has lost its name.
+    const isCurrent = (): boolean =>
+      file === this.file && (writes === this.writes || file.infoNow().links === 0)
+    return [{ path, size: bytes.length, sum: crc32(bytes), isCurrent, mend: () => this.open(path, NOBODY) }]
+  }
+}
