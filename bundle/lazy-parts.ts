@@ -3,10 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { OutputChunk } from 'rolldown'
+import { COMMAND_DOCS } from './command-docs.ts'
 
 /** @param chunks all that were made for the server, of which `main` is loaded at the start */
 export function writeLazyParts(directory: string, main: OutputChunk, chunks: readonly OutputChunk[]): void {
   const sources = main.moduleIds.filter(id => /\/server\/io\/[^/]+\.ts$/.test(id)).flatMap(lazySourcesOf)
+  sources.push(COMMAND_DOCS)
   const parts = new Set(sources.map(source => chunks.find(chunk => chunk.facadeModuleId === source)!))
   for (const { imports } of parts) {
     for (const chunk of chunks) if (chunk !== main && imports.includes(chunk.fileName)) parts.add(chunk)

@@ -10,6 +10,7 @@
 import { chmodSync, cpSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
+import { commandDocs } from './command-docs.ts'
 import { writeLazyParts } from './lazy-parts.ts'
 
 /** The name of each bundle by its source. A bundle that imports another one loads that file at run time. */
@@ -88,7 +89,12 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     tsconfig: false,
     preserveEntrySignatures: 'allow-extension',
     checks: { pluginTimings: false },
-    plugins: [inPlace(place), !FOR_NODE_20.includes(source) && lateBuiltins, usedParts],
+    plugins: [
+      inPlace(place),
+      !FOR_NODE_20.includes(source) && lateBuiltins,
+      usedParts,
+      source === 'server/boot.ts' && commandDocs(place.root, AT_ONCE),
+    ],
   })
   const { output } = await build.write({
     dir: place.directory,

@@ -1,6 +1,7 @@
 /**
  * The form of a command: one plain object per command, checked by `command()`, from which arity, flags, key
- * positions, ACL categories and documentation all come. Subcommands have the same form.
+ * positions, ACL categories and documentation all come. Subcommands have the same form. A server reads
+ * the documentation only through `withDocs`.
  */
 import type { Args } from '../resp/args.ts'
 import type { FoundKeys, KeyFlag } from './found-keys.ts'

@@ -4,12 +4,14 @@ import type { ReplyWriter } from '../resp/reply-writer.ts'
 import type { CommandEntry } from './entry.ts'
 import { replyFlags } from './info-reply.ts'
 import { type Argument, parseSyntax } from './syntax.ts'
+import { withDocs } from './with-docs.ts'
 
 /** Name and description: one pair of the map in the replies of COMMAND DOCS. */
 export const replyDocs = constantReply(writeDocs)
 
 function writeDocs(reply: ReplyWriter, entry: CommandEntry): void {
-  const { summary, since, group, complexity, history, deprecated, system, syntax } = entry.definition
+  const docs = withDocs(entry.definition)
+  const { summary, since, group, complexity, history, deprecated, system, syntax } = docs
   const docFlags: string[] = []
   if (deprecated !== undefined) docFlags.push('deprecated')
   if (system) docFlags.push('syscmd')

@@ -8,6 +8,7 @@ import type { ReplyWriter } from '../resp/reply-writer.ts'
 import type { Command } from './command.ts'
 import type { CommandContext } from './context.ts'
 import { type Notation, usageOf } from './usage.ts'
+import { withDocs } from './with-docs.ts'
 
 /** What HELP tells of a subcommand. */
 export type HelpEntry = Pick<Command<unknown>, 'name' | 'summary' | 'syntax' | 'usage' | 'details'>
@@ -42,7 +43,7 @@ export function helpCommand({ flags = [], ...form }: HelpForm): Command<CommandC
 /** Each entry is a line with its arguments, followed by indented text. They are sorted, with HELP last. */
 export function replyHelp(reply: ReplyWriter, container: string, entries: readonly HelpEntry[]): void {
   const sorted = entries.filter(({ name }) => name !== HELP.name).sort((a, b) => (a.name < b.name ? -1 : 1))
-  const lines = [...sorted, HELP].flatMap(linesOf)
+  const lines = [...sorted, HELP].map(withDocs).flatMap(linesOf)
   reply.array(1 + lines.length)
   reply.status(`${container} <subcommand> [<arg> ...], with one of these:`)
   for (const line of lines) reply.status(line)

@@ -9,6 +9,8 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { bundle } from '../../../bundle/bundle.ts'
 import { freePort } from '../../support/free-port.ts'
 import { type Form, node, type Program, program } from '../../support/programs.ts'
+import { RawClient } from '../../support/raw-client.ts'
+import { plain } from '../../support/reply.ts'
 import { Line, ServerProcess } from '../server/server-process.ts'
 
 const started: ServerProcess[] = []
@@ -78,6 +80,29 @@ test.each(['server', 'sentinel'] as const)('%s --version and --help say the same
     expect(text.length).toBeGreaterThan(30)
     expect(said('bundle', name, option)).toBe(text)
   }
+})
+
+test('COMMAND DOCS and every HELP say the same', async () => {
+  async function documentation(form: Form): Promise<unknown[]> {
+    const bus = ['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())]
+    const { port } = await start(
+      form,
+      ...bus,
+      '--enable-debug-command',
+      'yes',
+      '--enable-module-command',
+      'yes',
+    )
+    const client = await RawClient.connect({ port })
+    const names = plain(await client.send('COMMAND', 'LIST', 'FILTERBY', 'PATTERN', '*|help')) as string[]
+    expect(names).toContain('cluster|help')
+    const helps = [...names, 'debug|help'].map(name => name.split('|'))
+    const replies = await client.pipeline([['COMMAND', 'DOCS'], ...helps])
+    client.close()
+    expect(replies.filter(({ kind }) => kind !== 'array')).toEqual([])
+    return replies.map(plain)
+  }
+  expect(await documentation('bundle')).toEqual(await documentation('sources'))
 })
 
 describe.each(['sources', 'bundle'] as const)('from %s', form => {

@@ -27,6 +27,7 @@ test('a server whose files are gone runs the commands whose code it has not load
 
   expect(await client.eval('return 7', 0)).toBe(7)
   expect(await client.call('DEBUG', 'SLEEP', 0)).toBe('OK')
+  expect(await client.call('COMMAND', 'DOCS', 'GET')).toEqual(['get', expect.arrayContaining(['O(1)'])])
   expect(await client.call('TS.QUERYINDEX', 'a=b')).toEqual([])
   await expect(client.call('PROXY', 'ATTACH', '')).rejects.toThrow('syntax')
   await client.call('JSON.SET', 'j', '$', '["ab","c"]')
