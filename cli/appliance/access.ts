@@ -14,6 +14,7 @@ import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
 import { ConfigError } from '../../shared/config/error.ts'
 import { type ConfigReader, readConfig } from '../../shared/config/parse.ts'
 import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
+import { readChecked } from '../../shared/io/disk/checked-files.ts'
 import { configFiles, readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Login } from '../tools/connect/address.ts'
 import type { Node } from './layout.ts'
@@ -88,8 +89,7 @@ export class Access {
 
   /** Null without `shared-config`, and before the first start. */
   get sharedState(): SavedState | null {
-    const exists = this.value('shared-config') === 'yes' && existsSync(this.statePath)
-    return exists ? parseState(readEdited(this.statePath)) : null
+    return this.value('shared-config') === 'yes' ? parseState(readChecked(this.statePath)?.text ?? '') : null
   }
 
   /** Like `defaultRules`, unless a shared change has overruled the file. */

@@ -1,9 +1,11 @@
 /* Changes the files of a node that does not run. */
 import { chmodSync } from 'node:fs'
-import { NEW_PASSWORDS } from '../../server/shared-config/state-file.ts'
+import { aroundStamp, NEW_PASSWORDS, type SavedState } from '../../server/shared-config/state-file.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { RewriteText } from '../../shared/config/rewrite.ts'
 import { quoteIfNeeded } from '../../shared/config/split-args.ts'
+import { stamped, TWIN } from '../../shared/disk/checked-text.ts'
+import { readChecked } from '../../shared/io/disk/checked-files.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { writeFileNow } from '../../shared/io/disk/small-files.ts'
 import { Mistake } from '../mistake.ts'
@@ -40,11 +42,19 @@ function changeUnedited(
   change: (values: string[]) => string[],
 ): void {
   if (state === null) return
-  const unedited = state.unedited.map(([key, values]) => [key, keys.includes(key) ? change(values) : values])
-  replace(statePath, `${JSON.stringify({ ...state, unedited })}\n`)
+  const unedited = state.unedited.map(([key, values]): [string, string[]] => [
+    key,
+    keys.includes(key) ? change(values) : values,
+  ])
+  writeSharedState(statePath, { ...state, unedited })
 }
 
-export function replace(path: string, text: string): void {
-  const failure = writeFileNow(path, latin1Bytes(text))
+export function writeSharedState(path: string, state: SavedState): void {
+  const text = stamped(aroundStamp(state), (readChecked(path)?.serial ?? 0) + 1)
+  for (const copy of [path, path + TWIN]) replace(copy, text, path)
+}
+
+export function replace(path: string, text: string, like: string = path): void {
+  const failure = writeFileNow(path, latin1Bytes(text), { like })
   if (failure !== null) throw new Mistake(`Cannot write ${path}: ${failure}.`)
 }

@@ -10,7 +10,7 @@ import { fromUtf8 } from '../../shared/config/split-args.ts'
 import { Mistake } from '../mistake.ts'
 import { randomPassword } from '../tools/settings/new-password.ts'
 import { Access, accessOf, hashRule, type Line, topicOf } from './access.ts'
-import { markPasswordsEdited, PRIVATE, writeLines } from './edit-config.ts'
+import { markPasswordsEdited, PRIVATE, writeLines, writeSharedState } from './edit-config.ts'
 import { masterName, type Node } from './layout.ts'
 
 /** The topics that say who may use a node, and how it logs in to the others. */
@@ -36,7 +36,8 @@ export function inheritAccess(fresh: readonly Node[], nodes: readonly Node[]): v
     }
     if (access.value(ANONYMOUS_READS) !== 'yes') lines.push([ANONYMOUS_READS, 'no'])
     if (lines.length > 0) writeLines(node, lines)
-    if (access.sharedState !== null) copyFileSync(access.statePath, new Access(node).statePath)
+    const { sharedState } = access
+    if (sharedState !== null) writeSharedState(new Access(node).statePath, sharedState)
   }
 }
 

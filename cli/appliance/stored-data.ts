@@ -9,6 +9,7 @@ import { AofLoader } from '../../server/persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest } from '../../server/persistence/aof/manifest.ts'
 import { withView } from '../../shared/bytes/view.ts'
 import { utf8 } from '../../shared/config/split-args.ts'
+import { readChecked } from '../../shared/io/disk/checked-files.ts'
 import { scratchEngine } from '../backups/scratch-server.ts'
 import { Mistake } from '../mistake.ts'
 import { sizeArenas } from '../tools/arena-size.ts'
@@ -39,10 +40,8 @@ export function storedContents(servers: readonly Access[], setup: Setup): Conten
 }
 
 function wasPrimary(server: Access): boolean {
-  const nodes = resolve(server.node.directory, 'nodes.conf')
-  return existsSync(nodes)
-    ? readFileSync(nodes, 'latin1').includes('myself,master')
-    : server.value('replicaof') === ''
+  const nodes = readChecked(resolve(server.node.directory, 'nodes.conf'))
+  return nodes?.text.includes('myself,master') ?? server.value('replicaof') === ''
 }
 
 function filesOf({ node, lines }: Access): string[] {

@@ -1,5 +1,5 @@
 /** Finds the backups that the operator means: by `--from`, or by asking the deployment. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseState, STATE_FILE } from '../../server/backup/identity.ts'
@@ -7,6 +7,7 @@ import { UNSHARDED } from '../../server/backup/layout.ts'
 import { StoreError } from '../../server/backup/store.ts'
 import { DEFAULT_REGION } from '../../server/config/directives/backup.ts'
 import type { StoreOptions } from '../../server/io/backup/object-store.ts'
+import { readChecked } from '../../shared/io/disk/checked-files.ts'
 import { primariesWith } from '../cluster/primaries.ts'
 import { shellWord } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
@@ -162,8 +163,7 @@ async function askOrLook(target: Target): Promise<Told> {
 }
 
 function folderIn(directory: string): string | undefined {
-  const path = resolve(directory, STATE_FILE)
-  return existsSync(path) ? parseState(readFileSync(path, 'latin1'))?.folder : undefined
+  return parseState(readChecked(resolve(directory, STATE_FILE))?.text ?? '')?.folder
 }
 
 /** Releases up to 0.3.0 do not name it. */

@@ -4,16 +4,15 @@
  * configuration, or of the whole directory, begins a folder of its own.
  */
 import { sha1Into } from '../../shared/bytes/sha1.ts'
-import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
-import { replaceFileLater } from '../../shared/disk/background-file.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
+import { BeyondRepair, CheckedFile } from '../persistence/files/checked-file.ts'
 import { isShardFolder, isUnsharded, suffixOf, UNSHARDED } from './layout.ts'
 
 export const STATE_FILE = 'backup.state'
 
-/** The file is one line: the folder, the hash of the place, and the origin if there is one. */
+/** The file is one line: the folder, the hash of the place, the origin or `-`, and the checksum. */
 export function parseState(text: string): { folder: string; place: string; origin: string | null } | null {
   const [folder = '', place = '', origin = ''] = text.match(/[\w.]+/g) ?? []
   return isShardFolder(folder) ? { folder, place, origin: isShardFolder(origin) ? origin : null } : null
@@ -36,43 +35,58 @@ export class Identity {
   /** The folder whose files this server had when it first started at this place. */
   origin: string | null
   private readonly server: Server
-  private readonly files: Files
-  private saved: string | null
-  private isSaving = false
+  private readonly file: CheckedFile
+  /** The folder that this process has saved. */
+  private saved: string | null = null
 
   /** Before the server has written any file. */
   constructor(server: Server, files: Files, hostName: string, isCluster: boolean) {
     const { store } = server
     const announced = store.text('cluster-announce-hostname') || store.text('replica-announce-ip')
     const port = store.number('port') || store.number('tls-port')
-    const state = parseState(orNull(() => latin1(files.readNow(STATE_FILE))) ?? '')
+    const path = (): string => files.resolve(STATE_FILE)
     this.server = server
-    this.files = files
+    this.file = new CheckedFile(server, files, {
+      path,
+      around: () => [`${this.saved} ${this.place} ${this.origin ?? '-'} `],
+    })
+    const state = parseState(this.read(path()) ?? '')
     this.placeText = `${hostName}:${port}${announced && ` (${announced})`} in ${files.resolve('.')}`
     this.place = hashOf(this.placeText)
     this.ownSuffix = `.${server.runId.slice(-8)}`
     const isOfThisMode = state !== null && isUnsharded(state.folder) !== isCluster
-    this.saved = isOfThisMode && state.place === this.place ? state.folder : null
-    if (this.saved !== null) this.suffix = suffixOf(this.saved)
+    const isHome = isOfThisMode && state.place === this.place
+    if (isHome) this.suffix = suffixOf(state.folder)
     else this.suffix = isCluster && !isOfThisMode ? '' : this.ownSuffix
     // Releases up to 0.3.0 have only one folder, and no such file.
     const hasData = ['dbfilename', 'appenddirname'].some(name =>
       orNull(() => files.existsNow(store.path(name))),
     )
-    this.origin = this.saved === null ? (state?.folder ?? (hasData ? UNSHARDED : null)) : state!.origin
+    this.origin = isHome ? state.origin : (state?.folder ?? (hasData ? UNSHARDED : null))
+  }
+
+  private read(path: string): string | null {
+    try {
+      return orNull(() => this.file.read())
+    } catch (error) {
+      if (!(error instanceof BeyondRepair)) throw error
+      this.file.found(
+        path,
+        'neither it nor its twin is sound',
+        "The server takes its primary's folder, or begins one.",
+      )
+      return null
+    }
   }
 
   /** A mark has named it. */
   follow(folder: string): void {
     if (this.suffix === '' && isUnsharded(folder)) this.origin = UNSHARDED
     this.suffix = suffixOf(folder)
-    if (folder === this.saved || this.isSaving) return
+    if (folder === this.saved) return
     this.saved = folder
-    this.isSaving = true
-    const line = latin1Bytes(`${folder} ${this.place} ${this.origin ?? '-'}\n`)
-    replaceFileLater(this.files, `${STATE_FILE}.tmp`, STATE_FILE, line, error => {
-      this.isSaving = false
-      if (error !== null) this.server.logger.warning(`Backup: can't write ${STATE_FILE}: ${error.message}.`)
+    this.file.save(failure => {
+      if (failure !== null) this.server.logger.warning(`Backup: can't write ${STATE_FILE}: ${failure}.`)
     })
   }
 }

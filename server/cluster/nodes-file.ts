@@ -2,7 +2,7 @@
  * nodes.conf, whose lines are also the reply to CLUSTER NODES:
  *
  *   id ip:port@bus[,hostname[,name=value...]] flags primary|- ping pong epoch link slots...
- *   vars currentEpoch n lastVoteEpoch n [unclaimed slot,...] [registers text]
+ *   vars currentEpoch n lastVoteEpoch n [unclaimed slot,...] [registers text] [checksum stamp]
  *
  * It reads what Redis since 3.0 and Valkey write, and writes what Redis 7.2 does, which all later versions of
  * both can read. Departs from them: an unknown `name=value` is skipped.

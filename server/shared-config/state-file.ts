@@ -2,13 +2,12 @@
  * What a server must know before it has loaded its data, or without any: the shared users and directives,
  * and what its own files said, which tells an edit from a mere restart.
  */
-import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { plainText } from '../../shared/config/edited-text.ts'
-import { orMissing } from '../../shared/disk/attempt.ts'
-import { SavedFile } from '../../shared/disk/saved-file.ts'
+import type { Around } from '../../shared/disk/checked-text.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
 import { listOf, pairsOf, parsed, record, text } from '../peers/schema.ts'
+import { BeyondRepair, CheckedFile, HOW_TO_EDIT } from '../persistence/files/checked-file.ts'
 import { type Entry, entries } from './entry.ts'
 
 export interface SavedState {
@@ -30,19 +29,23 @@ export function parseState(content: string): SavedState | null {
   return parsed<SavedState>(plainText(content), STATE)
 }
 
-export class StateFile extends SavedFile {
-  private readonly server: Server
-  private readonly read: () => Uint8Array
+/** The space before the brace is lost, and the stamp void, if another program passes the JSON on. */
+export function aroundStamp(state: SavedState): Around {
+  return [`${JSON.stringify({ ...state, checksum: undefined }).slice(0, -1)}, "checksum": "`, '" }']
+}
+
+const WAY_OUT =
+  'Remove it and its twin, and this server takes the shared users and settings from its data or its primary.'
+
+export class StateFile extends CheckedFile {
   /** Whether the last save has failed. */
   hasFailed = false
 
   constructor(server: Server, files: Files, state: () => SavedState) {
-    super(files, () => {
-      const path = files.resolve(pathOf(server))
-      return { path, temporary: `${path}.tmp`, bytes: latin1Bytes(`${JSON.stringify(state())}\n`) }
+    super(server, files, {
+      path: () => files.resolve(pathOf(server)),
+      around: () => aroundStamp(state()),
     })
-    this.server = server
-    this.read = () => files.readNow(pathOf(server))
   }
 
   /**
@@ -50,13 +53,14 @@ export class StateFile extends SavedFile {
    * @throws FileError
    */
   load(): SavedState | null | string {
-    const bytes = orMissing(this.read, null)
-    if (bytes === null) return null
-    return (
-      parseState(latin1(bytes)) ??
-      `The state file ${pathOf(this.server)} is damaged. Remove it, and this server takes the shared ` +
-        'users and settings from its data or its primary.'
-    )
+    try {
+      const text = this.read()
+      if (text === null) return null
+      return parseState(text) ?? `The state file ${pathOf(this.server)} is damaged. ${WAY_OUT}`
+    } catch (error) {
+      if (!(error instanceof BeyondRepair)) throw error
+      return `The state file ${error.message} ${WAY_OUT} ${HOW_TO_EDIT}`
+    }
   }
 
   /** Takes the outcome of a save. */

@@ -3,7 +3,18 @@ import type { Done, FileError, Files, OpenFile } from '../ports/files.ts'
 import type { Replacement } from './atomic-file.ts'
 import { directoryOf } from './attempt.ts'
 
-type Step = (done: Done) => void
+export type Step = (done: Done) => void
+
+/** Ends at the first error; and early, without one, once `goesOn` returns false. */
+export function inOrder(steps: readonly Step[], done: Done, goesOn: () => boolean = () => true): void {
+  let at = 0
+  const next: Done = error => {
+    const step = error === null && goesOn() ? steps[at++] : undefined
+    if (step === undefined) done(error)
+    else step(next)
+  }
+  next(null)
+}
 
 export class BackgroundFile {
   /** The temporary file, while it is open. */
@@ -56,12 +67,7 @@ export class BackgroundFile {
       then => files.rename(temporary, name, then),
       then => files.syncDirectory(directoryOf(name), then),
     ]
-    const next: Done = error => {
-      const step = error === null && goesOn() ? steps.shift() : undefined
-      if (step === undefined) done(error)
-      else step(next)
-    }
-    next(null)
+    inOrder(steps, done, goesOn)
   }
 
   close(done: Done): void {

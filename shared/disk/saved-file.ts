@@ -2,7 +2,7 @@
  * A small file that follows some state in memory. It is replaced by the system's threads, one save at a time;
  * all requests that come during a save share the next one.
  */
-import type { Files } from '../ports/files.ts'
+import type { Done, Files } from '../ports/files.ts'
 import { replaceFile } from './atomic-file.ts'
 import { attempt } from './attempt.ts'
 import { replaceFileLater } from './background-file.ts'
@@ -21,7 +21,7 @@ export interface Draft {
 export class SavedFile {
   /** Another file, whose saves must have ended before this one is replaced. */
   follows: SavedFile | null = null
-  private readonly files: Files
+  protected readonly files: Files
   private readonly draft: () => Draft
   private running: { readonly temporary: string; readonly waiting: Saved[]; isWanted: boolean } | null = null
   private waiting: Saved[] = []
@@ -46,7 +46,11 @@ export class SavedFile {
     if (this.follows?.isSaving) this.follows.saveNow()
     this.waiting.unshift(...(this.running?.waiting.splice(0) ?? []))
     this.cancel()
-    const failure = replaceFile(this.files, this.isSaving ? `${temporary}.now` : temporary, path, bytes)
+    const failure = this.replaceNow({
+      path,
+      temporary: this.isSaving ? `${temporary}.now` : temporary,
+      bytes,
+    })
     if (failure === null) replaced?.()
     return failure
   }
@@ -62,6 +66,14 @@ export class SavedFile {
     attempt(() => this.files.removeNow(running.temporary))
   }
 
+  protected replaceNow({ path, temporary, bytes }: Draft): string | null {
+    return replaceFile(this.files, temporary, path, bytes)
+  }
+
+  protected replace({ path, temporary, bytes }: Draft, done: Done, goesOn: () => boolean): void {
+    replaceFileLater(this.files, temporary, path, bytes, done, { goesOn })
+  }
+
   private begin(): void {
     const { path, temporary, bytes, replaced } = this.draft()
     const running = { temporary, waiting: this.waiting, isWanted: true }
@@ -72,7 +84,7 @@ export class SavedFile {
       for (const done of running.waiting) done(error?.message ?? null)
     }
     const goesOn = (): boolean => running.isWanted
-    const replace = (): void => replaceFileLater(this.files, temporary, path, bytes, end, { goesOn })
+    const replace = (): void => this.replace({ path, temporary, bytes }, end, goesOn)
     this.running = running
     this.waiting = []
     if (this.follows?.isSaving) this.follows.save(replace)

@@ -12,6 +12,7 @@ import type { SlotRouter } from '../../cluster/routing/router.ts'
 import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
 import type { Server } from '../../engine/server.ts'
+import { BeyondRepair, HOW_TO_EDIT } from '../../persistence/files/checked-file.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import type { Turns } from '../../scheduler/turns.ts'
@@ -25,6 +26,10 @@ import { Role } from './role.ts'
 import { ShardQuorum } from './shard-quorum.ts'
 import { handOverInCluster, leaveCluster } from './shutdown.ts'
 import { createSlotMigrations, type SlotMigrationParts } from './slot-migrations.ts'
+
+const START_BLANK =
+  "If another node of the shard has the data, move this node's files away, start it, " +
+  "and run 'holdfast cluster fix'."
 
 export class ClusterMode implements BusPort {
   readonly cluster: Cluster
@@ -53,7 +58,7 @@ export class ClusterMode implements BusPort {
     this.ports = ports
     this.router = router
     this.port = busPortOf(store)
-    this.file = new ClusterConfigFile(ports.files, store.path('cluster-config-file'))
+    this.file = new ClusterConfigFile(server, ports.files)
     this.shard = new ShardQuorum(engine, parts.quorum, turns)
     this.role = new Role(engine, replication, turns, this.shard)
     const cluster = new Cluster(optionsOf(store, this.port), this.world())
@@ -152,6 +157,7 @@ export class ClusterMode implements BusPort {
     } catch (error) {
       if (error instanceof FileError)
         return `Cannot open the cluster config file ${file.path}: ${error.message}`
+      if (error instanceof BeyondRepair) return `${error.message} ${START_BLANK} ${HOW_TO_EDIT}`
       if (!(error instanceof CorruptNodesFile)) throw error
       return `Unrecoverable error: corrupted cluster config file ${file.path}: ${error.message}`
     }

@@ -1,20 +1,23 @@
 /** nodes.conf on disk: locked while the server runs, and replaced as a whole, by the system's threads. */
-import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
-import { replaceFile } from '../../../shared/disk/atomic-file.ts'
-import { orMissing } from '../../../shared/disk/attempt.ts'
-import { replaceFileLater } from '../../../shared/disk/background-file.ts'
 import type { Files } from '../../../shared/ports/files.ts'
+import type { Server } from '../../engine/server.ts'
+import { CheckedFile } from '../../persistence/files/checked-file.ts'
 
 export class ClusterConfigFile {
   /** Absolute, because `dir` may change. */
   readonly path: string
-  private readonly temporary: string
   private readonly files: Files
+  private readonly file: CheckedFile
+  private text = ''
 
-  constructor(files: Files, name: string) {
+  constructor(server: Server, files: Files) {
     this.files = files
-    this.path = files.resolve(name)
-    this.temporary = `${this.path}.tmp`
+    this.path = files.resolve(server.store.path('cluster-config-file'))
+    this.file = new CheckedFile(server, files, {
+      path: () => this.path,
+      // One more variable in the last line.
+      around: () => [`${this.text.slice(0, -1)} checksum `],
+    })
   }
 
   /** @throws FileError */
@@ -24,21 +27,20 @@ export class ClusterConfigFile {
 
   /**
    * '' if there is no such file.
-   * @throws FileError
+   * @throws FileError, BeyondRepair
    */
   read(): string {
-    return orMissing(() => latin1(this.files.readNow(this.path)), '')
+    return this.file.read() ?? ''
   }
 
   /** Returns null, or the system's reason. */
   saveNow(text: string): string | null {
-    return replaceFile(this.files, this.temporary, this.path, latin1Bytes(text))
+    this.text = text
+    return this.file.saveNow()
   }
 
-  /** One at a time. */
   save(text: string, done: (failure: string | null) => void): void {
-    replaceFileLater(this.files, this.temporary, this.path, latin1Bytes(text), error =>
-      done(error?.message ?? null),
-    )
+    this.text = text
+    this.file.save(done)
   }
 }

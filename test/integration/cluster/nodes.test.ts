@@ -1,6 +1,7 @@
 /* What only processes can show of cluster mode: tools, files, TLS, names, and the replies beside a peer's. */
+
 import { execFile } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { connect as connectTls } from 'node:tls'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
@@ -12,6 +13,7 @@ import { RawClient } from '../../support/raw-client.ts'
 import { plain, show } from '../../support/reply.ts'
 import type { Maker } from '../../support/server-process.ts'
 import { startHoldfast, startServer } from '../../support/servers.ts'
+import { unstamped } from '../../support/small-files.ts'
 
 const stop = (servers: readonly ClusterServer[]) => Promise.all(servers.map(({ process }) => process.stop()))
 const start = (maker: Maker, count: number, args: string[] = []): Promise<ClusterServer[]> =>
@@ -111,7 +113,10 @@ test
       const next = await startServer(maker, { directory, port, args })
       expect(await first.lineOf(first)).toMatch(/myself,master - \d+ \d+ 1 connected 0-8191$/)
       await untilAgreed([first], other)
+      await first.demand('CLUSTER', 'SAVECONFIG')
+      if (maker === 'holdfast') expect(await first.ask('INFO')).toContain('damage_found:0')
       await next.stop()
+      expect(readFileSync(`${directory}/nodes.conf`, 'latin1').includes('crc32:')).toBe(maker === 'holdfast')
     }
     await stop([first, other])
   })
@@ -128,6 +133,7 @@ test.concurrent('a node does not start with a file that is in use, or corrupt', 
   await process.kill9()
   const cut = readFileSync(path, 'latin1').slice(0, 60)
   writeFileSync(path, cut)
+  rmSync(`${path}.twin`)
   await expect(again()).rejects.toThrow(/corrupted cluster config file .*: line 1 has fewer than 8 fields/)
   expect(readFileSync(path, 'latin1')).toBe(cut)
 })
@@ -145,7 +151,7 @@ test.concurrent('nodes that all have new addresses find each other by name', asy
   await Promise.all(servers.map(({ process }) => process.kill9()))
   for (const { process } of servers) {
     const path = `${process.directory}/nodes.conf`
-    writeFileSync(path, readFileSync(path, 'latin1').replaceAll('127.0.0.1', '127.0.0.2'))
+    writeFileSync(path, unstamped(readFileSync(path, 'latin1')).replaceAll('127.0.0.1', '127.0.0.2'))
   }
   await Promise.all(servers.map(({ process }) => process.start()))
   await replica.untilFollows(primary)

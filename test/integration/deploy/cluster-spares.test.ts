@@ -27,7 +27,7 @@ test('a removed node stays a spare when another one has lost its files', async (
   await removeNodes(cluster, [removed.id]).finally(() => cluster.close())
 
   await lost.process.kill9()
-  rmSync(join(lost.process.directory, 'nodes.conf'))
+  for (const name of ['nodes.conf', 'nodes.conf.twin']) rmSync(join(lost.process.directory, name))
   writeFirstConfigs(plan)
   await lost.process.start()
   expect(await prepare()).toBe(true)

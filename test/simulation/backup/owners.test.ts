@@ -1,7 +1,9 @@
 /* Whose history it is in clusters, and in stores of 0.3.0. */
+
 import { expect, test } from 'vitest'
 import { Owners } from '../../../cli/backups/owners.ts'
 import { LATEST } from '../../../cli/backups/times.ts'
+import { unstamped } from '../../support/small-files.ts'
 import { stringAt } from '../checkers/data.ts'
 import { KEY, Scene } from '../cluster-quorum/scene.ts'
 import { EPOCH_MS } from '../world/host.ts'
@@ -86,11 +88,11 @@ test.each(['this release', '0.3.0'])('a second cluster leaves a stopped one of %
 
 /** Starts the stopped servers' files at other addresses. Returns how to go back, as if from a copy. */
 function elsewhere(scene, servers) {
-  const names = ['backup.state', 'nodes.conf']
+  const names = ['backup.state', 'nodes.conf'].flatMap(name => [name, `${name}.twin`])
   const homes = servers.map(({ host, disk }) => ({ host, texts: names.map(name => disk.text(name)) }))
   const moved = (text: string) =>
     servers.reduce((all, { host }) => all.replaceAll(`${host}:`, `${host}0:`), text)
-  for (const { disk } of servers) disk.install('/nodes.conf', moved(disk.text('nodes.conf')))
+  for (const { disk } of servers) disk.install('/nodes.conf', moved(unstamped(disk.text('nodes.conf'))))
   scene.readdress(new Map(servers.map(server => [server, `${server.host}0`])))
   for (const server of servers) server.boot()
   scene.world.run(3000)
@@ -185,9 +187,10 @@ function earlierRelease(count: number, isRolling = false) {
   scene.ask('FLUSHALL')
   scene.world.run(1500)
   for (const server of scene.servers) {
-    const state = server.disk.text('backup.state').replace(/^\S+/, 'main')
+    const state = unstamped(server.disk.text('backup.state')).replace(/^\S+/, 'main')
     server.kill()
     server.disk.install('/backup.state', isRolling ? state : '')
+    server.disk.root.names.delete('backup.state.twin')
   }
   scene.world.run(100)
   asOfEarlierRelease(scene.store)
@@ -218,7 +221,7 @@ test('a deployment that has shared the folder of 0.3.0 leaves it, and deletes no
   const { world, servers, store, ask, other, folder, churn, precious } = earlierRelease(1, true)
   const names = store.names('')
   const staging = other(BRIEF)
-  staging.disk.install('/backup.state', staging.disk.text('backup.state').replace(/^\S+/, 'main'))
+  staging.disk.install('/backup.state', unstamped(staging.disk.text('backup.state')).replace(/^\S+/, 'main'))
   staging.kill()
   staging.boot()
   world.run(1000)

@@ -1,8 +1,10 @@
 /* What the two registers settle, and the change between them and Redis's rule, with real nodes on virtual time. */
+
 import { describe, expect, test } from 'vitest'
 import { recover } from '../../../cli/cluster/recover.ts'
 import { Digest } from '../../../server/cluster/bus/packet.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
+import { unstamped } from '../../support/small-files.ts'
 import { VirtualClient } from '../world/client.ts'
 import { VirtualFiles } from '../world/disk.ts'
 import { Life } from '../world/life.ts'
@@ -21,7 +23,7 @@ const stallStream = (replica: Machine) => replica.node.replication.link.client!.
 
 function editNodesFile({ world }: Shards, server: Machine, edit: (text: string) => string): void {
   const files = new VirtualFiles(server.disk, new Life(world.time, server.host))
-  server.disk.install('/nodes.conf', edit(latin1(files.readNow('/nodes.conf'))))
+  server.disk.install('/nodes.conf', edit(unstamped(latin1(files.readNow('/nodes.conf')))))
 }
 
 describe('a leader', () => {

@@ -1,8 +1,10 @@
 /* `shared-config` among a primary and its replicas. */
+
 import { describe, expect, test } from 'vitest'
 import { NEW_PASSWORDS } from '../../../server/shared-config/state-file.ts'
 import { readConfig } from '../../../shared/config/parse.ts'
 import { configFiles } from '../../../shared/io/disk/config-files.ts'
+import { unstamped } from '../../support/small-files.ts'
 import { Trio } from '../quorum/trio.ts'
 import { PROCESS } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
@@ -233,7 +235,7 @@ describe('files', () => {
     ask(a, 'ACL SETUSER default -dbsize >live')
     if (state === 'lost') trio.wipe(b)
     if (state === 'marked') {
-      const saved = b.disk.text('shared-config.state')!
+      const saved = unstamped(b.disk.text('shared-config.state')!)
       b.disk.install('/shared-config.state', saved.replace('"user default",[', `$&"${NEW_PASSWORDS}",`))
     }
     const password = state === 'marked' ? 'old' : 'new'
@@ -270,7 +272,7 @@ describe('files', () => {
 
   test('a damaged state file, or the lack of masterauth, stops the start', () => {
     const { b, c } = scene()
-    b.disk.install('/shared-config.state', '{"entries":[')
+    for (const end of ['', '.twin']) b.disk.install(`/shared-config.state${end}`, '{"entries":[')
     c.disk.install(PROCESS.configFile, `${SHARED}\nmasterauth ""`)
     for (const server of [b, c]) {
       server.kill()
