@@ -134,8 +134,7 @@ export class Marker {
       progress: this.member.progress,
       folder,
     }
-    const bytes = encodeRequest(recordOfNote(mark))
-    replicationLog.append(bytes, 0, bytes.length)
+    replicationLog.appendInert(encodeRequest(recordOfNote(mark)))
     this.parts.replication.wake()
     this.member.take(mark, replicationLog.end)
   }

@@ -41,7 +41,7 @@ export class CommandLog {
   /** Offset after the last byte written. */
   end: number
   /**
-   * How many bytes of keepalives and published messages this server has logged. They change no data, so
+   * How many bytes of inert records and published messages this server has logged. They change no data, so
    * backups need not hurry for them. Whatever is not counted here may be a change.
    */
   inertBytes: number
@@ -64,6 +64,9 @@ export class CommandLog {
   /** Those of the file that is being recorded. */
   differences: FileDifferences | null
   private foreign: boolean
+  /** The last run of bytes that `pass` was told of. */
+  private passedFrom = 0
+  private passedTo = 0
   /** Called when the retained bytes were discarded, because they are no longer the history of the data. */
   readonly onReset: (() => void)[]
   /** Returns an unused block's memory to the system. */
@@ -121,6 +124,24 @@ export class CommandLog {
     return this.openAt < 0 ? this.end : this.openAt
   }
 
+  /** What WAIT and WAITAOF wait for: `end`, without the server's own records that follow the last write. */
+  get writesEnd(): number {
+    return this.passedTo === this.end ? this.passedFrom : this.end
+  }
+
+  /** The bytes from that offset to the end are the server's own, and no client waits for them. */
+  pass(from: number): void {
+    if (from !== this.passedTo) this.passedFrom = from
+    this.passedTo = this.end
+  }
+
+  /** Appends a keepalive, or a control record that changes no data. */
+  appendInert(bytes: Uint8Array): void {
+    this.append(bytes, 0, bytes.length)
+    this.inertBytes += bytes.length
+    this.pass(this.end - bytes.length)
+  }
+
   /** Offset of the first byte that a replica can get, from memory or from the files. */
   get earliest(): number {
     return this.onDisk.end < this.start ? this.start : Math.min(this.start, this.onDisk.start)
@@ -167,6 +188,7 @@ export class CommandLog {
     this.base = offset
     this.start = offset
     this.end = offset
+    this.passedFrom = this.passedTo = offset
     this.openAt = -1
     this.selected = -1
     this.onDisk.clear()

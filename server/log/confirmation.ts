@@ -46,6 +46,7 @@ interface ReplicaProgress {
   ackOffset: number
   /** The offset that it has synced to its append only file (FACK). */
   aofOffset: number
+  readonly hasFile: boolean
   /** It does not count until it has acknowledged more than this offset. */
   readonly doubtedAt: number
 }
@@ -154,8 +155,10 @@ export class Confirmation {
   /** Number of replicas that have everything before `offset`; `synced`: in their append only files. */
   replicasWith(offset: number, synced: boolean): number {
     let count = 0
-    for (const { state, ackOffset, aofOffset, doubtedAt } of this.replicas) {
-      if (state === 'online' && ackOffset > doubtedAt && (synced ? aofOffset : ackOffset) >= offset) count++
+    for (const { state, ackOffset, aofOffset, doubtedAt, hasFile } of this.replicas) {
+      // Writes from before the first replica are at offset 0, which also one without a file has reached.
+      const has = synced ? aofOffset >= offset && (hasFile || offset > 0) : ackOffset >= offset
+      if (state === 'online' && ackOffset > doubtedAt && has) count++
     }
     return count
   }

@@ -78,7 +78,7 @@ export class DiskRelief {
   private logProbe(): void {
     const { replication, server } = this.quorum
     if (replication.primary.peers.size === 0 || !mayAppend(server)) return
-    server.replicationLog.append(PING, 0, PING.length)
+    server.replicationLog.appendInert(PING)
     this.probe = server.replicationLog.end
     this.probedAt = this.turns.nowMs()
     replication.wake()

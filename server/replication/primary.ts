@@ -359,8 +359,7 @@ export class Primary {
   private toStream(bytes: Uint8Array): void {
     const { replicationLog } = this.wiring.server
     if (this.peers.size === 0 || !mayAppend(this.wiring.server, 'admitted')) return
-    replicationLog.append(bytes, 0, bytes.length)
-    replicationLog.inertBytes += bytes.length
+    replicationLog.appendInert(bytes)
     this.wiring.wake()
   }
 

@@ -18,8 +18,6 @@ export function mayOrder({ quorum, replication, server }: VerifyParts): boolean 
 
 export function logOrder(parts: VerifyParts, order: Order): void {
   if (replicasOf(parts).length === 0) return
-  const bytes = encodeRequest(controlRecord('verify', JSON.stringify(order)))
-  parts.server.replicationLog.append(bytes, 0, bytes.length)
-  parts.server.replicationLog.inertBytes += bytes.length
+  parts.server.replicationLog.appendInert(encodeRequest(controlRecord('verify', JSON.stringify(order))))
   parts.replication.wake()
 }

@@ -29,7 +29,7 @@ export const wait = command<NodeContext>({
     const timeout = readTimeoutMs(ctx, args, 2)
     if (timeout < 0) return
     const { confirmation, replicationLog } = ctx.server
-    const count = confirmation.replicasWith(replicationLog.end, false)
+    const count = confirmation.replicasWith(replicationLog.writesEnd, false)
     if (count >= replicas || !ctx.mayWait()) return ctx.reply.integer(count)
     OffsetWait.begin(ctx, { local: false, replicas, synced: false }, timeout)
     replication.primary.requestAcks()
@@ -68,8 +68,8 @@ export const waitaof = command<NodeContext>({
     if (replication.isReplica()) return ctx.reply.error(`${refusal('WAITAOF')} ${LOCAL}`)
     if (local > 0 && !ctx.server.store.bool('appendonly')) return ctx.reply.error(NO_LOCAL_AOF)
     const { confirmation, replicationLog } = ctx.server
-    const count = confirmation.replicasWith(replicationLog.end, true)
-    const own = confirmation.synced >= replicationLog.end ? 1 : 0
+    const count = confirmation.replicasWith(replicationLog.writesEnd, true)
+    const own = confirmation.synced >= replicationLog.writesEnd ? 1 : 0
     if ((count >= replicas && own >= local) || !ctx.mayWait()) {
       ctx.reply.array(2)
       ctx.reply.integer(own)

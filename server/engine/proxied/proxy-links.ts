@@ -78,7 +78,9 @@ export class ProxyLinks {
   private logEnd(id: string): boolean {
     const { server, propagation } = this
     if (!mayAppend(server) || !server.replicationLog.active || propagation.inTransaction) return false
+    const { end } = server.replicationLog
     this.log(id, 0, null, 0)
+    server.replicationLog.pass(end)
     propagation.wake()
     return true
   }

@@ -1,7 +1,7 @@
 /**
  * A client that blocks in WAIT or WAITAOF until enough replicas, and our own disk, have what was written.
  *
- * Departs from Redis: it waits for everything logged before its request, not only for its own writes. That
+ * Departs from Redis: it waits for all writes that were logged before its request, not only its own. That
  * needs no field per client, and can only wait for more. Without a log there is nothing to wait for.
  */
 import type { Confirmation, OffsetWaiter } from '../../log/confirmation.ts'
@@ -33,7 +33,7 @@ export class OffsetWait extends Wait implements OffsetWaiter {
     timeoutMs: number,
   ) {
     super(client, waiting.deadline(timeoutMs))
-    this.offset = server.replicationLog.end
+    this.offset = server.replicationLog.writesEnd
     this.local = demand.local
     this.replicas = demand.replicas
     this.synced = demand.synced

@@ -16,7 +16,6 @@ import {
   info,
   type Kind,
   linked,
-  NO_PINGS,
   same,
   serversOfEachTest,
   Wire,
@@ -196,14 +195,7 @@ describe('a replica made by hand', () => {
 
 describe('WAIT', () => {
   test('blocks until a replica comes, a timeout passes, or somebody unblocks it', async () => {
-    const primary = await start('holdfast', base, ...NO_PINGS)
-    // Each WAIT that blocks adds a GETACK to the log, which the next one waits for too.
-    const acknowledged = (): Promise<string> =>
-      until(
-        'the replica has acknowledged the whole log',
-        async () => String(await primary.ask('INFO', 'replication')),
-        text => /,offset=(\d+),.*\nmaster_repl_offset:\1\r/s.test(text),
-      )
+    const primary = await start('holdfast', base)
     const waiting = new Wire(base)
     waiting.send('CLIENT ID\r\n')
     const [, id] = await waiting.sees(/:(\d+)\r\n/)
@@ -219,11 +211,9 @@ describe('WAIT', () => {
     await follow(replica, primary)
     await waiting.sees(/^\+OK\r\n:1\r\n\+PONG\r\n$/)
     waiting.received = ''
-    await acknowledged()
     waiting.send('WAIT 5 60\r\nPING\r\n')
     await waiting.sees(/^:1\r\n\+PONG\r\n$/)
     waiting.received = ''
-    await acknowledged()
     waiting.send('MULTI\r\nWAIT 5 0\r\nEXEC\r\n')
     await waiting.sees(/^\+OK\r\n\+QUEUED\r\n\*1\r\n:1\r\n$/)
     for (const [how, answer] of [
@@ -231,7 +221,6 @@ describe('WAIT', () => {
       ['ERROR', '-UNBLOCKED client unblocked via CLIENT UNBLOCK\r\n'],
     ] as const) {
       waiting.received = ''
-      await acknowledged()
       waiting.send('WAIT 5 0\r\n')
       await until(
         'it is blocked',

@@ -158,7 +158,7 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
     await follow(replica, primary)
     await primary.ask('SET', 'k', 'v')
     expect(await primary.ask('WAIT', 1, 5000)).toBe(1)
-    await expect.poll(() => primary.ask('WAIT', 2, 50)).toBe(1)
+    expect(await primary.ask('WAIT', 2, 50)).toBe(1)
     expect(await replica.ask('WAIT', 1, 50)).toMatch(/^ERR WAIT cannot be used with replica instances/)
     expect(await replica.ask('SET', 'k', 'v')).toBe("READONLY You can't write against a read only replica.")
   })
