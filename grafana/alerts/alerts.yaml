@@ -622,6 +622,16 @@ groups:
           runbook_url: "docs/runbook.md#holdfastshardfailover"
   - name: "holdfast-persistence"
     rules:
+      - alert: "HoldfastDamageFound"
+        expr: "(holdfast_damage_unrepaired > 0 or increase(holdfast_damage_found_total[1h]) > 0 or (holdfast_damage_found_total and redis_uptime_in_seconds < 3600)) > 0"
+        for: "0m"
+        labels:
+          severity: "warning"
+          component: "persistence"
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} has found a damaged file"
+          description: "Its disk is suspect, even if the file has been repaired."
+          runbook_url: "docs/runbook.md#holdfastdamagefound"
       - alert: "HoldfastSaveFailed"
         expr: |-
           redis_rdb_last_bgsave_status == 0

@@ -2,6 +2,7 @@
  * The conditions of shared/health/conditions.ts that hold for this server. They are found when somebody asks.
  * What refuses writes is asked of the checks that a request passes, so errors and the verdict agree.
  */
+import { printable } from '../../shared/bytes/printable.ts'
 import { certificateFindings } from '../../shared/health/certificates.ts'
 import { SERVER_CODES } from '../../shared/health/conditions.ts'
 import { type Checkup, type Finding, isReadyToLead } from '../../shared/health/verdict.ts'
@@ -63,6 +64,7 @@ export class Health {
       ...this.ofProcess(),
       ...certificateFindings(certificates, wallMs),
       ...this.ofDisk(),
+      ...this.ofDamage(),
       ...(isReplica ? this.ofReplica() : this.ofPrimary()),
       ...this.ofQuorum(),
       ...this.recovery.findings(),
@@ -121,6 +123,15 @@ export class Health {
       yield { code: 'disk-slow', detail: `a sync takes ${Math.round(diskLatencyMs)} ms` }
   }
 
+  private *ofDamage(): Findings {
+    const { unrepaired, withholdsData } = this.parts.server.damage
+    if (withholdsData)
+      yield { code: 'data-withheld', detail: 'data commands get MASTERDOWN until a full sync' }
+    if (unrepaired.size === 0) return
+    const files = Array.from(unrepaired, ([path, what]) => `${path}: ${what}`)
+    yield { code: 'file-damaged', detail: printable(files.join('; ')) }
+  }
+
   private isDiskSlow(): boolean {
     const { confirmation, settings } = this.parts.server
     const { diskDebtMs, diskLatencyMs } = this.progress
@@ -168,7 +179,7 @@ export class Health {
     const { command } = server.divergence
     if (link.payloadRefused) yield { code: 'sync-refused', detail: 'the last full sync failed' }
     if (command === BY_REPAIR) yield { code: 'replica-diverged', detail: 'a full sync is repairing it' }
-    else if (command !== null)
+    else if (!server.damage.withholdsData && command !== null)
       yield { code: 'replica-diverged', detail: `could not apply the command '${command}' of MASTER` }
     if (link.waitsForDisk)
       yield { code: 'link-down', detail: 'not following MASTER while the disk refuses writes' }

@@ -166,7 +166,7 @@ const LINK: Fields = [
     metrics: [gauge('redis_slave_info', 'Information about the replica, as labels.', () => 1)],
   }),
   rows<Subject, PrimaryInfo>({
-    read: ({ primary }) => (primary === null ? [] : [primary]),
+    read: ({ primary, server }) => (primary === null || server.damage.withholdsData ? [] : [primary]),
     labels: ({ divergedAt }) => ({ command: divergedAt ?? '' }),
     metrics: [
       gauge(

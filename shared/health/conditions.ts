@@ -64,6 +64,16 @@ const OF_A_PROCESS = {
     sheds: 'always',
     alert: 'HoldfastNotReady',
   },
+  'data-withheld': {
+    severity: 'by role',
+    cause: 'A server has started on damaged files',
+    remedy:
+      'A full sync repairs it, so start the other servers. If none has the data, its log names the way out.',
+    writes: 'refused',
+    unready: true,
+    sheds: 'always',
+    alert: 'HoldfastDamageFound',
+  },
   'certificate-expired': {
     severity: 'critical',
     cause: 'A certificate has expired',
@@ -145,6 +155,12 @@ const OF_A_PROCESS = {
     severity: 'warning',
     cause: 'Writes wait for a slow disk',
     remedy: 'Look for other load on the disk, or move the data to a faster one.',
+  },
+  'file-damaged': {
+    severity: 'warning',
+    cause: 'A file is damaged',
+    remedy: 'The server repairs it; if that lasts, its log says why. Check the disk.',
+    alert: 'HoldfastDamageFound',
   },
   'replica-diverged': {
     severity: 'critical',

@@ -13,7 +13,7 @@ import {
   unknownPrimary,
   whereIn,
 } from './observation.ts'
-import { ofLongCommand, ofProcess, ofSilence, withStops } from './process.ts'
+import { ofLongCommand, ofProcess, ofSilence, reports, withStops } from './process.ts'
 import { isDown, type ReplicaRow, type Report, reportOf, rowAt } from './report.ts'
 import { ofQuorumWrites } from './sync-set.ts'
 import { type Problems, problem, type Verdict, verdictOf } from './verdict.ts'
@@ -137,7 +137,7 @@ function* ofLink(where: string, info: Fields, row: ReplicaRow, primary: Heard<Fi
       const facts = `${where} is a primary, but the sentinels name ${primary.where}.`
       yield problem('wrong-primary', where, facts, { remedy: 'Let the sentinels reach both.' })
     }
-  } else if (info.master_diverged === '1') {
+  } else if (info.master_diverged === '1' && !reports(info, 'data-withheld')) {
     const command = info.master_diverged_command
     const what =
       command === BY_REPAIR ? 'is being repaired' : `could not apply the command ${command} of its primary`

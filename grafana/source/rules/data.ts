@@ -5,6 +5,19 @@ export const persistence: Group<Alert> = {
   name: 'holdfast-persistence',
   rules: [
     {
+      name: 'HoldfastDamageFound',
+      // What a start finds is counted before the first scrape, so `increase` alone would miss it.
+      of:
+        '(holdfast_damage_unrepaired > 0 or increase(holdfast_damage_found_total[1h]) > 0 or ' +
+        '(holdfast_damage_found_total and redis_uptime_in_seconds < 3600))',
+      when: '> 0',
+      for: '0m',
+      severity: 'warning',
+      component: 'persistence',
+      summary: '{{ $labels.instance }} of {{ $labels.job }} has found a damaged file',
+      description: 'Its disk is suspect, even if the file has been repaired.',
+    },
+    {
       name: 'HoldfastSaveFailed',
       of: 'redis_rdb_last_bgsave_status',
       shared: true,

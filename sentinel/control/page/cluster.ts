@@ -54,7 +54,7 @@ const STATES = {
   failed: 'has failed',
 }
 
-const UNLINKED = ['link-down', 'syncing', 'sync-refused', 'replica-diverged']
+const UNLINKED = ['link-down', 'syncing', 'sync-refused', 'replica-diverged', 'data-withheld']
 
 /** '' if nothing is known to be wrong. */
 export function troubleOf(node: ClusterNode, isReplica: boolean, { problems }: Verdict): string {

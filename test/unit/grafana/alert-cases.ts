@@ -317,6 +317,17 @@ const sentinel: Record<string, AlertCase> = {
 }
 
 const data: Record<string, AlertCase> = {
+  HoldfastDamageFound: {
+    // Found and repaired at a start.
+    series: {
+      'holdfast_damage_found_total{@}': flat(1),
+      'holdfast_damage_unrepaired{@}': flat(0),
+      'redis_uptime_in_seconds{@}': rising(15),
+    },
+    quiet: { 'redis_uptime_in_seconds{@}': flat(4000) },
+    at: '3m',
+    summary: 'a:1 of JOB has found a damaged file',
+  },
   HoldfastSaveFailed: {
     series: { 'redis_rdb_last_bgsave_status{@}': flat(0) },
     quiet: { 'redis_rdb_last_bgsave_status{@}': flat(1) },

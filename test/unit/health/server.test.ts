@@ -166,3 +166,23 @@ test('members that load are not taken for lost; those that have lost their power
   it.world.run(4000)
   expect(it.ask(a, 'SET k v')).toMatch(/^-NOREPLICAS .*quorum accept-loss"/)
 })
+
+test('a damaged file is a warning until it is repaired', () => {
+  const it = new Trio('shared-config yes\nscrub-interval 1', 1)
+  const [a] = it.servers
+  a.disk.room = 0
+  a.disk.install('/shared-config.state', '{')
+  it.world.run(1500)
+  expect(seen(a)).toEqual({ ...WELL, status: 'warning', codes: ['file-damaged'] })
+  expect(infoAt(a)).toContain('/shared-config.state: it ends at byte 1')
+  a.disk.room = Infinity
+  it.world.run(1500)
+  expect(seen(a)).toEqual(WELL)
+})
+
+test('a replica that withholds its data takes no clients, and is not called diverged', () => {
+  const [, b] = new Trio('', 2).servers
+  b.node.server.damage.withholdsData = true
+  b.node.server.divergence.command = 'damaged-file'
+  expect(seen(b)).toMatchObject({ status: 'warning', codes: ['data-withheld'], ready: false, serving: false })
+})
