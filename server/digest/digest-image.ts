@@ -4,6 +4,7 @@
  *
  * The order of keys and members does not matter here, so what other forms must buffer is added at once.
  */
+import { isChunkList } from '../keyspace/chunk-lists.ts'
 import type { EntryHead, Image, ImageForm, ImageSink, Shape } from '../rdb/write/image.ts'
 import type { Blocks } from '../values/paged/blocks.ts'
 import { type, typeOf } from '../values/type-numbers.ts'
@@ -96,7 +97,8 @@ class DigestImage implements Image, DigestOutput {
     id.low = low
     this.current = head
     this.members.clear()
-    this.isWanted = (head.expireAt < 0 || head.expireAt > this.now) && this.common.keys.wants(id)
+    const expireAt = expiryOf(head)
+    this.isWanted = (expireAt < 0 || expireAt > this.now) && this.common.keys.wants(id)
   }
 
   write(owner: ValueOwner): void {
@@ -153,11 +155,15 @@ class DigestImage implements Image, DigestOutput {
     ordered.words(members.high, members.low)
     ordered.words(number, members.count)
     ordered.words(id.high, id.low)
-    ordered.double(current.expireAt)
+    ordered.double(expiryOf(current))
     const digest = ordered.finish()
     const hasExpired = number === type.hash && members.count === 0
     if (this.isWanted && !hasExpired) this.common.keys.add(id, this.db, current, digest)
   }
+}
+
+function expiryOf({ meta, expireAt, bytes, keyAt, keyLength }: EntryHead): number {
+  return typeOf(meta) === type.list && isChunkList(bytes, keyAt, keyLength) ? -1 : expireAt
 }
 
 function newSum(): Sum {

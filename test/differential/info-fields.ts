@@ -45,6 +45,8 @@ export const CONSTANT: Record<string, string> = {
   tls_server_cert_expires_in_seconds: `${HELD}TLS`,
   tls_client_cert_expires_in_seconds: `${HELD}TLS`,
   tls_ca_cert_expires_in_seconds: `${HELD}TLS`,
+  verify_in_progress: `${HELD}a comparison with replicas`,
+  verify_last_time: `${HELD}a comparison with replicas`,
   evicted_clients: `${HELD}connections over maxmemory-clients`,
   io_threaded_accept_processed: THREADS,
   ...(process.env.IO_THREADS

@@ -5,6 +5,7 @@
 
 import { command, oneKey } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { isChunkList } from '../../keyspace/chunk-lists.ts'
 import { chunkRefusal } from '../../replication/chunk-refusal.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { LP_EMPTY } from '../../values/packed/listpack.ts'
@@ -13,10 +14,7 @@ import { hasLimits } from '../has-limits.ts'
 import { allowanceFor } from '../memory-limit.ts'
 import { BUSY_KEY, LATEST } from './restore.ts'
 
-/**
- * A list expires this long after its last chunk, in case the sender has died. Each server counts by its own
- * clock, so the request is logged as it came; only the primary's time has an effect.
- */
+/** A list expires this long after its last chunk, in case the sender has died. */
 const LEASE_MS = 5 * 60_000
 const INVALID_TIME = "ERR invalid expire time in 'restore-finish' command"
 
@@ -54,6 +52,13 @@ export const restoreChunk = command<NodeContext>({
       lists.pushAll(args, 3, false)
     })
     ctx.changedSilently(args, 1)
+    if (!isChunkList(args.buf, args.off[1]!, args.len[1]!)) {
+      ctx.logAs()?.args(args)
+      ctx
+        .logAs('PEXPIREAT')
+        ?.arg(args, 1)
+        .number(ctx.now + LEASE_MS)
+    }
     noteLogged(ctx)
     reply.ok()
   },

@@ -15,6 +15,9 @@ import type { SortPattern } from './sort-pattern.ts'
 import { parseWeight } from './sort-weight.ts'
 import { storeNothing, storeResult } from './store-result.ts'
 
+/** The most elements of one RPUSH in the log. */
+const LOG_BATCH = 1024
+
 export function sortKey(ctx: ServerContext, args: Args, readOnly: boolean): void {
   const options = readSortOptions(ctx, args, readOnly)
   if (options === null) return
@@ -39,8 +42,23 @@ export function sortKey(ctx: ServerContext, args: Args, readOnly: boolean): void
     if (options.alpha && options.by !== null) findTexts(ctx, items, options.by)
     items.sort(!options.alpha, options.descending, !options.alpha || options.store > 0)
   }
-  if (options.store > 0) storeItems(ctx, args, items, options)
-  else replyItems(ctx, items, options.gets)
+  if (options.store === 0) return replyItems(ctx, items, options.gets)
+  storeItems(ctx, args, items, options)
+  // Members with equal texts stay in the order of their table, which differs between servers.
+  if (typeNumber === type.set && options.alpha && options.by !== null) logList(ctx, args, options.store)
+}
+
+/** Logs the stored list, if there is one, instead of the request. */
+function logList(ctx: ServerContext, args: Args, store: number): void {
+  if (ctx.db.peek(args, store) === 0 || !ctx.logAs('DEL')?.arg(args, store)) return
+  const { lists } = ctx.values
+  lists.open(ctx.db)
+  lists.seekEnd(true)
+  for (let n = 0; n === 0 || lists.next(); n++) {
+    if (n % LOG_BATCH === 0) ctx.logAs('RPUSH')!.arg(args, store)
+    lists.read()
+    ctx.logged!.bytes(lists.element.bytes, lists.element.off, lists.element.len)
+  }
 }
 
 /** The type of the collection to sort, list for a missing key; -1 after an error reply. */

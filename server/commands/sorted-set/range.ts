@@ -113,6 +113,15 @@ export class Selection {
     else this.members.ranks(zsets, this.ranks)
     this.ranks.limit(this.offset, this.limit, reverse)
   }
+
+  /** A range of members among different scores depends on the encoding, so a write logs its ranks. */
+  isAmbiguous(zsets: SortedSets): boolean {
+    if (this.kind !== LEX) return false
+    zsets.at(0)
+    const lowest = zsets.score
+    zsets.at(zsets.length() - 1)
+    return zsets.score !== lowest
+  }
 }
 
 const selection = new Selection()
@@ -160,6 +169,12 @@ export function removeCommand(ctx: ServerContext, args: Args, kind: number, even
   const { from, count } = selection.ranks
   ctx.brief = count < BRIEF_COUNT
   if (count > 0) {
+    if (selection.isAmbiguous(zsets))
+      ctx
+        .logAs('ZREMRANGEBYRANK')
+        ?.arg(args, 1)
+        .number(from)
+        .number(from + count - 1)
     const emptied = count === zsets.length()
     if (emptied) ctx.db.remove()
     else zsets.removeRange(from, count)

@@ -34,6 +34,10 @@ export const zrangestore = command<ServerContext>({
       selection.resolve(zsets)
     }
     const { from, count } = selection.ranks
+    if (ref !== 0 && selection.isAmbiguous(zsets)) {
+      const [first, last] = count === 0 ? [1, 0] : [from, from + count - 1]
+      ctx.logAs()?.args(args, 0, 3).number(first).number(last)
+    }
     const members = selection.kind === RANK && ref !== 0 ? count : 0
     detached.begin(type.zset, args.buf, args.off[1]!, args.len[1]!, -1, LP_EMPTY)
     others.zsets.create(detached, members, 0)

@@ -1,6 +1,7 @@
 /** Writes a payload of DUMP as RESTORE-CHUNK for each of its chunks, and RESTORE-FINISH. */
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { CHUNK_LISTS } from '../../keyspace/chunk-lists.ts'
 import type { CommandWriter } from './command-writer.ts'
 
 /** Takes its receiver about a millisecond at most. */
@@ -15,7 +16,7 @@ export function chunkListOf(slot: number, id: string): string {
   const tag = latin1Bytes('a'.repeat(TAG_LETTERS))
   for (let n = 1; keySlot(tag, 0, TAG_LETTERS) !== slot; n++)
     for (let i = 0; i < TAG_LETTERS; i++) tag[i] = 0x61 + ((n >>> (4 * i)) & 15)
-  return `holdfast:chunks:{${latin1(tag)}}:${id}`
+  return `${CHUNK_LISTS}{${latin1(tag)}}:${id}`
 }
 
 export class ChunkCommands {

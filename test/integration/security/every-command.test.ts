@@ -8,7 +8,7 @@ import { Random } from '../../differential/streams/random.ts'
 import type { RawClient } from '../../support/raw-client.ts'
 import { quoted, show } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
-import { type Form, filledKeys, filling, forms, makeRequest, type Words } from './requests.ts'
+import { type Form, filledKeys, filling, harmless, makeRequest, type Words } from './requests.ts'
 
 const seed = Number(process.env.FUZZ_SEED ?? 1)
 const size = Number(process.env.FUZZ_SIZE ?? 1)
@@ -19,11 +19,6 @@ beforeAll(async () => {
   server = await startHoldfast({ args: ['--proto-max-bulk-len', '1mb'] })
   admin = await server.connect()
 })
-
-/** These open connections, end or hold up the server, or change what the connection receives. */
-const DISTURBING =
-  /^(MIGRATE|REPLICAOF|SLAVEOF|FAILOVER|P?SYNC|REPLCONF|SHUTDOWN|DEBUG|MONITOR|QUIT|RESET|MULTI|EXEC|DISCARD|WAIT|BG|SAVE|PFSELFTEST|[PS]?(UN)?SUBSCRIBE|CLIENT (KILL|PAUSE|REPLY|TRACKING)|CONFIG (SET|REWRITE)|SCRIPT DEBUG|ACL (DELUSER|SETUSER))/
-const harmless = forms.filter(({ words }) => !DISTURBING.test(words.join(' ')))
 
 /** Sends requests, each followed by a mark that must be the next reply. Nothing waits inside a transaction. */
 async function send(client: RawClient, form: Form, requests: string[][]): Promise<string[]> {

@@ -14,6 +14,8 @@ export interface Form {
   tokens: string[]
   hasKeys: boolean
   blocks: boolean
+  writes: boolean
+  group: string
 }
 
 /** What a request is filled with, besides the names of its options. */
@@ -35,9 +37,16 @@ export const forms: Form[] = allCommands.flatMap(command =>
       tokens: tokensOf(parts),
       hasKeys: new KeyFinder(leaf.keys, leaf.getKeys).any,
       blocks: leaf.flags.includes('blocking'),
+      writes: leaf.flags.includes('write'),
+      group: leaf.group,
     }
   }),
 )
+
+/** These open connections, end or hold up the server, or change what the connection receives. */
+const DISTURBING =
+  /^(MIGRATE|REPLICAOF|SLAVEOF|FAILOVER|P?SYNC|REPLCONF|SHUTDOWN|DEBUG|MONITOR|QUIT|RESET|MULTI|EXEC|DISCARD|WAIT|BG|SAVE|PFSELFTEST|[PS]?(UN)?SUBSCRIBE|CLIENT (KILL|PAUSE|REPLY|TRACKING)|CONFIG (SET|REWRITE)|SCRIPT DEBUG|ACL (DELUSER|SETUSER))/
+export const harmless = forms.filter(({ words }) => !DISTURBING.test(words.join(' ')))
 
 export function makeRequest(form: Form, words: Words, random: Random): string[] {
   const value = ({ type }: Argument): string => {

@@ -174,7 +174,7 @@ describe('ranges of sorted sets', () => {
       event: 0 zremrangebyscore z
       > ZREMRANGEBYLEX z [c +
       :2
-      log: ZREMRANGEBYLEX z [c +
+      log: ZREMRANGEBYRANK z 0 1
       event: 0 zremrangebylex z
       event: 0 del z
       > ZREMRANGEBYSCORE z 0 x
