@@ -98,6 +98,7 @@ export class Checks {
     const { keyspace, logger } = this.parts.server
     const check = new Check(this.parts, this.member, number, number === this.asked)
     this.running = check
+    this.isInDoubt = true
     try {
       const outcome = yield* check.run()
       const { members, offset } = outcome
@@ -106,6 +107,9 @@ export class Checks {
       this.status = haveDifferentData(members) ? 'different' : isComplete ? 'equal' : 'incomplete'
       this.last = { number, result: outcome }
       this.grounds = { check, outcome }
+      // A replica that is here and cannot take part will be no different in an hour.
+      const isAnyAway = outcome.wasDisturbed || members.length > check.seats.length
+      this.isInDoubt = isAnyAway || this.status === 'different'
       const gaps = absent.map(({ address, reason }) => ` Without ${address || 'this server'}: ${reason}.`)
       logger.notice(
         `The members have compared their data at offset ${offset}: ${this.status}.${gaps.join('')}`,
@@ -118,7 +122,6 @@ export class Checks {
       logger.notice(`The comparison of the members' data was given up: ${error.message}.`)
     }
     this.endedAt = keyspace.state.now
-    this.isInDoubt = this.status !== 'equal'
     this.running = null
     if (this.asked > number) this.begin()
   }

@@ -97,6 +97,25 @@ test.each(MODES)('members that are down count against equality and a majority: %
   expect(scene.field(a, 'sync_full')).toBe(syncs)
 })
 
+test('no repair begins while another member waits for its full sync', async () => {
+  const scene = new Scene('', 5)
+  const [a, , , d, e] = scene.servers
+  for (const server of [d, e]) scene.spoil(server, 'SET key:1 x')
+  scene.world.run(1000)
+  const { check, members } = await scene.verify()
+  scene.ask(a, 'CONFIG SET repl-diskless-sync-delay 50')
+  const answers = members.slice(3).map(({ runId }) => a.node.verifier.checks.repair(check, runId))
+  expect(answers).toEqual([null, expect.stringMatching(/^TRYAGAIN/)])
+  expect((await scene.verify({ repair: true })).error).toContain('10.0.1.4:6379 must complete its full sync')
+})
+
+test('a save point does not keep a check from its end', async () => {
+  const scene = new Scene('save 1 0\nrdb-key-save-delay 300000')
+  scene.world.runUntil(() => scene.servers[1].node.server.keyspace.snapshotRunning)
+  expect((await scene.verify()).result).toBe('equal')
+  scene.world.runUntil(() => scene.servers[1].node.server.keyspace.snapshotRunning)
+})
+
 test('a server alone is not verified', async () => {
   expect(await new Scene('', 1).verify()).toMatchObject({
     result: 'incomplete',
