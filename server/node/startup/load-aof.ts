@@ -198,7 +198,7 @@ export class AofLoad {
   /** Whether an operator has put another append only file in the place of ours: no sealed part is left. */
   private *isReplaced(): Task<boolean> {
     const { context, seal } = this
-    if (seal === null || seal.changed !== undefined || hasOtherCopies(context)) return false
+    if (seal === null || seal.changed !== undefined || seal.replicated || isMember(context)) return false
     const named = partsOf(this.manifest)
     if (named.length > 0 && !named.some(({ name }) => sealedNames(seal).includes(name))) return true
     for (const name of sealedNames(seal)) {

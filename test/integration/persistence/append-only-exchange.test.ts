@@ -1,10 +1,12 @@
 /* Append only files from Redis loaded here, and ours loaded in Redis. */
+
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
+import { node, program } from '../../support/programs.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../../support/servers.ts'
 import { until as untilSeen } from '../sentinel/sentinel-fixture.ts'
 import { ask, directory, directoryOfEachTest, fill, ON, part, parts, until } from './append-only-fixture.ts'
@@ -91,6 +93,8 @@ test('commands and times as we write them redis-server loads, and redis-check-ao
   await theirs.start()
   expect(await digest(theirs)).toBe(then)
   await theirs.kill9()
+  // Otherwise it would wait for the replica that has the later writes.
+  await promisify(execFile)(node, [program('server'), '--check-aof', '--accept-edits', cut[2]])
   await ours.start()
   expect(await digest(ours)).toBe(then)
 })
@@ -171,8 +175,8 @@ test('INFO names the same fields, in the same order', async () => {
   const fields = async (server: ServerProcess): Promise<string[]> => {
     const text = String(await ask(server, 'INFO', 'persistence'))
     const names = text.split('\r\n').map(line => line.split(':')[0]!)
-    // Only Holdfast skips keys.
-    return names.filter(name => name !== 'rdb_last_load_keys_skipped')
+    // Only Holdfast skips keys and looks for damage.
+    return names.filter(name => !/^(rdb_last_load_keys_skipped$|damage_|scrub_)/.test(name))
   }
   const [ours, theirs] = [await startHoldfast({ args: ON }), await startRedis({ args: ON })]
   expect(await fields(ours)).toEqual(await fields(theirs))

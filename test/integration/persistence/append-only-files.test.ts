@@ -72,7 +72,8 @@ class Scene {
     const appendDisk = realAppendFiles(expect.fail)
     this.appendDisk = appendDisk
     Object.assign(server.parts.world, { writeFile: appendDisk.writeNow.bind(appendDisk) })
-    this.files = new AofFiles(server, realDisk(false), appendDisk, () => {})
+    const system = { turns: this.room.node.turns, files: new SystemFiles(), bootId: '' }
+    this.files = new AofFiles(server, { manifests: realDisk(false), appendDisk, system }, () => {})
     this.files.directory.left = directory
   }
 
@@ -96,7 +97,7 @@ class Scene {
     try {
       this.find()
     } catch (error) {
-      reason = (error as Error).message
+      reason = error.lastWords?.join('\n') ?? error.message
     }
     expect(reason).not.toBe('')
     expect(contents()).toEqual(before)
@@ -375,6 +376,7 @@ describe('with a server', () => {
     await ask(other, 'BGREWRITEAOF')
     await rewritten(other, 2)
     const after = contents()
+    before.delete('appendonlydir.seal')
     for (const [name, text] of before) expect([name, after.get(name)]).toEqual([name, text])
     expect(after.get(`appendonlydir/${MANIFEST}`)).toContain('appendonly.aof.3.base.rdb')
     await other.kill9()

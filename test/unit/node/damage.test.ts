@@ -1,0 +1,143 @@
+/* A server alone with damaged files. The simulation's damage modes try servers that have other copies. */
+import { describe, expect, test } from 'vitest'
+import { NodeGroup } from './group.ts'
+
+const [BASE, INCR, MANIFEST] = ['2.base.rdb', '2.incr.aof', 'manifest'].map(
+  end => `appendonlydir/appendonly.aof.${end}`,
+)
+const SEAL = 'appendonlydir.seal'
+
+class Scene extends NodeGroup {
+  constructor(config = '') {
+    super(`appendonly yes\n${config}`)
+    this.say('SET', 'old', 'USD-1000')
+    this.say('BGREWRITEAOF')
+    this.world.run(300)
+    this.say('SET', 'balance', 'EUR-1000')
+  }
+
+  say(...words: string[]) {
+    return this.ask(this.a, ...words)
+  }
+
+  fill() {
+    for (let i = 0; i < 4; i++) this.say('SET', `large${i}`, 'x'.repeat(40_000))
+  }
+
+  /** In place, so that open descriptors see it. */
+  edit(path: string, change: (text: string) => string) {
+    const inode = path.split('/').reduce((entry, name) => entry.names.get(name), this.a.disk.root)
+    inode.content = inode.synced = Buffer.from(change(this.a.disk.text(path)), 'latin1')
+  }
+
+  /** Returns the log of a start. */
+  start() {
+    const since = this.world.trace.length
+    this.a.kill()
+    this.a.boot()
+    this.world.runUntil(() => this.a.isReady || !this.a.isRunning)
+    return this.world.trace.slice(since).join('\n')
+  }
+
+  refusal() {
+    const log = this.start()
+    expect(this.a.exitCode, log).toBe(1)
+    return log
+  }
+}
+
+const forged = (text: string) => text.replace('-1000', '-9000')
+
+describe('at the start', () => {
+  test('a wrong bit anywhere in the last write is found', () => {
+    const it = new Scene()
+    const whole = it.a.disk.text(INCR)
+    for (let at = whole.lastIndexOf('*3'); at < whole.length; at++) {
+      const byte = String.fromCharCode(whole.charCodeAt(at) ^ (1 << (at % 8)))
+      it.edit(INCR, () => whole.slice(0, at) + byte + whole.slice(at + 1))
+      expect(it.refusal()).toContain(`Damage found in /${INCR}`)
+    }
+    it.edit(INCR, () => whole)
+    expect(it.start()).not.toContain('Damage')
+  })
+
+  test('a copy without the seal is verified by its own lines', () => {
+    const it = new Scene()
+    it.fill()
+    it.a.kill()
+    it.a.disk.root.names.delete(SEAL)
+    it.edit(INCR, forged)
+    expect(it.refusal()).toMatch(/the bytes 0 to 80\d{3} do not match.*--fix .*--accept-edits/s)
+  })
+
+  test.each([
+    ['aof-use-rdb-preamble no', BASE.replace('.rdb', '.aof')],
+    ['rdbchecksum no', BASE],
+  ])('a base is verified with %s', (config, base) => {
+    const it = new Scene(config)
+    it.edit(base, forged)
+    expect(it.refusal()).toContain(`Damage found in /${base}`)
+  })
+
+  test('a part that one bit of the manifest turns into history is not removed', () => {
+    const it = new Scene()
+    it.edit(MANIFEST, text => text.replace('type i', 'type h'))
+    expect(it.refusal()).toContain('it does not name appendonly.aof.2.incr.aof')
+    expect(it.a.disk.text(INCR)).toContain('EUR-1000')
+  })
+
+  test.each(['yes', 'no'])('a lost end is reported, with aof-load-truncated %s', allowed => {
+    const it = new Scene(`aof-load-truncated ${allowed}`)
+    it.edit(INCR, text => text.slice(0, text.lastIndexOf('*3')))
+    expect(it.start()).toMatch(/Damage found in .*: it ends at byte 23, but had 63 bytes/)
+    expect(it.a.isReady).toBe(allowed === 'yes')
+  })
+
+  test('what another program has appended is loaded, and verified from then on', () => {
+    const it = new Scene()
+    it.edit(INCR, text => `${text}*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\nlater\r\n`)
+    expect(it.start()).not.toContain('Damage')
+    expect(it.say('GET', 'k')).toBe('$5\r\nlater')
+    it.edit(INCR, text => text.replace('later', 'lager'))
+    expect(it.refusal()).toContain('Damage found')
+  })
+
+  test('a primary that had a replica serves nothing, changes no file, and ends if nobody takes over', () => {
+    const it = new Scene()
+    it.replica('b').kill()
+    it.say('SET', 'k', 'v')
+    it.edit(INCR, forged)
+    const files = () => [BASE, INCR, MANIFEST, SEAL, 'dump.rdb'].map(path => it.a.disk.text(path))
+    const before = files()
+    expect(it.start()).not.toContain('--fix')
+    for (const line of ['GET old', 'SET k w', 'SAVE', 'BGREWRITEAOF', 'PSYNC ? -1', 'DBSIZE'])
+      expect(it.say(...line.split(' '))).toMatch(/^-MASTERDOWN This server has started on damaged files/)
+    expect(it.say('EVAL', 'return redis.call("GET", "old")', '0')).toMatch(/^-MASTERDOWN/)
+    it.world.run(61_000)
+    expect([it.a.exitCode, files()]).toEqual([1, before])
+  })
+})
+
+describe('the scrub', () => {
+  test.each([BASE, INCR, MANIFEST, SEAL, 'dump.rdb'])('repairs %s from memory', path => {
+    const it = new Scene('scrub-interval 1')
+    it.say('SAVE')
+    it.world.run(2500)
+    expect(it.say('INFO', 'persistence')).toContain('damage_found:0\r\n')
+    it.edit(path, text => `${text.slice(0, 40)}?${text.slice(41)}`)
+    it.world.run(3500)
+    expect(it.say('INFO', 'persistence')).toContain('damage_found:1\r\ndamage_unrepaired:0\r\n')
+    expect(it.start()).not.toContain('Damage')
+    expect(it.say('GET', 'balance')).toBe('$8\r\nEUR-1000')
+  })
+
+  test('a shutdown waits for the repair, which keeps the evidence', () => {
+    const it = new Scene('scrub-interval 1')
+    it.edit(INCR, forged)
+    it.world.runUntil(() => it.a.node.server.damage.count > 0)
+    it.a.signal('SIGTERM')
+    it.world.runUntil(() => !it.a.isRunning)
+    expect(it.start()).not.toContain('Damage')
+    expect(it.a.disk.text('appendonlydir/appendonly.aof.incr.damaged')).toContain('EUR-9000')
+  })
+})
