@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { AofError } from '../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../server/persistence/aof/aof-loader.ts'
-import { ManifestError, parseManifest } from '../../server/persistence/aof/manifest.ts'
+import { ManifestError, parseManifest, partsOf } from '../../server/persistence/aof/manifest.ts'
 import { withView } from '../../shared/bytes/view.ts'
 import { utf8 } from '../../shared/config/split-args.ts'
 import { readChecked } from '../../shared/io/disk/checked-files.ts'
@@ -50,8 +50,8 @@ function filesOf({ node, lines }: Access): string[] {
   const manifest = path(setup.text('appenddirname'), `${setup.text('appendfilename')}.manifest`)
   if (setup.text('appendonly') === 'no' || !existsSync(manifest))
     return [path(setup.text('dbfilename'))].filter(existsSync)
-  const { base, incremental } = parseManifest(readFileSync(manifest, 'latin1'))
-  return [base ?? [], incremental].flat().map(({ name }) => path(setup.text('appenddirname'), name))
+  const parts = partsOf(parseManifest(readFileSync(manifest, 'latin1')))
+  return parts.map(({ name }) => path(setup.text('appenddirname'), name))
 }
 
 function load(server: Access, setup: Setup): Contents {

@@ -32,6 +32,7 @@ const CHECK_USAGE =
   'Usage: redis-check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>\n'
 
 const ON_PURPOSE = 'If you have changed it on purpose, use the --accept-edits option.'
+const TORN = 'it ends inside a command or a transaction'
 const PIECE = 1024 * 1024
 
 interface Asked {
@@ -82,7 +83,7 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
     const check = asked.path.endsWith('.manifest') ? checkManifest : checkSingle
     const sealed = new SealedDirectory(asked.path)
     if (!check(asked, sealed, engine)) return 1
-    if (asked.accepts) say(sealed.noteChange('edited') ?? 'The edits are accepted')
+    if (asked.accepts) say(sealed.noteChange(asked.path, 'edited') ?? 'The edits are accepted')
     if (asked.isDated || asked.until === Number.POSITIVE_INFINITY) return 0
     say(`Nothing was cut off: ${asked.path} has no timestamps, because aof-timestamp-enabled was off.`)
     return 1
@@ -160,7 +161,13 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
     return true
   }
   if (reason !== null) say(`${path}: ${isWrong ? `${reason.message}. ${ON_PURPOSE}` : reason}`)
-  if (fix) return shorten(part, size, valid, loader.done && !isWrong ? until : null)
+  if (fix) {
+    const isTimed = loader.done && !isWrong
+    if (!shorten(part, size, valid, isTimed ? until : null)) return false
+    const note = part.sealed.noteChange(path, isTimed ? 'edited' : reason === TORN ? 'torn' : 'cut')
+    if (note !== null) say(note)
+    return true
+  }
   say(`AOF ${path} is not valid. Use the --fix option to try fixing it.`)
   return false
 }
@@ -168,7 +175,8 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
 /** Shortens the file to `valid` bytes: because of a time, `until`, or after asking because of damage. */
 function shorten({ path, isLast, sealed }: Part, size: number, valid: number, until: number | null): boolean {
   const what = until === null ? `AOF ${path}` : `AOF ${path} to timestamp ${until}`
-  if (!isLast || (valid === 0 && sealed.of(path).length === 0)) {
+  const mayBeEmpty = path.endsWith('.incr.aof') && sealed.of(path).length > 0
+  if (!isLast || (valid === 0 && !mayBeEmpty)) {
     const why = isLast ? 'nothing would be left, aborting...' : 'it is not the last file'
     say(`Failed to truncate ${what} because ${why}`)
     return false
@@ -178,8 +186,6 @@ function shorten({ path, isLast, sealed }: Part, size: number, valid: number, un
     say('Aborting...')
     return false
   }
-  const note = sealed.noteChange(until === null ? 'cut' : 'edited')
-  if (note !== null) say(note)
   const kept = cutOff(new SystemFiles(), path, valid)
   if (kept instanceof FileError) {
     say(`Failed to truncate ${what}. ${kept.message}.`)
@@ -223,7 +229,7 @@ function load(path: string, loader: AofLoader): string | AofError | null {
   try {
     for (const piece of piecesOf(path)) loader.push(piece, 0, piece.length)
     const { shortfall, torn } = loader.finish()
-    return torn && !loader.done ? 'it ends inside a command or a transaction' : shortfall
+    return shortfall ?? (torn && !loader.done ? TORN : null)
   } catch (error) {
     if (!(error instanceof AofError)) throw error
     if (error instanceof WrongSum || isForeign(error) || lacksRoom(error)) return error

@@ -17,7 +17,6 @@ import {
 import { bootId } from './process/system-process.ts'
 
 export class SealedDirectory {
-  private readonly name: string
   private readonly path: string
   private readonly seal: Seal | null
 
@@ -26,8 +25,7 @@ export class SealedDirectory {
    * @throws FileError
    */
   constructor(file: string) {
-    this.name = basename(file)
-    const stem = this.name.replace(/\.(manifest|\d+\.(base|incr)\.(rdb|aof))$/, '')
+    const stem = basename(file).replace(/\.(manifest|\d+\.(base|incr)\.(rdb|aof))$/, '')
     this.path = sealPath(dirname(resolve(file)), stem)
     const seal = readSeal(new SystemFiles(), this.path)
     this.seal = typeof seal === 'string' ? null : seal
@@ -41,16 +39,20 @@ export class SealedDirectory {
     return this.seal && omissionIn(manifest, this.seal)
   }
 
-  /** Takes the file out of the seal, and all parts for a manifest. Returns what the operator must know. */
-  noteChange(changed: 'cut' | 'edited'): string | null {
+  /**
+   * Takes a part out of the seal, or all parts for a manifest. A `torn` end was never confirmed, so cutting
+   * it changes nothing. Returns what the operator must know.
+   */
+  noteChange(path: string, change: 'torn' | 'cut' | 'edited'): string | null {
     if (this.seal === null) return null
     const { durable, written, ...text } = this.seal
-    const stays = (name: string | null): boolean => name !== this.name && !this.name.endsWith('.manifest')
+    const changed = change === 'torn' ? text.changed : change
+    const stays = (name: string | null): boolean => name !== basename(path) && !path.endsWith('.manifest')
     const whole = text.whole.filter(([name]) => stays(name))
     const print = sealPrinter({ ...text, changed, whole, last: stays(text.last) ? text.last : null })
     // In place, so that it keeps its owner.
     writeFileSync(this.path, print(written, durable), { flag: 'r+', flush: true })
-    if (!text.replicated) return null
+    if (!text.replicated || change === 'torn') return null
     return changed === 'cut'
       ? 'This server had other copies, so at its start it takes their data instead of this file.'
       : 'The change is accepted. A replica or a member of a sync set still takes the data of the others.'

@@ -57,7 +57,7 @@ export function createPersistence(
     payloads: disks.payloads,
     manifests: disks.manifests,
     appendDisk: disks.appends,
-    system: { turns, files, bootId: ports.process.bootId },
+    system: { turns, files, bootId: ports.process.bootId, hasCopies: () => replication.hasCopies() },
     streamDb: () => replication.selectedDb(),
     origin: () => replication.origin,
     wake: background.add({ slice: us => aof.rewriter.slice(us) }),

@@ -166,6 +166,7 @@ export class RdbSaver implements Walker {
   /** Saves synchronously; no snapshot may be running. False when it failed. */
   saveNow(): boolean {
     const { server, parts, pid } = this
+    if (server.damage.withholdsData) return false
     const file = parts.disk.createNow(`temp-${pid}${temporaryEnding(server)}`, this.name)
     this.file.mayChange()
     let failure: string | null = null

@@ -204,7 +204,8 @@ export class Quorum {
     const isWhole = server.divergence.command === null && server.skippedKeys === 0
     this.started = true
     this.handle({ type: 'started', bootId: this.world.bootId, isSnapshot, isWhole })
-    if (!replication.isReplica()) this.displaced.startedAsPrimary(server.keyspace.keys(), isSnapshot)
+    if (!replication.isReplica() && !server.damage.withholdsData)
+      this.displaced.startedAsPrimary(server.keyspace.keys(), isSnapshot)
     if (this.state === 'forming') this.founding.beginCount()
     if (this.governs && !replication.isReplica()) server.replicationLog.mode({ backlog: true })
     this.handle({ type: 'review' })

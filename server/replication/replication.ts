@@ -201,6 +201,12 @@ export class Replication {
     return this.link.phase === 'connected'
   }
 
+  /** Whether another server has the data too. Tools that read the stream announce no port. */
+  hasCopies(): boolean {
+    for (const { port } of this.primary.peers) if (port !== 0) return true
+    return this.isReplica()
+  }
+
   goodReplicas(): number {
     return this.primary.good()
   }

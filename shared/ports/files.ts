@@ -33,7 +33,7 @@ export interface FileInfo {
 /**
  * Those that create fail if the name exists. The two that append write at the end, wherever that is after a
  * truncation, and do not wait for the reader of a pipe. `overwrite` creates a missing file, and each write
- * begins at the first byte; one of up to 512 bytes is kept whole or not at all in a loss of power.
+ * begins at the first byte.
  */
 export type OpenMode = 'read' | 'append' | 'create' | 'create-append' | 'create-read' | 'overwrite'
 

@@ -1,12 +1,17 @@
 /** Turns an append only file into RDB, by running it in a server of our own. The files are only read. */
+
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Entry } from '../../../server/engine/metadata/format.ts'
+import { SealedDirectory } from '../../../server/io/sealed-directory.ts'
 import { AofError } from '../../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
-import { ManifestError, parseManifest } from '../../../server/persistence/aof/manifest.ts'
+import { ManifestError, parseManifest, partsOf } from '../../../server/persistence/aof/manifest.ts'
+import { PartCheck } from '../../../server/persistence/aof/part-check.ts'
 import type { RdbSink } from '../../../server/rdb/write/rdb-writer.ts'
 import { withView } from '../../../shared/bytes/view.ts'
+import { attempt } from '../../../shared/disk/attempt.ts'
+import { FileError } from '../../../shared/ports/files.ts'
 import { beginRdb, scratchEngine, writeFunctions, writeKeys } from '../../backups/scratch-server.ts'
 import { LATEST, timeText } from '../../backups/times.ts'
 import { Mistake } from '../../mistake.ts'
@@ -26,11 +31,13 @@ interface Options {
   readonly quiet: boolean
 }
 
-function partsOf(path: string): string[] {
+function filesOf(path: string, sealed: SealedDirectory): string[] {
   if (!path.endsWith('.manifest')) return [path]
   try {
-    const { base, incremental } = parseManifest(orCannot(`read ${path}`, () => readFileSync(path, 'latin1')))
-    return [...(base === null ? [] : [base]), ...incremental].map(({ name }) => join(dirname(path), name))
+    const manifest = parseManifest(orCannot(`read ${path}`, () => readFileSync(path, 'latin1')))
+    const omission = sealed.omissionIn(manifest)
+    if (omission !== null) throw new ManifestError(omission, 0, null)
+    return partsOf(manifest).map(({ name }) => join(dirname(path), name))
   } catch (error) {
     throw error instanceof ManifestError
       ? new Mistake(sentence(`${path} is damaged: ${error.message}`))
@@ -42,9 +49,11 @@ function partsOf(path: string): string[] {
 export async function writeAppendOnly(path: string, sink: RdbSink, options: Options): Promise<Entry[]> {
   const { untilMs, skipsUnsupported, quiet } = options
   using opened = new DisposableStack()
-  const files = partsOf(path)
+  const sealed = attempt(() => new SealedDirectory(path))
+  if (sealed instanceof FileError) throw new Mistake(sentence(sealed.message))
+  const files = filesOf(path, sealed)
     .map(part => opened.use(new OpenFile(part)))
-    .filter(({ size }) => size > 0)
+    .filter(file => file.size > 0 || sealed.of(file.path).some(({ size }) => size > 0))
   const engine = scratchEngine({
     databases: String(DATABASES),
     'skip-unsupported-keys': skipsUnsupported ? 'yes' : 'no',
@@ -57,7 +66,12 @@ export async function writeAppendOnly(path: string, sink: RdbSink, options: Opti
     async advance => {
       for (const file of files) {
         // A timestamp stands for a whole second, of which nothing may come after the time.
-        const loader = new AofLoader(engine, Math.floor(untilMs / 1000) - 1)
+        const loader = new AofLoader(
+          engine,
+          Math.floor(untilMs / 1000) - 1,
+          null,
+          new PartCheck(sealed.of(file.path)),
+        )
         loaders.push(loader)
         load(file, loader, file === files.at(-1), bytes => advance((done += bytes)))
         if (loader.done) break
@@ -75,16 +89,15 @@ export async function writeAppendOnly(path: string, sink: RdbSink, options: Opti
 
 function load(file: OpenFile, loader: AofLoader, isLast: boolean, advance: (bytes: number) => void): void {
   try {
-    for (
-      let at = 0, piece = file.read(0);
-      piece.length > 0 && at < file.size && !loader.done;
-      piece = file.read(at)
-    ) {
+    for (let at = 0, piece = file.read(0); piece.length > 0 && at < file.size; piece = file.read(at)) {
       loader.push(withView(piece), 0, piece.length)
       at += piece.length
       advance(piece.length)
     }
-    if (loader.done || !loader.finish().torn) return
+    const { shortfall, torn } = loader.finish()
+    if (shortfall !== null && !isLast) throw new Mistake(`${file.path} is damaged: ${shortfall}.`)
+    if (shortfall !== null) warn(`${file.path} has lost its last writes: ${shortfall}.`)
+    if (loader.done || !torn) return
     if (!isLast || loader.valid === 0) throw new Mistake(`${file.path} is damaged: it ends inside a command.`)
     warn(`${file.path} ends inside a command or a transaction, which is left out.`)
   } catch (error) {

@@ -2,6 +2,7 @@ import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { command } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { WITHHELD } from '../../engine/damage.ts'
 import { clusterDisabled } from './disabled.ts'
 
 export const countkeysinslot = command<ServerContext>({
@@ -16,6 +17,7 @@ export const countkeysinslot = command<ServerContext>({
   run(ctx, args) {
     const { reply, server } = ctx
     if (!server.inCluster) return clusterDisabled(ctx)
+    if (server.damage.withholdsData) return reply.error(WITHHELD)
     const slot = args.int64(2)
     server.confirmation.commit.showsAll(ctx.client)
     if (slot === null) reply.error(errors.notInteger)

@@ -1,8 +1,10 @@
 /** CLUSTER GETKEYSINSLOT: like the count, it includes keys that have expired but are not deleted yet. */
+
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { command } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { WITHHELD } from '../../engine/damage.ts'
 import { clusterDisabled } from './disabled.ts'
 
 export const getkeysinslot = command<ServerContext>({
@@ -18,6 +20,7 @@ export const getkeysinslot = command<ServerContext>({
   run(ctx, args) {
     const { reply, server } = ctx
     if (!server.inCluster) return clusterDisabled(ctx)
+    if (server.damage.withholdsData) return reply.error(WITHHELD)
     const slot = args.int64(2)
     const count = args.int64(3)
     if (slot === null || count === null) return reply.error(errors.notInteger)

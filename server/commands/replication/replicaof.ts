@@ -49,6 +49,9 @@ function run(replication: Replication, ctx: NodeContext, args: Args): void {
     } else if (replication.isReplica()) {
       replication.promote()
       logger.notice(`MASTER MODE enabled (user request from '${describeClient(client, ctx.now, 0)}')`)
+    } else if (server.damage.withholdsData) {
+      server.divergence.end()
+      replication.history.renew()
     }
     reply.ok()
     return

@@ -15,6 +15,7 @@ import { isHelloChannel } from '../../../shared/commands/pubsub/hello-channel.ts
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { ARENA_FULL, leaves } from '../../memory/reserve.ts'
+import { WITHHELD } from '../damage.ts'
 import type { Server } from '../server.ts'
 import type { AdmissionState } from './admission-state.ts'
 import { needOf } from './arena-room.ts'
@@ -157,8 +158,7 @@ export class Checks {
    */
   staleness(flags: number): string | null {
     const { admission } = this
-    if (this.server.damage.withholdsData && (flags & OF_DATA) !== 0 && (flags & flagBit.stale) === 0)
-      return DAMAGED
+    if (this.server.damage.withholdsData && needsData(flags)) return WITHHELD
     if ((flags & flagBit.stale) !== 0 || !admission.isReplica() || admission.linkUp()) return null
     if (!this.server.settings.replicaServeStaleData) return errors.masterDown
     // Under quorum writes, no data is not stale data.
@@ -208,8 +208,13 @@ export class Checks {
 /** Connections that receive a stream; Redis treats both kinds alike. */
 const FED = clientState.replica | clientState.monitor
 /** `noscript` covers saves, syncs and the dump of functions. */
-const OF_DATA = READS | flagBit.write | flagBit.noscript
-const DAMAGED = 'MASTERDOWN This server has started on damaged files, and waits for the data of another.'
+function needsData(flags: number): boolean {
+  return (
+    (flags & (READS | flagBit.write)) !== 0 ||
+    (flags & (flagBit.noscript | flagBit.stale)) === flagBit.noscript
+  )
+}
+
 const NO_DATA = 'MASTERDOWN Link with MASTER is down and this replica has no data yet.'
 const NO_MULTI = 'ERR Command not allowed inside a transaction'
 const REPLICA_CONNECTION = "ERR Replica can't interact with the keyspace"

@@ -17,9 +17,12 @@ export function awaitFirstBase(aof: Aof, turns: Turns, log: Log): ShutdownStep {
   const isOnDisk = (): boolean => aof.state !== 'starting' || aof.atStart || aof.awaitsData
   // Only the memory has what a damaged file lacks.
   const isRepairing = (): boolean =>
-    aof.state === 'on' && aof.files.repair.isDue && aof.rewriter.history.lastOk
+    aof.state === 'on' && aof.files.repair.isDue && aof.rewriter.history.lastOk && aof.writeError === null
   return function* ({ failover, force }, abandoned) {
-    if (isRepairing() && !force) yield* turns.until(() => abandoned() || !isRepairing())
+    if (isRepairing() && !force) {
+      log.notice('Waiting for the rewrite that repairs the append only file.')
+      yield* turns.until(() => abandoned() || !(isRepairing() || aof.files.busy))
+    }
     if (failover && !force) yield* turns.until(() => abandoned() || isOnDisk())
     if (isOnDisk()) return true
     log.warning(force ? 'Writing initial AOF. Exit anyway.' : "Writing initial AOF, can't exit.")

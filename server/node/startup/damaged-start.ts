@@ -6,7 +6,7 @@ import { governs } from '../../quorum/sync-set.ts'
 import type { Task } from '../../scheduler/task.ts'
 import { Fatal, type LoadContext } from './load-context.ts'
 
-/** How long a primary without quorum writes waits to be replaced. */
+/** After this time without data it names the way out, and a primary without quorum writes ends. */
 const REPLACED_MS = 60_000
 
 export class Damaged extends Error {
@@ -14,7 +14,7 @@ export class Damaged extends Error {
   readonly path: string
   /** What a server alone logs before it ends. Where other copies exist, this advice could lose writes. */
   readonly lastWords: readonly string[]
-  /** So many of its first bytes are right. */
+  /** So many of its first bytes may be loaded. */
   readonly verified: number
 
   constructor(path: string, what: string, lastWords: readonly string[], verified = 0) {
@@ -45,6 +45,12 @@ export function hasOtherCopies(context: LoadContext): boolean {
   return server.store.bool('appendonly') && typeof found === 'object' && found?.replicated === true
 }
 
+export function onPurpose({ files, persistence }: LoadContext): string {
+  const { directory } = persistence.aof.files
+  const manifest = files.resolve(directory.file(directory.manifestName))
+  return `If you have changed it on purpose, run: holdfast check-aof --accept-edits ${manifest}`
+}
+
 /** @throws Fatal on a server alone */
 export function reportDamage(context: LoadContext, { lastWords, message, path }: Damaged): void {
   const { damage, logger } = context.server
@@ -62,14 +68,18 @@ export function reportDamage(context: LoadContext, { lastWords, message, path }:
  * The replicas of a primary that withholds its data make the sentinels or the cluster replace it
  * (`lineage-guard.ts`). Returns false if nobody has, and the process should end.
  */
-export function* awaitSuccessor({ quorum, replication, server, turns }: LoadContext): Task<boolean> {
+export function* awaitSuccessor(context: LoadContext): Task<boolean> {
+  const { quorum, replication, server, turns } = context
   if (!server.damage.withholdsData) return true
   yield* turns.sleep(REPLACED_MS)
-  if (!server.damage.withholdsData || replication.isReplica() || quorum.enforced) return true
+  if (!server.damage.withholdsData || replication.link.phase === 'transfer') return true
+  const way = quorum.governs
+    ? 'accept the loss, as "holdfast status" describes.'
+    : 'CONFIG SET replica-promote-diverged yes and REPLICAOF NO ONE make this server go on with what ' +
+      `precedes the damage. ${onPurpose(context)}`
   server.logger.warning(
-    'No other server has taken over from this damaged primary. Promote a replica, and start this server ' +
-      'as a replica of it. Only if there is no other copy, run "holdfast check-aof --fix" and then ' +
-      `"holdfast check-aof --accept-edits" on ${server.store.path('appenddirname')}.`,
+    'No other server has sent data to replace the damaged file. Start one that has it, and make that the ' +
+      `primary. Only if there is none: ${way}`,
   )
-  return false
+  return replication.isReplica() || quorum.enforced
 }

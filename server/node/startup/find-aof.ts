@@ -247,7 +247,7 @@ export class FindAof {
       throw new Damaged(path, 'it is empty', [
         `The AOF file ${name} is empty, which no RDB image is: its data was lost. Put a copy of it back, ` +
           'or, to start with what was written after it, take its line out of ' +
-          directory.file(directory.manifestName),
+          `${directory.file(directory.manifestName)} and run holdfast check-aof --accept-edits on that`,
       ])
     }
     return stats.size

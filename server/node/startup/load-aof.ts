@@ -2,10 +2,12 @@
  * Starts a server from its append only file: finds the parts (`find-aof.ts`), loads them while clients get
  * LOADING errors (`load-parts.ts`), cuts off a torn end, and opens the file for appending.
  */
+
 import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { orNull } from '../../../shared/disk/attempt.ts'
 import { FileError } from '../../../shared/ports/files.ts'
 import { EVIDENCE } from '../../engine/damage.ts'
+import { upTo } from '../../log/ancestry.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
 import { EMPTY_MANIFEST, partsOf } from '../../persistence/aof/manifest.ts'
 import { omissionIn, type Seal, sealedNames, sealedOf } from '../../persistence/aof/seal.ts'
@@ -14,7 +16,7 @@ import { cutOff } from '../../persistence/files/cut-off.ts'
 import { emptyData } from '../../persistence/replace-data.ts'
 import { TAIL_MAX } from '../../replication/comparison.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
-import { Damaged, hasOtherCopies, isMember, reportDamage } from './damaged-start.ts'
+import { Damaged, hasOtherCopies, isMember, onPurpose, reportDamage } from './damaged-start.ts'
 import { FindAof } from './find-aof.ts'
 import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
 import { type Excess, PartsLoad } from './load-parts.ts'
@@ -73,14 +75,14 @@ export class AofLoad {
     else yield* load.all(manifest)
     if (server.damage.withholdsData) return this.aof.awaitData(manifest)
     finder.adoptOldFile()
-    yield* this.sealAndCut(load)
+    // Edited data belongs to no history that a replica could continue, so it gets new files.
+    const isEdited = seal?.changed === 'edited' && seal.replicated
+    if (!isEdited) yield* this.sealAndCut(load)
     if (load.sums.size > 0) {
       if (load.hasSkipped) this.keepSkipped()
       server.logger.notice(`DB loaded from append only file: ${secondsSince(context, startedAt)} seconds`)
     }
     if (load.diverged !== null) server.divergence.restore(load.diverged)
-    // Edited data belongs to no history that a replica could continue.
-    const isEdited = seal?.changed === 'edited' && seal.replicated
     // Must come before any write: the file continues with the log from this position.
     if (load.place !== null && !isEdited) replication.restore(load.place)
     else {
@@ -90,10 +92,9 @@ export class AofLoad {
     if (load.diverged === null && !load.hasSkipped && !isEdited) yield* this.restoreLog(load)
     turns.begin()
     const error = yield* waitFor<string | null>(done =>
-      this.aof.open(manifest, [...load.sums.values()], done),
+      this.aof.open(manifest, isEdited ? [] : [...load.sums.values()], done),
     )
     if (error !== null) throw new Fatal(error)
-    this.aof.rewriter.scheduled ||= isEdited
   }
 
   /** Makes the files the backlog, and their history ours, if they name one. */
@@ -183,15 +184,19 @@ export class AofLoad {
     if (wrong !== null && mends) throw new Damaged(path, wrong, [])
     if (wrong !== null && !isLost)
       context.server.damage.found(path, wrong, 'The end of the append only file is loaded unverified.')
-    if (seal === null || manifest === EMPTY_MANIFEST) return
+    if (seal === null) return
+    if (manifest === EMPTY_MANIFEST) {
+      if (seal.last !== null && !this.aof.files.isOutdated)
+        context.server.logger.warning(`The append only file that was in ${directory.path} is gone.`)
+      return
+    }
     const decides = seal.changed === 'edited' && !isMember(context) && !context.replication.isReplica()
     if (seal.changed !== undefined && mends && !decides)
       throw new Damaged(path, `check-aof has noted there that the append only file was ${seal.changed}`, [])
     const omission = omissionIn(manifest, seal)
     if (omission === null) return
     throw new Damaged(this.manifestPath, omission, [
-      `Put back a manifest that names ${sealedNames(seal).join(', ')}. If you have changed it on purpose, ` +
-        `run: holdfast check-aof --accept-edits ${context.files.resolve(this.manifestPath)}`,
+      `Put back a manifest that names ${sealedNames(seal).join(', ')}. ${onPurpose(context)}`,
     ])
   }
 
@@ -201,9 +206,10 @@ export class AofLoad {
     if (seal === null || seal.changed !== undefined || seal.replicated || isMember(context)) return false
     const named = partsOf(this.manifest)
     if (named.length > 0 && !named.some(({ name }) => sealedNames(seal).includes(name))) return true
+    // Otherwise the next load would take a damaged base, which has no checksum of its own.
+    if (!this.manifest.base?.name.endsWith('.rdb') || !context.server.store.bool('rdbchecksum')) return false
     for (const name of sealedNames(seal)) {
-      const sealed = sealedOf(seal, name, '').at(-1)!
-      if (name === seal.last && sealed.size === 0) continue
+      const sealed = sealedOf(seal, name, this.aof.files.seal.bootId).findLast(({ certain }) => certain)!
       if ((yield* compareFile(context.files, this.aof.files.directory.file(name), sealed)) === null)
         return false
     }
@@ -230,6 +236,7 @@ export class AofLoad {
     if (!isLoaded) this.unload()
     server.replicationLog.reset(isLoaded ? load.offset : 0)
     server.divergence.withhold()
+    if (isLoaded) server.replicationLog.ancestry.inherit(upTo(load.log.branches, load.offset))
     aof.awaitData(manifest)
   }
 

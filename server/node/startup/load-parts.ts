@@ -14,7 +14,7 @@ import type { StreamPlace } from '../../persistence/rdb-start.ts'
 import { askLeader } from '../../quorum/leading-history.ts'
 import { isDamage } from '../../rdb/rdb-error.ts'
 import type { Task } from '../../scheduler/task.ts'
-import { Damaged, hasOtherCopies, linesOf } from './damaged-start.ts'
+import { Damaged, hasOtherCopies, linesOf, onPurpose } from './damaged-start.ts'
 import { feedFile, openToRead } from './feed-file.ts'
 import type { FindAof } from './find-aof.ts'
 import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
@@ -88,7 +88,8 @@ export class PartsLoad {
         loader.discard()
         return false
       }
-      if (isDamaged) break
+      // An old file in its place does not continue the parts before it.
+      if (isDamaged) return !this.log.hasGap
     }
     return true
   }
@@ -108,7 +109,7 @@ export class PartsLoad {
     const mayBeCut = isLast && !WRITTEN_WHOLE.test(part.name)
     try {
       const end = yield* this.feed(part, loader, undefined, mayBeCut ? left => this.findCut(left) : undefined)
-      if (end.shortfall !== null) this.fallsShort(part, end.shortfall, loader.check.verified, mayBeCut)
+      if (end.shortfall !== null) this.fallsShort(part, end.shortfall, mayBeCut)
       if (!end.torn) return
       if (!loader.done) this.checkTorn(part, loader, isLast)
       const why = loader.done ? 'uncommitted' : end.openTransaction ? 'open transaction' : 'torn'
@@ -155,12 +156,17 @@ export class PartsLoad {
   }
 
   /** On a server alone, `aof-load-truncated` decides about a last part that has lost its end. */
-  private fallsShort(part: AofPart, what: string, verified: number, isLast: boolean): void {
+  private fallsShort(part: AofPart, what: string, isLast: boolean): void {
     const { damage, store } = this.context.server
     const path = this.finder.pathOf(part)
     if (!isLast || !store.bool('aof-load-truncated') || hasOtherCopies(this.context)) {
-      const advice = `Put back a copy of the file. ${this.accepting(part)}`
-      throw new Damaged(path, what, [advice, isLast ? unexpectedEnd(part.name) : NOT_THE_LAST], verified)
+      const advice = `Put back a copy of the file. ${onPurpose(this.context)}`
+      throw new Damaged(
+        path,
+        what,
+        [advice, isLast ? unexpectedEnd(part.name) : NOT_THE_LAST],
+        Number.POSITIVE_INFINITY,
+      )
     }
     const absolute = this.context.files.resolve(path)
     damage.found(absolute, what, 'Its last writes are lost, which aof-load-truncated allows.')
@@ -197,8 +203,9 @@ export class PartsLoad {
     }
     const isSum = error instanceof WrongSum
     const repair = this.repairOf(part, isSum ? lastLine : loader.valid, isLast)
-    const advice = isSum ? `${repair}. ${this.accepting(part)}` : repair
+    const advice = isSum ? `${repair}. ${onPurpose(this.context)}` : repair
     const lines = linesOf(log => reportAof(log, part.name, error, advice))
+    if (error.image !== null && isDamage(error.image)) lines.unshift(`Put back a copy of ${part.name}.`)
     const sealed = this.sealed(part).find(({ size }) => size > error.offset)
     const isWrong =
       (error.image === null ? error.isDamage : isDamage(error.image)) ||
@@ -209,14 +216,11 @@ export class PartsLoad {
     return new Fatal(null)
   }
 
-  private accepting(part: AofPart): string {
-    const path = this.context.files.resolve(this.finder.pathOf(part))
-    return `If you have changed it on purpose, run: holdfast check-aof --accept-edits ${path}`
-  }
-
   /** What to do about a part that is whole up to byte `valid`. Redis's own advice stays the last line. */
   private repairOf(part: AofPart, valid: number, isLast: boolean): string {
     const path = this.context.files.resolve(this.finder.pathOf(part))
+    if (valid === 0 && WRITTEN_WHOLE.test(part.name) && this.seal !== null)
+      return `Put back a copy of ${path}`
     if (valid === 0 && this.seal === null) {
       return `Nothing in ${path} can be loaded. Put back a copy; or, to give it up, put an empty file there`
     }

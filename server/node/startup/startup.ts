@@ -78,7 +78,7 @@ function* listen(parts: Parts, ports: NodePorts): Task {
   server.setLoading(true)
   replication.takeRole()
   const { directory, seal } = parts.persistence.aof.files
-  if (server.store.bool('appendonly')) seal.read(directory)
+  seal.read(directory)
   check(quorum.load())
   gates.refresh()
   check(yield* waitFor(resume => listeners.open(resume)))

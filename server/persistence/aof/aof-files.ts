@@ -15,9 +15,7 @@
 
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { utf8 } from '../../../shared/config/split-args.ts'
-import type { Files } from '../../../shared/ports/files.ts'
 import type { Server } from '../../engine/server.ts'
-import type { Turns } from '../../scheduler/turns.ts'
 import type { Disk, NewFile } from '../disk.ts'
 import { RunningSum } from '../files/running-sum.ts'
 import { AofRepair } from './aof-repair.ts'
@@ -34,7 +32,7 @@ import {
 } from './manifest.ts'
 import { AofDirectory, draftManifest } from './manifest-file.ts'
 import { type FoundPart, numberedAbove, partsAmong, unnamed } from './part-names.ts'
-import { SealFile } from './seal-file.ts'
+import { SealFile, type SealParts } from './seal-file.ts'
 import type { GrowingPart } from './segment.ts'
 
 /** An incremental file that is not in any manifest yet. */
@@ -47,7 +45,7 @@ export interface FileParts {
   /** Writes manifests, which must not wait for a base. */
   readonly manifests: Disk
   readonly appendDisk: AppendDisk
-  readonly system: { readonly turns: Turns; readonly files: Files; readonly bootId: string }
+  readonly system: SealParts
 }
 
 export class AofFiles {
@@ -82,7 +80,7 @@ export class AofFiles {
   private readonly cleaned: () => void
 
   constructor(server: Server, { manifests, appendDisk, system }: FileParts, cleaned: () => void) {
-    this.seal = new SealFile(server, system.turns, system.files, system.bootId)
+    this.seal = new SealFile(server, system)
     this.repair = new AofRepair(server, system.turns, system.files, this)
     this.directory = new AofDirectory(server.store)
     this.manifest = EMPTY_MANIFEST

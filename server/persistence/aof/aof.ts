@@ -40,6 +40,8 @@ export class Aof implements LogFile, Rewritten {
   private refused: boolean
   /** The writer was `suspect`, and no rewrite has succeeded since. */
   private repairing = false
+  /** The offset that damaged files reach. */
+  private withheldAt = 0
   private onStarted: ((error: string | null) => void) | null
 
   constructor(server: Server, parts: AofParts) {
@@ -148,14 +150,14 @@ export class Aof implements LogFile, Rewritten {
   // On and off ----------------------------------------------------------------------------------------------
 
   /**
-   * Starts with the parts that were loaded, which have these sums, or without any. Calls `done` when writes
-   * go to a file, or with the reason why they cannot.
+   * Starts with the parts that were loaded, which have these sums; without sums, with new parts. Calls `done`
+   * when writes go to a file, or with the reason why they cannot.
    */
   open(manifest: Manifest, loaded: readonly RunningSum[], done: (error: string | null) => void): void {
     const { files } = this
     const { replicationLog, logger } = this.server
     files.found(manifest)
-    if (manifest.base === null && manifest.incremental.length === 0) {
+    if (loaded.length === 0) {
       this.onStarted = done
       this.state = 'starting'
       this.rewriter.begin()
@@ -205,6 +207,7 @@ export class Aof implements LogFile, Rewritten {
   awaitData(manifest: Manifest): void {
     this.files.found(manifest)
     this.files.repair.keepsAll = true
+    this.withheldAt = this.server.replicationLog.end
     this.state = 'starting'
     this.rewriter.scheduled = true
   }
@@ -266,7 +269,7 @@ export class Aof implements LogFile, Rewritten {
     for (const client of this.server.clients.byId.values()) client.logged = 0
     for (const writer of this.retiring) writer.abandon()
     this.retiring.clear()
-    this.files.repair.keepsAll &&= this.awaitsData
+    this.files.repair.keepsAll &&= this.awaitsData || this.server.replicationLog.end < this.withheldAt
     if (this.state === 'off') return
     const { writer } = this
     this.rewriter.abort()
@@ -328,6 +331,7 @@ export class Aof implements LogFile, Rewritten {
   tick(): void {
     const { rewriter, writer } = this
     writer?.tick()
+    this.files.seal.tick()
     this.tell()
     this.server.confirmation.tick(this.server.keyspace.state.now)
     const needsBase = this.suspect || this.files.repair.isDue

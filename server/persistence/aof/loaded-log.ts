@@ -26,6 +26,8 @@ export class LoadedLog {
   readonly extents: Extent[] = []
   /** The offset of the first command that the leader does not have. */
   cutAt: number = Number.POSITIVE_INFINITY
+  /** An earlier part is missing, cut short, or from another time. */
+  hasGap = false
   private leading: LeadingHistory | null = null
   private part: LogPart | null = null
   /** Where the commands since the last annotation begin; -1 until the part has named its history. */
@@ -67,9 +69,8 @@ export class LoadedLog {
       this.runAt = end
     }
     const named = readHistory(line)
-    // An earlier part is missing, cut short, or from another time.
-    if (named !== null && named.db !== null) this.differs ||= stated !== (this.continues ?? stated)
-    if (this.differs) return this.name([])
+    if (named !== null && named.db !== null) this.hasGap ||= stated !== (this.continues ?? stated)
+    if (this.differs || this.hasGap) return this.name([])
     if (named === null) return
     this.runAt = named.branches.length > 0 ? end : -1
     this.namedAt = stated

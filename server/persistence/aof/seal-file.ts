@@ -4,7 +4,7 @@
  */
 
 import { crc32 } from '../../../shared/bytes/crc32.ts'
-import { directoryOf } from '../../../shared/disk/attempt.ts'
+import { directoryOf, orNull } from '../../../shared/disk/attempt.ts'
 import { FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
 import { EVIDENCE, type KeptFile, type Summed } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
@@ -17,7 +17,16 @@ import { readSeal, type Seal, type SealText, sealPath, sealPrinter } from './sea
 
 /** Less than the time between two syncs of `appendfsync everysec`. */
 const SYNC_MS = 500
+const RETRY_MS = 1000
 const NOBODY = (): void => {}
+
+export interface SealParts {
+  readonly turns: Turns
+  readonly files: Files
+  readonly bootId: string
+  /** Whether this server has a primary, or a replica that is no tool. */
+  readonly hasCopies: () => boolean
+}
 
 export class SealFile {
   /** What the start has found; see `readSeal`. */
@@ -30,7 +39,10 @@ export class SealFile {
   private readonly server: Server
   private readonly turns: Turns
   private readonly files: Files
+  private readonly hasCopies: () => boolean
   private path = ''
+  /** When a file that could not be made is tried again. */
+  private retryAt = Number.POSITIVE_INFINITY
   private file: OpenFile | null = null
   /** Counts the calls of `close`, after each of which earlier work is void. */
   private closings = 0
@@ -43,9 +55,10 @@ export class SealFile {
   private writes = 0
   /** While another thread writes: those who wait for the write after that. */
   private waiting: (() => void)[] | null = null
-  private hasFailed = false
+  private failure: FileError | null = null
 
-  constructor(server: Server, turns: Turns, files: Files, bootId: string) {
+  constructor(server: Server, { turns, files, bootId, hasCopies }: SealParts) {
+    this.hasCopies = hasCopies
     this.server = server
     this.turns = turns
     this.files = files
@@ -65,7 +78,7 @@ export class SealFile {
     this.found = found
     if (found === null || typeof found === 'string') return
     this.exists = true
-    this.change({ saves: found.saves })
+    this.change({ saves: found.saves, replicated: found.replicated })
   }
 
   /** See `SealText`. */
@@ -113,7 +126,7 @@ export class SealFile {
       this.turns.begin()
       this.report(error)
       if (error === null) server.damage.mended(path)
-      else if (closings === this.closings) this.close()
+      else if (closings === this.closings) this.retryAt = this.turns.nowMs() + RETRY_MS
       this.exists ||= error === null
       done()
     }
@@ -121,13 +134,11 @@ export class SealFile {
       files.open(path, 'overwrite', (error, file) => {
         if (error !== null) return end(error)
         if (closings !== this.closings) return file.close(done)
-        const isNew = file.infoNow().size === 0
         this.file = file
         this.write(() =>
           this.sync(error => {
-            if (error !== null || this.hasFailed) done()
-            else if (isNew) files.syncDirectory(directoryOf(path), end)
-            else end(null)
+            if (error !== null || this.failure !== null) end(error ?? this.failure)
+            else files.syncDirectory(directoryOf(path), end)
           }),
         )
       })
@@ -135,7 +146,13 @@ export class SealFile {
     else create()
   }
 
+  /** Called a few times a second. */
+  tick(): void {
+    if (this.turns.nowMs() >= this.retryAt) this.open(this.path, NOBODY)
+  }
+
   close(): void {
+    this.retryAt = Number.POSITIVE_INFINITY
     this.closings++
     this.file?.close()
     this.file = null
@@ -143,7 +160,8 @@ export class SealFile {
   }
 
   private bytes(): Uint8Array {
-    const { replicated } = this.server.replicationLog
+    const { loading, replicationLog } = this.server
+    const replicated = (loading || replicationLog.replicated) && (this.text.replicated || this.hasCopies())
     if (replicated !== this.text.replicated) this.change({ replicated })
     return this.print(this.last, this.last.durable)
   }
@@ -157,7 +175,7 @@ export class SealFile {
     this.writes++
     try {
       this.file.writeNow(bytes, 0, bytes.length)
-      this.hasFailed = false
+      this.failure = null
     } catch (error) {
       if (!(error instanceof FileError)) throw error
       this.report(error)
@@ -214,21 +232,21 @@ export class SealFile {
   }
 
   private report(error: FileError | null): void {
-    if (error !== null && !this.hasFailed) {
+    if (error !== null && this.failure === null) {
       this.server.logger.warning(
         `Can't write ${this.path}: ${error.message}. The end of the append only file stays unverified.`,
       )
     }
-    this.hasFailed = error !== null
+    this.failure = error
   }
 
   private kept(): KeptFile[] {
     const { file, path, writes } = this
-    if (file === null || this.hasFailed || this.waiting !== null) return []
+    if (file === null || this.failure !== null || this.waiting !== null) return []
     const bytes = this.print(this.last, this.last.durable)
     // Each write repairs it, unless it has lost its name.
     const isCurrent = (): boolean =>
-      file === this.file && (writes === this.writes || file.infoNow().links === 0)
+      file === this.file && (writes === this.writes || orNull(() => file.infoNow())?.links === 0)
     return [{ path, size: bytes.length, sum: crc32(bytes), isCurrent, mend: () => this.open(path, NOBODY) }]
   }
 }

@@ -2,7 +2,8 @@
  * The seal of an append only file: a small file beside its directory, which says how long its parts are and
  * what their checksums. A sum within a part cannot show that its end is missing, or that it is an old copy.
  *
- * It is one sector, overwritten in place. All numbers are little-endian:
+ * It is one page, overwritten in place. With up to six parts only its first sector changes, which a loss of
+ * power does not tear. All numbers are little-endian:
  *
  *    0  CRC32 of the text and then of the next 24 bytes
  *    4  size (a double) and CRC32 of what is written to the last part
@@ -18,7 +19,7 @@ import type { Summed } from '../../engine/damage.ts'
 import { damageIn, WRONG_SUM } from '../files/compare-file.ts'
 import { type Manifest, partsOf } from './manifest.ts'
 
-const SEAL_BYTES = 512
+const SEAL_BYTES = 4096
 const TEXT_AT = 28
 
 export interface SealText {
@@ -29,7 +30,7 @@ export interface SealText {
   /** Number of saves of the quorum state file, which cannot show its own missing end either. */
   readonly saves: number
   /** `check-aof` has cut off damage, or taken an operator's edits. */
-  readonly changed?: 'cut' | 'edited'
+  readonly changed?: 'cut' | 'edited' | undefined
   /** The parts that no longer grow, and the name of the one that does. */
   readonly whole: readonly (readonly [name: string, size: number, sum: number])[]
   readonly last: string | null

@@ -35,6 +35,13 @@ export function* compareFile(
   if (file instanceof FileError) return damageIn(file)
   const buffer = Buffer.allocUnsafeSlow(Math.min(COMPARED_PIECE, expected.size))
   let sum = 0
+  let cachedFrom = 0
+  // So the next pass reads the disk, and the file does not count as a container's memory.
+  const uncache = (to: number): void => {
+    if (files.isSyncing()) return
+    file.dropCache(cachedFrom, to - cachedFrom)
+    cachedFrom = to
+  }
   try {
     for (let at = 0; at < expected.size; ) {
       if (at > 0 && pause !== undefined && !(yield* pause())) return null
@@ -46,8 +53,7 @@ export function* compareFile(
       if (n === 0) return endsEarly(at, expected.size)
       sum = crc32(piece.subarray(0, n), sum)
       at += n
-      // So the next pass reads the disk, and the file does not count as a container's memory.
-      if (at % UNCACHED === 0 && !files.isSyncing()) file.dropCache(at - UNCACHED, UNCACHED)
+      if (at % UNCACHED === 0 || at === expected.size) uncache(at)
     }
     return sum === expected.sum ? null : WRONG_SUM
   } finally {

@@ -1,6 +1,9 @@
 /* A power loss takes every member back to an earlier write. Whose data does an operator go on with? */
+
 import { expect, test } from 'vitest'
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { sealPrinter } from '../../../server/persistence/aof/seal.ts'
+import { NO_BYTES } from '../../../server/persistence/files/running-sum.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
 import type { Machine } from '../world/machine.ts'
 import { infoAt } from './status.ts'
@@ -132,6 +135,9 @@ test.each(['kill', 'losePower'])('a member that had not finished catching up kno
   it.isolate(c)
   fallBack(c, 4, end)
   c.disk.install('/quorum.state', `${states.findLast(line => line.includes('"dataEpoch":1'))}\n`)
+  // The files stand for those of an earlier moment, so the seal must not know better.
+  const seal = sealPrinter({ bootId: '', replicated: true, saves: 0, whole: [], last: null })
+  c.disk.install('/appendonlydir.seal', seal(NO_BYTES, NO_BYTES).latin1Slice())
   c.boot()
   it.world.run(3000)
   expect([it.info(c, 'intact'), it.info(c, 'data_epoch')]).toEqual([end === 'kill' ? '1' : '0', '2'])

@@ -337,16 +337,18 @@ describe('the sync set', () => {
     expect(it.ask(b, 'SET a 1')).toBe('+OK')
   })
 
-  test('a damaged state file stops the start, and a malformed request gets an error', () => {
+  test('a damaged state file makes a new member, and a malformed request gets an error', () => {
     const it = new Trio()
     const [a, b] = it.servers
     for (const text of ['{', 'null', '{"kind":"fence"}', '[]']) {
       expect(it.ask(a, `REPLCONF QUORUM ${text}`)).toBe('-ERR REPLCONF QUORUM: not a request of a member')
     }
+    const { memberId } = b.node.quorum
     b.node.quorum.file.files.truncateNow('quorum.state', 20)
     b.kill()
     b.boot()
-    it.world.runUntil(() => b.exitCode === 1)
-    expect(it.world.trace.at(-1)).toMatch(/quorum.state is damaged/)
+    it.until(b, 'intact', '1')
+    expect(b.node.quorum.memberId).not.toBe(memberId)
+    expect(b.disk.text('quorum.state.damaged')).toHaveLength(20)
   })
 })

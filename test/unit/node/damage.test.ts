@@ -67,7 +67,7 @@ describe('at the start', () => {
     it.a.kill()
     it.a.disk.root.names.delete(SEAL)
     it.edit(INCR, forged)
-    expect(it.refusal()).toMatch(/the bytes 0 to 80\d{3} do not match.*--fix .*--accept-edits/s)
+    expect(it.refusal()).toMatch(/the bytes 0 to 80\d{3} do not match.*--accept-edits/s)
   })
 
   test.each([
@@ -76,6 +76,7 @@ describe('at the start', () => {
   ])('a base is verified with %s', (config, base) => {
     const it = new Scene(config)
     it.edit(base, forged)
+    it.edit(INCR, forged)
     expect(it.refusal()).toContain(`Damage found in /${base}`)
   })
 
@@ -115,6 +116,14 @@ describe('at the start', () => {
     expect(it.say('EVAL', 'return redis.call("GET", "old")', '0')).toMatch(/^-MASTERDOWN/)
     it.world.run(61_000)
     expect([it.a.exitCode, files()]).toEqual([1, before])
+
+    it.start()
+    it.say('CONFIG', 'SET', 'replica-promote-diverged', 'yes')
+    expect(it.say('REPLICAOF', 'NO', 'ONE')).toBe('+OK')
+    it.world.run(500)
+    expect(it.start()).not.toContain('Damage')
+    expect(it.say('KEYS', '*')).toBe('*1\r\n$3\r\nold')
+    expect([BASE, INCR].map(path => it.a.disk.text(`${path}.damaged`))).toEqual(before.slice(0, 2))
   })
 })
 
