@@ -54,7 +54,8 @@ export function onPurpose({ files, persistence }: LoadContext): string {
 /** @throws Fatal on a server alone */
 export function reportDamage(context: LoadContext, { lastWords, message, path }: Damaged): void {
   const { damage, logger } = context.server
-  const mends = hasOtherCopies(context)
+  // A damaged seal cannot say that the server was alone.
+  const mends = hasOtherCopies(context) || typeof context.persistence.aof.files.seal.found === 'string'
   const next = mends
     ? 'This server serves no data until another has sent it a full copy. Leave its files as they are.'
     : 'This server knows of no other copy.'

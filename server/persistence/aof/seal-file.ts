@@ -149,6 +149,12 @@ export class SealFile {
   /** Called a few times a second. */
   tick(): void {
     if (this.turns.nowMs() >= this.retryAt) this.open(this.path, NOBODY)
+    else if (this.file !== null && !this.text.replicated && this.isReplicated) this.write()
+  }
+
+  private get isReplicated(): boolean {
+    const { loading, replicationLog } = this.server
+    return (loading || replicationLog.replicated) && (this.text.replicated || this.hasCopies())
   }
 
   close(): void {
@@ -160,8 +166,7 @@ export class SealFile {
   }
 
   private bytes(): Uint8Array {
-    const { loading, replicationLog } = this.server
-    const replicated = (loading || replicationLog.replicated) && (this.text.replicated || this.hasCopies())
+    const replicated = this.isReplicated
     if (replicated !== this.text.replicated) this.change({ replicated })
     return this.print(this.last, this.last.durable)
   }

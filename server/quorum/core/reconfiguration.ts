@@ -162,10 +162,19 @@ interface Standing {
  * The members of the next version; null if they stay. A set grows before it shrinks, and never shrinks below
  * `least`. If ABC became ABCDE in one step, A and B could commit by the old version while C, D and E elect by
  * the new one. So each version differs from the last by one member, and their majorities overlap.
+ *
+ * One exception: a member that has lost its state leaves before its server joins again, if the majority stays
+ * the same. Otherwise that server would be two of four members, and its next fault would stop the set.
  */
 function nextMembers(set: SyncSet, statuses: Standing[], least: number): Member[] | null {
   const { members } = set
   const newcomer = statuses.find(status => status.caughtUp && !isMember(set, status.member.id))
+  const former = statuses.find(
+    ({ gone, member }) =>
+      gone && isMember(set, member.id) && newcomer && sameAddress(member, newcomer.member),
+  )
+  if (former !== undefined && members.length % 2 === 1)
+    return members.filter(({ id }) => id !== former.member.id)
   if (newcomer !== undefined && members.length < MEMBERS_MAX) return [...members, newcomer.member]
   const gone = statuses.find(status => status.gone && isMember(set, status.member.id))
   const spare = members.length > least || newcomer !== undefined

@@ -105,8 +105,9 @@ describe('at the start', () => {
 
   test('a primary that had a replica serves nothing, changes no file, and ends if nobody takes over', () => {
     const it = new Scene()
-    it.replica('b').kill()
+    const replica = it.replica('b')
     it.say('SET', 'k', 'v')
+    replica.kill()
     it.edit(INCR, forged)
     const files = () => [BASE, INCR, MANIFEST, SEAL, 'dump.rdb'].map(path => it.a.disk.text(path))
     const before = files()
