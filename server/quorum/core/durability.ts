@@ -82,8 +82,11 @@ export class Durability {
   /** Our table with the epochs of another log, but for those that a full sync has skipped. */
   tableWith(heard: readonly Milestone[]): Milestone[] {
     const { state } = this.ctx
-    const wanted = heard.filter(each => each.epoch > state.dataEpoch || this.hasPassed(each))
-    return latestOf(wanted, milestonesOf(state), state.dataEpoch)
+    const known = milestonesOf(state)
+    // A partial resync teaches the log the IDs from before its full sync too.
+    const wasOurs = (each: Milestone): boolean => each.epoch >= (known[0]?.epoch ?? 0) && this.hasPassed(each)
+    const wanted = heard.filter(each => each.epoch > state.dataEpoch || wasOurs(each))
+    return latestOf(wanted, known, state.dataEpoch)
   }
 
   private hasPassed({ replid, offset }: Milestone): boolean {
