@@ -105,7 +105,8 @@ export class Verification {
       if (odd === undefined) throw new Mistake('A repair needs a majority of the members that agrees.')
       if (this.repaired.some(({ runId }) => runId === odd.runId))
         throw new Mistake(`${odd.address} differs again after its full sync.`)
-      const syncing = this.servers.find(server => answerOf(server)?.master_diverged === '1')
+      // Another repair may have begun since the look before the check.
+      const syncing = (await this.group.look()).find(server => answerOf(server)?.master_diverged === '1')
       if (syncing !== undefined)
         throw new Mistake(`${syncing.where} must complete its full sync before another repair.`)
       if (odd.role === 'replica') await this.resync(odd)

@@ -103,7 +103,7 @@ test('no repair begins while another member waits for its full sync', async () =
   for (const server of [d, e]) scene.spoil(server, 'SET key:1 x')
   scene.world.run(1000)
   const { check, members } = await scene.verify()
-  scene.ask(a, 'CONFIG SET repl-diskless-sync-delay 50')
+  scene.ask(d, 'CONFIG SET masterauth wrong')
   const answers = members.slice(3).map(({ runId }) => a.node.verifier.checks.repair(check, runId))
   expect(answers).toEqual([null, expect.stringMatching(/^TRYAGAIN/)])
   expect((await scene.verify({ repair: true })).error).toContain('10.0.1.4:6379 must complete its full sync')
