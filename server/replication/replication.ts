@@ -333,7 +333,9 @@ export class Replication {
     checkInvariants(this.wiring, this.link, this.primary)
     this.link.work()
     const peers = this.isReplica() || this.server.loading ? null : this.primary.peers
-    this.replicationLog.onDisk.isAwaited = this.rollCall.isAnyMissing(peers, now)
+    // A replica without a primary may be the next one.
+    const mayLead = this.isReplica() && !this.linkUp()
+    this.replicationLog.onDisk.isAwaited = this.rollCall.isAnyMissing(peers, now) || mayLead
     // A full sync may have been waiting for a delay that is over now.
     if (this.server.keyspace.snapshotRunning || this.primary.fullSync.running) this.wiring.wake()
     if (this.failover.running || this.draining.running) this.wiring.wake()

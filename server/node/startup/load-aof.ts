@@ -74,6 +74,7 @@ export class AofLoad {
     if (manifest === EMPTY_MANIFEST) yield* this.loadSaved(load)
     else yield* load.all(manifest)
     if (server.damage.withholdsData) return this.aof.awaitData(manifest)
+    context.quorum.handle({ type: 'opening' })
     finder.adoptOldFile()
     // Edited data belongs to no history that a replica could continue, so it gets new files.
     const isEdited = seal?.changed === 'edited' && seal.replicated

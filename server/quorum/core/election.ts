@@ -52,6 +52,8 @@ const BACK_OFF = 0.25
 const PROMISE_LEASES = 4
 /** For this share of the lease time, a majority that needs a restarted member waits for the other votes. */
 const LATE_VOTES = 0.25
+/** For so many lease times if a member only has to sync its files: it cannot cut its log any more. */
+const OPENING_LEASES = 3
 
 export class Election {
   /** Somebody has chosen this server. Otherwise it stands only while no member knows another. */
@@ -64,7 +66,8 @@ export class Election {
   epoch = 0
   private notBefore = 0
   private promiseDueAt = 0
-  private lateVotesUntil = 0
+  /** Since when a majority has voted, and for how many lease times the others are waited for. */
+  private late: { since: number; leases: number } | null = null
   private over = false
   /** Answers to requests of an earlier round are ignored. */
   private answers = new Map<string, Answer>()
@@ -183,8 +186,10 @@ export class Election {
       !answers.get(member.id)?.report.accepted && !ctx.facts.link(member).refused
     const isProven = voters.filter(({ report }) => !report.restarted).length >= majority(set)
     if (isProven || !set.members.some(mayVote)) return false
-    this.lateVotesUntil ||= ctx.now + set.leaseMs * LATE_VOTES
-    const left = this.lateVotesUntil - ctx.now
+    this.late ??= { since: ctx.now, leases: LATE_VOTES }
+    if (this.donor === null && answers.values().some(({ report }) => report.opening))
+      this.late.leases = OPENING_LEASES
+    const left = this.late.since + this.late.leases * set.leaseMs - ctx.now
     if (left <= 0) return false
     this.obstacle = 'waiting a moment for the other members'
     ctx.emit({ type: 'after', ms: left, event: { type: 'decide', round: this } })
@@ -244,7 +249,7 @@ export class Election {
     this.epoch =
       1 + Math.max(this.options.after, ...[...this.answers.values()].map(({ report }) => report.epoch))
     this.answers = new Map()
-    this.lateVotesUntil = 0
+    this.late = null
     ctx.log('notice', `standing for election in epoch ${this.epoch}.`)
     // The others save their promises while we save ours.
     for (const link of this.links()) this.ask(link)

@@ -84,7 +84,7 @@ export type Event =
   | { type: 'closed' }
   | { type: 'saved'; failure: string | null }
   /** At each tick of the timer, in this order. Requests time out between the last two. */
-  | { type: 'retrySave' | 'saveAgain' | 'review' | 'tick' }
+  | { type: 'retrySave' | 'saveAgain' | 'opening' | 'review' | 'tick' }
   /** Between commands, when the log has grown; and when more of it is in our file. */
   | { type: 'settle' | 'progress' }
   | { type: 'request'; asked: Asked; isDiskWaiting?: boolean }

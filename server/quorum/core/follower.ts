@@ -40,6 +40,8 @@ export class Follower {
   left = ''
   /** The IDs of sets that we have declined: a heartbeat with an earlier version may still be on its way. */
   readonly declined = new Set<string>()
+  /** See `Report.opening`. */
+  isOpening = false
   /** The last lease that we granted, and the connection on which we did. */
   private lease = { holder: '', until: 0, connection: -1, hungUp: false }
   private readonly ctx: Context<FollowerFacts>
@@ -300,6 +302,7 @@ export class Follower {
       asynchronous: false,
       intact: durability.intact,
       ...(!durability.hasConfirmed && { restarted: true as const }),
+      ...(this.isOpening && { opening: true as const }),
       ...(this.hasLost && { lost: true as const }),
       ...((this.hasLost || isLeaderless) && { lostTerm: durability.lastTerm }),
       dataEpoch: ctx.state.intact ? ctx.state.dataEpoch : durability.dataEpoch,

@@ -154,7 +154,11 @@ function dispatch(core: Core, event: Event): void {
       ctx.state = event.state
       follower.restore()
       return ctx.changed()
+    case 'opening':
+      follower.isOpening = true
+      return
     case 'started':
+      follower.isOpening = false
       return durability.restore(event)
     case 'closed':
       return durability.close()

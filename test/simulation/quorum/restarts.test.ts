@@ -323,3 +323,35 @@ test('a member whose sync fails between two leaders does not count after a kill'
   it.world.runUntil(() => member.isReady)
   expect(statusOf(member).isIntact).toBe(false)
 })
+
+describe('after a kill of all', () => {
+  test('the election waits for a member that has loaded the longest log, and still syncs it', () => {
+    const it = new Scene('receipt')
+    const [a, b] = it.servers
+    it.isolate(a)
+    it.connect(a).send('SET uncommitted 1')
+    it.world.run(20)
+    for (const server of it.servers) server.kill()
+    it.world.network.heal()
+    a.disk.syncMs = 400
+    for (const server of it.servers) server.boot()
+    it.world.run(500)
+    it.promote(b)
+    expect(it.settle(b)).toBe(0)
+  })
+
+  test('a rewrite before the election keeps the log that another member lacks', () => {
+    const it = new Scene('receipt')
+    const [a, b, c] = it.servers
+    c.kill()
+    it.write(a, 10)
+    for (const server of [a, b]) server.kill()
+    for (const server of [b, c]) server.boot()
+    it.world.run(500)
+    it.ask(b, 'BGREWRITEAOF')
+    it.world.run(12_000)
+    it.promote(b)
+    a.boot()
+    expect(it.settle(b)).toBe(0)
+  })
+})
