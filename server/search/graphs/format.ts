@@ -80,9 +80,13 @@ export function headOf(piece: Buffer): Head | null {
   return { label: piece.readBigUInt64LE(LABEL_AT), savedAt: piece.readDoubleLE(TIME_AT) }
 }
 
+export function isDamaged(piece: Buffer): boolean {
+  return piece.length < HEAD_BYTES || piece.readInt32LE(CHECKSUM_AT) !== checksumOf(piece.subarray(LABEL_AT))
+}
+
 /** Of a piece that has a head; none if it is damaged. */
 export function documentsIn(piece: Buffer, fields: readonly Field[]): SavedDocument[] {
-  if (piece.readInt32LE(CHECKSUM_AT) !== checksumOf(piece.subarray(LABEL_AT))) return []
+  if (isDamaged(piece)) return []
   let at = HEAD_BYTES
   const skip = (bytes: number): number => {
     if ((at += bytes) > piece.length) throw new RangeError('the piece ends early')

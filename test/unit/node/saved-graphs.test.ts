@@ -4,6 +4,7 @@ import { documentsIn, headOf, pieceOf } from '../../../server/search/graphs/form
 import { encodeRequest } from '../../../shared/resp/request.ts'
 import { VirtualClient } from '../../simulation/world/client.ts'
 import type { Machine } from '../../simulation/world/machine.ts'
+import { flipped } from '../../support/small-files.ts'
 import { floats, parsed } from '../commands/search/search-room.ts'
 import { NodeGroup } from './group.ts'
 
@@ -57,7 +58,7 @@ class Group extends NodeGroup {
 
   restartWith(graphs: string | null): void {
     this.a.kill()
-    if (graphs !== null) this.a.disk.install(FILE, graphs)
+    if (graphs !== null) this.a.disk.install(`/${FILE}`, graphs)
     this.a.boot()
     this.world.run(500)
   }
@@ -154,6 +155,22 @@ test('a damaged file', () => {
   for (const damaged of [text.slice(0, -9), '\0'.repeat(999), ...[0, 4, 12, 25, 5000].map(spoilt)]) {
     group.restartWith(damaged)
     group.expectRight()
+  }
+})
+
+test('damage is reported, by the scrub and at a start, and the file is written anew', () => {
+  const group = new Group('appendonly yes\nscrub-interval 1')
+  const { a, world } = group
+  const bad = flipped(a.disk.text(FILE)!, 5000)
+  for (const harm of [() => a.disk.install(`/${FILE}`, bad), () => group.restartWith(bad)]) {
+    harm()
+    world.run(3000)
+    expect(a.node.server.damage).toMatchObject({ count: 1, unrepaired: { size: 0 } })
+    expect(a.disk.text(`${FILE}.damaged`)).toBe(bad)
+    const before = linksAt(a)
+    group.restartWith(null)
+    world.run(1500)
+    expect([a.node.server.damage.count, linksAt(a)]).toEqual([0, before])
   }
 })
 
