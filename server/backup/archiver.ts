@@ -245,15 +245,15 @@ export class Archiver {
     if (bytes === null) return yield* this.putSnapshot()
     const parts = Math.ceil(bytes / PART_BYTES)
     for (let index = 0; index < parts; index++) {
-      const at = index * PART_BYTES
       // The file can wait, and the log cannot.
       yield* lane.until(
         () => this.safeUntil - this.uploaded < BEHIND_SHARE * server.store.number('backup-buffer-size'),
       )
-      yield* lane.retrying(function* () {
-        const part = yield* file.read(lane, at, Math.min(PART_BYTES, bytes - at))
-        yield* lane.ask('put', `${shard}/${partName(upload, index)}`, part)
-      })
+      const part = yield* file.read(lane, PART_BYTES)
+      // A request takes its bytes away.
+      yield* lane.retrying(() =>
+        lane.ask('put', `${shard}/${partName(upload, index)}`, Uint8Array.prototype.slice.call(part)),
+      )
     }
     file.discard()
     // It may show writes that a failover undoes. The log is archived only when that cannot happen.

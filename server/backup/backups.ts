@@ -189,6 +189,7 @@ export class Backups implements Member {
     this.isClosed &&= server.shuttingDown
     if (server.loading || this.isClosed) return
     if (server.divergence.command !== null) return this.forget()
+    if (this.held.spool.isDamaged) this.giveUp()
     this.bound()
     this.observe()
     if (this.marker.mayMark()) this.marker.lead()
@@ -293,9 +294,12 @@ export class Backups implements Member {
     if (isNeeded) logger.warning(`Backup: more than backup-buffer-size waits here, and is given up. ${why}.`)
     if (archiver === null)
       held.releaseUntil(held.markAfter(replicationLog.end - KEPT_SHARE * bytesMax)?.offset ?? -1)
-    if (held.bytes <= bytesMax) return
+    if (held.bytes > bytesMax) this.giveUp()
+  }
+
+  private giveUp(): void {
     this.relieve()
-    held.giveUp()
+    this.held.giveUp()
   }
 
   /** The log is no longer the history of the data. */

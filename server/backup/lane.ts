@@ -1,5 +1,6 @@
 /** Requests to the store, one after the other, for a task that may be stopped at any of its waits. */
-import { FileError, type OpenFile } from '../../shared/ports/files.ts'
+import type { FileError, OpenFile } from '../../shared/ports/files.ts'
+import { damageIn } from '../persistence/files/compare-file.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import { StoreError, type StorePort, type StoreResults, type Verb } from './store.ts'
@@ -54,18 +55,20 @@ export class Lane {
   }
 
   /**
-   * Fills `bytes` from a local file, which is `what` in the message.
+   * Fills `bytes` from a local file, which is `what` in the message. Returns null, or how it is damaged.
    * @throws StoreError
    */
-  *read(file: OpenFile, position: number, bytes: Uint8Array, what: string): Task {
+  *read(file: OpenFile, position: number, bytes: Uint8Array, what: string): Task<string | null> {
     for (let filled = 0; filled < bytes.length; ) {
       const read = yield* this.wait<number | FileError>(resume =>
         file.read(bytes.subarray(filled), position + filled, (error, n) => resume(error ?? n)),
       )
-      if (read instanceof FileError) throw new StoreError(`Cannot read ${what}: ${read.message}`)
-      if (read === 0) throw new StoreError(`Cannot read ${what}: its file has become shorter`)
-      filled += read
+      if (read === 0) return 'it has become shorter'
+      if (typeof read === 'number') filled += read
+      else if (damageIn(read) !== null) return damageIn(read)
+      else throw new StoreError(`Cannot read ${what}: ${read.message}`)
     }
+    return null
   }
 
   /** Repeats a step until it throws no StoreError, with pauses that grow up to `pauseMaxMs`. */

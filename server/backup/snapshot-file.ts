@@ -2,10 +2,14 @@
  * The RDB file of a snapshot on its way to the store. It is written to the local disk first: a walk that
  * waited for the store would hold up saves and full syncs, and keep old values in memory.
  */
+
+import { crc32 } from '../../shared/bytes/crc32.ts'
 import { attempt } from '../../shared/disk/attempt.ts'
-import { type Done, FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
+import type { Done, FileError, Files, OpenFile } from '../../shared/ports/files.ts'
+import type { Summed } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
 import type { Disk } from '../persistence/disk.ts'
+import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import type { ImageFile } from '../persistence/image-file.ts'
 import { beginRdbFile } from '../persistence/open-image.ts'
 import { Rank, type SnapshotQueue, type Walker } from '../persistence/snapshot-queue.ts'
@@ -25,6 +29,13 @@ export function removeScratchFiles(server: Server, files: Files): void {
   for (const ending of ['', '.part', '.spool']) attempt(() => files.removeNow(name + ending))
 }
 
+/** A scratch file has no name, so there is nothing to keep or to repair. Returns the error to throw. */
+export function damagedScratch({ damage }: Server, path: string, what: string, next: string): StoreError {
+  damage.found(path, what, next)
+  damage.mended(path)
+  return new StoreError(`${path} is damaged: ${what}`)
+}
+
 export class SnapshotFile implements Walker {
   readonly rank: number = Rank.routine
   giveWay: () => void = () => {}
@@ -35,6 +46,9 @@ export class SnapshotFile implements Walker {
   readonly wake: () => void
   private image: ImageFile | null = null
   private file: OpenFile | null = null
+  private written: Summed = { size: 0, sum: 0 }
+  /** What `read` has returned of it. */
+  private taken: Summed = this.written
 
   constructor(server: Server, disk: Disk, files: Files, background: Background, snapshots: SnapshotQueue) {
     this.snapshots = snapshots
@@ -62,6 +76,7 @@ export class SnapshotFile implements Walker {
   *write(lane: Lane): Task<number | null> {
     const { disk, files, server, wake } = this
     const name = scratchName(server, files)
+    this.discard()
     const failure = yield* lane.wait<string | null>(ended => {
       this.image = beginRdbFile(
         server,
@@ -81,11 +96,12 @@ export class SnapshotFile implements Walker {
       this.image = null
       throw new StoreError(`Cannot write the snapshot ${name}: ${failure}`)
     }
+    this.written = { size: this.image.bytesWritten, sum: this.image.sum }
+    this.taken = { size: 0, sum: 0 }
     const error = yield* lane.wait<FileError | null>(done => this.open(name, done))
     this.image = null
-    const size = error ?? attempt(() => this.file!.infoNow().size)
-    if (size instanceof FileError) throw new StoreError(`Cannot open the snapshot ${name}: ${size.message}`)
-    return size
+    if (error !== null) throw new StoreError(`Cannot open the snapshot ${name}: ${error.message}`)
+    return this.written.size
   }
 
   /** The file loses its name, so that it ends with the process. It may be discarded meanwhile. */
@@ -98,11 +114,19 @@ export class SnapshotFile implements Walker {
     })
   }
 
-  /** @throws StoreError */
-  *read(lane: Lane, position: number, length: number): Task<Uint8Array> {
-    const bytes = Buffer.allocUnsafeSlow(length)
-    yield* lane.read(this.file!, position, bytes, 'the snapshot')
-    return bytes
+  /**
+   * The next part. The last one is returned only if all of them are as they were written.
+   * @throws StoreError
+   */
+  *read(lane: Lane, lengthMax: number): Task<Uint8Array> {
+    const { files, server, taken, written } = this
+    const bytes = Buffer.allocUnsafeSlow(Math.min(lengthMax, written.size - taken.size))
+    let what = yield* lane.read(this.file!, taken.size, bytes, 'the snapshot')
+    this.taken = { size: taken.size + bytes.length, sum: crc32(bytes, taken.sum) }
+    if (this.taken.size === written.size && this.taken.sum !== written.sum) what ??= WRONG_SUM
+    if (what === null) return bytes
+    this.discard()
+    throw damagedScratch(server, scratchName(server, files), what, 'The snapshot is taken again.')
   }
 
   discard(): void {

@@ -1,14 +1,17 @@
 /**
  * The bytes of the held log. The newest are in the command log's memory. When the store or the archiver falls
- * behind, the oldest move to files without a name, which end with the process and need no sync.
+ * behind, the oldest move to files without a name, which end with the process and need no sync. Their
+ * checksums stay in memory.
  */
 import { assert } from '../../shared/bytes/assert.ts'
+import { crc32 } from '../../shared/bytes/crc32.ts'
 import { FileError, type Files, type OpenFile, type Result } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
 import type { CommandLog, LogReader } from '../log/command-log.ts'
+import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import { runTask, type Task } from '../scheduler/task.ts'
 import type { Lane } from './lane.ts'
-import { scratchName } from './snapshot-file.ts'
+import { damagedScratch, scratchName } from './snapshot-file.ts'
 
 /** Shares of `backup-buffer-size`: what stays in memory, and what is written at once. */
 export const MEMORY_SHARE = 1 / 2
@@ -18,6 +21,7 @@ const PIECE_BYTES_MAX = 16 * 2 ** 20
 const FILES = 16
 /** Of the disk, it leaves this much free, and room for two copies of the data. */
 const FREE_BYTES_MIN = 2 ** 30
+const BLOCK_BYTES = 256 * 1024
 
 /** A file with the log between two offsets. */
 interface Extent {
@@ -25,6 +29,8 @@ interface Extent {
   readonly start: number
   end: number
   isOpenEnded: boolean
+  /** Each is read as a whole, and has the CRC32 `sum`. */
+  readonly blocks: { readonly start: number; readonly end: number; readonly sum: number }[]
 }
 
 export class Spool implements LogReader {
@@ -33,6 +39,8 @@ export class Spool implements LogReader {
   /** Why the last piece was not written; '' if it was, or if the store has taken log since. */
   problem = ''
   isWriting = false
+  /** A part of the log is lost, so all of it must be given up. */
+  isDamaged = false
   private readonly server: Server
   private readonly log: CommandLog
   private readonly files: Files
@@ -46,6 +54,10 @@ export class Spool implements LogReader {
     this.log = server.replicationLog
     this.files = files
     this.lane = lane
+  }
+
+  private get name(): string {
+    return `${scratchName(this.server, this.files)}.spool`
   }
 
   get memoryBytes(): number {
@@ -73,6 +85,7 @@ export class Spool implements LogReader {
     if (this.offset >= 0) this.log.removeReader(this, this.offset)
     this.offset = -1
     this.problem = ''
+    this.isDamaged = false
     this.clearings++
   }
 
@@ -81,13 +94,20 @@ export class Spool implements LogReader {
    * @throws StoreError
    */
   *read(lane: Lane, start: number, bytes: Uint8Array): Task {
-    for (let filled = 0; filled < bytes.length; ) {
+    for (let filled = 0, buffer: Buffer | undefined; filled < bytes.length; ) {
       const at = start + filled
       const extent = this.extents.find(({ end }) => at < end)
       if (extent === undefined) return this.copy(at, bytes.subarray(filled))
-      const piece = bytes.subarray(filled, extent.end - start)
-      yield* lane.read(extent.file, at - extent.start, piece, 'the spooled log')
-      filled += piece.length
+      const block = extent.blocks.find(({ end }) => at < end)!
+      buffer ??= Buffer.allocUnsafeSlow(BLOCK_BYTES)
+      const piece = buffer.subarray(0, block.end - block.start)
+      const what = yield* lane.read(extent.file, block.start - extent.start, piece, 'the spooled log')
+      if (what !== null || crc32(piece) !== block.sum) {
+        this.isDamaged = true
+        const next = 'Unless another server holds that log, the backups have a gap until the next snapshot.'
+        throw damagedScratch(this.server, this.name, what ?? WRONG_SUM, next)
+      }
+      filled += piece.copy(bytes, filled, at - block.start)
     }
   }
 
@@ -157,7 +177,7 @@ export class Spool implements LogReader {
     const end = start + bytes.length
     this.copy(start, bytes)
     const last = extents.at(-1)?.isOpenEnded ? extents.at(-1) : undefined
-    const extent = last ?? { file: yield* this.create(), start, end, isOpenEnded: false }
+    const extent: Extent = last ?? { file: yield* this.create(), start, end, isOpenEnded: false, blocks: [] }
     extent.isOpenEnded = false
     try {
       const written = yield* this.call<number>(done => extent.file.write(bytes, 0, bytes.length, done))
@@ -171,6 +191,10 @@ export class Spool implements LogReader {
         return
       if (extent !== last) extents.push(extent)
       extent.end = end
+      for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
+        const block = bytes.subarray(at, at + BLOCK_BYTES)
+        extent.blocks.push({ start: start + at, end: start + at + block.length, sum: crc32(block) })
+      }
       extent.isOpenEnded = end - extent.start < this.server.store.number('backup-spool-size') / FILES
       this.leaveMemory(end)
     } finally {
@@ -179,8 +203,7 @@ export class Spool implements LogReader {
   }
 
   private *create(): Task<OpenFile> {
-    const { files } = this
-    const name = `${scratchName(this.server, files)}.spool`
+    const { files, name } = this
     yield* this.call(done => files.remove(name, error => done(error, null)))
     const file = yield* this.call<OpenFile>(done => files.open(name, 'create-read', done, { bits: 0o600 }))
     yield* this.lane.wait<unknown>(done => files.remove(name, done))

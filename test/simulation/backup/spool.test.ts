@@ -1,7 +1,8 @@
 /* Writes that the store or the archiver cannot take at once leave no gap. */
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { LATEST } from '../../../cli/backups/times.ts'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
+import { flipped } from '../../support/small-files.ts'
 import { stringAt } from '../checkers/data.ts'
 import { deployment } from './deployment.ts'
 import { restored } from './restored.ts'
@@ -130,4 +131,41 @@ test('a start removes the scratch files of a crash, but not those of another por
   expect([...primary.disk.root.names.keys()].filter(name => name.startsWith('temp-backup'))).toEqual([
     'temp-backup-1.part',
   ])
+})
+
+const HARMS = {
+  'a flipped bit': inode =>
+    (inode.content = Buffer.from(flipped(inode.content.toString('latin1'), 50_000), 'latin1')),
+  'a lost tail': inode => (inode.content = inode.content.subarray(0, 50_000)),
+  'a bad sector': inode => inode.unreadable.push([50_000, 50_512]),
+}
+
+describe.each(Object.entries(HARMS))('%s does not reach the store', (_, harm) => {
+  async function expectRepaired({ world, primary, statuses }, server = primary) {
+    world.run(16_000)
+    expect(server.node.server.damage).toMatchObject({ count: 1, unrepaired: { size: 0 } })
+    expect(statuses()[0].problem).toBe('')
+    expect(dataDigest((await restored(world)).server.keyspace)).toBe(dataDigest(primary.node.server.keyspace))
+  }
+
+  test.each([1, 3])('from the spool of one of %d servers', async count => {
+    const scene = loading('', count)
+    scene.store.faultFor = () => 'down'
+    scene.load(1000)
+    const server = scene.archiver()
+    harm(server.node.backups.held.spool.extents[0].file.inode)
+    scene.store.faultFor = () => null
+    await expectRepaired(scene, server)
+    expect(scene.statuses()[0].gaps).toBe(count === 1 ? 1 : 0)
+  })
+
+  test('from the file of a snapshot', async () => {
+    const scene = loading('rdbchecksum no\nrdbcompression no\nbackup-snapshot-interval 10s', 1)
+    const file = () => scene.primary.disk.root.names.get('temp-backup-6379')
+    scene.load(100)
+    scene.primary.disk.syncMs = 50
+    for (let n = 0; n < 3000 && !file(); n++) scene.world.run(20)
+    harm(file())
+    await expectRepaired(scene)
+  })
 })
