@@ -28,12 +28,14 @@ import { Tls } from '../shared/io/tls/tls.ts'
 import type { LogLevel } from '../shared/ports/log.ts'
 import type { SavedState } from './config/saved-state.ts'
 import { SentinelConfig } from './config/sentinel-config.ts'
+import { keepVotes } from './config/twin.ts'
 import { createState } from './core/state.ts'
 import type { SentinelState } from './core/types.ts'
 import { FailoverWatch, notObserved } from './engine/failover-watch.ts'
 import { coreTime } from './engine/sentinel.ts'
 import { makeClientRoom } from './io/client-room.ts'
 import { ConfigFile, findSaved, isReadOnly, refuseConfigFile, repairConfigFile } from './io/config-file.ts'
+import { restoreConfigFile } from './io/damage.ts'
 import { systemEnvironment } from './io/environment.ts'
 import { Names } from './io/names.ts'
 import { Scripts } from './io/scripts.ts'
@@ -42,6 +44,7 @@ import { createSentinel } from './node/create-sentinel.ts'
 
 const PROGRAM = 'holdfast sentinel'
 const SECOND_MS = 1000
+const SCRUB_MS = 300_000
 
 export async function start(argv: string[]): Promise<void> {
   const line = parseCommandLine(argv)
@@ -97,16 +100,19 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
     else
       log.warning(`Sentinel config file ${configFile} is not writable: ${reason}. State is kept in ${path}`)
   }
+  const stateFile = new ConfigFile(configFile, { configured, saved, moved, warn: text => log.warning(text) })
+  const timers = new SystemTimers()
+  timers.every(SCRUB_MS, () => void stateFile.scrub())
   const node = createSentinel(
     { store, state, loglevel },
     {
       clock: systemClock,
-      timers: new SystemTimers(),
+      timers,
       random: systemRandom,
       log,
       network: new SystemNetwork(tls, descriptors),
       names,
-      stateFile: new ConfigFile(configFile, { configured, saved, moved }),
+      stateFile,
       scripts: new Scripts(),
       files: { readFile: readFileNow, writeFile: writeFileNow },
       process: system,
@@ -170,17 +176,22 @@ function load(
     }
     const directory = process.cwd()
     const warnings = new Set<string>()
-    let config = read(source, configFile, warnings)
+    const warn = (text: string): void => void warnings.add(text)
+    if (configFile !== null) repairConfigFile(configFile)
+    const twin = configFile === null ? null : restoreConfigFile(configFile, warn)
+    let config = read(source, warn)
     // A copy under `dir` can be found only after the configuration has named that directory.
     if (configFile !== null && repairConfigFile(configFile)) {
       process.chdir(directory)
-      config = read(source, configFile, warnings)
+      config = read(source, warn)
     }
     const { configured, store } = config
-    const saved = configFile === null ? null : findSaved(configFile)
+    const saved = configFile === null ? null : findSaved(configFile, process.cwd(), warn)
     const loglevel = saved === null ? null : config.restore(saved)
     const state = create(systemRandom.hex(40))
     config.apply(state, coreTime(systemClock))
+    if (twin !== null && keepVotes(state, twin))
+      warn(`${configFile} lacks this sentinel's last votes. They stand, unless its twin is removed too.`)
     state.port = portForPeers(store)
     state.logLevel = store.text('loglevel') as LogLevel
     return { store, state, configured, saved, loglevel, warnings }
@@ -192,11 +203,10 @@ function load(
   }
 }
 
-function read(source: ConfigSource, configFile: string | null, warnings: Set<string>): SentinelConfig {
-  if (configFile !== null) repairConfigFile(configFile)
+function read(source: ConfigSource, warn: (text: string) => void): SentinelConfig {
   const config = new SentinelConfig()
   config.store.onRead('dir', ([path]) => changeDirectory(path!))
-  config.load(readConfig(source, configFiles, text => warnings.add(text)))
+  config.load(readConfig(source, configFiles, warn))
   return config
 }
 

@@ -5,15 +5,21 @@
  */
 
 import { once } from 'node:events'
-import { existsSync, readFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { trim } from '../../shared/bytes/ascii.ts'
-import { writeFileLater } from '../../shared/io/disk/small-files.ts'
+import { trim, wordsOf } from '../../shared/bytes/ascii.ts'
+import { BeyondRepair, plain, stamped } from '../../shared/disk/checked-text.ts'
+import {
+  existsChecked,
+  readChecked,
+  repairChecked,
+  replaceWithTwin,
+  setAside,
+} from '../../shared/io/disk/checked-files.ts'
 import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
-import { writePrivate } from './volume.ts'
+import { writeWithTwin } from './volume.ts'
 
 export interface LastPrimary {
   /** null: the volume is new. */
@@ -29,13 +35,23 @@ export const RUNNING = Number.MAX_SAFE_INTEGER
 export const OUTSIDE = 'outside/'
 
 const FILE = 'last-primary'
+const WRONG_STAMP = 'crc32:0:00000000'
 const WAITING = 'WAITING for the sentinels; last primary:'
 const ANSWER_WITHIN_MS = 1000
 
+/** The checksum is the first word of the file, because earlier releases read the last three. */
+function stampLast(content: string): string {
+  const text = trim(plain(content))
+  if (/^(?!crc32:)[^ ]+ \d+ \d+$/.test(text)) return text
+  const [, stamp = WRONG_STAMP, note = ''] = /^(crc32:\d+:[0-9a-f]{8}) (.*)$/.exec(text) ?? []
+  return `${note} ${stamp}`
+}
+
 /** `<host> <port> <since>`, or '' */
 function readNote(pod: Pod): string {
-  const path = join(pod.dataDirectory, FILE)
-  return existsSync(path) ? trim(readFileSync(path, 'utf8')) : ''
+  return wordsOf(readChecked(join(pod.dataDirectory, FILE), stampLast)?.text ?? '')
+    .slice(0, 3)
+    .join(' ')
 }
 
 function parseNote(text: string): LastPrimary {
@@ -49,16 +65,22 @@ export function isOutside(primary: Pick<Peer, 'host'> | null): boolean {
 }
 
 export function hasNote(pod: Pod): boolean {
-  return readNote(pod) !== ''
+  return existsChecked(join(pod.dataDirectory, FILE))
 }
 
-function noteOf({ host, port }: Peer): string {
-  return `${host} ${port} ${Date.now()}\n`
+function noteOf({ host, port }: Peer, serial: number): string {
+  return stamped([`${host} ${port} ${Date.now()} `], serial).replace(/(.*) (.*)/, '$2 $1')
+}
+
+/** Above that of the files. It follows the clock, so that `noteNow` and `primaryNotes` need share nothing. */
+function nextSerial(path: string): number {
+  return Math.max(Date.now(), (readChecked(path, stampLast)?.serial ?? 0) + 1)
 }
 
 /** Notes this pod as the primary, and waits for the disk. */
 export function noteNow(pod: Pod): void {
-  writePrivate(join(pod.dataDirectory, FILE), [noteOf(pod)], 0o644)
+  const path = join(pod.dataDirectory, FILE)
+  writeWithTwin(path, noteOf(pod, nextSerial(path)), 0o644)
 }
 
 /** Whether this is the reply of `showingNote`. */
@@ -69,14 +91,22 @@ export function isWaiting(error: Error): boolean {
 /** Returns a function that notes the primary if it has changed. A failover does not wait for the disk. */
 export function primaryNotes(pod: Pod, log: (text: string) => void): (primary: Peer) => void {
   const path = join(pod.dataDirectory, FILE)
+  try {
+    if (hasNote(pod)) repairChecked(path, log, stampLast)
+  } catch (error) {
+    if (!(error instanceof BeyondRepair)) throw error
+    setAside(path, 'neither it nor its twin is sound', 'The primary is noted anew.', log)
+  }
+  let serial = nextSerial(path)
   let last = parseNote(readNote(pod)).primary
   let written = Promise.resolve()
   return primary => {
     if (isOutside(primary) || (last !== null && samePeer(last, primary))) return
     last = primary
-    const note = noteOf(primary)
+    serial = Math.max(Date.now(), serial + 1)
+    const note = noteOf(primary, serial)
     written = written
-      .then(() => writeFileLater(path, Buffer.from(note)))
+      .then(() => replaceWithTwin(path, note, 0o644))
       .catch((error: Error) => log(`The primary could not be noted: ${error.message}`))
   }
 }

@@ -3,22 +3,23 @@
  * format.
  */
 
-import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { stampSaved } from '../../sentinel/config/saved-state.ts'
 import { hashOf } from '../../shared/acl/user.ts'
 import { splitArgs } from '../../shared/config/split-args.ts'
+import { existsChecked, readChecked } from '../../shared/io/disk/checked-files.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Peer } from '../../shared/io/net/conversation.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
-import { writePrivate } from './volume.ts'
+import { writeWithTwin } from './volume.ts'
 
 function statePath(pod: Pod): string {
   return join(pod.dataDirectory, 'sentinel.conf.state')
 }
 
 export function hasState(pod: Pod): boolean {
-  return existsSync(statePath(pod))
+  return existsChecked(statePath(pod))
 }
 
 /**
@@ -40,7 +41,7 @@ export function writeFirstState(pod: Pod, primary: Peer, servers: readonly Peer[
 
 /** A sentinel never forgets another by itself, so removed ones would count towards the majority for ever. */
 export function forgetRemovedSentinels(pod: Pod): void {
-  const lines = readFileSync(statePath(pod), 'latin1').split('\n')
+  const lines = readState(pod)
   const kept = lines.filter(line => {
     const [host, port] = valuesOf(pod, 'known-sentinel', line)
     return host === undefined || pod.sentinels.some(peer => samePeer(peer, { host, port: Number(port) }))
@@ -56,7 +57,7 @@ export function forgetRemovedSentinels(pod: Pod): void {
 export function forgetFormerPasswords(pod: Pod): void {
   if (pod.password === '') return
   const own = `#${hashOf(Buffer.from(pod.password))}`
-  const lines = readFileSync(statePath(pod), 'latin1').split('\n')
+  const lines = readState(pod)
   const at = lines.findIndex(line => line.startsWith('user default '))
   const words = lines[at]?.split(' ') ?? []
   const hashes = words.filter(word => /^#[0-9a-f]{64}$/.test(word))
@@ -71,6 +72,12 @@ function valuesOf(pod: Pod, directive: string, line: string): string[] {
   return first === 'sentinel' && second === directive && name === pod.primaryName ? values : []
 }
 
+/** No lines if it is beyond repair, which the sentinel then reports. */
+function readState(pod: Pod): string[] {
+  return readChecked(statePath(pod))?.text.split('\n') ?? []
+}
+
 function writeState(pod: Pod, lines: readonly string[]): void {
-  writePrivate(statePath(pod), lines, 0o600)
+  const path = statePath(pod)
+  writeWithTwin(path, stampSaved(lines.join('\n'), readChecked(path)?.serial || 1), 0o600)
 }

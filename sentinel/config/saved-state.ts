@@ -8,11 +8,12 @@
  * configuration applies if it was edited meanwhile.
  */
 
-import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { lowerCase, trimEnd } from '../../shared/bytes/ascii.ts'
 import { plainText } from '../../shared/config/edited-text.ts'
 import { ConfigError, type ConfigPlace } from '../../shared/config/error.ts'
 import { trimLine } from '../../shared/config/parse.ts'
 import { splitArgs } from '../../shared/config/split-args.ts'
+import { stamped } from '../../shared/disk/checked-text.ts'
 import { isOfMaster, topicOf } from './rewrite.ts'
 
 export interface StateLine {
@@ -46,7 +47,12 @@ export function formatSaved(
     `${COUNT}${count}`,
     ...configured.map(line => `${CONFIGURED}${line}`),
   ]
-  return `${head.join('\n')}\n${text}`
+  return stampSaved(`${head.join('\n')}\n${text}`, count)
+}
+
+/** Ends the text of a state file with a comment that has its checksum, instead of an earlier one. */
+export function stampSaved(text: string, serial: number): string {
+  return stamped([`${trimEnd(text.replace(/^# crc32:.*/m, ''))}\n# `], serial)
 }
 
 /** The lines that a state file stores of a configuration file with this text. */

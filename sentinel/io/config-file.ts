@@ -14,13 +14,25 @@
  * A file without write permission is never replaced, even if the directory would allow it. At the next start
  * a state file has precedence (config/saved-state.ts), so a save to the configuration file counts only when
  * the state files have been removed.
+ *
+ * Each file gets a twin beside it (config/twin.ts, shared/disk/checked-text.ts), if its directory allows.
  */
-import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs'
+import { accessSync, constants, existsSync, fstatSync, statSync } from 'node:fs'
 import { access, readFile, rm, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { sha1Into } from '../../shared/bytes/sha1.ts'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { ConfigError } from '../../shared/config/error.ts'
+import { BeyondRepair, HOW_TO_EDIT, TWIN } from '../../shared/disk/checked-text.ts'
+import {
+  existsChecked,
+  PRIVATE,
+  repairChecked,
+  replaceWithTwin,
+  type Warn,
+} from '../../shared/io/disk/checked-files.ts'
 import { systemReason } from '../../shared/io/disk/config-files.ts'
+import { writeFileLater } from '../../shared/io/disk/small-files.ts'
 import {
   configuredIn,
   configuredWith,
@@ -28,11 +40,15 @@ import {
   parseSaved,
   type SavedState,
 } from '../config/saved-state.ts'
+import { faultOfConfig, formatTwin } from '../config/twin.ts'
 import type { StateFile } from '../node/ports.ts'
-import { markOf, overwriteFile, repairTorn, replaceAndMark } from './durable-file.ts'
+import { isDamaged } from './damage.ts'
+import { formatMark, markOf, overwriteFile, repairTorn } from './durable-file.ts'
 
 /** A state file contains passwords, which the configuration file may hide from other users. */
 const STATE_MODE = 0o600
+const CONFIG_MODE = 0o644
+const WAY_OUT = 'Remove both while no failover is under way, and this sentinel starts from its configuration.'
 const WRITE_BITS = 0o222
 
 /**
@@ -54,14 +70,12 @@ export function isReadOnly(path: string): boolean {
 /**
  * The saved state for this configuration, the newest if there are several state files; null: there is none.
  */
-export function findSaved(path: string, dir = process.cwd()): SavedState | null {
+export function findSaved(path: string, dir = process.cwd(), warn: Warn = () => {}): SavedState | null {
   let newest: SavedState | null = null
   for (const place of statePaths(path, dir)) {
-    if (!existsSync(place)) continue
-    const saved = parseSaved(
-      place,
-      orRefuse(`Can't read the state file ${place}`, () => readFileSync(place, 'latin1')),
-    )
+    if (!existsChecked(place)) continue
+    const { text } = orRefuse(`Can't read the state file ${place}`, () => repairChecked(place, warn))
+    const saved = parseSaved(place, text)
     if (newest === null || saved.count > newest.count) newest = saved
   }
   return newest
@@ -80,6 +94,8 @@ function orRefuse<T>(what: string, work: () => T): T {
   try {
     return work()
   } catch (error) {
+    if (error instanceof BeyondRepair)
+      throw new ConfigError(null, `${error.message} ${WAY_OUT} ${HOW_TO_EDIT}`, true)
     throw new ConfigError(null, `${what}: ${systemReason(error)}`, true)
   }
 }
@@ -93,6 +109,8 @@ export interface ConfigFileOptions {
   readonly saved?: SavedState | null
   /** Called when the state goes to another file than before, with the reason. */
   readonly moved?: (path: string, reason: string) => void
+  /** Is told of damage. */
+  readonly warn?: Warn
 }
 
 export class ConfigFile implements StateFile {
@@ -117,6 +135,18 @@ export class ConfigFile implements StateFile {
   private place: string | null
   /** Whether the file is a mount point, which it will remain. */
   private fixed: boolean
+  /** The permissions for a configuration file that has to be created. */
+  private bits = CONFIG_MODE
+  private readonly warn: Warn
+  /** The files of the last save that nobody else may change, with their texts. */
+  private kept: [path: string, text: string][] = []
+  /** Whether the configuration file must be written even if its text stays. */
+  private isSuspect = false
+  /** It is damaged, and `durable` stands in for its text. */
+  private isConfigLost = false
+  private lastChange: ((old: string) => string) | null = null
+  /** Saves and scrubs run one at a time. */
+  private queue: Promise<void> = Promise.resolve()
 
   constructor(path: string, options: ConfigFileOptions = {}) {
     this.path = path
@@ -130,10 +160,37 @@ export class ConfigFile implements StateFile {
     this.count = options.saved?.count ?? 0
     this.place = options.saved?.path ?? null
     this.fixed = false
+    this.warn = options.warn ?? (() => {})
   }
 
   save(change: (old: string) => string, done: (problem: string | null) => void): void {
-    void this.update(change).then(done)
+    this.queue = this.queue.then(() => this.update(change)).then(done)
+  }
+
+  /** Reads the files of the last save, and saves again if one is damaged. */
+  scrub(): Promise<void> {
+    this.queue = this.queue.then(async () => {
+      let isDue = this.place === null && (await this.isConfigDamaged())
+      for (const [path, sound] of this.kept) {
+        if (await isDamaged(path, ({ text }) => (text === sound ? null : 'it has changed'), this.warn))
+          isDue = this.isSuspect = true
+      }
+      if (isDue) await this.update(this.lastChange!)
+    })
+    return this.queue
+  }
+
+  private async isConfigDamaged(): Promise<boolean> {
+    const { durable: text, mark, path } = this
+    if (text === null) return false
+    if (this.isConfigLost) return true
+    const bits = await stat(path).then(
+      ({ mode }) => mode & 0o777,
+      () => STATE_MODE,
+    )
+    this.isConfigLost = await isDamaged(path, found => faultOfConfig(found, { text, mark }), this.warn)
+    if (this.isConfigLost) this.bits = bits
+    return this.isConfigLost
   }
 
   /**
@@ -143,6 +200,7 @@ export class ConfigFile implements StateFile {
    */
   async update(change: (old: string) => string): Promise<string | null> {
     let reason: string
+    this.lastChange = change
     try {
       await this.saveInConfig(change)
       this.place = null
@@ -151,15 +209,14 @@ export class ConfigFile implements StateFile {
       reason = systemReason(error)
     }
     for (const place of statePaths(this.path, this.dir)) {
+      const text = formatSaved(this.path, this.count + 1, this.configured, change(''))
+      this.kept = []
       try {
-        await replaceAndMark(
-          place,
-          formatSaved(this.path, this.count + 1, this.configured, change('')),
-          STATE_MODE,
-        )
+        await replaceWithTwin(place, text, STATE_MODE)
       } catch {
         continue
       }
+      this.kept = [place, place + TWIN].map(path => [path, text])
       this.count++
       this.alone = false
       if (this.place !== place) this.moved(place, reason)
@@ -172,25 +229,37 @@ export class ConfigFile implements StateFile {
   private async saveInConfig(change: (old: string) => string): Promise<void> {
     // On a busy machine, each asynchronous step means a wait, and a failover may be waiting for this.
     const untouched = this.mark !== null && (await markOf(this.path)) === this.mark
-    const old = untouched ? this.durable : await this.read()
+    const isKnown = untouched || (await this.isConfigDamaged())
+    const old = isKnown ? this.durable : await this.read()
     const inFile = configuredIn(old ?? '')
     this.elsewhere ??= this.configured.filter(line => !inFile.includes(line))
     const text = change(old ?? '')
-    if (text !== old || text !== this.durable) {
-      if (old !== null && !untouched) await requireWritable(this.path)
+    if (text !== old || text !== this.durable || this.isSuspect || this.isConfigLost) {
+      if (old !== null && !isKnown) await requireWritable(this.path)
       await this.write(text, old !== null)
       this.durable = text
+      this.isSuspect = this.isConfigLost = false
       this.configured = configuredWith(this.elsewhere, text)
     }
     if (this.alone) return
-    for (const place of statePaths(this.path, this.dir)) await rm(place, { force: true })
+    this.kept = this.kept.filter(([path]) => path === this.path + TWIN)
+    for (const place of statePaths(this.path, this.dir))
+      for (const path of [place + TWIN, place]) await rm(path, { force: true })
     this.alone = true
   }
 
   private async write(text: string, exists: boolean): Promise<void> {
+    const twin = this.path + TWIN
+    this.kept = []
     if (!this.fixed) {
       try {
-        this.mark = await replaceAndMark(this.path, text)
+        let mark = ''
+        await replaceWithTwin(this.path, text, this.bits, ({ fd }) => {
+          mark = formatMark(fstatSync(fd))
+          return formatTwin({ text, mark })
+        })
+        this.mark = mark
+        this.kept = [[twin, formatTwin({ text, mark })]]
         return
       } catch (error) {
         if (!exists) throw error
@@ -199,9 +268,15 @@ export class ConfigFile implements StateFile {
     }
     this.mark = null
     await overwriteFile(this.path, text, copyPaths(this.path, this.dir))
+    const copy = formatTwin({ text, mark: await markOf(this.path) })
+    await writeFileLater(twin, latin1Bytes(copy), PRIVATE).then(
+      () => this.kept.push([twin, copy]),
+      // An earlier one would bring back an old state.
+      () => rm(twin, { force: true }).catch(() => {}),
+    )
   }
 
-  /** Null: there is no such file; if it was removed meanwhile, it is written again. */
+  /** Null: there is no such file. */
   private async read(): Promise<string | null> {
     try {
       return await readFile(this.path, 'latin1')

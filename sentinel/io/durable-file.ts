@@ -10,7 +10,6 @@
 
 import {
   closeSync,
-  fstatSync,
   fsyncSync,
   ftruncateSync,
   openSync,
@@ -24,7 +23,6 @@ import { trim } from '../../shared/bytes/ascii.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { writeFileLater } from '../../shared/io/disk/small-files.ts'
 
-const DEFAULT_MODE = 0o644
 /** The unit that a disk writes completely or not at all. */
 const SECTOR_BYTES = 512
 const COPY_HEAD = '# Copy of a file that is being written in place:'
@@ -34,21 +32,8 @@ export async function markOf(path: string): Promise<string | null> {
   return stat(path).then(formatMark, () => null)
 }
 
-function formatMark({ ino, size, mtimeMs, mode, uid }: Stats): string {
+export function formatMark({ ino, size, mtimeMs, mode, uid }: Stats): string {
   return [ino, size, mtimeMs, mode, uid].join()
-}
-
-/**
- * Replaces a file by renaming; keeps its permissions, `bits` are for a new one. Returns the new file's mark.
- * @throws the system's error
- */
-export async function replaceAndMark(path: string, text: string, bits = DEFAULT_MODE): Promise<string> {
-  let mark = ''
-  await writeFileLater(path, latin1Bytes(text), {
-    bits,
-    written: ({ fd }) => (mark = formatMark(fstatSync(fd))),
-  })
-  return mark
 }
 
 /**
@@ -86,7 +71,9 @@ async function put(file: FileHandle, text: string): Promise<void> {
 async function keepCopy(copies: readonly string[], old: string, text: string): Promise<string | null> {
   for (const path of copies) {
     try {
-      await replaceAndMark(path, `${COPY_HEAD} ${old.length} ${text.length}\n${old}${text}`, 0o600)
+      await writeFileLater(path, latin1Bytes(`${COPY_HEAD} ${old.length} ${text.length}\n${old}${text}`), {
+        bits: 0o600,
+      })
       return path
     } catch {}
   }

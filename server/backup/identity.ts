@@ -5,9 +5,10 @@
  */
 import { sha1Into } from '../../shared/bytes/sha1.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
+import { BeyondRepair } from '../../shared/disk/checked-text.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
-import { BeyondRepair, CheckedFile } from '../persistence/files/checked-file.ts'
+import { CheckedFile } from '../persistence/files/checked-file.ts'
 import { isShardFolder, isUnsharded, suffixOf, UNSHARDED } from './layout.ts'
 
 export const STATE_FILE = 'backup.state'

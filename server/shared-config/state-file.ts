@@ -3,11 +3,11 @@
  * and what its own files said, which tells an edit from a mere restart.
  */
 import { plainText } from '../../shared/config/edited-text.ts'
-import type { Around } from '../../shared/disk/checked-text.ts'
+import { type Around, BeyondRepair, HOW_TO_EDIT } from '../../shared/disk/checked-text.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Server } from '../engine/server.ts'
 import { listOf, pairsOf, parsed, record, text } from '../peers/schema.ts'
-import { BeyondRepair, CheckedFile, HOW_TO_EDIT } from '../persistence/files/checked-file.ts'
+import { CheckedFile } from '../persistence/files/checked-file.ts'
 import { type Entry, entries } from './entry.ts'
 
 export interface SavedState {

@@ -81,8 +81,6 @@ export class BackgroundFile {
 export interface ReplaceOptions {
   /** The permissions of a file that does not exist yet. */
   readonly bits?: number
-  /** Gets the new file when it has all its bytes. */
-  written?(file: OpenFile): void
   /** See `BackgroundFile.commit`. */
   goesOn?(): boolean
 }
@@ -94,17 +92,13 @@ export function replaceFileLater(
   name: string,
   bytes: Uint8Array,
   done: Done,
-  { bits, written, goesOn = () => true }: ReplaceOptions = {},
+  { bits, goesOn = () => true }: ReplaceOptions = {},
 ): void {
   const draft = new BackgroundFile(files, { temporary, name, permissions: { like: name, bits } })
   const end: Done = error => {
     if (error === null && goesOn()) done(null)
     else draft.close(() => files.remove(temporary, () => done(error)))
   }
-  const commit: Done = error => {
-    if (error !== null) return end(error)
-    written?.(draft.file!)
-    draft.commit(end, goesOn)
-  }
+  const commit: Done = error => (error === null ? draft.commit(end, goesOn) : end(error))
   draft.open(error => (error === null ? draft.write(bytes, commit) : end(error)))
 }

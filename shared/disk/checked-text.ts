@@ -5,11 +5,18 @@
  * other readers skip it and other writers drop it. Line ends and the encoding are not summed.
  */
 import { crc32 } from '../bytes/crc32.ts'
-import { latin1Bytes } from '../bytes/text.ts'
+import { latin1, latin1Bytes } from '../bytes/text.ts'
 import { plainText } from '../config/edited-text.ts'
+import { FileError, type Files } from '../ports/files.ts'
+import { attempt } from './attempt.ts'
 
 /** What the name of the second copy ends in. */
 export const TWIN = '.twin'
+
+export const HOW_TO_EDIT = 'To edit it on purpose, also delete its checksum, the word with "crc32:".'
+
+/** Neither copy is sound. Its message is a sentence, without the way out. */
+export class BeyondRepair extends Error {}
 
 const STAMP = /crc32:(\d+):([0-9a-f]{8})(" \}|)[ \n]*$/
 
@@ -22,7 +29,7 @@ export interface Copy {
   readonly fault: string | null
 }
 
-function plain(text: string): string {
+export function plain(text: string): string {
   return plainText(text).replaceAll('\r\n', '\n')
 }
 
@@ -38,8 +45,28 @@ export function stamped([before, after]: Around, serial: number): string {
   return head + sumOf(plain(head + tail)) + tail
 }
 
-export function faulty(fault: string): Copy {
+function faulty(fault: string): Copy {
   return { text: '', serial: 0, fault }
+}
+
+export const MISSING: Copy = faulty('it is missing')
+
+/** Null for an error that says nothing about the file's bytes. */
+export function faultOfRead({ code, message }: FileError): string | null {
+  if (code === 'ENOENT') return MISSING.fault
+  return /^(EIO|EBADMSG|EUCLEAN|unknown.*)$/i.test(code) ? `it cannot be read (${message})` : null
+}
+
+/** For a format that has its stamp elsewhere: moves it to the end. */
+export type View = (content: string) => string
+
+/** @throws FileError, unless it shows damage */
+export function readCopy(files: Files, path: string, view: View = text => text): Copy {
+  const bytes = attempt(() => files.readNow(path))
+  if (!(bytes instanceof FileError)) return examine(view(latin1(bytes)))
+  const fault = faultOfRead(bytes)
+  if (fault === null) throw bytes
+  return bytes.code === 'ENOENT' ? MISSING : faulty(fault)
 }
 
 /** What a file's content says by itself. */
@@ -57,7 +84,28 @@ export function examine(content: string): Copy {
  * without a stamp is another program's or an operator's, unless it is the twin's as far as it goes.
  */
 export function faultBeside(file: Copy, twin: Copy): string | null {
-  if (file.fault !== null || twin.serial === 0) return file.fault
+  if (file.fault !== null || twin === MISSING) return file.fault
+  if (file.text === '') return 'it is empty'
+  if (twin.serial === 0) return null
   if (file.serial > 0) return file.serial < twin.serial ? 'it is older than the last save' : null
   return twin.text.startsWith(file.text.slice(0, twin.text.search(STAMP))) ? 'its end is lost' : null
+}
+
+interface Choice {
+  readonly sound: Copy
+  /** The other one, with a clause about it and a sentence about what happens now. */
+  readonly damaged: { readonly path: string; readonly what: string; readonly next: string } | null
+}
+
+/** @throws BeyondRepair */
+export function choose(path: string, file: Copy, twin: Copy): Choice {
+  const what = faultBeside(file, twin)
+  if (what === null) {
+    const damaged = { path: path + TWIN, what: twin.fault ?? 'its end is lost', next: 'It is written anew.' }
+    return { sound: file, damaged: twin.serial === 0 && twin !== MISSING ? damaged : null }
+  }
+  if (twin.serial === 0)
+    throw new BeyondRepair(`${path} is damaged: ${what}, and ${path}${TWIN} is no sound copy of it.`)
+  const advice = file === MISSING ? 'To remove it on purpose, remove both.' : HOW_TO_EDIT
+  return { sound: twin, damaged: { path, what, next: `It is restored from ${path}${TWIN}. ${advice}` } }
 }

@@ -3,24 +3,15 @@
  * the other, and later the scrub has both repaired from memory.
  */
 import { crc32 } from '../../../shared/bytes/crc32.ts'
-import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { AtomicFile, type Replacement } from '../../../shared/disk/atomic-file.ts'
 import { attempt, orNull } from '../../../shared/disk/attempt.ts'
-import {
-  type Around,
-  type Copy,
-  examine,
-  faultBeside,
-  faulty,
-  stamped,
-  TWIN,
-} from '../../../shared/disk/checked-text.ts'
+import { type Around, choose, MISSING, readCopy, stamped, TWIN } from '../../../shared/disk/checked-text.ts'
 import { type Part, replaceTogether } from '../../../shared/disk/replace-together.ts'
 import { type Draft, SavedFile } from '../../../shared/disk/saved-file.ts'
-import { type Done, FileError, type Files } from '../../../shared/ports/files.ts'
+import type { Done, Files } from '../../../shared/ports/files.ts'
 import { EVIDENCE, type KeptFile } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
-import { damageIn } from './compare-file.ts'
 
 interface Content {
   /** Absolute. */
@@ -28,12 +19,6 @@ interface Content {
   around(): Around
 }
 
-/** Neither copy is sound. Its message is a sentence, without the way out. */
-export class BeyondRepair extends Error {}
-
-export const HOW_TO_EDIT = 'To edit it on purpose, also delete the checksum at its end.'
-
-const MISSING = faulty('it is missing')
 const DATA_FILES = ['dbfilename', 'appenddirname', 'quorum-state-file']
 
 export class CheckedFile extends SavedFile {
@@ -61,36 +46,19 @@ export class CheckedFile extends SavedFile {
    */
   read(): string | null {
     const path = this.content.path()
-    const [file, twin] = [this.readCopy(path), this.readCopy(path + TWIN)]
+    const [file, twin] = [readCopy(this.files, path), readCopy(this.files, path + TWIN)]
     this.serial = Math.max(file.serial, twin.serial)
     // Removing the file together with the data is how a server is reset.
     if (file === MISSING && (twin === MISSING || !this.hasData())) return null
-    const fault =
-      file.text === '' && twin !== MISSING ? (file.fault ?? 'it is empty') : faultBeside(file, twin)
-    if (fault === null) {
-      if (twin.serial === 0 && twin !== MISSING)
-        this.found(path + TWIN, twin.fault ?? 'its end is lost', 'It is written anew.')
-      return file.text
-    }
-    if (twin.serial === 0)
-      throw new BeyondRepair(`${path} is damaged: ${fault}, and ${path}${TWIN} is no sound copy of it.`)
-    const advice = file === MISSING ? 'To remove it on purpose, remove both.' : HOW_TO_EDIT
-    this.found(path, fault, `It is restored from ${path}${TWIN}. ${advice}`)
-    return twin.text
+    const { sound, damaged } = choose(path, file, twin)
+    if (damaged !== null) this.found(damaged.path, damaged.what, damaged.next)
+    return sound.text
   }
 
   /** The next save sets the file aside, and counts as its repair. */
   found(path: string, what: string, next: string): void {
     this.damaged.set(path, true)
     this.server.damage.found(path, what, next)
-  }
-
-  private readCopy(path: string): Copy {
-    const bytes = attempt(() => this.files.readNow(path))
-    if (!(bytes instanceof FileError)) return examine(latin1(bytes))
-    const fault = damageIn(bytes)
-    if (fault === null) throw bytes
-    return bytes.code === 'ENOENT' ? MISSING : faulty(fault)
   }
 
   private hasData(): boolean {

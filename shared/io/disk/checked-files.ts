@@ -1,16 +1,75 @@
 /** Files with a checksum and a twin (`shared/disk/checked-text.ts`), for programs without a `Files` port. */
-import { latin1 } from '../../bytes/text.ts'
-import { type Copy, examine, faultBeside, faulty, TWIN } from '../../disk/checked-text.ts'
-import { readFileNow } from './small-files.ts'
+import { existsSync } from 'node:fs'
+import { printable } from '../../bytes/printable.ts'
+import { latin1Bytes } from '../../bytes/text.ts'
+import { attempt, orNull } from '../../disk/attempt.ts'
+import {
+  type Copy,
+  choose,
+  faultBeside,
+  MISSING,
+  readCopy,
+  TWIN,
+  type View,
+} from '../../disk/checked-text.ts'
+import { type Part, replaceTogether } from '../../disk/replace-together.ts'
+import type { OpenFile } from '../../ports/files.ts'
+import { SystemFiles } from './files.ts'
+import { temporaryOf, writeFileNow } from './small-files.ts'
 
-function readCopy(path: string): Copy {
-  const bytes = readFileNow(path)
-  return bytes === null ? faulty('it cannot be read') : examine(latin1(bytes))
+export type Warn = (text: string) => void
+
+/** Nobody who hides the file's passwords later thinks of the twin. */
+export const PRIVATE = { bits: 0o600 }
+
+function readBoth(path: string, view?: View): [file: Copy, twin: Copy] {
+  const files = new SystemFiles()
+  return [readCopy(files, path, view), readCopy(files, path + TWIN, view)]
+}
+
+export function existsChecked(path: string): boolean {
+  return existsSync(path) || existsSync(path + TWIN)
 }
 
 /** The file, or its twin if the file is damaged or lost; null if neither is sound. */
-export function readChecked(path: string): Copy | null {
-  const [file, twin] = [readCopy(path), readCopy(path + TWIN)]
+export function readChecked(path: string, view?: View): Copy | null {
+  const [file, twin] = orNull(() => readBoth(path, view)) ?? [MISSING, MISSING]
   if (faultBeside(file, twin) === null) return file
   return twin.serial > 0 ? twin : null
+}
+
+/**
+ * Like `readChecked`, and the sound copy replaces the other.
+ * @throws FileError, BeyondRepair
+ */
+export function repairChecked(path: string, warn: Warn, view?: View): Copy {
+  const { sound, damaged } = choose(path, ...readBoth(path, view))
+  if (damaged === null) return sound
+  const bytes = new SystemFiles().readNow(damaged.path === path ? path + TWIN : path)
+  setAside(damaged.path, damaged.what, damaged.next, warn)
+  if (sound.serial > 0) writeFileNow(damaged.path, bytes, PRIVATE)
+  return sound
+}
+
+/** Reports a damaged file, and keeps it as evidence. */
+export function setAside(path: string, what: string, next: string, warn: Warn): void {
+  warn(printable(`Damage found in ${path}: ${what}. ${next}`))
+  attempt(() => new SystemFiles().renameNow(path, `${path}.damaged`))
+}
+
+/** `bits` are the permissions of a new file. `twinOf` gets that file. Rejects with a `FileError`. */
+export function replaceWithTwin(
+  path: string,
+  text: string,
+  bits: number,
+  twinOf: (file: OpenFile) => string = () => text,
+): Promise<void> {
+  const place = (name: string) => ({ name, temporary: temporaryOf(name) })
+  const parts: Part[] = [
+    { ...place(path), permissions: { like: path, bits }, bytes: () => latin1Bytes(text) },
+    { ...place(path + TWIN), permissions: PRIVATE, bytes: file => latin1Bytes(twinOf(file!)) },
+  ]
+  return new Promise((resolve, reject) =>
+    replaceTogether(new SystemFiles(), parts, error => (error === null ? resolve() : reject(error))),
+  )
 }

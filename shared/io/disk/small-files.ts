@@ -5,7 +5,7 @@ import { type ReplaceOptions, replaceFileLater } from '../../disk/background-fil
 import type { Permissions } from '../../ports/files.ts'
 import { SystemFiles } from './files.ts'
 
-const temporaryOf = (path: string): string => `${path}.${process.pid}.tmp`
+export const temporaryOf = (path: string): string => `${path}.${process.pid}.tmp`
 
 /** See `replaceFile`. */
 export function writeFileNow(path: string, bytes: Uint8Array, permissions?: Permissions): string | null {

@@ -117,7 +117,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   const second = String(named).split('.')[0]!
   expect(await ask(second, 'SET', 'late', 'write')).toBe('OK')
   const note = (name: string) => async () => readFileSync(join(directory, name, 'last-primary'), 'utf8')
-  for (const name of ['server-2', 'server-3']) await until(note(name), new RegExp(`^${second}`))
+  for (const name of ['server-2', 'server-3']) await until(note(name), new RegExp(` ${second}`))
   for (const name of names.slice(1).reverse()) {
     processes.get(name)!.kill('SIGKILL')
     await once(processes.get(name)!, 'exit')

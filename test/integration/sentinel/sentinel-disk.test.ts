@@ -94,7 +94,10 @@ test('the state goes where there is a place for it, and into memory where there 
   const text = readFileSync(file, 'utf8')
   expect(await sentinel.ask('SENTINEL', 'SET', masterName, 'quorum', 3)).toBe('OK')
   expect(readFileSync(file, 'utf8')).toBe(text)
-  expect(readdirSync(dir)).toEqual([expect.stringMatching(/^sentinel\.conf-.*\.state$/)])
+  expect(readdirSync(dir)).toEqual([
+    expect.stringMatching(/^sentinel\.conf-.*\.state$/),
+    expect.stringMatching(/\.state\.twin$/),
+  ])
   await expect
     .poll(() => sentinel.output)
     .toMatch(/is not writable: Permission denied\. State is kept in .*\/var\/.*\.state$/m)
@@ -144,7 +147,12 @@ test.skipIf(unshare === null)('a file that is mounted by itself is written in pl
   expect(await sentinel.ask('SENTINEL', 'SET', masterName, 'quorum', 3)).toBe('OK')
   expect(readFileSync(outside, 'utf8')).toContain(`sentinel monitor ${masterName} ${host} ${base} 3`)
   expect(readFileSync(inside, 'utf8')).toBe('')
-  expect(readdirSync(cluster.directory).sort()).toEqual(['inside.conf', 'outside.conf', 'work'])
+  expect(readdirSync(cluster.directory).sort()).toEqual([
+    'inside.conf',
+    'inside.conf.twin',
+    'outside.conf',
+    'work',
+  ])
   await until(
     'it told nothing else',
     () => sentinel.output,

@@ -28,14 +28,14 @@ beforeEach(() => {
 
 afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
-test('the text is replaced, permissions stay, nothing is left behind', async () => {
+test('the text is replaced, permissions stay, only the twin is left behind', async () => {
   writeFileSync(path, 'old \xe9\n', 'latin1')
   chmodSync(path, 0o600)
   const file = new ConfigFile(path, { dir: directory })
   expect(await file.update(old => `${old}new\n`)).toBe(null)
   expect(readFileSync(path, 'latin1')).toBe('old \xe9\nnew\n')
   expect(statSync(path).mode & 0o777).toBe(0o600)
-  expect(readdirSync(directory)).toEqual(['sentinel.conf'])
+  expect(readdirSync(directory)).toEqual(['sentinel.conf', 'sentinel.conf.twin'])
 })
 
 test('what is on disk already is not written again, unless others changed the file', async () => {
@@ -118,7 +118,10 @@ describe('a file that cannot be replaced', () => {
     const file = new ConfigFile(path, { dir })
     await file.update(() => 'sentinel myid 1\n')
     await file.update(() => 'sentinel myid 2\n')
-    expect(readdirSync(dir)).toEqual([expect.stringMatching(/^sentinel\.conf-[0-9a-f]{8}\.state$/)])
+    expect(readdirSync(dir)).toEqual([
+      expect.stringMatching(/^sentinel\.conf-[0-9a-f]{8}\.state$/),
+      expect.stringMatching(/\.state\.twin$/),
+    ])
     rmSync(`${path}.state`, { recursive: true })
     await new ConfigFile(path, { dir, saved: findSaved(path, dir) }).update(() => 'sentinel myid 3\n')
     expect(findSaved(path, dir)?.lines[0]?.argv[2]).toBe('3')
@@ -148,6 +151,6 @@ describe('a file that cannot be replaced', () => {
     rmSync(path, { recursive: true })
     writeFileSync(path, '')
     expect(await file.update(() => 'sentinel myid 1\n')).toBe(null)
-    expect(readdirSync(directory)).toEqual(['sentinel.conf'])
+    expect(readdirSync(directory)).toEqual(['sentinel.conf', 'sentinel.conf.twin'])
   })
 })
