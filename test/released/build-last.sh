@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Builds the last release from git, with its own dependencies, unless the cache has it. Prints its directory.
+# Builds the last release, or that of the given commit, from git and with its own dependencies, unless the cache has it.
+# Prints its directory.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-readonly RELEASED=039cc481
+readonly RELEASED=${1:-44e9611d}
 built="${XDG_CACHE_HOME:-$HOME/.cache}/holdfast/releases/$RELEASED"
 
 if [ ! -f "$built/dist/package.json" ]; then
@@ -15,7 +16,7 @@ if [ ! -f "$built/dist/package.json" ]; then
   mkdir -p "${built%/*}"
   draft=$(mktemp -d "$built.XXXXXX")
   trap 'rm -rf "$draft"' EXIT
-  git archive $RELEASED | tar -x -C "$draft"
+  git archive "$RELEASED" | tar -x -C "$draft"
   (cd "$draft" && sh bundle/dependencies.sh && node_modules/.bin/node bundle/main.ts)
   rm -rf "$draft/node_modules" "$built"
   mv "$draft" "$built"

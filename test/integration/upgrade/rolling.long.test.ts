@@ -1,10 +1,10 @@
 /*
- * The steps of docs/upgrading.md, from the last release to this checkout, while an application writes. No
- * acknowledged write is lost, shared users stay, and moments of the backup from each stage can be restored.
+ * The steps of docs/upgrading.md, from the last two releases to this checkout, while an application writes.
+ * No acknowledged write is lost, shared users stay, and moments of the backup from each stage can be restored.
  */
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { chmodSync, readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { Cluster, Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { here, programOf } from '../../released/tree.ts'
@@ -19,13 +19,17 @@ import {
 } from '../../support/appliance.ts'
 import { ClusterServer, formCluster, untilAgreed } from '../../support/cluster.ts'
 import { stopAll } from '../../support/server-process.ts'
-import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
+import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
 import { ask, at, directory, holdfast } from '../cli/tool.ts'
 import { untilHealthy } from '../deploy/running-up.ts'
 import { expectMoment, type Moment, Writer } from './writer.ts'
 
-const released = execFileSync(join(here, 'test/released/build-last.sh'), { encoding: 'utf8' }).trim()
-const old = { server: programOf(released, 'server'), sentinel: programOf(released, 'sentinel') }
+const built = (...commit: string[]) =>
+  execFileSync(join(here, 'test/released/build-last.sh'), commit, { encoding: 'utf8' }).trim()
+const RELEASES = [
+  ['the last release', built()],
+  ['0.3.0', built('039cc481')],
+]
 const LOGIN = { username: 'app', password: 'pw' }
 
 const directives = (store: string) => [
@@ -48,7 +52,7 @@ async function expectRelease(node: ServerProcess, root: string): Promise<void> {
   expect(await ask(node, 'INFO server')).toContain(`holdfast_version:${version}\r`)
 }
 
-async function upgrade(node: ServerProcess, writer: Writer): Promise<void> {
+async function upgrade(node: ServerProcess, released: string, writer: Writer): Promise<void> {
   await expectRelease(node, released)
   process.kill(node.pid, 'SIGTERM')
   await node.exited()
@@ -93,12 +97,11 @@ async function restoreAll(
   }
 }
 
-test('sentinels with quorum writes', async () => {
+test.each(RELEASES)('sentinels with quorum writes, from %s', async (_, released) => {
+  const store = `sentinels-${basename(released)}`
+  const old = { server: programOf(released, 'server'), sentinel: programOf(released, 'sentinel') }
   onTestFinished(stopAll)
-  const appliance = await startAppliance(
-    [...directives('sentinels'), 'quorum-writes receipt'].join('\n'),
-    old,
-  )
+  const appliance = await startAppliance([...directives(store), 'quorum-writes receipt'].join('\n'), old)
   const { servers, sentinels } = appliance
   const settle = async () => {
     await untilSettled(appliance)
@@ -114,7 +117,7 @@ test('sentinels with quorum writes', async () => {
   const moments = [await writer.moment()]
 
   for (const replica of servers.filter(server => server !== first)) {
-    await upgrade(replica, writer)
+    await upgrade(replica, released, writer)
     await settle()
     moments.push(await writer.moment())
   }
@@ -124,7 +127,7 @@ test('sentinels with quorum writes', async () => {
   await expectUsers(servers, 'by-old', 'by-new')
   moments.push(await writer.moment())
   for (const node of [first, ...sentinels]) {
-    await upgrade(node, writer)
+    await upgrade(node, released, writer)
     await settle()
   }
 
@@ -135,12 +138,13 @@ test('sentinels with quorum writes', async () => {
   await expectEqual(appliance, primary)
   await expectUsers(servers, 'app', 'by-old', 'by-new')
   await untilArchived([primary])
-  await restoreAll('sentinels', sentinels[0], client, moments)
+  await restoreAll(store, sentinels[0], client, moments)
 })
 
-test('a cluster', async () => {
+test.each(RELEASES)('a cluster, from %s', async (_, released) => {
+  const store = `cluster-${basename(released)}`
   onTestFinished(stopAll)
-  const options = { program: old.server, config: directives('cluster').join('\n') }
+  const options = { program: programOf(released, 'server'), config: directives(store).join('\n') }
   const three = () => Promise.all([1, 2, 3].map(() => ClusterServer.start('holdfast', [], options)))
   const [primaries, replicas] = [await three(), await three()]
   const nodes = [...primaries, ...replicas]
@@ -162,7 +166,7 @@ test('a cluster', async () => {
 
   for (const [shard, replica] of replicas.entries()) {
     const primary = primaries[shard]
-    await upgrade(replica.process, writer)
+    await upgrade(replica.process, released, writer)
     await untilAgreed(nodes, primary, replica)
     await addUser(primary.process, `by-old-${shard}`)
     await succeed('cluster', 'failover', at(replica))
@@ -170,7 +174,7 @@ test('a cluster', async () => {
     await primary.untilFollows(replica)
     await addUser(replica.process, `by-new-${shard}`)
     moments.push(await writer.moment())
-    await upgrade(primary.process, writer)
+    await upgrade(primary.process, released, writer)
     await expectUsers(processes, 'app', `by-old-${shard}`, `by-new-${shard}`)
   }
 
@@ -180,5 +184,32 @@ test('a cluster', async () => {
     await expectEqual({ servers: [process, processes[shard]], sentinels: [] }, process)
   await untilHealthy(at(processes[0]))
   await untilArchived(processes.slice(3))
-  await restoreAll('cluster', processes[3], client, moments)
+  await restoreAll(store, processes[3], client, moments)
+})
+
+test.each(RELEASES)('%s reads the small files, and what it writes is no damage', async (_, released) => {
+  onTestFinished(stopAll)
+  const config = directives(`files-${basename(released)}`).join('\n')
+  const { process: server, id } = await ClusterServer.start('holdfast', [], { config })
+  const sentinel = await startSentinel({ config: `sentinel monitor m 127.0.0.1 ${server.port} 2` })
+  await ask(server, 'CLUSTER ADDSLOTSRANGE 0 16383')
+  await untilArchived([server])
+  // From now on it saves to a state file.
+  chmodSync(sentinel.configPath, 0o444)
+  for (const [n, root] of [released, here].entries()) {
+    await addUser(server, `user-${n}`)
+    await ask(server, `CLUSTER DELSLOTS ${n}`)
+    await ask(sentinel, `SENTINEL SET m quorum ${70 + n}`)
+    for (const node of [server, sentinel]) {
+      process.kill(node.pid, 'SIGTERM')
+      await node.exited()
+      node.program = root === here ? undefined : programOf(root, node.sentinel ? 'sentinel' : 'server')
+      await node.start()
+      await expectRelease(node, root)
+    }
+    await expectUsers([server], `user-${n}`)
+    expect(await ask(server, 'CLUSTER NODES')).toMatch(new RegExp(`^${id} .* ${n + 1}-16383`))
+    expect(String(await ask(sentinel, 'SENTINEL MASTER m'))).toContain(`quorum,${70 + n}`)
+  }
+  expect(await ask(server, 'INFO persistence')).toContain('damage_found:0')
 })

@@ -6,9 +6,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: server
   spec:
     podSelector:
@@ -79,9 +79,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: sentinel
   spec:
     podSelector:
@@ -148,9 +148,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: server
   spec:
     maxUnavailable: 1
@@ -168,9 +168,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: sentinel
   spec:
     maxUnavailable: 1
@@ -188,9 +188,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: ServiceAccount
@@ -200,9 +200,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: Secret
@@ -212,9 +212,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
     annotations:
       argocd.argoproj.io/compare-options: IgnoreExtraneous
       argocd.argoproj.io/sync-options: Prune=false,Delete=false
@@ -231,9 +231,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
   type: servicebinding.io/redis
   data:
     host: aG9sZGZhc3QtcHJpbWFyeS5kZWZhdWx0LnN2Yy5jbHVzdGVyLmxvY2Fs
@@ -257,9 +257,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: primary-last
   data:
     servers: 8d54a86a8b7a23a518fcf11334e80017a3010e0c8b98854e49bbcb703c1caad6
@@ -271,9 +271,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: sentinel
   data:
     servers: |
@@ -309,9 +309,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: server
   data:
     server.conf: |
@@ -338,9 +338,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
   rules:
     - apiGroups:
         - ""
@@ -364,9 +364,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
   rules:
     - apiGroups:
         - discovery.k8s.io
@@ -383,9 +383,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -402,9 +402,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -424,9 +424,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: server
       holdfast.io/metrics: yes
   spec:
@@ -451,9 +451,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: sentinel
       holdfast.io/metrics: yes
   spec:
@@ -478,9 +478,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: server
   spec:
     type: ClusterIP
@@ -501,9 +501,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: server
   spec:
     type: ClusterIP
@@ -524,9 +524,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: sentinel
   spec:
     type: ClusterIP
@@ -546,9 +546,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: sentinel
   spec:
     serviceName: holdfast-sentinels
@@ -570,7 +570,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.4.0
+          app.kubernetes.io/version: 0.5.0
           app.kubernetes.io/component: sentinel
         annotations:
           checksum/config: 2bc35cff9ff6da2f133accb400b44235bbb3d70cfc6249b780b3b5d4477db830
@@ -609,7 +609,7 @@
                 app.kubernetes.io/component: sentinel
         containers:
           - name: sentinel
-            image: holdfast:0.4.0
+            image: holdfast:0.5.0
             imagePullPolicy: IfNotPresent
             command:
               - node
@@ -756,9 +756,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: server
   spec:
     serviceName: holdfast-data
@@ -780,7 +780,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.4.0
+          app.kubernetes.io/version: 0.5.0
           app.kubernetes.io/component: server
         annotations:
           checksum/config: a310c27dd1fb7c22df3b76047275ee0c36cd6644e768b7b87a400ee7d5adc4e1
@@ -819,7 +819,7 @@
                 app.kubernetes.io/component: server
         containers:
           - name: server
-            image: holdfast:0.4.0
+            image: holdfast:0.5.0
             imagePullPolicy: IfNotPresent
             command:
               - node
@@ -972,9 +972,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: primary-last
       sidecar.istio.io/inject: "false"
     annotations:
@@ -999,7 +999,7 @@
           - node
           - /app/kubernetes/main.js
           - primary-last
-        image: holdfast:0.4.0
+        image: holdfast:0.5.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:
@@ -1057,9 +1057,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.4.0
+      app.kubernetes.io/version: 0.5.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.4.0
+      helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: check
     annotations:
       helm.sh/hook: test
@@ -1083,7 +1083,7 @@
           - node
           - /app/kubernetes/main.js
           - check
-        image: holdfast:0.4.0
+        image: holdfast:0.5.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:
