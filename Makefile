@@ -7,6 +7,7 @@ DATA = data
 MINUTES = 5
 SEEDS = 1-2000
 MODE = async
+SINCE = main
 
 BIN := $(CURDIR)/node_modules/.bin
 INSTALLED := node_modules/.package-lock.json
@@ -25,10 +26,10 @@ check: $(INSTALLED) ## types, format, lint and the style tests, in seconds
 	@$(LINT)
 	@$(BIN)/vitest run --project style
 
-test: $(INSTALLED) ## the checks and tests, with the real servers to compare with; make test SUITE=long runs the rest
+test: $(INSTALLED) ## the checks and tests, with the real servers to compare with; SUITE=long runs the rest, SUITE=changed [SINCE=main] what a change touches
 	@.ci/prepare $(SUITE)
-	@$(if $(SUITE),,$(LINT))
-	@$(BIN)/node .ci/test.ts "$(SUITE)"
+	@$(if $(filter long,$(SUITE)),,$(LINT))
+	@$(BIN)/node .ci/test.ts "$(SUITE)" "$(SINCE)"
 
 dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file each
 	@$(BIN)/node bundle/main.ts

@@ -7,6 +7,7 @@
  */
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
+import { LONG } from './.ci/long-tag.ts'
 
 const minute = 60_000
 /** Makes the programs that tests start, and counts how often they do. */
@@ -110,6 +111,12 @@ const collector = [
   '--single-threaded-gc',
 ]
 
+/**
+ * Once such a buffer has been freed, glibc would take the next from its heap and clear it, though most of it is
+ * never used. With a fixed threshold it maps each one.
+ */
+const allocator = { GLIBC_TUNABLES: 'glibc.malloc.mmap_threshold=1048576' }
+
 interface Options {
   timeout?: number
   execArgv?: string[]
@@ -125,6 +132,7 @@ function project(name: string, options: Options) {
   return {
     test: {
       name,
+      tags: [{ name: LONG }],
       setupFiles: ['test/support/equal-bytes.ts', ...(options.setupFiles ?? [])],
       globalSetup: options.globalSetup ?? [],
       include: options.include ?? [`test/${name}/**/*.test.ts`],
@@ -147,7 +155,7 @@ function withProcesses(name: string, options: Options = {}) {
 
 /** At its low priority such a test may take any time, so it has no limit of its own. */
 function computing(name: string, options: Options) {
-  return project(name, { timeout: 0, execArgv: collector, ...options })
+  return project(name, { timeout: 0, execArgv: collector, ...options, env: { ...allocator, ...options.env } })
 }
 
 export const suites = {

@@ -1,6 +1,7 @@
 /* A reporter of vitest that tells supervise.ts what happens, as one line of JSON for each event. */
 import { writeSync } from 'node:fs'
 import type { Reporter, SerializedError, TestCase, TestModule, TestSuite } from 'vitest/node'
+import { hasLongTests, LONG } from './long-tag.ts'
 
 export const EVENTS_DESCRIPTOR = 3
 
@@ -27,16 +28,23 @@ function tell(kind: TestEvent['kind'], entity: Entity, errors: readonly Serializ
   writeSync(EVENTS_DESCRIPTOR, `${JSON.stringify(event)}\n`)
 }
 
+/** vitest calls such a test skipped. It really is if the long suite cannot find its tag. */
+function isOfOtherSuite({ project, tags, module }: TestCase): boolean {
+  const [filter] = project.config.tagsFilter ?? []
+  return tags.includes(LONG) ? filter === `!${LONG}` && hasLongTests(module.moduleId) : filter === LONG
+}
+
 export default class EventReporter implements Reporter {
   onTestModuleQueued(module: TestModule): void {
     tell('opened', module)
   }
 
   onTestCaseReady(test: TestCase): void {
-    tell('began', test)
+    if (!isOfOtherSuite(test)) tell('began', test)
   }
 
   onTestCaseResult(test: TestCase): void {
+    if (isOfOtherSuite(test)) return
     const { state, errors } = test.result()
     tell(state === 'pending' ? 'failed' : state, test, errors)
   }

@@ -27,6 +27,8 @@ function setSessionPriority(leader: number, priority: number): void {
   }
 }
 
+export type Place = 'foreground' | 'background'
+
 export class Supervisor {
   passed = 0
   readonly skipped: string[] = []
@@ -34,8 +36,9 @@ export class Supervisor {
   /** The files that have not ended, with the last event of each. */
   readonly open = new Map<string, TestEvent>()
   /** The process groups of the runs that have not ended. */
-  private readonly groups = new Set<number>()
+  private readonly groups = new Map<number, Place>()
   private readonly stallMs: number
+  private isEnded = false
   private watchdog: NodeJS.Timeout | undefined
 
   constructor(stallMs: number) {
@@ -43,7 +46,8 @@ export class Supervisor {
   }
 
   /** A run in the background gets the processor time that the others leave. */
-  async run(flags: string[], place: 'foreground' | 'background'): Promise<void> {
+  async run(flags: string[], place: Place): Promise<void> {
+    if (this.isEnded) return this.fail(`a ${place} run was not started`)
     const [program, ...args] = [
       ...(place === 'background' ? ['nice', '-n', String(LOW_PRIORITY)] : []),
       join(root, 'node_modules/.bin/vitest'),
@@ -57,27 +61,33 @@ export class Supervisor {
       detached: true,
     })
     await once(vitest, 'spawn')
-    this.groups.add(vitest.pid!)
-    if (place === 'background') setSessionPriority(vitest.pid!, LOW_PRIORITY)
+    this.groups.set(vitest.pid!, place)
+    this.prioritize()
     this.advance()
     const events = createInterface(vitest.stdio[EVENTS_DESCRIPTOR] as Readable)
     events.on('line', line => this.note(JSON.parse(line)))
     const [code, signal] = await once(vitest, 'close')
     this.groups.delete(vitest.pid!)
     this.advance()
-    // What is left need not give way to other programs of the machine.
-    for (const group of this.groups) setSessionPriority(group, 0)
+    this.prioritize()
     if (code !== 0 && this.failures.length === 0) this.fail(`the ${place} run ended with ${code ?? signal}`)
   }
 
   end(signal: NodeJS.Signals): void {
-    for (const group of this.groups) {
+    this.isEnded = true
+    for (const group of this.groups.keys()) {
       try {
         process.kill(-group, signal)
       } catch {
         // The group has just ended.
       }
     }
+  }
+
+  /** A background run that is alone need not give way to other programs of the machine. */
+  private prioritize(): void {
+    for (const [group, place] of this.groups)
+      if (place === 'background') setSessionPriority(group, this.groups.size > 1 ? LOW_PRIORITY : 0)
   }
 
   private note(event: TestEvent): void {
