@@ -3,7 +3,8 @@
  *
  * Two files run side by side, on a machine with two cores. Tests that start processes wait for what they want
  * to see, however long it takes, and each file has ports of its own, so a neighbour does not upset them.
- * Each suite runs the projects that only compute beside the others (.ci/test.ts).
+ * Each suite runs the projects that only compute beside the others (.ci/test.ts). The tests of the short
+ * suite's projects that have the tag `long` belong to the long suite.
  */
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
@@ -59,16 +60,38 @@ const ofGranule = [
 /** The tests that only render the chart. */
 const ofChart = 'test/integration/helm/{chart,objects,cluster-objects,proxy-objects}.test.ts'
 
-/** Whole deployments and installations for which `make test` has no time: `make test SUITE=long`. */
-const long = [
+/** Whole deployments, installations and loads for which `make test` has no time. */
+const longWaiting = [
   'test/{integration,differential,released}/**/*.long.test.ts',
-  'test/integration/clients/job-queues.test.ts',
-  'test/integration/clients/word-list-freeze.test.ts',
-  'test/integration/cluster/migration-guide.test.ts',
-  'test/integration/deploy/migration.test.ts',
-  'test/integration/helm/image.test.ts',
+  'test/differential/{dialects,file-exchange,generated-scripts,large-collections,sentinel-events}.test.ts',
+  'test/integration/backup/s3.test.ts',
+  'test/integration/benchmark/comparison.test.ts',
+  'test/integration/cli/{quorum,stops}.test.ts',
+  'test/integration/clients/{handover-clients,job-queues,script-clients}.test.ts',
+  'test/integration/clients/{word-list,word-list-freeze,word-list-planned}.test.ts',
+  'test/integration/cluster/{migration-guide,mixed,resharding,tool}.test.ts',
+  'test/integration/control/grafana.test.ts',
+  'test/integration/deploy/{appliance-password,deploy,migration}.test.ts',
+  'test/integration/helm/{image,secrets}.test.ts',
   'test/integration/lab/lab.test.ts',
-  'test/integration/package/install-from-git.test.ts',
+  'test/integration/package/{install,install-from-git}.test.ts',
+  'test/integration/persistence/{append-only-exchange,snapshot-worker}.test.ts',
+  'test/integration/replication/{divergence,final-failover,primary-reboot}.test.ts',
+  'test/integration/replication/replication-{trouble,values}.test.ts',
+  'test/integration/security/{every-command,fuzz-limits}.test.ts',
+  'test/integration/sentinel/{busy,sentinel-mixed}.test.ts',
+  'test/integration/server/{memory,wide-requests}.test.ts',
+]
+
+/** Searches over seeds or over the moments of a crash, and replays of whole random runs. */
+const longComputing = [
+  'test/{unit,property,simulation}/**/*.long.test.ts',
+  'test/simulation/{checkers,finds,verdict}.test.ts',
+  'test/simulation/{backup,cluster,cluster-quorum,quorum}/finds.test.ts',
+  'test/simulation/full-sync/crashes.test.ts',
+  'test/simulation/quorum/{founding-finds,lost-disks,rules}.test.ts',
+  'test/simulation/documents/documents.test.ts',
+  'test/unit/keyspace/bucket-claim.test.ts',
 ]
 
 /** These run in both suites, with other seeds in each (test/support/suite.ts). */
@@ -108,6 +131,7 @@ const loader = [
 const collector = [
   '--external-memory-accounted-in-global-limit',
   '--initial-old-space-size=512',
+  '--no-incremental-marking',
   '--single-threaded-gc',
 ]
 
@@ -136,7 +160,7 @@ function project(name: string, options: Options) {
       setupFiles: ['test/support/equal-bytes.ts', ...(options.setupFiles ?? [])],
       globalSetup: options.globalSetup ?? [],
       include: options.include ?? [`test/${name}/**/*.test.ts`],
-      exclude: [...(options.exclude ?? []), ...(name.startsWith('long') ? [] : ['**/*.long.test.ts'])],
+      exclude: options.exclude ?? [],
       isolate: options.isolate ?? true,
       env: options.env ?? {},
       maxWorkers: 2,
@@ -158,20 +182,38 @@ function computing(name: string, options: Options) {
   return project(name, { timeout: 0, execArgv: collector, ...options, env: { ...allocator, ...options.env } })
 }
 
+function withoutLongFiles({ test }: ReturnType<typeof project>) {
+  return { test: { ...test, exclude: [...test.exclude, ...longWaiting, ...longComputing] } }
+}
+
 export const suites = {
   short: {
     waiting: [
       project('style', {}),
       withProcesses('differential'),
       withProcesses('released'),
-      withProcesses('integration', { exclude: [ofChart, ...long] }),
-      withProcesses('threaded', { include: ofSockets, env: { IO_THREADS: '3' } }),
-      withProcesses('epoll', { include: ofSockets, env: { IO_URING: 'no' } }),
-    ],
+      withProcesses('integration', { exclude: [ofChart] }),
+    ].map(withoutLongFiles),
     computing: [
       computing('unit', { exclude: [ofServer] }),
       computing('unit-server', { include: [ofServer], isolate: false }),
       computing('property', { setupFiles: ['test/support/property-seed.ts'], isolate: false }),
+      computing('simulation', { isolate: false }),
+      computing('chart', { include: [ofChart] }),
+    ].map(withoutLongFiles),
+  },
+  long: {
+    waiting: [
+      withProcesses('long', { include: longWaiting }),
+      withProcesses('threaded', { include: ofSockets, env: { IO_THREADS: '3' } }),
+      withProcesses('epoll', { include: ofSockets, env: { IO_URING: 'no' } }),
+      withProcesses('long-proxied', {
+        include: ['test/differential/{protocol,string-commands}.test.ts'],
+        env: { PROXY: 'quorum' },
+      }),
+      withProcesses('long-differential', { include: seededComparisons, env: ofLongSuite }),
+    ],
+    computing: [
       computing('high-references', {
         include: ofArena,
         exclude: ['test/unit/commands/work-limit.test.ts'],
@@ -183,23 +225,9 @@ export const suites = {
         setupFiles: ['test/support/property-seed.ts', 'test/support/large-granule.ts'],
         isolate: false,
       }),
-      computing('simulation', { isolate: false }),
-      computing('chart', { include: [ofChart] }),
-    ],
-  },
-  long: {
-    waiting: [
-      withProcesses('long', { include: long }),
-      withProcesses('long-proxied', {
-        include: ['test/differential/{protocol,string-commands}.test.ts'],
-        env: { PROXY: 'quorum' },
-      }),
-      withProcesses('long-differential', { include: seededComparisons, env: ofLongSuite }),
-    ],
-    computing: [
       computing('long-simulation', { include: seededSimulations, isolate: false, env: ofLongSuite }),
       computing('long-computing', {
-        include: ['test/{unit,property,simulation}/**/*.long.test.ts'],
+        include: longComputing,
         setupFiles: ['test/support/property-seed.ts'],
         isolate: false,
       }),

@@ -48,6 +48,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   [
     '{server/persistence,server/node/startup,shared/disk}/',
     '*/{persistence,disks}/',
+    '{simulation,unit/node}/damage',
     'differential/{damaged-files,file-exchange,saving}',
     'released/files',
   ],
@@ -60,6 +61,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ],
   ['{server,server/commands}/scripting/', '**/*script'],
   ['{server,server/commands}/search/', '**/search', 'simulation/documents/', 'unit/node/saved-graphs'],
+  ['server/{digest,verify}/', '**/{digest,verify}'],
   ['server/warm-up/', '**/warm-up'],
   ['sentinel/', '*/sentinel'],
   ['sentinel/core/', 'simulation/seeds'],

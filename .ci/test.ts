@@ -52,15 +52,16 @@ function changedPasses(): Pass[] {
   const chosen = new Set(map.tests.filter(test => test.startsWith('test/style/')))
   for (const file of changed) {
     const tests = map.testsOf(file)
+    for (const test of tests) chosen.add(test)
     const folders = [...Map.groupBy(tests, dirname)].map(([folder, all]) =>
       all.length === 1 ? all[0] : `${folder}/ (${all.length} files)`,
     )
     console.log([`${file}:${tests.length === 0 ? ' no tests of its own' : ''}`, ...folders].join('\n  '))
-    for (const test of tests) chosen.add(test)
   }
   console.log(
     `Changed files since ${since}: ${changed.length}. ` +
-      `Chose ${chosen.size} of ${map.tests.length} test files, with those of style.`,
+      `Chose ${chosen.size} of ${map.tests.length} test files, with those of style. ` +
+      'Long tests run only in files that have changed.',
   )
   return [...shortPasses([...chosen]), ...longPasses(changed.filter(file => chosen.has(file)))]
 }

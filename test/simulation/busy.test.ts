@@ -140,12 +140,16 @@ function expectNoTimeout(stage: Stage): void {
   expect(disturbance(world.trace.slice(start), servers)).toBe(null)
 }
 
-describe.each<[string, (...directives: string[]) => Stage]>([
+type Begin = (...directives: string[]) => Stage
+
+const STAGES: [string, Begin][] = [
   ['sentinels', (...more) => withSentinels('no', ...more)],
   ['sentinels and quorum writes', (...more) => withSentinels('receipt', ...more)],
   ['a cluster', (...more) => inCluster('no', ...more)],
   ['a cluster with quorum writes', (...more) => inCluster('receipt', ...more)],
-])('with %s', (_, begin) => {
+]
+
+function testStage(_: string, begin: Begin): void {
   test('a long write, read and SAVE are answered, and so is everybody who has waited', () => {
     const stage = begin()
     const { world, primary, replicas, servers, tag } = stage
@@ -240,7 +244,10 @@ describe.each<[string, (...directives: string[]) => Stage]>([
     expect(ms).toBeGreaterThan(LIMIT_MS)
     expect(ms).toBeLessThan(LIMIT_MS + 3 * TIMEOUT_MS)
   })
-})
+}
+
+describe.each(STAGES.slice(0, 1))('with %s', testStage)
+describe.each(STAGES.slice(1))('with %s', { tags: 'long' }, testStage)
 
 test('a replica that has applied a long write does not suspect the primary that it had waited for', () => {
   // With two shards, that would put it in a minority.

@@ -6,13 +6,13 @@ import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report } from './scenarios/shrink.ts'
 
 const SEEDS = {
-  async: seedsOfSuite(30, 200),
-  quorum: seedsOfSuite(40, 100),
-  cluster: seedsOfSuite(24, 30),
-  'cluster-quorum': seedsOfSuite(4, 6),
-  backup: seedsOfSuite(3, 6),
-  busy: seedsOfSuite(4, 12),
-  proxy: seedsOfSuite(6, 40),
+  async: seedsOfSuite(6, 200),
+  quorum: seedsOfSuite(6, 100),
+  cluster: seedsOfSuite(4, 30),
+  'cluster-quorum': seedsOfSuite(1, 6),
+  backup: seedsOfSuite(1, 6),
+  busy: seedsOfSuite(1, 12),
+  proxy: seedsOfSuite(2, 40),
 }
 
 describe.each(Object.entries(SEEDS))('the %s runs keep all rules', (mode, seeds) => {
@@ -28,6 +28,7 @@ describe.each(Object.entries(SEEDS))('the %s runs keep all rules', (mode, seeds)
 
 test.each([...FAMILIES])(
   'a seed of the %s runs replays exactly, whatever has run in between',
+  { tags: 'long' },
   async (mode, family) => {
     const planOf = (seed: number) =>
       isLongSuite ? family(seed) : { ...family(seed), documents: mode === 'quorum' ? 'slow' : undefined }

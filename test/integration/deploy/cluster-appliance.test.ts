@@ -52,7 +52,9 @@ test('mistakes are named before anything starts', async () => {
   expect(said[2]).toContain('other holds an appliance with sentinels, not a cluster of 3 shards')
 })
 
-test('a cluster starts, heals itself, and goes on after nodes have lost their files', async () => {
+test('a cluster starts, heals itself, and goes on after nodes have lost their files', {
+  tags: 'long',
+}, async () => {
   const settings = ['SHARDS=2', `PORT=${port}`, `BUS_PORT=${busPort}`, `DATA=${data}`]
   await up(spawn('make', ['up', ...settings], { cwd: root }))
   expect(

@@ -180,7 +180,9 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
   expect(await ask((await appliance.primary()).url, 'GET', 'key')).toBe('value')
 })
 
-test('a cluster hands a shard over, replaces its dead primary, and takes it back', async () => {
+test('a cluster hands a shard over, replaces its dead primary, and takes it back', {
+  tags: 'long',
+}, async () => {
   await using cluster = await startAppliance({ shards: 3, replicas: 1, password: 'one two' })
   const redis = new Cluster(cluster.seeds, cluster.options).on('error', () => {})
   onTestFinished(() => redis.disconnect())

@@ -14,8 +14,7 @@ type Kind = 'holdfast' | 'redis'
 const newDirectory = directoriesOfEachTest()
 const COMMON = ['--repl-diskless-sync-delay', '0', '--save', '3600 1', '--repl-ping-replica-period', '1']
 
-const pairings: [Kind, Kind][] = [
-  ['holdfast', 'holdfast'],
+const mixedPairings: [Kind, Kind][] = [
   ['holdfast', 'redis'],
   ['redis', 'holdfast'],
 ]
@@ -58,7 +57,7 @@ async function write(server: ServerProcess, from: number, count: number): Promis
   client.close()
 }
 
-describe.each(pairings)('%s with %s as its replica', (first, second) => {
+function testPairing(first: Kind, second: Kind): void {
   let primary: ServerProcess
   let replica: ServerProcess
   beforeEach(async () => {
@@ -167,7 +166,10 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
     await same(primary, replica)
     expect(await ask(replica, 'EXISTS', 'key:5000')).toBe(':0')
   })
-})
+}
+
+describe.each([['holdfast', 'holdfast']])('%s with %s as its replica', testPairing)
+describe.each(mixedPairings)('%s with %s as its replica', { tags: 'long' }, testPairing)
 
 test('a primary killed in another database than 0 goes on there as a replica', async () => {
   const port = await freePort()

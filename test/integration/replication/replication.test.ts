@@ -27,13 +27,12 @@ const start = (kind: Kind, port: number, ...options: string[]) => servers().star
 /** On a busy machine, a writer may exceed the default backlog before a link is back. */
 const BACKLOG = ['--repl-backlog-size', '64mb']
 
-const pairings: [Kind, Kind][] = [
+const mixedPairings: [Kind, Kind][] = [
   ['holdfast', 'redis'],
   ['redis', 'holdfast'],
-  ['holdfast', 'holdfast'],
 ]
 
-describe.each(pairings)('%s with %s as its replica', (first, second) => {
+function testPairing(first: Kind, second: Kind): void {
   test('a full sync of 80,000 keys under writes gives equal data', async () => {
     const primary = await start(first, base)
     const replica = await start(second, base + 1)
@@ -162,7 +161,10 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
     expect(await replica.ask('WAIT', 1, 50)).toMatch(/^ERR WAIT cannot be used with replica instances/)
     expect(await replica.ask('SET', 'k', 'v')).toBe("READONLY You can't write against a read only replica.")
   })
-})
+}
+
+describe.each([['holdfast', 'holdfast']])('%s with %s as its replica', testPairing)
+describe.each(mixedPairings)('%s with %s as its replica', { tags: 'long' }, testPairing)
 
 describe.each<[Kind, Kind, Kind]>([
   ['holdfast', 'holdfast', 'holdfast'],

@@ -37,7 +37,7 @@ const SITES = {
   },
 }
 
-describe.each(Object.keys(SITES))('with %s', kind => {
+function testSite(kind: string): void {
   const passes = (directives, trial, syncMs = 700) =>
     expect(() => holdTrial(SITES[kind](directives), trial, syncMs)).not.toThrow()
 
@@ -92,7 +92,10 @@ describe.each(Object.keys(SITES))('with %s', kind => {
     expect(primary.node.replication.isReplica()).toBe(false)
     expect(world.trace.filter(line => /try-failover|Manual failover/.test(line))).toEqual([])
   })
-})
+}
+
+describe.each(Object.keys(SITES).slice(0, 1))('with %s', testSite)
+describe.each(Object.keys(SITES).slice(1))('with %s', { tags: 'long' }, testSite)
 
 test('with the timeouts of holdfast init, a hung disk costs no more', () => {
   expect(holdTrial(sentinelSite(appliance(['quorum-writes receipt'], 5000)), HANGS, 0)).toBeLessThan(3000)

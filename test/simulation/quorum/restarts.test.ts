@@ -254,6 +254,7 @@ describe('an uncommitted tail', () => {
 
   test.each(['kill', 'losePower'])(
     'nothing is lost by %s at any call to the disk during the return',
+    { tags: 'long' },
     fault => {
       let step = 0
       for (let isReached = true; isReached && step < 200; step++) {

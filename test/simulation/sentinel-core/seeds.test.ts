@@ -26,7 +26,7 @@ describe('the appliance stays safe in chaos and heals in peace', () => {
 })
 
 /** Fewer runs, because the faults above include single disks too. */
-const DISK_SEEDS = seedsOfSuite(40, 100)
+const DISK_SEEDS = seedsOfSuite(10, 100)
 
 describe('disks that refuse', () => {
   const one = process.env.HOLDFAST_SEED

@@ -16,6 +16,7 @@ const migrations = Number(process.env.MODEL_MIGRATIONS ?? 2)
 describe('in every order of events', () => {
   test.each([false, true])(
     'one shard serves a slot, with every replicated write, and each migration ends (quorum writes: %s)',
+    { tags: 'long' },
     isQuorum => {
       const { states, violation } = explore({ isQuorum, migrations, failovers: 2, writes: 1 })
       expect(violation).toBe(null)

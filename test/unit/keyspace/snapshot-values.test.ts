@@ -38,7 +38,7 @@ describe('a snapshot of big values', () => {
     expect(leaked(keyspace)).toBe(0)
   })
 
-  test.each([5, 6, 7, 8])('lent to a worker, part by part, is the same (seed %i)', seed => {
+  function lendToWorker(seed: number): void {
     const subject = new Subject(seed)
     const { keyspace } = subject
     subject.fill(0)
@@ -53,7 +53,14 @@ describe('a snapshot of big values', () => {
     }
     expect(batches).toBeGreaterThan(10)
     expect(leaked(keyspace)).toBe(0)
-  })
+  }
+
+  test.each([5])('lent to a worker, part by part, is the same (seed %i)', lendToWorker)
+  test.each([6, 7, 8])(
+    'lent to a worker, part by part, is the same (seed %i)',
+    { tags: 'long' },
+    lendToWorker,
+  )
 
   test('that is given up holds nothing any longer', () => {
     for (let seed = 11; seed < 13; seed++) {

@@ -82,11 +82,11 @@ describe('crashes', () => {
     for (let seed = 1; seed <= 60; seed++) course(seed, 'always')
   })
 
-  test('always: so it is when the disk is full now and then, and fails to sync', () => {
+  test('always: so it is when the disk is full now and then, and fails to sync', { tags: 'long' }, () => {
     for (let seed = 101; seed <= 160; seed++) course(seed, 'always', true)
   })
 
-  test('so it is where times are told and bases are commands', () => {
+  test('so it is where times are told and bases are commands', { tags: 'long' }, () => {
     const more = { 'aof-timestamp-enabled': 'yes', 'aof-use-rdb-preamble': 'no' }
     for (let seed = 301; seed <= 340; seed++) {
       course(seed, seed % 3 === 0 ? 'everysec' : 'always', seed % 3 !== 0, seed % 3 === 0, more)
@@ -122,7 +122,9 @@ describe('crashes', () => {
     }
   })
 
-  test('everysec and no: when only the process is killed every acknowledged write is there', () => {
+  test('everysec and no: when only the process is killed every acknowledged write is there', {
+    tags: 'long',
+  }, () => {
     for (let seed = 301; seed <= 400; seed++) course(seed, seed % 2 === 0 ? 'everysec' : 'no', false, true)
   })
 
