@@ -262,7 +262,7 @@
       helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: 8d54a86a8b7a23a518fcf11334e80017a3010e0c8b98854e49bbcb703c1caad6
+    servers: 73b9bda8e053672aa32b8b9e12e036eb57d3672957a99116d303ac6a96a18706
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -1024,7 +1024,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: 8d54a86a8b7a23a518fcf11334e80017a3010e0c8b98854e49bbcb703c1caad6
+            value: 73b9bda8e053672aa32b8b9e12e036eb57d3672957a99116d303ac6a96a18706
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
