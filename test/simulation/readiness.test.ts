@@ -4,6 +4,7 @@ import { Subject } from '../../server/info/subject.ts'
 import { parseInfo } from '../../shared/health/fields.ts'
 import { ofProcess } from '../../shared/health/process.ts'
 import { readinessOf, servingOf } from '../../shared/health/verdict.ts'
+import { Args } from '../../shared/resp/args.ts'
 import { formed } from './cluster/formed.ts'
 import { Trio } from './quorum/trio.ts'
 import { Appliance } from './scenarios/appliance.ts'
@@ -136,6 +137,20 @@ describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
 
     test('the replica that is ready is elected', () => {
       expect([elected([1]), elected([2])]).toEqual([2, 1])
+    })
+
+    test.each([1, 2])('replica %i is passed over if its data differs', odd => {
+      const { world, servers, key } = stage()
+      world.run(3000)
+      const { engine, replication } = servers[odd].node
+      engine.execute(replication.link.client, Args.ofList(['SET', key, 'wrong']))
+      servers[0].node.verifier.checks.ask()
+      world.run(1200)
+      expect(seen(servers[odd])).toEqual({ ...WELL, codes: 'data-differs' })
+      servers[0].kill()
+      const leader = () => [1, 2].find(n => !servers[n].node.replication.isReplica())
+      world.runUntil(() => leader() !== undefined)
+      expect(leader()).toBe(3 - odd)
     })
 
     test('if none is ready, one is elected as soon', () => {
