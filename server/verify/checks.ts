@@ -88,6 +88,9 @@ export class Checks {
     if (isSyncing || !grounds.check.seats.every(seat => seat.isLinked))
       return 'TRYAGAIN A replica has lost its link, or is in a full sync'
     if (!mayOrder(parts)) return 'TRYAGAIN This server takes no writes now'
+    const needed = parts.server.settings.minReplicasToWrite
+    if (needed > 0 && parts.replication.goodReplicas() <= needed)
+      return 'ERR Writes would fail during the repair; lower min-replicas-to-write first'
     if (this.running !== null) return 'TRYAGAIN Another check is running'
     this.grounds = null
     logOrder(parts, { does: 'repair', check: id, runId })

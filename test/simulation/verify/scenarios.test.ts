@@ -109,6 +109,16 @@ test('no repair begins while another member waits for its full sync', async () =
   expect((await scene.verify({ repair: true })).error).toContain('10.0.1.4:6379 must complete its full sync')
 })
 
+test('no repair takes away a replica that min-replicas-to-write needs', async () => {
+  const scene = new Scene('')
+  const [a, b] = scene.servers
+  scene.spoil(b, 'SET key:1 x')
+  scene.ask(a, 'CONFIG SET min-replicas-to-write 2')
+  expect((await scene.verify({ repair: true })).error).toContain('lower min-replicas-to-write')
+  scene.ask(a, 'CONFIG SET min-replicas-to-write 1')
+  expect((await scene.verify({ repair: true })).result).toBe('equal')
+})
+
 test('a save point does not keep a check from its end', async () => {
   const scene = new Scene('save 1 0\nrdb-key-save-delay 300000')
   scene.world.runUntil(() => scene.servers[1].node.server.keyspace.snapshotRunning)
