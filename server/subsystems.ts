@@ -14,6 +14,7 @@ import type { Restore } from './log/backup-notes.ts'
 import type { Migrations } from './migration/migrations.ts'
 import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
+import type { KnownSentinel } from './replication/known-sentinels.ts'
 import type { Replication } from './replication/replication.ts'
 import type { ShutdownOptions } from './scheduler/shutdown-step.ts'
 import type { Scripting } from './scripting/scripting.ts'
@@ -47,6 +48,8 @@ export interface Subsystems {
   readonly persistence: Persistence
   readonly health: Health
   readonly verifier: Verifier
+  /** Those that watch this server. */
+  sentinels(): KnownSentinel[]
   /** Null without `backup-to`. */
   readonly backups: {
     status(): BackupStatus

@@ -53,7 +53,7 @@ function addDoctor(program: Command): void {
 function addVerify(program: Command): void {
   const summary = 'compare the data of the primary and its replicas while they serve, and repair it'
   const command = tool(program, 'verify', summary, '0 all are equal, 2 they differ, 1 not all were compared')
-    .argument('[target]', 'sentinels, a server, or a node of a cluster')
+    .argument('[target]', 'sentinels, a server, the proxy, or a node of a cluster')
     .option('--repair', 'give a member that differs the data of the majority, by a full sync')
     .option('--wait <seconds>', 'the longest time for each shard', seconds, 3600)
     .option('--json', 'print JSON')

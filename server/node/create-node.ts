@@ -243,6 +243,7 @@ export function createNode(
     persistence,
     health,
     verifier,
+    sentinels,
     backups,
     scripting,
     patterns,

@@ -1,4 +1,6 @@
 /** The servers that should have the same data: those of a deployment, or of each shard of a cluster. */
+
+import type { KnownSentinel } from '../../../server/replication/known-sentinels.ts'
 import { answerOf } from '../../../shared/health/observation.ts'
 import { LiveCluster } from '../../cluster/live-cluster.ts'
 import { infoOf } from '../../cluster/report.ts'
@@ -6,8 +8,10 @@ import { failOver } from '../../cluster/shrink.ts'
 import { membersOf, type Shard, shardOf } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Fields } from '../connect/fields.ts'
+import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { promote } from '../failover.ts'
+import { attempt } from '../failure.ts'
 import { findMembers } from '../settings/members.ts'
 import type { Asked } from '../status/survey.ts'
 
@@ -31,6 +35,8 @@ export async function findGroups(given: Target): Promise<Group[]> {
   const target = { ...given, logins: { ...logins, server } }
   if (servers.some(each => answerOf(each)?.cluster_enabled === '1'))
     return shardsOf({ ...target, addresses: servers.map(({ address }) => address) })
+  const watchers = sentinels.length > 0 ? null : await sentinelsOf(servers[0]!, target)
+  if (watchers !== null) return findGroups(watchers)
   const handOver = async (to: string): Promise<void> => {
     if (sentinels.length === 0)
       throw new Mistake(
@@ -46,6 +52,28 @@ export async function findGroups(given: Target): Promise<Group[]> {
       handOver,
     },
   ]
+}
+
+/** The sentinels that a primary has heard of, if they answer and lead to the same process. */
+async function sentinelsOf(primary: Asked<Fields>, target: Target): Promise<Target | null> {
+  const info = answerOf(primary)
+  if (info?.verify_in_progress === undefined) return null
+  const told = await attempt(
+    Session.with(primary.address, 'server', target, session =>
+      session.ask('REPLCONF', 'VERIFY-SENTINELS', ''),
+    ),
+  )
+  const known: KnownSentinel[] = told instanceof Mistake ? [] : JSON.parse(String(told))
+  if (known.length === 0) return null
+  const watchers = {
+    ...target,
+    addresses: known.map(({ host, port }) => ({ host, port })),
+    name: known[0]!.masterName,
+    logins: { ...target.logins, url: undefined },
+  }
+  const found = await attempt(findMembers(watchers))
+  if (found instanceof Mistake || found.sentinels.length === 0) return null
+  return answerOf(found.servers[0]!)?.run_id === info.run_id ? watchers : null
 }
 
 async function shardsOf(target: Target): Promise<Group[]> {

@@ -5,6 +5,7 @@
  *   REPLCONF VERIFY-RESULT number           its `Progress`, as JSON in Latin-1
  *   REPLCONF VERIFY-REPAIR "check run-id"   has that replica make a full sync; the offset of the order
  *   REPLCONF VERIFY-KEYS ""                 the keys behind this server's condition `data-differs`
+ *   REPLCONF VERIFY-SENTINELS ""            the `KnownSentinel`s, as JSON in Latin-1
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
@@ -33,6 +34,9 @@ const VERBS = {
   },
   KEYS({ node, reply }: NodeContext): void {
     reply.bulkText(node.verifier.loaded?.member.difference?.keys.join(', ') ?? '')
+  },
+  SENTINELS({ node, reply }: NodeContext): void {
+    reply.bulkText(JSON.stringify(node.sentinels()))
   },
 }
 

@@ -1,19 +1,21 @@
 /* `holdfast verify` on real servers. test/simulation/verify has the faults. */
 import { expect, test, vi } from 'vitest'
-import { startRedis } from '../../support/servers.ts'
+import { startProxy, startRedis } from '../../support/servers.ts'
 import { ask, at, holdfast, startDeployment } from './tool.ts'
 
 const KEY = 'holdfast status"\x1b[2J\xff\r\n'
 const QUOTED = String.raw`"holdfast\x20status\"\x1b[2J\xff\r\n" in database 3`
 
-test('names a key as text, repairs a primary, and never counts Redis as equal', async () => {
+test('names a key as text, repairs a primary through the proxy, and never counts Redis as equal', async () => {
   const { servers, sentinels } = await startDeployment('holdfast', 2, 1)
   const [primary] = servers
   const target = at(sentinels[0])
   const unlogged = 'redis.set_repl(redis.REPL_NONE) redis.call("SET", KEYS[1], "wrong")'
   await ask(primary, 'SELECT 3', ['SET', KEY, 'right'], ['EVAL', unlogged, 1, KEY])
   const named = { code: 2, out: expect.stringContaining(QUOTED) }
+  await ask(sentinels[0], 'ACL SETUSER default -info')
   const found = await holdfast('verify', at(primary), '--repair')
+  await ask(sentinels[0], 'ACL SETUSER default +info')
   expect(found).toMatchObject(named)
   expect(found.out).toContain('name the sentinels')
   expect(await Promise.all(['status', 'doctor'].map(tool => holdfast(tool, target)))).toMatchObject([
@@ -22,7 +24,8 @@ test('names a key as text, repairs a primary, and never counts Redis as equal', 
   ])
   expect(await ask(primary, 'INFO')).toMatch(/code=data-differs.* 1 key from the majority\r/)
 
-  const repair = await holdfast('verify', target, '--repair', '--json')
+  const proxy = await startProxy([sentinels[0].port])
+  const repair = await holdfast('verify', at(proxy), '--repair', '--json')
   const { ok, groups } = JSON.parse(repair.out)
   expect([repair.code, ok, groups]).toMatchObject([
     0,
