@@ -121,7 +121,7 @@ export function readinessOf({ role, findings, state }: Checkup): Readiness {
   return { ready: bar === undefined, role, reason: bar?.refusal ?? bar?.detail ?? state }
 }
 
-/** Whether a replica would be ready, with sound data, if it were promoted now. Elections prefer such a one. */
+/** Whether a replica would be ready, with sound data, if promoted now. Elections prefer such a one. */
 export function isReadyToLead({ findings }: Checkup): boolean {
   return !findings.some(
     ({ code }) => code === 'data-differs' || (CONDITIONS[code].unready && !CONDITIONS[code].inFailover),
