@@ -13,6 +13,8 @@ const SEEDS = {
   backup: seedsOfSuite(1, 6),
   busy: seedsOfSuite(1, 12),
   proxy: seedsOfSuite(2, 40),
+  damage: seedsOfSuite(6, 60),
+  'cluster-damage': seedsOfSuite(2, 20),
 }
 
 describe.each(Object.entries(SEEDS))('the %s runs keep all rules', (mode, seeds) => {

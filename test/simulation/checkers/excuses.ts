@@ -17,7 +17,10 @@ export const EXCUSES = {
   'old copy': 'Meanwhile a search may find the key by the values of that copy.',
   'reply in a snapshot': 'A primary that has a write only from a snapshot cannot repeat its reply.',
   evicted: 'Keys still expire and are evicted',
-  'damaged majority': 'Where the table says **stops**, a majority may have lost confirmed writes.',
+  'damaged majority': 'or starts on damaged files | what only they had | it **stops** |',
+  rollback: 'writes that only one other member has can be lost while that member is away',
+  'both twins': 'A node exits if both `nodes.conf` and its twin are damaged.',
+  'no seal': 'Without quorum writes, so does a damaged primary that has also lost its seal.',
   'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
 } as const
 

@@ -5,9 +5,9 @@
 import { ALARM, type Harm, type Image, imageOf, inflict } from '../../support/harms.ts'
 import { HARMED } from '../checkers/alarms.ts'
 import { listAt } from '../checkers/data.ts'
-import { count, type Tally } from '../checkers/excuses.ts'
+import { count, type Excuse, type Tally } from '../checkers/excuses.ts'
 import { difference } from '../checkers/health.ts'
-import { checkLists } from '../checkers/lists.ts'
+import { checkLists, costOf } from '../checkers/lists.ts'
 import type { Append } from '../checkers/operation.ts'
 import { demand, Violation, violationOf } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
@@ -19,6 +19,7 @@ import { SeededRandom } from '../world/random.ts'
 import { ACCIDENTS, DAMAGES, type Script } from './faults.ts'
 import { type Client, type Group, groupOf } from './groups.ts'
 import type { DamageFault, DamagePlan } from './plan.ts'
+import { Rollback } from './rollback.ts'
 import { Auditor, toldList } from './values.ts'
 
 const STEP_MS = 100
@@ -43,18 +44,23 @@ export class DamageRun {
   private readonly group: Group
   private readonly auditor: Auditor
   private readonly past = new Map<Machine, Image[]>()
-  private readonly harmed = new Set<Machine>()
+  /** What was done to the files of each. */
+  private readonly harmed = new Map<Machine, string[]>()
+  private readonly rollback: Rollback | null
   private readonly tally: Tally = {}
   private clients: Client[] = []
   /** The writes that all members had on their disks before the first fault. */
   private early: Append[] = []
   private unfinishedFaults = 0
+  private faultsEndedAt = 0
   private healedAfterMs = 0
 
   constructor(plan: DamagePlan, hooks: Hooks) {
     this.plan = plan
     this.group = groupOf(plan)
     this.auditor = new Auditor(this.group)
+    const { extent, victim } = plan.damage
+    this.rollback = extent === 'rollback' ? new Rollback(this.group, this.group.members[victim]!) : null
     for (const server of this.group.members) {
       let failures = 0
       server.onCreate = node => hooks.created?.(node, server)
@@ -91,8 +97,8 @@ export class DamageRun {
     while (this.unfinishedFaults > 0) this.step()
     world.note('*', 'the faults have ended')
     const end = world.time.now
-    const isServed = (): boolean => this.acknowledged().at(-1)!.invokedAt >= end
-    let wrong = this.await(() => this.illness() ?? (isServed() ? null : 'no write is acknowledged'))
+    this.faultsEndedAt = end
+    let wrong = this.await(() => this.illness() ?? (this.isServed() ? null : 'no write is acknowledged'))
     this.healedAfterMs = world.time.now - end
     for (const client of this.clients) client.stop()
     this.pass(wrong === null ? STEP_MS : REPLY_MS)
@@ -100,7 +106,7 @@ export class DamageRun {
     if (scrubs) this.pass(end + SCRUBBED_MS - world.time.now)
     wrong ??= this.settle()
     const overlooked: Violation[] = []
-    for (const server of this.harmed) {
+    for (const server of this.harmed.keys()) {
       if (wrong !== null) break
       world.note('*', `${server.host} is killed, to show its files`)
       server.kill()
@@ -158,7 +164,8 @@ export class DamageRun {
   private harm(server: Machine, harm: Harm, dice: SeededRandom, atLog?: number): void {
     const done = inflict(harm, new VirtualMedium(server.disk), this.past.get(server)!, dice, atLog)
     if (done === null) return
-    this.harmed.add(server)
+    this.harmed.getOrInsert(server, []).push(done)
+    if (this.rollback !== null) this.rollback.at ??= this.group.world.time.now
     this.group.world.note('*', `${HARMED} ${server.host} ${done}`)
   }
 
@@ -171,14 +178,38 @@ export class DamageRun {
     if (this.plan.damage.mode === 'no')
       return checkLists(this.early, lists).filter(({ rule }) => rule === 'lost')
     const isOfHoles = ({ rule }: Violation): boolean => !isWhole && ['invented', 'duplicated'].includes(rule)
-    return [...checkLists(operations, lists).filter(each => !isOfHoles(each)), ...checkWriters(operations)]
+    const loss = this.rollback?.loss([...lists.values()].flat()) ?? null
+    count(this.tally, 'rollback', costOf(operations, loss))
+    return [
+      ...checkLists(operations, lists, loss).filter(each => !isOfHoles(each)),
+      ...checkWriters(operations),
+    ]
   }
 
   private checkStop(wrong: string | null): Violation[] {
     if (wrong === null) return []
-    if (!this.mayStop()) return [new Violation(this.harmed.size > 1 ? 'silent stop' : 'healing', wrong)]
-    count(this.tally, 'damaged majority')
+    const excuse = this.excuse()
+    if (excuse === null) return [new Violation(this.harmed.size > 1 ? 'silent stop' : 'healing', wrong)]
+    count(this.tally, excuse)
     return []
+  }
+
+  /** Why the deployment need not become whole; null if it must. */
+  private excuse(): Excuse | null {
+    if (this.mayStop()) return 'damaged majority'
+    for (const [server, harms] of this.harmed) {
+      if (!server.exitCode || (this.harmed.size === 1 && !this.isServed())) continue
+      const hit = (pattern: RegExp): boolean => harms.some(each => pattern.test(each))
+      const says = (text: string): boolean => server.log.some(line => line.includes(text))
+      if (hit(/^nodes\.conf /) && hit(/^nodes\.conf\.twin /) && says('nodes.conf.twin')) return 'both twins'
+      const isAsync = this.plan.damage.mode === 'no'
+      if (isAsync && hit(/\.seal .*(gone|zeros|older)/) && says('knows of no other copy')) return 'no seal'
+    }
+    return null
+  }
+
+  private isServed(): boolean {
+    return this.acknowledged().at(-1)!.invokedAt >= this.faultsEndedAt
   }
 
   /** Several members are damaged, and one that is still out of order has said so. */
@@ -187,7 +218,7 @@ export class DamageRun {
     const explains = (server: Machine): boolean =>
       (!server.isReady || isUnrepaired(server) || !statusOf(server).isIntact) &&
       trace.some(line => line.includes(ALARM) && line.trim().split(' ')[1] === server.host)
-    return this.harmed.size > 1 && this.harmed.values().some(explains)
+    return this.harmed.size > 1 && this.harmed.keys().some(explains)
   }
 
   private acknowledged(): Append[] {
@@ -212,7 +243,7 @@ export class DamageRun {
     for (let waitedMs = 0; ; waitedMs += STEP_MS) {
       const wrong = problem()
       if (wrong === null || waitedMs >= HEALING_MAX_MS) return wrong
-      if (waitedMs > 0 && waitedMs % STOPPED_MS === 0 && this.mayStop()) return wrong
+      if (waitedMs > 0 && waitedMs % STOPPED_MS === 0 && this.excuse() !== null) return wrong
       if (waitedMs === PATIENCE_MS) for (const client of this.clients) client.slowdown = 10
       if (waitedMs < PATIENCE_MS || waitedMs % PATIENCE_MS === 0) this.step()
       else this.group.world.run(STEP_MS)
@@ -227,6 +258,7 @@ export class DamageRun {
     const { members, world } = this.group
     world.run(STEP_MS)
     this.auditor.look()
+    this.rollback?.look()
     for (const server of members)
       this.past.getOrInsert(server, []).push(imageOf(new VirtualMedium(server.disk)))
   }

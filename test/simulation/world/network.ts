@@ -51,6 +51,10 @@ export class VirtualNetwork {
     this.lossy.add(`${from}>${to}`)
   }
 
+  isCut(from: string, to: string): boolean {
+    return this.lossy.has(`${from}>${to}`)
+  }
+
   heal(): void {
     this.lossy.clear()
   }
