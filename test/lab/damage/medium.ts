@@ -15,7 +15,8 @@ import { dirname, join } from 'node:path'
 import type { Medium } from '../../support/harms.ts'
 import type { SlowDisk } from '../../support/slow-disk.ts'
 
-const spared = ['redis.conf', 'log', 'pid']
+/** Without its temporary file a save only fails, of which `holdfast status` warns until the next one. */
+const spared = /^(redis\.conf|log|pid)$|\btemp-/
 
 export class RealMedium implements Medium {
   private readonly directory: string
@@ -31,7 +32,7 @@ export class RealMedium implements Medium {
     const sizes = new Map<string, number>()
     for (const path of readdirSync(this.directory, { recursive: true, encoding: 'utf8' }).sort()) {
       const info = statSync(this.resolve(path), { throwIfNoEntry: false })
-      if (info?.isFile() && !spared.includes(path)) sizes.set(path, info.size)
+      if (info?.isFile() && !spared.test(path)) sizes.set(path, info.size)
     }
     return sizes
   }
