@@ -14,7 +14,7 @@ import type { Upkeep } from './status.ts'
 
 /** A replica reports at least this often. */
 export const REPORT_MS = 1000
-const SILENCE_MS = 3 * REPORT_MS
+export const SILENCE_MS: number = 3 * REPORT_MS
 /** An archiver that fails or stands still for this long is replaced, and not chosen again for a while. */
 const PATIENCE_MS = 10_000
 const BARRED_MS = 60_000

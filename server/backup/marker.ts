@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { mayAppend, mayBeReplaced } from '../engine/admission/may-append.ts'
 import type { Server } from '../engine/server.ts'
 import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from '../log/backup-notes.ts'
-import { Appointment, LAG_MAX_MS } from './appointment.ts'
+import { Appointment, LAG_MAX_MS, SILENCE_MS } from './appointment.ts'
 import type { Archiver, ArchiverParts } from './archiver.ts'
 import type { HeldLog } from './held-log.ts'
 import { IDLE_MARK_MS, UNSHARDED } from './layout.ts'
@@ -40,7 +40,12 @@ const FIRST_MARK_MS = 2000
 export class Marker {
   readonly appointment: Appointment
   /** Of this time as a primary; null before its first mark. */
-  tenure: { readonly timeline: string; readonly sinceMs: number; markedAt: number } | null = null
+  tenure: {
+    readonly timeline: string
+    readonly sinceMs: number
+    readonly beganAt: number
+    markedAt: number
+  } | null = null
   private readonly parts: MarkerParts
   private readonly member: Member
   private readonly server: Server
@@ -92,15 +97,23 @@ export class Marker {
     if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.member.forget()
     if (cluster !== null) this.claim(cluster)
     this.ownConfig.log()
-    this.tenure ??= { timeline: server.random.hex(16), sinceMs: this.nowMs, markedAt: -Infinity }
+    this.tenure ??= {
+      timeline: server.random.hex(16),
+      sinceMs: this.nowMs,
+      beganAt: now,
+      markedAt: -Infinity,
+    }
     const safeUntil = held.safeUntil(server.confirmation.commit.offset)
     const isBusy = archiver?.isSnapshotting === true && archiver.problem === ''
     const overdue = held.offsetAt(this.nowMs - LAG_MAX_MS)
-    appointment.review({ now, archived: this.member.archived, safeUntil, overdue, isBusy })
-    const chosen = appointment.report?.name ?? this.member.name
+    const { archived, name, progress } = this.member
+    // After a recent full sync, only the replicas hold the log that is not archived, and they report late.
+    const defers = archived === null && progress !== null && now - this.tenure.beganAt < SILENCE_MS
+    appointment.review({ now, archived: defers ? progress.offset : archived, safeUntil, overdue, isBusy })
+    const chosen = appointment.report?.name ?? (defers ? held.last?.archiver : undefined) ?? name
     // The first segment and the first snapshot each wait for a mark.
     const isFailing = Boolean((appointment.report ?? archiver)?.problem)
-    const isAwaited = (this.member.progress === null || !held.last?.progress) && !isFailing
+    const isAwaited = (progress === null || !held.last?.progress) && !isFailing
     const isOld = now - this.tenure.markedAt >= IDLE_MARK_MS || held.inertSinceMark >= INERT_BYTES_MAX
     const isDue = !held.isMarked || held.last!.archiver !== chosen || isOld
     if (!isDue && !isAwaited) return

@@ -344,3 +344,26 @@ test('a clock that is a year ahead for a moment deletes no history', async () =>
   count(servers[0], 2000)
   expect(await counted(3500)).toBeGreaterThan(10)
 })
+
+test('a primary that has just had a full sync waits for the archiver, and leaves no gap', async () => {
+  const { trio, world, servers, status, archivers, count, periods } = archiving()
+  const [primary] = servers
+  const [archiver] = archivers()
+  const mended = servers.find(server => server !== primary && server !== archiver)
+  count(primary, 3000)
+  world.store.slowestMs = 3000
+  mended.kill()
+  trio.wipe(mended)
+  mended.boot()
+  count(primary, 400)
+  archiver.pause(2000)
+  trio.ask(mended, 'REPLICAOF NO ONE')
+  trio.until(mended, 'state', 'leader')
+  expect(mended.node.backups.archived).toBe(null)
+  primary.pause(800)
+  world.store.slowestMs = 10
+  count(mended, 4000)
+  world.run(2000)
+  expect(world.trace.filter(line => line.includes('has a gap'))).toEqual([])
+  expect([await periods(), status(mended).problem]).toEqual([[expect.anything()], ''])
+})
