@@ -18,6 +18,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { restoreConfigFile } from '../../sentinel/io/damage.ts'
 import { trim } from '../../shared/bytes/ascii.ts'
 import { readEdited, systemReason } from '../../shared/io/disk/config-files.ts'
 import { realPath } from '../hints.ts'
@@ -162,6 +163,12 @@ function makeDirectory(path: string): void {
   if (existsSync(path)) return
   makeDirectory(dirname(path))
   mkdirSync(path)
+}
+
+/** Before they are read. A lost one would be written anew, which its sentinel takes for an edit. */
+export function restoreSentinelConfigs(dataDirectory: string, warn: (text: string) => void): void {
+  for (const { kind, configPath } of layout(USUAL, dataDirectory).nodes)
+    if (kind === 'sentinel') restoreConfigFile(configPath, warn)
 }
 
 /** Writes the configuration files that do not exist yet; existing ones contain the state of earlier runs. */

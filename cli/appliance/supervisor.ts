@@ -6,8 +6,8 @@
  * before a restart so that a node returns after the failover has ended.
  */
 
-import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { existsChecked } from '../../shared/io/disk/checked-files.ts'
 import { systemReason } from '../../shared/io/disk/config-files.ts'
 import type { Login } from '../tools/connect/address.ts'
 import type { Fields } from '../tools/connect/fields.ts'
@@ -265,7 +265,7 @@ export class Supervisor {
     this.tell(`${this.titleOf(node)} ${why}; it is started again in ${restartDelayMs / 1000} s`)
     const restart = setTimeout(() => {
       this.restarts.delete(restart)
-      if (!existsSync(node.configPath)) {
+      if (!existsChecked(node.configPath)) {
         this.tell(
           `${node.name} stays down: ${node.configPath} is gone. A restart of the appliance writes it anew`,
         )

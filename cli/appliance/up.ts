@@ -24,6 +24,7 @@ import {
   pageLink,
   removePid,
   resolveDirectory,
+  restoreSentinelConfigs,
   supervisorPid,
   writeFirstConfigs,
 } from './directory.ts'
@@ -60,6 +61,7 @@ interface Given extends LoginFlags, DirectiveFlags, TlsFlags {
 
 export async function up(given: Given, words: Words): Promise<void> {
   const dataDirectory = resolveDirectory(given.data, words)
+  restoreSentinelConfigs(dataDirectory, print)
   const settings = settingsOf(given, dataDirectory, words)
   aimHintsAt({ data: given.data, flags: [] })
   const mode = given.quorumWrites ?? 'receipt'

@@ -13,7 +13,7 @@ import {
   type View,
 } from '../../disk/checked-text.ts'
 import { type Part, replaceTogether } from '../../disk/replace-together.ts'
-import type { OpenFile } from '../../ports/files.ts'
+import { FileError, type OpenFile } from '../../ports/files.ts'
 import { SystemFiles } from './files.ts'
 import { temporaryOf, writeFileNow } from './small-files.ts'
 
@@ -24,16 +24,21 @@ export const PRIVATE = { bits: 0o600 }
 
 function readBoth(path: string, view?: View): [file: Copy, twin: Copy] {
   const files = new SystemFiles()
-  return [readCopy(files, path, view), readCopy(files, path + TWIN, view)]
+  return [readCopy(files, path, view), orNull(() => readCopy(files, path + TWIN, view)) ?? MISSING]
 }
 
 export function existsChecked(path: string): boolean {
   return existsSync(path) || existsSync(path + TWIN)
 }
 
-/** The file, or its twin if the file is damaged or lost; null if neither is sound. */
+/**
+ * The file, or its twin if the file is damaged or lost; null if neither is sound.
+ * @throws FileError
+ */
 export function readChecked(path: string, view?: View): Copy | null {
-  const [file, twin] = orNull(() => readBoth(path, view)) ?? [MISSING, MISSING]
+  const both = attempt(() => readBoth(path, view))
+  if (both instanceof FileError) throw new FileError(both.code, `Cannot read ${path}: ${both.message}`)
+  const [file, twin] = both
   if (faultBeside(file, twin) === null) return file
   return twin.serial > 0 ? twin : null
 }
