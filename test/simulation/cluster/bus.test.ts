@@ -14,6 +14,8 @@ import { clusterOf, idOf, PORT, slotOf } from './shards.ts'
 test('CLUSTER LINKS always tells the same create-time for a link', () => {
   const { shards, a } = formed({ servers: 3 })
   const times = () => shards.ask(a, 'CLUSTER LINKS')!.match(/create-time\r\n:\d+/g)
+  // A link from another node is listed once that has sent a heartbeat as a member.
+  shards.world.run(8000)
   const first = times()
   expect(first).toHaveLength(4)
   for (let n = 0; n < 20; n++) expect(times()).toEqual(first)

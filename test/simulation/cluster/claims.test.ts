@@ -153,6 +153,7 @@ describe('a replica that is promoted with the keys of a slot that has moved away
     const { shards, b, ofA } = lagging()
     shards.demand(ofA, 'CLUSTER FAILOVER FORCE')
     shards.until(() => !ofA.node.replication.isReplica())
+    shards.until(() => ofA.node.server.pauses.until === 0)
     expect([shards.ask(ofA, 'DBSIZE'), shards.ask(b, 'DBSIZE')]).toEqual([':0', ':1'])
   })
 

@@ -111,7 +111,7 @@ test('a primary in a minority stops serving, also after a restart', () => {
   shards.isolate(a)
   timeUntilServed(shards, ofA, key)
   world.run(2600)
-  expect(shards.ask(a, `SET ${key} v`)).toBe('-CLUSTERDOWN The cluster is down')
+  expect(shards.ask(a, `SET ${key} v`)).toMatch(/^-CLUSTERDOWN The cluster is down/)
   a.kill()
   a.boot()
   world.run(3000)

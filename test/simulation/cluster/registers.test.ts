@@ -242,6 +242,8 @@ describe("Redis's rule", () => {
       shards.demand(a.node.replication.isReplica() ? a : ofA, 'CLUSTER FAILOVER')
       world.run(700)
     }
+    // The news takes two rounds of heartbeats.
+    world.run(1000)
     expectWhole(shards, writer)
     expect(shards.servers.every(usesRegisters)).toBe(true)
   })

@@ -99,7 +99,12 @@ test('definitions and results survive a failover and a slot move, with quorum wr
   expect(shards.say(servers[4]!, 'FT.SEARCH current * LIMIT 0 0')).toEqual([KEYS.length])
   const old = shards.owner('moving')!
   const other = servers.find(server => shards.primaryOf(server) === server && server !== old)!
-  old.kill()
+  // The first query must arrive before the cluster is known to be down.
+  shards.isolate(old)
+  world.time.after(10, () => {
+    old.kill()
+    world.network.heal()
+  })
   shards.expectAnswers(other)
   const move = `CLUSTER MIGRATESLOTS SLOTSRANGE ${SLOT} ${SLOT} NODE ${idOf(other)}`
   shards.demand(shards.owner('moving')!, move)
