@@ -1,5 +1,5 @@
 /**
- * What this server knows of damage to its files (docs/internals/damage.md). Each part lists the files that it
+ * What this server knows of damage to its files (docs/damage.md). Each part lists the files that it
  * keeps, so that the scrub can read them, and reports what it finds itself.
  */
 import { printable } from '../../shared/bytes/printable.ts'
