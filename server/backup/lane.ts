@@ -1,6 +1,6 @@
 /** Requests to the store, one after the other, for a task that may be stopped at any of its waits. */
+import { faultOfRead } from '../../shared/disk/checked-text.ts'
 import type { FileError, OpenFile } from '../../shared/ports/files.ts'
-import { damageIn } from '../persistence/files/compare-file.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import { StoreError, type StorePort, type StoreResults, type Verb } from './store.ts'
@@ -65,7 +65,7 @@ export class Lane {
       )
       if (read === 0) return 'it has become shorter'
       if (typeof read === 'number') filled += read
-      else if (damageIn(read) !== null) return damageIn(read)
+      else if (faultOfRead(read) !== null) return faultOfRead(read)
       else throw new StoreError(`Cannot read ${what}: ${read.message}`)
     }
     return null

@@ -16,12 +16,13 @@ import { crc32 } from '../../shared/bytes/crc32.ts'
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { plainText } from '../../shared/config/edited-text.ts'
 import { attempt } from '../../shared/disk/attempt.ts'
+import { faultOfRead, sumOf } from '../../shared/disk/checked-text.ts'
 import { SavedFile } from '../../shared/disk/saved-file.ts'
 import { type Done, FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
 import { EVIDENCE, type KeptFile, type Summed } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
 import { count, flag, id, oneOf, optional, orNull, parsed, record, word } from '../peers/schema.ts'
-import { damageIn, WRONG_SUM } from '../persistence/files/compare-file.ts'
+import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import { NO_BYTES } from '../persistence/files/running-sum.ts'
 import { Level, type MemberState } from './core/member-state.ts'
 import { milestones, mode, syncSet } from './messages.ts'
@@ -93,7 +94,7 @@ export class StateFile {
   read(): MemberState | string | null {
     const bytes = attempt(() => this.files.readNow(this.path))
     if (bytes instanceof FileError) {
-      const what = damageIn(bytes)
+      const what = faultOfRead(bytes)
       if (what === null) throw bytes
       return bytes.code === 'ENOENT' ? null : this.setAside(what)
     }
@@ -203,10 +204,6 @@ export class StateFile {
     const rest = ` ${this.saves}${exists ? ' sealed' : ''}",${JSON.stringify(state).slice(1)}`
     return latin1Bytes(`{"format":"${sumOf(rest)}${rest}\n`)
   }
-}
-
-function sumOf(text: string): string {
-  return crc32(latin1Bytes(text)).toString(16).padStart(8, '0')
 }
 
 /** A crash may cut an appended line short, or leave zeros in it. Nobody has relied on that one. */

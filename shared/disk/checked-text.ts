@@ -33,7 +33,7 @@ export function plain(text: string): string {
   return plainText(text).replaceAll('\r\n', '\n')
 }
 
-function sumOf(text: string): string {
+export function sumOf(text: string): string {
   return crc32(latin1Bytes(text)).toString(16).padStart(8, '0')
 }
 
@@ -54,6 +54,7 @@ export const MISSING: Copy = faulty('it is missing')
 /** Null for an error that says nothing about the file's bytes. */
 export function faultOfRead({ code, message }: FileError): string | null {
   if (code === 'ENOENT') return MISSING.fault
+  // Node may have no names for the errors of a file system's own checksums.
   return /^(EIO|EBADMSG|EUCLEAN|unknown.*)$/i.test(code) ? `it cannot be read (${message})` : null
 }
 

@@ -10,6 +10,7 @@
 import { trim } from '../../../shared/bytes/ascii.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { attempt, orMissing, orNull } from '../../../shared/disk/attempt.ts'
+import { faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError, type FileInfo, type Files } from '../../../shared/ports/files.ts'
 import type { Server } from '../../engine/server.ts'
 import type { AofFiles } from '../../persistence/aof/aof-files.ts'
@@ -31,7 +32,6 @@ import {
   unnamed,
 } from '../../persistence/aof/part-names.ts'
 import { NOT_REGULAR } from '../../persistence/files/append-files.ts'
-import { damageIn } from '../../persistence/files/compare-file.ts'
 import { Damaged } from './damaged-start.ts'
 import { removeKilledRewrites, removeKilledSaves } from './leftovers.ts'
 import { Fatal } from './load-context.ts'
@@ -279,6 +279,6 @@ export class FindAof {
 }
 
 function failure(path: string, error: FileError, doing: string): Error {
-  const [what, line] = [damageIn(error), `${doing}: ${error.message}`]
+  const [what, line] = [faultOfRead(error), `${doing}: ${error.message}`]
   return what === null ? new Fatal(line) : new Damaged(path, what, ['Put back a copy of the file.', line])
 }

@@ -1,4 +1,5 @@
 /** Loads and verifies the parts of an append only file, one after the other. It changes no file. */
+import { faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError } from '../../../shared/ports/files.ts'
 import { AofError } from '../../persistence/aof/aof-error.ts'
 import { type AofEnd, AofLoader } from '../../persistence/aof/aof-loader.ts'
@@ -6,7 +7,7 @@ import { LoadedLog } from '../../persistence/aof/loaded-log.ts'
 import { type AofPart, type Manifest, partsOf } from '../../persistence/aof/manifest.ts'
 import { PartCheck, WrongSum } from '../../persistence/aof/part-check.ts'
 import { type Seal, type Sealed, sealedOf } from '../../persistence/aof/seal.ts'
-import { compareFile, damageIn } from '../../persistence/files/compare-file.ts'
+import { compareFile } from '../../persistence/files/compare-file.ts'
 import type { RunningSum } from '../../persistence/files/running-sum.ts'
 import { reportAof } from '../../persistence/load-report.ts'
 import type { LoadProgress } from '../../persistence/persistence.ts'
@@ -198,7 +199,7 @@ export class PartsLoad {
     const path = this.finder.pathOf(part)
     if (error instanceof FileError) {
       const line = `Can't open the append-only file ${part.name} for reading: ${error.message}`
-      const what = damageIn(error)
+      const what = faultOfRead(error)
       return what === null ? new Fatal(line) : new Damaged(path, what, [line], verified)
     }
     const isSum = error instanceof WrongSum

@@ -5,12 +5,12 @@
 
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { attempt, orMissing } from '../../../shared/disk/attempt.ts'
+import { faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError, type OpenFile } from '../../../shared/ports/files.ts'
 import { EVIDENCE } from '../../engine/damage.ts'
 import { SESSIONS_FIELD } from '../../log/session-table.ts'
 import { noteWriter } from '../../persistence/file-dialect.ts'
 import { NOT_REGULAR } from '../../persistence/files/append-files.ts'
-import { damageIn } from '../../persistence/files/compare-file.ts'
 import { RunningSum } from '../../persistence/files/running-sum.ts'
 import { isInvalid, reportRdb } from '../../persistence/load-report.ts'
 import { RdbLoader } from '../../persistence/rdb-loader.ts'
@@ -79,7 +79,7 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
 function* explain(context: LoadContext, name: string, error: FileError | RdbError): Task<Damaged> {
   const advice = 'Put back a copy of the file; or move it away, to start without its data.'
   if (error instanceof FileError) {
-    const what = damageIn(error)
+    const what = faultOfRead(error)
     if (what === null) throw fatal(error.message)
     return new Damaged(name, what, [advice, fatal(error.message).message])
   }

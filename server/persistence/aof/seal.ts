@@ -12,11 +12,13 @@
  *
  * A seal may be older than the parts: other programs leave it as it is, and so may a loss of power.
  */
+
 import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { attempt } from '../../../shared/disk/attempt.ts'
+import { faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError, type Files } from '../../../shared/ports/files.ts'
 import type { Summed } from '../../engine/damage.ts'
-import { damageIn, WRONG_SUM } from '../files/compare-file.ts'
+import { WRONG_SUM } from '../files/compare-file.ts'
 import { type Manifest, partsOf } from './manifest.ts'
 
 const SEAL_BYTES = 4096
@@ -80,8 +82,8 @@ export function sealPrinter(text: SealText): (written: Summed, durable: Summed) 
 export function readSeal(files: Files, path: string): Seal | string | null {
   const read = attempt(() => (files.infoNow(path).isFile ? files.readNow(path) : new Uint8Array(0)))
   if (read instanceof FileError) {
-    if (damageIn(read) === null) throw new FileError(read.code, `Can't read ${path}: ${read.message}`)
-    return read.code === 'ENOENT' ? null : damageIn(read)
+    if (faultOfRead(read) === null) throw new FileError(read.code, `Can't read ${path}: ${read.message}`)
+    return read.code === 'ENOENT' ? null : faultOfRead(read)
   }
   // A crash has interrupted its creation.
   if (read.every(byte => byte === 0)) return null

@@ -1,5 +1,7 @@
 /** Reads a file from the disk, and compares it with the size and checksum that it should have. */
+
 import { crc32 } from '../../../shared/bytes/crc32.ts'
+import { faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
 import type { Summed } from '../../engine/damage.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
@@ -15,13 +17,6 @@ export function endsEarly(size: number, expected: number): string {
   return `it ends at byte ${size}, but had ${expected} bytes`
 }
 
-/** Null for an error that says nothing about the file's bytes, such as a lack of rights or descriptors. */
-export function damageIn({ code, message }: FileError): string | null {
-  if (code === 'ENOENT') return 'it is missing'
-  // Node has no names for the errors of a file system's own checksums, EBADMSG and EUCLEAN.
-  return /^(EIO|EBADMSG|EUCLEAN|unknown.*)$/i.test(code) ? `it cannot be read (${message})` : null
-}
-
 /** Returns what is wrong, or null. `pause` runs between two pieces, and gives up by returning false. */
 export function* compareFile(
   files: Files,
@@ -32,7 +27,7 @@ export function* compareFile(
   const file = yield* waitFor<OpenFile | FileError>(resume =>
     files.open(path, 'read', (error, file) => resume(error ?? file)),
   )
-  if (file instanceof FileError) return damageIn(file)
+  if (file instanceof FileError) return faultOfRead(file)
   const buffer = Buffer.allocUnsafeSlow(Math.min(COMPARED_PIECE, expected.size))
   let sum = 0
   let cachedFrom = 0
@@ -49,7 +44,7 @@ export function* compareFile(
       const n = yield* waitFor<number | FileError>(resume =>
         file.read(piece, at, (error, n) => resume(error ?? n)),
       )
-      if (n instanceof FileError) return damageIn(n)
+      if (n instanceof FileError) return faultOfRead(n)
       if (n === 0) return endsEarly(at, expected.size)
       sum = crc32(piece.subarray(0, n), sum)
       at += n

@@ -2,12 +2,14 @@
  * A file that is opened and read by the system's threads, while the server goes on. It returns only bytes
  * that match the sums with which they were written or loaded.
  */
+
 import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { attempt } from '../../../shared/disk/attempt.ts'
+import { faultOfRead } from '../../../shared/disk/checked-text.ts'
 import type { Files, OpenFile } from '../../../shared/ports/files.ts'
 import type { ReadableFile } from '../../log/disk-backlog.ts'
 import type { Turns } from '../../scheduler/turns.ts'
-import { damageIn, wrongBytes } from './compare-file.ts'
+import { wrongBytes } from './compare-file.ts'
 import type { RunningSum } from './running-sum.ts'
 
 export class ReadingFile implements ReadableFile {
@@ -45,7 +47,7 @@ export class ReadingFile implements ReadableFile {
     file.read(bytes, from.size, (error, n) =>
       turns.outsideScript(() => {
         const isRight = error === null && n === length && crc32(bytes, from.sum) === to.sum
-        const what = error === null ? wrongBytes(from.size, to.size) : damageIn(error)
+        const what = error === null ? wrongBytes(from.size, to.size) : faultOfRead(error)
         if (!isRight && what !== null) this.damaged(what)
         done(isRight ? bytes.subarray(start - from.size, end - from.size) : null)
         this.spare = buffer

@@ -3,13 +3,15 @@
  * fifty times as long as loading it. The graphs alone are small, so they can be written far more often than a
  * base. Nothing depends on this file. It is a series of pieces, each after its length in 4 bytes.
  */
+
 import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { attempt } from '../../../shared/disk/attempt.ts'
+import { faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError, type Files } from '../../../shared/ports/files.ts'
 import { EVIDENCE, type KeptFile, type Summed } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Disk, NewFile } from '../../persistence/disk.ts'
-import { damageIn, WRONG_SUM } from '../../persistence/files/compare-file.ts'
+import { WRONG_SUM } from '../../persistence/files/compare-file.ts'
 import type { Pieces } from '../../rdb/search/graph-field.ts'
 import type { Background } from '../../scheduler/background.ts'
 import type { Index } from '../code.ts'
@@ -76,7 +78,7 @@ export class GraphFile {
       this.exists = this.files.existsNow(this.name)
       return this.exists ? this.read(pieces) : null
     })
-    const what = result instanceof FileError ? damageIn(result) : result
+    const what = result instanceof FileError ? faultOfRead(result) : result
     if (what !== null) {
       const { path } = this
       this.server.damage.found(path, what, 'The missing graphs are built from the data.')
