@@ -6,6 +6,7 @@
  * their disks while the other two are down. To the three it looks like a new deployment, and they would found
  * an empty set beside the data. Sentinels outlive such a loss, and report how many servers they know.
  */
+
 import { latin1 } from '../../shared/bytes/text.ts'
 import { isSentinel } from '../../shared/client/peers.ts'
 import { HELLO_CHANNEL, KNOWN_SERVERS, MERELY_UP, SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
@@ -14,6 +15,7 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
 import { mayChangeRole } from '../replication/rights.ts'
 import type { Shard } from './shard.ts'
+import type { StateFile } from './state-file.ts'
 
 export const FOREIGN = 'is Redis, Valkey or an earlier Holdfast'
 const OTHER_USER = "logs in neither as this server's masteruser nor as a user who may run REPLICAOF"
@@ -45,8 +47,10 @@ export class Founding {
   private loggedAt = Number.NEGATIVE_INFINITY
   private readonly replication: Pick<Replication, 'isReplica' | 'primary' | 'server' | 'wiring'>
   private readonly now: () => number
+  private readonly file: Pick<StateFile, 'obstacle'>
 
-  constructor(replication: Founding['replication'], now: () => number) {
+  constructor(replication: Founding['replication'], now: () => number, file: Founding['file']) {
+    this.file = file
     this.replication = replication
     this.now = now
     replication.server.pubsub.listen(HELLO_CHANNEL, message => {
@@ -66,7 +70,8 @@ export class Founding {
   /** What keeps this primary from founding a set, or null. */
   obstacle(mode: QuorumMode): string | null {
     const { primary, server } = this.replication
-    if (server.damage.withholdsData) return 'its files are damaged'
+    const damage = server.damage.withholdsData ? 'its files are damaged' : this.file.obstacle()
+    if (damage !== null) return damage
     const foreign = [...primary.peers].find(isForeign)
     if (foreign !== undefined)
       return `the replica ${foreign.name} ${foreign.mayBeMember ? OTHER_USER : FOREIGN}`

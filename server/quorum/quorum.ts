@@ -90,7 +90,7 @@ export class Quorum {
     this.links = new MemberLinks(wiring, link => this.handle({ type: 'linkLost', link }))
     this.retention = new Retention(server)
     this.survivors = new Survivors(now)
-    this.founding = new Founding(replication, now)
+    this.founding = new Founding(replication, now, this.file)
     const first = firstState(server.runId, server.settings.quorumWrites)
     this.protocol = new Core(factsOf(replication, this.links, this.founding), first)
     this.stream = new QuorumStream(replication, this.protocol, this)

@@ -61,6 +61,8 @@ export class StateFile {
   /** Whether the append only file had a seal when the state that was read was saved. */
   hadSeal = false
   private saves = 0
+  /** Whether the file was set aside as damaged, by this process or an earlier one, and no other is saved. */
+  private isSetAside = false
   private readonly seal: Witness
   private hasFailed = false
   private line: Uint8Array = new Uint8Array(0)
@@ -96,6 +98,7 @@ export class StateFile {
     if (bytes instanceof FileError) {
       const what = faultOfRead(bytes)
       if (what === null) throw bytes
+      this.isSetAside = this.files.existsNow(this.path + EVIDENCE)
       return bytes.code === 'ENOENT' ? null : this.setAside(what)
     }
     const line = trim(lastLine(plainText(latin1(bytes))))
@@ -120,7 +123,17 @@ export class StateFile {
     }
     server.damage.found(path, what, 'This server joins its sync set again as a new member.')
     this.files.renameNow(path, path + EVIDENCE)
+    this.isSetAside = true
     return null
+  }
+
+  /** Why this server must not found a set, or null: another may have confirmed writes that it lacks. */
+  obstacle(): string | null {
+    if (!this.isSetAside || !this.files.existsNow(this.path + EVIDENCE)) return null
+    return (
+      'its state file was damaged, and it waits for its sync set. If no member knows that any more, make the ' +
+      `server with the most data the primary, and remove its ${EVIDENCE} state file`
+    )
   }
 
   private refusal(): string {
@@ -187,6 +200,7 @@ export class StateFile {
     }
     this.hasFailed = failure !== null
     if (failure !== null) return failure
+    this.isSetAside = false
     this.seal.noteSaves(this.saves)
     server.damage.mended(path)
     return null

@@ -112,7 +112,9 @@ function ready(replication: Replication, ctx: NodeContext): boolean {
   const { durability, follower } = quorum.core
   const donates = follower.backsCandidate && durability.intact
   const unelected =
-    !replication.isReplica() && quorum.leader === null && (quorum.governs || quorum.state === 'outsider')
+    !replication.isReplica() &&
+    quorum.leader === null &&
+    (quorum.governs || quorum.state === 'outsider' || (quorum.enforced && quorum.file.obstacle() !== null))
   if (unelected && !donates && ReplicaPeer.of(ctx.client).knowsQuorum) {
     ctx.reply.error("NOMASTERLINK Can't SYNC before this server is elected")
     return false

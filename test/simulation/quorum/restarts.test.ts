@@ -356,3 +356,27 @@ describe('after a kill of all', () => {
     expect(it.settle(b)).toBe(0)
   })
 })
+
+test('members whose state files are all damaged found no set, and keep their data', () => {
+  const it = new Scene('receipt')
+  const [a, b, c] = it.servers
+  a.kill()
+  it.promote(b)
+  it.write(b, 2)
+  for (const server of it.servers) {
+    server.kill()
+    server.disk.install('/quorum.state', server.disk.text('quorum.state').replaceAll('true', 'trve'))
+  }
+  for (const _ of ['start', 'restart']) {
+    for (const server of it.servers) server.kill()
+    for (const server of it.servers) server.boot()
+    it.world.run(25_000)
+    expect(it.ask(a, 'SET k v')).toMatch(/^-NOREPLICAS .*its state file was damaged/)
+  }
+  it.promote(b)
+  b.disk.root.names.delete('quorum.state.damaged')
+  it.until(b, 'state', 'leader')
+  it.settle(b)
+  const client = it.connect(c)
+  expect([client.ask('SELECT 3'), client.ask('LLEN list')]).toEqual(['+OK', ':5'])
+})
