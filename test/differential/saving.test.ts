@@ -86,7 +86,7 @@ async function section(server: ServerProcess): Promise<string[]> {
   const reply = await client.send('INFO', 'persistence')
   client.close()
   const text = reply.kind === 'bulk' ? reply.text : ''
-  const lines = text.split('\r\n').filter(line => !line.startsWith('rdb_last_load_keys_skipped:'))
+  const lines = text.split('\r\n').filter(line => !/^(rdb_last_load_keys_skipped:|damage_|scrub_)/.test(line))
   return lines.map(line => line.replace(MEASURED, '$1'))
 }
 

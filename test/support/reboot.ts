@@ -4,5 +4,6 @@ import { join } from 'node:path'
 
 export function fakeReboot(directory: string): void {
   const path = join(directory, 'quorum.state')
-  writeFileSync(path, readFileSync(path, 'utf8').replaceAll(/"bootId":"[^"]*"/g, '"bootId":"earlier"'))
+  const unsummed = readFileSync(path, 'utf8').replaceAll(/"format":"[^"]*",/g, '')
+  writeFileSync(path, unsummed.replaceAll(/"bootId":"[^"]*"/g, '"bootId":"earlier"'))
 }
