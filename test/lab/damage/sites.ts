@@ -1,7 +1,9 @@
 // Three servers whose files can be damaged: those of a deployment of the lab, or of a plain `holdfast up`.
+
 import { execFile, execFileSync, spawn } from 'node:child_process'
 import { existsSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { host, layout, type Node } from '../../../cli/appliance/layout.ts'
 import type { Medium } from '../../support/harms.ts'
 import { Appliance } from '../appliance/appliance.ts'
@@ -35,6 +37,9 @@ export interface Site {
 }
 
 const cli = join(import.meta.dirname, '../../../dist/cli/main.js')
+
+/** A gigabyte under writes outgrows the default backup-max-size, with or without damage. */
+const onlyShortBackups = /^mymaster: 1 problem$.*^warning: Backups do not go back far enough/ms
 
 function objectionOf(...args: string[]): Promise<string | undefined> {
   return new Promise(resolve =>
@@ -78,7 +83,13 @@ export async function startUpSite(directory: string): Promise<Site> {
   execFileSync('ip', ['link', 'set', 'lo', 'up'])
   spawn(process.execPath, [cli, 'up', '--data', data], { stdio: ['ignore', log, log] })
   const sentinel = new Connection(host, nodes.at(-1)!.port)
-  const objection = (tool: string) => objectionOf(tool, '--data', data)
+  const objection = async (tool: string) => {
+    const text = await objectionOf(tool, '--data', data)
+    if (text === undefined || onlyShortBackups.test(text)) return undefined
+    // Each start of the tool takes the processor from the servers.
+    await sleep(1500)
+    return text
+  }
   await until(() => objection('status'))
   return {
     members: nodes.filter(({ kind }) => kind === 'server').map(supervised),
