@@ -42,7 +42,7 @@ export class FindAof {
   private readonly directory: AofDirectory
   private readonly server: Server
   /** Whether the base is the file of an older Redis, and still next to the directory. */
-  private hasOldFile: boolean
+  hasOldFile: boolean
 
   constructor(parts: AofFiles, server: Server, files: Files) {
     this.parts = parts

@@ -205,6 +205,7 @@ export class AofLoad {
   private *isReplaced(): Task<boolean> {
     const { context, seal } = this
     if (seal === null || seal.changed !== undefined || seal.replicated || isMember(context)) return false
+    if (this.finder.hasOldFile) return true
     const named = partsOf(this.manifest)
     if (named.length > 0 && !named.some(({ name }) => sealedNames(seal).includes(name))) return true
     // Otherwise the next load would take a damaged base, which has no checksum of its own.
