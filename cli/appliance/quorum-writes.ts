@@ -38,6 +38,8 @@ function explainHalt(settings: Settings, words: Words): string {
   return [
     'The servers may have lost acknowledged writes, so they take no new ones. That happens when the machine',
     'goes down while the appliance runs (about the last second may be missing), or when files are removed.',
+    'If a server\'s log says "Damage found", it lacks all that follows the damage, which may be everything.',
+    'Backups can be restored after the next step.',
     'Nothing was changed. To go on with the latest data that is left:',
     '',
     `  ${commandFor(words, 'up', settings)} ${words.acceptLoss}`,

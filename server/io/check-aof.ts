@@ -90,7 +90,8 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
   } catch (error) {
     const hasReason = error instanceof ManifestError || error instanceof FileError
     if (!hasReason && (error as NodeJS.ErrnoException).errno === undefined) throw error
-    say(`${asked.path}: ${hasReason ? error.message : systemReason(error)}`)
+    const { path = asked.path } = error as NodeJS.ErrnoException
+    say(`${path}: ${hasReason ? error.message : systemReason(error)}`)
     return 1
   }
 }
@@ -161,6 +162,10 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
     return true
   }
   if (reason !== null) say(`${path}: ${isWrong ? `${reason.message}. ${ON_PURPOSE}` : reason}`)
+  if (image?.done === false) say('A damaged RDB image cannot be repaired. Put back a copy.')
+  const isSummed = check.lastLine > 0 || part.sealed.of(path).length > 0
+  if (isSummed && reason !== TORN && check.verified < valid && reason !== null)
+    say(`No checksum covers the bytes ${check.verified} to ${valid} any more: values in them may be wrong.`)
   if (fix) {
     const isTimed = loader.done && !isWrong
     if (!shorten(part, size, valid, isTimed ? until : null)) return false
@@ -233,6 +238,7 @@ function load(path: string, loader: AofLoader): string | AofError | null {
   } catch (error) {
     if (!(error instanceof AofError)) throw error
     if (error instanceof WrongSum || isForeign(error) || lacksRoom(error)) return error
+    if (error.image !== null) return error.message
     const remedy = error.remedy === null ? '' : `. ${error.remedy}.`
     return `${error.message} at byte offset ${error.offset}${remedy}`
   }

@@ -68,7 +68,7 @@ const OF_A_PROCESS = {
     severity: 'by role',
     cause: 'A server has started on damaged files',
     remedy:
-      'A full sync repairs it, so start the other servers. If none has the data, its log names the way out.',
+      'A full sync from a primary repairs it. If no other server has the data, its log names the way out.',
     writes: 'refused',
     unready: true,
     sheds: 'always',

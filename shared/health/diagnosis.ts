@@ -102,6 +102,11 @@ function* ofConditions({ servers, silent }: Examinations): Symptoms {
       const remedy = (rowOf(code) && remedyOf(code as Code, where)) || status
       yield { severity, code, facts: message.replace(` ${remedy}`, ''), remedy }
     }
+    if (Number(info.damage_found) > 0 && info.damage_unrepaired === '0') {
+      const facts = `${where} has found ${count(Number(info.damage_found), 'damaged file')} since its start.`
+      const remedy = 'Look for "Damage found" in its log, and check its disk.'
+      yield { severity: 'note', code: 'damage-found', facts, remedy }
+    }
   }
   for (const { where, reason } of silent) {
     const isPrimary = servers.some(({ info }) => followedBy(info) === where)

@@ -81,6 +81,12 @@ export function chooseSurvivor(
   if (position(chosen) !== position(ranked[0]!)) {
     losses.push(`${ranked[0]!.address} has later data (${position(ranked[0]!)}), which is discarded.`)
   }
+  if (chosen.info.damage_withholds_data === '1') {
+    losses.push(
+      `Its files are damaged, which leaves it ${count(keyCount(chosen.info), 'key')}. If there are backups, ` +
+        '"holdfast restore --at <a time before the stop> --replace" brings back the rest.',
+    )
+  }
   if (named('not-intact').length > 0) {
     losses.push(`Acknowledged writes that ${named('not-intact').join(', ')} did not keep may be lost.`)
   }

@@ -102,7 +102,10 @@ export class Verification {
     await this.compare()
     for (let hasHandedOver = false; this.comparison.result === 'different'; ) {
       const odd = this.comparison.members.find(({ state }) => state === 'differs')
-      if (odd === undefined) throw new Mistake('A repair needs a majority of the members that agrees.')
+      if (odd === undefined)
+        throw new Mistake(
+          'A repair needs a majority of the members that agrees. Write the keys again on the primary.',
+        )
       if (this.repaired.some(({ runId }) => runId === odd.runId))
         throw new Mistake(`${odd.address} differs again after its full sync.`)
       // Another repair may have begun since the look before the check.

@@ -278,7 +278,11 @@ export class FindAof {
   }
 }
 
+const GIVE_UP =
+  'Put back a copy of the file. Or, to give up a part, take its line out of the manifest, and run ' +
+  'holdfast check-aof --accept-edits on that.'
+
 function failure(path: string, error: FileError, doing: string): Error {
   const [what, line] = [faultOfRead(error), `${doing}: ${error.message}`]
-  return what === null ? new Fatal(line) : new Damaged(path, what, ['Put back a copy of the file.', line])
+  return what === null ? new Fatal(line) : new Damaged(path, what, [GIVE_UP, line])
 }
