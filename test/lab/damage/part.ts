@@ -37,7 +37,7 @@ export async function runDamage(options: Options, directory: string): Promise<st
     return [`${stage}: ${(error as Error).message}`]
   }
   console.log(
-    '\nNo wrong value, no lost write, no false alarm. holdfast status and holdfast verify exit with 0.',
+    '\nNo wrong value, no lost write, no false alarm. holdfast status and holdfast verify find no damage.',
   )
   return []
 }
