@@ -1,10 +1,9 @@
 /** The seal of an append only file, and the checksums within it, for tools. */
-import { closeSync, fsyncSync, openSync, readSync, writeFileSync, writeSync } from 'node:fs'
+import { closeSync, fsyncSync, openSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { crc32 } from '../../shared/bytes/crc32.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 import type { Manifest } from '../persistence/aof/manifest.ts'
-import { sumLine } from '../persistence/aof/part-check.ts'
 import {
   omissionIn,
   readSeal,
@@ -14,6 +13,7 @@ import {
   sealPath,
   sealPrinter,
 } from '../persistence/aof/seal.ts'
+import { sumLine } from '../persistence/aof/sum-line.ts'
 import { bootId } from './process/system-process.ts'
 
 export class SealedDirectory {
@@ -44,7 +44,11 @@ export class SealedDirectory {
    * it changes nothing. Returns what the operator must know.
    */
   noteChange(path: string, change: 'torn' | 'cut' | 'edited'): string | null {
-    if (this.seal === null) return null
+    if (this.seal === null) {
+      // It may be damaged.
+      if (change === 'edited') rmSync(this.path, { force: true })
+      return null
+    }
     const { durable, written, ...text } = this.seal
     const changed = change === 'torn' ? text.changed : change
     const stays = (name: string | null): boolean => name !== basename(path) && !path.endsWith('.manifest')

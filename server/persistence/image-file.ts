@@ -18,7 +18,7 @@ export interface OpenImage {
   /** Number of bytes so far. */
   readonly bytesWritten: number
   /** Writes what follows the entries, and everything buffered. */
-  finish(): void
+  finish(sumSoFar: () => number): void
 }
 
 interface ImageFileOptions {
@@ -137,7 +137,7 @@ export class ImageFile implements WrittenImage {
 
   private close(): void {
     this.isClosing = true
-    this.image.finish()
+    this.image.finish(() => this.ownSum)
     this.file.commit(error => {
       if (!this.over) this.end(error)
     })

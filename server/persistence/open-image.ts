@@ -10,6 +10,7 @@ import { rdbForm } from '../rdb/write/rdb-image.ts'
 import type { RdbWriterOptions } from '../rdb/write/rdb-writer.ts'
 import { annotation } from './aof/annotations.ts'
 import { offsetLine } from './aof/place-line.ts'
+import { sumLine } from './aof/sum-line.ts'
 import { commandForm } from './commands/command-image.ts'
 import { CommandWriter } from './commands/command-writer.ts'
 import type { Disk } from './disk.ts'
@@ -79,7 +80,7 @@ export function beginCommandFile(
   names: FileNames,
   events: FileEvents,
 ): ImageFile {
-  return beginFile(server, disk, names, events, null, () => commandImage(server))
+  return beginFile(server, disk, names, events, null, byWorker => commandImage(server, byWorker))
 }
 
 /** Uses a worker, or slices when there is little data or no second thread. */
@@ -115,7 +116,7 @@ export function orderOf(server: Server, rdb: RdbWriterOptions | null): ImageOrde
 const RESTORE_MAX = LOGGED_BULK_MAX - 2 ** 20
 
 /** An image in commands, beginning with the time of the rewrite if timestamps are enabled. */
-function commandImage(server: Server): Opening {
+function commandImage(server: Server, byWorker: boolean): Opening {
   return sink => {
     const { now } = server.keyspace.state
     const writer = new CommandWriter(sink, mayLogEval(server.store), {
@@ -145,8 +146,13 @@ function commandImage(server: Server): Opening {
       get bytesWritten() {
         return writer.bytesWritten
       },
-      finish() {
+      finish(sumSoFar) {
         if (replicated) writer.raw(offsetLine(end), 0, offsetLine(end).length)
+        writer.flush()
+        // A worker adds the checksum itself.
+        if (byWorker || writer.bytesWritten === 0) return
+        const line = sumLine(sumSoFar())
+        writer.raw(line, 0, line.length)
         writer.flush()
       },
     }

@@ -101,6 +101,8 @@ export interface Report extends Receipt {
   readonly lost?: true
   /** No leader has seen its data since it came from the disk. Not from 0.4. */
   readonly restarted?: true
+  /** See `Durability.doubt`. Not from 0.4. */
+  readonly unsure?: true
   /** It still counts as loading, but has applied its whole log, and is about to vote. Not from 0.4. */
   readonly opening?: true
   /** With `lost`, or without a leader: the last stream that it had confirmed. */

@@ -5,6 +5,7 @@
 
 import type { Lineage } from '../../shared/replication/lineage.ts'
 import type { OutsidePrimary } from '../../shared/replication/outside-primary.ts'
+import { WITHHELD } from '../engine/damage.ts'
 import { Comparison } from './comparison.ts'
 import { Handshake, shown, type Verdict } from './handshake.ts'
 import { IncomingSync } from './incoming-sync.ts'
@@ -127,6 +128,9 @@ export class Resync {
         return events.failed(null, RETRY.guarded)
       case 'failed':
         if (verdict.loading) this.link.guard.starting()
+        // Only our guard has a damaged primary replaced, even if our data is not from there.
+        if (verdict.reason.includes(WITHHELD) && this.wiring.server.keyspace.keys() > 0)
+          this.link.guard.restored(this.link.address, 0)
         events.failed(verdict.reason, verdict.soon ? RETRY.first : RETRY.max)
     }
   }

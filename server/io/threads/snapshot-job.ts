@@ -13,6 +13,7 @@ import { SystemFiles } from '../../../shared/io/disk/files.ts'
 import { SyncCount } from '../../../shared/io/disk/sync-count.ts'
 import { yieldProcessor } from '../../../shared/io/libc.ts'
 import { RecordCopies } from '../../keyspace/snapshot/record-copies.ts'
+import { sumLine } from '../../persistence/aof/sum-line.ts'
 import { WorkerImage } from '../../persistence/worker-image.ts'
 import { discard } from '../process/discard.ts'
 import { Confinement } from './affinity.ts'
@@ -40,6 +41,8 @@ export class SnapshotJob {
   private readonly sockets: ReplicaSockets | null = null
   private ahead = 0
   private sum = 0
+  private size = 0
+  private readonly isCommands: boolean
   /** Copies from the main thread that wait, and how many bytes of the first have been written. */
   private readonly copies: RecordCopies[] = []
   private copiesAt = 0
@@ -54,6 +57,7 @@ export class SnapshotJob {
   constructor(port: MessagePort, job: JobOrder) {
     this.port = port
     this.counters = job.counters
+    this.isCommands = job.order.rdb === null
     if (job.kind === 'file') this.file = new AtomicFile(new SystemFiles(new SyncCount(job.syncs)), job)
     else if (job.sockets.length > 0) {
       Atomics.store(job.counters, Counter.adopted, 1)
@@ -109,6 +113,7 @@ export class SnapshotJob {
 
   private send(chunk: Uint8Array, length: number): void {
     if (this.file !== null) this.sum = crc32(chunk.subarray(0, length), this.sum)
+    this.size += length
     const destination = this.file ?? this.sockets
     if (destination !== null) return destination.write(chunk, length)
     const bytes = copyOf(chunk, 0, length)
@@ -184,6 +189,8 @@ export class SnapshotJob {
   private finish(): void {
     this.finishing = false
     this.image.finish()
+    const line = sumLine(this.sum)
+    if (this.isCommands) this.send(line, line.length)
     if (this.file !== null) this.file.commit(error => this.end(error))
     else if (this.sockets !== null) this.sockets.end(() => this.end(null))
     else this.end(null)
@@ -198,7 +205,7 @@ export class SnapshotJob {
   private end(error: string | null): void {
     if (this.over) return
     this.confinement.end()
-    this.say({ kind: 'ended', error, size: this.image.bytesWritten, sum: this.sum })
+    this.say({ kind: 'ended', error, size: this.size, sum: this.sum })
     this.over = true
     for (const { memory } of this.copies.splice(0)) discard(memory)
     this.image.free()

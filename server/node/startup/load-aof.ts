@@ -74,7 +74,7 @@ export class AofLoad {
     if (manifest === EMPTY_MANIFEST) yield* this.loadSaved(load)
     else yield* load.all(manifest)
     if (server.damage.withholdsData) return this.aof.awaitData(manifest)
-    context.quorum.handle({ type: 'opening' })
+    context.quorum.handle({ type: 'opening', lacksWritten: load.lacksWritten })
     finder.adoptOldFile()
     // Edited data belongs to no history that a replica could continue, so it gets new files.
     const isEdited = seal?.changed === 'edited' && seal.replicated
@@ -181,10 +181,8 @@ export class AofLoad {
     const isLost = file.found === null && context.quorum.file.hadSeal && isMember(context)
     const wrong = isLost ? 'it is missing' : typeof file.found === 'string' ? file.found : null
     // Without any part the server knows that it lacks its data.
-    const mends = manifest !== EMPTY_MANIFEST && hasOtherCopies(context)
-    if (wrong !== null && mends) throw new Damaged(path, wrong, [])
-    if (wrong !== null && !isLost)
-      context.server.damage.found(path, wrong, 'The end of the append only file is loaded unverified.')
+    if (wrong !== null && manifest !== EMPTY_MANIFEST) throw new Damaged(path, wrong, [])
+    if (wrong !== null && !isLost) context.server.damage.found(path, wrong, 'It is made anew.')
     if (seal === null) return
     if (manifest === EMPTY_MANIFEST) {
       if (seal.last !== null && !this.aof.files.isOutdated)
@@ -192,7 +190,7 @@ export class AofLoad {
       return
     }
     const decides = seal.changed === 'edited' && !isMember(context) && !context.replication.isReplica()
-    if (seal.changed !== undefined && mends && !decides)
+    if (seal.changed !== undefined && hasOtherCopies(context) && !decides)
       throw new Damaged(path, `check-aof has noted there that the append only file was ${seal.changed}`, [])
     const omission = omissionIn(manifest, seal)
     if (omission === null) return

@@ -1,6 +1,8 @@
 /** Loads and verifies the parts of an append only file, one after the other. It changes no file. */
+
 import { faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError } from '../../../shared/ports/files.ts'
+import { DOES_NOT_FIT } from '../../memory/reserve.ts'
 import { AofError } from '../../persistence/aof/aof-error.ts'
 import { type AofEnd, AofLoader } from '../../persistence/aof/aof-loader.ts'
 import { LoadedLog } from '../../persistence/aof/loaded-log.ts'
@@ -43,6 +45,8 @@ export class PartsLoad {
   /** Whether a part has something that was not loaded. */
   hasSkipped = false
   excess: Excess | null = null
+  /** See `PartCheck`. */
+  lacksWritten = false
   /** By the name of the part, in order. */
   readonly sums: Map<string, RunningSum> = new Map()
   readonly log: LoadedLog = new LoadedLog()
@@ -111,6 +115,7 @@ export class PartsLoad {
     try {
       const end = yield* this.feed(part, loader, undefined, mayBeCut ? left => this.findCut(left) : undefined)
       if (end.shortfall !== null) this.fallsShort(part, end.shortfall, mayBeCut)
+      this.lacksWritten ||= loader.check.lacksWritten
       if (!end.torn) return
       if (!loader.done) this.checkTorn(part, loader, isLast)
       const why = loader.done ? 'uncommitted' : end.openTransaction ? 'open transaction' : 'torn'
@@ -210,11 +215,18 @@ export class PartsLoad {
     const sealed = this.sealed(part).find(({ size }) => size > error.offset)
     const isWrong =
       (error.image === null ? error.isDamage : isDamage(error.image)) ||
-      (sealed !== undefined && (yield* compareFile(files, path, sealed)) !== null)
+      (sealed === undefined ? this.isSuspect(error) : (yield* compareFile(files, path, sealed)) !== null)
     const place = isSum || error.image !== null ? '' : ` at byte offset ${error.offset}`
     if (isWrong) return new Damaged(path, error.message + place, lines, verified)
     for (const line of lines) server.logger.warning(line)
     return new Fatal(null)
+  }
+
+  /** Whether an error in bytes that no sum covers counts as damage. A full sync does no harm if it is none. */
+  private isSuspect({ isUnsupported, message }: AofError): boolean {
+    if (/^unknown command '.*[^\w.|-].*'$/s.test(message)) return true
+    const isOurs = this.seal !== null && hasOtherCopies(this.context)
+    return isOurs && !isUnsupported && !message.startsWith(DOES_NOT_FIT)
   }
 
   /** What to do about a part that is whole up to byte `valid`. Redis's own advice stays the last line. */

@@ -5,8 +5,8 @@
 import type { Summed } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
 import { Annotations } from './annotations.ts'
-import { sumLine } from './part-check.ts'
 import type { Segment } from './segment.ts'
+import { sumLine } from './sum-line.ts'
 
 /** A line with a checksum follows the turn in which the log has grown by this many bytes. */
 const SUMMED_BYTES = 64 * 1024

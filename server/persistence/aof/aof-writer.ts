@@ -20,10 +20,10 @@ import type { Server } from '../../engine/server.ts'
 import type { CommandLog, LogReader } from '../../log/command-log.ts'
 import { AofCursor, type FileMark } from './aof-cursor.ts'
 import { type AppendFile, SUPERSEDED } from './append-disk.ts'
-import { sumLine } from './part-check.ts'
 import { divergedLine } from './place-line.ts'
 import type { SealFile } from './seal-file.ts'
 import type { Segment } from './segment.ts'
+import { sumLine } from './sum-line.ts'
 import { WriteFailures } from './write-failures.ts'
 
 /** The most bytes of one write. */

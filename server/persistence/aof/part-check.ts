@@ -4,18 +4,12 @@
  * unverified until we add the next line.
  */
 import { crc32 } from '../../../shared/bytes/crc32.ts'
-import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { endsEarly, wrongBytes } from '../files/compare-file.ts'
 import { RunningSum } from '../files/running-sum.ts'
 import { AofError } from './aof-error.ts'
 import type { Sealed } from './seal.ts'
-
-const CRC = '#CRC:'
-
-export function sumLine(sum: number): Uint8Array {
-  return latin1Bytes(`${CRC}${sum.toString(16).padStart(8, '0')}\r\n`)
-}
+import { CRC, sumLine } from './sum-line.ts'
 
 /** Some byte after `offset` is wrong. */
 export class WrongSum extends AofError {}
@@ -39,6 +33,11 @@ export class PartCheck {
   constructor(sealed: readonly Sealed[] = []) {
     this.synced = sealed[0]
     this.ahead = sealed.filter(({ size }) => size > 0)
+  }
+
+  /** At the end: the file lacks bytes that were written to it, even if a loss of power explains that. */
+  get lacksWritten(): boolean {
+    return this.ahead.length + this.unmet.length > 0
   }
 
   /** The next bytes of the file, which must stay as they are until `leave`. */

@@ -108,6 +108,7 @@ export class SealFile {
       whole: names.map(name => [name, sums.get(name)!.size, sums.get(name)!.sum]),
     })
     this.synced = null
+    this.syncedAt = Number.NEGATIVE_INFINITY
     const path = this.pathIn(directory)
     if (path === this.path) this.write(done)
     else this.open(path, done)
@@ -148,7 +149,8 @@ export class SealFile {
 
   /** Called a few times a second. */
   tick(): void {
-    if (this.turns.nowMs() >= this.retryAt) this.open(this.path, NOBODY)
+    const isRemoved = orNull(() => this.file?.infoNow())?.links === 0
+    if (isRemoved || this.turns.nowMs() >= this.retryAt) this.open(this.path, NOBODY)
     else if (this.file !== null && !this.text.replicated && this.isReplicated) this.write()
   }
 
@@ -249,9 +251,8 @@ export class SealFile {
     const { file, path, writes } = this
     if (file === null || this.failure !== null || this.waiting !== null) return []
     const bytes = this.print(this.last, this.last.durable)
-    // Each write repairs it, unless it has lost its name.
-    const isCurrent = (): boolean =>
-      file === this.file && (writes === this.writes || orNull(() => file.infoNow())?.links === 0)
+    // Each write repairs it.
+    const isCurrent = (): boolean => file === this.file && writes === this.writes
     return [{ path, size: bytes.length, sum: crc32(bytes), isCurrent, mend: () => this.open(path, NOBODY) }]
   }
 }

@@ -28,10 +28,14 @@ export interface DurabilityFacts {
   }
 }
 
+/** For so long a member in doubt makes elections wait for one more vote, which may never come. */
+const UNSURE_MS = 10_000
+
 export class Durability {
   /** The offset that was last confirmed; -1: none in this process, or since the data was replaced. */
   private confirmed = -1
   private closed = false
+  private unsureUntil = 0
   private readonly ctx: Context<DurabilityFacts>
 
   constructor(ctx: Context<DurabilityFacts>) {
@@ -42,6 +46,15 @@ export class Durability {
   get intact(): boolean {
     const { intact, rival } = this.ctx.state
     return intact && rival === undefined && this.ctx.facts.history.known && !this.ctx.facts.isLoading()
+  }
+
+  /** The last write before a loss of power is missing: most likely torn, but possibly confirmed. */
+  doubt(): void {
+    this.unsureUntil = this.ctx.now + UNSURE_MS
+  }
+
+  get isUnsure(): boolean {
+    return !this.hasConfirmed && this.ctx.now < this.unsureUntil
   }
 
   get hasConfirmed(): boolean {

@@ -226,6 +226,11 @@ export class Election {
       return false
     }
     const voters = this.intactMembers(answers)
+    const isBare = voters.length === majority(this.set) && voters.length < this.set.members.length
+    if (isBare && voters.some(({ report }) => report.unsure)) {
+      this.obstacle = 'a loss of power has cut a file short, so it waits a few seconds for one more member'
+      return false
+    }
     this.obstacle = this.lackOf(voters)
     return voters.length >= majority(this.set) && this.ctx.failure === null
   }

@@ -78,13 +78,15 @@ export type Sequel =
 export type Event =
   | Sequel
   | Started
+  /** The files are loaded; `lacksWritten` if a loss of power has taken their end. */
+  | { readonly type: 'opening'; readonly lacksWritten: boolean }
   | Confirmation
   /** The state file is read; the process ends with complete files; a save has ended. */
   | { type: 'loaded'; state: MemberState }
   | { type: 'closed' }
   | { type: 'saved'; failure: string | null }
   /** At each tick of the timer, in this order. Requests time out between the last two. */
-  | { type: 'retrySave' | 'saveAgain' | 'opening' | 'review' | 'tick' }
+  | { type: 'retrySave' | 'saveAgain' | 'review' | 'tick' }
   /** Between commands, when the log has grown; and when more of it is in our file. */
   | { type: 'settle' | 'progress' }
   | { type: 'request'; asked: Asked; isDiskWaiting?: boolean }

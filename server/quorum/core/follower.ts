@@ -302,6 +302,7 @@ export class Follower {
       asynchronous: false,
       intact: durability.intact,
       ...(!durability.hasConfirmed && { restarted: true as const }),
+      ...(durability.isUnsure && { unsure: true as const }),
       ...(this.isOpening && { opening: true as const }),
       ...(this.hasLost && { lost: true as const }),
       ...((this.hasLost || isLeaderless) && { lostTerm: durability.lastTerm }),

@@ -156,6 +156,7 @@ function dispatch(core: Core, event: Event): void {
       return ctx.changed()
     case 'opening':
       follower.isOpening = true
+      if (event.lacksWritten) durability.doubt()
       return
     case 'started':
       follower.isOpening = false

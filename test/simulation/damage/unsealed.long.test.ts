@@ -1,0 +1,18 @@
+/* Seeds in which the seal or the replicas know too little of a damaged server. */
+import { vi } from 'vitest'
+import { keepFinds } from '../keep-finds.ts'
+import { damagePlanOf } from './plan.ts'
+
+const seeds = {
+  'a seal that is removed under a running server is made anew': 2000146,
+  'an unknown command after an old seal is damage': 2000534,
+  'so it is in what a loss of power has left unsealed': 2001627,
+  'a base of commands has a checksum of its own': 2000712,
+  'a primary with a damaged seal serves no unverified file': 2001681,
+  'replicas that never followed a damaged primary have it replaced': 2001038,
+  'an election waits for the member that has the last write before a loss of power': 2001730,
+}
+
+vi.stubEnv('DAMAGE', 'one')
+keepFinds(Object.entries(seeds).map(([what, seed]) => [what, 'HARMED', damagePlanOf(seed, 'sentinels')]))
+vi.unstubAllEnvs()
