@@ -100,7 +100,10 @@ interface Choice {
 
 /** @throws BeyondRepair */
 export function choose(path: string, file: Copy, twin: Copy): Choice {
-  const what = faultBeside(file, twin)
+  // Only a sound twin tells an edited file from one that has lost its end.
+  const isUnproven = file.serial === 0 && twin.serial === 0 && twin !== MISSING
+  const what =
+    faultBeside(file, twin) ?? (isUnproven ? 'it has no checksum (remove its twin to accept that)' : null)
   if (what === null) {
     const damaged = { path: path + TWIN, what: twin.fault ?? 'its end is lost', next: 'It is written anew.' }
     return { sound: file, damaged: twin.serial === 0 && twin !== MISSING ? damaged : null }
