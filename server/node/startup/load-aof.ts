@@ -99,18 +99,18 @@ export class AofLoad {
   }
 
   /** Makes the files the backlog, and their history ours, if they name one. */
-  private *restoreLog({ log, offset: loadedEnd, place }: PartsLoad): Task {
+  private *restoreLog({ log, offset: loadedEnd, place, unverified }: PartsLoad): Task {
     const { replication, server } = this.context
     const { end, onDisk } = server.replicationLog
     const { branches, db, extents, namedAt } = log
     if (branches.length === 0 || end !== loadedEnd || db >= server.keyspace.databases.length) return
     for (const { part, position, offset, length } of extents) onDisk.add(part, position, offset, length)
-    const tail = Buffer.alloc(Math.min(TAIL_MAX, end - namedAt))
+    const tail = Buffer.alloc(Math.min(TAIL_MAX, Math.max(end - namedAt, unverified)))
     if (!(yield* waitFor<boolean>(resume => onDisk.read(end - tail.length, tail, resume)))) return
-    const isUnproven = tail.length > 0 && place?.id !== branches[0]!.id
+    const isUnproven = end > namedAt && place?.id !== branches[0]!.id
     replication.restoreAncestry(
       branches,
-      { offset: end, at: server.keyspace.state.steadyNow, tail, isUnproven },
+      { offset: end, at: server.keyspace.state.steadyNow, tail, isUnproven, unverified },
       place?.db ?? db,
     )
   }

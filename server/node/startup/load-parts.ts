@@ -47,6 +47,8 @@ export class PartsLoad {
   excess: Excess | null = null
   /** See `PartCheck`. */
   lacksWritten = false
+  /** See `LoadedEnd`. */
+  unverified = 0
   /** By the name of the part, in order. */
   readonly sums: Map<string, RunningSum> = new Map()
   readonly log: LoadedLog = new LoadedLog()
@@ -116,6 +118,7 @@ export class PartsLoad {
       const end = yield* this.feed(part, loader, undefined, mayBeCut ? left => this.findCut(left) : undefined)
       if (end.shortfall !== null) this.fallsShort(part, end.shortfall, mayBeCut)
       this.lacksWritten ||= loader.check.lacksWritten
+      if (this.seal !== null && end.valid > 0) this.unverified += this.log.bytesAfter(loader.check.verified)
       if (!end.torn) return
       if (!loader.done) this.checkTorn(part, loader, isLast)
       const why = loader.done ? 'uncommitted' : end.openTransaction ? 'open transaction' : 'torn'

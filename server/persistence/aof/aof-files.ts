@@ -117,7 +117,9 @@ export class AofFiles {
     this.manifest = manifest
     this.known = !this.isOutdated
     const text = this.appendDisk.textNow(this.directory.file(this.directory.manifestName))
-    if (typeof text === 'string') this.manifestBytes = latin1Bytes(text)
+    // The file may have been damaged during the load.
+    const isSame = typeof text === 'string' && JSON.stringify(this.onDisk()) === JSON.stringify(manifest)
+    this.manifestBytes = isSame ? latin1Bytes(text) : printManifest(manifest)
     // Left by a process that ended after it had saved its first manifest.
     if (manifest.base !== null || manifest.incremental.length > 0) this.removePlan()
   }

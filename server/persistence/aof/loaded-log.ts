@@ -87,6 +87,14 @@ export class LoadedLog {
       extents.splice(0, EXTENTS_MAX / 2)
   }
 
+  /** How much of the log the current part has after that position. */
+  bytesAfter(from: number): number {
+    const ours = this.extents.filter(
+      ({ part, position, length }) => part === this.part && position + length > from,
+    )
+    return ours.reduce((sum, { position, length }) => sum + position + length - Math.max(from, position), 0)
+  }
+
   private name(branches: readonly Branch[]): void {
     const { leading } = this
     const common = leading === null ? -1 : commonEnd(branches, leading.branches)

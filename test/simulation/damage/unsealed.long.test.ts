@@ -13,6 +13,13 @@ const seeds = {
   'an election waits for the member that has the last write before a loss of power': 2001730,
 }
 
+const inCluster = {
+  'a replica continues only if its primary has compared all of an unverified end': 2011610,
+  'and answers no reads until then': 2011083,
+  'the scrub finds a manifest that was damaged during the load': 2011167,
+}
+
 vi.stubEnv('DAMAGE', 'one')
 keepFinds(Object.entries(seeds).map(([what, seed]) => [what, 'HARMED', damagePlanOf(seed, 'sentinels')]))
+keepFinds(Object.entries(inCluster).map(([what, seed]) => [what, 'HARMED', damagePlanOf(seed, 'cluster')]))
 vi.unstubAllEnvs()
