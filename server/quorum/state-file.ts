@@ -131,8 +131,8 @@ export class StateFile {
   obstacle(): string | null {
     if (!this.isSetAside || !this.files.existsNow(this.path + EVIDENCE)) return null
     return (
-      'its state file was damaged, and it waits for its sync set. If no member knows that any more, make the ' +
-      `server with the most data the primary, and remove its ${EVIDENCE} state file`
+      'its state file was damaged, and it waits for its sync set. If no member knows that any more, ' +
+      `make the server with the most data the primary, and remove its ${EVIDENCE} state file`
     )
   }
 

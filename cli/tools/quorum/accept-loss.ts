@@ -83,7 +83,7 @@ export function chooseSurvivor(
   }
   if (chosen.info.damage_withholds_data === '1') {
     losses.push(
-      `Its files are damaged, which leaves it ${count(keyCount(chosen.info), 'key')}. If there are backups, ` +
+      `Its files are damaged, which leaves ${count(keyCount(chosen.info), 'key')}. If there are backups, ` +
         '"holdfast restore --at <a time before the stop> --replace" brings back the rest.',
     )
   }

@@ -225,7 +225,7 @@ export class PartsLoad {
     return new Fatal(null)
   }
 
-  /** Whether an error in bytes that no sum covers counts as damage. A full sync does no harm if it is none. */
+  /** Whether an error in unverified bytes counts as damage. A full sync does no harm if it is none. */
   private isSuspect({ isUnsupported, message }: AofError): boolean {
     if (/^unknown command '.*[^\w.|-].*'$/s.test(message)) return true
     const isOurs = this.seal !== null && hasOtherCopies(this.context)
