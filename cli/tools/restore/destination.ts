@@ -285,8 +285,13 @@ export class Destination {
       if (!(Number((await infoOf(wire)).lazyfree_pending_objects) > 0)) break
       await sleep(POLL_MS)
     }
-    this.evictedBefore = Number((await infoOf(wire)).evicted_keys)
+    await this.ignoreEvictions()
     if (this.postponed !== null) await must(wire, ...this.postponed)
+  }
+
+  /** Those so far have taken no restored key. A full cache evicts until the restore is announced. */
+  async ignoreEvictions(): Promise<void> {
+    this.evictedBefore = Number((await infoOf(this.wire)).evicted_keys)
   }
 
   /** Lets the replicas catch up, so that the primary does not drop them for their backlog. */

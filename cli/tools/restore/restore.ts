@@ -96,6 +96,7 @@ export async function restore(
     return exitCodes.ok
   }
   const undoMs = await announcement.begin(all, opened)
+  for (const each of all) if (Number(each.before.maxmemory) > 0) await each.ignoreEvictions()
   if (overwrites(flags)) await tellUndo(all, undoMs, flags)
   // Clients may have written since the first try, and no flag has allowed to overwrite that.
   else if (announcement.isAdmitted && !flags.beforeFlush) await tellUndo(all, 0, flags)
