@@ -9,21 +9,18 @@
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import type { Attachment } from '../../shared/resp/proxy-protocol.ts'
-import type { Words } from '../../shared/resp/request.ts'
 import { invalidation, NO_KEYS } from '../../shared/tracking/messages.ts'
 import type { Address } from '../config/directives.ts'
 import { ClientState } from './client-state.ts'
-import { resumed } from './notable.ts'
+import { Flow, WINDOW } from './flow.ts'
+import { Outcomes } from './outcomes.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Replies } from './replies.ts'
 import { Requests } from './requests.ts'
+import { Restoration } from './restoration.ts'
 import type { CloseReason, Stats } from './stats.ts'
 import { Upstream, type UpstreamEvents, type Welcome } from './upstream.ts'
 
-/** With so many bytes waiting for one side, the other is not read. */
-const WINDOW = 256 * 1024
-/** To keep fewer bytes of replies costs a server less than to read an acknowledgement. */
-const ACK_BYTES = 64
 const CONNECT_MS = 3000
 /** How long a former primary that does not record may take to say what it has run. */
 const FAREWELL_MS = 250
@@ -31,7 +28,6 @@ const FAREWELL_MS = 250
 const STABLE_MS = 1000
 const INVALIDATE_ALL = invalidation(NO_KEYS[3])
 const BLANK_LINE = latin1Bytes('\r\n')
-const PASSING = /^-(BUSY|LOADING|MASTERDOWN|READONLY|NOREPLICAS No quorum)|\r\nrole\r\n\$7\r\nreplica\r/
 
 export type Identity = Pick<Attachment, 'addr' | 'names' | 'isRemote' | 'lacksCertificate'>
 type Phase = 'parked' | 'attaching' | 'restoring' | 'requeueing' | 'restored' | 'live' | 'closed'
@@ -62,15 +58,11 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private readonly state = new ClientState()
   private readonly requests = new Requests(this.state)
   private readonly replies = new Replies(this.requests, this.state)
+  private readonly outcomes = new Outcomes(this.requests)
+  private readonly restoration: Restoration
+  private readonly flow: Flow
   private upstream: Upstream | null = null
-  private attempt = 0
-  private ticket = ''
-  /** What has arrived since the server was last told so. */
-  private unackedBytes = 0
   private wasLive = false
-  /** The sync set that confirms its writes, or ''; and whether a failover may have lost some of them. */
-  private confirmedBy = ''
-  private mayHaveLost = false
   /** When the phase began, and the wait for a primary; and the replies at the end of that wait. */
   private phaseAt = 0
   private heldAt: number
@@ -79,21 +71,18 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private trouble = 'no sentinel has named a primary'
   /** A server without PROXY that has closed the connection. If it is still the primary, it has meant it. */
   private closedBy: Address | null = null
-  /** The number of the blocking request whose time runs, and since when. */
-  private blocking = 0
-  private blockingAt = 0
   /** Set when no more requests are taken; and whether the server has been told. */
   private ending: CloseReason | null = null
   private isHalfClosed = false
   private isFlushDue = false
-  private isClientPaused = false
-  private isServerPaused = false
 
   constructor(hub: Hub, client: Accepted, identity: Identity) {
     this.hub = hub
     this.client = client
     this.identity = identity
     this.secret = hub.ports.random.hex(32)
+    this.restoration = new Restoration(this.requests, this.replies, this.state, hub)
+    this.flow = new Flow(client, this.requests, this.replies)
     this.heldAt = hub.now()
   }
 
@@ -127,7 +116,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { replies, requests } = this
     const stop = replies.add(chunk, n)
     this.hub.reach.isHeard = true
-    this.unackedBytes += n
+    this.flow.unackedBytes += n
     if (stop === 'quit') return this.close('client')
     if (stop !== null) {
       if (stop === 'farewell' || (stop === 'refusal' && requests.sent === requests.answered + 1))
@@ -145,54 +134,20 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   }
 
   flush(): void {
-    const { client, requests, upstream } = this
+    const { flow, outcomes, requests } = this
+    const upstream = this.phase === 'live' ? this.upstream : null
     this.isFlushDue = false
     if (this.phase === 'closed') return
-    // WAIT would vouch for writes that this server may never have had.
-    if (this.mayHaveLost && requests.lastWait > requests.answered) return this.close('unknown-outcome')
-    const { next } = requests
-    if (next?.kind === 'blocking' && next.number !== this.blocking) {
-      this.blocking = next.number
-      this.blockingAt = this.hub.now()
-    }
-    if (this.replies.bytes.length > 0) {
-      this.replies.sendTo(client)
-      if (client.pending() > WINDOW) this.pauseServer()
-    }
-    if (this.phase === 'live' && upstream!.address === this.hub.primary) {
-      if (requests.unsentBytes > 0) this.send(upstream!)
+    if (outcomes.waitsInVain) return this.close('unknown-outcome')
+    this.restoration.noteBlocking()
+    if (this.replies.bytes.length > 0) flow.toClient(upstream)
+    if (upstream?.address === this.hub.primary) {
+      if (requests.unsentBytes > 0) {
+        flow.toServer(upstream, outcomes.ticket !== '')
+        if (requests.sent >= requests.opaqueFrom) this.endRecords()
+      }
       if (this.ending !== null) this.finish()
-    } else if (requests.unsentBytes > WINDOW) this.pauseClient(true)
-  }
-
-  private send(upstream: Upstream): void {
-    const { requests } = this
-    const { transport } = upstream
-    const { buf, end } = requests.bytes
-    if (this.ticket !== '' && requests.isSentWhole && this.unackedBytes >= ACK_BYTES) {
-      this.unackedBytes = 0
-      upstream.sendWithAck(requests.answered, buf, end - requests.unsentBytes, end)
-    } else transport.send(buf, end - requests.unsentBytes, end)
-    requests.markSent()
-    if (requests.sent >= requests.opaqueFrom) this.endRecords()
-    if (this.isClientPaused || transport.pending() <= WINDOW) return
-    this.pauseClient(true)
-    transport.drained(() => this.pauseClient(false))
-  }
-
-  private pauseClient(paused: boolean): void {
-    if (paused !== this.isClientPaused) this.client.pause(paused)
-    this.isClientPaused = paused
-  }
-
-  private pauseServer(): void {
-    if (this.phase === 'live') this.upstream!.transport.pause(true)
-    if (this.isServerPaused) return
-    this.isServerPaused = true
-    this.client.drained(() => {
-      this.isServerPaused = false
-      this.upstream?.transport.pause(false)
-    })
+    } else if (requests.unsentBytes > WINDOW) flow.pauseClient(true)
   }
 
   // From one server to the next -----------------------------------------------------------------------------
@@ -204,21 +159,11 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   }
 
   connect(): void {
-    const { hub, requests, secret, ticket } = this
+    const { hub, secret } = this
     if (this.phase !== 'parked' || hub.primary === null) return
     const [user, password] = hub.ports.logins().server
-    const progress = {
-      attempt: ++this.attempt,
-      ticket,
-      answered: requests.answered,
-      doubts: requests.doubts(),
-    }
-    this.upstream = new Upstream(
-      hub.ports,
-      hub.primary,
-      { ...progress, ...this.identity, secret, user, password },
-      this,
-    )
+    const wish = { ...this.outcomes.question(), ...this.identity, secret, user, password }
+    this.upstream = new Upstream(hub.ports, hub.primary, wish, this)
     this.enter('attaching')
   }
 
@@ -229,7 +174,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       if (upstream !== null && upstream === this.upstream) this.lost('the primary has changed')
       this.connect()
     }
-    if (this.phase !== 'live' || this.ticket !== '' || requests.sent === requests.answered) leave()
+    if (this.phase !== 'live' || this.outcomes.ticket !== '' || requests.sent === requests.answered) leave()
     else this.hub.ports.timers.after(FAREWELL_MS, leave)
   }
 
@@ -285,79 +230,38 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (welcome?.isBelieved === false)
       hub.warn("Clients are shown with the proxy's address: it has no login that may run PROXY")
     if (!this.isMovable) return this.close('state')
-    if (!(welcome?.mayGoOn ?? requests.sent === answered) || !requests.areKept)
-      return this.close('unknown-outcome')
+    if (!this.outcomes.mayGoOn(welcome)) return this.close('unknown-outcome')
     if (welcome === null && this.state.isWatching) return this.close('state')
     // No server tracks the keys of the replies that were just recovered.
     if (requests.answered > answered) this.invalidate()
-    this.ticket = welcome?.ticket ?? ''
-    const set = welcome?.confirms && !this.state.hasOptedOut ? this.ticket.split(':')[0]! : ''
-    this.mayHaveLost ||= answered > 0 && (set === '' || set !== this.confirmedBy)
-    this.confirmedBy = set
+    this.outcomes.goOn(welcome, answered > 0, this.state.hasOptedOut)
     this.rewind()
-    this.restore(this.upstream!)
-  }
-
-  private restore(upstream: Upstream): void {
-    const { replies, requests, state } = this
-    const load = upstream.knowsProxies ? ['PROXY', 'SCRIPT'] : ['SCRIPT', 'LOAD']
-    const own: Words[] = [
-      // The proxy's certificate may have logged the connection in.
-      ...(!upstream.knowsProxies && this.hub.usesTls ? [['RESET']] : []),
-      ...state.logins(),
-      ...(upstream.knowsProxies ? [] : [['HELLO']]),
-      ...(this.wasLive ? [...state.scripts].map(source => [...load, source]) : []),
-      ...state.requests(requests.multi > 0 ? requests.multi - 1 : requests.answered),
-      ...(requests.multi > 0 ? [['MULTI']] : []),
-    ]
-    replies.awaitedOwn = own.length
-    upstream.ask(own)
+    this.restoration.restore(this.upstream!, hub.usesTls, this.wasLive)
     this.enter(replies.awaitedOwn === 0 ? 'restored' : 'restoring')
   }
 
-  /** Only after MULTI has succeeded: otherwise these would run. If one is refused now, EXEC says so. */
-  private requeue(): void {
-    const { replies, requests } = this
-    // A request without its argument spoils the transaction.
-    const own = replies.isDoomed ? [['ECHO']] : []
-    replies.awaitedOwn = own.length + requests.answered - requests.multi
-    this.upstream!.ask(own, requests.openTransaction())
-    this.enter('requeueing')
-  }
-
   private checkRestored(): void {
-    const own = this.replies.own.splice(0)
-    const passing = own.find(reply => PASSING.test(reply))
-    if (passing !== undefined)
-      return this.lost(passing.startsWith('-') ? passing.slice(1, -2) : 'it is a replica')
+    const { passing, refusal } = this.restoration.result()
+    if (passing !== undefined) return this.lost(passing)
     if (this.closedBy === this.upstream!.address) return this.close('server')
     if (this.phase === 'requeueing') return this.enter('restored')
-    // The question for the role needs a login, and a script may be refused where EVAL is not.
-    const error = own.find(reply => /^-(?!NOAUTH HELLO|.*\bscript\b)/.test(reply))
-    if (error !== undefined) {
-      this.trouble = error.slice(1, -2)
+    if (refusal !== undefined) {
+      this.trouble = refusal
       this.close('state')
-    } else if (this.requests.openTransaction().length > 0) this.requeue()
-    else this.enter('restored')
+    } else if (this.requests.openTransaction().length > 0) {
+      this.restoration.requeue(this.upstream!)
+      this.enter('requeueing')
+    } else this.enter('restored')
   }
 
   /** Ends the phase `restored`. */
   goLive(): void {
-    const { hub, requests } = this
-    const { answered, next } = requests
-    const own: Words[] = []
-    if (this.upstream!.knowsProxies)
-      own.push(['PROXY', 'START', String(answered), this.state.isWatching ? 'WATCHED' : 'CLEAN'])
-    if (this.attempt > 1 && next?.number === this.blocking) {
-      own.push(resumed(next, hub.now() - this.blockingAt))
-      requests.skip()
-    }
-    this.upstream!.ask(own)
-    if (this.wasLive) hub.stats.resumptions++
+    this.restoration.start(this.upstream!, this.outcomes.attempt > 1)
+    if (this.wasLive) this.hub.stats.resumptions++
     this.wasLive = true
-    this.answeredBefore = answered
+    this.answeredBefore = this.requests.answered
     this.enter('live')
-    this.pauseClient(false)
+    this.flow.pauseClient(false)
     this.flush()
   }
 
@@ -382,7 +286,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   /** The client has closed its side. As on a server, it gets the replies that need no waiting. */
   ended(): void {
     this.ending = 'client'
-    const isArriving = this.attempt === 1 && this.phase !== 'parked' && this.requests.count > 0
+    const isArriving = this.outcomes.attempt === 1 && this.phase !== 'parked' && this.requests.count > 0
     if (this.phase === 'live' || isArriving) this.flush()
     else this.close('client')
   }
@@ -406,8 +310,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   }
 
   private endRecords(): void {
-    if (this.ticket !== '' && this.requests.isSentWhole) this.upstream?.ask([['PROXY', 'END']])
-    this.ticket = ''
+    if (this.outcomes.ticket !== '' && this.requests.isSentWhole) this.upstream?.ask([['PROXY', 'END']])
+    this.outcomes.ticket = ''
   }
 
   readonly closed = (): void => {
@@ -432,7 +336,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.replies.sendTo(client)
     if (error !== undefined && !this.wasLive) client.send(latin1Bytes(`-${error}\r\n`), 0, error.length + 3)
     // Unread bytes would make the system reset the connection, and lose the last replies.
-    this.pauseClient(false)
+    this.flow.pauseClient(false)
     client.end()
     if (this.phase === 'live') this.endRecords()
     this.upstream?.close(this.phase !== 'live')

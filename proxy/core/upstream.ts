@@ -146,6 +146,10 @@ export class Upstream {
     if (from + n < to) this.transport.send(buf, from + n, to)
   }
 
+  pause(paused: boolean): void {
+    if (!this.isClosed) this.transport.pause(paused)
+  }
+
   /** @param now whether unsent bytes are dropped */
   close(now: boolean): void {
     this.isClosed = true
