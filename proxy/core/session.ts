@@ -8,7 +8,7 @@
  */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
-import type { Attachment } from '../../shared/resp/proxy-protocol.ts'
+import { type Attachment, PROXY_VERSION } from '../../shared/resp/proxy-protocol.ts'
 import { invalidation, NO_KEYS } from '../../shared/tracking/messages.ts'
 import type { Address } from '../config/directives.ts'
 import { ClientState } from './client-state.ts'
@@ -162,7 +162,14 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { hub, secret } = this
     if (this.phase !== 'parked' || hub.primary === null) return
     const [user, password] = hub.ports.logins().server
-    const wish = { ...this.outcomes.question(), ...this.identity, secret, user, password }
+    const wish = {
+      ...this.outcomes.question(),
+      ...this.identity,
+      version: PROXY_VERSION,
+      secret,
+      user,
+      password,
+    }
     this.upstream = new Upstream(hub.ports, hub.primary, wish, this)
     this.enter('attaching')
   }

@@ -27,6 +27,7 @@ export interface Welcome {
   /** Replies wait for a quorum, unless the client chooses otherwise. */
   readonly confirms: boolean
   readonly replies: Uint8Array
+  readonly version: number
 }
 
 /** None follows `lost`, `refused`, `killed` or `close`. */
@@ -103,13 +104,14 @@ export class Upstream {
     const { events, wish } = this
     this.parser = null
     if (Array.isArray(reply)) {
-      const [ticket, isBelieved, mayGoOn, confirms, replies] = reply
+      const [ticket, isBelieved, mayGoOn, confirms, replies, version = 1] = reply
       return events.attached({
         ticket: String(ticket),
         isBelieved: isBelieved === 1,
         mayGoOn: mayGoOn === 1,
         confirms: confirms === 1,
         replies: latin1Bytes(String(replies)),
+        version: Number(version),
       })
     }
     const error = isError(reply) ? reply.error : 'An unexpected reply'

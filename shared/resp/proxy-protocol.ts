@@ -1,5 +1,8 @@
 /** What a proxy and a server agree on; docs/internals/proxy.md describes the conversation. */
 
+/** Each side names its version, and uses only what the other has too. Release 0.4.0 names none, and is 1. */
+export const PROXY_VERSION = 2
+
 /** The largest reply that a primary records, and that a proxy holds back until it is complete. Bytes. */
 export const RECORDED_REPLY_MAX = 64_000
 /** The most bytes of replies that a server keeps for one session. */
@@ -7,6 +10,7 @@ export const RECORDED_SESSION_MAX: number = 1 << 20
 
 /** The argument of PROXY ATTACH, as JSON. Texts hold bytes, as Latin-1. */
 export interface Attachment {
+  readonly version: number
   /** Whoever knows it owns the session. Logs and files have only its hash. */
   readonly secret: string
   /** Counts the session's connections, so that a late request cannot replace a newer one. */

@@ -7,7 +7,7 @@ import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { ANY_COMMAND, type Attachment } from '../../../shared/resp/proxy-protocol.ts'
+import { ANY_COMMAND, type Attachment, PROXY_VERSION } from '../../../shared/resp/proxy-protocol.ts'
 import { MAY_LOG, ProxyLink } from '../../engine/proxied/proxy-link.ts'
 import { EVERYTHING } from '../../log/commit.ts'
 import { ID_BYTES } from '../../log/session-table.ts'
@@ -34,10 +34,10 @@ export function runProxy(ctx: NodeContext, args: Args): void {
 
 function readAttachment(text: string): Attachment | null {
   try {
-    const wish: Attachment = JSON.parse(text)
+    const wish: Attachment = { version: 1, ...JSON.parse(text) }
     const names = Object.values(wish.names).flatMap(list => list.map(name => name))
     const texts = [wish.secret, wish.user, wish.password, wish.addr, wish.ticket, ...names]
-    const numbers = [wish.attempt, wish.answered, ...Object.values(wish.doubts)]
+    const numbers = [wish.version, wish.attempt, wish.answered, ...Object.values(wish.doubts)]
     return texts.every(each => typeof each === 'string') && numbers.every(Number.isSafeInteger) ? wish : null
   } catch {
     return null
@@ -90,12 +90,13 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
     client.awaited = EVERYTHING
     client.logged = server.replicationLog.end
   }
-  reply.array(5)
+  reply.array(6)
   reply.bulkText(setId && `${setId}:${server.replicationLog.end}`)
   reply.integer(Number(isBelieved))
   reply.integer(Number(mayGoOn))
   reply.integer(Number(server.confirmation.commit.rule?.applies(client) ?? false))
   reply.bulkBytes(Buffer.concat(replies))
+  reply.integer(PROXY_VERSION)
   return null
 }
 

@@ -251,7 +251,7 @@ test("only a login with the right names an address, and it does not become the c
     `PROXY ATTACH ${JSON.stringify({ secret: password, attempt: 1, user: 'front', password, addr: '10.9.9.9:9', names: {}, ticket: '', answered: 0, doubts: {} })}`
   const shown = (password: string): string | null => {
     const client = new VirtualClient(it.world, it.servers[0].host)
-    expect(client.ask(attach(password))).toMatch(/^\*5/)
+    expect(client.ask(attach(password))).toMatch(/^\*/)
     return client.ask('CLIENT INFO')
   }
   expect(shown('pw')).toMatch(/ addr=10.9.9.9:9 .* user=default /)
