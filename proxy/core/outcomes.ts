@@ -1,4 +1,4 @@
-/** What a session asks the next server about its requests in flight, and what it concludes from the answer. */
+/** What a session asks the next server about its requests in flight, and what follows from the answer. */
 import type { Attachment } from '../../shared/resp/proxy-protocol.ts'
 import type { Requests } from './requests.ts'
 import type { Welcome } from './upstream.ts'
