@@ -26,9 +26,9 @@ check: $(INSTALLED) ## types, format, lint and the style tests, in seconds
 	@$(LINT)
 	@$(BIN)/vitest run --project style
 
-test: $(INSTALLED) ## the checks and tests, with the real servers to compare with; SUITE=long runs the rest, SUITE=changed [SINCE=main] what a change touches
-	@.ci/prepare $(SUITE)
-	@$(if $(filter long,$(SUITE)),,$(LINT))
+test: $(INSTALLED) ## the checks and tests, with the real servers to compare with; SUITE=long runs the rest, SUITE=changed [SINCE=main] what a change touches, SUITE=rules [RULE=quorum] switches each safety rule off
+	@$(if $(filter rules,$(SUITE)),,.ci/prepare $(SUITE))
+	@$(if $(filter long rules,$(SUITE)),,$(LINT))
 	@$(BIN)/node .ci/test.ts "$(SUITE)" "$(SINCE)"
 
 dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file each

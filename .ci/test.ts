@@ -70,7 +70,8 @@ function passesOfSuite(): Pass[] {
   if (suite === '') return shortPasses(map.tests)
   if (suite === 'long') return longPasses(map.tests)
   if (suite === 'changed') return changedPasses()
-  refuse('SUITE must be long or changed, or not set.')
+  if (suite === 'rules') return longPasses(['test/simulation/rules.long.test.ts'])
+  refuse('SUITE must be long, changed or rules, or not set.')
 }
 
 const passes = passesOfSuite()
@@ -90,7 +91,10 @@ async function runAll(kind: 'waiting' | 'computing', place: Place, reporter: str
   }
 }
 
-await Promise.all([runAll('waiting', 'foreground', 'default'), runAll('computing', 'background', 'minimal')])
+await Promise.all([
+  runAll('waiting', 'foreground', 'default'),
+  runAll('computing', 'background', suite === 'rules' ? 'verbose' : 'minimal'),
+])
 
 const { passed, skipped, failures } = supervisor
 if (suite === '')

@@ -1,8 +1,8 @@
 /* The runs of clusters with quorum writes notice nodes that break the promise. */
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import type { Node } from '../../../server/node/create-node.ts'
-import { SWITCHES } from '../quorum/rules.ts'
 import { breaks, runPlan } from '../scenarios/run-plan.ts'
+import { breaksWithout } from '../without-rule.ts'
 import type { ShardPlan } from './plan.ts'
 
 const setup = {
@@ -23,9 +23,9 @@ function planOf(seed: number): ShardPlan {
 }
 
 test('a leader that confirms writes alone loses some', async () => {
-  onTestFinished(SWITCHES['a write is confirmed when a majority has it']!())
+  const rule = 'quorum: a write is confirmed when a majority has it'
   const seeds = Array.from({ length: 20 }, (_, n) => n + 1)
-  expect(await breaks(seeds.map(planOf), ['lost'])).toBe(true)
+  expect(await breaksWithout(rule, seeds.map(planOf), ['lost'])).toBe(true)
 })
 
 test('a run goes on after the loss of a majority, which excuses no write that a member has kept', async () => {

@@ -56,11 +56,51 @@ export class Trio {
     }
   }
 
-  /** Cuts a server off from the other servers; clients still reach it. */
-  isolate(server: Machine): void {
-    for (const { host } of this.servers.filter(other => other !== server)) {
-      this.world.network.cut(server.host, host)
-      this.world.network.cut(host, server.host)
+  untilLogged(server: Machine, text: string): void {
+    this.world.runUntil(() => server.log.some(line => line.includes(text)))
+  }
+
+  /** Acts once, just after the event in which that server logs the text. */
+  when({ host }: Machine, text: string, act: () => void): void {
+    const { onNote, time } = this.world
+    const hear = (who: string, line: string): void => {
+      if (who === host && line.includes(text) && onNote.delete(hear)) time.after(0, act)
     }
+    onNote.add(hear)
+  }
+
+  /** Waits until a server leads. */
+  leader(): Machine {
+    const leads = ({ isReady, node }: Machine): boolean => isReady && node.quorum.state === 'leader'
+    this.world.runUntil(() => this.servers.some(leads))
+    return this.servers.find(leads)!
+  }
+
+  elect(server: Machine): void {
+    this.ask(server, 'REPLICAOF NO ONE')
+    this.until(server, 'state', 'leader')
+  }
+
+  /** Kills a server, and returns when it has loaded its data again. */
+  restart(server: Machine): void {
+    server.kill()
+    server.boot()
+    this.world.runUntil(() => server.isReady)
+  }
+
+  /** Resets the connections of a server, so that what is under way never arrives. */
+  reset({ host }: Machine): void {
+    for (const socket of [...this.world.network.sockets]) if (socket.life.host === host) socket.reset()
+  }
+
+  /** Cuts these servers off from the other servers; clients still reach them. */
+  isolate(...side: Machine[]): void {
+    for (const other of this.servers.filter(each => !side.includes(each)))
+      for (const server of side) this.part(server, other)
+  }
+
+  part(one: Machine, other: Machine): void {
+    this.world.network.cut(one.host, other.host)
+    this.world.network.cut(other.host, one.host)
   }
 }

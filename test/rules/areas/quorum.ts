@@ -1,0 +1,119 @@
+/* The rules of docs/internals/quorum.md in their order, each followed by its further clauses. */
+import type { Edit, Rule } from '../rules.ts'
+
+const ADMISSION = 'server/quorum/admission.ts'
+const COMMIT = 'server/log/commit.ts'
+const DURABILITY = 'server/quorum/core/durability.ts'
+const ELECTION = 'server/quorum/core/election.ts'
+const FOLLOWER = 'server/quorum/core/follower.ts'
+const LEADER = 'server/quorum/core/leader.ts'
+const RECONFIGURATION = 'server/quorum/core/reconfiguration.ts'
+
+const LOST = /a confirmed write is lost/
+const DIRTY = /a client has seen a write that is undone/
+const STALE = /a read misses a confirmed write/
+
+function rule(name: string, fails: RegExp, ...off: Edit[]): Rule {
+  return { name, off, scenario: ['simulation/quorum/safety.test.ts', name], fails }
+}
+
+function waitsOnlyIf(condition: string): Edit {
+  return [ADMISSION, 'if (awaited > client.awaited)', `if (awaited > client.awaited && ${condition})`]
+}
+
+export const rules: Rule[] = [
+  rule('a write is confirmed when a majority has it', LOST, waitsOnlyIf('!(flags & flagBit.write)')),
+  rule('two of five are no majority', LOST, [
+    LEADER,
+    'reachedByMajority(this.set, this.confirmedBy)',
+    'this.set.members.map(({ id }) => this.confirmedBy(id)).sort((a, b) => b - a)[1] ?? -1',
+  ]),
+  rule('a read waits for what it shows', DIRTY, waitsOnlyIf('!(flags & flagBit.readonly)')),
+  rule('a replica holds its replies too', DIRTY, waitsOnlyIf('!this.replication.isReplica()')),
+  rule('a message waits for the end of the log', DIRTY, [
+    COMMIT,
+    'client.hasMessages && rule.applies(client)',
+    'false',
+  ]),
+  rule(
+    'a vote ends the old epoch',
+    LOST,
+    [
+      FOLLOWER,
+      "this.term = null this.promisedTo = candidate this.ctx.emit({ type: 'cutStream' })",
+      `this.promisedTo = candidate
+      if (candidate === this.ctx.state.id) { this.term = null; this.ctx.emit({ type: 'cutStream' }) }`,
+    ],
+    [DURABILITY, 'this.ctx.state.epoch === epoch &&', ''],
+  ),
+  rule('a vote outlasts a restart', LOST, [
+    'server/quorum/core/step.ts',
+    'ctx.state = event.state',
+    'ctx.state = { ...event.state, epoch: event.state.set?.epoch ?? 0 }',
+  ]),
+  rule(
+    'a voter follows no earlier leader',
+    LOST,
+    [FOLLOWER, 'set.epoch >= epoch &&', ''],
+    [FOLLOWER, 'if (!this.isIn(set, set.epoch)) return false', ''],
+    [DURABILITY, 'this.ctx.state.epoch === epoch &&', ''],
+  ),
+  rule(
+    'an epoch is promised to one candidate',
+    /the leaders of epoch 2/,
+    [FOLLOWER, '|| this.promisedTo !== from.id', ''],
+    [FOLLOWER, '&& this.promisedTo === from.id', ''],
+  ),
+  rule('the candidate gets the most advanced data', LOST, [
+    ELECTION,
+    'this.hasDataOf(voters.reduce(moreAdvanced)) &&',
+    '',
+  ]),
+  rule('a later epoch counts for more than a longer log', LOST, [
+    ELECTION,
+    'compareData(b.report, a.report) > 0',
+    'b.report.offset > a.report.offset',
+  ]),
+  rule("data has an epoch only with that epoch's first entry", LOST, [
+    FOLLOWER,
+    'if (fresh) this.enter(beat)',
+    'if (fresh) { this.enter(beat); if (ctx.state.intact) ctx.save({ dataEpoch: set.epoch }) }',
+  ]),
+  rule('a member that may have lost writes does not vote', LOST, [
+    DURABILITY,
+    '&& this.survived(ctx.state, started)',
+    '',
+  ]),
+  rule(
+    'a majority agrees to each change of the set',
+    LOST,
+    [RECONFIGURATION, '!leader.hasLease ||', ''],
+    [RECONFIGURATION, 'this.mayChangeMembers() ?', 'true ?'],
+    // These two only let it happen within the short partitions of random runs.
+    [RECONFIGURATION, 'GONE_LEASES * set.leaseMs', 'set.leaseMs / 2'],
+    [RECONFIGURATION, 'members.length > least', 'true'],
+  ),
+  rule('a new leader waits for the end of the old lease', STALE, [
+    ELECTION,
+    '&& this.leaseIsOver(promised)',
+    '',
+  ]),
+  rule('a member that has restarted assumes a whole lease', STALE, [
+    FOLLOWER,
+    'until: this.ctx.now + set.leaseMs, connection: -1',
+    'until: 0, connection: -1',
+  ]),
+  rule('a refused connection alone ends no lease', STALE, [ELECTION, 'return holderGone &&', 'return']),
+  rule('a grant ends with its connection', STALE, [LEADER, 'contact.grantedUntil = 0', '']),
+  rule('a primary without a lease does not reply', STALE, [
+    ADMISSION,
+    'this.now() < this.facts.leaseUntil()',
+    'true',
+  ]),
+  rule('the lease is checked again when a reply leaves', STALE, [COMMIT, '|| !rule.mayReply() ?', '?']),
+  rule('a write that is not confirmed in time gets no reply', LOST, [
+    COMMIT,
+    'giveUp(): number {',
+    'giveUp(): number { this.pass(this.waiting, 0)',
+  ]),
+]
