@@ -27,7 +27,7 @@ export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['cluster-quorum', seed => withSlowFiles(withDisks(withDocuments(withLongCommands(shardPlanOf(seed)))))],
   ['backup', backupPlanOf],
   ['busy', busyPlanOf],
-  ['proxy', seed => ({ ...withLongCommands(quorumPlanOf(seed)), proxies: true })],
+  ['proxy', seed => ({ ...withSlowFiles(withDisks(withLongCommands(quorumPlanOf(seed)))), proxies: true })],
   ['damage', seed => damagePlanOf(seed, 'sentinels')],
   ['cluster-damage', seed => damagePlanOf(seed, 'cluster')],
 ])
