@@ -7,8 +7,8 @@ import type { ServerContext } from '../../engine/context.ts'
 import type { Slice } from '../../values/slice.ts'
 import type { Values } from '../../values/values.ts'
 import { Places } from './places.ts'
-import { readCursor, shownCursor } from './scan-cursor.ts'
-import { gatherScan, matchesScan, readScanOptions, type ScanOptions } from './scan-options.ts'
+import { gatherScan, readCursor } from './scan-cursor.ts'
+import { matchesScan, readScanOptions, type ScanOptions } from './scan-options.ts'
 
 /** What the scan of a type of collection needs; one collection is open at a time. */
 export interface ScanKind {
@@ -48,7 +48,7 @@ export function scanCollection(
   const found = new Places()
   let next = 0
   if (large) {
-    next = gatherScan(cursor, options.count, found, (at, emit) => kind.scan(values, at, emit))
+    next = gatherScan(ctx, cursor, options.count, found, (at, emit) => kind.scan(values, at, emit))
     let kept = 0
     for (let i = 0; i < found.count; i++) {
       const ref = found.fetch(arena, i)
@@ -77,6 +77,6 @@ function isShown(ctx: ServerContext, args: Args, kind: ScanKind, { pattern }: Sc
 
 function replyHead({ reply }: ServerContext, cursor: number, words: number): void {
   reply.array(2)
-  reply.bulkInteger(shownCursor(cursor))
+  reply.bulkInteger(cursor)
   reply.array(words)
 }

@@ -1,11 +1,10 @@
-/** What SCAN, SSCAN, HSCAN and ZSCAN share: the options, the steps, the pattern. */
+/** What SCAN, SSCAN, HSCAN and ZSCAN share: the options and the pattern. */
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { globAll, matchGlob } from '../../../shared/bytes/glob.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { typeNames } from '../../rdb/types/all.ts'
-import type { Places } from './places.ts'
 
 const TYPE_WORDS = typeNames.map(name => upperCase(name))
 
@@ -53,24 +52,6 @@ export function readScanOptions(
 function refuse(ctx: ServerContext, error: string): null {
   ctx.reply.error(error)
   return null
-}
-
-/**
- * Steps through a table until `count` elements are collected, or as many steps were made as Redis would make:
- * ten per wanted element. Returns the next cursor.
- */
-export function gatherScan(
-  cursor: number,
-  count: number,
-  found: Places,
-  step: (cursor: number, emit: (place: number) => void) => number,
-): number {
-  const emit = (place: number): void => found.add(place)
-  let next = cursor
-  let steps = count * 10
-  do next = step(next, emit)
-  while (next !== 0 && --steps > 0 && found.count < count)
-  return next
 }
 
 /** Whether an element matches the pattern in the options. */

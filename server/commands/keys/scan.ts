@@ -7,8 +7,8 @@ import { hasPassed } from '../../values/has-passed.ts'
 import { type } from '../../values/type-numbers.ts'
 import { replyKeys } from './keys.ts'
 import { Places } from './places.ts'
-import { readCursor, shownCursor } from './scan-cursor.ts'
-import { gatherScan, readScanOptions } from './scan-options.ts'
+import { gatherScan, readCursor } from './scan-cursor.ts'
+import { readScanOptions } from './scan-options.ts'
 
 export const scan = command<ServerContext>({
   name: 'SCAN',
@@ -26,12 +26,19 @@ export const scan = command<ServerContext>({
     const { db, reply } = ctx
     const { records } = db
     const { arena, state } = ctx.server.keyspace
-    const cursor = readCursor(ctx, args, 1, state.bySlot)
+    const cursor = readCursor(ctx, args, 1)
     if (cursor < 0) return
     const options = readScanOptions(ctx, args, 2, 'TYPE')
     if (options === null) return
     const found = new Places()
-    const next = gatherScan(cursor, options.count, found, (at, emit) => db.table.scan(at, emit))
+    const next = gatherScan(
+      ctx,
+      cursor,
+      options.count,
+      found,
+      (at, emit) => db.table.scan(at, emit),
+      state.bySlot,
+    )
     const expired: number[] = []
     const { pattern } = options
     const off = args.off[pattern]!
@@ -49,7 +56,7 @@ export const scan = command<ServerContext>({
     }
     found.count = kept
     reply.array(2)
-    reply.bulkInteger(shownCursor(next, state.bySlot))
+    reply.bulkInteger(next)
     replyKeys(ctx, found)
     if (state.deletesExpired) for (const ref of expired) db.dropExpired(ref)
   },

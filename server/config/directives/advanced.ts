@@ -77,7 +77,7 @@ export const advanced = [
     kind: text(),
     default: '',
     flags: ['immutable'],
-    ignored: 'each process draws its own seed, so a SCAN cursor is valid only on the server that gave it',
+    ignored: 'each process draws its own seed, and a SCAN begins again on another server',
   }),
   directive({
     name: 'lazyexpire-nested-arbitrary-keys',

@@ -12,8 +12,7 @@ import type { ServerContext } from '../../../engine/context.ts'
 import { BigKeys } from '../../../info/big-keys.ts'
 import type { Records } from '../../../keyspace/records.ts'
 import { Places } from '../../keys/places.ts'
-import { readCursor, shownCursor } from '../../keys/scan-cursor.ts'
-import { gatherScan } from '../../keys/scan-options.ts'
+import { gatherScan, readCursor } from '../../keys/scan-cursor.ts'
 
 const STEP_KEYS = 250
 const BIGGEST = 10
@@ -44,10 +43,12 @@ export const memoryScan = command<ServerContext>({
       return reply.error('NOPERM MEMORY SCAN needs read access to all keys')
     const db = databases[args.integer(2)]
     if (db === undefined) return reply.error(errors.dbIndex)
-    const cursor = readCursor(ctx, args, 3, state.bySlot)
+    const cursor = readCursor(ctx, args, 3)
     if (cursor < 0) return
+    // To begin again would count keys twice.
+    if (cursor > 0 && state.cursors.positionOf(cursor) === 0) return reply.error(errors.invalidCursor)
     const refs = new Places()
-    const next = gatherScan(cursor, STEP_KEYS, refs, (at, emit) => db.table.scan(at, emit))
+    const next = gatherScan(ctx, cursor, STEP_KEYS, refs, (at, emit) => db.table.scan(at, emit), state.bySlot)
     const biggest = new BigKeys(server, BIGGEST)
     const prefixes = new Map<string, Prefix>()
     let total = 0
@@ -62,7 +63,7 @@ export const memoryScan = command<ServerContext>({
     }
     const keys = biggest.found.map(({ key, type, bytes }) => [key, type, bytes])
     const sums = [...prefixes.values()].sort((a, b) => b[2] - a[2]).slice(0, PREFIXES)
-    write(reply, [String(shownCursor(next, state.bySlot)), refs.count, total, keys, sums])
+    write(reply, [String(next), refs.count, total, keys, sums])
   },
 })
 
