@@ -304,7 +304,7 @@ export function startRedis(options: ProcessOptions = {}): Promise<ServerProcess>
 }
 
 export function startServer(maker: Maker, options: ProcessOptions = {}): Promise<ServerProcess> {
-  return launch(maker === 'holdfast' ? subject : maker, false, options)
+  return maker === 'holdfast' ? startHoldfast(options) : launch(maker, false, options)
 }
 
 /** @param options.config usually contains the `sentinel monitor` lines; the sentinel rewrites this file */
