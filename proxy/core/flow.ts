@@ -1,5 +1,7 @@
 /** Moves one session's bytes to its two peers, and stops reading either while the other falls behind. */
+import { assert } from '../../shared/bytes/assert.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
+import { RECORDED_REPLY_MAX } from '../../shared/resp/proxy-protocol.ts'
 import type { Replies } from './replies.ts'
 import type { Requests } from './requests.ts'
 import type { Upstream } from './upstream.ts'
@@ -8,26 +10,55 @@ import type { Upstream } from './upstream.ts'
 export const WINDOW: number = 256 * 1024
 /** To keep fewer bytes of replies costs a server less than to read an acknowledgement. */
 const ACK_BYTES = 64
+/** So many are acknowledged even without a request: within a second, and at once. */
+const IDLE_ACK_BYTES = 4096
+const PROMPT_ACK_BYTES = 1 << 20
+/** While all sessions together have more bytes of replies, one beyond `WINDOW` is passed on as it comes. */
+const BUFFERED_MAX = 256 << 20
+
+/** The bytes of replies in the sessions that have more than `WINDOW`. */
+export interface Buffered {
+  bytes: number
+}
 
 export class Flow {
   /** What has arrived since the server was last told so. */
   unackedBytes = 0
   private isClientPaused = false
   private pausedServer: Upstream | null = null
+  /** Our share of `buffered`. */
+  private counted = 0
+  /** The replies at the last `tick`, if others were due then; and whether bytes have gone since. */
+  private stalledAt = -1
+  private hasSent = false
+  private readonly buffered: Buffered
   private readonly client: Transport
   private readonly requests: Requests
   private readonly replies: Replies
 
-  constructor(client: Transport, requests: Requests, replies: Replies) {
+  constructor(client: Transport, requests: Requests, replies: Replies, buffered: Buffered) {
+    this.buffered = buffered
     this.client = client
     this.requests = requests
     this.replies = replies
+  }
+
+  /** The most bytes of a reply that are held back until it is whole. */
+  get room(): number {
+    return this.buffered.bytes > BUFFERED_MAX ? WINDOW : RECORDED_REPLY_MAX
+  }
+
+  count(bytes: number = this.replies.bytes.length + this.client.pending()): void {
+    const counted = bytes > WINDOW ? bytes : 0
+    this.buffered.bytes += counted - this.counted
+    this.counted = counted
   }
 
   /** @param source null unless the session is live */
   toClient(source: Upstream | null): void {
     const { client } = this
     this.replies.sendTo(client)
+    this.count()
     if (source === null || source === this.pausedServer || client.pending() <= WINDOW) return
     const isAwaited = this.pausedServer !== null
     this.pausedServer = source
@@ -36,22 +67,60 @@ export class Flow {
     client.drained(() => {
       const paused = this.pausedServer!
       this.pausedServer = null
+      if (this.counted > 0) this.count()
       paused.pause(false)
     })
   }
 
-  toServer(upstream: Upstream, isRecorded: boolean): void {
-    const { requests } = this
+  /** Ends the records if the connection becomes opaque: the server would wait for acknowledgements. */
+  toServer(upstream: Upstream, outcomes: { ticket: string }): void {
+    const isRecorded = outcomes.ticket !== ''
+    const { replies, requests } = this
     const { transport } = upstream
-    const { buf, end } = requests.bytes
-    if (isRecorded && requests.isSentWhole && this.unackedBytes >= ACK_BYTES) {
+    const { buf, start, end } = requests.bytes
+    const from = end - requests.unsentBytes
+    const isAckDue = replies.isAckWanted || this.unackedBytes >= (from < end ? ACK_BYTES : PROMPT_ACK_BYTES)
+    const before = isRecorded && isAckDue ? requests.bytesBeforeGap : -1
+    assert(from >= start, 'unsent bytes are kept')
+    if (isRecorded && requests.bytesBeforeLastGap >= 0) {
+      const gap = from + requests.bytesBeforeLastGap
+      if (from < gap) transport.send(buf, from, gap)
+      upstream.ask([['PROXY', 'END']], buf.subarray(gap, end))
+      outcomes.ticket = ''
+    } else if (before >= 0) {
       this.unackedBytes = 0
-      upstream.sendWithAck(requests.answered, buf, end - requests.unsentBytes, end)
-    } else transport.send(buf, end - requests.unsentBytes, end)
+      replies.isAckWanted = false
+      if (before > 0) transport.send(buf, from, from + before)
+      upstream.sendWithAck(requests.answered, buf, from + before, end)
+    } else if (from < end) transport.send(buf, from, end)
+    if (from === end) return
     requests.markSent()
+    this.hasSent = true
     if (this.isClientPaused || transport.pending() <= WINDOW) return
     this.pauseClient(true)
     transport.drained(() => this.pauseClient(false))
+  }
+
+  /**
+   * Every second, while a server records. False if only a new connection can end its wait for an
+   * acknowledgement, because the client has stopped in the middle of a request.
+   */
+  tick(upstream: Upstream): boolean {
+    const { replies, requests } = this
+    const isWaiting = requests.sent > requests.answered
+    const isStalled = isWaiting && requests.answered === this.stalledAt
+    const hasStopped = isStalled && !this.hasSent
+    this.stalledAt = isWaiting ? requests.answered : -1
+    this.hasSent = false
+    if (!requests.isSentWhole) return !(hasStopped && replies.isAckWanted)
+    if (isStalled && this.pausedServer === upstream && upstream.version > 1) {
+      // The writes of a client that reads no replies must run all the same.
+      upstream.ask([['PROXY', 'GO']])
+    } else if (this.unackedBytes >= IDLE_ACK_BYTES && !isWaiting) {
+      this.unackedBytes = 0
+      upstream.ask([['PROXY', String(requests.answered)]])
+    }
+    return true
   }
 
   pauseClient(paused: boolean): void {

@@ -19,6 +19,7 @@ export class ProxyNode implements Hub {
   readonly stats: Stats = new Stats()
   readonly sentinels: Sentinels
   readonly reach: Reach
+  readonly buffered: Hub['buffered'] = { bytes: 0 }
   readonly usesTls: boolean
   readonly sessions: Set<Session> = new Set()
   /** Those that are not live. */

@@ -1,14 +1,15 @@
 /**
  * What a server sends for one client: tells replies from messages, matches them with the requests, and notes
- * what they have set. A reply goes to the client only when it is complete, unless it is large.
+ * what they have set. A reply goes to the client only when it is complete, unless there is no room.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
-import { FAREWELL, READS_AFTER, RECORDED_REPLY_MAX } from '../../shared/resp/proxy-protocol.ts'
+import { FAREWELL, READS_AFTER, WANTS_ACK } from '../../shared/resp/proxy-protocol.ts'
+import { ReplyFramer } from '../../shared/resp/reply-framer.ts'
 import type { ClientState } from './client-state.ts'
 import { type Notable, readsFromNow } from './notable.ts'
-import { ReplyFramer } from './reply-framer.ts'
 import type { Requests } from './requests.ts'
 
 const [ERROR, ARRAY, PUSH, AT] = Buffer.from('-*>@')
@@ -35,6 +36,8 @@ export class Replies {
   /** Whether EXEC has to refuse the open transaction, and the number of errors in it. */
   isDoomed = false
   private refusedInMulti = 0
+  /** The server waits to hear how many have arrived. */
+  isAckWanted = false
   /** The client has a part of a reply. */
   isTorn = false
   /** Counted from the first of `bytes`: what may leave, the start of the current value, what is scanned. */
@@ -55,7 +58,8 @@ export class Replies {
     this.state = state
   }
 
-  add(chunk: Uint8Array, n: number): Stop | null {
+  /** @param room the most bytes of an incomplete value that are held back */
+  add(chunk: Uint8Array, n: number, room: number = Number.POSITIVE_INFINITY): Stop | null {
     const { bytes, framer, requests } = this
     bytes.append(chunk, 0, n)
     while (this.scanned < bytes.length) {
@@ -71,7 +75,7 @@ export class Replies {
       this.ready = this.scanned
       this.isTorn = false
     }
-    if (this.head !== null || this.scanned - this.valueAt > RECORDED_REPLY_MAX) {
+    if (this.head !== null || this.scanned - this.valueAt > room) {
       this.head ??= this.text(HEAD_BYTES)
       this.isTorn = true
       this.ready = this.valueAt = this.scanned
@@ -139,6 +143,10 @@ export class Replies {
 
   private takeNote(): Stop | null {
     const line = this.text(this.scanned)
+    if (line === WANTS_ACK) {
+      this.isAckWanted = true
+      return this.remove()
+    }
     if (!line.startsWith(READS_AFTER)) return 'farewell'
     const { next } = this.requests
     if (next !== undefined) next.after = line.slice(READS_AFTER.length, -2).split(' ')
@@ -161,7 +169,7 @@ export class Replies {
   }
 
   private loseTrack(): null {
-    this.requests.opaqueFrom = 0
+    this.requests.loseTrack()
     return null
   }
 
@@ -199,11 +207,13 @@ export class Replies {
     this.valueAt = this.scanned = this.ready
     this.confirmed = this.awaitedOwn = 0
     this.own = []
+    this.isAckWanted = false
     this.framer = new ReplyFramer()
   }
 
   sendTo(client: Transport): void {
     const { bytes, ready } = this
+    assert(ready <= this.valueAt && this.scanned <= bytes.length, 'only what has been looked at leaves')
     if (ready === 0) return
     const isFree = client.send(bytes.buf, bytes.start, bytes.start + ready)
     bytes.drop(ready)

@@ -3,6 +3,7 @@
  * and as they come, so its limits and errors apply. A *place* is an offset into all that the client has sent.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { ANY_COMMAND, REPLICATES } from '../../shared/resp/proxy-protocol.ts'
@@ -14,7 +15,7 @@ import { type Kind, kindOf, type Notable } from './notable.ts'
  * Beyond this many bytes, what has been sent is not kept. To stop reading instead would hang a client that
  * writes its whole pipeline before it reads.
  */
-const KEPT_MAX = 16 << 20
+const KEPT_MAX = 64 << 20
 /** Beyond so many requests in flight, or bytes of notable ones, the connection becomes opaque. */
 const IN_FLIGHT_MAX = 1 << 20
 const NOTABLE_BYTES_MAX = 16 << 20
@@ -28,6 +29,8 @@ export class Requests {
   answered = 0
   /** The number of the first one whose replies cannot be told apart. */
   opaqueFrom: number = Number.POSITIVE_INFINITY
+  /** The last place between two requests that is known then; -1 if the bytes are no requests. */
+  private lastGapAt: number = Number.POSITIVE_INFINITY
   /** Whether that one begins replication. */
   isRaw = false
   /** The number of the open MULTI, after which they are kept; 0 without one. */
@@ -59,6 +62,18 @@ export class Requests {
     return this.keptAt + this.bytes.length - this.sentAt
   }
 
+  /** How many of those go before the proxy may say something itself; -1 if it may not yet. */
+  get bytesBeforeGap(): number {
+    if (this.isSentWhole) return 0
+    if (this.sent === this.count || this.sent + 1 >= this.opaqueFrom) return -1
+    return this.ends[(this.sent + 1) & (this.ends.length - 1)]! - this.sentAt
+  }
+
+  /** The same for its last chance to, on a connection that becomes opaque; else negative. */
+  get bytesBeforeLastGap(): number {
+    return this.lastGapAt === Number.POSITIVE_INFINITY ? -1 : this.lastGapAt - this.sentAt
+  }
+
   /** The first one without a reply, if it is notable. */
   get next(): Notable | undefined {
     return this.notables.size === 0 ? undefined : this.notables.get(this.answered + 1)
@@ -77,20 +92,30 @@ export class Requests {
     const { bytes, parser } = this
     bytes.append(chunk, 0, n)
     this.isWhole = false
-    if (this.count >= this.opaqueFrom) return
+    if (this.lastGapAt !== Number.POSITIVE_INFINITY) return
     const end = this.keptAt + bytes.length
     parser.feed(chunk, n)
-    while (this.count < this.opaqueFrom) {
+    while (this.lastGapAt === Number.POSITIVE_INFINITY) {
       const found = parser.next()
-      if (found === BAD) this.opaqueFrom = ++this.count
+      if (found === BAD) {
+        this.opaqueFrom = Math.min(this.opaqueFrom, ++this.count)
+        this.lastGapAt = -1
+      }
       if (found !== REQUEST) break
       if (this.count - this.answered === this.ends.length) this.grow()
       this.ends[++this.count & (this.ends.length - 1)] = end - parser.unparsed()
       const kind = kindOf(parser.args)
-      if (kind !== undefined) this.note(kind, parser.args)
+      if (kind !== undefined && this.opaqueFrom > 0) this.note(kind, parser.args)
+      if (this.count >= this.opaqueFrom) this.lastGapAt = end - parser.unparsed()
     }
     parser.retain()
     this.isWhole = parser.heldBytes() === 0
+  }
+
+  /** The replies can no longer be told apart. */
+  loseTrack(): void {
+    this.opaqueFrom = 0
+    if (this.isWhole) this.lastGapAt = Math.min(this.lastGapAt, this.keptAt + this.bytes.length)
   }
 
   private grow(): void {
@@ -98,7 +123,7 @@ export class Requests {
     ends.set(this.ends)
     ends.set(this.ends, this.ends.length)
     this.ends = ends
-    if (ends.length > IN_FLIGHT_MAX) this.opaqueFrom = this.count + 1
+    if (ends.length > IN_FLIGHT_MAX) this.opaqueFrom &&= this.count + 1
   }
 
   private note(kind: Kind, args: Args): void {
@@ -130,6 +155,7 @@ export class Requests {
   }
 
   answer(notable: Notable | undefined): void {
+    assert(this.answered < this.sent && this.sent <= this.count, 'a reply has a request that was sent')
     this.answeredAt = this.ends[++this.answered & (this.ends.length - 1)]!
     if (this.multi === 0) this.dropTo(this.answeredAt)
     if (notable === undefined) return
@@ -152,6 +178,7 @@ export class Requests {
 
   /** After `rewind`: the first one has been sent in other words. */
   skip(): void {
+    assert(this.sent === this.answered && this.sent < this.count, 'only the first request is reworded')
     this.sentAt = this.ends[++this.sent & (this.ends.length - 1)]!
   }
 
@@ -162,6 +189,7 @@ export class Requests {
 
   private between(from: number, to: number): Uint8Array {
     const { buf, start } = this.bytes
+    assert(this.keptAt <= from && from <= to, 'what is sent again has been kept')
     return buf.subarray(start + from - this.keptAt, start + to - this.keptAt)
   }
 

@@ -6,13 +6,14 @@
  * Every phase leads back to `parked` when the server is lost. The client's requests are sent only while it is
  * `live`, so a second failure during a resumption adds no doubt to that of the first.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import { type Attachment, PROXY_VERSION } from '../../shared/resp/proxy-protocol.ts'
 import { invalidation, NO_KEYS } from '../../shared/tracking/messages.ts'
 import type { Address } from '../config/directives.ts'
 import { ClientState } from './client-state.ts'
-import { Flow, WINDOW } from './flow.ts'
+import { type Buffered, Flow, WINDOW } from './flow.ts'
 import { Outcomes } from './outcomes.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Replies } from './replies.ts'
@@ -32,12 +33,23 @@ const BLANK_LINE = latin1Bytes('\r\n')
 export type Identity = Pick<Attachment, 'addr' | 'names' | 'isRemote' | 'lacksCertificate'>
 type Phase = 'parked' | 'attaching' | 'restoring' | 'requeueing' | 'restored' | 'live' | 'closed'
 
+const NEXT: Readonly<Record<Phase, readonly Phase[]>> = {
+  parked: ['attaching', 'closed'],
+  attaching: ['restoring', 'restored', 'parked', 'closed'],
+  restoring: ['requeueing', 'restored', 'parked', 'closed'],
+  requeueing: ['restored', 'parked', 'closed'],
+  restored: ['live', 'parked', 'closed'],
+  live: ['parked', 'closed'],
+  closed: [],
+}
+
 /** What a session needs of its proxy. */
 export interface Hub {
   readonly ports: ProxyPorts
   readonly stats: Stats
   readonly primary: Address | null
   readonly usesTls: boolean
+  readonly buffered: Buffered
   readonly reach: { isHeard: boolean }
   /** Monotonic ms. */
   now(): number
@@ -82,7 +94,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.identity = identity
     this.secret = hub.ports.random.hex(32)
     this.restoration = new Restoration(this.requests, this.replies, this.state, hub)
-    this.flow = new Flow(client, this.requests, this.replies)
+    this.flow = new Flow(client, this.requests, this.replies, hub.buffered)
     this.heldAt = hub.now()
   }
 
@@ -114,7 +126,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
 
   received(chunk: Uint8Array, n: number): void {
     const { replies, requests } = this
-    const stop = replies.add(chunk, n)
+    const stop = replies.add(chunk, n, this.flow.room)
     this.hub.reach.isHeard = true
     this.flow.unackedBytes += n
     if (stop === 'quit') return this.close('client')
@@ -142,10 +154,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.restoration.noteBlocking()
     if (this.replies.bytes.length > 0) flow.toClient(upstream)
     if (upstream?.address === this.hub.primary) {
-      if (requests.unsentBytes > 0) {
-        flow.toServer(upstream, outcomes.ticket !== '')
-        if (requests.sent >= requests.opaqueFrom) this.endRecords()
-      }
+      flow.toServer(upstream, outcomes)
       if (this.ending !== null) this.finish()
     } else if (requests.unsentBytes > WINDOW) flow.pauseClient(true)
   }
@@ -153,6 +162,11 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   // From one server to the next -----------------------------------------------------------------------------
 
   private enter(phase: Phase): void {
+    assert(NEXT[this.phase].includes(phase), 'a session goes through its phases in order')
+    assert(
+      (this.upstream === null) === (phase === 'parked' || phase === 'closed'),
+      'the others have a server',
+    )
     this.phase = phase
     this.phaseAt = this.hub.now()
     this.hub.changed(this)
@@ -263,6 +277,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
 
   /** Ends the phase `restored`. */
   goLive(): void {
+    assert(this.replies.awaitedOwn === 0, 'the replies to our own requests never reach a client')
     this.restoration.start(this.upstream!, this.outcomes.attempt > 1)
     if (this.wasLive) this.hub.stats.resumptions++
     this.wasLive = true
@@ -277,7 +292,10 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { requests } = this
     requests.bytes.shrink()
     this.replies.bytes.shrink()
+    this.flow.count()
     if (this.phase === 'live') {
+      if (this.outcomes.ticket !== '' && !this.flow.tick(this.upstream!))
+        return this.lost('a write has waited')
       if (!isAbandoned || !this.awaitsReply) return
       this.trouble = 'the primary is down or out of reach'
       this.upstream!.close(true)
@@ -344,6 +362,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (error !== undefined && !this.wasLive) client.send(latin1Bytes(`-${error}\r\n`), 0, error.length + 3)
     // Unread bytes would make the system reset the connection, and lose the last replies.
     this.flow.pauseClient(false)
+    this.flow.count(0)
     client.end()
     if (this.phase === 'live') this.endRecords()
     this.upstream?.close(this.phase !== 'live')

@@ -4,7 +4,7 @@ import { digits, writeInteger } from '../../shared/bytes/integer.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
-import { type Attachment, RECORDED_SESSION_MAX } from '../../shared/resp/proxy-protocol.ts'
+import { type Attachment, PROXY_VERSION, recoveredBytesMax } from '../../shared/resp/proxy-protocol.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { ReplyParser, ReplyProtocolError } from '../../shared/resp/reply-parser.ts'
 import { encodeRequest, type Words } from '../../shared/resp/request.ts'
@@ -48,6 +48,8 @@ export class Upstream {
   transport: Transport
   isOpen = false
   knowsProxies = true
+  /** That of its server's protocol, once it is attached. */
+  version = 0
   private isClosed = false
   private isAnonymous = false
   private isLoopback = false
@@ -68,7 +70,7 @@ export class Upstream {
   private dial(): Transport {
     const isCurrent = (): boolean => !this.isClosed && transport === this.transport
     this.parser = new ReplyParser(
-      { replyBytes: 2 * RECORDED_SESSION_MAX },
+      { replyBytes: 2 * recoveredBytesMax(PROXY_VERSION) },
       reply => isCurrent() && this.parser !== null && this.answered(reply),
     )
     const transport: Transport = this.ports.dial(
@@ -105,6 +107,7 @@ export class Upstream {
     this.parser = null
     if (Array.isArray(reply)) {
       const [ticket, isBelieved, mayGoOn, confirms, replies, version = 1] = reply
+      this.version = Number(version)
       return events.attached({
         ticket: String(ticket),
         isBelieved: isBelieved === 1,

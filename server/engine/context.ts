@@ -159,7 +159,7 @@ export class ServerContext<Parts extends object = object> implements CommandCont
 
   /** Whether a reply from the last looked-up collection could be sent in pieces, whatever its size. */
   mayPause(): boolean {
-    return this.root !== 0 && !this.inTransaction && !this.reply.muted
+    return this.root !== 0 && !this.inTransaction && !this.reply.muted && !this.client.link?.needsWholeReply
   }
 
   /** See `mayReplyInPieces`. */

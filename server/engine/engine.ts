@@ -87,7 +87,7 @@ export class Engine<Parts extends object = object> {
     this.keyWaits = new KeyWaits(server, this, this.waiting)
     this.postponed = new Postponed(server, this.waiting, (client, args) => this.retry(client, args))
     this.largeReplies = new LargeReplies(server, client => this.resume(client))
-    this.proxyLinks = new ProxyLinks(server, this.propagation, this.waiting)
+    this.proxyLinks = new ProxyLinks(this.ctx, this.propagation, this.waiting)
     this.nested = new Nested(this)
     this.gates = gates
     this.router = server.router
@@ -197,14 +197,16 @@ export class Engine<Parts extends object = object> {
     reply.resp3 = client.resp3
     let ahead = 0
     for (;;) {
-      if (ahead === 0) ahead = this.lookahead.look(parser, this.server.keyspace.databases[client.db]!)
-      ahead--
-      const found = parser.next()
-      if (found !== REQUEST) {
+      const held = client.link?.nextHeld() ?? null
+      if (held === null) {
+        if (ahead === 0) ahead = this.lookahead.look(parser, this.server.keyspace.databases[client.db]!)
+        ahead--
+        const found = parser.next()
+        if (found === BAD && client.link?.stopsHolding()) continue
         if (found === BAD) this.closing.protocolError(client)
-        break
+        if (found !== REQUEST) break
       }
-      this.execute(client, parser.args)
+      this.execute(client, held ?? parser.args)
       if (clients.own.length > 0) clients.settle()
       if (this.keyWaits.ready) this.keyWaits.serve()
       if ((client.state & STOP) !== 0) break
@@ -232,7 +234,7 @@ export class Engine<Parts extends object = object> {
         return
       }
     }
-    if ((state & proxied) !== 0 && client.link!.takes(args)) return
+    if ((state & proxied) !== 0 && client.link!.takes(args, entry)) return
     if (this.router !== null) nextRequest(client)
     if ((state & tracking) !== 0) this.server.tracking.begins(client)
     const request =
@@ -310,7 +312,8 @@ export class Engine<Parts extends object = object> {
     ctx.logged = null
     ctx.brief = (entry.flags & flagBit.fast) !== 0
     const before = reply.errors
-    const made = reply.made + reply.pos + clients.delivered
+    const written = reply.made + reply.pos
+    const made = written + clients.delivered
     client.lastCommand = entry
     this.timer.begin(entry)
     try {
@@ -320,7 +323,7 @@ export class Engine<Parts extends object = object> {
     } catch (error) {
       refuseExhausted(ctx, entry.flags, error, reply.made + reply.pos + clients.delivered === made)
     }
-    if ((client.state & (blocked | replying | tracking)) !== 0) {
+    if ((client.state & (blocked | replying | tracking | proxied)) !== 0) {
       if ((client.state & tracking) !== 0) this.server.tracking.read(client, entry, args)
       if ((client.state & blocked) !== 0) {
         this.timer.wait()
@@ -331,6 +334,7 @@ export class Engine<Parts extends object = object> {
       if ((client.state & replying) !== 0) {
         this.largeReplies.follow(client, this.observer.ofLargeReply(entry, client, args))
       }
+      client.link?.ran(entry, args, (reply.made + reply.pos - written) >>> 0)
     }
     const bytes = (reply.made + reply.pos + clients.delivered - made) >>> 0
     this.timer.end(entry, client, args, ctx.brief, bytes)

@@ -11,6 +11,7 @@ import type { Args } from '../../shared/resp/args.ts'
 import type { CallTimer } from './call-timer.ts'
 import type { ServerContext } from './context.ts'
 import type { Propagation } from './propagation.ts'
+import { Yields } from './proxied/yields.ts'
 import type { Server } from './server.ts'
 import { recycle } from './transaction.ts'
 
@@ -58,10 +59,12 @@ const REASONS = {
 }
 
 export class Nested {
+  readonly yields: Yields
   private readonly engine: NestingEngine
   private waiting: Transaction | null
 
   constructor(engine: NestingEngine) {
+    this.yields = new Yields(engine.ctx)
     this.engine = engine
     this.waiting = null
   }
@@ -150,7 +153,8 @@ export class Nested {
       if (client.has(MUTED) && !reply.muted) reply.mute()
       const refusal = client.has(clientState.limited) ? this.forbidden(client, entry, args) : null
       const before = reply.errors
-      if (refusal === null) engine.call(client, entry, args)
+      if (client.has(clientState.master) && this.yields.concerns(args)) this.runForYield(client, entry, args)
+      else if (refusal === null) engine.call(client, entry, args)
       else {
         reply.error(refusal)
         engine.server.stats.error(refusal)
@@ -167,6 +171,11 @@ export class Nested {
     }
     this.leave(frame)
     recycle(queue)
+  }
+
+  /** Apart, because a closure in that loop would allocate for every command. */
+  private runForYield(client: Client, entry: CommandEntry, args: Args): void {
+    this.yields.take(args, () => this.engine.call(client, entry, args))
   }
 
   /** The error if the client's user may no longer run the queued command, else null. */

@@ -7,18 +7,22 @@
  * proxy has acknowledged, the number of its first reply (0 ends the session), and the size of its replies,
  * which follow. A snapshot holds one record without replies.
  */
+
+import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { viewOf } from '../../shared/bytes/view.ts'
-import { RECORDED_SESSION_MAX } from '../../shared/resp/proxy-protocol.ts'
+import { ReplyParts } from './reply-parts.ts'
 
 export const SESSIONS_FIELD = 'holdfast-proxy'
 export const ID_BYTES = 12
 export const ITEM_BYTES: number = ID_BYTES + 28
 /** An item with this ID only says that the table is complete from its offset on. */
 export const NO_SESSION: string = '\0'.repeat(ID_BYTES)
-/** In place of the length of a reply that is not recorded. */
+/** In place of the length of a reply that is large (reply-parts.ts), or is not recorded. */
 export const MISSING = 0xffff
+/** The most bytes of the others that are kept for one session. */
+export const SMALL_REPLIES_MAX: number = 1 << 20
 
 const SESSIONS_MAX = 65_536
 const TABLE_BYTES_MAX = 64 << 20
@@ -35,9 +39,10 @@ export class Replies {
   /** Drops those up to a number, and the oldest ones beyond the limit. */
   trim(upTo: number): void {
     const { bytes } = this
-    if (upTo >= this.last) return this.restart(this.last)
-    for (; this.first <= upTo || bytes.length > RECORDED_SESSION_MAX; this.first++)
+    if (upTo >= this.last || this.first > this.last) return this.restart(this.last)
+    for (; this.first <= upTo || bytes.length > SMALL_REPLIES_MAX; this.first++)
       bytes.drop(sizeAt(bytes.buf, bytes.start))
+    assert(this.first <= this.last && bytes.length > 0, 'each number has a reply')
   }
 
   restart(last: number): void {
@@ -46,15 +51,17 @@ export class Replies {
     this.last = last
   }
 
-  /** Those after a number, up to the first that is missing. */
-  after(answered: number): Uint8Array[] {
+  /** Those after a number, up to the first that is missing here and that `large` does not find. */
+  after(answered: number, large: (number: number) => Uint8Array | null = () => null): Uint8Array[] {
     const { buf, start } = this.bytes
     const found: Uint8Array[] = []
     if (this.first > answered + 1) return found
     for (let n = this.first, at = start; n <= this.last; n++, at += sizeAt(buf, at)) {
       if (n <= answered) continue
-      if (buf.view.getUint16(at) === MISSING) break
-      found.push(buf.subarray(at + 2, at + sizeAt(buf, at)))
+      assert(at < this.bytes.end, 'each number has a reply')
+      const reply = buf.view.getUint16(at) === MISSING ? large(n) : buf.subarray(at + 2, at + sizeAt(buf, at))
+      if (reply === null) break
+      found.push(reply)
     }
     return found
   }
@@ -87,6 +94,7 @@ export class SessionTable {
   /** A session without an entry has no record after this offset. Before it, nothing is known. */
   completeFrom: number = Number.POSITIVE_INFINITY
   readonly entries: Map<string, Replies> = new Map()
+  readonly parts: ReplyParts = new ReplyParts()
   private bytes = 0
   /** The records of a transaction that has not ended. */
   private readonly staged = new ByteQueue()
@@ -95,6 +103,7 @@ export class SessionTable {
   replace(field = ''): void {
     this.completeFrom = Number.POSITIVE_INFINITY
     this.entries.clear()
+    this.parts.clear()
     this.bytes = 0
     this.discard()
     this.apply(Buffer.from(field, 'latin1'), 0, field.length)
@@ -112,6 +121,11 @@ export class SessionTable {
   /** For a reader of the log: a record counts only with the `commit` at the end of its transaction. */
   stage(record: Uint8Array): void {
     this.staged.append(record, 0, record.length)
+  }
+
+  /** The session of that transaction; '' if it has none. */
+  get stagedId(): string {
+    return this.staged.end < ITEM_BYTES ? '' : latin1(this.staged.buf, 0, ID_BYTES)
   }
 
   commit(): void {
@@ -135,11 +149,14 @@ export class SessionTable {
       const id = knownId ?? latin1(buf, at, ID_BYTES)
       const offset = view.getFloat64(at + ID_BYTES)
       const first = view.getFloat64(at + ID_BYTES + 16)
+      const acked = view.getFloat64(at + ID_BYTES + 8)
+      if (!Number.isSafeInteger(first) || !Number.isSafeInteger(acked)) return this.replace()
       let entry = this.entries.get(id)
       if (entry === undefined) this.entries.set(id, (entry = new Replies()))
       this.bytes -= entry.bytes.buf.length
       if (first !== entry.last + 1) entry.restart(first - 1)
-      entry.trim(view.getFloat64(at + ID_BYTES + 8))
+      entry.trim(acked)
+      if (this.parts.sessions.size > 0) this.parts.trim(id, first === 0 ? Number.POSITIVE_INFINITY : acked)
       entry.bytes.append(buf, start, end)
       entry.offset = offset
       for (at = start; at < end; at += sizeAt(buf, at)) entry.last++
@@ -149,6 +166,7 @@ export class SessionTable {
       else this.bytes += entry.bytes.buf.length
       if (offset < this.completeFrom) this.completeFrom = offset
     }
+    assert(this.entries.size > 0 || this.bytes === 0, 'the sum follows the entries')
     if (this.entries.size > SESSIONS_MAX || this.bytes > TABLE_BYTES_MAX) this.evict()
   }
 
@@ -163,6 +181,7 @@ export class SessionTable {
       this.bytes -= entry.bytes.buf.length
       entry.restart(entry.last)
       entry.bytes.renew()
+      this.parts.delete(id)
     }
   }
 }

@@ -12,8 +12,8 @@ export class Captured implements ReplySink, CommandReply {
   bytes: Uint8Array = this.buffer
   length = 0
   tookLong = false
-  private pieces: Uint8Array[] = []
-  private flushed = 0
+  flushed: Uint8Array[] = []
+  private flushedBytes = 0
 
   /** Takes what `work` writes to `reply`. */
   take(reply: ReplyWriter, resp3: boolean, work: () => void): this {
@@ -31,8 +31,8 @@ export class Captured implements ReplySink, CommandReply {
 
   /** See ReplySink. */
   flush(buf: Uint8Array, start: number, end: number): Uint8Array {
-    if (this.flushed <= REPLY_MAX) this.pieces.push(Buffer.from(buf.subarray(start, end)))
-    this.flushed += end - start
+    if (this.flushedBytes <= REPLY_MAX) this.flushed.push(Buffer.from(buf.subarray(start, end)))
+    this.flushedBytes += end - start
     return buf
   }
 
@@ -40,11 +40,11 @@ export class Captured implements ReplySink, CommandReply {
   end(rest: number): void {
     this.bytes = this.buffer
     this.length = rest
-    if (this.flushed === 0) return
+    if (this.flushedBytes === 0) return
     this.flush(this.buffer, 0, rest)
-    this.length = this.flushed <= REPLY_MAX ? this.flushed : -1
-    if (this.length >= 0) this.bytes = Buffer.concat(this.pieces)
-    this.pieces = []
-    this.flushed = 0
+    this.length = this.flushedBytes <= REPLY_MAX ? this.flushedBytes : -1
+    if (this.length >= 0) this.bytes = Buffer.concat(this.flushed)
+    this.flushed = []
+    this.flushedBytes = 0
   }
 }

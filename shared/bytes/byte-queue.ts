@@ -34,6 +34,11 @@ export class ByteQueue {
     if (this.start === this.end) this.start = this.end = 0
   }
 
+  dropLast(n: number): void {
+    this.end -= n
+    this.drop(0)
+  }
+
   /** Lets go of the buffer, which is too large or has a new owner. */
   renew(): void {
     this.moveTo(this.length === 0 ? EMPTY : viewedBuffer(this.length))

@@ -89,12 +89,20 @@ export type Queued = { entry: CommandEntry; args: Args }
 export interface ProxiedClient {
   /** Whether the proxy is on this machine, and its client too. */
   readonly isLocal: boolean
-  /** A request begins. True if it was the proxy's own, and is done with. */
-  takes(args: Args): boolean
+  /** Whether the running request's reply may not be made in pieces. */
+  readonly needsWholeReply: boolean
+  /** A request begins. True if it was the proxy's own, or is held for later. */
+  takes(args: Args, entry: CommandEntry | null): boolean
+  /** A held request that may run now. They come before those in the parser. */
+  nextHeld(): Args | null
+  /** No further request will come. Returns whether any were held. */
+  stopsHolding(): boolean
   /** Whether the request is left to the next primary, after this verdict of the checks. */
   turnsAway(verdict: string | { error: string }, isWaiting: boolean): boolean
   /** Its command is about to run. */
   runs(entry: CommandEntry): void
+  /** That command, or one inside it, has replied with so many bytes. Its change is not logged yet. */
+  ran(entry: CommandEntry, args: Args, size: number): void
   /** What the server writes between these two calls belongs to its reply. */
   beginPart(): void
   endPart(): void

@@ -4,9 +4,11 @@
 export const PROXY_VERSION = 2
 
 /** The largest reply that a primary records, and that a proxy holds back until it is complete. Bytes. */
-export const RECORDED_REPLY_MAX = 64_000
-/** The most bytes of replies that a server keeps for one session. */
-export const RECORDED_SESSION_MAX: number = 1 << 20
+export const RECORDED_REPLY_MAX: number = 32 << 20
+/** The most bytes of large replies in the answer to PROXY ATTACH, for a proxy of that version. */
+export function recoveredBytesMax(version: number): number {
+  return version === 1 ? 1_000_000 : 2 * RECORDED_REPLY_MAX
+}
 
 /** The argument of PROXY ATTACH, as JSON. Texts hold bytes, as Latin-1. */
 export interface Attachment {
@@ -38,6 +40,8 @@ export const ANY_COMMAND = '*'
 /** The last bytes of a server that has answered all that it has run, and serves the session no longer. */
 export const FAREWELL = '@holdfast-proxy moved\r\n'
 
+/** A line that is no reply: a write waits until the proxy says that it has all replies before this. */
+export const WANTS_ACK = '@ack\r\n'
 /** Begins a line that is no reply. It has the IDs after which a blocked XREAD reads, `$` resolved. */
 export const READS_AFTER = '@after '
 /** After these commands a server's bytes may not be RESP, so that such a line could not be found. */

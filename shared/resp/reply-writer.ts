@@ -22,6 +22,14 @@ export interface ReplySink {
    * to continue with: `buf` itself if it is free again.
    */
   flush(buf: Uint8Array, start: number, end: number): Uint8Array
+  /** What a sink that captures has got so far. */
+  readonly flushed?: readonly Uint8Array[]
+}
+
+/** Takes a copy of a reply. */
+export interface ReplyTap {
+  /** The buffer is about to be emptied. */
+  spills(buf: Uint8Array, end: number): void
 }
 
 /**
@@ -58,6 +66,7 @@ class Aside {
   mutedAt = -1
   resp3 = false
   sink: ReplySink | null = null
+  tap: ReplyTap | null = null
 }
 
 /** The reply buffer of the connection whose requests are running. */
@@ -78,6 +87,7 @@ export class ReplyWriter {
    * in the meantime.
    */
   made: number
+  tap: ReplyTap | null
   private sink: ReplySink
   /** The state that `capture` has saved. */
   private aside: Aside | null
@@ -91,6 +101,7 @@ export class ReplyWriter {
     this.errors = 0
     this.lastError = ''
     this.made = 0
+    this.tap = null
     this.sink = sink
     this.aside = null
   }
@@ -109,12 +120,19 @@ export class ReplyWriter {
     aside.mutedAt = this.mutedAt
     aside.resp3 = this.resp3
     aside.sink = this.sink
+    aside.tap = this.tap
+    this.tap = null
     this.buf = buf
     this.pos = 0
     this.start = 0
     this.mutedAt = -1
     this.resp3 = resp3
     this.sink = sink
+  }
+
+  /** A copy of what has been captured so far. */
+  captured(): Uint8Array {
+    return Buffer.concat([...(this.sink.flushed ?? []), this.buf.subarray(0, this.pos)])
   }
 
   /** Returns to the client's own replies. Returns how many bytes of the captured ones are in the buffer. */
@@ -127,6 +145,7 @@ export class ReplyWriter {
     this.mutedAt = aside.mutedAt
     this.resp3 = aside.resp3
     this.sink = aside.sink!
+    this.tap = aside.tap
     return pos
   }
 
@@ -138,6 +157,7 @@ export class ReplyWriter {
   /** Sends the contents of the buffer. */
   spill(): void {
     const end = this.mutedAt >= 0 ? this.mutedAt : this.pos
+    this.tap?.spills(this.buf, end)
     this.buf = this.sink.flush(this.buf, this.start, end)
     this.made = (this.made + this.pos) | 0
     this.pos = 0

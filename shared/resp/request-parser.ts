@@ -150,7 +150,7 @@ export class RequestParser {
 
   /**
    * Continues to parse: returns REQUEST (see `args`), MORE (needs another chunk) or BAD (see `error`; the
-   * connection must be closed).
+   * connection must be closed, and a further call says the same).
    */
   next(): number {
     const args = this.args
@@ -343,6 +343,7 @@ export class RequestParser {
     if (!this.plainWords(from, stop)) {
       const words = splitArgs(latin1(this.buf, from, stop - from))
       if (words === null) {
+        this.pos = from
         this.bad('unbalanced quotes in request')
         return BAD
       }

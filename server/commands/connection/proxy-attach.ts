@@ -7,10 +7,18 @@ import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { ANY_COMMAND, type Attachment, PROXY_VERSION } from '../../../shared/resp/proxy-protocol.ts'
-import { MAY_LOG, ProxyLink } from '../../engine/proxied/proxy-link.ts'
+import {
+  ANY_COMMAND,
+  type Attachment,
+  PROXY_VERSION,
+  recoveredBytesMax,
+} from '../../../shared/resp/proxy-protocol.ts'
+import { ProxyLink } from '../../engine/proxied/proxy-link.ts'
+import { MAY_LOG } from '../../engine/proxied/recorder.ts'
 import { EVERYTHING } from '../../log/commit.ts'
-import { ID_BYTES } from '../../log/session-table.ts'
+import { followRecipe } from '../../log/recipe.ts'
+import { PART } from '../../log/reply-parts.ts'
+import { ID_BYTES, type SessionTable } from '../../log/session-table.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const ATTACHMENT_MAX = 16_384
@@ -112,7 +120,7 @@ function recover(
   const wasRecorded = setId !== '' && ticketSet === setId && hasDoubts(wish)
   const entry = wasRecorded ? entries.get(id) : undefined
   const isKnown = entry !== undefined || (wasRecorded && completeFrom <= Number(ticketOffset))
-  const replies = entry?.after(wish.answered) ?? []
+  const replies = entry?.after(wish.answered, largeReplies(server.sessionTable, id, wish)) ?? []
   const settled = wish.answered + replies.length
   const isHarmless = ([name, last]: [string, number]): boolean => {
     const [container, sub = ''] = name.split('|')
@@ -123,6 +131,29 @@ function recover(
       : mayRepeat(found.subcommands?.get(sub) ?? found, isKnown)
   }
   return [settled >= (entry?.last ?? 0) && Object.entries(wish.doubts).every(isHarmless), replies]
+}
+
+/** Makes a session's large replies by their numbers, as far as the proxy can take them. */
+function largeReplies(
+  { parts }: SessionTable,
+  id: string,
+  { version }: Attachment,
+): (n: number) => Uint8Array | null {
+  const byNumber = parts.of(id)
+  let room = recoveredBytesMax(version)
+  return number => {
+    const own = byNumber.get(number) ?? []
+    const recipe = own.pop()
+    const reply =
+      recipe?.kind === PART.recipe
+        ? followRecipe(
+            recipe.body,
+            own.map(({ body }) => body),
+          )
+        : null
+    room -= reply?.length ?? 0
+    return room < 0 ? null : reply
+  }
 }
 
 /** `isKnown`: that the request has left nothing in the log. */

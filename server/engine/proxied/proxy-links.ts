@@ -1,13 +1,15 @@
 /** The connections of proxies on this server, and the records that they add to the log. */
 
+import { assert } from '../../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import { digits, writeInteger } from '../../../shared/bytes/integer.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import type { ProxiedClient } from '../../../shared/client/client.ts'
 import { PREFIXES } from '../../log/control-records.ts'
-import { addItem, ITEM_BYTES, NO_SESSION, type Replies } from '../../log/session-table.ts'
+import { addItem, ITEM_BYTES, NO_SESSION, Replies } from '../../log/session-table.ts'
 import { mayAppend } from '../admission/may-append.ts'
+import type { ServerContext } from '../context.ts'
 import type { Propagation } from '../propagation.ts'
 import type { Server } from '../server.ts'
 import type { Waiting } from '../waiting/waiting.ts'
@@ -15,6 +17,9 @@ import type { Waiting } from '../waiting/waiting.ts'
 const BEFORE_LENGTH = withView(latin1Bytes('*2\r\n$4\r\nPING\r\n$'))
 const AFTER_LENGTH = withView(latin1Bytes(`\r\n${PREFIXES.proxy}`))
 const KILLED_MAX = 65_536
+const TIDY_MS = 1000
+/** A session whose large replies take so much memory gets a record for no other purpose than to free it. */
+const RELEASED_MIN = 16 * 1024
 
 /** Who leads: the IDs of the sync set ('' unless one governs) and of this epoch's history. */
 interface Reign {
@@ -26,6 +31,7 @@ interface Link extends ProxiedClient {
   readonly attempt: number
   isStale(): boolean
   dismiss(): void
+  tidy(): void
   /** Nothing more of it runs. */
   fence(): void
 }
@@ -33,6 +39,7 @@ interface Link extends ProxiedClient {
 export class ProxyLinks {
   /** Set by `createNode`. */
   reign!: Reign
+  readonly ctx: ServerContext
   readonly server: Server
   readonly propagation: Propagation
   readonly waiting: Waiting
@@ -43,19 +50,39 @@ export class ProxyLinks {
   private readonly record = new ByteQueue()
   private announcedIn = ''
   private checkedIn = ''
+  /** When `cron` last let the links tidy up, and the end of the log then. */
+  private tidiedAt = 0
+  private tidiedTo = 0
 
-  constructor(server: Server, propagation: Propagation, waiting: Waiting) {
-    this.server = server
+  constructor(ctx: ServerContext, propagation: Propagation, waiting: Waiting) {
+    this.ctx = ctx
+    this.server = ctx.server
     this.propagation = propagation
     this.waiting = waiting
   }
 
-  /** Lets blocked connections, too, begin to record when quorum writes do. */
   cron(): void {
+    const { busy, keyspace, replicationLog } = this.server
     const setId = this.reign.setId()
-    if (setId === this.checkedIn || this.server.busy !== null) return
+    if (busy !== null) return
+    // Blocked connections, too, begin to record when quorum writes do.
+    if (setId !== this.checkedIn) for (const link of this.open.values()) if (link.isStale()) link.dismiss()
     this.checkedIn = setId
-    for (const link of this.open.values()) if (link.isStale()) link.dismiss()
+    if (keyspace.state.steadyNow - this.tidiedAt < TIDY_MS) return
+    for (const link of this.open.values()) link.tidy()
+    this.tidiedAt = keyspace.state.steadyNow
+    this.tidiedTo = replicationLog.end
+  }
+
+  /** Frees the large replies of a session that has gone quiet, on all members. */
+  release(id: string, acked: number): void {
+    const { entries, parts } = this.server.sessionTable
+    if ((parts.sessions.get(id)?.buf.length ?? 0) < RELEASED_MIN) return
+    const entry = entries.get(id)
+    if (entry === undefined || acked < entry.last || entry.offset > this.tidiedTo) return
+    const none = new Replies()
+    none.restart(entry.last)
+    this.logAlone(id, none)
   }
 
   noteKilled(id: string): void {
@@ -67,19 +94,19 @@ export class ProxyLinks {
   announce(): void {
     const historyId = this.reign.historyId()
     const isDue = historyId !== this.announcedIn || !Number.isFinite(this.server.sessionTable.completeFrom)
-    if (isDue && this.logEnd(NO_SESSION)) this.announcedIn = historyId
+    if (isDue && this.logAlone(NO_SESSION)) this.announcedIn = historyId
   }
 
   /** The session's entry is no longer needed. */
   end(id: string): void {
-    if (this.server.sessionTable.entries.has(id)) this.logEnd(id)
+    if (this.server.sessionTable.entries.has(id)) this.logAlone(id)
   }
 
-  private logEnd(id: string): boolean {
+  private logAlone(id: string, replies: Replies | null = null): boolean {
     const { server, propagation } = this
     if (!mayAppend(server) || !server.replicationLog.active || propagation.inTransaction) return false
     const { end } = server.replicationLog
-    this.log(id, 0, null, 0)
+    this.log(id, replies?.last ?? 0, replies, 0)
     server.replicationLog.pass(end)
     propagation.wake()
     return true
@@ -89,6 +116,7 @@ export class ProxyLinks {
   log(id: string, acked: number, replies: Replies | null, size: number): void {
     const { record } = this
     const { replicationLog, sessionTable } = this.server
+    assert(size === 0 || this.propagation.inTransaction, 'replies are one transaction with their writes')
     const length = PREFIXES.proxy.length + ITEM_BYTES + size
     record.append(BEFORE_LENGTH, 0, BEFORE_LENGTH.length)
     const lengthAt = record.extend(digits(length))

@@ -346,13 +346,16 @@ export class AofLoader implements EntryTaker {
 
   private apply(entry: CommandEntry, args: Args): void {
     const { client, engine } = this
-    if (!changes(entry)) return
+    const { yields } = engine.nested
+    const isSource = yields.concerns(args)
+    if (!changes(entry) && !isSource) return
     const { reply } = engine.server
     const { databases } = engine.server.keyspace
     const before = reply.errors
     reply.mute()
     try {
-      engine.apply(client, entry, args)
+      if (isSource) yields.take(args, engine.apply.bind(engine, client, entry, args))
+      else engine.apply(client, entry, args)
     } finally {
       reply.unmute()
     }

@@ -14,6 +14,8 @@ const SHA = createHash('sha1').update(SCRIPT).digest('hex')
 /** A direct client gets these too, from a primary without memory or disk. */
 const REFUSAL = /^-(OOM|MISCONF|EXECABORT)/
 const IN_FLIGHT_MAX = 12
+/** The lengths of elements and texts. Replies of the last two are not logged as they are. */
+const LENGTHS = [1, 1, 1, 1, 300, 700]
 
 /** A request, and its reply if it is not refused. */
 type Step = readonly [line: string, expected: () => string]
@@ -31,7 +33,8 @@ export class Application {
   isStopping = false
   private counter = 0
   private pushes = 0
-  private readonly pushed: number[] = []
+  private text = '$-1'
+  private readonly pushed: string[] = []
   private readonly popped: string[] = []
   private hasScript = false
   private readonly planned: Step[] = []
@@ -122,17 +125,22 @@ export class Application {
   }
 
   private read(): Step {
-    return [
-      `GET ${this.name}`,
-      () => (this.counter === 0 ? '$-1' : `$${`${this.counter}`.length}\r\n${this.counter}`),
-    ]
+    return [`GET ${this.name}`, () => (this.counter === 0 ? '$-1' : bulk(`${this.counter}`))]
   }
 
   private plan(): Step[] {
     const { name } = this
     const add = (n: number): string => `:${(this.counter += n)}`
     const queued: Step = [`INCR ${name}`, () => '+QUEUED']
-    const element = this.pushes++
+    const element = `${this.pushes++}`.padEnd(this.world.random.pick(LENGTHS), '.')
+    const replaced = (): string => {
+      const old = this.text
+      this.text = bulk(element)
+      return old
+    }
+    // No replica can make this reply, so a write waits for it.
+    if (this.pushes % 64 === 0)
+      return [["EVAL_RO return(string.rep('x',9000)) 0", () => bulk('x'.repeat(9000))]]
     const pushed = (): string => {
       this.pushed.push(element)
       return ':'
@@ -144,6 +152,10 @@ export class Application {
     return this.world.random.pick<Step[]>([
       [[`INCR ${name}`, () => add(1)]],
       [this.read()],
+      [
+        [`GET ${name}:text`, () => this.text],
+        [`GETSET ${name}:text ${element}`, replaced],
+      ],
       [[`RPUSH ${name}:queue ${element}`, pushed]],
       [[`${this.hasScript ? `EVALSHA ${SHA}` : `EVAL ${SCRIPT}`} 1 ${name}`, ran]],
       [['MULTI', () => '+OK'], queued, queued, ['EXEC', () => `*2\r\n${add(1)}\r\n${add(1)}`]],
@@ -164,7 +176,7 @@ export class Application {
   private comparePops(): void {
     while (this.pushed.length > 0 && this.popped.length > 0) {
       const [pushed, popped] = [this.pushed.shift(), this.popped.shift()]
-      if (`${pushed}` !== popped) this.complain(`${popped} is popped instead of ${pushed}`)
+      if (pushed !== popped) this.complain(`${popped} is popped instead of ${pushed}`)
     }
   }
 
@@ -176,5 +188,7 @@ export class Application {
     this.onComplaint({ text, addr, sentAt })
   }
 }
+
+const bulk = (text: string): string => `$${text.length}\r\n${text}`
 
 type Send = (lines: readonly string[]) => void

@@ -10,7 +10,7 @@ export const debugReplicate: DebugSubcommand = {
   summary: 'Sends a command to the replicas without running it here, so their data may differ.',
   run({ host, reply }, args) {
     const request = args.from(2)
-    if (controlKind(request) === 'metadata' || controlKind(request) === 'proxy')
+    if (['metadata', 'proxy', 'reply'].includes(controlKind(request) ?? ''))
       return reply.error('ERR Only the server itself can replicate its metadata')
     host.replicate(request)
     reply.ok()

@@ -1,0 +1,264 @@
+/**
+ * Keeps the replies of a proxy's connection, with quorum writes. Requests that run one after the other form a
+ * *batch*: one transaction of the log, whose last command is the record with their replies. So a write and
+ * its reply are committed together, or neither is.
+ */
+import { assert } from '../../../shared/bytes/assert.ts'
+import { type Client, clientState } from '../../../shared/client/client.ts'
+import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { RECORDED_REPLY_MAX } from '../../../shared/resp/proxy-protocol.ts'
+import type { ReplyTap } from '../../../shared/resp/reply-writer.ts'
+import { MISSING, Replies, SMALL_REPLIES_MAX } from '../../log/session-table.ts'
+import type { Server } from '../server.ts'
+import type { ProxyLinks } from './proxy-links.ts'
+import { SOURCES } from './sources.ts'
+import { Spool } from './spool.ts'
+
+const { blocked, multi, postponed, replying } = clientState
+// In the bundle, a name from the server's main part is a getter.
+const { admin, no_mandatory_keys: isScript, noscript, readonly } = flagBit
+
+/** The flags of commands that may add to the log; those that run scripts have the last one. */
+export const MAY_LOG: number = flagBit.write | flagBit.may_replicate | flagBit.no_mandatory_keys
+/** A replica applies a transaction in one step, so a batch ends at this size. */
+const BATCH_BYTES = 64 * 1024
+/** From this size a reply goes to the spool, instead of into the record. */
+const LARGE = 256
+/** The most that is kept of one read's reply, and of all. A write waits until the proxy has the others. */
+const READ_MAX = 256 * 1024
+const READS_MAX = 2 << 20
+/** It also waits rather than log so much of earlier replies, or add to so much that the replicas keep. */
+const LITERAL_MAX = 8 * 1024
+const LOGGED_MAX = 4 << 20
+const [BETWEEN, OMITTED] = [-1, -2]
+
+export class Recorder implements ReplyTap {
+  acked: number
+  /** Whether the running request may write, so that its reply has to be made at once. */
+  mayWrite = false
+  private readonly links: ProxyLinks
+  private readonly server: Server
+  private readonly client: Client
+  private readonly id: string
+  /** Those that are neither logged nor acknowledged. */
+  private readonly replies = new Replies()
+  private readonly spool: Spool
+  /** The number of the last reply that was not kept. */
+  private omitted = 0
+  /** Whether the last request that may write has done so. */
+  private didWrite = true
+  /** The bytes so far of the reply that is being made, which end the spool. */
+  private size = BETWEEN
+  /** Where the next part of that reply begins in the server's writer. */
+  private from = 0
+  /** The end of the log when the batch began, -1 without one; and after its last write. */
+  private batchAt = -1
+  private wroteTo = 0
+  /** The number of that write, and the bytes of `replies` up to it. */
+  private lastWrite = 0
+  private sizeToLog = 0
+
+  constructor(links: ProxyLinks, client: Client, id: string, answered: number) {
+    this.acked = answered
+    this.links = links
+    this.server = links.server
+    this.client = client
+    this.id = id
+    this.spool = new Spool(links, id)
+    this.replies.restart(answered)
+  }
+
+  /** The next request has come: the last one has had its reply, if not in a way that we saw. */
+  settle(): void {
+    if (this.size !== BETWEEN) this.complete(false)
+  }
+
+  acknowledge(answered: number): void {
+    this.acked = Math.max(this.acked, Math.min(answered, this.replies.last))
+    this.spool.trim(this.acked)
+  }
+
+  /** Whether this command had better wait until the proxy has all earlier replies. */
+  shouldWait(entry: CommandEntry): boolean {
+    const { acked, replies, spool } = this
+    if (
+      acked === replies.last ||
+      !(isExec(entry) || ((entry.flags & MAY_LOG) !== 0 && !this.client.has(multi)))
+    )
+      return false
+    if (this.omitted > acked || spool.loggedBytes > LOGGED_MAX) return true
+    if (this.batchAt < 0) replies.trim(acked)
+    if (replies.bytes.length > SMALL_REPLIES_MAX / 2) return true
+    if (spool.bytes.length <= LITERAL_MAX) return false
+    const isLikely = isExec(entry)
+      ? this.client.queue?.some(each => this.isLikely(each.entry))
+      : this.isLikely(entry)
+    return isLikely === true && spool.literalBytes() > LITERAL_MAX
+  }
+
+  /** A pipeline of scripts that only read should not wait for each of them. */
+  private isLikely({ flags }: CommandEntry): boolean {
+    return (flags & isScript) === 0 ? (flags & MAY_LOG) !== 0 : (flags & readonly) === 0 && this.didWrite
+  }
+
+  begin(): void {
+    assert(this.size === BETWEEN, 'requests follow each other')
+    if (this.batchAt < 0) this.replies.trim(this.acked)
+    this.size = 0
+    this.beginPart()
+  }
+
+  runs(entry: CommandEntry): void {
+    const { propagation } = this.links
+    const { end } = this.server.replicationLog
+    if (isExec(entry) ? this.client.queue?.some(each => isPrivate(each.entry)) : isPrivate(entry)) this.omit()
+    // A command without keys may look at the log, save, or change the role.
+    if (!entry.keys.any || end - this.batchAt > BATCH_BYTES) this.seal()
+    this.mayWrite = (entry.flags & MAY_LOG) !== 0 || isExec(entry)
+    if (propagation.inTransaction || !this.mayWrite) return
+    propagation.beginBatch()
+    this.batchAt = this.wroteTo = this.server.replicationLog.end
+  }
+
+  /** See `ProxiedClient`. */
+  ran(entry: CommandEntry, args: Args, size: number): void {
+    if (size >= LARGE && size <= RECORDED_REPLY_MAX && this.size >= 0 && SOURCES.has(entry.name))
+      this.noteSources(entry, args, size)
+    if (this.links.ctx.dirty > 0 && this.batchAt >= 0) this.spool.precede(this.replies.last + 1)
+  }
+
+  private noteSources(entry: CommandEntry, args: Args, size: number): void {
+    const { reply } = this.server
+    const { bytes } = this.spool
+    if (this.links.ctx.inScript) return this.spool.note(entry, args, reply.captured(), -1)
+    this.collect()
+    if (this.size >= size)
+      this.spool.note(entry, args, bytes.buf.subarray(bytes.end - size, bytes.end), this.size - size)
+  }
+
+  beginPart(): void {
+    if (this.size === BETWEEN) return
+    const { reply } = this.server
+    this.from = reply.pos
+    reply.tap = this
+  }
+
+  spills(buf: Uint8Array, end: number): void {
+    this.add(buf, this.from, end)
+    this.from = 0
+  }
+
+  private collect(): void {
+    const { reply } = this.server
+    if (reply.tap !== this || this.client.has(replying)) this.omit()
+    else this.add(reply.buf, this.from, reply.pos)
+    this.from = reply.pos
+  }
+
+  endPart(): void {
+    if (this.size === BETWEEN) return
+    const { client } = this
+    const { clients, replicationLog, reply } = this.server
+    this.collect()
+    reply.tap = null
+    if (!client.has(blocked | postponed)) return this.complete(true)
+    const hasWritten = this.batchAt >= 0 && replicationLog.end !== this.wroteTo
+    // It has had its effect, and its reply will come too late for the record.
+    if (hasWritten && isAtWork(client) && clients.suspended !== client) this.complete(false)
+  }
+
+  answered(reply: Uint8Array): void {
+    if (this.size === BETWEEN) return
+    this.add(reply, 0, reply.length)
+    this.complete(true)
+  }
+
+  private add(buf: Uint8Array, from: number, to: number): void {
+    if (this.size < 0 || to <= from) return
+    const size = this.size + to - from
+    if (size >= LARGE && !this.keeps(size, this.mayWrite)) return this.omit()
+    this.spool.bytes.append(buf, from, to)
+    this.size = size
+  }
+
+  private keeps(size: number, isOfWrite: boolean): boolean {
+    return isOfWrite ? size <= RECORDED_REPLY_MAX : size <= READ_MAX && this.spool.bytes.length <= READS_MAX
+  }
+
+  private omit(): void {
+    if (this.size < 0) return
+    this.spool.bytes.dropLast(this.size)
+    this.size = OMITTED
+  }
+
+  private complete(isWhole: boolean): void {
+    const { replies, spool } = this
+    const { bytes } = replies
+    const { replicationLog } = this.server
+    const hasWritten = this.batchAt >= 0 && replicationLog.end !== this.wroteTo
+    if (!isWhole || this.size === 0 || (this.size >= LARGE && !this.keeps(this.size, hasWritten))) this.omit()
+    const { size } = this
+    const isSmall = size > 0 && size < LARGE
+    const at = bytes.extend(2)
+    bytes.buf.view.setUint16(at, isSmall ? size : MISSING)
+    if (isSmall) {
+      bytes.append(spool.bytes.buf, spool.bytes.end - size, spool.bytes.end)
+      spool.bytes.dropLast(size)
+    }
+    spool.complete(++replies.last, size < LARGE ? 0 : size, hasWritten)
+    if (size === OMITTED) this.omitted = replies.last
+    if (this.mayWrite) this.didWrite = hasWritten
+    this.size = BETWEEN
+    this.mayWrite = false
+    if (this.batchAt < 0) return
+    if (hasWritten) {
+      this.wroteTo = replicationLog.end
+      this.lastWrite = replies.last
+      this.sizeToLog = bytes.length
+    }
+    if (bytes.length > BATCH_BYTES || !this.client.lastCommand?.keys.any) this.seal()
+  }
+
+  seal(): void {
+    const { client, links, replies, sizeToLog } = this
+    const { clients, replicationLog } = this.server
+    if (this.batchAt < 0 || clients.suspended === client) return
+    if (sizeToLog > 0) {
+      assert(
+        replies.first <= this.lastWrite && sizeToLog <= replies.bytes.length,
+        'a batch keeps its replies',
+      )
+      this.spool.flush()
+      if (replicationLog.active) links.log(this.id, this.acked, replies, sizeToLog)
+      replies.bytes.drop(sizeToLog)
+      replies.first = this.lastWrite + 1
+    }
+    links.propagation.commit()
+    if (replicationLog.end !== this.batchAt) client.logged = replicationLog.end
+    this.batchAt = -1
+    this.sizeToLog = 0
+  }
+
+  /** Gives back the memory that a burst has left unused. */
+  shrink(): void {
+    this.replies.bytes.shrink()
+    this.spool.bytes.shrink()
+  }
+}
+
+function isExec({ flags, name }: CommandEntry): boolean {
+  return (flags & noscript) !== 0 && name === 'exec'
+}
+
+/** Whether it waits in a command that goes on without it, unlike BLPOP or WAIT. */
+export function isAtWork(client: Client): boolean {
+  const { lastCommand } = client
+  if (!client.has(blocked) || lastCommand === null) return false
+  return (lastCommand.flags & flagBit.blocking) === 0 && !lastCommand.name.startsWith('wait')
+}
+
+/** Whether its reply may show secrets that a reader of the log has no right to. */
+function isPrivate({ flags, name }: CommandEntry): boolean {
+  return (flags & admin) !== 0 || ((flags & noscript) !== 0 && name === 'acl|genpass')
+}

@@ -1,0 +1,105 @@
+/**
+ * The large replies of the session table, which its records mark as missing. They come as *parts*, in control
+ * records of the kind `reply` in the same transaction. A part is its kind (1), the number of its request (6)
+ * and the size of its body (4), which follows.
+ */
+import { assert } from '../../shared/bytes/assert.ts'
+import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
+import { RECORDED_REPLY_MAX } from '../../shared/resp/proxy-protocol.ts'
+
+/** See recipe.ts. The first two are in logs; a reader passes over kinds that it does not know. */
+export const PART = {
+  /** Whether it is for RESP3 (1), a database (4), and a read as packed words; none for the next command. */
+  source: 1,
+  recipe: 2,
+  yield: 3,
+} as const
+export const SOURCE_HEAD_BYTES = 5
+
+const HEAD_BYTES = 11
+/** The largest reply beside its yields, and the replies before it. */
+const SESSION_BYTES_MAX = 2.5 * RECORDED_REPLY_MAX
+const BYTES_MAX = 256 << 20
+
+interface Part {
+  readonly kind: number
+  readonly number: number
+  readonly body: Buffer
+}
+
+/** Adds a part, with the bytes that `fill` adds as its body. */
+export function addPart(to: ByteQueue, kind: number, number: number, fill: (to: ByteQueue) => void): void {
+  const before = to.length
+  to.extend(HEAD_BYTES)
+  fill(to)
+  const { buf } = to
+  const at = to.start + before
+  buf[at] = kind
+  buf.writeUIntBE(number, at + 1, 6)
+  buf.view.setUint32(at + 7, to.end - at - HEAD_BYTES)
+}
+
+/** Up to the first that is cut short. */
+export function partsIn(bytes: Uint8Array): Part[] {
+  const buf = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const parts: Part[] = []
+  for (let at = 0; at + HEAD_BYTES <= buf.length; ) {
+    const end = at + HEAD_BYTES + buf.readUInt32BE(at + 7)
+    if (end > buf.length) break
+    parts.push({
+      kind: buf[at]!,
+      number: buf.readUIntBE(at + 1, 6),
+      body: buf.subarray(at + HEAD_BYTES, end),
+    })
+    at = end
+  }
+  return parts
+}
+
+export class ReplyParts {
+  /** The yields and recipes of each session; the one that has not written for longest is the first. */
+  readonly sessions: Map<string, ByteQueue> = new Map()
+  private bytes = 0
+  private latest = ''
+
+  add(id: string, kind: number, number: number, fill: (to: ByteQueue) => void): void {
+    const { sessions } = this
+    const queue = sessions.get(id) ?? new ByteQueue()
+    if (id !== this.latest) sessions.delete(id)
+    this.latest = id
+    sessions.set(id, queue)
+    this.bytes -= queue.buf.length
+    addPart(queue, kind, number, fill)
+    this.bytes += queue.buf.length
+    while (queue.length > SESSION_BYTES_MAX) this.trim(id, queue.buf.readUIntBE(queue.start + 1, 6))
+    while (this.bytes > BYTES_MAX) this.delete(sessions.keys().next().value!)
+  }
+
+  /** Drops those of the requests up to a number. */
+  trim(id: string, upTo: number): void {
+    const queue = this.sessions.get(id)
+    if (queue === undefined) return
+    const { buf } = queue
+    while (queue.length > 0 && buf.readUIntBE(queue.start + 1, 6) <= upTo)
+      queue.drop(HEAD_BYTES + buf.view.getUint32(queue.start + 7))
+    assert(queue.length >= 0, 'a session holds whole parts')
+    if (queue.length === 0) this.delete(id)
+  }
+
+  delete(id: string): void {
+    this.bytes -= this.sessions.get(id)?.buf.length ?? 0
+    this.sessions.delete(id)
+    assert(this.sessions.size > 0 || this.bytes === 0, 'the sum follows the sessions')
+  }
+
+  clear(): void {
+    this.sessions.clear()
+    this.bytes = 0
+  }
+
+  /** By the numbers of their requests. */
+  of(id: string): Map<number, Part[]> {
+    const { buf, start, end } = this.sessions.get(id) ?? new ByteQueue()
+    return Map.groupBy(partsIn(buf.subarray(start, end)), ({ number }) => number)
+  }
+}
