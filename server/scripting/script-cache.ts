@@ -36,6 +36,8 @@ export class ScriptCache {
   evicted = 0
   /** Size of the texts and their overhead outside Lua, in bytes. */
   bytes = 0
+  /** May add the script with a digest that is asked for. */
+  onMiss: (sha: string) => Script | undefined = () => undefined
   private readonly scripts = new Map<string, Script>()
   /** The scripts that came only with EVAL, the least recently used first. */
   private readonly evaluated = new Map<string, Script>()
@@ -64,7 +66,7 @@ export class ScriptCache {
       this.use(recent)
       return recent
     }
-    const script = this.scripts.get(lowerCase(latin1(buf, at, DIGEST_LENGTH)))
+    const script = this.peek(lowerCase(latin1(buf, at, DIGEST_LENGTH)))
     if (script === undefined) return undefined
     this.recent[place] = script
     this.use(script)
@@ -73,7 +75,7 @@ export class ScriptCache {
 
   /** The script with this digest; does not count as a use. */
   peek(sha: string): Script | undefined {
-    return this.scripts.get(sha)
+    return this.scripts.get(sha) ?? this.onMiss(sha)
   }
 
   /** The script with the text `buf[off, off + length)`, or null; then also its digest. */

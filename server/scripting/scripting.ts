@@ -3,6 +3,9 @@
  * and what they know. Before that they cost neither memory nor time at the start.
  */
 
+import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import type { Queued } from '../../shared/client/client.ts'
 import type { Heap } from '../../shared/ports/heap.ts'
 import { Args } from '../../shared/resp/args.ts'
 import type { Gates } from '../engine/admission/gates.ts'
@@ -18,7 +21,8 @@ import type { DebuggedLua, Lua } from './lua/index.ts'
 import type { LuaHost } from './lua/redis/host.ts'
 import { ScriptRandom } from './random.ts'
 import { Runner } from './runner.ts'
-import { type Script, ScriptCache } from './script-cache.ts'
+import { digestOf, type Script, ScriptCache } from './script-cache.ts'
+import { ScriptCopies } from './script-copies.ts'
 
 /** What scripts need from the outside world. */
 interface ScriptingWorld {
@@ -43,6 +47,7 @@ export interface ScriptingUsage {
 
 export class Scripting {
   readonly cache = new ScriptCache()
+  readonly copies: ScriptCopies
   readonly runner: Runner
   readonly functions: Functions
   readonly sessions: Sessions
@@ -59,6 +64,13 @@ export class Scripting {
     this.engine = engine
     this.gates = gates
     this.world = world
+    this.copies = new ScriptCopies(engine.server)
+    this.cache.onMiss = sha => {
+      const source = this.copies.find(sha)
+      const script =
+        source === undefined ? undefined : this.load(latin1Bytes(source), 0, source.length, false)
+      return typeof script === 'string' ? undefined : script
+    }
     engine.server.onResetStats.push(() => {
       this.cache.evicted = 0
     })
@@ -83,6 +95,21 @@ export class Scripting {
     if (typeof found === 'string') return cache.add(found, copy(buf, off, length), loaded, this.evaluator)
     if (loaded) cache.keep(found)
     return found
+  }
+
+  /** Whether an EVALSHA of that transaction would find no script. */
+  lacksScript(queue: readonly Queued[]): boolean {
+    const brought = new Set<string>()
+    for (const queued of queue) {
+      const { name } = queued.entry
+      if (!name.startsWith('eval') && name !== 'script|load') continue
+      const { args } = queued
+      const at = name === 'script|load' ? 2 : 1
+      const sha = lowerCase(args.text(at, 41))
+      if (!name.startsWith('evalsha')) brought.add(digestOf(args.buf, args.off[at]!, args.len[at]!))
+      else if (!brought.has(sha) && this.cache.peek(sha) === undefined) return true
+    }
+    return false
   }
 
   /** Runs a script for EVAL and its relatives; its keys begin with argument 3 of `args`. */

@@ -40,6 +40,7 @@ function evaluation(name: string, since: string, readOnly: boolean, bySha: boole
         ? (scripting.cache.get(args, 1) ?? NOT_KNOWN)
         : scripting.load(args.buf, args.off[1]!, args.len[1]!, false)
       if (typeof script === 'string') return reply.error(script)
+      if (ctx.client.link !== null) scripting.copies.add(script, bySha)
       scripting.run(ctx, script, args, keys, readOnly)
     },
   })

@@ -2,7 +2,15 @@
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
+import type { Script } from '../../scripting/script-cache.ts'
 import type { NodeContext } from '../../subsystems.ts'
+
+/** Whether the client can count on the script. Behind a proxy that includes the next primary. */
+function promise({ client, node, server }: NodeContext, script: Script | undefined): boolean {
+  if (script === undefined || client.link === null) return script !== undefined
+  server.confirmation.commit.showsAll(client)
+  return node.scripting.copies.add(script, true)
+}
 
 const load = command<NodeContext>({
   name: 'LOAD',
@@ -15,11 +23,13 @@ const load = command<NodeContext>({
   flags: ['noscript', 'stale'],
   usesHeap: true,
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
-  run({ reply, node }, args) {
+  run(ctx, args) {
+    const { node, reply } = ctx
     const script = node.scripting.load(args.buf, args.off[2]!, args.len[2]!, true)
-    if (typeof script === 'string') reply.error(script)
-    else if (node.sharing !== null) node.sharing.loadedScript(script)
-    else reply.bulkText(script.name)
+    if (typeof script === 'string') return reply.error(script)
+    if (node.sharing !== null) return node.sharing.loadedScript(script)
+    promise(ctx, script)
+    reply.bulkText(script.name)
   },
 })
 
@@ -33,10 +43,12 @@ const exists = command<NodeContext>({
   syntax: 'sha1...',
   flags: ['noscript'],
   tips: ['request_policy:all_shards', 'response_policy:agg_logical_and'],
-  run({ reply, node }, args) {
+  run(ctx, args) {
+    const { node, reply } = ctx
     const { cache } = node.scripting
     reply.array(args.argc - 2)
-    for (let i = 2; i < args.argc; i++) reply.integer(cache.peek(lowerCase(args.text(i, 41))) ? 1 : 0)
+    for (let i = 2; i < args.argc; i++)
+      reply.integer(Number(promise(ctx, cache.peek(lowerCase(args.text(i, 41))))))
   },
 })
 
@@ -71,6 +83,7 @@ const flush = command<NodeContext>({
     if (args.argc > 3 || (args.argc === 3 && !args.is(2, 'SYNC') && !args.is(2, 'ASYNC'))) {
       return reply.error('ERR SCRIPT FLUSH only support SYNC|ASYNC option')
     }
+    node.scripting.copies.clear()
     if (node.sharing !== null) return node.sharing.flushScripts()
     node.scripting.flush()
     reply.ok()

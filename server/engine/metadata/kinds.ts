@@ -20,6 +20,7 @@ export type Kind =
   | 'user'
   | 'setting'
   | 'script'
+  | 'script-copy'
   | 'index'
   | 'index-alias'
   | 'index-synonym'
@@ -43,6 +44,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   user: { version: 1, isOfShard: false },
   setting: { version: 1, isOfShard: false },
   script: { version: 1, isOfShard: false },
+  /** server/scripting/script-copies.ts */
+  'script-copy': { version: 1, isOfShard: false },
   /** These four: server/search/stored.ts */
   index: { version: 1, isOfShard: false },
   'index-alias': { version: 1, isOfShard: false },

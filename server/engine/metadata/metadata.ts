@@ -66,6 +66,10 @@ export class Metadata {
     return entries.filter(each => each.version === KINDS[kind].version).map(each => [each.name, each.value])
   }
 
+  count(kind: Kind): number {
+    return this.groups.get(kind)?.entries.size ?? 0
+  }
+
   /** What the entries of a kind would count for with further ones of these names, without their values. */
   bytesWith(kind: Kind, names: readonly string[]): number {
     return names.reduce((sum, name) => sum + bytesOf({ name, value: '' }), this.groups.get(kind)?.bytes ?? 0)
