@@ -137,6 +137,8 @@ async function run(given: Given, build: Build): Promise<void> {
   }
   const network = new SystemServerNetwork(store, tls, descriptors)
   const info = (): ProcessInfo => new SystemProcessInfo(build, configFile, tls.certificates)
+  const watchdog = new SystemWatchdog(tls, log)
+  process.on('exit', watchdog.lastWords)
   const node = createNode(configured, {
     clock: systemClock,
     timers: new SystemTimers(),
@@ -151,7 +153,7 @@ async function run(given: Given, build: Build): Promise<void> {
     lazyCode,
     search: searchModules,
     threads: systemThreads,
-    watchdog: new SystemWatchdog(tls, log),
+    watchdog,
     backupStore,
   })
   const { engine, turns, replication } = node

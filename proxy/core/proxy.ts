@@ -50,6 +50,9 @@ export class ProxyNode implements Hub {
     this.upAt = this.now()
     this.sentinels = new Sentinels(sentinelsOf(store), store.text('primary-name'), ports, {
       moved: () => this.moved(),
+      stuck: (tag, number) => {
+        for (const { suspects } of this.sessions) if (suspects.tag === tag) suspects.named = number
+      },
       restarted: () => {
         for (const session of this.sessions) session.nudge()
       },

@@ -3,6 +3,7 @@
  * answer with the highest configuration epoch counts, so the proxy moves with the first sentinel that does.
  */
 import type { Dial } from '../../shared/ports/dial.ts'
+import { STUCK_EVENT } from '../../shared/replication/hello.ts'
 import { RespClient } from '../../shared/resp/client.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { authRequest } from '../../shared/resp/request.ts'
@@ -36,6 +37,8 @@ interface Listener {
   moved(): void
   /** The address is the same, but the process there may be another. */
   restarted(): void
+  /** A server is stuck on that request of some proxy's session. */
+  stuck(tag: number, number: number): void
 }
 
 export class Sentinels {
@@ -97,7 +100,7 @@ export class Sentinels {
     const [user, password] = this.ports.logins().sentinel
     const open = (): RespClient => {
       const client = new RespClient(dial, address.host, address.port, LIMITS, {
-        pushed: () => this.ask(watch),
+        pushed: message => this.hear(watch, message),
         closed: reason => this.drop(watch, reason ?? 'it has closed the connection'),
       })
       // A sentinel may need none; if it does, the next request fails.
@@ -107,6 +110,15 @@ export class Sentinels {
     watch.clients = [open(), open()]
     watch.heardAt = this.now()
     watch.clients[1]!.ask(['SUBSCRIBE', '+switch-master', '+promoted-slave', '+reboot'], () => {})
+    // Apart, because its user may have been allowed only those.
+    watch.clients[1]!.ask(['SUBSCRIBE', STUCK_EVENT], () => {})
+  }
+
+  private hear(watch: Watch, message: Reply): void {
+    const [kind, channel, text] = Array.isArray(message) ? message : []
+    if (kind !== 'message' || channel !== STUCK_EVENT) return this.ask(watch)
+    const [tag = 0, number = 0] = String(text).split(':').map(Number)
+    this.listener.stuck(tag, number)
   }
 
   private drop(watch: Watch, problem: string): void {

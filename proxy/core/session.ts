@@ -20,6 +20,7 @@ import { Replies } from './replies.ts'
 import { Requests } from './requests.ts'
 import { Restoration } from './restoration.ts'
 import type { CloseReason, Stats } from './stats.ts'
+import { Suspects } from './suspects.ts'
 import { Upstream, type UpstreamEvents, type Welcome } from './upstream.ts'
 
 const CONNECT_MS = 3000
@@ -63,6 +64,7 @@ export interface Hub {
 
 export class Session implements ConnectionEvents, UpstreamEvents {
   phase: Phase = 'parked'
+  readonly suspects: Suspects
   private readonly hub: Hub
   private readonly client: Accepted
   private readonly identity: Identity
@@ -93,6 +95,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.client = client
     this.identity = identity
     this.secret = hub.ports.random.hex(32)
+    this.suspects = new Suspects(this.requests, 1 + Number.parseInt(hub.ports.random.hex(12), 16))
     this.restoration = new Restoration(this.requests, this.replies, this.state, hub)
     this.flow = new Flow(client, this.requests, this.replies, hub.buffered)
     this.heldAt = hub.now()
@@ -180,6 +183,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       ...this.outcomes.question(),
       ...this.identity,
       version: PROXY_VERSION,
+      tag: this.suspects.tag,
       secret,
       user,
       password,
@@ -211,6 +215,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const isLive = this.phase === 'live'
     const hasServed =
       isLive && (requests.answered > this.answeredBefore || hub.now() - this.phaseAt > STABLE_MS)
+    if (isLive && upstream.isBroken) this.suspects.broken(upstream.runId)
     upstream.close(true)
     this.upstream = null
     const { host, port } = upstream.address
@@ -253,6 +258,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (!this.isMovable) return this.close('state')
     if (!this.outcomes.mayGoOn(welcome)) return this.close('unknown-outcome')
     if (welcome === null && this.state.isWatching) return this.close('state')
+    this.suspects.attached(this.upstream!.runId)
+    if (this.suspects.exist && this.upstream!.version < 2) return this.close('unknown-outcome')
     // No server tracks the keys of the replies that were just recovered.
     if (requests.answered > answered) this.invalidate()
     this.outcomes.goOn(welcome, answered > 0, this.state.hasOptedOut)
@@ -278,6 +285,10 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   /** Ends the phase `restored`. */
   goLive(): void {
     assert(this.replies.awaitedOwn === 0, 'the replies to our own requests never reach a client')
+    if (this.suspects.exist && this.upstream!.version > 1) {
+      this.upstream!.ask([this.suspects.refusal()])
+      this.hub.warn(`A request of ${this.identity.addr} gets an error: it may have hung or ended a server`)
+    }
     this.restoration.start(this.upstream!, this.outcomes.attempt > 1)
     if (this.wasLive) this.hub.stats.resumptions++
     this.wasLive = true

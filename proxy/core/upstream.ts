@@ -50,6 +50,9 @@ export class Upstream {
   knowsProxies = true
   /** That of its server's protocol, once it is attached. */
   version = 0
+  /** Its server's run ID, or else address; and whether the server has closed it. */
+  runId: string
+  isBroken = false
   private isClosed = false
   private isAnonymous = false
   private isLoopback = false
@@ -61,6 +64,7 @@ export class Upstream {
 
   constructor(ports: ProxyPorts, address: Address, wish: Attachment, events: UpstreamEvents) {
     this.address = address
+    this.runId = `${address.host}:${address.port}`
     this.ports = ports
     this.wish = wish
     this.events = events
@@ -86,7 +90,11 @@ export class Upstream {
           if (this.parser === null) this.events.received(chunk, n)
           else this.parse(chunk, n)
         },
-        closed: reason => isCurrent() && this.events.lost(reason),
+        closed: reason => {
+          if (!isCurrent()) return
+          this.isBroken = true
+          this.events.lost(reason)
+        },
       },
       this.isAnonymous,
     )
@@ -106,7 +114,8 @@ export class Upstream {
     const { events, wish } = this
     this.parser = null
     if (Array.isArray(reply)) {
-      const [ticket, isBelieved, mayGoOn, confirms, replies, version = 1] = reply
+      const [ticket, isBelieved, mayGoOn, confirms, replies, version = 1, runId = this.runId] = reply
+      this.runId = String(runId)
       this.version = Number(version)
       return events.attached({
         ticket: String(ticket),

@@ -278,11 +278,12 @@ export class Engine<Parts extends object = object> {
 
   /** Runs or queues a request, if the checks allow. `again`: it blocked before; monitors have seen it. */
   private pass(client: Client, entry: CommandEntry, args: Args, again: boolean): void {
-    const verdict = this.gates.check(client, entry, args)
+    const { link } = client
+    const checked = this.gates.check(client, entry, args)
+    const verdict = link !== null && checked === 'run' ? link.admits(entry) : checked
     const { clients } = this.server
     // The client hears of the keys that the checks have evicted before it gets its reply.
     if (clients.own.length > 0) clients.settle()
-    const { link } = client
     if (link?.turnsAway(verdict, again)) this.postponed.add(client, args, false)
     else if (verdict === 'run') {
       link?.runs(entry)

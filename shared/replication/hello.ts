@@ -18,6 +18,12 @@ export const SLOW_WORK = 'slow-work '
  * own ports, and its replicas on their channels.
  */
 export const IS_BUSY = 'busy '
+/**
+ * With `<tag>:<number>`, in place of that run ID: a proxy's request on which a server is stuck.
+ * Sentinels pass it on to proxies as this event.
+ */
+export const STUCK = 'request:'
+export const STUCK_EVENT = '+stuck-request'
 /** A server that has not answered since is shown as busy for this long after a signal. */
 export const BUSY_SHOWN_MS = 1000
 

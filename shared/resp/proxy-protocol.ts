@@ -15,6 +15,8 @@ export interface Attachment {
   readonly version: number
   /** Whoever knows it owns the session. Logs and files have only its hash. */
   readonly secret: string
+  /** Stands for the session in the busy signal; 0 for none. */
+  readonly tag: number
   /** Counts the session's connections, so that a late request cannot replace a newer one. */
   readonly attempt: number
   /** The proxy's own login, without which `addr` and `names` are not believed. */

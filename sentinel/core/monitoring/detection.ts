@@ -7,6 +7,7 @@
  * a frozen server is noticed within 1.1 times down-after. crash.ts notices a dead one sooner.
  */
 
+import { STUCK, STUCK_EVENT } from '../../../shared/replication/hello.ts'
 import { isError, type Reply } from '../../../shared/resp/reply.ts'
 import type { Step } from '../context.ts'
 import { commandName } from '../context.ts'
@@ -14,6 +15,8 @@ import { serversOf } from '../state.ts'
 import { hasLostTheLead } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
 import { hasCrashed } from './crash.ts'
+
+const STUCK_REQUEST = new RegExp(`^${STUCK}\\d{1,16}:\\d{1,16}$`)
 
 const PING_MIN_MS = 50
 /** The interval of questions while waiting for the quorum. */
@@ -60,7 +63,10 @@ export function noteSlowWork({ now }: Step, inst: Instance, ms: number): void {
 }
 
 /** The watchdog of that process says that it works on a long command: its silence so far does not count. */
-export function noteBusy({ now, state }: Step, runId: string): void {
+export function noteBusy(step: Step, runId: string): void {
+  const { now, state } = step
+  if (STUCK_REQUEST.test(runId))
+    return step.event('verbose', STUCK_EVENT, null, null, runId.slice(STUCK.length))
   for (const master of state.masters.values()) {
     for (const inst of serversOf(master))
       if (runId !== '' && inst.runId === runId) inst.slowUntil = Math.max(inst.slowUntil, now)

@@ -42,10 +42,10 @@ export function runProxy(ctx: NodeContext, args: Args): void {
 
 function readAttachment(text: string): Attachment | null {
   try {
-    const wish: Attachment = { version: 1, ...JSON.parse(text) }
+    const wish: Attachment = { version: 1, tag: 0, ...JSON.parse(text) }
     const names = Object.values(wish.names).flatMap(list => list.map(name => name))
     const texts = [wish.secret, wish.user, wish.password, wish.addr, wish.ticket, ...names]
-    const numbers = [wish.version, wish.attempt, wish.answered, ...Object.values(wish.doubts)]
+    const numbers = [wish.version, wish.tag, wish.attempt, wish.answered, ...Object.values(wish.doubts)]
     return texts.every(each => typeof each === 'string') && numbers.every(Number.isSafeInteger) ? wish : null
   } catch {
     return null
@@ -86,6 +86,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const setId = links.reign.setId()
   const [mayGoOn, replies] = recover(ctx, wish, id, setId)
   const link = new ProxyLink(links, client, id, wish, isLocal(client) && !wish.isRemote)
+  if (wish.attempt > 1) link.lacksScript = queue => node.scripting.lacksScript(queue)
   const isBelieved = introduce(ctx, wish)
   links.open.set(id, link)
   client.link = link
@@ -98,13 +99,14 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
     client.awaited = EVERYTHING
     client.logged = server.replicationLog.end
   }
-  reply.array(6)
+  reply.array(7)
   reply.bulkText(setId && `${setId}:${server.replicationLog.end}`)
   reply.integer(Number(isBelieved))
   reply.integer(Number(mayGoOn))
   reply.integer(Number(server.confirmation.commit.rule?.applies(client) ?? false))
   reply.bulkBytes(Buffer.concat(replies))
   reply.integer(PROXY_VERSION)
+  reply.bulkText(server.runId)
   return null
 }
 

@@ -1,9 +1,10 @@
 /**
  * `REPLCONF BUSY "<run ID> <member ID> <node ID> <a primary's replication ID> <port> <announced IP>"`: that
- * server works on a long command (node/busy). What it does not have is empty.
+ * server works on a long command (node/busy). What it does not have is empty. With a proxy's request in place
+ * of all that, it is only passed on.
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import { HELLO_CHANNEL, IS_BUSY } from '../../../shared/replication/hello.ts'
+import { HELLO_CHANNEL, IS_BUSY, STUCK } from '../../../shared/replication/hello.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { SIGNAL_MS } from '../../engine/busy-time.ts'
 import { hostOf } from '../../replication/replica-peer.ts'
@@ -19,7 +20,7 @@ export function answerBusy({ client, node, reply, server }: NodeContext, args: A
   const { history, link, primary, wiring } = node.replication
   const now = wiring.now()
   const excused = (since: number): number => Math.min(now, since + SIGNAL_MS)
-  server.busyTime.signalledAt = now
+  if (!runId.startsWith(STUCK)) server.busyTime.signalledAt = now
   if (historyId === history.id) link.excusedUntil = excused(link.silentSince)
   for (const peer of primary.peers) {
     if (peer.name !== `${ip || hostOf(client)}:${port}` || peer.ackOffset <= peer.doubtedAt) continue

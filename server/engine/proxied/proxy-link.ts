@@ -1,7 +1,7 @@
 /** A connection on which a proxy relays one client: the proxy's own requests, and the connection's end. */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import { type Client, clientState, type ProxiedClient } from '../../../shared/client/client.ts'
-import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import { type Client, clientState, type ProxiedClient, type Queued } from '../../../shared/client/client.ts'
+import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import {
   type Attachment,
@@ -14,7 +14,7 @@ import { NOTHING } from '../../log/commit.ts'
 import type { Server } from '../server.ts'
 import { HeldRequests } from './held-requests.ts'
 import type { ProxyLinks } from './proxy-links.ts'
-import { isAtWork, Recorder } from './recorder.ts'
+import { isAtWork, MAY_LOG, Recorder } from './recorder.ts'
 
 const { closeAfterReply, unauthenticated } = clientState
 // In the bundle, a name from the server's main part is a getter.
@@ -22,10 +22,16 @@ const { admin } = flagBit
 const ACK_NOTE = latin1Bytes(WANTS_ACK)
 /** Another server will not say these, nor will this one for long. */
 const PASSING_ERROR = /^(LOADING|NOREPLICAS No quorum)/
+const SUSPECT = {
+  error: 'ERR The request had no effect and is not sent again: it may have hung or ended a server',
+}
+const LOST_SCRIPT = { error: 'NOSCRIPT A script of the transaction is not cached after a failover' }
 
 export class ProxyLink implements ProxiedClient {
   readonly attempt: number
   readonly isLocal: boolean
+  /** Set for a session that has been on another server: whether a transaction would run only in part. */
+  lacksScript: ((queue: readonly Queued[]) => boolean) | null = null
   private readonly links: ProxyLinks
   private readonly server: Server
   private readonly client: Client
@@ -33,11 +39,15 @@ export class ProxyLink implements ProxiedClient {
   private readonly setId: string
   private readonly historyId: string
   private readonly version: number
+  private readonly tag: number
   /** Null while the proxy sets the connection up, and without quorum writes. */
   private recorder: Recorder | null = null
   private readonly held = new HeldRequests()
   /** That of the client's latest request. */
   private number = 0
+  /** Numbers that are refused: one, and all up to the other. */
+  private suspect = 0
+  private suspectsUpTo = 0
   /** It closes because of the server's role, which does not end the session. */
   private isMoved = false
   /** The proxy passes its bytes on unread. */
@@ -47,11 +57,12 @@ export class ProxyLink implements ProxiedClient {
     links: ProxyLinks,
     client: Client,
     id: string,
-    { attempt, version }: Attachment,
+    { attempt, tag, version }: Attachment,
     isLocal: boolean,
   ) {
     this.attempt = attempt
     this.version = version
+    this.tag = tag
     this.isLocal = isLocal
     this.links = links
     this.server = links.server
@@ -111,6 +122,11 @@ export class ProxyLink implements ProxiedClient {
       held.giveUp()
       return true
     }
+    if (args.is(1, 'REFUSE') && args.argc === 4) {
+      this.suspect = args.integer(2)
+      this.suspectsUpTo = args.integer(3)
+      return true
+    }
     const starts = args.is(1, 'START') && args.argc === 4 && args.integer(2) >= 0
     if (!starts && !args.is(1, 'END')) return false
     this.seal()
@@ -128,7 +144,17 @@ export class ProxyLink implements ProxiedClient {
     return true
   }
 
+  admits({ flags, name }: CommandEntry): 'run' | { error: string } {
+    const { client, number } = this
+    const isExec = client.queue !== null && name === 'exec'
+    if (isExec && this.lacksScript?.(client.queue!)) return LOST_SCRIPT
+    if (number !== this.suspect && number > this.suspectsUpTo) return 'run'
+    // Later requests rely on one such as SELECT or MULTI.
+    return isExec || name === 'script|load' || (flags & (READS | MAY_LOG)) !== 0 ? SUSPECT : 'run'
+  }
+
   runs(entry: CommandEntry): void {
+    if (this.server.busy === null) this.links.running.begin(this.tag, this.number)
     this.recorder?.runs(entry)
   }
 
@@ -152,6 +178,7 @@ export class ProxyLink implements ProxiedClient {
     const entry = this.client.lastCommand
     if (entry !== null && (entry.flags & admin) !== 0) this.isRaw ||= REPLICATES.test(entry.name)
     this.recorder?.endPart()
+    if (this.server.busy === null) this.links.running.end()
   }
 
   answered(reply: Uint8Array): void {

@@ -13,6 +13,7 @@ import type { ServerContext } from '../context.ts'
 import type { Propagation } from '../propagation.ts'
 import type { Server } from '../server.ts'
 import type { Waiting } from '../waiting/waiting.ts'
+import { RunningRequest } from './running-request.ts'
 
 const BEFORE_LENGTH = withView(latin1Bytes('*2\r\n$4\r\nPING\r\n$'))
 const AFTER_LENGTH = withView(latin1Bytes(`\r\n${PREFIXES.proxy}`))
@@ -39,6 +40,7 @@ interface Link extends ProxiedClient {
 export class ProxyLinks {
   /** Set by `createNode`. */
   reign!: Reign
+  running: RunningRequest = new RunningRequest(new Float64Array(3))
   readonly ctx: ServerContext
   readonly server: Server
   readonly propagation: Propagation

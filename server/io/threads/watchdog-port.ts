@@ -4,6 +4,7 @@ import type { Worker } from 'node:worker_threads'
 import type { Tls } from '../../../shared/io/tls/tls.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
 import type { Log } from '../../../shared/ports/log.ts'
+import { RunningRequest } from '../../engine/proxied/running-request.ts'
 import type { Orders, WatchdogPort } from '../../node/busy/watchdog.ts'
 import { withinLimit } from '../process/mapping-limit.ts'
 
@@ -15,8 +16,10 @@ export interface Instruction {
 
 const OPTIONS = { name: 'watchdog', env: {}, resourceLimits: { maxYoungGenerationSizeMb: 1 } }
 const RETRY_MS = 60_000
+const LAST_WORDS_MS = 700
 
 export class SystemWatchdog implements WatchdogPort {
+  readonly running: RunningRequest = new RunningRequest()
   private readonly tls: Tls
   private readonly log: Log
   /** The time of the last pulse, by `process.hrtime`, which all threads share. */
@@ -52,10 +55,20 @@ export class SystemWatchdog implements WatchdogPort {
     this.thread.postMessage({ orders, certificates } satisfies Instruction)
   }
 
+  /** The process ends. If it does in the middle of a proxy's request, the thread gets time to name that. */
+  readonly lastWords = (code: number): void => {
+    if (code === 0 || this.thread === null || this.running.name === null) return
+    this.running.fail()
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LAST_WORDS_MS)
+  }
+
   private start(): void {
     this.orders = ''
     try {
-      const options = withinLimit({ ...OPTIONS, workerData: [this.pulsedAt, this.busyTotalMs] })
+      const options = withinLimit({
+        ...OPTIONS,
+        workerData: [this.pulsedAt, this.busyTotalMs, this.running.cells],
+      })
       this.thread = startWorker(new URL('./watchdog-thread.ts', import.meta.url), options)
       this.thread.on('message', (text: string) => this.log.warning(text))
       this.thread.on('error', this.failed).unref()

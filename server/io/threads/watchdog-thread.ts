@@ -5,13 +5,14 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { Dialled } from '../../../shared/io/net/dialled.ts'
 import { SystemTimers } from '../../../shared/io/timers.ts'
 import type { Network } from '../../../shared/ports/network.ts'
+import { RunningRequest } from '../../engine/proxied/running-request.ts'
 import { type ServingThread, Watchdog } from '../../node/busy/watchdog.ts'
 import type { Instruction } from './watchdog-port.ts'
 
 /** The unit in which Linux reports a thread's processor time, us. */
 const TICK_US = 10_000
 
-const [pulsedAt, busyTotalMs]: [BigInt64Array, BigInt64Array] = workerData
+const [pulsedAt, busyTotalMs, cells]: [BigInt64Array, BigInt64Array, Float64Array] = workerData
 let secure: ConnectionOptions | null = null
 let watchdog: Watchdog | null = null
 /** What the last call of `isWorking` has seen. */
@@ -31,6 +32,7 @@ function usage(): { isRunnable: boolean; ticks: number } {
 }
 
 const serving: ServingThread = {
+  running: new RunningRequest(cells),
   sincePulseMs: () => Number(process.hrtime.bigint() - Atomics.load(pulsedAt, 0)) / 1e6,
   isWorking() {
     const { isRunnable, ticks } = usage()

@@ -8,6 +8,7 @@ import type { Timers } from '../../../shared/ports/timers.ts'
 import { type ClientLimits, RespClient } from '../../../shared/resp/client.ts'
 import { isError } from '../../../shared/resp/reply.ts'
 import type { Words } from '../../../shared/resp/request.ts'
+import type { RunningRequest } from '../../engine/proxied/running-request.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 
 /** The period of the serving thread's pulse, and of the signal. */
@@ -16,6 +17,8 @@ export const PULSE_MS = 100
 export const LATE_MS: number = 2 * PULSE_MS
 /** A longer time between two looks means that the whole process was frozen. */
 const LOOK_MAX_MS = 5 * PULSE_MS
+/** A proxy's request that has run so long, or half of `busy-limit`, is named, for as long again. */
+const STUCK_MS = 1000
 const LIMITS: ClientLimits = { replyBytes: 16 * 1024, requests: 1 }
 
 /** Processes that get the same signal. */
@@ -23,7 +26,9 @@ export interface Watchers {
   readonly addresses: readonly Address[]
   /** AUTH requests, tried in turn. */
   readonly logins: readonly Words[]
+  /** The request, whose last word goes on with who is busy: these `names`, or a request. */
   readonly signal: Words
+  readonly names: string
   /** They are told from so long after the last pulse. */
   readonly afterMs: number
 }
@@ -37,6 +42,7 @@ export interface Orders {
 
 /** The second thread, as the serving thread sees it. */
 export interface WatchdogPort {
+  readonly running: RunningRequest
   /** The first call starts the thread. */
   instruct(orders: Orders): void
   pulse(): void
@@ -46,6 +52,7 @@ export interface WatchdogPort {
 
 /** The serving thread, as the second thread sees it. */
 export interface ServingThread {
+  readonly running: Pick<RunningRequest, 'name' | 'isFatal'>
   sincePulseMs(): number
   /** Whether it has had a processor since the last call, or waits for one. */
   isWorking(): boolean
@@ -71,6 +78,9 @@ export class Watchdog {
   private readonly reported = new Set<string>()
   /** The age of the pulse at the last look; 0 if it was not late. */
   private lateMs = 0
+  /** The request that was running then, and for how long it has been seen at work. */
+  private request: string | null = null
+  private requestMs = 0
 
   constructor(orders: Orders, serving: ServingThread, network: Pick<Network, 'dial'>, timers: Timers) {
     this.orders = orders
@@ -87,11 +97,26 @@ export class Watchdog {
     const addedMs = silentMs > this.lateMs ? silentMs - this.lateMs : silentMs
     this.lateMs = isLate ? silentMs : 0
     this.timers.after(isLate ? PULSE_MS : LATE_MS - silentMs, this.look)
-    if (!isLate || silentMs > limitMs) return this.hangUp()
-    if (!this.serving.isWorking()) return
-    this.serving.wasBusy(Math.min(addedMs, LOOK_MAX_MS))
-    for (const group of watchers)
-      if (silentMs >= group.afterMs) for (const address of group.addresses) this.tell(address, group)
+    const isWorking = isLate && this.serving.isWorking()
+    const stuck = this.stuckRequest(isWorking)
+    if (stuck === null && (!isLate || silentMs > limitMs)) return this.hangUp()
+    const isBusy = isWorking && silentMs <= limitMs
+    if (isBusy) this.serving.wasBusy(Math.min(addedMs, LOOK_MAX_MS))
+    for (const group of watchers) {
+      const names = [...(isBusy ? [group.names] : []), ...(stuck === null ? [] : [stuck])]
+      if (silentMs >= group.afterMs && names.length > 0)
+        for (const address of group.addresses) this.tell(address, group, names)
+    }
+  }
+
+  /** Looks are counted, because the time of a freeze or of a wait for the disk is no request's fault. */
+  private stuckRequest(isWorking: boolean): string | null {
+    const { isFatal, name } = this.serving.running
+    if (name !== this.request) this.requestMs = 0
+    else if (isWorking) this.requestMs += PULSE_MS
+    this.request = name
+    const overMs = this.requestMs - Math.min(STUCK_MS, Math.max(LATE_MS, this.orders.limitMs / 2))
+    return isFatal || (isWorking && overMs >= 0 && overMs < STUCK_MS) ? name : null
   }
 
   private hangUp(): void {
@@ -100,15 +125,16 @@ export class Watchdog {
   }
 
   /** One signal at a time: a watcher that is busy itself must not find a heap of old ones. */
-  private tell(address: Address, { logins, signal }: Watchers): void {
+  private tell(address: Address, { logins, signal }: Watchers, names: readonly string[]): void {
     const name = nameOf(address)
     const isNew = !this.calls.has(name)
     const call = this.calls.getOrInsertComputed(name, () => this.open(address))
     if (call.hasRefused || call.client.pending > 0) return
-    const send = ([login, ...others]: readonly Words[]): void =>
-      call.client.ask(login ?? signal, reply => {
+    const send = ([login, ...others]: readonly Words[], [who, ...rest]: readonly string[] = names): void =>
+      call.client.ask(login ?? signal.with(-1, `${signal.at(-1)}${who}`), reply => {
         if (login !== undefined) send(isError(reply) ? others : [])
         else if (isError(reply)) this.refused(name, call, reply.error)
+        else if (rest.length > 0) send([], rest)
       })
     send(isNew ? logins : [])
   }

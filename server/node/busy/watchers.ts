@@ -26,6 +26,8 @@ interface Parts {
 export function keepWatchdog(parts: Parts, { watchdog, timers }: NodePorts): () => void {
   const { server } = parts
   const { store } = server
+  const { proxyLinks } = parts.quorum.replication.wiring.engine
+  if (watchdog !== undefined) proxyLinks.running = watchdog.running
   let isStarted = false
   let reviewAt = 0
   return () => {
@@ -35,7 +37,8 @@ export function keepWatchdog(parts: Parts, { watchdog, timers }: NodePorts): () 
     const watchers = [sentinelsOf(parts), ...serversOf(parts)].filter(({ addresses }) => addresses.length > 0)
     const limitMs = store.number('busy-limit')
     if (!isStarted) {
-      if ((watchers.length === 0 && server.settings.timeoutSeconds === 0) || limitMs === 0) return
+      if (watchers.length === 0 && server.settings.timeoutSeconds === 0) return
+      if (limitMs === 0 && proxyLinks.open.size === 0) return
       isStarted = true
       watchdog.pulse()
       // A script that is suspended lets timers run, and is a long command all the same.
@@ -58,7 +61,8 @@ function sentinelsOf({ server, sentinels }: Parts): Watchers {
       .map(({ host, port }) => ({ host, port }))
       .sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)),
     logins: authRequests(sentinelLogins(server.store)),
-    signal: [knock('PUBLISH'), HELLO_CHANNEL, `${IS_BUSY}${server.runId}`],
+    signal: [knock('PUBLISH'), HELLO_CHANNEL, IS_BUSY],
+    names: server.runId,
     afterMs: LATE_MS,
   }
 }
@@ -96,7 +100,8 @@ function serversOf(parts: Parts): Watchers[] {
   const group = (addresses: readonly Address[], afterMs: number): Watchers => ({
     addresses: addresses.filter(({ host }) => host !== '').map(({ host, port }) => ({ host, port })),
     logins: authRequests([[store.text('masteruser'), store.text('masterauth')]]),
-    signal: ['REPLCONF', 'BUSY', names.join(' ')],
+    signal: ['REPLCONF', 'BUSY', ''],
+    names: names.join(' '),
     afterMs,
   })
   return [

@@ -1,0 +1,78 @@
+/* The rules of docs/internals/proxy.md for large replies, requests that hang, and scripts. */
+import type { Edit, Rule } from '../rules.ts'
+
+const LINK = 'server/engine/proxied/proxy-link.ts'
+const RECORDER = 'server/engine/proxied/recorder.ts'
+
+function rule(name: string, file: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
+  return { name, off, scenario: [`simulation/proxy/${file}.test.ts`, test], fails }
+}
+
+export const rules: Rule[] = [
+  rule(
+    'A source is logged before any change of its keys.',
+    'large-replies',
+    'keeps its value',
+    /the replies/,
+    ['server/engine/proxied/spool.ts', 'changes.shownBy(entry, args) <= reply.offset', 'true'],
+  ),
+  rule(
+    "a source precedes its own request's write",
+    'large-replies',
+    'a replica has the replies that the log only names (RESP2)',
+    /the reply to/,
+    [RECORDER, 'this.links.ctx.dirty > 0', 'false'],
+  ),
+  rule(
+    'A yield must have the sum that the primary saw.',
+    'large-replies',
+    'other data gives no reply',
+    /the replies/,
+    ['server/log/recipe.ts', 'if (!value) return null pieces.push(value)', 'pieces.push(value || whole)'],
+  ),
+  rule(
+    'A write waits for earlier replies that the log would lack.',
+    'large-replies',
+    'too large to keep',
+    /the replies/,
+    [RECORDER, 'this.omitted > acked', 'false'],
+  ),
+  rule('a write waits rather than log a large reply', 'large-replies', 'without a source', /the log grows/, [
+    RECORDER,
+    'spool.literalBytes() > LITERAL_MAX',
+    'false',
+  ]),
+  rule(
+    'A client gets a reply only when it is whole.',
+    'large-replies',
+    'its memory is freed',
+    /the job arrives/,
+    ['proxy/core/flow.ts', '? WINDOW : RECORDED_REPLY_MAX', '? 0 : 0'],
+  ),
+  rule(
+    'A request on which a server is stuck is not run again.',
+    'suspects',
+    'one server (quorum-writes receipt, busy-limit 3000)',
+    /servers that hang/,
+    [LINK, 'this.suspect = args.integer(2)', ''],
+  ),
+  rule(
+    'A request goes to no third server after two have ended.',
+    'suspects',
+    'goes to no third',
+    /servers that end/,
+    [LINK, 'this.suspectsUpTo = args.integer(3)', ''],
+  ),
+  rule(
+    'A script that a client counts on is in the metadata.',
+    'scripts',
+    'knew from SCRIPT EXISTS',
+    /the transaction/,
+    ['server/scripting/script-copies.ts', 'metadata.set(KIND, name, latin1(body))', ''],
+  ),
+  rule('a transaction without its script is refused', 'scripts', 'has lost its script', /the transaction/, [
+    LINK,
+    'isExec && this.lacksScript',
+    'false && this.lacksScript',
+  ]),
+]
