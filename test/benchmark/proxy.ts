@@ -6,6 +6,7 @@ import type * as library from '../../cli/library/api.d.ts'
 import { freePort } from '../support/free-port.ts'
 import { startHaproxy } from '../support/haproxy.ts'
 import preparePrograms from '../support/programs.ts'
+import { cacheLoad } from './cache-load.ts'
 import type { Options } from './options.ts'
 import { cpuTimes, cpuTimesSince } from './process-usage.ts'
 import { type Load, redisBenchmark } from './redis-benchmark.ts'
@@ -58,5 +59,14 @@ export async function proxy({ rounds, quick }: Options): Promise<Row[]> {
       rows.push(row(what, 'proxy', counted, '<= 1.5x'), row(what, 'primary', counted, '<= 1.15x'))
     }
   }
+  const requests = quick ? 10_000 : 50_000
+  const [plain, recorded] = [await cacheLoad(port, requests), await cacheLoad(ours.port, requests)]
+  const most = 1 + 200 / plain.logBytes
+  rows.push({
+    what: 'ioredis, 95 % reads of 20 KB: bytes of log per request',
+    redis: `${plain.logBytes.toFixed(1)} (Holdfast behind HAProxy)`,
+    holdfast: recorded.logBytes.toFixed(1),
+    ...ratioGoal(recorded.logBytes / plain.logBytes, `<= ${most.toFixed(0)}x`),
+  })
   return rows
 }
