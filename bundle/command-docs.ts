@@ -8,7 +8,7 @@ import type { Plugin } from 'rolldown'
 import { type ESTree, parseSync, Visitor } from 'rolldown/utils'
 
 /** The ID of that part. */
-export const COMMAND_DOCS = '\0command-docs'
+const COMMAND_DOCS = '\0command-docs'
 
 const FIELDS = ['summary', 'complexity', 'since', 'syntax', 'usage', 'details', 'history']
 

@@ -65,7 +65,7 @@ export async function bundlePrograms(root: string, directory: string): Promise<s
   for (const [source, target] of Object.entries(BUNDLES)) {
     const place: Place = { root, directory: join(directory, dirname(target)), chunks: [] }
     const [main] = await bundle(place, source, basename(target))
-    if (source === 'server/boot.ts') writeLazyParts(place.directory, main!, place.chunks)
+    if (/^(server|sentinel)\/boot/.test(source)) writeLazyParts(place.directory, main!, place.chunks)
     modules.push(...place.chunks.flatMap(chunk => chunk.moduleIds))
   }
   for (const source of COMMANDS) chmodSync(join(directory, BUNDLES[source]!), 0o755)

@@ -25,6 +25,7 @@ import { systemClock, systemRandom } from '../shared/io/system.ts'
 import { SystemTimers } from '../shared/io/timers.ts'
 import { Handshakes } from '../shared/io/tls/handshakes.ts'
 import { Tls } from '../shared/io/tls/tls.ts'
+import { keepLazyParts } from '../shared/io/typescript-modules.ts'
 import type { LogLevel } from '../shared/ports/log.ts'
 import type { SavedState } from './config/saved-state.ts'
 import { SentinelConfig } from './config/sentinel-config.ts'
@@ -80,6 +81,7 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
   const supervision = new Supervision(store.text('supervised'), log)
   announce(log, store, build)
   for (const text of warnings) log.warning(text)
+  keepLazyParts(import.meta.dirname)
   const descriptors = makeClientRoom(store, state, log)
   const refusal = refuseConfigFile(configFile)
   if (refusal !== null || configFile === null) return fail(log, refusal ?? '')

@@ -23,13 +23,13 @@ import { Supervision, supervisor } from '../shared/io/process/supervision.ts'
 import { systemClock, systemRandom } from '../shared/io/system.ts'
 import { SystemTimers } from '../shared/io/timers.ts'
 import { Tls } from '../shared/io/tls/tls.ts'
+import { keepLazyParts } from '../shared/io/typescript-modules.ts'
 import type { Log, RoleLetter } from '../shared/ports/log.ts'
 import type { ProcessInfo } from '../shared/ports/process.ts'
 import type { StorePort } from './backup/store.ts'
 import { idleBackupDirectives } from './config/directives/backup.ts'
 import { notObserved } from './control/no-metrics.ts'
 import { lazyCode } from './io/command-modules.ts'
-import { keepLazyParts } from './io/lazy-module.ts'
 import { luaWorld } from './io/lua-module.ts'
 import { makeClientRoom } from './io/net/client-room.ts'
 import { SystemServerNetwork } from './io/net/system-network.ts'
@@ -104,7 +104,7 @@ async function run(given: Given, build: Build): Promise<void> {
   for (const { name, reason } of store.ignoredInUse()) log.notice(withoutEffect(name, reason))
   store.onIgnored((name, reason) => log.notice(withoutEffect(name, reason)))
 
-  keepLazyParts()
+  keepLazyParts(import.meta.dirname)
   seedHash(systemRandom.below(2 ** 32), systemRandom.below(2 ** 32))
   // Loaded only when needed: the HTTP server uses more memory than the rest of the process.
   const control = store.number('control-port') > 0 ? await import('./io/net/control-plane.ts') : null

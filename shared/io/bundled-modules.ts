@@ -1,10 +1,12 @@
 /*
  * Replaces typescript-modules.ts in the bundles of dist/: the stack trace of a crash refers to lines of the
- * sources, and a thread's program is started directly.
+ * sources, a thread's program is started directly, and code still loads after an upgrade has removed
+ * its file.
  */
-import { readFileSync } from 'node:fs'
+import { existsSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
 import type { SourceMap, SourceOrigin } from 'node:module'
-import { dirname, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import type { Worker, WorkerOptions } from 'node:worker_threads'
 
 const maps = new Map<string, SourceMap | null>()
@@ -36,7 +38,37 @@ process.on('uncaughtExceptionMonitor', error => {
   if (error?.stack) error.stack = error.stack.replace(/(?<=[ (])(\/.+\.js):(\d+):(\d+)/g, inSource)
 })
 
+/** The copy of the program's parts (bundle/lazy-parts.ts). An open file outlives its name. */
+let copy: number | null = null
+
+function removedCode(file: URL): string | undefined {
+  if (copy === null || existsSync(file)) return undefined
+  const bytes = Buffer.alloc(fstatSync(copy).size)
+  readSync(copy, bytes, { position: 0 })
+  return JSON.parse(process.getBuiltinModule('node:zlib').gunzipSync(bytes).toString())[
+    basename(file.pathname)
+  ]
+}
+
+/** @param directory that of the program's files */
+export function keepLazyParts(directory: string): void {
+  copy = openSync(join(directory, 'lazy-parts.json.gz'), 'r')
+  process.getBuiltinModule('node:module').registerHooks({
+    resolve(specifier, context, next) {
+      if (!/^[./].*\.js$/.test(specifier)) return next(specifier, context)
+      const file = pathToFileURL(resolve(directory, specifier))
+      return existsSync(file) ? next(specifier, context) : { url: file.href, shortCircuit: true }
+    },
+    load(url, context, next) {
+      const source = url.startsWith('file:') ? removedCode(new URL(url)) : undefined
+      return source === undefined ? next(url, context) : { format: 'commonjs', source, shortCircuit: true }
+    },
+  })
+}
+
 /** @param file URL of the thread's program */
 export function startWorker(file: URL, options: WorkerOptions = {}): Worker {
-  return new (process.getBuiltinModule('node:worker_threads').Worker)(file, options)
+  const code = removedCode(file)
+  const { Worker } = process.getBuiltinModule('node:worker_threads')
+  return new Worker(code ?? file, { ...options, eval: code !== undefined })
 }

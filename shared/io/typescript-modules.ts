@@ -22,6 +22,9 @@ registerHooks({
   },
 })
 
+/** Only a bundle has a copy of its parts (bundled-modules.ts). */
+export function keepLazyParts(_directory: string): void {}
+
 /**
  * Starts a worker thread on a .ts file of this project.
  * @param file URL of the file, usually `new URL('./name.ts', import.meta.url)`
