@@ -2,22 +2,24 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { ConfigStore } from '../../shared/config/store.ts'
+import { Connections } from '../../shared/control/connections.ts'
 import { mayMiss, readBindAddress } from '../../shared/io/net/bind-address.ts'
 import type { ProxyNode } from '../core/proxy.ts'
 
 const CONNECTIONS_MAX = 64
-const IDLE_MS = 10_000
 
 /** Returns null, or the reason to exit. */
 export async function openControl(proxy: ProxyNode, store: ConfigStore): Promise<string | null> {
   const port = store.number('control-port')
+  const connections = new Connections(() => CONNECTIONS_MAX)
   for (const address of store.list('control-bind').map(readBindAddress)) {
-    const server = createServer(({ url = '' }, response) => {
-      const [status, text] = answer(proxy, url.split('?')[0]!)
-      response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4' }).end(`${text}\n`)
-    })
-    server.maxConnections = CONNECTIONS_MAX
-    server.setTimeout(IDLE_MS)
+    const server = createServer((request, response) =>
+      connections.serve(request, response, () => {
+        const [status, text] = answer(proxy, request.url!.split('?')[0]!)
+        response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4' }).end(`${text}\n`)
+      }),
+    )
+    server.on('connection', socket => connections.admit(socket, false) || socket.destroy())
     try {
       await once(
         server.listen({ host: address.host, port, ipv6Only: address.host.includes(':') }),
@@ -37,6 +39,7 @@ function answer(proxy: ProxyNode, path: string): [number, string] {
   if (path === '/metrics') return [200, metricsOf(proxy)]
   if (path !== '/readyz') return [404, 'A proxy has /healthz, /readyz and /metrics.']
   if (proxy.isDraining) return [503, 'draining']
+  if (proxy.isCutOff) return [503, 'the primary is out of reach']
   // It stays ready through a failover, since holding clients is what it is for.
   return proxy.primary === null ? [503, 'no sentinel has named a primary'] : [200, 'ready']
 }

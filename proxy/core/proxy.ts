@@ -26,6 +26,8 @@ export class ProxyNode implements Hub {
   readonly waiting: Set<Session> = new Set()
   primary: Address | null = null
   isDraining = false
+  /** The primary has been out of reach for `hold-timeout`. */
+  isCutOff = false
   private readonly store: ConfigStore
   private readonly parked = new Set<Session>()
   private readonly restored = new Set<Session>()
@@ -157,8 +159,12 @@ export class ProxyNode implements Hub {
     this.sentinels.tick(this.parked.size > 0)
     if (!this.sentinels.isDown) this.upAt = now
     if (++this.ticks % 10 === 0) {
-      const isNeeded = this.sessions.values().some(({ awaitsReply }) => awaitsReply)
+      const isNeeded =
+        this.isCutOff ||
+        this.sentinels.connected === 0 ||
+        this.sessions.values().some(({ awaitsReply }) => awaitsReply)
       const isLost = this.reach.isLost(isNeeded ? this.primary : null, now, holdMs)
+      this.isCutOff = isLost
       for (const session of this.sessions) session.tick(now, holdMs, isLost || now - this.upAt >= holdMs)
     } else for (const session of this.waiting) session.tick(now, holdMs, false)
     if (this.isDraining && this.open === 0) this.ports.exit(0)

@@ -17,7 +17,7 @@ export class Reach {
     this.ports = ports
   }
 
-  /** To be called every second. `primary` is null while no request waits for it. */
+  /** To be called every second. `primary` is null while nobody needs to know. */
   isLost(primary: Address | null, now: number, patienceMs: number): boolean {
     const hasFailed = this.probe !== null && !this.isHeard
     this.probe?.destroy()

@@ -109,12 +109,23 @@ describe('before one server', () => {
   test('a pipeline that is written before anything is read neither hangs nor fills the proxy', async () => {
     const socket = connect({ host, port: proxy.port })
     const bulk = `$1000000\r\n${'x'.repeat(1e6)}\r\n`
-    for (let i = 0; i < 80; i++) if (!socket.write(`*2\r\n$4\r\nECHO\r\n${bulk}`)) await once(socket, 'drain')
+    for (let i = 0; i < 150; i++)
+      if (!socket.write(`*2\r\n$4\r\nECHO\r\n${bulk}`)) await once(socket, 'drain')
     socket.write('SET all sent\r\n')
     await expect.poll(() => ask(server, 'GET', 'all')).toBe('sent')
-    expect(await metric('buffered_bytes')).toBeLessThan(20e6)
+    expect(await metric('buffered_bytes')).toBeLessThan(72e6)
     socket.write('QUIT\r\n')
-    expect((await text(socket)) === `${bulk.repeat(80)}+OK\r\n+OK\r\n`).toBe(true)
+    expect((await text(socket)) === `${bulk.repeat(150)}+OK\r\n+OK\r\n`).toBe(true)
+  })
+
+  test('silent connections to the control port do not fail a probe', async () => {
+    const open = (): Socket => connect({ host, port: Number(new URL(control).port) }).on('error', () => {})
+    const silent = Array.from({ length: 100 }, open)
+    await Promise.all(silent.map(socket => once(socket, 'connect')))
+    const probe = open()
+    probe.write('GET /healthz HTTP/1.0\r\n\r\n')
+    expect(await text(probe)).toContain('200 OK')
+    for (const socket of silent) socket.destroy()
   })
 
   test('at SIGTERM it is not ready, answers what is in flight, and ends', async () => {

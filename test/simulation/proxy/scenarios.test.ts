@@ -219,6 +219,18 @@ test('a request blocks beyond hold-timeout, unless the proxy is cut off from the
   expect(it.reasons()).toEqual(['hold-timeout'])
 })
 
+test('a proxy without clients knows when it reaches nobody, and when the primary again', () => {
+  const it = start('receipt', [], 'hold-timeout 2000')
+  const afterCutting = (hosts: readonly { host: string }[]): boolean => {
+    it.world.network.heal()
+    for (const { host } of hosts) it.world.network.cut(it.proxy.host, host)
+    it.world.run(8000)
+    return it.proxy.node.isCutOff
+  }
+  const { hosts, sentinels } = it.deployment
+  expect([sentinels, hosts, sentinels].map(afterCutting)).toEqual([false, true, false])
+})
+
 test('the judge notices replicas that pass over the records', async () => {
   const plans = Array.from({ length: 40 }, (_, i) => FAMILIES.get('proxy')!(i + 1))
   const created = ({ server: { sessionTable } }: Machine['node']): void => {
