@@ -213,7 +213,7 @@ export class Replies {
 
   sendTo(client: Transport): void {
     const { bytes, ready } = this
-    assert(ready <= this.valueAt && this.scanned <= bytes.length, 'only what has been looked at leaves')
+    assert(ready <= this.scanned && this.scanned <= bytes.length, 'only what has been looked at leaves')
     if (ready === 0) return
     const isFree = client.send(bytes.buf, bytes.start, bytes.start + ready)
     bytes.drop(ready)
