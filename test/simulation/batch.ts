@@ -1,5 +1,7 @@
 /* A thread of `make sim`: runs the seeds that it is sent, and answers with a summary of each. */
+
 import { parentPort, workerData } from 'node:worker_threads'
+import { attemptsOf } from './attempts.ts'
 import type { Tally } from './checkers/excuses.ts'
 import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 
@@ -10,12 +12,14 @@ export interface Summary {
   readonly healedAfterMs: number
   readonly acknowledged: number
   readonly tally: Tally
+  readonly attempts: ReadonlyMap<string, boolean>
 }
 
 const planOf = FAMILIES.get(workerData)!
 
 parentPort!.on('message', async (seed: number) => {
-  const { violation, virtualMs, healedAfterMs, acknowledged, tally } = await runPlan(planOf(seed))
+  const plan = planOf(seed)
+  const { violation, virtualMs, healedAfterMs, acknowledged, tally, trace } = await runPlan(plan)
   const failure = violation && `${violation.rule}: ${violation.message.split('\n')[0]}`
   parentPort!.postMessage({
     seed,
@@ -24,5 +28,6 @@ parentPort!.on('message', async (seed: number) => {
     healedAfterMs,
     acknowledged,
     tally,
+    attempts: attemptsOf(plan, trace),
   } satisfies Summary)
 })

@@ -2,10 +2,12 @@
  * `make sim`: runs a range of seeds on all processors, and lists those that fail. Given one seed, it prints
  * that run's trace; if the run fails, it shrinks the plan first. `NODES=n` makes that a cluster of this size.
  */
+
 import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { SingleBar } from 'cli-progress'
+import { Attempts } from './attempts.ts'
 import type { Summary } from './batch.ts'
 import { EXCUSES, STEPS, type Tally } from './checkers/excuses.ts'
 import { largeClusterPlanOf } from './cluster/plan.ts'
@@ -51,9 +53,10 @@ async function sweep(first: number, last: number): Promise<boolean> {
   console.log(totals(all, failed))
   console.log(uses(all, 'excuse', EXCUSES))
   console.log(uses(all, "operator's step", STEPS))
+  const haveApplied = printAttempts(all)
   if (failed > 0)
     console.log(`make sim MODE=${mode} SEEDS=<seed> shrinks a failing run and prints its trace.`)
-  return failed === 0
+  return failed === 0 && haveApplied
 }
 
 function totals(all: readonly Summary[], failed: number): string {
@@ -71,9 +74,21 @@ function totals(all: readonly Summary[], failed: number): string {
   )
 }
 
+function row(name: string, runs: unknown, times: unknown): string {
+  return `${name.padEnd(50)}${String(runs).padStart(8)}${String(times).padStart(10)}`
+}
+
+/** Returns whether each has applied, or was attempted too rarely to tell. */
+function printAttempts(all: readonly Summary[]): boolean {
+  const attempts = new Attempts()
+  for (const summary of all) attempts.add(summary.attempts)
+  const rows = [...attempts.counts].map(([name, { runs, applied }]) => row(`  ${name}`, runs, applied))
+  console.log(['', row('fault, strain or trial', 'runs', 'applied'), ...rows.sort()].join('\n'))
+  for (const name of attempts.neverApplied) console.log(`FAILED, because this never applies: ${name}`)
+  return attempts.neverApplied.length === 0
+}
+
 function uses(all: readonly Summary[], heading: string, sentences: object): string {
-  const row = (name: string, runs: unknown, times: unknown): string =>
-    `${name.padEnd(32)}${String(runs).padStart(8)}${String(times).padStart(10)}`
   const rows = Object.keys(sentences).map(name => {
     const counts = all.map(({ tally }) => tally[name as keyof Tally] ?? 0).filter(Boolean)
     return row(

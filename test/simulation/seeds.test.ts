@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { isLongSuite, seedsOfSuite } from '../support/suite.ts'
+import { Attempts, attemptsOf } from './attempts.ts'
 import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report } from './scenarios/shrink.ts'
 
@@ -16,15 +17,31 @@ const SEEDS = {
   damage: seedsOfSuite(6, 60),
   'cluster-damage': seedsOfSuite(2, 20),
 }
+/** So many plans have even the rarest kind often. Only those run that have one which has not applied yet. */
+const PLANS = 2000
 
 describe.each(Object.entries(SEEDS))('the %s runs keep all rules', (mode, seeds) => {
-  test.each(seeds)('seed %i', async seed => {
+  const attempts = new Attempts()
+
+  async function run(seed: number): Promise<void> {
     // Runs with documents take longer, and have their own test.
     const plan = { ...FAMILIES.get(mode)!(seed), documents: undefined }
     const outcome = await runPlan(plan)
     if (outcome.violation !== null)
       expect.fail(`${report(plan, outcome)}\nShrink it with: make sim MODE=${mode} SEEDS=${seed}`)
     expect(outcome.acknowledged).toBeGreaterThan(0)
+    attempts.add(attemptsOf(plan, outcome.trace))
+  }
+
+  test.each(seeds)('seed %i', run)
+
+  if (!isLongSuite) return
+  test('and each of their faults, strains and trials applies in some seed', async () => {
+    for (let seed = seeds.at(-1)! + 1; seed <= PLANS; seed++) {
+      const names = attemptsOf(FAMILIES.get(mode)!(seed), []).keys()
+      if (names.some(name => attempts.isOpen(name))) await run(seed)
+    }
+    expect([...attempts.counts].filter(([, { applied }]) => applied === 0)).toEqual([])
   })
 })
 

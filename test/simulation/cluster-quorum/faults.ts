@@ -1,4 +1,5 @@
 /* What happens to a cluster with quorum writes, in addition to the faults of all clusters. */
+import type { Done } from '../attempts.ts'
 import { CLUSTER_FAULTS } from '../cluster/faults.ts'
 import { openSlotsAt } from '../cluster/observer.ts'
 import type { Operator } from '../cluster/operator.ts'
@@ -81,12 +82,12 @@ function otherShard({ shards, dice }: Scene, shard: number): number {
   return (shard + dice.between(1, shards.setup.shards - 1)) % shards.setup.shards
 }
 
-function moveSlot(scene: Scene, isAmbushed: boolean): string {
+function moveSlot(scene: Scene, isAmbushed: boolean): Done {
   const { shards, dice, journal } = scene
   const list = dice.pick(scene.lists)
   const source = shards.owner(list)
   const target = source && shards.leaderOf(otherShard(scene, shards.shardOf(source)))
-  if (source === undefined || target === undefined) return 'nothing'
+  if (source === undefined || target === undefined) return null
   journal.moves++
   shards.command([
     source,
@@ -110,7 +111,7 @@ export const SHARD_FAULTS = {
     const { shards, dice, ms } = scene
     const server = dice.chance(0.5) ? aLeader(scene) : dice.pick(shards.servers)
     const isWhole = own(scene, server).every(each => each.isReady && statusOf(each).isIntact)
-    if (!isWhole) return 'nobody'
+    if (!isWhole) return null
     const keepsNodes = dice.chance(0.5)
     shards.empty(server, keepsNodes)
     if (!keepsNodes) scene.operator.blank.add(server.disk)
@@ -123,13 +124,13 @@ export const SHARD_FAULTS = {
     const { shards, keyList, operator, journal, dice } = scene
     const source = shards.owner(keyList)
     const target = source && shards.leaderOf(otherShard(scene, shards.shardOf(source)))
-    if (source === undefined || target === undefined || operator.isBusy) return 'nothing'
-    if (shards.servers.some(server => openSlotsAt(server).length > 0)) return 'nothing'
+    if (source === undefined || target === undefined || operator.isBusy) return null
+    if (shards.servers.some(server => openSlotsAt(server).length > 0)) return null
     journal.moves++
     operator.moveKeys(slotOf(keyList), source, target, dice.pick([5, 20, 500]))
     ambush(scene, [source, target])
     return `${keyList} from ${source.host}`
   },
-} satisfies Record<string, (scene: Scene) => string>
+} satisfies Record<string, (scene: Scene) => Done>
 
 export type ShardFaultKind = keyof typeof SHARD_FAULTS

@@ -2,6 +2,7 @@
  * A cluster with quorum writes serves clients through faults and migrations. Their history is judged at the
  * end.
  */
+import { noteFault } from '../attempts.ts'
 import { listAt } from '../checkers/data.ts'
 import { count, type Tally } from '../checkers/excuses.ts'
 import { checkLists, costOf } from '../checkers/lists.ts'
@@ -15,7 +16,7 @@ import { type Grounds, Operator, PATIENCE_MS } from '../cluster/operator.ts'
 import { idOf, slotOf } from '../cluster/shards.ts'
 import { TRIAL_SYNC_MS } from '../disks/plan.ts'
 import { shardSite } from '../disks/sites.ts'
-import { holdTrial } from '../disks/trial.ts'
+import { tryTrial } from '../disks/trial.ts'
 import { clusterSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
 import { shelvedKeys } from '../documents/scan.ts'
 import { Workload } from '../documents/workload.ts'
@@ -159,7 +160,7 @@ export class ShardRun {
         const done = isStrain(kind)
           ? shards.strain(kind, random, ms)
           : SHARD_FAULTS[kind]({ ...scene, dice: random, ms })
-        world.note('*', `FAULT ${kind}: ${done} (${ms} ms)`)
+        noteFault(world, kind, done, ms)
       })
     }
     const end = world.time.now + Math.max(0, ...plan.faults.map(({ atMs, ms }) => atMs + ms)) + AMBUSH_MAX_MS
@@ -169,7 +170,7 @@ export class ShardRun {
     this.healedAfterMs = world.time.now - end
     const loss = this.losses.loss(world.time.now)
     if (plan.trial) {
-      holdTrial(shardSite(shards, lists[0]!), plan.trial, TRIAL_SYNC_MS)
+      tryTrial(shardSite(shards, lists[0]!), plan.trial, TRIAL_SYNC_MS)
       await this.until(() => this.unrest())
     }
     await this.migrateInPeace()

@@ -2,6 +2,7 @@
  * A cluster serves a client for each shard through the faults and migrations of a plan, and must then agree
  * again.
  */
+import { noteFault } from '../attempts.ts'
 import type { Tally } from '../checkers/excuses.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import { ledgerKeeper } from '../documents/keepers.ts'
@@ -123,7 +124,7 @@ export class ClusterRun {
         judge.reigns.hasAccident ||= isAccident(kind)
         const done = isStrain(kind) ? shards.strain(kind, scene.dice, ms) : RUN_FAULTS[kind](scene)
         if (isStrain(kind)) for (const client of clients.values()) client.hurry()
-        world.note('*', `FAULT ${kind}: ${done} (${ms} ms)`)
+        noteFault(world, kind, done, ms)
       })
     }
     const end = world.time.now + Math.max(0, ...plan.faults.map(({ atMs, ms }) => atMs + ms)) + STRIKE_MS + 1

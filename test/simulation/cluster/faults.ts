@@ -1,4 +1,5 @@
 /* What can happen to a cluster. Each fault ends by itself after its time, and says what it did. */
+import { type Done, names } from '../attempts.ts'
 import type { Machine } from '../world/machine.ts'
 import type { SeededRandom } from '../world/random.ts'
 import { clusterOf, idOf, type Shards } from './shards.ts'
@@ -24,9 +25,7 @@ function victims(scene: Scene): Machine[] {
   return shards.servers.filter(() => choice === 9 || dice.chance(0.4))
 }
 
-const names = (servers: readonly Machine[]): string => servers.map(({ host }) => host).join(' ') || 'nobody'
-
-export function crash(scene: Scene, stop: (server: Machine) => void, servers = victims(scene)): string {
+export function crash(scene: Scene, stop: (server: Machine) => void, servers = victims(scene)): Done {
   for (const server of servers) {
     stop(server)
     scene.shards.bootIn(server, scene.dice.between(Math.ceil(scene.ms / 2), scene.ms))
@@ -46,12 +45,12 @@ export function during<T extends object>(
   return JSON.stringify(bad)
 }
 
-export function failOver({ shards, dice }: Scene, mode: string, of?: Machine): string {
+export function failOver({ shards, dice }: Scene, mode: string, of?: Machine): Done {
   const replicas = shards.servers.filter(server => {
     const { primary } = clusterOf(server).topology.myself
     return primary !== null && (of === undefined || primary.id === idOf(of))
   })
-  if (replicas.length === 0) return 'nobody'
+  if (replicas.length === 0) return null
   const replica = dice.pick(replicas)
   shards.command([replica, `CLUSTER FAILOVER${mode}`])
   return replica.host
@@ -61,7 +60,7 @@ export function partition(
   { shards, dice, ms }: Scene,
   inside: readonly Machine[],
   ways: readonly Way[],
-): string {
+): Done {
   const { network, time } = shards.world
   const way = dice.pick(ways)
   for (const { host } of inside) {
@@ -72,7 +71,7 @@ export function partition(
     }
   }
   time.after(ms, () => network.heal())
-  return `${names(inside)}, ${way}`
+  return names(inside) && `${names(inside)}, ${way}`
 }
 
 export const CLUSTER_FAULTS = {
@@ -114,7 +113,7 @@ export const CLUSTER_FAULTS = {
   reset({ shards, dice }) {
     const sockets = [...shards.world.network.sockets].filter(() => dice.chance(0.2))
     for (const socket of sockets) socket.reset()
-    return `${sockets.length} connections`
+    return sockets.length === 0 ? null : `${sockets.length} connections`
   },
   'failing fsync'(scene) {
     const { disk, host } = scene.dice.pick(scene.shards.servers)
@@ -131,4 +130,4 @@ export const CLUSTER_FAULTS = {
   },
   failover: scene => failOver(scene, ''),
   'forced failover': scene => failOver(scene, ' FORCE'),
-} satisfies Record<string, (scene: Scene) => string>
+} satisfies Record<string, (scene: Scene) => Done>

@@ -2,7 +2,9 @@
  * The faults of an asynchronous cluster run: those of all clusters, those that need its operator, and
  * migrations.
  */
+
 import { latin1 } from '../../../shared/bytes/text.ts'
+import { type Done, NOT_APPLIED } from '../attempts.ts'
 import { VirtualFiles } from '../world/disk.ts'
 import { PROCESS } from '../world/host.ts'
 import { Life } from '../world/life.ts'
@@ -57,11 +59,11 @@ function chooseMove({ shards, clients, dice }: Scene): Move | null {
 }
 
 /** Mostly of a few slots; else of the whole range. `strike` is called at a random stage. */
-function migrate(scene: Scene, strike?: (end: Machine) => string): string {
+function migrate(scene: Scene, strike?: (end: Machine) => Done): Done {
   const { shards, dice } = scene
   const { world } = shards
   const move = chooseMove(scene)
-  if (move === null) return 'nothing'
+  if (move === null) return null
   const { slot, source, target } = move
   const range = clusterOf(source)
     .ranges()
@@ -89,7 +91,7 @@ function migrate(scene: Scene, strike?: (end: Machine) => string): string {
   return `${first}-${last} from ${source.host} to ${target.host}`
 }
 
-const STRIKES: Record<string, (scene: Scene, end: Machine) => string> = {
+const STRIKES: Record<string, (scene: Scene, end: Machine) => Done> = {
   kill: (scene, end) => crash(scene, () => end.kill(), [end]),
   'power loss': (scene, end) => crash(scene, () => end.losePower(), [end]),
   partition: (scene, end) => partition(scene, [end], ['both ways', 'outgoing', 'incoming', 'from some']),
@@ -119,7 +121,7 @@ export const RUN_FAULTS = {
   /** Nothing answers at the old ones, or they refuse. */
   'new addresses'(scene) {
     const { shards, dice } = scene
-    if (!shards.setup.hasNames) return 'nobody'
+    if (!shards.setup.hasNames) return null
     crash(scene, server => server.kill(), shards.servers)
     if (dice.chance(0.5)) for (const { host } of shards.servers) shards.world.network.unplug(host)
     const next = (host: string): string => host.replace(/^10\.(\d+)/, (_, n) => `10.${Number(n) + 1}`)
@@ -127,12 +129,10 @@ export const RUN_FAULTS = {
     return 'all'
   },
   'lost data': scene =>
-    scene.emptied.length > 0
-      ? 'nobody'
-      : replaceDisk(scene, scene.dice.pick(scene.shards.servers), 'nodes.conf'),
+    scene.emptied.length > 0 ? null : replaceDisk(scene, scene.dice.pick(scene.shards.servers), 'nodes.conf'),
   'empty disk'(scene) {
     const { shards, operator, emptied, dice } = scene
-    if (emptied.length > 0) return 'nobody'
+    if (emptied.length > 0) return null
     const server = dice.pick(shards.servers)
     const id = idOf(server)
     const hasReplica = shards.servers.some(other => primaryIdOf(other) === id)
@@ -167,29 +167,30 @@ export const RUN_FAULTS = {
   },
   'full sync'({ shards, dice }) {
     const { host, isReady, node } = dice.pick(shards.servers)
-    if (!isReady || !node.replication.linkUp()) return 'nobody'
+    if (!isReady || !node.replication.linkUp()) return null
     node.replication.history.known = false
     node.server.close(node.replication.link.client!, true)
     return `${host} forgets its place in the history`
   },
   migration: scene => migrate(scene),
-  'migration with a failover': scene => migrate(scene, end => `failover: ${failOver(scene, '', end)}`),
+  'migration with a failover': scene =>
+    migrate(scene, end => `failover: ${failOver(scene, '', end) ?? NOT_APPLIED}`),
   'struck migration'(scene) {
     const kind = scene.dice.pick(Object.keys(STRIKES))
-    return migrate(scene, end => `${kind}: ${STRIKES[kind]!(scene, end)}`)
+    return migrate(scene, end => `${kind}: ${STRIKES[kind]!(scene, end) ?? NOT_APPLIED}`)
   },
   'moved keys'(scene) {
     const move = chooseMove(scene)
-    if (move === null) return 'nothing'
+    if (move === null) return null
     scene.operator.moveKeys(move.slot, move.source, move.target)
     return `${move.slot} from ${move.source.host} to ${move.target.host}`
   },
   reshard(scene) {
     const move = chooseMove(scene)
-    if (move === null) return 'nothing'
+    if (move === null) return null
     scene.operator.reshard(move.slot, move.target)
     return `${move.slot} to ${move.target.host}`
   },
-} satisfies Record<string, (scene: Scene) => string>
+} satisfies Record<string, (scene: Scene) => Done>
 
 export type ClusterFaultKind = keyof typeof RUN_FAULTS

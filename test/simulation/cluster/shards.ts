@@ -1,8 +1,10 @@
 /* Real nodes that form a cluster, by the commands that an operator would send. */
+
 import { Digest } from '../../../server/cluster/bus/packet.ts'
 import type { Cluster } from '../../../server/cluster/cluster.ts'
 import { runTask, type Task } from '../../../server/scheduler/task.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import type { Done } from '../attempts.ts'
 import { beginStrain, isLimited, Manners, type Strain } from '../scenarios/strains.ts'
 import { Caller } from '../world/caller.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -187,7 +189,7 @@ export class Shards {
     return true
   }
 
-  strain(kind: Strain, dice: SeededRandom, ms: number): string {
+  strain(kind: Strain, dice: SeededRandom, ms: number): Done {
     const { manners, servers, world } = this
     return beginStrain(
       { manners, servers, world, command: (...request) => this.command(request) },

@@ -3,7 +3,9 @@
  * up only on a frozen process. Its writes may stop only for the time that docs/guarantees.md states, and there may
  * be only the change of primary that the fault calls for.
  */
+
 import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
+import { NOT_APPLIED } from '../attempts.ts'
 import { demand } from '../checkers/violation.ts'
 import { SERVER_PORT } from '../scenarios/appliance.ts'
 import { Caller } from '../world/caller.ts'
@@ -166,8 +168,11 @@ class Writer {
   }
 }
 
-/** Leaves the disks repaired and all servers running. Returns the longest time without a write, ms. */
-export function holdTrial(site: Site, trial: Trial, syncMs: number): number {
+/**
+ * Leaves the disks repaired and all servers running. Returns the longest time without a write, ms; null if the
+ * trial does not apply.
+ */
+export function tryTrial(site: Site, trial: Trial, syncMs: number): number | null {
   const { group, world } = site
   const writer = new Writer(site)
   const pass = (ms: number): void => {
@@ -194,7 +199,8 @@ export function holdTrial(site: Site, trial: Trial, syncMs: number): number {
   world.note('*', `TRIAL ${trial}`)
   const waitedMs = (): number => world.time.now - writer.lastAt
   const allowed = TRIALS[trial]({ site, primary, replica, syncMs, stallMs, pass, waitedMs })
-  if (allowed !== null) {
+  if (allowed === null) world.note('*', `TRIAL ${NOT_APPLIED}`)
+  else {
     const { gapMs } = allowed
     pass(gapMs + 2 * SYNC_PERIOD_MS)
     const changes = writer.hosts.length - before.hosts
@@ -214,5 +220,12 @@ export function holdTrial(site: Site, trial: Trial, syncMs: number): number {
   for (const { disk } of site.servers) disk.repair()
   for (const sentinel of site.sentinels) sentinel.syncMs = 0
   if (!primary.isRunning) primary.boot()
+  return allowed && gapMs
+}
+
+/** For a scenario, whose trial must apply. */
+export function holdTrial(site: Site, trial: Trial, syncMs: number): number {
+  const gapMs = tryTrial(site, trial, syncMs)
+  if (gapMs === null) throw new Error(`the trial ${NOT_APPLIED}: ${trial}`)
   return gapMs
 }

@@ -1,10 +1,11 @@
 /* What happens only in quorum runs, in addition to the faults of all runs. */
+import type { Done } from '../attempts.ts'
 import { aServer, FAULTS, type FaultKind } from '../scenarios/faults.ts'
 import type { Machine } from '../world/machine.ts'
 import type { SeededRandom } from '../world/random.ts'
 import type { Deployment } from './deployment.ts'
 
-type Begin = (deployment: Deployment, dice: SeededRandom, ms: number) => string
+type Begin = (deployment: Deployment, dice: SeededRandom, ms: number) => Done
 type Strike = (deployment: Deployment, server: Machine, ms: number) => void
 
 const SERVERS_MIN = 3
@@ -122,7 +123,7 @@ export const QUORUM_FAULTS = {
     const { network, time } = deployment.world
     const [primary] = deployment.primaries
     const candidate = aReplica(deployment, dice)
-    if (primary === undefined) return 'nobody'
+    if (primary === undefined) return null
     if (dice.chance(0.5)) STRIKES.isolation(deployment, primary, ms)
     network.cut(candidate.host, primary.host)
     time.after(ms, () => network.heal())
@@ -134,7 +135,7 @@ export const QUORUM_FAULTS = {
     const { world } = deployment
     const [primary] = deployment.primaries
     const laggard = aReplica(deployment, dice)
-    if (primary === undefined) return 'nobody'
+    if (primary === undefined) return null
     const strike = (who: string, text: string): void => {
       const leader = text.startsWith('Quorum: elected') && deployment.servers.find(({ host }) => host === who)
       if (!leader) return
@@ -162,11 +163,11 @@ export const QUORUM_FAULTS = {
     const cut = links.filter(() => dice.chance(0.4))
     for (const [from, to] of cut) world.network.cut(from!, to!)
     world.time.after(ms, () => world.network.heal())
-    return cut.map(link => link.join('>')).join(' ') || 'none'
+    return cut.map(link => link.join('>')).join(' ') || null
   },
-  'scale up': deployment => (deployment.servers.length < SERVERS_MAX ? deployment.scaleUp().host : 'nobody'),
+  'scale up': deployment => (deployment.servers.length < SERVERS_MAX ? deployment.scaleUp().host : null),
   'scale down'(deployment, dice, ms) {
-    if (deployment.servers.length <= SERVERS_MIN) return 'nobody'
+    if (deployment.servers.length <= SERVERS_MIN) return null
     const server = dice.chance(0.5) ? aServer(deployment, dice) : deployment.servers.at(-1)!
     deployment.removeServer(server)
     server.signal('SIGTERM')
@@ -174,7 +175,7 @@ export const QUORUM_FAULTS = {
     return server.host
   },
   'other mode'(deployment) {
-    if (deployment.mode === 'no') return 'none'
+    if (deployment.mode === 'no') return null
     deployment.switchTo(deployment.mode === 'fsync' ? 'receipt' : 'fsync')
     return deployment.mode
   },
@@ -187,7 +188,7 @@ export function beginFault(
   kind: QuorumFaultKind,
   dice: SeededRandom,
   ms: number,
-): string {
+): Done {
   if (Object.hasOwn(FAULTS, kind)) return FAULTS[kind as FaultKind].begin(deployment, dice, ms)
   return QUORUM_FAULTS[kind as keyof typeof QUORUM_FAULTS](deployment, dice, ms)
 }

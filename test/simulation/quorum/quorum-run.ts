@@ -14,7 +14,7 @@ import { demand, type Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
 import { TRIAL_SYNC_MS } from '../disks/plan.ts'
 import { sentinelSite } from '../disks/sites.ts'
-import { holdTrial } from '../disks/trial.ts'
+import { tryTrial } from '../disks/trial.ts'
 import { applianceSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
 import { Workload } from '../documents/workload.ts'
 import { checkCalm } from '../scenarios/long-commands.ts'
@@ -107,7 +107,7 @@ export class QuorumRun extends Run {
     const loss = this.heal(clients)
     if (plan.trial) {
       const site = sentinelSite(deployment, () => this.step())
-      holdTrial(site, plan.trial, TRIAL_SYNC_MS)
+      tryTrial(site, plan.trial, TRIAL_SYNC_MS)
       const repairedAt = world.time.now
       this.await(() => this.illness() ?? this.silenceSince(repairedAt))
     }

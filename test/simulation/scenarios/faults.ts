@@ -1,4 +1,5 @@
 /* What can happen to an appliance. Each fault ends by itself after its time, and says what it did. */
+import { type Done, names } from '../attempts.ts'
 import type { Host } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
 import type { SeededRandom } from '../world/random.ts'
@@ -7,7 +8,7 @@ import { type Appliance, SERVER_PORT } from './appliance.ts'
 interface Kind {
   /** An operator does this on purpose, and expects to lose nothing. */
   readonly planned: boolean
-  begin(appliance: Appliance, dice: SeededRandom, ms: number): string
+  begin(appliance: Appliance, dice: SeededRandom, ms: number): Done
 }
 
 type Begin = Kind['begin']
@@ -27,8 +28,6 @@ function victims(appliance: Appliance, dice: SeededRandom): Host[] {
   if (choice < 7) return [dice.pick(appliance.sentinels)]
   return appliance.hosts.filter(() => choice === 9 || dice.chance(0.4))
 }
-
-const names = (hosts: readonly Host[]): string => hosts.map(({ host }) => host).join(' ') || 'nobody'
 
 /** The victims come back in any order. */
 function crash(stop: (host: Host) => void): Begin {
@@ -102,7 +101,7 @@ export const FAULTS = {
       }
     }
     time.after(ms, () => network.heal())
-    return `${names(inside)}, ${way}`
+    return names(inside) && `${names(inside)}, ${way}`
   }),
   'packet loss': accident((appliance, dice, ms) => {
     const lostPerMille = dice.pick([20, 200, 600])
@@ -117,7 +116,7 @@ export const FAULTS = {
   reset: accident(({ world }, dice) => {
     const sockets = [...world.network.sockets].filter(() => dice.chance(0.2))
     for (const socket of sockets) socket.reset()
-    return `${sockets.length} connections`
+    return sockets.length === 0 ? null : `${sockets.length} connections`
   }),
   'full disk': accident((appliance, dice, ms) => {
     const { disk, host } = aServer(appliance, dice)
@@ -168,7 +167,7 @@ export const FAULTS = {
   }),
   'full sync': planned((appliance, dice) => {
     const { host, isReady, node } = dice.pick(appliance.servers)
-    if (!isReady || !node.replication.linkUp()) return 'nobody'
+    if (!isReady || !node.replication.linkUp()) return null
     // A member without a history would have to assume that its data is damaged.
     if (node.quorum.governs) node.replication.history.renew()
     else node.replication.history.known = false

@@ -2,7 +2,9 @@
  * What all runs have in common: an appliance starts, serves clients through the faults of a plan, and must
  * then heal within a bound. The checkers watch it all the time.
  */
+
 import type { Node } from '../../../server/node/create-node.ts'
+import { type Done, noteFault } from '../attempts.ts'
 import type { Tally } from '../checkers/excuses.ts'
 import type { Operation } from '../checkers/operation.ts'
 import { SentinelChecker } from '../checkers/sentinels.ts'
@@ -116,14 +118,14 @@ export abstract class Run {
   /** `begin` says what a fault has done. Returns when the last one will have ended. */
   protected schedule<Kind extends string>(
     faults: readonly Fault<Kind | Strain>[],
-    begin: (kind: Kind, dice: SeededRandom, ms: number) => string,
+    begin: (kind: Kind, dice: SeededRandom, ms: number) => Done,
   ): number {
     const { world } = this.appliance
     for (const { atMs, kind, ms, dice } of faults) {
       world.time.after(atMs, () => {
         const random = new SeededRandom(dice)
         const done = isStrain(kind) ? beginStrain(this.appliance, kind, random, ms) : begin(kind, random, ms)
-        world.note('*', `FAULT ${kind}: ${done} (${ms} ms)`)
+        noteFault(world, kind, done, ms)
       })
     }
     return world.time.now + Math.max(0, ...faults.map(({ atMs, ms }) => atMs + ms))

@@ -3,7 +3,9 @@
  * clients with other manners. Strains are drawn apart from the faults, so the faults of a seed do not depend on
  * them.
  */
+
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { type Done, names } from '../attempts.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
 import { longKey } from '../world/work.ts'
@@ -24,6 +26,7 @@ export class Manners {
   switchesUntil = 0
   /** The sizes of the large values that the next writes are to have. */
   readonly sizes: number[] = []
+  private readonly noted = new Set<string>()
   private readonly world: World
 
   constructor(world: World) {
@@ -34,6 +37,7 @@ export class Manners {
   phrase(line: string): string {
     const { random, time } = this.world
     if (time.now >= this.scriptsUntil || random.chance(0.3)) return line
+    this.noteOnce('a client sends a script')
     const [name, key, ...words] = line.split(' ')
     const [verb, shebang] = name === 'LRANGE' ? ['EVAL_RO', ''] : ['EVAL', random.pick(['', '#!lua\n'])]
     return [verb, `${shebang}return(redis.call('${name}',KEYS[1],unpack(ARGV)))`, 1, key, ...words].join(' ')
@@ -41,12 +45,20 @@ export class Manners {
 
   /** Whether a write without quorum is to follow the next one at once, on the same connection. */
   switches(): boolean {
-    return this.world.time.now < this.switchesUntil && this.world.random.chance(0.5)
+    const does = this.world.time.now < this.switchesUntil && this.world.random.chance(0.5)
+    if (does) this.noteOnce('a client switches its quorum off')
+    return does
   }
 
   /** What to append to the next value; mostly ''. */
   padding(): string {
+    if (this.sizes.length > 0) this.noteOnce('a client sends a large value')
     return PADDING.repeat(this.sizes.pop() ?? 0)
+  }
+
+  private noteOnce(text: string): void {
+    if (!this.noted.has(text)) this.world.note('*', text)
+    this.noted.add(text)
   }
 }
 
@@ -70,7 +82,7 @@ export function isLimited({ isReady, node }: Machine): boolean {
 }
 
 /** Below what the servers use, or so little above that a large value or a full sync does not fit. */
-function limit(subject: Subject, dice: SeededRandom, ms: number, policy: string): string {
+function limit(subject: Subject, dice: SeededRandom, ms: number, policy: string): Done {
   const { servers, world } = subject
   const some = servers.filter(({ isReady }) => isReady && dice.chance(0.5))
   for (const server of some) {
@@ -83,7 +95,7 @@ function limit(subject: Subject, dice: SeededRandom, ms: number, policy: string)
     world.time.after(LIFT_EVERY_MS, lift)
   }
   world.time.after(ms, lift)
-  return `${policy} at ${some.map(({ host }) => host).join(' ') || 'nobody'}`
+  return names(some) && `${policy} at ${names(some)}`
 }
 
 /** In a cluster, the tag of keys in a slot that the server has. */
@@ -116,7 +128,11 @@ const STRAINS = {
     const primaries = servers.filter(({ isReady, node }) => isReady && !node.replication.isReplica())
     const { disk, host } = dice.pick(dice.chance(0.7) && primaries.length > 0 ? primaries : servers)
     disk.hangs = dice.pick(['at a sync', 'at a sync', 'yes'])
-    world.time.after(ms, () => disk.repair())
+    const { hungCalls } = disk
+    world.time.after(ms, () => {
+      if (disk.hungCalls > hungCalls) world.note('*', `a call has hung at ${host}`)
+      disk.repair()
+    })
     return `${host}, ${disk.hangs === 'yes' ? 'at once' : 'at the next sync'}`
   },
   'slow syncs'({ servers, world }, dice, ms) {
@@ -126,7 +142,7 @@ const STRAINS = {
       disk.syncMs = syncMs
       world.time.after(ms, () => disk.repair())
     }
-    return `${syncMs} ms at ${some.map(({ host }) => host).join(' ') || 'nobody'}`
+    return names(some) && `${syncMs} ms at ${names(some)}`
   },
   'long commands'(subject, dice, ms) {
     const some = subject.servers.filter(({ isReady }) => isReady && dice.chance(0.6))
@@ -141,9 +157,9 @@ const STRAINS = {
       subject.command(server, line)
       return `${server.host} ${line}`
     })
-    return lines.join(', ') || 'none'
+    return lines.join(', ') || null
   },
-} satisfies Record<string, (subject: Subject, dice: SeededRandom, ms: number) => string>
+} satisfies Record<string, (subject: Subject, dice: SeededRandom, ms: number) => Done>
 
 export type Strain = keyof typeof STRAINS
 
@@ -155,7 +171,7 @@ export function isStrain(kind: string): kind is Strain {
 }
 
 /** Says what it has done. */
-export function beginStrain(subject: Subject, kind: Strain, dice: SeededRandom, ms: number): string {
+export function beginStrain(subject: Subject, kind: Strain, dice: SeededRandom, ms: number): Done {
   return STRAINS[kind](subject, dice, ms)
 }
 

@@ -84,6 +84,7 @@ export class VirtualDisk {
   syncMs = 0
   /** `at a sync`: the next one hangs, and from then on so does each call that changes anything. */
   hangs: 'no' | 'at a sync' | 'yes' = 'no'
+  hungCalls = 0
   /** How many syncs have blocked their process. */
   blockingSyncs = 0
   /** Whether syncs of files fail. */
@@ -131,7 +132,9 @@ export class VirtualDisk {
   /** Whether a call of that kind hangs. */
   stops(kind: CallKind): boolean {
     if (kind === 'sync' && this.hangs === 'at a sync') this.hangs = 'yes'
-    return kind !== 'read' && this.hangs === 'yes'
+    const stops = kind !== 'read' && this.hangs === 'yes'
+    if (stops) this.hungCalls++
+    return stops
   }
 
   whenRepaired(goOn: () => void): void {
