@@ -4,8 +4,10 @@
  */
 
 import type { Cluster } from '../../cluster/cluster.ts'
+import { NodeFlag } from '../../cluster/cluster-node.ts'
 import { successors } from '../../cluster/core/manual-failover.ts'
 import type { Member } from '../../cluster/core/state.ts'
+import type { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
@@ -33,18 +35,33 @@ function* askInTurn(
   }
 }
 
+function isSame(node: Member, { ip, port }: ReplicaPeer): boolean {
+  return ip === node.ip && (port === node.tcpPort || port === node.tlsPort)
+}
+
 /** The same without a shutdown. If the bus knows the replicas by other addresses, any may take over. */
 export function handOverInCluster(cluster: Cluster, replication: Replication, turns: Turns): HandOver {
+  const isOver = (): boolean => replication.isReplica()
+
+  function* resignFor({ ip, port }: ReplicaPeer, timeoutMs: number): Task {
+    replication.wiring.consensus.transferLeadership({ host: ip, port })
+    yield* turns.until(isOver, turns.nowMs() + timeoutMs)
+  }
+
   return (replicas, timeoutMs) => {
-    const isMeant = (node: Member): boolean =>
-      replicas.some(({ ip, port }) => ip === node.ip && (port === node.tcpPort || port === node.tlsPort))
-    const fit = (): Member[] => {
-      const all = successors(cluster.state)
-      return cluster.state.myself.replicas.some(isMeant) ? all.filter(isMeant) : all
+    const { state } = cluster
+    // Until that disk has saved our claim, no packet leaves on the bus. The sync set has its own links.
+    if (state.facts.syncSet.governs && state.saving.claimed > state.saving.settled) {
+      const barred = state.peers().filter(node => node.has(NodeFlag.noFailover))
+      const successor = replicas.find(peer => !barred.some(node => isSame(node, peer)))
+      return successor === undefined ? null : resignFor(successor, timeoutMs)
     }
-    return fit().length === 0
-      ? null
-      : askInTurn(cluster, turns, fit, () => replication.isReplica(), timeoutMs)
+    const isMeant = (node: Member): boolean => replicas.some(peer => isSame(node, peer))
+    const fit = (): Member[] => {
+      const all = successors(state)
+      return state.myself.replicas.some(isMeant) ? all.filter(isMeant) : all
+    }
+    return fit().length === 0 ? null : askInTurn(cluster, turns, fit, isOver, timeoutMs)
   }
 }
 
