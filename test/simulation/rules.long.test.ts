@@ -53,5 +53,6 @@ test.each(chosen)('%s', async (id, rule) => {
   const { status, failureMessages } = resultOf(rule, on)
   expect(status, `with the rule: ${failureMessages}`).toBe('passed')
   const [failure = 'it passes'] = resultOf(rule, await run([rule], without(id))).failureMessages
-  expect(failure.replace(/\n +at .*/g, ''), 'without the rule').toMatch(rule.fails)
+  const [message] = failure.split('\n')
+  expect(message, `without the rule: ${message}`).toMatch(rule.fails)
 })

@@ -1,4 +1,5 @@
 /* The rules of docs/internals/quorum.md in their order, each followed by its further clauses. */
+import { rowsIn } from '../rows.ts'
 import type { Edit, Rule } from '../rules.ts'
 
 const ADMISSION = 'server/quorum/admission.ts'
@@ -13,9 +14,7 @@ const LOST = /a confirmed write is lost/
 const DIRTY = /a client has seen a write that is undone/
 const STALE = /a read misses a confirmed write/
 
-function rule(name: string, fails: RegExp, ...off: Edit[]): Rule {
-  return { name, off, scenario: ['simulation/quorum/safety.test.ts', name], fails }
-}
+const rule = rowsIn('simulation/quorum/safety.test.ts')
 
 function waitsOnlyIf(condition: string): Edit {
   return [ADMISSION, 'if (awaited > client.awaited)', `if (awaited > client.awaited && ${condition})`]

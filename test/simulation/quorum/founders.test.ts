@@ -153,6 +153,48 @@ test('sentinels replace a founder that is gone with a set which only they have h
   expect(it.ask(b, 'INCR early')).toBe(':2')
 })
 
+test('a new set does not give way to one that was abandoned after its call', () => {
+  const it = foundedUnheard()
+  const [a, b, c] = it.servers
+  for (const server of [b, c]) {
+    server.kill()
+    it.wipe(server)
+    restart(it, server, server === b ? '' : `replicaof ${b.host} 6379`)
+  }
+  it.world.network.heal()
+  it.world.runUntil(() => b.node.quorum.core.rivals.isCalled)
+  a.kill()
+  it.add(`replicaof ${b.host} 6379\n`)
+  it.world.run(6000)
+  it.ask(b, 'CONFIG SET quorum-writes receipt')
+  it.world.run(1000)
+  expect(it.ask(b, 'INCR n'), 'the new set serves').toBe(':1')
+})
+
+test('a replica of an unfinished founding follows its restarted primary', () => {
+  const it = new Trio('')
+  const [a, b, c] = it.servers
+  c.losePower()
+  it.ask(a, 'CONFIG SET quorum-writes receipt')
+  it.world.run(500)
+  expect(setOf(b).founding).toBe(true)
+  it.restart(a)
+  it.world.run(5000)
+  expect(b.node.replication.linkUp(), 'the replica has its link').toBe(true)
+})
+
+test('a planned failover that meets the end of the founding is an election', () => {
+  const it = new Trio('')
+  const [a, b] = it.servers
+  const operator = it.connect(a)
+  a.disk.syncMs = 50
+  it.when(a, 'of the provisional sync set', () => operator.send(`FAILOVER TO ${b.host} 6379`))
+  it.ask(a, 'CONFIG SET quorum-writes receipt')
+  it.world.run(8000)
+  expect(operator.replies).toEqual(['+OK'])
+  expect(statesOf(it), 'the states after the failover').toEqual(['follower', 'leader', 'follower'])
+})
+
 test('a set that its leader cannot save serves nobody until it can', () => {
   const it = new Trio('')
   const [a] = it.servers

@@ -1,6 +1,7 @@
-/* Three real servers without sentinels, for scenarios that are written step by step. */
+/* Three real servers, for scenarios that are written step by step. */
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
+import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { World } from '../world/world.ts'
 
 export class Trio {
@@ -22,6 +23,15 @@ export class Trio {
     return this.servers[index]!
   }
 
+  /** Starts a sentinel that decides alone, and returns when it knows the servers and they know it. */
+  watch(downAfterMs = 400): SentinelMachine {
+    const config = `sentinel monitor m 10.0.1.1 6379 1\nsentinel down-after-milliseconds m ${downAfterMs}\n`
+    const sentinel = new SentinelMachine(this.world, '10.0.2.1', config)
+    sentinel.boot()
+    this.world.run(2500)
+    return sentinel
+  }
+
   /** Gives a server whose process has ended the disk of its first day. */
   wipe(server: Machine): void {
     server.replaceDisk(this.configOf(this.servers.indexOf(server)))
@@ -41,6 +51,14 @@ export class Trio {
     const reply = client.ask(line)
     client.close()
     return reply
+  }
+
+  /** Requests that must succeed. */
+  demand(server: Machine, ...lines: string[]): void {
+    for (const line of lines) {
+      const reply = this.ask(server, line)
+      if (reply === null || reply.startsWith('-')) throw new Error(`${server.host} ${line}: ${reply}`)
+    }
   }
 
   /** A field of INFO quorum, without its prefix. */

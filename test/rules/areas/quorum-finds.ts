@@ -1,0 +1,174 @@
+/* The mends of the finds in test/simulation/quorum and cluster-quorum. */
+import { rowsIn } from '../rows.ts'
+import type { Edit, Rule } from '../rules.ts'
+
+const CORE = 'server/quorum/core'
+const FOUNDING = 'server/quorum/founding.ts'
+const RELIEF = 'server/node/disk-relief.ts'
+const SUMMARY = 'shared/replication/sync-set-summary.ts'
+const FOUNDERS = 'simulation/quorum/founders.test.ts'
+const LOST_DISKS = 'simulation/quorum/lost-disks.test.ts'
+
+const QUESTIONS_WAIT: Edit = [`${CORE}/step.ts`, '(isQuestion || isUnsavedVote)', 'isUnsavedVote']
+
+const ofSet = rowsIn('simulation/quorum/mends.test.ts')
+const ofFounding = rowsIn(FOUNDERS)
+const ofShard = rowsIn('simulation/cluster-quorum/mends.test.ts')
+
+export const rules: Rule[] = [
+  ofSet(
+    'a member with appendfsync always confirms nothing that a failed sync cuts off again',
+    /only one file keeps: expected '\+OK'/,
+    [`${CORE}/durability.ts`, 'progress?.offset', 'progress?.written'],
+  ),
+  ofSet('a failed sync is repeated with appendfsync always, although there is nothing to write', /MISCONF/, [
+    'server/persistence/aof/aof-writer.ts',
+    'this.size || this.failures.sync !== null',
+    'this.size',
+  ]),
+  ofSet('a primary that syncs each write stays during a rewrite on slow disks', /suspicions/, [
+    RELIEF,
+    'sparesSentinels =',
+    'sparesSentinels = [...replication.primary.peers].some(peer => peer.aofOffset > 0) &&',
+  ]),
+  ofSet('a primary that rewrites its file does not hand over to disks that are as slow', /handovers/, [
+    'server/health/progress.ts',
+    'ms >= SYNC_MIN_MS',
+    'false',
+  ]),
+  ofSet(
+    'a leader hands over while its slow disk saves a new version of the set',
+    /the successors/,
+    QUESTIONS_WAIT,
+  ),
+  ofSet(
+    'a leader hands over while its hung disk saves a new version of the set',
+    /the successors/,
+    QUESTIONS_WAIT,
+  ),
+  ofSet('a leader whose lease has just ended accepts no change of the mode', /the refusal/, [
+    'server/quorum/directives.ts',
+    '!quorum.core.leadership.leader?.hasLease',
+    "quorum.state !== 'leader'",
+  ]),
+  ofSet('two candidates do not split the votes again and again', /within a lease time/, [
+    `${CORE}/election.ts`,
+    '&& !(isTie && id < report.id)',
+    '',
+  ]),
+
+  ofSet('a loss is accepted on a candidate that has copied later data', /expected 'donor'/, [
+    SUMMARY,
+    '|| hasAllOf(server, other)',
+    '',
+  ]),
+  ofSet('a loss is accepted on a leader that never got its lease', /the sync set has a leader/, [
+    SUMMARY,
+    "Number(b.info!.role === 'master') - Number(a.info!.role === 'master')",
+    '0',
+  ]),
+  {
+    name: 'a loss is accepted on the new replica that has the last copy',
+    off: [[`${CORE}/follower.ts`, '!durability.hasUnnoted(lostTerm)', 'true']],
+    scenario: [
+      'simulation/quorum/latest-data.test.ts',
+      'counts (losePower of the last member, restart: false)',
+    ],
+    fails: /to be '10.0.1.3'/,
+  },
+  {
+    name: 'a new member whose file has lost its end may have the latest data',
+    off: [
+      [`${CORE}/follower.ts`, 'offset: beat.mark', 'offset: beat.end'],
+      [`${CORE}/milestones.ts`, 'a.offset - b.offset', 'b.offset - a.offset'],
+    ],
+    scenario: [LOST_DISKS, 'in which a server has joined keeps that epoch through many crashes'],
+    fails: /expected '1' to be '2'/,
+  },
+
+  {
+    name: 'a set is founded without a primary that shuts down for good after it was counted',
+    off: [[FOUNDING, 'const servers = Number(count)', 'const servers = Math.max(Number(count), this.known)']],
+    scenario: [LOST_DISKS, 'each sentinel can lower only its own count of servers'],
+    fails: /expected \[ 'forming', 'forming' \]/,
+  },
+  ofSet('and without one that is gone behind a partition', /expected 'forming'/, [
+    'sentinel/core/monitoring/monitor.ts',
+    "|| inst.quorum?.state === 'forming'",
+    '',
+  ]),
+  ofSet('the count of a sentinel that has lost its disk does not hold up a founding', /expected 'forming'/, [
+    FOUNDING,
+    'up ? now() + UP_MS :',
+    '',
+  ]),
+  ofFounding(
+    'a replica of an unfinished founding follows its restarted primary',
+    /the replica has its link/,
+    [`${CORE}/step.ts`, 'follower.term = null', ''],
+  ),
+  ofFounding(
+    'a planned failover that meets the end of the founding is an election',
+    /the states after the failover/,
+    [`${CORE}/leader.ts`, 'if (this.set.founding && governs(set)) ctx.changed()', ''],
+  ),
+  ofFounding('a new set does not give way to one that was abandoned after its call', /the new set serves/, [
+    `${CORE}/rivals.ts`,
+    'isProvisional(stranger.set) ? 0 :',
+    '',
+  ]),
+  {
+    name: 'a founder that was promoted before it heard of the finished set does not stop the others',
+    off: [[`${CORE}/founder.ts`, 'if (!follows)', 'if (false)']],
+    scenario: [FOUNDERS, 'is abandoned if that one is promoted'],
+    fails: /to not include/,
+  },
+  {
+    name: 'a leader that completed its set unheard joins the one that the others have founded',
+    off: [[`${CORE}/founder.ts`, 'if (declines &&', 'if (false &&']],
+    scenario: [FOUNDERS, 'gives way to one that this founder makes with two other servers'],
+    fails: /no quorum_members:5/,
+  },
+  {
+    name: 'sentinels do not wait for a provisional set whose founder is gone',
+    off: [['sentinel/core/monitoring/info.ts', 'forgetAbandonedSets(master)', '']],
+    scenario: [FOUNDERS, 'a founder that is gone with a set which only they have heard of'],
+    fails: /no quorum_state:forming/,
+  },
+
+  ofShard(
+    'keys that an accepted loss brings back to the source of a migration are not left there',
+    /the slot is open for fix/,
+    ['server/node/cluster/shard-quorum.ts', "this.cluster.request('accountForKeys', false)", '{}'],
+  ),
+  ofShard(
+    'fix finds the latest data at a former primary that has not become a replica',
+    /refused QUORUM ACCEPT-LOSS.* has later data/,
+    ['cli/cluster/view.ts', '|| shareSyncSet(info, heardFrom(each)?.info ?? {})', ''],
+  ),
+  ofShard('a newcomer meets nodes again that have forgotten it', /does not see all nodes/, [
+    'cli/cluster/grow.ts',
+    '&& knows(other, node.id)',
+    '',
+  ]),
+  ofShard('a primary does not stay paused for a replica that has died', /the replies within a second/, [
+    'server/cluster/core/manual-failover.ts',
+    'manual.replica.inbound !== manual.link',
+    'false',
+  ]),
+  ofShard(
+    'a primary hands over for its disk again, soon after a handover that succeeded',
+    /after the second hang/,
+    [RELIEF, 'hasSucceeded ? 0 :', ''],
+  ),
+  ofShard(
+    'a leader hands over although its disk hangs before the bus has heard of it',
+    /expected '-.* to be '\+OK'/,
+    ['server/node/cluster/shutdown.ts', 'state.saving.claimed > state.saving.settled', 'false'],
+  ),
+  ofShard(
+    'a slot whose move fails after a failover of its source is still served',
+    /the key that has moved: expected '-MOVED/,
+    ['cli/cluster/legacy-move.ts', 'shardOf(view, source.id)?.primary ?? source', 'source'],
+  ),
+]

@@ -1,0 +1,125 @@
+/* What random runs have found, step by step. test/rules/areas/quorum-finds.ts has the mend that each needs. */
+import { expect, test } from 'vitest'
+import { addReplica } from '../../../cli/cluster/grow.ts'
+import { moveByKeys } from '../../../cli/cluster/legacy-move.ts'
+import type { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
+import { recover } from '../../../cli/cluster/recover.ts'
+import { idOf, PORT } from '../cluster/shards.ts'
+import { startTool, useTool } from '../cluster/tool.ts'
+import { VirtualClient } from '../world/client.ts'
+import { KEY, ONE, Scene, SLOT } from './scene.ts'
+
+const MODE = 'quorum-writes receipt'
+
+test('keys that an accepted loss brings back to the source of a migration are not left there', () => {
+  const it = new Scene(2, [MODE, 'appendonly no'])
+  const [source, target] = [it.a[0], it.b[0]]
+  for (const line of [`SET ${KEY} 1`, 'SAVE']) it.demand(source, line)
+  it.migrate(source, target)
+  it.until(() => it.job(source).state === 'success')
+  it.world.run(500)
+  for (const server of it.a) server.losePower()
+  for (const server of it.a) server.boot()
+  it.world.run(3000)
+  it.demand(source, 'QUORUM ACCEPT-LOSS')
+  it.heal()
+  expect(it.ask(source, 'CLUSTER NODES'), 'the slot is open for fix').toContain(`[${SLOT}-<-${idOf(target)}]`)
+})
+
+test('fix finds the latest data at a former primary that has not become a replica', async () => {
+  const it = new Scene(2, [MODE, 'appendonly no'])
+  const [former, ...others] = it.a
+  it.demand(former, `SET ${KEY} 1`)
+  it.isolate(former)
+  const successor = it.successorOf(former)
+  it.world.run(500)
+  for (const server of others) server.losePower()
+  for (const socket of [...it.world.network.sockets]) socket.reset()
+  for (const server of others) server.boot()
+  it.world.network.heal()
+  it.world.run(5000)
+  await useTool(it, cluster => recover(cluster, [idOf(successor)]))
+  it.heal()
+  expect(it.ask(it.owner(KEY), `GET ${KEY}`), 'the last copy').toBe(ONE)
+})
+
+test('a newcomer meets nodes again that have forgotten it', async () => {
+  const it = new Scene(1)
+  const [primary] = it.a
+  const newcomer = it.addServer()
+  newcomer.boot()
+  it.until(() => newcomer.isReady)
+  it.demand(newcomer, `CLUSTER MEET ${primary.host} ${PORT}`)
+  it.settle()
+  for (const server of it.a) it.ask(server, `CLUSTER FORGET ${idOf(newcomer)}`)
+  // The ban of a forgotten node ends.
+  it.world.run(62_000)
+  await useTool(it, cluster => addReplica(cluster, { host: newcomer.host, port: PORT }, idOf(primary)))
+  expect(it.ask(primary, 'CLUSTER NODES')).toContain(idOf(newcomer))
+})
+
+test('a primary does not stay paused for a replica that has died', () => {
+  const it = new Scene()
+  const [primary, replica] = it.a
+  it.command([replica, 'CLUSTER FAILOVER'])
+  it.reach(() => primary.node.server.pauses.until > 0)
+  replica.kill()
+  const writer = new VirtualClient(it.world, primary.host)
+  writer.send(`SET ${KEY} 1`)
+  it.world.run(1000)
+  expect(writer.replies, 'the replies within a second').toEqual(['+OK'])
+})
+
+test('a primary hands over for its disk again, soon after a handover that succeeded', () => {
+  const it = new Scene(2, [MODE, 'disk-stall-timeout 400'])
+  const [primary] = it.a
+  for (const round of ['first', 'second']) {
+    primary.disk.hangs = 'at a sync'
+    it.command([primary, `SET ${KEY} 1`])
+    it.world.run(3000)
+    expect(it.leaderOf(0)?.host, `the leader after the ${round} hang`).not.toBe(primary.host)
+    primary.disk.repair()
+    it.heal()
+    it.elect(primary, '')
+    it.heal()
+    it.world.run(200)
+  }
+})
+
+test('a slot whose move fails after a failover of its source is still served', async () => {
+  const it = new Scene()
+  const [[source, successor], [target]] = [it.a, it.b]
+  it.demand(source, `MSET {${KEY}}gone 1 {${KEY}}here 1`)
+  it.openSlot()
+  it.demand(source, `MIGRATE ${target.host} ${PORT} {${KEY}}gone 0 1000`)
+  it.onRequest = (_, words) => {
+    if (words.includes('MIGRATING'))
+      it.world.time.after(20, () => it.command([successor, 'CLUSTER FAILOVER']))
+  }
+  const move = async (cluster: LiveCluster) => {
+    const view = await cluster.read()
+    const [from, to] = [source, target].map(end => view.nodes.find(({ id }) => id === idOf(end)))
+    await moveByKeys(cluster, view, from, to, SLOT)
+  }
+  const failure = startTool(it, move, 2000).catch(error => error.message)
+  await it.world.pass(20_000)
+  const client = new VirtualClient(it.world, target.host)
+  client.ask('ASKING')
+  expect(client.ask(`GET {${KEY}}gone`), 'the key that has moved').toBe(ONE)
+  expect(await failure).toContain('It stays open, and is served by both')
+})
+
+test('a leader hands over although its disk hangs before the bus has heard of it', () => {
+  const it = new Scene(3)
+  const [barred, leader, last] = it.a
+  it.demand(barred, 'CONFIG SET cluster-replica-no-failover yes')
+  it.command([leader, 'CLUSTER FAILOVER'])
+  it.reach(() => leader.log.some(line => line.includes('taking over the shard')))
+  leader.disk.hangs = 'at a sync'
+  it.world.run(5000)
+  expect(it.ask(last, `SET ${KEY} 1`)).toBe('+OK')
+  expect(it.ask(it.b[0], `GET ${KEY}`)).toBe(`-MOVED ${SLOT} ${last.host}:${PORT}`)
+  leader.disk.repair()
+  it.heal()
+  expect(it.ask(last, `GET ${KEY}`)).toBe(ONE)
+})
