@@ -77,8 +77,11 @@ export class Flow {
     const isRecorded = outcomes.ticket !== ''
     const { replies, requests } = this
     const { transport } = upstream
-    const { buf, start, end } = requests.bytes
-    const from = end - requests.unsentBytes
+    const { buf, start } = requests.bytes
+    const from = requests.bytes.end - requests.unsentBytes
+    // In the middle of a request, nothing could be acknowledged.
+    const withheld = isRecorded && requests.trailingBytes <= WINDOW ? requests.trailingBytes : 0
+    const end = requests.bytes.end - withheld
     const isAckDue = replies.isAckWanted || this.unackedBytes >= (from < end ? ACK_BYTES : PROMPT_ACK_BYTES)
     const before = isRecorded && isAckDue ? requests.bytesBeforeGap : -1
     assert(from >= start, 'unsent bytes are kept')
@@ -94,7 +97,8 @@ export class Flow {
       upstream.sendWithAck(requests.answered, buf, from + before, end)
     } else if (from < end) transport.send(buf, from, end)
     if (from === end) return
-    requests.markSent()
+    requests.markSent(withheld)
+    if (replies.isAckWanted && requests.isSentWhole) this.toServer(upstream, outcomes)
     this.hasSent = true
     if (this.isClientPaused || transport.pending() <= WINDOW) return
     this.pauseClient(true)
@@ -103,7 +107,7 @@ export class Flow {
 
   /**
    * Every second, while a server records. False if only a new connection can end its wait for an
-   * acknowledgement, because the client has stopped in the middle of a request.
+   * acknowledgement, because the client has stopped in the middle of a large request.
    */
   tick(upstream: Upstream): boolean {
     const { replies, requests } = this

@@ -53,7 +53,7 @@ export class ProxyNode implements Hub {
     this.sentinels = new Sentinels(sentinelsOf(store), store.text('primary-name'), ports, {
       moved: () => this.moved(),
       stuck: (tag, number) => {
-        for (const { suspects } of this.sessions) if (suspects.tag === tag) suspects.named = number
+        for (const { suspects } of this.sessions) if (suspects.tag === tag) suspects.name(number)
       },
       restarted: () => {
         for (const session of this.sessions) session.nudge()

@@ -62,6 +62,13 @@ export class Requests {
     return this.keptAt + this.bytes.length - this.sentAt
   }
 
+  /** How many of those are the beginning of a request that follows unanswered ones. */
+  get trailingBytes(): number {
+    if (this.isWhole || this.count === this.answered || this.opaqueFrom !== Number.POSITIVE_INFINITY) return 0
+    if (this.sent === this.count) return this.isSentWhole ? this.unsentBytes : 0
+    return this.keptAt + this.bytes.length - this.ends[this.count & (this.ends.length - 1)]!
+  }
+
   /** How many of those go before the proxy may say something itself; -1 if it may not yet. */
   get bytesBeforeGap(): number {
     if (this.isSentWhole) return 0
@@ -140,11 +147,11 @@ export class Requests {
     this.notables.set(this.count, { number: this.count, kind, name: args.keyword(0), words })
   }
 
-  /** The last `unsentBytes` have gone to the server. */
-  markSent(): void {
-    this.sentAt = this.keptAt + this.bytes.length
+  /** The last `unsentBytes` have gone to the server, with or without the `trailingBytes`. */
+  markSent(withheld: number): void {
+    this.sentAt = this.keptAt + this.bytes.length - withheld
     this.sent = this.count
-    this.isSentWhole = this.isWhole
+    this.isSentWhole = this.isWhole || withheld > 0
     if (this.bytes.length > KEPT_MAX || this.sent >= this.opaqueFrom) this.dropTo(this.sentAt)
   }
 

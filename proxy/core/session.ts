@@ -157,7 +157,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.restoration.noteBlocking()
     if (this.replies.bytes.length > 0) flow.toClient(upstream)
     if (upstream?.address === this.hub.primary) {
-      flow.toServer(upstream, outcomes)
+      if (!this.isHalfClosed) flow.toServer(upstream, outcomes)
       if (this.ending !== null) this.finish()
     } else if (requests.unsentBytes > WINDOW) flow.pauseClient(true)
   }
@@ -213,9 +213,9 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { hub, replies, requests } = this
     const upstream = this.upstream!
     const isLive = this.phase === 'live'
-    const hasServed =
-      isLive && (requests.answered > this.answeredBefore || hub.now() - this.phaseAt > STABLE_MS)
-    if (isLive && upstream.isBroken) this.suspects.broken(upstream.runId)
+    const hasLasted = hub.now() - this.phaseAt > STABLE_MS
+    const hasServed = isLive && (requests.answered > this.answeredBefore || hasLasted)
+    if (isLive && upstream.isBroken) this.suspects.broken(upstream.runId, hasLasted)
     upstream.close(true)
     this.upstream = null
     const { host, port } = upstream.address
@@ -287,7 +287,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     assert(this.replies.awaitedOwn === 0, 'the replies to our own requests never reach a client')
     if (this.suspects.exist && this.upstream!.version > 1) {
       this.upstream!.ask([this.suspects.refusal()])
-      this.hub.warn(`A request of ${this.identity.addr} gets an error: it may have hung or ended a server`)
+      this.hub.warn(`Requests of ${this.identity.addr} are refused if they may have hung or ended a server`)
     }
     this.restoration.start(this.upstream!, this.outcomes.attempt > 1)
     if (this.wasLive) this.hub.stats.resumptions++

@@ -8,13 +8,15 @@ import type { Requests } from './requests.ts'
 export class Suspects {
   /** Names the session in a server's busy signal. */
   readonly tag: number
-  /** The number of the request that such a signal has named last. */
-  named = 0
+  /** The numbers of the requests that such a signal has named, and of the last that a server has had. */
+  private named: number[] = []
+  private inFlight = 0
   /** The last request that was in flight when a server ended, and the last that was so twice. */
   private struck = 0
   private struckTwice = 0
   /** The run ID of the server that last got requests, if it has closed the connection without a farewell. */
   private brokenBy = ''
+  private wasBlocked = false
   private readonly requests: Requests
 
   constructor(requests: Requests, tag: number) {
@@ -23,25 +25,33 @@ export class Suspects {
   }
 
   get exist(): boolean {
-    return Math.max(this.named, this.struckTwice) > this.requests.answered
+    return Math.max(...this.named, this.struckTwice) > this.requests.answered
   }
 
-  broken(runId: string): void {
+  name(number: number): void {
+    const { answered, count } = this.requests
+    if (number <= count)
+      this.named = [...this.named.filter(each => each > answered && each !== number), number]
+  }
+
+  /** @param hasLasted the connection has, so that a blocking request has kept the later ones from running */
+  broken(runId: string, hasLasted: boolean): void {
+    this.wasBlocked = hasLasted && this.requests.next?.kind === 'blocking'
     this.brokenBy = runId
   }
 
   /** That server has given the replies that were committed, and the other requests are about to go to it. */
   attached(runId: string): void {
-    const { next, sent } = this.requests
-    // A request that blocks is in flight all the time.
-    if (this.brokenBy !== '' && this.brokenBy !== runId && next?.kind !== 'blocking') {
-      // The requests beside a named one are innocent.
-      if (this.named <= this.requests.answered) [this.struckTwice, this.struck] = [this.struck, sent]
+    const { sent } = this.requests
+    this.inFlight = Math.max(this.inFlight, sent)
+    if (this.brokenBy !== '' && this.brokenBy !== runId) {
+      if (!this.wasBlocked) this.struckTwice = this.struck
+      this.struck = sent
     }
     this.brokenBy = ''
   }
 
   refusal(): Words {
-    return ['PROXY', 'REFUSE', String(this.named), String(this.struckTwice)]
+    return ['PROXY', 'REFUSE', ...[this.struckTwice, this.inFlight, ...this.named].map(String)]
   }
 }

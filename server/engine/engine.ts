@@ -280,7 +280,7 @@ export class Engine<Parts extends object = object> {
   private pass(client: Client, entry: CommandEntry, args: Args, again: boolean): void {
     const { link } = client
     const checked = this.gates.check(client, entry, args)
-    const verdict = link !== null && checked === 'run' ? link.admits(entry) : checked
+    const verdict = link !== null && checked === 'run' ? link.admits(entry, args) : checked
     const { clients } = this.server
     // The client hears of the keys that the checks have evicted before it gets its reply.
     if (clients.own.length > 0) clients.settle()

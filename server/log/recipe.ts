@@ -4,7 +4,7 @@
  * reply with a reference in place of each large RESP value that a yield has.
  *
  * It alternates between literal bytes, after their length (4), and references: the index of the yield (2),
- * whether the order is free (1), and the value's length (4) and sum (4). A yield that differs from what the
+ * its `GROUP` (1), and the value's length (4) and sum (4). A yield that differs from what the
  * primary saw makes the reply unknown, never wrong.
  */
 import type { ByteQueue } from '../../shared/bytes/byte-queue.ts'
@@ -19,8 +19,10 @@ const DEPTH = 6
 const AGGREGATES = Buffer.from('*%~')
 const LINE_FEED = 10
 
-/** What a yield is sure to have of a value: all, its strings, or all in an order of its own. */
-export type Likeness = 'exact' | 'strings' | 'unordered'
+/** What a yield is sure to have of a value: all, its strings, or its members or pairs in any order. */
+export type Likeness = 'exact' | 'strings' | 'members' | 'pairs'
+/** How many elements stay together; 0 if all do. */
+const GROUP: Readonly<Record<Likeness, number>> = { exact: 0, strings: 0, members: 1, pairs: 2 }
 
 export interface Expected {
   readonly value: Uint8Array
@@ -30,7 +32,7 @@ export interface Expected {
 interface Found {
   readonly index: number
   readonly value: Uint8Array
-  readonly isUnordered: boolean
+  readonly group: number
 }
 
 /** The values that follow each other in `bytes`, as far as they are complete and have that size. */
@@ -61,14 +63,15 @@ function walk(value: Uint8Array, depth: number, enters: (value: Uint8Array) => b
     for (const each of elementsOf(value, VALUE_MIN)) walk(each, depth - 1, enters)
 }
 
-/** The same for any order of the lines. */
-function unorderedSum(value: Uint8Array): number {
+/** The same for any order of the groups of so many elements. */
+function unorderedSum(value: Uint8Array, group: number): number {
+  const framer = new ReplyFramer()
   let sum = 0
-  for (let at = 0, line = 0; at < value.length; at++) {
-    line = Math.imul(line ^ value[at]!, 0x01000193)
-    if (value[at] !== LINE_FEED) continue
-    sum = (sum + (line ^ (line >>> 15))) | 0
-    line = 0
+  for (let at = value.indexOf(LINE_FEED) + 1; at < value.length && framer.isComplete; ) {
+    let [end, hash] = [at, 0]
+    for (let n = 0; n < group; n++) end = framer.scan(value, end, value.length)
+    for (; at < end; at++) hash = Math.imul(hash ^ (hash >>> 15) ^ value[at]!, 0x2c1b3c6d)
+    sum = (sum + hash) | 0
   }
   return sum >>> 0
 }
@@ -91,13 +94,13 @@ function addLiteral(to: ByteQueue, bytes: Uint8Array, from: number, end: number)
   to.append(bytes, from, end)
 }
 
-function addReference(to: ByteQueue, { index, value, isUnordered }: Found, crc?: number): void {
+function addReference(to: ByteQueue, { index, value, group }: Found, crc?: number): void {
   const at = to.extend(REFERENCE_BYTES)
   const { view } = to.buf
   view.setUint16(at, index)
-  view.setUint8(at + 2, Number(isUnordered))
+  view.setUint8(at + 2, group)
   view.setUint32(at + 3, value.length)
-  view.setUint32(at + 7, isUnordered ? unorderedSum(value) : (crc ?? crc32(value)))
+  view.setUint32(at + 7, group > 0 ? unorderedSum(value, group) : (crc ?? crc32(value)))
 }
 
 /** @param yields what each source has shown on the primary */
@@ -106,15 +109,15 @@ export function addRecipe(to: ByteQueue, reply: Uint8Array, yields: readonly Exp
   if (only === undefined) return addLiteral(to, reply, 0, reply.length)
   if (only.value === reply && only.likeness !== 'strings') {
     addLiteral(to, reply, 0, 0)
-    return addReference(to, { index: 0, value: reply, isUnordered: only.likeness === 'unordered' })
+    return addReference(to, { index: 0, value: reply, group: GROUP[only.likeness] })
   }
   const known = new Map<string, Found>()
   const lengths = new Set<number>()
   for (const [index, { value: whole, likeness }] of yields.entries()) {
     for (const [key, value] of indexOf(whole, DEPTH)) {
-      const isUnordered = likeness === 'unordered' && value === whole
-      if (value === null || (likeness !== 'exact' && !isUnordered && isAggregate(value))) continue
-      known.set(key, { index, value, isUnordered })
+      const group = value === whole ? GROUP[likeness] : 0
+      if (value === null || (likeness !== 'exact' && group === 0 && isAggregate(value))) continue
+      known.set(key, { index, value, group })
       lengths.add(value.length)
     }
   }
@@ -155,7 +158,7 @@ export function followRecipe(recipe: Buffer, yields: readonly Uint8Array[]): Uin
     const value =
       recipe[end + 2] === 0
         ? (indexes[index] ??= indexOf(whole, DEPTH + 1)).get(`${length} ${sum}`)
-        : whole.length === length && unorderedSum(whole) === sum && whole
+        : whole.length === length && unorderedSum(whole, recipe[end + 2]!) === sum && whole
     if (!value) return null
     pieces.push(value)
   }

@@ -60,23 +60,37 @@ export class ReplyParts {
   /** The yields and recipes of each session; the one that has not written for longest is the first. */
   readonly sessions: Map<string, ByteQueue> = new Map()
   private bytes = 0
+  /** The session and request of the last part, and the size of that request's yields if it has no recipe. */
   private latest = ''
+  private number = 0
+  private unusedBytes = 0
 
   add(id: string, kind: number, number: number, fill: (to: ByteQueue) => void): void {
     const { sessions } = this
+    if (id !== this.latest || number !== this.number) this.dropUnused()
     const queue = sessions.get(id) ?? new ByteQueue()
     if (id !== this.latest) sessions.delete(id)
     this.latest = id
     sessions.set(id, queue)
     this.bytes -= queue.buf.length
+    const before = queue.length
     addPart(queue, kind, number, fill)
     this.bytes += queue.buf.length
-    while (queue.length > SESSION_BYTES_MAX) this.trim(id, queue.buf.readUIntBE(queue.start + 1, 6))
+    this.number = number
+    this.unusedBytes = kind === PART.yield ? this.unusedBytes + queue.length - before : 0
+    if (queue.length > SESSION_BYTES_MAX) this.delete(id)
     while (this.bytes > BYTES_MAX) this.delete(sessions.keys().next().value!)
   }
 
-  /** Drops those of the requests up to a number. */
+  /** A script's reads are named before anybody knows that its reply is small. */
+  private dropUnused(): void {
+    if (this.unusedBytes > 0) this.sessions.get(this.latest)!.dropLast(this.unusedBytes)
+    this.unusedBytes = 0
+  }
+
+  /** At the end of a transaction: drops those of the requests up to a number. */
   trim(id: string, upTo: number): void {
+    this.dropUnused()
     const queue = this.sessions.get(id)
     if (queue === undefined) return
     const { buf } = queue
@@ -89,12 +103,13 @@ export class ReplyParts {
   delete(id: string): void {
     this.bytes -= this.sessions.get(id)?.buf.length ?? 0
     this.sessions.delete(id)
+    if (id === this.latest) this.unusedBytes = 0
     assert(this.sessions.size > 0 || this.bytes === 0, 'the sum follows the sessions')
   }
 
   clear(): void {
     this.sessions.clear()
-    this.bytes = 0
+    this.bytes = this.unusedBytes = 0
   }
 
   /** By the numbers of their requests. */

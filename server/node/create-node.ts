@@ -146,6 +146,7 @@ export function createNode(
   replication.wiring.consensus = quorum.stream
   watchDirectives(quorum)
   engine.proxyLinks.reign = {
+    hasOlderReplica: () => replication.primary.peers.values().some(peer => peer.knocks && !peer.knowsParts),
     setId() {
       const { set } = quorum.core.ctx.state
       return governs(set) ? set.id : ''

@@ -50,6 +50,8 @@ export class ReplicaPeer implements LogReader {
   majorVersion: number
   /** It has announced `capa chunks` (`chunk-refusal.ts`). */
   knowsChunks: boolean
+  /** It has announced `capa parts` (`log/reply-parts.ts`). */
+  knowsParts = false
   /** It has announced `capa end`, and is told the end of the log with CONTINUE (`catch-up.ts`). */
   wantsEnd = false
   /** It has announced `capa knock` (`absent-replicas.ts`). */

@@ -100,7 +100,7 @@ export interface ProxiedClient {
   /** Whether the request is left to the next primary, after this verdict of the checks. */
   turnsAway(verdict: string | { error: string }, isWaiting: boolean): boolean
   /** The verdict on a request that the checks would let run. */
-  admits(entry: CommandEntry): 'run' | { error: string }
+  admits(entry: CommandEntry, args: Args): 'run' | { error: string }
   /** Its command is about to run. */
   runs(entry: CommandEntry): void
   /** That command, or one inside it, has replied with so many bytes. Its change is not logged yet. */

@@ -15,6 +15,7 @@ import {
 } from '../../../shared/resp/proxy-protocol.ts'
 import { ProxyLink } from '../../engine/proxied/proxy-link.ts'
 import { MAY_LOG } from '../../engine/proxied/recorder.ts'
+import { Refusals } from '../../engine/proxied/refusals.ts'
 import { EVERYTHING } from '../../log/commit.ts'
 import { followRecipe } from '../../log/recipe.ts'
 import { PART } from '../../log/reply-parts.ts'
@@ -86,7 +87,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const setId = links.reign.setId()
   const [mayGoOn, replies] = recover(ctx, wish, id, setId)
   const link = new ProxyLink(links, client, id, wish, isLocal(client) && !wish.isRemote)
-  if (wish.attempt > 1) link.lacksScript = queue => node.scripting.lacksScript(queue)
+  if (wish.attempt > 1) link.refusals = new Refusals(queue => node.scripting.lacksScript(queue))
   const isBelieved = introduce(ctx, wish)
   links.open.set(id, link)
   client.link = link

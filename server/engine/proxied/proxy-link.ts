@@ -1,7 +1,7 @@
 /** A connection on which a proxy relays one client: the proxy's own requests, and the connection's end. */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import { type Client, clientState, type ProxiedClient, type Queued } from '../../../shared/client/client.ts'
-import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
+import { type Client, clientState, type ProxiedClient } from '../../../shared/client/client.ts'
+import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import {
   type Attachment,
@@ -14,7 +14,8 @@ import { NOTHING } from '../../log/commit.ts'
 import type { Server } from '../server.ts'
 import { HeldRequests } from './held-requests.ts'
 import type { ProxyLinks } from './proxy-links.ts'
-import { isAtWork, MAY_LOG, Recorder } from './recorder.ts'
+import { isAtWork, Recorder } from './recorder.ts'
+import type { Refusals } from './refusals.ts'
 
 const { closeAfterReply, unauthenticated } = clientState
 // In the bundle, a name from the server's main part is a getter.
@@ -22,16 +23,14 @@ const { admin } = flagBit
 const ACK_NOTE = latin1Bytes(WANTS_ACK)
 /** Another server will not say these, nor will this one for long. */
 const PASSING_ERROR = /^(LOADING|NOREPLICAS No quorum)/
-const SUSPECT = {
-  error: 'ERR The request had no effect and is not sent again: it may have hung or ended a server',
-}
-const LOST_SCRIPT = { error: 'NOSCRIPT A script of the transaction is not cached after a failover' }
+/** The parts of replies have six bytes for a request's number. */
+const START_MAX = 2 ** 47
 
 export class ProxyLink implements ProxiedClient {
   readonly attempt: number
   readonly isLocal: boolean
-  /** Set for a session that has been on another server: whether a transaction would run only in part. */
-  lacksScript: ((queue: readonly Queued[]) => boolean) | null = null
+  /** Set for a session that has had another connection. */
+  refusals: Refusals | null = null
   private readonly links: ProxyLinks
   private readonly server: Server
   private readonly client: Client
@@ -45,9 +44,7 @@ export class ProxyLink implements ProxiedClient {
   private readonly held = new HeldRequests()
   /** That of the client's latest request. */
   private number = 0
-  /** Numbers that are refused: one, and all up to the other. */
-  private suspect = 0
-  private suspectsUpTo = 0
+  private isStarted = false
   /** It closes because of the server's role, which does not end the session. */
   private isMoved = false
   /** The proxy passes its bytes on unread. */
@@ -122,15 +119,16 @@ export class ProxyLink implements ProxiedClient {
       held.giveUp()
       return true
     }
-    if (args.is(1, 'REFUSE') && args.argc === 4) {
-      this.suspect = args.integer(2)
-      this.suspectsUpTo = args.integer(3)
+    if (args.is(1, 'REFUSE') && args.argc >= 4 && !this.isStarted) {
+      this.refusals?.take(args)
       return true
     }
-    const starts = args.is(1, 'START') && args.argc === 4 && args.integer(2) >= 0
+    const answered = args.argc === 4 && !this.isStarted ? args.integer(2) : -1
+    const starts = args.is(1, 'START') && answered >= 0 && answered < START_MAX
     if (!starts && !args.is(1, 'END')) return false
     this.seal()
-    if (starts) this.number = args.integer(2)
+    this.isStarted = true
+    if (starts) this.number = answered
     this.recorder = starts && this.setId !== '' ? new Recorder(links, client, id, this.number) : null
     if (!starts) this.links.end(this.id)
     else if (args.is(3, 'WATCHED')) this.client.set(clientState.dirtyCas)
@@ -144,13 +142,9 @@ export class ProxyLink implements ProxiedClient {
     return true
   }
 
-  admits({ flags, name }: CommandEntry): 'run' | { error: string } {
-    const { client, number } = this
-    const isExec = client.queue !== null && name === 'exec'
-    if (isExec && this.lacksScript?.(client.queue!)) return LOST_SCRIPT
-    if (number !== this.suspect && number > this.suspectsUpTo) return 'run'
-    // Later requests rely on one such as SELECT or MULTI.
-    return isExec || name === 'script|load' || (flags & (READS | MAY_LOG)) !== 0 ? SUSPECT : 'run'
+  admits(entry: CommandEntry, args: Args): 'run' | { error: string } {
+    const error = this.refusals?.errorFor(this.number, entry, args, this.client.queue)
+    return error ? { error } : 'run'
   }
 
   runs(entry: CommandEntry): void {
@@ -190,9 +184,7 @@ export class ProxyLink implements ProxiedClient {
   }
 
   tidy(): void {
-    if (this.recorder === null || this.isStale()) return
-    this.recorder.shrink()
-    this.links.release(this.id, this.recorder.acked)
+    if (!this.isStale()) this.recorder?.tidy()
   }
 
   dismiss(): void {

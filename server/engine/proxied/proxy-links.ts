@@ -19,13 +19,13 @@ const BEFORE_LENGTH = withView(latin1Bytes('*2\r\n$4\r\nPING\r\n$'))
 const AFTER_LENGTH = withView(latin1Bytes(`\r\n${PREFIXES.proxy}`))
 const KILLED_MAX = 65_536
 const TIDY_MS = 1000
-/** A session whose large replies take so much memory gets a record for no other purpose than to free it. */
-const RELEASED_MIN = 16 * 1024
 
 /** Who leads: the IDs of the sync set ('' unless one governs) and of this epoch's history. */
 interface Reign {
   setId(): string
   historyId(): string
+  /** Whether a replica of release 0.4.0 follows, which knows only the replies in records. */
+  hasOlderReplica(): boolean
 }
 
 interface Link extends ProxiedClient {
@@ -41,6 +41,8 @@ export class ProxyLinks {
   /** Set by `createNode`. */
   reign!: Reign
   running: RunningRequest = new RunningRequest(new Float64Array(3))
+  /** See `Reign`; as of the last `cron`. */
+  hasOlderReplica = false
   readonly ctx: ServerContext
   readonly server: Server
   readonly propagation: Propagation
@@ -67,6 +69,7 @@ export class ProxyLinks {
     const { busy, keyspace, replicationLog } = this.server
     const setId = this.reign.setId()
     if (busy !== null) return
+    this.hasOlderReplica = setId !== '' && this.reign.hasOlderReplica()
     // Blocked connections, too, begin to record when quorum writes do.
     if (setId !== this.checkedIn) for (const link of this.open.values()) if (link.isStale()) link.dismiss()
     this.checkedIn = setId
@@ -76,15 +79,13 @@ export class ProxyLinks {
     this.tidiedTo = replicationLog.end
   }
 
-  /** Frees the large replies of a session that has gone quiet, on all members. */
-  release(id: string, acked: number): void {
-    const { entries, parts } = this.server.sessionTable
-    if ((parts.sessions.get(id)?.buf.length ?? 0) < RELEASED_MIN) return
-    const entry = entries.get(id)
-    if (entry === undefined || acked < entry.last || entry.offset > this.tidiedTo) return
+  /** Frees the large replies of a session on all members, if it has gone quiet. Returns whether it has. */
+  release(id: string, acked: number): boolean {
+    const entry = this.server.sessionTable.entries.get(id)
+    if (entry === undefined || acked < entry.last || entry.offset > this.tidiedTo) return false
     const none = new Replies()
     none.restart(entry.last)
-    this.logAlone(id, none)
+    return this.logAlone(id, none)
   }
 
   noteKilled(id: string): void {

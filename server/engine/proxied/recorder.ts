@@ -25,6 +25,9 @@ export const MAY_LOG: number = flagBit.write | flagBit.may_replicate | flagBit.n
 const BATCH_BYTES = 64 * 1024
 /** From this size a reply goes to the spool, instead of into the record. */
 const LARGE = 256
+const LARGE_FOR_OLDER = 64_001
+/** So many bytes of large replies are worth a record that only frees them. */
+const RELEASED_MIN = 16 * 1024
 /** The most that is kept of one read's reply, and of all. A write waits until the proxy has the others. */
 const READ_MAX = 256 * 1024
 const READS_MAX = 2 << 20
@@ -50,6 +53,7 @@ export class Recorder implements ReplyTap {
   private didWrite = true
   /** The bytes so far of the reply that is being made, which end the spool. */
   private size = BETWEEN
+  private large = LARGE
   /** Where the next part of that reply begins in the server's writer. */
   private from = 0
   /** The end of the log when the batch began, -1 without one; and after its last write. */
@@ -106,6 +110,7 @@ export class Recorder implements ReplyTap {
     assert(this.size === BETWEEN, 'requests follow each other')
     if (this.batchAt < 0) this.replies.trim(this.acked)
     this.size = 0
+    this.large = this.links.hasOlderReplica ? LARGE_FOR_OLDER : LARGE
     this.beginPart()
   }
 
@@ -123,7 +128,7 @@ export class Recorder implements ReplyTap {
 
   /** See `ProxiedClient`. */
   ran(entry: CommandEntry, args: Args, size: number): void {
-    if (size >= LARGE && size <= RECORDED_REPLY_MAX && this.size >= 0 && SOURCES.has(entry.name))
+    if (size >= this.large && size <= RECORDED_REPLY_MAX && this.size >= 0 && SOURCES.has(entry.name))
       this.noteSources(entry, args, size)
     if (this.links.ctx.dirty > 0 && this.batchAt >= 0) this.spool.precede(this.replies.last + 1)
   }
@@ -177,7 +182,7 @@ export class Recorder implements ReplyTap {
   private add(buf: Uint8Array, from: number, to: number): void {
     if (this.size < 0 || to <= from) return
     const size = this.size + to - from
-    if (size >= LARGE && !this.keeps(size, this.mayWrite)) return this.omit()
+    if (size >= this.large && !this.keeps(size, this.mayWrite)) return this.omit()
     this.spool.bytes.append(buf, from, to)
     this.size = size
   }
@@ -197,16 +202,17 @@ export class Recorder implements ReplyTap {
     const { bytes } = replies
     const { replicationLog } = this.server
     const hasWritten = this.batchAt >= 0 && replicationLog.end !== this.wroteTo
-    if (!isWhole || this.size === 0 || (this.size >= LARGE && !this.keeps(this.size, hasWritten))) this.omit()
+    if (!isWhole || this.size === 0 || (this.size >= this.large && !this.keeps(this.size, hasWritten)))
+      this.omit()
     const { size } = this
-    const isSmall = size > 0 && size < LARGE
+    const isSmall = size > 0 && size < this.large
     const at = bytes.extend(2)
     bytes.buf.view.setUint16(at, isSmall ? size : MISSING)
     if (isSmall) {
       bytes.append(spool.bytes.buf, spool.bytes.end - size, spool.bytes.end)
       spool.bytes.dropLast(size)
     }
-    spool.complete(++replies.last, size < LARGE ? 0 : size, hasWritten)
+    spool.complete(++replies.last, size < this.large ? 0 : size, hasWritten)
     if (size === OMITTED) this.omitted = replies.last
     if (this.mayWrite) this.didWrite = hasWritten
     this.size = BETWEEN
@@ -241,9 +247,12 @@ export class Recorder implements ReplyTap {
   }
 
   /** Gives back the memory that a burst has left unused. */
-  shrink(): void {
+  tidy(): void {
+    const { spool } = this
+    if (spool.unreleasedBytes >= RELEASED_MIN && this.links.release(this.id, this.acked))
+      spool.unreleasedBytes = 0
     this.replies.bytes.shrink()
-    this.spool.bytes.shrink()
+    spool.bytes.shrink()
   }
 }
 

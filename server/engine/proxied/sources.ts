@@ -32,20 +32,22 @@ const again =
     args.extent() + VALUE_MIN < value.length ? [{ words: wordsOf(args), value, likeness }] : []
 
 /** A script may have used the order. */
-const unordered: Finder = (args, value, ctx) =>
-  again(ctx.inScript ? 'strings' : 'unordered')(args, value, ctx)
+const unordered =
+  (likeness: Likeness): Finder =>
+  (args, value, ctx) =>
+    again(ctx.inScript ? 'strings' : likeness)(args, value, ctx)
 
 /** A reader of the log also sees the fields that have expired, and are not deleted yet. */
 const wholeHash: Finder = (args, value, ctx) => {
   const hidesFields = isPast(ctx.server.keyspace.state, ctx.values.hashes.nextExpiry())
-  return (hidesFields ? again('strings') : unordered)(args, value, ctx)
+  return (hidesFields ? again('strings') : unordered('pairs'))(args, value, ctx)
 }
 
 const oldString: Finder = (args, value) => [{ words: ['GET', args.text(1)], value, likeness: 'exact' }]
 
 /** Options are taken for fields too, which only adds to the yield. */
 const oldFields: Finder = (args, value) => [
-  { words: ['HMGET', ...wordsOf(args, 1)], value, likeness: 'strings' },
+  { words: ['HMGET', args.text(1), ...new Set(wordsOf(args, 4))], value, likeness: 'strings' },
 ]
 
 const popped =
@@ -79,7 +81,7 @@ const FINDERS: [names: string, Finder][] = [
   ['zrange zrangebyscore zrevrange zrevrangebyscore', again('exact')],
   ['json.get json.mget arget armget argetrange ts.range ts.revrange', again('exact')],
   ['hgetall', wholeHash],
-  ['smembers', unordered],
+  ['smembers', unordered('members')],
   // A client may pair their elements.
   ['hkeys hvals', again('strings')],
   ['getex getdel getset set', oldString],

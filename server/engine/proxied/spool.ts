@@ -41,10 +41,11 @@ interface Spooled {
 export class Spool {
   /** The replies, and after them the bytes so far of the one that is being made. */
   readonly bytes: ByteQueue = new ByteQueue()
-  /** The size of those that are logged, and not acknowledged. */
+  /** What the members keep for those that are logged: not acknowledged, and since they last freed all. */
   loggedBytes = 0
+  unreleasedBytes: number
   private readonly replies: Spooled[] = []
-  private readonly logged: Spooled[] = []
+  private readonly logged: { number: number; size: number }[] = []
   /** Those of the running request, how many of them are logged, and the size of their values. */
   private sources: KeptSource[] = []
   private named = 0
@@ -55,6 +56,7 @@ export class Spool {
   private readonly id: string
 
   constructor(links: ProxyLinks, id: string) {
+    this.unreleasedBytes = links.server.sessionTable.parts.sessions.get(id)?.length ?? 0
     this.links = links
     this.id = id
   }
@@ -169,9 +171,8 @@ export class Spool {
   }
 
   /** It is the first of `bytes`, and its sources are named. Our own table gets it as it is. */
-  private log(spooled: Spooled): void {
+  private log({ number, size, sources }: Spooled): void {
     const { bytes, id, links } = this
-    const { number, size, sources } = spooled
     assert(size <= bytes.length, 'a reply stays in the spool until it is logged or acknowledged')
     const reply = bytes.buf.subarray(bytes.start, bytes.start + size)
     const expected = ({ within, at, size: length, likeness }: KeptSource): Expected => ({
@@ -181,8 +182,12 @@ export class Spool {
     addPart(this.record, PART.recipe, number, to => addRecipe(to, reply, sources.map(expected)))
     links.server.sessionTable.parts.add(id, PART.recipe, number, to => addRecipe(to, reply, []))
     bytes.drop(size)
-    spooled.sources = []
-    this.logged.push(spooled)
-    this.loggedBytes += size
+    const kept = Math.max(
+      size,
+      sources.reduce((sum, source) => sum + source.size, 0),
+    )
+    this.logged.push({ number, size: kept })
+    this.loggedBytes += kept
+    this.unreleasedBytes += kept
   }
 }

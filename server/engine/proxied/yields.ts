@@ -6,6 +6,7 @@ import type { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import type { Viewed } from '../../../shared/bytes/view.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { RECORDED_REPLY_MAX } from '../../../shared/resp/proxy-protocol.ts'
 import { type ReplySink, replyBuffer } from '../../../shared/resp/reply-writer.ts'
 import { controlBody, controlKind, unpackWords } from '../../log/control-records.ts'
 import { PART, partsIn, SOURCE_HEAD_BYTES } from '../../log/reply-parts.ts'
@@ -17,6 +18,7 @@ export class Yields implements ReplySink {
   private next: { id: string; number: number; isResp3: boolean } | null = null
   private buffer: Viewed | null = null
   private target: ByteQueue | null = null
+  private room = 0
   private readonly ctx: ServerContext
 
   constructor(ctx: ServerContext) {
@@ -49,6 +51,7 @@ export class Yields implements ReplySink {
     const buffer = (this.buffer ??= replyBuffer())
     sessionTable.parts.add(id, PART.yield, number, to => {
       this.target = to
+      this.room = RECORDED_REPLY_MAX
       reply.capture(this, buffer, isResp3)
       try {
         run()
@@ -85,7 +88,8 @@ export class Yields implements ReplySink {
   piece(): void {}
 
   flush(buf: Uint8Array, start: number, end: number): Uint8Array {
-    this.target!.append(buf, start, end)
+    this.room -= end - start
+    if (this.room >= 0) this.target!.append(buf, start, end)
     return buf
   }
 }

@@ -1,7 +1,7 @@
 /* The rules of docs/internals/proxy.md for large replies, requests that hang, and scripts. */
 import type { Edit, Rule } from '../rules.ts'
 
-const LINK = 'server/engine/proxied/proxy-link.ts'
+const REFUSALS = 'server/engine/proxied/refusals.ts'
 const RECORDER = 'server/engine/proxied/recorder.ts'
 
 function rule(name: string, file: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
@@ -54,14 +54,14 @@ export const rules: Rule[] = [
     'suspects',
     'one server (quorum-writes receipt, busy-limit 3000)',
     /servers that hang/,
-    [LINK, 'this.suspect = args.integer(2)', ''],
+    [REFUSALS, 'this.named.has(number)', 'false'],
   ),
   rule(
     'A request goes to no third server after two have ended.',
     'suspects',
     'goes to no third',
     /servers that end/,
-    [LINK, 'this.suspectsUpTo = args.integer(3)', ''],
+    [REFUSALS, 'number <= this.struckUpTo', 'false'],
   ),
   rule(
     'A script that a client counts on is in the metadata.',
@@ -71,7 +71,7 @@ export const rules: Rule[] = [
     ['server/scripting/script-copies.ts', 'metadata.set(KIND, name, latin1(body))', ''],
   ),
   rule('a transaction without its script is refused', 'scripts', 'has lost its script', /the transaction/, [
-    LINK,
+    REFUSALS,
     'isExec && this.lacksScript',
     'false && this.lacksScript',
   ]),

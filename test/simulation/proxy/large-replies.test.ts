@@ -168,6 +168,41 @@ test('a replica with other data gives no reply', () => {
   expect([brief(client.replies), it.reasons()], 'the replies').toEqual([[], ['unknown-outcome']])
 })
 
+test('a replica whose hash pairs the same strings otherwise gives no reply', () => {
+  const it = start()
+  const client = it.connect(`HSET h p ${A} a 1 b 2`)
+  it.ask("EVAL redis.set_repl(0);redis.call('HSET','h','a',2,'b',1) 0")
+  it.unheard(client, 'HGETALL h', 'INCR n')
+  it.failOver()
+  expect(it.reasons()).toEqual(['unknown-outcome'])
+})
+
+test('a replica keeps no more than the replies need', () => {
+  const it = start()
+  const client = it.connect(`HSET h a ${A}`, `SET k ${A}`)
+  const script = "EVAL redis.call('GET','k');return(redis.call('INCR','n')) 0"
+  it.unheard(client, script, 'HGETDEL h FIELDS 4 a a a a', script, script)
+  const [kept] = it.servers[1].node.server.sessionTable.parts.sessions.values()
+  expect(Math.round(kept.length / A.length)).toBe(1)
+})
+
+test('a replica of 0.4.0 finds a reply in the record', () => {
+  const it = start()
+  for (const peer of it.servers[0].node.replication.primary.peers) peer.knowsParts = false
+  for (const { node } of it.servers) node.server.sessionTable.parts.of = () => new Map()
+  it.world.run(200)
+  const client = it.connect(`RPUSH q ${A}`)
+  it.unheard(client, 'LPOP q')
+  it.failOver()
+  expect(brief(client.replies)).toEqual(['3007:a'])
+})
+
+test('a client cannot number its requests anew', () => {
+  const client = start().connect(`SET k ${A}`)
+  client.send('PROXY 0')
+  expect(client.ask('PROXY START 300000000000000 CLEAN')).toBe('-ERR syntax error')
+})
+
 test('a job of 1 MiB arrives whole after a part has, and its memory is freed', () => {
   const it = start()
   const worker = it.connect()
@@ -205,7 +240,7 @@ test.each([
   ['private', 'CONFIG GET hz', '*2\r\n$2\r\nhz\r\n$2\r\n10'],
 ])('a write waits for a reply that is %s', (_, read, reply) => {
   const it = start()
-  const client = it.connect('SETRANGE big 500000 x')
+  const client = it.connect('SETRANGE big 500000 x', read)
   const before = logEnd(it)
   client.sendAtOnce([read, 'INCR n', read, 'MULTI', 'INCR n', 'EXEC', 'BLPOP q 0.01', 'GET n'])
   it.world.run(200)
@@ -222,7 +257,8 @@ test.each([
   ['sends no request', 'INCR n\r\n"\r\nINCR n\r\n'],
   ['stops in a request', 'INCR n\r\n*2\r\n$4\r\nIN'],
   ['reads nothing', `${'GET big\r\n'.repeat(8)}INCR n\r\n`],
-  ['leaves', 'INCR n\r\n'],
+  ['stops in a large request', `INCR n\r\n*1\r\n$999999\r\n${'x'.repeat(900_000)}`],
+  ['leaves', 'INCR n\r\n*2\r\n'],
 ])('a write that waits runs although its client %s', (what, rest) => {
   const it = start()
   const client = it.connect('SETRANGE big 500000 x')

@@ -14,11 +14,11 @@ test.each([
   const it = start(mode, [`busy-limit ${limit}`])
   const [client, other] = [it.connect(), it.connect()]
   it.world.run(500)
-  client.sendAtOnce(['EXISTS a', HANG, 'EXISTS b'])
+  client.sendAtOnce(['EXISTS a', HANG, 'EXISTS b', HANG])
   other.send('EXISTS c')
   it.world.run(6000)
   expect(it.servers.filter(({ life }) => life!.isWorking).length, 'servers that hang').toBe(1)
-  expect([client.replies, other.replies, it.reasons()]).toEqual([[':0', REFUSED, ':0'], [':0'], []])
+  expect([client.replies, other.replies, it.reasons()]).toEqual([[':0', REFUSED, ':0', REFUSED], [':0'], []])
 })
 
 test('a transaction that hangs is refused as a whole, also if only replicas hear of it', () => {
@@ -44,7 +44,7 @@ test('a request at which two servers have ended without a word goes to no third'
   const it = start()
   const [client, blocked] = [it.connect(), it.connect()]
   blocked.send('BLPOP q 0')
-  client.sendAtOnce(['SELECT 1', HANG])
+  client.sendAtOnce(['WAIT 0 0', 'SELECT 1', HANG])
   let deaths = 0
   for (let n = 0; n < 400; n++) {
     for (const server of it.servers.filter(({ life }) => life!.isWorking)) {
@@ -55,5 +55,20 @@ test('a request at which two servers have ended without a word goes to no third'
     it.world.run(20)
   }
   expect(deaths, 'servers that end').toBe(2)
-  expect([client.replies, blocked.replies, it.reasons()]).toEqual([['+OK', REFUSED], [], []])
+  expect([client.replies, blocked.replies, it.reasons()]).toEqual([
+    [expect.stringMatching(/^:/), '+OK', REFUSED],
+    [],
+    [],
+  ])
+})
+
+test('different requests that hang do not take turns', () => {
+  const it = start('receipt', ['busy-limit 1000'])
+  const client = it.connect()
+  client.sendAtOnce([HANG, `LLEN ${longKey('b', 600_000)}`])
+  it.world.run(4000)
+  it.servers[0].kill()
+  it.servers[0].boot()
+  it.world.run(8000)
+  expect(client.replies).toEqual([REFUSED, REFUSED])
 })

@@ -38,7 +38,7 @@ export function takingTime<C>(commands: Command<C>[], life: Life, saveMs: () => 
     const run: Command<C>['run'] = (ctx, args) => {
       const ms = args.argc === 1 ? saveMs() : Number(LONG.exec(args.text(1))?.[1] ?? 0)
       if (ms > 0) {
-        onWork.get(life)?.()
+        if (!life.isWorking) onWork.get(life)?.()
         life.work(ms)
       }
       command.run!(ctx, args)
