@@ -14,6 +14,8 @@ export class ClientState {
   isResp3 = false
   isWatching = false
   subscribed = 0
+  /** Another connection has named it in CLIENT TRACKING REDIRECT. */
+  isBound = false
   /** It has sent CLIENT QUORUM OFF at some time. */
   hasOptedOut = false
   /** The sources that it has sent, and now takes for cached. */
@@ -32,9 +34,14 @@ export class ClientState {
     return this.tracking.size > 0
   }
 
+  /** Whether it takes silence to mean that nothing has happened. */
+  get listens(): boolean {
+    return this.subscribed > 0 || this.isTracking || this.isBound
+  }
+
   /** Tracking with REDIRECT rests on the ID of a connection, which another server does not know. */
   get isMovable(): boolean {
-    if (this.subscriptions.get('SUBSCRIBE')?.has('__redis__:invalidate')) return false
+    if (this.isBound || this.subscriptions.get('SUBSCRIBE')?.has('__redis__:invalidate')) return false
     return ![...this.tracking.values()].flat().some(word => /^redirect$/i.test(word))
   }
 

@@ -14,6 +14,8 @@ export interface Notable {
   /** In upper case. */
   readonly name: string
   readonly words: readonly string[]
+  /** When a subscription arrived, monotonic ms. */
+  readonly at: number
   /** For a blocked XREAD with `$`: the ID in each stream, once a server has named them. */
   after?: readonly string[]
 }

@@ -21,6 +21,10 @@ export class Outcomes {
     return this.mayHaveLost && this.requests.lastWait > this.requests.answered
   }
 
+  get isConfirmed(): boolean {
+    return this.confirmedBy !== ''
+  }
+
   question(): Pick<Attachment, 'attempt' | 'ticket' | 'answered' | 'doubts'> {
     const { requests, ticket } = this
     return { attempt: ++this.attempt, ticket, answered: requests.answered, doubts: requests.doubts() }

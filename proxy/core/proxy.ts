@@ -162,7 +162,7 @@ export class ProxyNode implements Hub {
       const isNeeded =
         this.isCutOff ||
         this.sentinels.connected === 0 ||
-        this.sessions.values().some(({ awaitsReply }) => awaitsReply)
+        this.sessions.values().some(({ needsPrimary }) => needsPrimary)
       const isLost = this.reach.isLost(isNeeded ? this.primary : null, now, holdMs)
       this.isCutOff = isLost
       for (const session of this.sessions) session.tick(now, holdMs, isLost || now - this.upAt >= holdMs)

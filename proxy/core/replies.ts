@@ -6,15 +6,17 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
+import { NOTES } from '../../shared/resp/proxy-messages.ts'
 import { FAREWELL, READS_AFTER, WANTS_ACK } from '../../shared/resp/proxy-protocol.ts'
 import { ReplyFramer } from '../../shared/resp/reply-framer.ts'
 import type { ClientState } from './client-state.ts'
+import { Listener } from './listener.ts'
 import { type Notable, readsFromNow } from './notable.ts'
 import type { Requests } from './requests.ts'
 
 const [ERROR, ARRAY, PUSH, AT] = Buffer.from('-*>@')
 const HEAD_BYTES = 32
-const MESSAGE = /^\*[34]\r\n\$[78]\r\n[ps]?message\r/
+const MESSAGE = /^[*>][34]\r\n\$[78]\r\n[ps]?message\r/
 const CONFIRMATION = /^>3\r\n\$\d+\r\n[ps]?(un)?subscribe\r/
 const NOT_PRIMARY = /^-(READONLY You|LOADING |MASTERDOWN |UNBLOCKED force|NOREPLICAS No quorum)/
 
@@ -23,11 +25,13 @@ const NOT_PRIMARY = /^-(READONLY You|LOADING |MASTERDOWN |UNBLOCKED force|NOREPL
  * - `farewell`: what it has not answered has not run
  * - `refusal`: a server without PROXY has not run the next request, and may have run later ones
  * - `interruption`: such a server has ended a wait, and only it knows where that began
+ * - `gap`: messages may be missing
  */
-type Stop = 'farewell' | 'refusal' | 'interruption' | 'quit'
+type Stop = 'farewell' | 'refusal' | 'interruption' | 'gap' | 'quit'
 
 export class Replies {
   readonly bytes: ByteQueue = new ByteQueue()
+  readonly listener: Listener
   /** So many of the next replies answer the proxy's own requests; they go to `own`. */
   awaitedOwn = 0
   own: string[] = []
@@ -56,6 +60,7 @@ export class Replies {
   constructor(requests: Requests, state: ClientState) {
     this.requests = requests
     this.state = state
+    this.listener = new Listener(requests, state)
   }
 
   /** @param room the most bytes of an incomplete value that are held back */
@@ -84,7 +89,7 @@ export class Replies {
   }
 
   /** Nothing is matched or held back any more, but lines for the proxy are still taken out. */
-  private passAll(): null {
+  private passAll(): Stop | null {
     const { bytes, framer } = this
     const last = bytes.end - FAREWELL.length
     if (last >= bytes.start + this.ready && latin1(bytes.buf, last, FAREWELL.length) === FAREWELL)
@@ -94,6 +99,7 @@ export class Replies {
       const isNote = this.head === null && bytes.buf[bytes.start + this.valueAt] === AT
       this.scanned = framer.scan(bytes.buf, bytes.start + this.scanned, bytes.end) - bytes.start
       if (!framer.isComplete) break
+      if (isNote && this.text(HEAD_BYTES).startsWith(NOTES.gap)) return this.takeNote()
       if (isNote) this.remove()
       this.head = null
       this.valueAt = this.scanned
@@ -113,9 +119,12 @@ export class Replies {
     const { bytes, requests, state } = this
     const type = this.head === null ? bytes.buf[bytes.start + this.valueAt] : this.head.charCodeAt(0)
     if (type === AT) return this.takeNote()
-    if (type === PUSH && !CONFIRMATION.test(this.text(HEAD_BYTES))) return null
-    if (type === ARRAY && state.subscribed > 0 && !state.isResp3 && MESSAGE.test(this.text(HEAD_BYTES)))
+    const mayBeMessage = type === PUSH || (type === ARRAY && state.subscribed > 0 && !state.isResp3)
+    if (mayBeMessage && MESSAGE.test(this.text(HEAD_BYTES))) {
+      this.listener.count()
       return null
+    }
+    if (type === PUSH && !CONFIRMATION.test(this.text(HEAD_BYTES))) return null
     if (this.awaitedOwn > 0) return this.takeOwn()
     if (type === ERROR && this.mindsErrors && NOT_PRIMARY.test(this.text(HEAD_BYTES)))
       return requests.next !== undefined && readsFromNow(requests.next) ? 'interruption' : 'refusal'
@@ -147,6 +156,7 @@ export class Replies {
       this.isAckWanted = true
       return this.remove()
     }
+    if (this.listener.takes(line)) return this.listener.gap === null ? this.remove() : 'gap'
     if (!line.startsWith(READS_AFTER)) return 'farewell'
     const { next } = this.requests
     if (next !== undefined) next.after = line.slice(READS_AFTER.length, -2).split(' ')
@@ -199,6 +209,17 @@ export class Replies {
       at = framer.scan(buf, at, end)
     }
     this.queued.clear()
+  }
+
+  /** Adds a push of the proxy's own, before whatever is incomplete. */
+  insert(push: Uint8Array): void {
+    const { bytes, ready } = this
+    const end = bytes.extend(push.length)
+    bytes.buf.copyWithin(bytes.start + ready + push.length, bytes.start + ready, end)
+    bytes.buf.set(push, bytes.start + ready)
+    this.ready += push.length
+    this.valueAt += push.length
+    this.scanned += push.length
   }
 
   /** The server's connection has ended: forgets what is incomplete. */

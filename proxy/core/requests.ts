@@ -48,12 +48,14 @@ export class Requests {
   isSentWhole = true
   /** The end of each request in flight, at its number modulo the length. */
   private ends = new Float64Array(8)
-  private readonly notables = new Map<number, Notable>()
+  readonly notables: Map<number, Notable> = new Map()
   private notableBytes = 0
   private readonly parser = new RequestParser()
   private readonly state: ClientState
+  private readonly now: () => number
 
-  constructor(state: ClientState) {
+  constructor(state: ClientState, now: () => number) {
+    this.now = now
     this.state = state
     this.parser.maxBulk = 2 ** 30
   }
@@ -144,7 +146,8 @@ export class Requests {
     const words: string[] = []
     if (kind !== 'transaction') for (let i = 0; i < args.argc; i++) words.push(args.text(i))
     for (const word of words) this.notableBytes += word.length + 8
-    this.notables.set(this.count, { number: this.count, kind, name: args.keyword(0), words })
+    const at = kind === 'subscription' ? this.now() : 0
+    this.notables.set(this.count, { number: this.count, kind, name: args.keyword(0), words, at })
   }
 
   /** The last `unsentBytes` have gone to the server, with or without the `trailingBytes`. */

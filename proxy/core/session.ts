@@ -70,7 +70,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private readonly identity: Identity
   private readonly secret: string
   private readonly state = new ClientState()
-  private readonly requests = new Requests(this.state)
+  private readonly requests = new Requests(this.state, () => this.hub.now())
   private readonly replies = new Replies(this.requests, this.state)
   private readonly outcomes = new Outcomes(this.requests)
   private readonly restoration: Restoration
@@ -116,6 +116,10 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     return this.requests.count > this.requests.answered
   }
 
+  get needsPrimary(): boolean {
+    return this.awaitsReply || this.state.listens
+  }
+
   // The flow of bytes ---------------------------------------------------------------------------------------
 
   data(chunk: Uint8Array, n: number): void {
@@ -133,6 +137,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.hub.reach.isHeard = true
     this.flow.unackedBytes += n
     if (stop === 'quit') return this.close('client')
+    if (stop === 'gap') return this.closeForGap()
     if (stop !== null) {
       if (stop === 'farewell' || (stop === 'refusal' && requests.sent === requests.answered + 1))
         this.rewind()
@@ -199,7 +204,9 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       if (upstream !== null && upstream === this.upstream) this.lost('the primary has changed')
       this.connect()
     }
-    if (this.phase !== 'live' || this.outcomes.ticket !== '' || requests.sent === requests.answered) leave()
+    const hasDoubts = this.outcomes.ticket === '' && requests.sent > requests.answered
+    const needsMark = this.state.subscribed > 0 && !this.outcomes.isConfirmed
+    if (this.phase !== 'live' || !(hasDoubts || needsMark)) leave()
     else this.hub.ports.timers.after(FAREWELL_MS, leave)
   }
 
@@ -237,7 +244,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   }
 
   private invalidate(): void {
-    if (this.state.isTracking && this.state.isResp3) this.replies.add(INVALIDATE_ALL, INVALIDATE_ALL.length)
+    if (this.state.isTracking && this.state.isResp3) this.replies.insert(INVALIDATE_ALL)
     this.flushSoon()
   }
 
@@ -256,6 +263,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (welcome?.isBelieved === false)
       hub.warn("Clients are shown with the proxy's address: it has no login that may run PROXY")
     if (!this.isMovable) return this.close('state')
+    replies.listener.attached(welcome?.version ?? 0)
+    if (replies.listener.gap !== null) return this.closeForGap()
     if (!this.outcomes.mayGoOn(welcome)) return this.close('unknown-outcome')
     if (welcome === null && this.state.isWatching) return this.close('state')
     this.suspects.attached(this.upstream!.runId)
@@ -273,6 +282,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (passing !== undefined) return this.lost(passing)
     if (this.closedBy === this.upstream!.address) return this.close('server')
     if (this.phase === 'requeueing') return this.enter('restored')
+    // With BCAST it also caches what other connections have read, which may have moved sooner.
+    this.invalidate()
     if (refusal !== undefined) {
       this.trouble = refusal
       this.close('state')
@@ -289,7 +300,9 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       this.upstream!.ask([this.suspects.refusal()])
       this.hub.warn(`Requests of ${this.identity.addr} are refused if they may have hung or ended a server`)
     }
-    this.restoration.start(this.upstream!, this.outcomes.attempt > 1)
+    const hasWaited = this.outcomes.attempt > 1
+    if (hasWaited) this.upstream!.ask(this.replies.listener.resume(this.phaseAt))
+    this.restoration.start(this.upstream!, hasWaited)
     if (this.wasLive) this.hub.stats.resumptions++
     this.wasLive = true
     this.answeredBefore = this.requests.answered
@@ -307,7 +320,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (this.phase === 'live') {
       if (this.outcomes.ticket !== '' && !this.flow.tick(this.upstream!))
         return this.lost('a write has waited')
-      if (!isAbandoned || !this.awaitsReply) return
+      if (!isAbandoned || !this.needsPrimary) return
       this.trouble = 'the primary is down or out of reach'
       this.upstream!.close(true)
       this.close('hold-timeout')
@@ -358,6 +371,11 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   refused(error: string): void {
     this.trouble = error
     this.close('refused', error)
+  }
+
+  private closeForGap(): void {
+    this.trouble += `; ${this.replies.listener.gap}`
+    this.close(this.closedBy === this.upstream!.address ? 'server' : 'missed-messages')
   }
 
   killed(): void {

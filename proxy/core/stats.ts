@@ -5,6 +5,7 @@ export type CloseReason =
   | 'client'
   | 'server'
   | 'unknown-outcome'
+  | 'missed-messages'
   | 'hold-timeout'
   | 'state'
   | 'refused'
@@ -21,6 +22,7 @@ export class Stats {
     client: 0,
     server: 0,
     'unknown-outcome': 0,
+    'missed-messages': 0,
     'hold-timeout': 0,
     state: 0,
     refused: 0,

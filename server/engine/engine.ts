@@ -150,6 +150,7 @@ export class Engine<Parts extends object = object> {
   endTurn(): void {
     this.timer.settle()
     if (this.timer.since >= this.time.nextMs) this.time.follow()
+    this.proxyLinks.feeds.work()
     this.postponed.work()
     this.largeReplies.work()
     if (!this.waiting.idle) this.endWaits()

@@ -12,6 +12,7 @@ import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
 import type { Gates } from './admission/gates.ts'
+import { logsMessages } from './admission/may-append.ts'
 import type { Propagation } from './propagation.ts'
 import type { Server } from './server.ts'
 import type { Waiting } from './waiting/waiting.ts'
@@ -19,6 +20,7 @@ import type { Waiting } from './waiting/waiting.ts'
 /** What the host needs of the engine that creates it. */
 interface HostEngine {
   readonly waiting: Waiting
+  readonly timer: { readonly since: number }
   readonly propagation: Propagation
   readonly closing: { checkOutput(client: Client): void }
   stopMonitor(client: Client): void
@@ -92,6 +94,21 @@ export class ServerHost implements CommandHost {
   reset(client: Client): void {
     this.gates.discard(client)
     this.engine.stopMonitor(client)
+  }
+
+  keepMessage(args: Args, isSharded: boolean): boolean {
+    const { server } = this
+    const { messageLog } = server
+    if (messageLog.last === 0 || (!isSharded && isHelloChannel(args, 1))) return false
+    const { applying, isReplica } = server.keyspace.state
+    if (applying || logsMessages(server)) {
+      const nowUs = server.loading ? server.parts.clock.monotonicUs() : this.engine.timer.since
+      messageLog.add(args, isSharded, nowUs, server.loading)
+      return true
+    }
+    // Nobody could replay this one. What is published on a replica was never meant for a proxy's clients.
+    if (!isReplica && !server.loading) messageLog.countFrom(0)
+    return false
   }
 
   replicate(args: Args, message?: 'plain' | 'sharded'): void {

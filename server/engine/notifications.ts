@@ -39,6 +39,10 @@ export class Notifications implements KeyNotices {
     this.events.setNotices(this.classes !== 0, this.toFields !== '')
   }
 
+  get isOn(): boolean {
+    return this.classes !== 0
+  }
+
   wants(cls: EventClass): boolean {
     return (this.classes & (1 << CLASSES.indexOf(cls))) !== 0
   }

@@ -22,6 +22,7 @@ import type { Settings } from '../config/settings.ts'
 import { Keyspace } from '../keyspace/keyspace.ts'
 import { CommandLog } from '../log/command-log.ts'
 import { Confirmation } from '../log/confirmation.ts'
+import { MessageLog } from '../log/message-log.ts'
 import { SessionTable } from '../log/session-table.ts'
 import { ARENA_FULL } from '../memory/reserve.ts'
 import { CallLogs } from '../observability/call-log.ts'
@@ -102,7 +103,8 @@ export class Server {
   readonly links: ServerLinks
   readonly keyspace: Keyspace
   readonly metadata: Metadata
-  readonly sessionTable: SessionTable = new SessionTable()
+  readonly sessionTable: SessionTable
+  readonly messageLog: MessageLog
   readonly replicationLog: CommandLog
   readonly confirmation: Confirmation
   readonly reply: ReplyWriter
@@ -175,6 +177,8 @@ export class Server {
     const databases = inCluster ? 1 : parts.store.number('databases')
     this.keyspace = new Keyspace(databases, parts.random, parts.settings, inCluster)
     this.metadata = new Metadata()
+    this.messageLog = new MessageLog(parts.clock)
+    this.sessionTable = new SessionTable(this.messageLog)
     this.replicationLog = new CommandLog()
     this.confirmation = new Confirmation(this.replicationLog, parts.settings, parts.log, this.outbox.batch)
     this.reply = new ReplyWriter(this.outbox)

@@ -12,12 +12,16 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { viewOf } from '../../shared/bytes/view.ts'
+import type { MessageLog } from './message-log.ts'
 import { ReplyParts } from './reply-parts.ts'
 
 export const SESSIONS_FIELD = 'holdfast-proxy'
 export const ID_BYTES = 12
 export const ITEM_BYTES: number = ID_BYTES + 28
-/** An item with this ID only says that the table is complete from its offset on. */
+/**
+ * An item with this ID says that the table is complete from its offset on. In place of the acknowledged
+ * replies it has the number of the last message (message-log.ts).
+ */
 export const NO_SESSION: string = '\0'.repeat(ID_BYTES)
 /** In place of the length of a reply that is large (reply-parts.ts), or is not recorded. */
 export const MISSING = 0xffff
@@ -98,11 +102,17 @@ export class SessionTable {
   private bytes = 0
   /** The records of a transaction that has not ended. */
   private readonly staged = new ByteQueue()
+  private readonly messages: MessageLog | undefined
+
+  constructor(messages?: MessageLog) {
+    this.messages = messages
+  }
 
   /** Takes the table of a snapshot, which may have none. */
   replace(field = ''): void {
     this.completeFrom = Number.POSITIVE_INFINITY
     this.entries.clear()
+    this.messages?.countFrom(0)
     this.parts.clear()
     this.bytes = 0
     this.discard()
@@ -113,7 +123,7 @@ export class SessionTable {
   snapshot(): string | null {
     if (this.completeFrom === Number.POSITIVE_INFINITY) return null
     const record = new ByteQueue()
-    addItem(record, NO_SESSION, this.completeFrom, 0, 0, 0)
+    addItem(record, NO_SESSION, this.completeFrom, this.messages?.last ?? 0, 0, 0)
     for (const [id, { offset, last }] of this.entries) addItem(record, id, offset, last, last + 1, 0)
     return latin1(record.buf, 0, record.end)
   }
@@ -151,6 +161,7 @@ export class SessionTable {
       const first = view.getFloat64(at + ID_BYTES + 16)
       const acked = view.getFloat64(at + ID_BYTES + 8)
       if (!Number.isSafeInteger(first) || !Number.isSafeInteger(acked)) return this.replace()
+      if (first === 0 && id === NO_SESSION) this.messages?.countFrom(acked)
       let entry = this.entries.get(id)
       if (entry === undefined) this.entries.set(id, (entry = new Replies()))
       this.bytes -= entry.bytes.buf.length

@@ -85,10 +85,20 @@ export type ClientClass = 'normal' | 'replica' | 'pubsub' | 'master'
 /** A command queued by MULTI. */
 export type Queued = { entry: CommandEntry; args: Args }
 
+/** Keeps a proxy informed of where its client is in the messages (server/engine/proxied/messages). */
+export interface MessageFeed {
+  /** A message is about to be queued for it. False if that is left to a replay. */
+  admits(isNumbered: boolean): boolean
+  /** Another connection redirects its invalidations to this one. */
+  bind(): void
+}
+
 /** What a server tells the link of a client that comes through a proxy (server/engine/proxied). */
 export interface ProxiedClient {
   /** Whether the proxy is on this machine, and its client too. */
   readonly isLocal: boolean
+  /** Null behind a proxy of release 0.4.0. */
+  readonly feed: MessageFeed | null
   /** Whether the running request's reply may not be made in pieces. */
   readonly needsWholeReply: boolean
   /** A request begins. True if it was the proxy's own, or is held for later. */

@@ -76,4 +76,6 @@ export interface CommandHost {
    * sentinel. In a cluster a `message` of pub/sub goes over the bus instead.
    */
   replicate(args: Args, message?: 'plain' | 'sharded'): void
+  /** Keeps the running command's message for the subscribers of proxies; true if it has got a number. */
+  keepMessage?(args: Args, isSharded: boolean): boolean
 }

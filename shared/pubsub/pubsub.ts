@@ -11,7 +11,7 @@ import { latin1, latin1Bytes } from '../bytes/text.ts'
 import { type Client, clientState } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 
-type Pattern = { bytes: Uint8Array; subscribers: Set<Client> }
+type Pattern = { name: string; bytes: Uint8Array; subscribers: Set<Client> }
 
 export class PubSub {
   /** Parts of this process that also receive the messages of a channel; they do not count as subscribers. */
@@ -53,7 +53,7 @@ export class PubSub {
     if (known !== undefined) known.subscribers.add(client)
     else {
       const bytes = latin1Bytes(pattern)
-      this.patterns.set(pattern, { bytes, subscribers: new Set([client]) })
+      this.patterns.set(pattern, { name: pattern, bytes, subscribers: new Set([client]) })
     }
   }
 
@@ -86,31 +86,38 @@ export class PubSub {
 
   /**
    * Sends a message to the channel's subscribers, then to those of each matching pattern; returns the number
-   * of receivers.
+   * of receivers. `isNumbered`: another server may have to finish this, so the patterns are taken in order.
    */
-  publish(channel: Uint8Array, message: Uint8Array): number {
+  publish(channel: Uint8Array, message: Uint8Array, isNumbered = false): number {
     let receivers = 0
     const name = latin1(channel)
     this.listeners.get(name)?.(message)
     const subscribers = this.channels.get(name)
     if (subscribers !== undefined) {
-      this.deliver(subscribers, [MESSAGE, channel, message])
+      this.deliver(subscribers, [MESSAGE, channel, message], isNumbered)
       receivers += subscribers.size
     }
+    let matching: Pattern[] | null = null
     for (const pattern of this.patterns.values()) {
       const glob = pattern.bytes
       if (!matchGlob(glob, 0, glob.length, channel, 0, channel.length, false)) continue
-      this.deliver(pattern.subscribers, [PMESSAGE, glob, channel, message])
+      if (matching === null) matching = [pattern]
+      else matching.push(pattern)
+    }
+    if (matching === null) return receivers
+    if (isNumbered && matching.length > 1) matching.sort((a, b) => (a.name < b.name ? -1 : 1))
+    for (const pattern of matching) {
+      this.deliver(pattern.subscribers, [PMESSAGE, pattern.bytes, channel, message], isNumbered)
       receivers += pattern.subscribers.size
     }
     return receivers
   }
 
   /** Sends a message to the subscribers of a shard channel; returns their number. */
-  spublish(channel: Uint8Array, message: Uint8Array): number {
+  spublish(channel: Uint8Array, message: Uint8Array, isNumbered = false): number {
     const subscribers = this.shardChannels.get(latin1(channel))
     if (subscribers === undefined) return 0
-    this.deliver(subscribers, [SMESSAGE, channel, message])
+    this.deliver(subscribers, [SMESSAGE, channel, message], isNumbered)
     return subscribers.size
   }
 
@@ -143,9 +150,17 @@ export class PubSub {
     if (known?.subscribers.size === 0) this.patterns.delete(pattern)
   }
 
-  private deliver(subscribers: Set<Client>, parts: Uint8Array[]): void {
+  /** Sends one client a message that was published earlier. */
+  send(client: Client, parts: Uint8Array[]): void {
+    const bytes = encodeArray(parts)
+    if (client.resp3) bytes[0] = PUSH
+    this.clients.queue(client, bytes)
+  }
+
+  private deliver(subscribers: Set<Client>, parts: Uint8Array[], isNumbered: boolean): void {
     const bytes = encodeArray(parts)
     for (const client of subscribers) {
+      if (client.link?.feed?.admits(isNumbered) === false) continue
       bytes[0] = client.resp3 ? PUSH : ARRAY
       this.clients.queue(client, bytes)
     }
@@ -155,9 +170,9 @@ export class PubSub {
 const ARRAY = 0x2a
 const BULK = 0x24
 const PUSH = 0x3e
-const MESSAGE: Uint8Array = Buffer.from('message')
-const PMESSAGE: Uint8Array = Buffer.from('pmessage')
-const SMESSAGE: Uint8Array = Buffer.from('smessage')
+export const MESSAGE: Uint8Array = Buffer.from('message')
+export const PMESSAGE: Uint8Array = Buffer.from('pmessage')
+export const SMESSAGE: Uint8Array = Buffer.from('smessage')
 
 function listen(map: Map<string, Set<Client>>, client: Client, channel: string): void {
   client.set(clientState.subscribed)

@@ -77,6 +77,7 @@ export class Tracking {
     client.set(clientState.tracking)
     this.tracked.add(client)
     this.known.add(client)
+    this.clients.byId.get(mode.redirect)?.link?.feed?.bind()
     for (const prefix of mode.prefixes) {
       const hearing = this.prefixes.get(prefix)
       if (hearing === undefined) this.prefixes.set(prefix, new Set([client]))

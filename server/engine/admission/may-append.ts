@@ -14,6 +14,14 @@ export function mayAppend({ keyspace, loading, pauses }: Server, addition: Addit
   return addition === 'admitted' || pauses.until === 0
 }
 
+/** Whether a message that a client publishes now becomes a part of the log. */
+export function logsMessages(server: Server): boolean {
+  const { inCluster, pauses, replicationLog } = server
+  return (
+    replicationLog.backlog && replicationLog.active && !pauses.frozen && !inCluster && !mayBeReplaced(server)
+  )
+}
+
 /** Sentinels turn a replaced primary into a replica within this time, ms. */
 const DEMOTION_MS = 15_000
 

@@ -3,6 +3,7 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Client, clientState, type ProxiedClient } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { MARKS_VERSION } from '../../../shared/resp/proxy-messages.ts'
 import {
   type Attachment,
   FAREWELL,
@@ -13,11 +14,12 @@ import {
 import { NOTHING } from '../../log/commit.ts'
 import type { Server } from '../server.ts'
 import { HeldRequests } from './held-requests.ts'
+import { Feed } from './messages/feed.ts'
 import type { ProxyLinks } from './proxy-links.ts'
 import { isAtWork, Recorder } from './recorder.ts'
 import type { Refusals } from './refusals.ts'
 
-const { closeAfterReply, unauthenticated } = clientState
+const { closeAfterReply, postponed, subscribed, unauthenticated } = clientState
 // In the bundle, a name from the server's main part is a getter.
 const { admin } = flagBit
 const ACK_NOTE = latin1Bytes(WANTS_ACK)
@@ -31,6 +33,7 @@ export class ProxyLink implements ProxiedClient {
   readonly isLocal: boolean
   /** Set for a session that has had another connection. */
   refusals: Refusals | null = null
+  readonly feed: Feed | null
   private readonly links: ProxyLinks
   private readonly server: Server
   private readonly client: Client
@@ -61,6 +64,7 @@ export class ProxyLink implements ProxiedClient {
     this.version = version
     this.tag = tag
     this.isLocal = isLocal
+    this.feed = version >= MARKS_VERSION ? new Feed(links, client) : null
     this.links = links
     this.server = links.server
     this.client = client
@@ -90,6 +94,7 @@ export class ProxyLink implements ProxiedClient {
       return true
     }
     this.number++
+    this.feed?.requestBegins()
     recorder?.begin()
     return false
   }
@@ -123,6 +128,7 @@ export class ProxyLink implements ProxiedClient {
       this.refusals?.take(args)
       return true
     }
+    if (args.argc === 3 && args.is(1, 'LISTEN')) return this.feed?.listen(args.text(2)) === true
     const answered = args.argc === 4 && !this.isStarted ? args.integer(2) : -1
     const starts = args.is(1, 'START') && answered >= 0 && answered < START_MAX
     if (!starts && !args.is(1, 'END')) return false
@@ -130,13 +136,15 @@ export class ProxyLink implements ProxiedClient {
     this.isStarted = true
     if (starts) this.number = answered
     this.recorder = starts && this.setId !== '' ? new Recorder(links, client, id, this.number) : null
+    if (starts) this.feed?.start()
     if (!starts) this.links.end(this.id)
     else if (args.is(3, 'WATCHED')) this.client.set(clientState.dirtyCas)
     return true
   }
 
   turnsAway(verdict: string | { error: string }, isWaiting: boolean): boolean {
-    if (!this.isStale() && (typeof verdict === 'string' || !PASSING_ERROR.test(verdict.error))) return false
+    if (!this.isStale() && (typeof verdict === 'string' || !PASSING_ERROR.test(verdict.error)))
+      return !isWaiting && this.feed?.holdsRequest === true
     // A wait is ended by its owner, and the request comes here again.
     if (!isWaiting) this.dismiss()
     return true
@@ -149,6 +157,8 @@ export class ProxyLink implements ProxiedClient {
 
   runs(entry: CommandEntry): void {
     if (this.server.busy === null) this.links.running.begin(this.tag, this.number)
+    // A record lacks the messages before a mark, so the next write has to wait until the proxy has them.
+    if (this.feed?.marksReply(entry) && this.client.has(subscribed)) this.recorder?.omit()
     this.recorder?.runs(entry)
   }
 
@@ -171,6 +181,8 @@ export class ProxyLink implements ProxiedClient {
   endPart(): void {
     const entry = this.client.lastCommand
     if (entry !== null && (entry.flags & admin) !== 0) this.isRaw ||= REPLICATES.test(entry.name)
+    if (this.isRaw) this.feed?.stopNotes()
+    if (!this.client.has(postponed)) this.feed?.requestEnds()
     this.recorder?.endPart()
     if (this.server.busy === null) this.links.running.end()
   }
@@ -197,6 +209,7 @@ export class ProxyLink implements ProxiedClient {
 
   sayFarewell(): void {
     if (!this.isMoved || isAtWork(this.client)) return
+    this.feed?.markAtFarewell()
     this.client.awaited = NOTHING
     this.client.transport.send(latin1Bytes(FAREWELL), 0, FAREWELL.length)
   }
@@ -208,9 +221,10 @@ export class ProxyLink implements ProxiedClient {
 
   disconnected(): void {
     const { client, id, links } = this
+    if (this.feed !== null) links.feeds.remove(this.feed)
     if (links.open.get(id) !== this) return
     links.open.delete(id)
-    const isKilled = client.cutAt !== 0 || client.has(closeAfterReply)
+    const isKilled = client.cutAt !== 0 || client.has(closeAfterReply) || this.feed?.isBound
     if (isKilled && !this.isMoved && client.lastCommand?.name !== 'quit') links.noteKilled(id)
   }
 }

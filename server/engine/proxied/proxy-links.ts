@@ -8,11 +8,12 @@ import { withView } from '../../../shared/bytes/view.ts'
 import type { ProxiedClient } from '../../../shared/client/client.ts'
 import { PREFIXES } from '../../log/control-records.ts'
 import { addItem, ITEM_BYTES, NO_SESSION, Replies } from '../../log/session-table.ts'
-import { mayAppend } from '../admission/may-append.ts'
+import { logsMessages, mayAppend } from '../admission/may-append.ts'
 import type { ServerContext } from '../context.ts'
 import type { Propagation } from '../propagation.ts'
 import type { Server } from '../server.ts'
 import type { Waiting } from '../waiting/waiting.ts'
+import { Feeds } from './messages/feeds.ts'
 import { RunningRequest } from './running-request.ts'
 
 const BEFORE_LENGTH = withView(latin1Bytes('*2\r\n$4\r\nPING\r\n$'))
@@ -47,6 +48,7 @@ export class ProxyLinks {
   readonly server: Server
   readonly propagation: Propagation
   readonly waiting: Waiting
+  readonly feeds: Feeds
   /** By the IDs of their sessions. */
   readonly open: Map<string, Link> = new Map()
   /** The sessions that this server has last closed on purpose. */
@@ -63,6 +65,7 @@ export class ProxyLinks {
     this.server = ctx.server
     this.propagation = propagation
     this.waiting = waiting
+    this.feeds = new Feeds(ctx.server, waiting)
   }
 
   cron(): void {
@@ -70,6 +73,8 @@ export class ProxyLinks {
     const setId = this.reign.setId()
     if (busy !== null) return
     this.hasOlderReplica = setId !== '' && this.reign.hasOlderReplica()
+    this.feeds.cron()
+    if (this.feeds.subscribers.size > 0) this.numberMessages()
     // Blocked connections, too, begin to record when quorum writes do.
     if (setId !== this.checkedIn) for (const link of this.open.values()) if (link.isStale()) link.dismiss()
     this.checkedIn = setId
@@ -100,6 +105,17 @@ export class ProxyLinks {
     if (isDue && this.logAlone(NO_SESSION)) this.announcedIn = historyId
   }
 
+  /** Makes all readers of the log count the messages, if they do not yet. */
+  numberMessages(): void {
+    if (this.server.messageLog.last === 0 && logsMessages(this.server)) this.logAlone(NO_SESSION)
+  }
+
+  /** Numbers begin at random, so that a mark from before a break fits none of them. */
+  private lastMessage(): number {
+    const { messageLog, random } = this.server
+    return messageLog.last || 1 + Number.parseInt(random.hex(13), 16)
+  }
+
   /** The session's entry is no longer needed. */
   end(id: string): void {
     if (this.server.sessionTable.entries.has(id)) this.logAlone(id)
@@ -109,7 +125,7 @@ export class ProxyLinks {
     const { server, propagation } = this
     if (!mayAppend(server) || !server.replicationLog.active || propagation.inTransaction) return false
     const { end } = server.replicationLog
-    this.log(id, replies?.last ?? 0, replies, 0)
+    this.log(id, id === NO_SESSION ? this.lastMessage() : (replies?.last ?? 0), replies, 0)
     server.replicationLog.pass(end)
     propagation.wake()
     return true

@@ -191,7 +191,7 @@ export class Recorder implements ReplyTap {
     return isOfWrite ? size <= RECORDED_REPLY_MAX : size <= READ_MAX && this.spool.bytes.length <= READS_MAX
   }
 
-  private omit(): void {
+  omit(): void {
     if (this.size < 0) return
     this.spool.bytes.dropLast(this.size)
     this.size = OMITTED

@@ -21,7 +21,8 @@ export const publish = command<CommandContext>({
     const hello = isHelloChannel(args, 1)
     const dropped = hello && ctx.client.has(clientState.master)
     if (hello && !dropped && refusesHello(ctx)) return
-    ctx.reply.integer(dropped ? 0 : ctx.pubsub.publish(args.view(1), args.view(2)))
+    const isNumbered = ctx.host.keepMessage?.(args, false) === true
+    ctx.reply.integer(dropped ? 0 : ctx.pubsub.publish(args.view(1), args.view(2), isNumbered))
     ctx.host.replicate(args, 'plain')
   },
 })

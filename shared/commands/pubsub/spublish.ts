@@ -13,7 +13,8 @@ export const spublish = command<CommandContext>({
   flags: ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'],
   keys: oneKey('not_key'),
   run(ctx, args) {
-    ctx.reply.integer(ctx.pubsub.spublish(args.view(1), args.view(2)))
+    const isNumbered = ctx.host.keepMessage?.(args, true) === true
+    ctx.reply.integer(ctx.pubsub.spublish(args.view(1), args.view(2), isNumbered))
     ctx.host.replicate(args, 'sharded')
   },
 })

@@ -8,6 +8,7 @@ import type { QuorumPlan } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
 import { ProxyMachine } from '../world/proxy-machine.ts'
 import { Application, type Complaint } from './application.ts'
+import { Subscriber } from './subscriber.ts'
 
 export interface ProxyPlan extends QuorumPlan {
   readonly proxies: true
@@ -21,7 +22,8 @@ const LOAD = /Done loading RDB|DB loaded from/
 const LAST_REPLIES_MS = 10_000
 
 export class ProxyRun extends QuorumRun {
-  private readonly applications: Application[] = []
+  private readonly applications: (Application | Subscriber)[] = []
+  private readonly proxies: ProxyMachine[] = []
   /** When the latest snapshot began; and the latest before some server has loaded one. */
   private snapshotAt = -1
   private loadedSnapshotAt = -1
@@ -38,8 +40,11 @@ export class ProxyRun extends QuorumRun {
     for (const host of ['10.0.3.1', '10.0.3.2']) {
       const proxy = new ProxyMachine(world, host, sentinels, CONFIG)
       proxy.boot()
+      this.proxies.push(proxy)
       this.launch(proxy)
     }
+    this.subscribe(this.proxies)
+    this.subscribe(this.proxies.toReversed())
   }
 
   protected override stopOthers(): void {
@@ -64,13 +69,23 @@ export class ProxyRun extends QuorumRun {
     this.applications.push(application)
   }
 
+  private subscribe(proxies: ProxyMachine[]): void {
+    const name = `sub${this.applications.length}`
+    const hosts = proxies.map(({ host }) => host)
+    const subscriber = new Subscriber(this.appliance.world, hosts, name, complaint => {
+      this.judge(proxies.find(({ reasons }) => reasons.has(complaint.addr!)) ?? proxies[0]!, name, complaint)
+      if (!subscriber.isStopping) this.subscribe(proxies)
+    })
+    this.applications.push(subscriber)
+  }
+
   private judge(proxy: ProxyMachine, name: string, { text, addr, sentAt }: Complaint): void {
     // The fault `reset` has struck between the application and its proxy.
     if (addr !== null && text !== 'closed') return
     if (this.losses.isAccepted) return count(this.tally, 'accepted loss')
     demand(addr !== null, 'exactly once', () => `${name}: ${text}`)
     const reason = proxy.reasons.get(addr!)
-    const isStated = reason === 'unknown-outcome' && sentAt <= this.loadedSnapshotAt
+    const isStated = /unknown-outcome|missed-messages/.test(`${reason}`) && sentAt <= this.loadedSnapshotAt
     demand(isStated, 'stays open', () => `${proxy.host} has closed a connection of ${name}: ${reason}`)
     count(this.tally, 'reply in a snapshot')
   }

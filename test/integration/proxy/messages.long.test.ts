@@ -1,0 +1,82 @@
+/* Subscribers behind proxies that are processes. test/simulation/proxy/messages.test.ts has the single cases. */
+import { execFileSync } from 'node:child_process'
+import { expect, test } from 'vitest'
+import {
+  agreedPrimary,
+  handOver,
+  replaceSilent,
+  startAppliance,
+  untilSettled,
+} from '../../support/appliance.ts'
+import { fixedSentinel } from '../../support/fixed-sentinel.ts'
+import type { RawClient } from '../../support/raw-client.ts'
+import { plain } from '../../support/reply.ts'
+import { type ServerProcess, startProxy, startServer } from '../../support/servers.ts'
+
+const PATIENT = { patienceMs: 300_000 }
+
+test('each message arrives once through a handover, a frozen primary and a killed one', async () => {
+  const appliance = await startAppliance('quorum-writes receipt\nappendonly yes')
+  const whole = async (): Promise<ServerProcess> => {
+    await untilSettled(appliance)
+    const primary = await agreedPrimary(appliance)
+    const client = await primary.connect()
+    await expect
+      .poll(async () => plain(await client.send('INFO', 'quorum')))
+      .toContain('quorum_members_online:3')
+    client.close()
+    return primary
+  }
+  await whole()
+  const ports = appliance.sentinels.map(({ port }) => port)
+  const proxies = await Promise.all(
+    [1, 2].map(() => startProxy(ports, { args: ['--hold-timeout', '300000'] })),
+  )
+  const [publisher, byName, byPattern] = await Promise.all([0, 0, 1].map(n => proxies[n].connect(PATIENT)))
+  await byName.send('SUBSCRIBE', 'news')
+  await byPattern.pipeline([
+    ['HELLO', 3],
+    ['PSUBSCRIBE', 'n*'],
+  ])
+  const textOf = (n: number): string => `${n}`.padEnd(n % 500 === 0 ? 100_000 : 10)
+  let [published, isOver] = [0, false]
+  const publish = async (): Promise<void> => {
+    while (!isOver) await publisher.pipeline([1, 2, 3, 4].map(() => ['PUBLISH', 'news', textOf(published++)]))
+    await publisher.send('PUBLISH', 'news', 'end')
+  }
+  const listen = async (client: RawClient): Promise<void> => {
+    for (let n = 0; ; n++) {
+      const text = (plain(await client.next()) as string[]).at(-1)
+      if (text !== textOf(n)) return expect([text?.trim(), n]).toEqual(['end', published])
+    }
+  }
+  const strike = async (): Promise<void> => {
+    // The second proxy comes late to the new primary.
+    proxies[1].pause()
+    await handOver(appliance)
+    const frozen = await whole()
+    proxies[1].resume()
+    frozen.pause()
+    await replaceSilent(appliance, frozen)
+    frozen.resume()
+    await (await whole()).kill9()
+  }
+  await Promise.all([publish(), listen(byName), listen(byPattern), strike().finally(() => (isOver = true))])
+  await Promise.all([...proxies, ...appliance.servers, ...appliance.sentinels].map(each => each.kill9()))
+})
+
+test.each(['redis', 'holdfast'] as const)(
+  'a restart of a server without marks closes a subscriber: %s',
+  async maker => {
+    const built = execFileSync('test/released/build-last.sh', ['44e9611d'], { encoding: 'utf8' }).trim()
+    const program = maker === 'redis' ? undefined : `${built}/dist/server/main.js`
+    const first = await startServer(maker, { program })
+    const proxy = await startProxy([await fixedSentinel(first.port)])
+    const subscriber = await proxy.connect(PATIENT)
+    await subscriber.send('SUBSCRIBE', 'news')
+    await first.kill9()
+    const second = await startServer(maker, { program, port: first.port })
+    await subscriber.untilClosed()
+    await Promise.all([proxy.kill9(), second.kill9()])
+  },
+)

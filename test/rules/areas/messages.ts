@@ -1,0 +1,97 @@
+/* The rules for subscribers and caches behind a proxy (docs/internals/proxy.md). */
+import type { Edit, Rule } from '../rules.ts'
+
+const FEED = 'server/engine/proxied/messages/feed.ts'
+const REPLAY = 'server/engine/proxied/messages/replay.ts'
+const LISTENER = 'proxy/core/listener.ts'
+
+const WRONG = /it hears something else/
+const SILENT = /it stays open although something may be lost/
+const CLOSED = /it is closed although nothing is lost/
+
+function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
+  return { name, off, scenario: ['simulation/proxy/messages.test.ts', test], fails }
+}
+
+export const rules: Rule[] = [
+  rule('what the client has had is passed over', 'through a loss of power', WRONG, [
+    FEED,
+    'replay.heard = wish.heard',
+    '',
+  ]),
+  rule('a message outside the log is not counted', 'through a cut connection', CLOSED, [
+    FEED,
+    'this.tell(ASIDE)',
+    '{}',
+  ]),
+  rule('the loader counts messages', 'through a restart of all', WRONG, [
+    'server/engine/proxied/yields.ts',
+    '|| this.isLoadedMessage(args)',
+    '',
+  ]),
+  rule('patterns have one order on all servers', 'still arrives by the other', WRONG, [
+    'shared/pubsub/pubsub.ts',
+    'isNumbered && matching.length > 1',
+    'false',
+  ]),
+  rule('a mark waits for the commit', 'when it is published again', WRONG, [
+    FEED,
+    'server.confirmation.commit.showsAll(client)',
+    '',
+  ]),
+  rule('no new message overtakes a replay', 'keep their order', WRONG, [
+    FEED,
+    "this.replay !== null || this.phase === 'restoring'",
+    'false',
+  ]),
+  rule('no request overtakes a replay', 'overtake no message', WRONG, [
+    FEED,
+    '|| this.replay?.holdsRequest === true',
+    '',
+  ]),
+  rule('a subscription counts from when it was sent', 'was sent: in flight', WRONG, [
+    REPLAY,
+    '|| this.isAwaited(message, number)',
+    '',
+  ]),
+  rule('a subscription gets no older message', 'was sent: in the outage', WRONG, [
+    REPLAY,
+    'message.atUs >= sinceUs &&',
+    '',
+  ]),
+  rule('a write waits until the proxy has the mark before it', 'loses no message', WRONG, [
+    'server/engine/proxied/proxy-link.ts',
+    'this.recorder?.omit()',
+    '{}',
+  ]),
+  rule('a mark before the kept messages is a gap', 'its requests do not run', SILENT, [
+    REPLAY,
+    'cursor >= log.keptAfter &&',
+    '',
+  ]),
+  rule('an idle subscriber gets new marks', 'are replayed slowly', CLOSED, [
+    'server/engine/proxied/messages/feeds.ts',
+    'next.mark()',
+    '',
+  ]),
+  rule('a mark holds only in its sync set or history', 'an accepted loss closes it', SILENT, [
+    FEED,
+    'scope !== this.setId && scope !== this.historyId',
+    'false',
+  ]),
+  rule('an uncommitted message ends a mark', 'uncommitted messages is closed', SILENT, [
+    FEED,
+    'this.isMarkConfirmed && !this.isConfirmed',
+    'false',
+  ]),
+  rule('keyspace notifications are a gap', 'not replayed: SUBSCRIBE __keyevent@0__:set', SILENT, [
+    FEED,
+    "notifies === '1' ||",
+    '',
+  ]),
+  rule('the target of REDIRECT cannot move', 'invalidations is closed', SILENT, [
+    LISTENER,
+    'this.state.isBound = true',
+    '{}',
+  ]),
+]
