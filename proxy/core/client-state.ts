@@ -2,15 +2,17 @@
 import { upperCase } from '../../shared/bytes/ascii.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Words } from '../../shared/resp/request.ts'
+import { Holdings } from './holdings.ts'
 import type { Notable } from './notable.ts'
 
 /** The most that is kept of a client's scripts; the oldest go first. */
 const SCRIPTS_MAX = 256
 const SCRIPT_BYTES_MAX = 1 << 20
 const SWITCHES = ['SETNAME', 'NO-EVICT', 'NO-TOUCH', 'QUORUM', 'IMPORT-SOURCE']
-const SURVIVES_RESET = /^(LIB-|IMPORT-SOURCE)/
+const SURVIVES_RESET = /^(LIB-|CAPA|IMPORT-SOURCE)/
 
 export class ClientState {
+  readonly holdings: Holdings
   isResp3 = false
   isWatching = false
   subscribed = 0
@@ -29,6 +31,10 @@ export class ClientState {
   private caching: Notable | null = null
   /** The names, by the command that subscribes. */
   private readonly subscriptions = new Map<string, Set<string>>()
+
+  constructor(now: () => number) {
+    this.holdings = new Holdings(now)
+  }
 
   get isTracking(): boolean {
     return this.tracking.size > 0
@@ -120,8 +126,10 @@ export class ClientState {
     const { words } = request
     const [sub = '', first = ''] = words.slice(1, 3).map(upperCase)
     this.hasOptedOut ||= sub === 'QUORUM' && first === 'OFF'
+    this.holdings.noteClient(sub, first)
     if (SWITCHES.includes(sub) && words.length > 2) this.settings.set(sub, words)
     else if (sub === 'SETINFO') this.settings.set(first, words)
+    else if (sub === 'CAPA' && words.map(upperCase).includes('REDIRECT')) this.settings.set(sub, words)
     else if (sub === 'CACHING') this.caching = request
     else if (sub === 'TRACKING' && first === 'OFF') this.tracking.clear()
     else if (sub === 'TRACKING') {

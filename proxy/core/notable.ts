@@ -5,7 +5,15 @@ import type { Args } from '../../shared/resp/args.ts'
  * - `setting`, `subscription`, `transaction`: they change the state of the connection
  * - `opaque`: from here on replies can no longer be matched with requests
  */
-export type Kind = 'setting' | 'subscription' | 'transaction' | 'blocking' | 'script' | 'quit' | 'opaque'
+export type Kind =
+  | 'setting'
+  | 'subscription'
+  | 'transaction'
+  | 'blocking'
+  | 'scan'
+  | 'script'
+  | 'quit'
+  | 'opaque'
 
 export interface Notable {
   /** Among the requests of its client, from 1. */
@@ -16,7 +24,7 @@ export interface Notable {
   readonly words: readonly string[]
   /** When a subscription arrived, monotonic ms. */
   readonly at: number
-  /** For a blocked XREAD with `$`: the ID in each stream, once a server has named them. */
+  /** For a blocked XREAD with `$` or `+`: the ID in each stream, once a server has named them. */
   after?: readonly string[]
 }
 
@@ -27,6 +35,7 @@ const NAMES: Record<Kind, string> = {
   blocking:
     'BLPOP BRPOP BRPOPLPUSH BLMOVE BLMOVEM BLMPOP BZPOPMIN BZPOPMAX BZMPOP XREAD XREADGROUP WAIT WAITAOF',
   script: 'EVAL EVAL_RO SCRIPT',
+  scan: 'SCAN SSCAN HSCAN ZSCAN',
   quit: 'QUIT',
   opaque: 'MONITOR SYNC PSYNC REPLCONF PROXY',
 }
@@ -61,7 +70,7 @@ export function readsFromNow({ name, words, after }: Notable): boolean {
 /** The words with which a blocking request goes on after it has waited. */
 export function resumed({ name, words, after = [] }: Notable, waitedMs: number): readonly string[] {
   const resolved = words.map((word, i) =>
-    word === '$' ? (after[i - words.length + after.length] ?? word) : word,
+    word === '$' || word === '+' ? (after[i - words.length + after.length] ?? word) : word,
   )
   return withRestOfTimeout(name, resolved, waitedMs)
 }
@@ -69,8 +78,8 @@ export function resumed({ name, words, after = [] }: Notable, waitedMs: number):
 function withRestOfTimeout(name: string, words: readonly string[], waitedMs: number): readonly string[] {
   const at = placeOfTimeout(name, words)
   const unitMs = name.startsWith('B') ? 1000 : 1
-  const isValid = (unitMs === 1 ? /^[1-9]\d{0,11}$/ : /^\d{0,9}(\.\d+)?$/).test(words[at] ?? '')
-  if (!isValid || !(Number(words[at]) > 0)) return words
+  const isValid = (unitMs === 1 ? /^[1-9]\d{0,11}$/ : /^\+?[\d.]+(e[+-]?\d+)?$/i).test(words[at] ?? '')
+  if (!isValid || !(Number(words[at]) > 0 && Number(words[at]) * unitMs < 1e12)) return words
   return words.with(at, String(Math.max(1, Math.ceil(Number(words[at]) * unitMs - waitedMs)) / unitMs))
 }
 

@@ -142,6 +142,7 @@ export class Replies {
       }
       if (requests.multi > 0) this.noteInMulti(next, type === ERROR)
       else if (type !== ERROR && next.name === 'MULTI') requests.beginMulti()
+      else if (type !== ERROR && next.kind === 'scan') state.holdings.noteScan(next, this.text(HEAD_BYTES))
       else if (type !== ERROR) state.apply(next)
     }
     requests.answer(next)

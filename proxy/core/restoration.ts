@@ -1,7 +1,7 @@
 /** The proxy's own requests, which bring a new connection to where the client believes that it is. */
 import type { Words } from '../../shared/resp/request.ts'
 import type { ClientState } from './client-state.ts'
-import { resumed } from './notable.ts'
+import { readsFromNow, resumed } from './notable.ts'
 import type { Replies } from './replies.ts'
 import type { Requests } from './requests.ts'
 import type { Upstream } from './upstream.ts'
@@ -77,7 +77,10 @@ export class Restoration {
     if (upstream.knowsProxies)
       own.push(['PROXY', 'START', String(answered), this.state.isWatching ? 'WATCHED' : 'CLEAN'])
     if (hasWaited && next?.number === this.blocking) {
-      own.push(resumed(next, this.clock.now() - this.blockingAt))
+      const waitedMs = this.clock.now() - this.blockingAt
+      if (upstream.version > 1 && readsFromNow(next))
+        own.push(['PROXY', 'WAITED', String(Math.floor(waitedMs))])
+      own.push(resumed(next, waitedMs))
       requests.skip()
     }
     upstream.ask(own)

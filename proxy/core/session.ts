@@ -69,7 +69,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private readonly client: Accepted
   private readonly identity: Identity
   private readonly secret: string
-  private readonly state = new ClientState()
+  private readonly state = new ClientState(() => this.hub.now())
   private readonly requests = new Requests(this.state, () => this.hub.now())
   private readonly replies = new Replies(this.requests, this.state)
   private readonly outcomes = new Outcomes(this.requests)
@@ -188,6 +188,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       ...this.outcomes.question(),
       ...this.identity,
       version: PROXY_VERSION,
+      clientId: this.state.holdings.clientId,
       tag: this.suspects.tag,
       secret,
       user,
@@ -240,7 +241,9 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   }
 
   private get isMovable(): boolean {
-    return this.requests.sent < this.requests.opaqueFrom && this.state.isMovable
+    return (
+      this.requests.sent < this.requests.opaqueFrom && this.state.isMovable && !this.state.holdings.isPausing
+    )
   }
 
   private invalidate(): void {
@@ -267,6 +270,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (replies.listener.gap !== null) return this.closeForGap()
     if (!this.outcomes.mayGoOn(welcome)) return this.close('unknown-outcome')
     if (welcome === null && this.state.isWatching) return this.close('state')
+    if (this.state.holdings.areMisreadBy(this.upstream!.version)) return this.close('state')
+    this.state.holdings.clientId = welcome?.clientId ?? 0
     this.suspects.attached(this.upstream!.runId)
     if (this.suspects.exist && this.upstream!.version < 2) return this.close('unknown-outcome')
     // No server tracks the keys of the replies that were just recovered.

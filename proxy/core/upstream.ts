@@ -28,6 +28,8 @@ export interface Welcome {
   readonly confirms: boolean
   readonly replies: Uint8Array
   readonly version: number
+  /** 0 before version 2. */
+  readonly clientId: number
 }
 
 /** None follows `lost`, `refused`, `killed` or `close`. */
@@ -114,7 +116,8 @@ export class Upstream {
     const { events, wish } = this
     this.parser = null
     if (Array.isArray(reply)) {
-      const [ticket, isBelieved, mayGoOn, confirms, replies, version = 1, runId = this.runId] = reply
+      const [ticket, isBelieved, mayGoOn, confirms, replies, version = 1, runId = this.runId, clientId = 0] =
+        reply
       this.runId = String(runId)
       this.version = Number(version)
       return events.attached({
@@ -122,6 +125,7 @@ export class Upstream {
         isBelieved: isBelieved === 1,
         mayGoOn: mayGoOn === 1,
         confirms: confirms === 1,
+        clientId: Number(clientId),
         replies: latin1Bytes(String(replies)),
         version: Number(version),
       })

@@ -49,7 +49,7 @@ export class Database implements ValueOwner {
   private keyBuf: Uint8Array
   private keyOff: number
   private keyLen: number
-  private hash: number
+  hash: number
   private ref: number
   /** The record found last and the hash of its key: pipelines often use the same key again. */
   private hot: number

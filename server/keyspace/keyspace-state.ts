@@ -4,6 +4,7 @@
 import type { Random } from '../../shared/ports/random.ts'
 import { KeyEvents } from './key-events.ts'
 import { CLOCK_MASK } from './records.ts'
+import { StreamEnds } from './stream-ends.ts'
 import { GivenCursors } from './table/given-cursors.ts'
 
 /** LFU counter of a new key: high enough for the key to survive until its second use. */
@@ -16,6 +17,7 @@ export class KeyspaceState {
   /** Cluster mode: the tables keep their keys by slot. */
   readonly bySlot: boolean
   readonly cursors: GivenCursors
+  readonly streamEnds: StreamEnds
   /** Wall-clock ms, sampled once per turn. */
   now: number
   /** By how much the wall clock was set back so far, ms. */
@@ -88,6 +90,7 @@ export class KeyspaceState {
   constructor(random: Random, bySlot = false) {
     this.bySlot = bySlot
     this.cursors = new GivenCursors(random)
+    this.streamEnds = new StreamEnds(this)
     this.now = 0
     this.setBack = 0
     this.clock = 0

@@ -97,6 +97,8 @@ export interface MessageFeed {
 export interface ProxiedClient {
   /** Whether the proxy is on this machine, and its client too. */
   readonly isLocal: boolean
+  /** When the client sent the running request, wall-clock ms; 0 unless it has waited for this server. */
+  readonly sentAt: number
   /** Null behind a proxy of release 0.4.0. */
   readonly feed: MessageFeed | null
   /** Whether the running request's reply may not be made in pieces. */
@@ -131,7 +133,8 @@ export interface ProxiedClient {
 }
 
 export class Client {
-  readonly id: number
+  /** Changed only by `Clients.renumber`. */
+  id: number
   readonly transport: Transport
   readonly parser: RequestParser
   /** `ip:port` of the peer and of this end; for a unix socket its path with `:0`. */

@@ -48,7 +48,21 @@ export class Clients {
     return this.byId.size > 100
   }
 
+  /** Lets IDs begin at a random place, so that one of another server or run names no client here. */
+  numberFor(runId: string): void {
+    this.nextId = 2 ** 32 + Number.parseInt(runId.slice(0, 11), 16)
+  }
+
+  /** Gives a new client the ID that it had on an earlier connection, unless that is taken. */
+  renumber(client: Client, id: number): void {
+    if (this.byId.get(id)?.has(clientState.closed) === false) return
+    this.byId.delete(client.id)
+    client.id = id
+    this.byId.set(id, client)
+  }
+
   add(transport: Transport, addr: string, laddr: string, unixSocket: boolean, now: number): Client {
+    while (this.byId.has(this.nextId)) this.nextId++
     const client = new Client(this.nextId++, transport, addr, laddr, unixSocket, now)
     this.byId.set(client.id, client)
     this.tally.add(client)
@@ -57,7 +71,7 @@ export class Clients {
 
   remove(client: Client): void {
     client.set(clientState.closed)
-    this.byId.delete(client.id)
+    if (this.byId.get(client.id) === client) this.byId.delete(client.id)
     this.tally.remove(client)
   }
 

@@ -19,10 +19,12 @@ export interface Attachment {
   readonly tag: number
   /** Counts the session's connections, so that a late request cannot replace a newer one. */
   readonly attempt: number
-  /** The proxy's own login, without which `addr` and `names` are not believed. */
+  /** The proxy's own login, without which `addr`, `clientId` and `names` are not believed. */
   readonly user: string
   readonly password: string
   readonly addr: string
+  /** The CLIENT ID that it has had so far, or 0. */
+  readonly clientId: number
   /** Those in the client's certificate, by the values of `tls-auth-clients-user`. */
   readonly names: Readonly<Record<string, readonly string[]>>
   /** These two can only take rights away. */

@@ -43,10 +43,17 @@ export function runProxy(ctx: NodeContext, args: Args): void {
 
 function readAttachment(text: string): Attachment | null {
   try {
-    const wish: Attachment = { version: 1, tag: 0, ...JSON.parse(text) }
+    const wish: Attachment = { version: 1, clientId: 0, tag: 0, ...JSON.parse(text) }
     const names = Object.values(wish.names).flatMap(list => list.map(name => name))
     const texts = [wish.secret, wish.user, wish.password, wish.addr, wish.ticket, ...names]
-    const numbers = [wish.version, wish.tag, wish.attempt, wish.answered, ...Object.values(wish.doubts)]
+    const numbers = [
+      wish.version,
+      wish.clientId,
+      wish.tag,
+      wish.attempt,
+      wish.answered,
+      ...Object.values(wish.doubts),
+    ]
     return texts.every(each => typeof each === 'string') && numbers.every(Number.isSafeInteger) ? wish : null
   } catch {
     return null
@@ -89,6 +96,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const link = new ProxyLink(links, client, id, wish, isLocal(client) && !wish.isRemote)
   if (wish.attempt > 1) link.refusals = new Refusals(queue => node.scripting.lacksScript(queue))
   const isBelieved = introduce(ctx, wish)
+  if (isBelieved && wish.clientId > 0) server.clients.renumber(client, wish.clientId)
   links.open.set(id, link)
   client.link = link
   client.set(clientState.proxied)
@@ -100,7 +108,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
     client.awaited = EVERYTHING
     client.logged = server.replicationLog.end
   }
-  reply.array(7)
+  reply.array(8)
   reply.bulkText(setId && `${setId}:${server.replicationLog.end}`)
   reply.integer(Number(isBelieved))
   reply.integer(Number(mayGoOn))
@@ -108,6 +116,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   reply.bulkBytes(Buffer.concat(replies))
   reply.integer(PROXY_VERSION)
   reply.bulkText(server.runId)
+  reply.integer(client.id)
   return null
 }
 

@@ -67,7 +67,9 @@ export const xadd = command<ServerContext>({
       if (ref !== 0 && options.idForm === 'auto' && idempotent.answerDuplicate(ctx, args, streams)) return
     }
     if (ref !== 0) options.demandHeap(ctx, streams)
-    const error = newId(streams, ctx.now)
+    streams.readLast(id)
+    ctx.server.keyspace.state.streamEnds.note(db, id)
+    const error = newId(ctx.now)
     if (error !== null) return reply.error(error)
     streams.append(id, args, from)
     replyId(reply, id)
@@ -85,9 +87,8 @@ function textBytes(args: Args, from: number): number {
   return bytes
 }
 
-/** Writes the ID of the new entry to `id`; returns an error text when none is possible. */
-function newId(streams: Streams, now: number): string | null {
-  streams.readLast(id)
+/** Moves `id` from the last ID to that of the new entry; returns an error text when none is possible. */
+function newId(now: number): string | null {
   if (id.isMax) return 'ERR The stream has exhausted the last possible ID, unable to add more items'
   const { id: asked, idForm } = options
   if (idForm === 'auto') {

@@ -9,6 +9,7 @@ import { readStrictId } from './read-id.ts'
 import { type ReadRequest, readRequest } from './read-request.ts'
 
 const WISH = { type: type.stream, wake: 'grows', reply: 'nullArray' } as const
+const UNKNOWN_END = 'UNBLOCKED the primary has changed, and does not know what $ stood for'
 const LAST = new StreamId()
 LAST.setMax()
 
@@ -40,13 +41,17 @@ export const xread = command<ServerContext>({
     if (request.timeoutMs < 0 || !ctx.mayWait()) return ctx.reply.nullArray()
     const { keyAt, keyCount, timeoutMs } = request
     const resolved = withoutDollars(args, request, ids)
-    if (resolved !== args) ctx.client.link?.readsAfter(ids.join(' '))
+    const { link } = ctx.client
+    if (link !== null && (resolved !== args || ids.some((_, k) => args.is(keyAt + keyCount + k, '+'))))
+      link.readsAfter(ids.join(' '))
     ctx.waitForKeys(resolved, keyAt, keyCount, timeoutMs, WISH)
   },
 })
 
 /** The IDs after which entries are wanted; null after an error reply. */
-function readIds(ctx: ServerContext, args: Args, { keyAt, keyCount }: ReadRequest): StreamId[] | null {
+function readIds(ctx: ServerContext, args: Args, request: ReadRequest): StreamId[] | null {
+  const { keyAt, keyCount, timeoutMs } = request
+  const sentAt = timeoutMs < 0 ? 0 : (ctx.client.link?.sentAt ?? 0)
   const ids: StreamId[] = []
   for (let i = keyAt; i < keyAt + keyCount; i++) {
     const id = new StreamId()
@@ -62,6 +67,10 @@ function readIds(ctx: ServerContext, args: Args, { keyAt, keyCount }: ReadReques
     if (ref !== 0) streams.open(ctx.db)
     if (args.is(idAt, '$')) {
       if (ref !== 0) streams.readLast(id)
+      if (ref !== 0 && sentAt > 0 && !ctx.server.keyspace.state.streamEnds.rewind(ctx.db, id, sentAt)) {
+        ctx.reply.error(UNKNOWN_END)
+        return null
+      }
     } else if (args.is(idAt, '+')) {
       // `+`: the last existing entry is wanted.
       if (ref !== 0 && streams.edge(false, id)) id.decrement()

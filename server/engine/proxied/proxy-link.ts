@@ -31,6 +31,8 @@ const START_MAX = 2 ** 47
 export class ProxyLink implements ProxiedClient {
   readonly attempt: number
   readonly isLocal: boolean
+  sentAt = 0
+  private nextSentAt = 0
   /** Set for a session that has had another connection. */
   refusals: Refusals | null = null
   readonly feed: Feed | null
@@ -94,6 +96,8 @@ export class ProxyLink implements ProxiedClient {
       return true
     }
     this.number++
+    this.sentAt = this.nextSentAt
+    this.nextSentAt = 0
     this.feed?.requestBegins()
     recorder?.begin()
     return false
@@ -126,6 +130,10 @@ export class ProxyLink implements ProxiedClient {
     }
     if (args.is(1, 'REFUSE') && args.argc >= 4 && !this.isStarted) {
       this.refusals?.take(args)
+      return true
+    }
+    if (args.argc === 3 && args.is(1, 'WAITED') && args.integer(2) >= 0) {
+      this.nextSentAt = this.server.parts.clock.wallMs() - args.integer(2)
       return true
     }
     if (args.argc === 3 && args.is(1, 'LISTEN')) return this.feed?.listen(args.text(2)) === true

@@ -41,6 +41,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
   const { server, replication, sessions } = parts
   const { store, logger } = server
   const context = { ...parts, files: ports.files, threads: ports.threads }
+  server.clients.numberFor(server.runId)
   try {
     check(parts.clusterMode?.open() ?? null)
     yield* listen(parts, ports)

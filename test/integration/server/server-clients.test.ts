@@ -107,11 +107,11 @@ test('a unix socket with its permissions; CLIENT LIST tells where it is', async 
   expect(() => statSync(path)).toThrow()
 })
 
-test('CLIENT KILL by address ends that connection only', async () => {
+test('CLIENT KILL by ID ends that connection only', async () => {
   await launch()
   const victim = open().send('CLIENT ID\r\n')
-  await victim.expect(':1\r\n')
-  const killer = open().send('CLIENT KILL ID 1\r\n')
+  await expect.poll(() => victim.received).toMatch(/^:\d+\r\n$/)
+  const killer = open().send(`CLIENT KILL ID ${victim.received.slice(1)}`)
   await killer.expect(':1\r\n')
   await victim.expectClosed()
   killer.send('PING\r\n')
