@@ -176,7 +176,7 @@ export class Engine<Parts extends object = object> {
     if (!replicationLog.backlog || pauses.frozen || this.ctx.client.has(master)) return
     if (isMessage && mayBeReplaced(this.server)) return
     const { end } = replicationLog
-    this.propagation.write(this.ctx.db.index, args)
+    if (replicationLog.active) this.propagation.pass(this.ctx.db.index, args)
     // In a transaction, a write that was held back is logged with it.
     if (isMessage && !this.propagation.inTransaction) replicationLog.inertBytes += replicationLog.end - end
   }

@@ -64,10 +64,14 @@ export class Propagation implements KeyLog {
     const { logged } = ctx
     const db = ctx.db.index
     if (logged !== null) this.emit(db, logged)
-    else if (args.end > args.start && this.transaction !== 'open') {
-      this.select(db)
-      this.server.replicationLog.append(args.buf, args.start, args.end)
-    } else this.write(db, args)
+    else this.pass(db, args)
+  }
+
+  /** Logs a client's request by its own bytes, where it has them. The log must be active. */
+  pass(db: number, args: Args): void {
+    if (args.end <= args.start || this.transaction === 'open') return this.write(db, args)
+    this.select(db)
+    this.server.replicationLog.append(args.buf, args.start, args.end)
   }
 
   /** Handles a command of a script that some reader of the log must not get; false if there is none such. */
