@@ -36,6 +36,11 @@ export class Outcomes {
     return (welcome?.mayGoOn ?? sent === answered) && areKept
   }
 
+  /** Another sync set confirms writes now, as after an accepted loss. */
+  followsLoss(welcome: Welcome | null): boolean {
+    return this.isConfirmed && Boolean(welcome?.ticket) && !welcome!.ticket.startsWith(`${this.confirmedBy}:`)
+  }
+
   /** @param wasServed an earlier server has answered requests */
   goOn(welcome: Welcome | null, wasServed: boolean, hasOptedOut: boolean): void {
     this.ticket = welcome?.ticket ?? ''

@@ -7,7 +7,7 @@ import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { NOTES } from '../../shared/resp/proxy-messages.ts'
-import { FAREWELL, READS_AFTER, WANTS_ACK } from '../../shared/resp/proxy-protocol.ts'
+import { FAREWELL, READS_AFTER, WANTS_ACK, WROTE } from '../../shared/resp/proxy-protocol.ts'
 import { ReplyFramer } from '../../shared/resp/reply-framer.ts'
 import type { ClientState } from './client-state.ts'
 import { Listener } from './listener.ts'
@@ -31,6 +31,8 @@ type Stop = 'farewell' | 'refusal' | 'interruption' | 'gap' | 'quit'
 
 export class Replies {
   readonly bytes: ByteQueue = new ByteQueue()
+  /** See `Attachment`. */
+  readonly lastWrite = { wroteIn: '', wroteTo: 0 }
   readonly listener: Listener
   /** So many of the next replies answer the proxy's own requests; they go to `own`. */
   awaitedOwn = 0
@@ -153,6 +155,12 @@ export class Replies {
 
   private takeNote(): Stop | null {
     const line = this.text(this.scanned)
+    if (line.startsWith(WROTE)) {
+      const colon = line.indexOf(':')
+      if (colon > WROTE.length) this.lastWrite.wroteIn = line.slice(WROTE.length, colon)
+      this.lastWrite.wroteTo = Number(line.slice(colon + 1, -2))
+      return this.remove()
+    }
     if (line === WANTS_ACK) {
       this.isAckWanted = true
       return this.remove()

@@ -186,6 +186,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const [user, password] = hub.ports.logins().server
     const wish = {
       ...this.outcomes.question(),
+      ...this.replies.lastWrite,
       ...this.identity,
       version: PROXY_VERSION,
       clientId: this.state.holdings.clientId,
@@ -276,6 +277,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (this.suspects.exist && this.upstream!.version < 2) return this.close('unknown-outcome')
     // No server tracks the keys of the replies that were just recovered.
     if (requests.answered > answered) this.invalidate()
+    if (answered > 0 && this.state.subscribed === 0 && this.outcomes.followsLoss(welcome))
+      return this.close('lost-writes')
     this.outcomes.goOn(welcome, answered > 0, this.state.hasOptedOut)
     this.rewind()
     this.restoration.restore(this.upstream!, hub.usesTls, this.wasLive)
@@ -383,8 +386,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.close(this.closedBy === this.upstream!.address ? 'server' : 'missed-messages')
   }
 
-  killed(): void {
-    this.close('server')
+  killed(reason: CloseReason): void {
+    this.close(reason)
   }
 
   /** @param error for a client of which nothing has run; another would take it for a request's reply */

@@ -5,6 +5,7 @@ export type CloseReason =
   | 'client'
   | 'server'
   | 'unknown-outcome'
+  | 'lost-writes'
   | 'missed-messages'
   | 'hold-timeout'
   | 'state'
@@ -22,6 +23,7 @@ export class Stats {
     client: 0,
     server: 0,
     'unknown-outcome': 0,
+    'lost-writes': 0,
     'missed-messages': 0,
     'hold-timeout': 0,
     state: 0,

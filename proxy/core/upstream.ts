@@ -41,8 +41,8 @@ export interface UpstreamEvents {
   lost(reason: string | null): void
   /** The server would not take this client. */
   refused(error: string): void
-  /** It has closed the session's last connection on purpose. */
-  killed(): void
+  /** It has closed the session's last connection on purpose, or lacks its writes. */
+  killed(reason: 'server' | 'lost-writes'): void
 }
 
 export class Upstream {
@@ -131,7 +131,8 @@ export class Upstream {
       })
     }
     const error = isError(reply) ? reply.error : 'An unexpected reply'
-    if (error.startsWith('CLOSED')) return events.killed()
+    if (error.startsWith('CLOSED')) return events.killed('server')
+    if (error.startsWith('LOST')) return events.killed('lost-writes')
     // A session that has had a place waits for one.
     if (error.startsWith('DENIED') || (error.startsWith('ERR max number') && wish.answered === 0))
       return events.refused(error)

@@ -32,6 +32,9 @@ export interface Attachment {
   readonly lacksCertificate: boolean
   /** What the server has answered to the last attachment; '' if it did not record. */
   readonly ticket: string
+  /** The history and offset of its last write that was answered without a quorum; '' and 0 for none. */
+  readonly wroteIn: string
+  readonly wroteTo: number
   /** The number of requests whose replies the proxy has. */
   readonly answered: number
   /** The commands that may have run since, in lower case, each with the number of its last request. */
@@ -46,6 +49,8 @@ export const FAREWELL = '@holdfast-proxy moved\r\n'
 
 /** A line that is no reply: a write waits until the proxy says that it has all replies before this. */
 export const WANTS_ACK = '@ack\r\n'
+/** Begins a line with `<wroteIn>:<wroteTo>`. The first is left out if it is as before. */
+export const WROTE = '@wrote '
 /** Begins a line that is no reply. It has the IDs after which a blocked XREAD reads, `$` resolved. */
 export const READS_AFTER = '@after '
 /** After these commands a server's bytes may not be RESP, so that such a line could not be found. */

@@ -43,13 +43,14 @@ export function runProxy(ctx: NodeContext, args: Args): void {
 
 function readAttachment(text: string): Attachment | null {
   try {
-    const wish: Attachment = { version: 1, clientId: 0, tag: 0, ...JSON.parse(text) }
+    const wish: Attachment = { version: 1, clientId: 0, tag: 0, wroteIn: '', wroteTo: 0, ...JSON.parse(text) }
     const names = Object.values(wish.names).flatMap(list => list.map(name => name))
-    const texts = [wish.secret, wish.user, wish.password, wish.addr, wish.ticket, ...names]
+    const texts = [wish.secret, wish.user, wish.password, wish.addr, wish.ticket, wish.wroteIn, ...names]
     const numbers = [
       wish.version,
       wish.clientId,
       wish.tag,
+      wish.wroteTo,
       wish.attempt,
       wish.answered,
       ...Object.values(wish.doubts),
@@ -92,6 +93,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
     return 'CLOSED The server has closed this connection'
   }
   const setId = links.reign.setId()
+  if (lacksWrites(ctx, wish)) return 'LOST The primary lacks writes of this connection'
   const [mayGoOn, replies] = recover(ctx, wish, id, setId)
   const link = new ProxyLink(links, client, id, wish, isLocal(client) && !wish.isRemote)
   if (wish.attempt > 1) link.refusals = new Refusals(queue => node.scripting.lacksScript(queue))
@@ -118,6 +120,12 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   reply.bulkText(server.runId)
   reply.integer(client.id)
   return null
+}
+
+function lacksWrites({ node, server }: NodeContext, { wroteIn, wroteTo }: Attachment): boolean {
+  const { history } = node.replication
+  const { end } = server.replicationLog
+  return wroteTo > Math.max(0, wroteIn === history.id ? end : Math.min(end, history.sharedEnd(wroteIn)))
 }
 
 /** The replies that the proxy lacks, and whether the requests after them may be sent again. */

@@ -14,6 +14,7 @@ import {
 import { NOTHING } from '../../log/commit.ts'
 import type { Server } from '../server.ts'
 import { HeldRequests } from './held-requests.ts'
+import { LastWrite } from './last-write.ts'
 import { Feed } from './messages/feed.ts'
 import type { ProxyLinks } from './proxy-links.ts'
 import { isAtWork, Recorder } from './recorder.ts'
@@ -46,6 +47,7 @@ export class ProxyLink implements ProxiedClient {
   private readonly tag: number
   /** Null while the proxy sets the connection up, and without quorum writes. */
   private recorder: Recorder | null = null
+  private readonly lastWrite: LastWrite | null
   private readonly held = new HeldRequests()
   /** That of the client's latest request. */
   private number = 0
@@ -59,12 +61,13 @@ export class ProxyLink implements ProxiedClient {
     links: ProxyLinks,
     client: Client,
     id: string,
-    { attempt, tag, version }: Attachment,
+    { attempt, tag, version, wroteTo }: Attachment,
     isLocal: boolean,
   ) {
     this.attempt = attempt
     this.version = version
     this.tag = tag
+    this.lastWrite = version > 1 ? new LastWrite(links, client, wroteTo) : null
     this.isLocal = isLocal
     this.feed = version >= MARKS_VERSION ? new Feed(links, client) : null
     this.links = links
@@ -201,6 +204,7 @@ export class ProxyLink implements ProxiedClient {
 
   seal(): void {
     this.recorder?.seal()
+    if (this.isStarted && !this.isRaw) this.lastWrite?.tell()
   }
 
   tidy(): void {

@@ -75,4 +75,11 @@ export const rules: Rule[] = [
     'isExec && this.lacksScript',
     'false && this.lacksScript',
   ]),
+  rule(
+    'a connection closes if the primary lacks its answered writes',
+    'scenarios',
+    'answered write is lost closes',
+    /the loss shows/,
+    ['server/commands/connection/proxy-attach.ts', 'if (lacksWrites(ctx, wish))', 'if (false)'],
+  ),
 ]

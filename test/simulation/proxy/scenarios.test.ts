@@ -125,6 +125,27 @@ test('a login that the next primary refuses closes the connection, and nothing o
   expect([it.reasons(), it.ask('GET n')]).toEqual([['state'], '$-1'])
 })
 
+test('without quorum writes, only a connection whose answered write is lost closes', () => {
+  const it = start('no')
+  const kept = it.connect('INCR n')
+  it.world.run(10)
+  for (const { host } of it.servers.slice(1)) it.world.network.cut(it.servers[0].host, host)
+  const lost = it.connect('INCR n')
+  it.world.run(10)
+  it.failOver()
+  expect([lost.isClosed, it.reasons()], 'the loss shows').toEqual([true, ['lost-writes']])
+  it.world.run(3000)
+  it.deployment.primaries[0].kill()
+  expect(kept.ask('GET n')).toBe('$1\r\n1')
+  it.world.run(2000)
+  const [last] = it.deployment.primaries
+  kept.ask('INCR n')
+  last.kill()
+  last.boot()
+  it.world.run(3000)
+  expect(kept.ask('GET n')).toBe('$1\r\n2')
+})
+
 test('a planned failover closes nothing, also without quorum writes', () => {
   const it = start('no')
   const [writer, blocked] = [it.connect(), it.connect()]
@@ -161,12 +182,13 @@ test.each(['yes', 'no'])('the files know what has run (aof-use-rdb-preamble %s)'
 
 test('after an accepted loss nothing is known', () => {
   const it = start()
+  it.connect('INCR n')
   it.unheard(it.connect(), 'INCR n')
   it.servers[1].kill()
   it.failOver()
   expect(it.ask('QUORUM ACCEPT-LOSS', it.servers[2])).toMatch(/^\+/)
-  it.world.runUntil(() => it.reasons().length > 0)
-  expect(it.reasons()).toEqual(['unknown-outcome'])
+  it.world.runUntil(() => it.reasons().length > 1)
+  expect(it.reasons().sort()).toEqual(['lost-writes', 'unknown-outcome'])
 })
 
 test('what the server closes on purpose stays closed', () => {
