@@ -22,9 +22,7 @@ test('an edit needs exactly one place, however that is formatted', () => {
 
 test.each(['quorum', 'proxy'])('each numbered rule of docs/internals/%s.md has a switch', area => {
   const sentences = [...read(`docs/internals/${area}.md`).matchAll(/^\d+\. \*\*(.)([^*]+?)\.?\*\*/gm)]
-  const ids = sentences.map(
-    ([, first, rest]) => `${area}: ${first!.toLowerCase()}${rest!.replace(/\s+/g, ' ')}`,
-  )
+  const ids = sentences.map(([, first, rest]) => `${first!.toLowerCase()}${rest!.replace(/\s+/g, ' ')}`)
   expect(ids.length).toBeGreaterThan(0)
-  expect(ids.filter(id => !RULES.has(id))).toEqual([])
+  expect(ids.filter(id => !RULES.values().some(({ name }) => name === id))).toEqual([])
 })

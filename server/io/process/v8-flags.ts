@@ -4,6 +4,9 @@
  *
  * V8 rejects compiled code that was cached under other flags, also the code that Node brings for its own
  * modules. So those that every start needs are loaded first; the ones that are imported are loaded already.
+ *
+ * `--single-threaded-gc` shortens full collections on two processors, but only Node's command line can set
+ * it: V8 crashes when concurrent marking is switched off in a running process.
  */
 import { setFlagsFromString } from 'node:v8'
 import { loadFfi } from '../../../shared/io/ffi.ts'

@@ -1,4 +1,12 @@
-/** One Lua 5.1 interpreter with the libraries for scripts, and the script that runs in it. */
+/**
+ * One Lua 5.1 interpreter with the libraries for scripts, and the script that runs in it.
+ *
+ * Scripts need Lua 5.1 exactly, read-only tables, suspension at any point, a memory limit, and Redis's four
+ * libraries. `fengari` is Lua 5.3 and `wasmoon` is 5.4, where integers and number formats differ. `lua-wasm-
+ * bindings` has 5.1.5, but exports no way to add a function, set a hook or an allocator, or resume a
+ * coroutine, so a script could not even call a command. Read-only tables are Redis's change to Lua's C code,
+ * which no unpatched build has.
+ */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { compile } from './compiler/compile.ts'

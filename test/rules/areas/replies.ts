@@ -10,7 +10,7 @@ function rule(name: string, file: string, test: string, fails: RegExp, ...off: E
 
 export const rules: Rule[] = [
   rule(
-    'A source is logged before any change of its keys.',
+    'a source is logged before any change of its keys',
     'large-replies',
     'keeps its value',
     /the replies/,
@@ -24,14 +24,14 @@ export const rules: Rule[] = [
     [RECORDER, 'this.links.ctx.dirty > 0', 'false'],
   ),
   rule(
-    'A yield must have the sum that the primary saw.',
+    'a yield must have the sum that the primary saw',
     'large-replies',
     'other data gives no reply',
     /the replies/,
     ['server/log/recipe.ts', 'if (!value) return null pieces.push(value)', 'pieces.push(value || whole)'],
   ),
   rule(
-    'A write waits for earlier replies that the log would lack.',
+    'a write waits for earlier replies that the log would lack',
     'large-replies',
     'too large to keep',
     /the replies/,
@@ -43,28 +43,28 @@ export const rules: Rule[] = [
     'false',
   ]),
   rule(
-    'A client gets a reply only when it is whole.',
+    'a client gets a reply only when it is whole',
     'large-replies',
     'its memory is freed',
     /the job arrives/,
     ['proxy/core/flow.ts', '? WINDOW : RECORDED_REPLY_MAX', '? 0 : 0'],
   ),
   rule(
-    'A request on which a server is stuck is not run again.',
+    'a request on which a server is stuck is not run again',
     'suspects',
     'one server (quorum-writes receipt, busy-limit 3000)',
     /servers that hang/,
     [REFUSALS, 'this.named.has(number)', 'false'],
   ),
   rule(
-    'A request goes to no third server after two have ended.',
+    'a request goes to no third server after two have ended',
     'suspects',
     'goes to no third',
     /servers that end/,
     [REFUSALS, 'number <= this.struckUpTo', 'false'],
   ),
   rule(
-    'A script that a client counts on is in the metadata.',
+    'a script that a client counts on is in the metadata',
     'scripts',
     'knew from SCRIPT EXISTS',
     /the transaction/,
