@@ -9,6 +9,7 @@
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { LONG } from './.ci/long-tag.ts'
+import { withoutProxy, withoutQuorum } from './test/differential/proxied.ts'
 
 const minute = 60_000
 /** Makes the programs that tests start, and counts how often they do. */
@@ -208,9 +209,11 @@ export const suites = {
       withProcesses('threaded', { include: ofSockets, env: { IO_THREADS: '3' } }),
       withProcesses('epoll', { include: ofSockets, env: { IO_URING: 'no' } }),
       withProcesses('long-proxied', {
-        include: ['test/differential/{protocol,string-commands}.test.ts'],
-        env: { PROXY: 'quorum' },
+        include: ['test/differential/**/*.test.ts'],
+        exclude: [...withoutQuorum, ...withoutProxy],
+        env: { DIFFERENTIAL_SEED: process.env.DIFFERENTIAL_SEED ?? '1', PROXY: 'quorum' },
       }),
+      withProcesses('long-proxied-async', { include: withoutQuorum, env: { PROXY: 'yes' } }),
       withProcesses('long-differential', { include: seededComparisons, env: ofLongSuite }),
     ],
     computing: [

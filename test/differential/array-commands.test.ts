@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { info } from '../integration/persistence/saving-fixture.ts'
 import { hasOracles } from '../support/oracles.ts'
 import { show } from '../support/reply.ts'
-import { type ServerProcess, startHoldfast, startServer } from '../support/servers.ts'
+import { direct, type ServerProcess, startHoldfast, startServer } from '../support/servers.ts'
 import { send } from './peer-data.ts'
 import { EventListener } from './streams/events.ts'
 import { makeStream, type Request } from './streams/generate.ts'
@@ -60,7 +60,7 @@ describe.skipIf(!hasOracles)('arrays', () => {
     expect((await send(ours, 'ARINFO a')).slice(0, 8)).toEqual((await send(redis, 'ARINFO a')).slice(0, 8))
   })
 
-  test.each(['from', 'to'])('they travel %s Redis by full sync, stream and RESTORE', async direction => {
+  direct.each(['from', 'to'])('they travel %s Redis by full sync, stream and RESTORE', async direction => {
     const [primary, replica] = direction === 'from' ? [redis, ours] : [ours, redis]
     await replies(primary, [['FLUSHALL'], ...stream(4, 400), ['ARSET', KEYS[0], '77', 'long'.repeat(50_000)]])
     const payload = Buffer.from(await send(primary, `DUMP ${KEYS[0]}`), 'latin1')
@@ -76,13 +76,16 @@ describe.skipIf(!hasOracles)('arrays', () => {
     await send(replica, 'REPLICAOF NO ONE')
   })
 
-  test('a file for a target without arrays is written for Redis 8.8, and its replica is refused', async () => {
-    await send(ours, 'ARSET a 0 x', 'CONFIG SET rdb-dialect valkey-9', 'SAVE')
-    expect(readFileSync(join(ours.directory, 'dump.rdb'), 'latin1').slice(0, 9)).toBe('REDIS0014')
-    const valkey = await startServer('valkey-9.1')
-    await send(valkey, 'SET mine 1', `REPLICAOF 127.0.0.1 ${ours.port}`)
-    await expect.poll(() => valkey.output, patient).toContain('-ERR Valkey 9 cannot load arrays')
-    expect(await send(valkey, 'GET mine')).toBe('1')
-    expect(ours.output).toContain('Valkey 9 has no arrays. The file is written for Redis 8.8')
-  })
+  direct(
+    'a file for a target without arrays is written for Redis 8.8, and its replica is refused',
+    async () => {
+      await send(ours, 'ARSET a 0 x', 'CONFIG SET rdb-dialect valkey-9', 'SAVE')
+      expect(readFileSync(join(ours.directory, 'dump.rdb'), 'latin1').slice(0, 9)).toBe('REDIS0014')
+      const valkey = await startServer('valkey-9.1')
+      await send(valkey, 'SET mine 1', `REPLICAOF 127.0.0.1 ${ours.port}`)
+      await expect.poll(() => valkey.output, patient).toContain('-ERR Valkey 9 cannot load arrays')
+      expect(await send(valkey, 'GET mine')).toBe('1')
+      expect(ours.output).toContain('Valkey 9 has no arrays. The file is written for Redis 8.8')
+    },
+  )
 })

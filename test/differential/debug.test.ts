@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { beforeAll, describe, expect, test } from 'vitest'
 import type { RawClient } from '../support/raw-client.ts'
 import { show } from '../support/reply.ts'
-import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
+import { direct, type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
 
 let server: ServerProcess
 let theirs: RawClient
@@ -93,7 +93,7 @@ describe('the end', () => {
     ours = client
   })
 
-  test('PANIC ends it with a report', async () => {
+  direct('PANIC ends it with a report', async () => {
     await expect(ours.send('DEBUG', 'PANIC')).rejects.toThrow()
     await server.exited()
     expect(server.exitCode).toBe(1)

@@ -7,7 +7,7 @@ import { connect } from 'node:net'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { encodeRequest, type RawClient } from '../support/raw-client.ts'
 import { type Reply, show } from '../support/reply.ts'
-import { startHoldfast, startRedis } from '../support/servers.ts'
+import { direct, startHoldfast, startRedis } from '../support/servers.ts'
 import { abuses } from './scripts/abuse-cases.ts'
 import { callCases } from './scripts/call-cases.ts'
 import { conditions, flagCases, flagLibrary } from './scripts/flag-cases.ts'
@@ -67,7 +67,7 @@ async function answers(client: RawClient, requests: (string | number)[][]): Prom
   return replies.map((reply, i) => `${requests[i]!.join(' ')}\n${show(reply)}`)
 }
 
-test('what scripts say of themselves counts where the server is not at its best', async () => {
+direct('what scripts say of themselves counts where the server is not at its best', async () => {
   for (const [name, { begin, end }] of Object.entries(conditions)) {
     const [theirs, ours] = await both(async client => {
       await client.send('FUNCTION', 'LOAD', 'REPLACE', flagLibrary)

@@ -4,7 +4,7 @@ import { until } from '../support/appliance.ts'
 import { hasOracles } from '../support/oracles.ts'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain, show } from '../support/reply.ts'
-import { type ServerProcess, startHoldfast, startServer } from '../support/servers.ts'
+import { direct, type ServerProcess, startHoldfast, startServer } from '../support/servers.ts'
 import {
   claimReleased,
   laterRequests,
@@ -99,7 +99,7 @@ describe.skipIf(!hasOracles)('with Redis 8.8', () => {
     expect((await ours.pipeline(adds)).map(plain)).toEqual(ids)
   })
 
-  test.each([
+  direct.each([
     ['redis-8.8', 'holdfast', []],
     ['holdfast', 'redis-8.8', ['iids-duplicates']],
   ] as const)('%s is followed by %s, which then takes over', async (first, second, lacking) => {

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { SeededRandom } from '../simulation/world/random.ts'
 import { hasOracles } from '../support/oracles.ts'
 import { plain, show } from '../support/reply.ts'
-import { startHoldfast, startServer } from '../support/servers.ts'
+import { direct, startHoldfast, startServer } from '../support/servers.ts'
 
 const random = new SeededRandom(Number(process.env.DIFFERENTIAL_SEED ?? 1))
 const LENGTH = Number(process.env.DIFFERENTIAL_LENGTH ?? 1500)
@@ -193,7 +193,7 @@ describe.skipIf(!hasOracles)('vector sets', () => {
     }
   })
 
-  test.each(['Redis', 'Holdfast'])('replication from %s', async maker => {
+  direct.each(['Redis', 'Holdfast'])('replication from %s', async maker => {
     const [server, primary, replica] = maker === 'Redis' ? [redis, theirs, ours] : [holdfast, ours, theirs]
     await primary.pipeline([['FLUSHALL'], ...writes(0, 80)])
     await replica.send('REPLICAOF', '127.0.0.1', server.port)

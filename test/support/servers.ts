@@ -2,7 +2,7 @@
  * The processes of server-process.ts for a test file: when a test fails, their output since the last failure
  * is printed, and when the file ends, all of them are stopped.
  */
-import { afterAll, afterEach } from 'vitest'
+import { afterAll, afterEach, test } from 'vitest'
 import { running, stopAll } from './server-process.ts'
 
 export {
@@ -15,6 +15,11 @@ export {
   startSentinel,
   startServer,
 } from './server-process.ts'
+
+const leaveOut = (): void => {}
+
+/** `test`, for what cannot pass a proxy, such as a change of role. With PROXY it declares nothing. */
+export const direct = process.env.PROXY ? Object.assign(leaveOut, { each: () => leaveOut }) : test
 
 const shownChars = 6000
 
