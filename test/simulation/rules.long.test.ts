@@ -52,7 +52,8 @@ test.each(chosen)('%s', async (id, rule) => {
   const on = await asItIs.getOrInsertComputed(rule.scenario[0], file => run(rulesByFile.get(file)!))
   const { status, failureMessages } = resultOf(rule, on)
   expect(status, `with the rule: ${failureMessages}`).toBe('passed')
-  const [failure = 'it passes'] = resultOf(rule, await run([rule], without(id))).failureMessages
-  const [message] = failure.split('\n')
+  const off = resultOf(rule, await run([rule], without(id)))
+  expect(off.status, 'without the rule').toBe('failed')
+  const [message] = off.failureMessages[0]!.split('\n')
   expect(message, `without the rule: ${message}`).toMatch(rule.fails)
 })

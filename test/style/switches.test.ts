@@ -1,8 +1,9 @@
 /* The tables of test/rules/areas fit the code and the manual. `make test SUITE=rules` runs their scenarios. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT, RULES, type Rule, switchedOff } from '../rules/rules.ts'
+import { OF_THE_SIMULATOR, SUPERSEDED } from '../rules/unswitched.ts'
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
 
@@ -25,4 +26,15 @@ test.each(['quorum', 'proxy'])('each numbered rule of docs/internals/%s.md has a
   const ids = sentences.map(([, first, rest]) => `${first!.toLowerCase()}${rest!.replace(/\s+/g, ' ')}`)
   expect(ids.length).toBeGreaterThan(0)
   expect(ids.filter(id => !RULES.values().some(({ name }) => name === id))).toEqual([])
+})
+
+test('each pinned find has a switch of its name, or a reason in test/rules/unswitched.ts', () => {
+  const names = [...RULES.values()].map(({ name }) => name)
+  const excused = [...Object.values(SUPERSEDED).flat(), ...OF_THE_SIMULATOR]
+  const files = globSync('test/simulation/**/*finds.test.ts', { cwd: ROOT })
+  const finds = files.flatMap(file =>
+    [...read(file).matchAll(/^ {2}\[\s*(['"])(.+?)\1,/gm)].map(match => match[2]!),
+  )
+  expect(finds.filter(title => !names.includes(title)).sort()).toEqual(excused.sort())
+  expect(Object.keys(SUPERSEDED).filter(name => !names.includes(name))).toEqual([])
 })

@@ -170,3 +170,15 @@ test('two candidates do not split the votes again and again', () => {
     'within a lease time',
   ).toContain('leader')
 })
+
+test('a member that has joined anew and is damaged again leaves the others a majority', () => {
+  const it = new Trio()
+  const [a, , c] = it.servers
+  c.kill()
+  it.wipe(c)
+  it.when(a, 'of the sync set, mode', () => c.losePower())
+  c.boot()
+  it.world.runUntil(() => !c.isRunning)
+  it.world.run(1500)
+  expect(it.ask(a, 'SET k 1'), 'a write with two of three servers').toBe('+OK')
+})

@@ -79,7 +79,7 @@ export class Trio {
   }
 
   /** Acts once, just after the event in which that server logs the text. */
-  when({ host }: Machine, text: string, act: () => void): void {
+  when({ host }: Machine | SentinelMachine, text: string, act: () => void): void {
     const { onNote, time } = this.world
     const hear = (who: string, line: string): void => {
       if (who === host && line.includes(text) && onNote.delete(hear)) time.after(0, act)
