@@ -64,9 +64,11 @@ export function pauseFor(state: ClusterState, replica: Member): void {
 /** A packet of our primary has arrived. */
 export function hearPrimary(state: ClusterState, { messageFlags, holdfastFlags, offset }: Header): void {
   const { manual } = state
-  if (manual === null) {
-    if (((holdfastFlags ?? 0) & HoldfastFlag.takeOver) !== 0) failOver(state, 'plain')
-  } else if (manual.replica === null && (messageFlags & MessageFlag.paused) !== 0) {
+  const isAsked = ((holdfastFlags ?? 0) & HoldfastFlag.takeOver) !== 0
+  // A primary that asks knows of no attempt. One that waits for its pause would wait until the timeout.
+  if (isAsked && (manual === null || (manual.replica === null && !manual.mayStart))) {
+    failOver(state, 'plain')
+  } else if (manual?.replica === null && (messageFlags & MessageFlag.paused) !== 0) {
     if (manual.primaryOffset === null) {
       state.log.notice(`Received replication offset for paused master manual failover: ${offset}`)
     }

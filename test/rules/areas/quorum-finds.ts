@@ -171,4 +171,9 @@ export const rules: Rule[] = [
     /the key that has moved: expected '-MOVED/,
     ['cli/cluster/legacy-move.ts', 'shardOf(view, source.id)?.primary ?? source', 'source'],
   ),
+  ofShard('a replica whose own request was lost takes over when its primary asks', /a replica serves/, [
+    'server/cluster/core/manual-failover.ts',
+    '|| (manual.replica === null && !manual.mayStart)',
+    '',
+  ]),
 ]

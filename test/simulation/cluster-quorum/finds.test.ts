@@ -305,4 +305,38 @@ keepFinds([
       ],
     },
   ],
+  [
+    'a replica whose own request was lost takes over when its primary asks',
+    'Handing over',
+    {
+      seed: 45,
+      setup: {
+        shards: 2,
+        servers: 6,
+        nodeTimeoutMs: 1000,
+        directives: [
+          'repl-timeout 4',
+          'repl-ping-replica-period 1',
+          'quorum-lease 500',
+          'quorum-timeout 300',
+          'disk-stall-timeout 400',
+        ],
+      },
+      shardMode: 'receipt',
+      faults: [
+        { atMs: 27, kind: 'large values', ms: 50, dice: 4312 },
+        { atMs: 50, kind: 'failover', ms: 1500, dice: 8409 },
+        { atMs: 51, kind: 'packet loss', ms: 1500, dice: 722 },
+        { atMs: 550, kind: 'struck migration', ms: 300, dice: 6997 },
+        { atMs: 603, kind: 'struck migration', ms: 50, dice: 8375 },
+        { atMs: 670, kind: 'packet loss', ms: 5, dice: 531 },
+        { atMs: 935, kind: 'packet loss', ms: 5, dice: 9157 },
+        { atMs: 1483, kind: 'packet loss', ms: 800, dice: 3418 },
+        { atMs: 1935, kind: 'struck migration', ms: 800, dice: 8122 },
+        { atMs: 2132, kind: 'failover', ms: 50, dice: 7655 },
+      ],
+      documents: 'slow',
+      trial: "the primary's disk hangs",
+    },
+  ],
 ])

@@ -4,10 +4,10 @@ import { addReplica } from '../../../cli/cluster/grow.ts'
 import { moveByKeys } from '../../../cli/cluster/legacy-move.ts'
 import type { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
 import { recover } from '../../../cli/cluster/recover.ts'
-import { idOf, PORT } from '../cluster/shards.ts'
+import { clusterOf, idOf, PORT } from '../cluster/shards.ts'
 import { startTool, useTool } from '../cluster/tool.ts'
 import { VirtualClient } from '../world/client.ts'
-import { KEY, ONE, Scene, SLOT } from './scene.ts'
+import { isServing, KEY, ONE, Scene, SLOT } from './scene.ts'
 
 const MODE = 'quorum-writes receipt'
 
@@ -122,4 +122,19 @@ test('a leader hands over although its disk hangs before the bus has heard of it
   leader.disk.repair()
   it.heal()
   expect(it.ask(last, `GET ${KEY}`)).toBe(ONE)
+})
+
+test('a replica whose own request was lost takes over when its primary asks', () => {
+  const it = new Scene(2, [MODE, 'disk-stall-timeout 400'])
+  const [primary, ...replicas] = it.a
+  const { bus } = clusterOf(primary)
+  bus.droppedType = -2
+  for (const replica of replicas) it.demand(replica, 'CLUSTER FAILOVER')
+  it.world.run(5)
+  bus.droppedType = -1
+  primary.disk.hangs = 'at a sync'
+  it.command([primary, `SET ${KEY} 1`])
+  it.until(() => primary.log.some(line => line.includes('Handing over')))
+  it.world.run(200)
+  expect(replicas.some(isServing), 'a replica serves').toBe(true)
 })
