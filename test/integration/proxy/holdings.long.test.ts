@@ -1,4 +1,4 @@
-// Cursors and IDs behind a proxy, when another kind of server takes over at the same address.
+// Cursors and IDs behind a proxy, when the server restarts, also as another release.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

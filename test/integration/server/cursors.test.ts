@@ -1,5 +1,8 @@
 // An iteration that changes its server. Only processes differ in their hash seeds.
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { ClusterServer, formCluster } from '../../support/cluster.ts'
 import type { RawClient } from '../../support/raw-client.ts'
 import { plain, show } from '../../support/reply.ts'
 import { startHoldfast, startRedis } from '../../support/servers.ts'
@@ -10,10 +13,6 @@ const CALLS_MAX = 1000
 
 async function filled(args = '', start = startHoldfast): Promise<RawClient> {
   const client = await (await start({ args: args.match(/\S+/g) ?? [] })).connect()
-  if (args.includes('cluster-enabled')) {
-    await client.send('CLUSTER', 'ADDSLOTSRANGE', 0, 16_383)
-    await expect.poll(async () => plain(await client.send('CLUSTER', 'INFO'))).toContain('cluster_state:ok')
-  }
   await client.pipeline([
     ...names.map(name => ['SET', name, '']),
     ['SADD', 'set', ...names],
@@ -26,14 +25,14 @@ async function filled(args = '', start = startHoldfast): Promise<RawClient> {
 /** Iterates to the end, expects that nothing was missed, and returns the number of calls. */
 async function iterate(
   words: string | string[],
-  serverOf: (call: number) => RawClient,
+  serverOf: (call: number) => RawClient | Promise<RawClient>,
   kept = (cursor: string): number => Number(cursor),
 ): Promise<number> {
   const head = typeof words === 'string' ? words.split(' ') : words
   const missing = new Set(names)
   let [cursor, calls] = [0, 0]
   do {
-    const reply = await serverOf(calls++).send(...head, cursor, 'COUNT', 100)
+    const reply = await (await serverOf(calls++)).send(...head, cursor, 'COUNT', 100)
     const [next, found] = plain(reply) as [string, string[]]
     for (const name of found) missing.delete(name)
     cursor = kept(next)
@@ -73,9 +72,31 @@ test('a server that keeps the collection packed returns all of it', async () => 
   for (const words of COLLECTIONS) expect(await iterate(words, inTurn(a, packed))).toBe(11)
 })
 
-test('cluster nodes miss nothing either', { tags: 'long' }, async () => {
-  const nodes = await Promise.all([1, 2].map(() => filled('--cluster-enabled yes')))
-  for (const words of ['SCAN', ...COLLECTIONS]) await iterate(words, inTurn(...nodes))
+test('a cluster misses nothing in an import, a move of slots and a failover', { tags: 'long' }, async () => {
+  const nodes = await Promise.all([1, 2, 3].map(() => ClusterServer.start('holdfast')))
+  const [first, second, replica] = nodes
+  await formCluster(nodes, 2)
+  const clients = await Promise.all(nodes.map(({ process }) => process.connect()))
+  const holds = (client: RawClient, ...words: string[]) =>
+    expect.poll(async () => plain(await client.send(...words)))
+  // redis-cli keeps the cursor in an int.
+  const words = `--cluster import 127.0.0.1:${first.port} --cluster-from 127.0.0.1:${a.socket.remotePort}`
+  await promisify(execFile)('redis-cli', [...words.split(' '), '--cluster-copy'])
+  await iterate('SSCAN set', async call => {
+    if (call === 10) {
+      await first.demand('CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', 0, 8191, 'NODE', second.id)
+      await holds(clients[1], 'SCARD', 'set').toBe(names.length)
+    }
+    return clients[call < 10 ? 0 : 1]
+  })
+  await holds(clients[2], 'DBSIZE').toBe(names.length + 3)
+  await iterate('SCAN', async call => {
+    if (call === 10) {
+      await replica.demand('CLUSTER', 'FAILOVER')
+      await holds(clients[2], 'SCARD', 'set').toBe(names.length)
+    }
+    return clients[call < 10 ? 1 : 2]
+  })
 })
 
 test("MEMORY SCAN refuses another server's cursor", async () => {
