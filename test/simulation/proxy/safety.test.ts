@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { addItem, ID_BYTES } from '../../../server/log/session-table.ts'
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
+import { VirtualClient } from '../world/client.ts'
 import type { Host } from '../world/host.ts'
 import { start } from './start.ts'
 
@@ -132,7 +133,8 @@ test('a forgotten entry means unknown', () => {
 test('a ticket holds only in its sync set', () => {
   const it = start()
   const [primary, survivor, third] = it.servers
-  const client = it.connect()
+  // A connection that has had replies is closed for the accepted loss anyway.
+  const client = new VirtualClient(it.world, it.proxy.host)
   it.world.run(30)
   cutOff(it, primary, [survivor])
   it.unheard(client, 'INCR n')
