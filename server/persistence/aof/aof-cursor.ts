@@ -29,7 +29,7 @@ export class AofCursor {
   /** The end of the log when it was last examined, between two commands. */
   private seen: number
   private summedAt: number
-  private segment: Segment
+  segment: Segment
   /** Must be written before the log's next byte: a header, an annotation. */
   private lead: Uint8Array
 
@@ -121,7 +121,8 @@ export class AofCursor {
   }
 
   /** The end of what is synced of a file that has just been entered. */
-  firstMark({ sums, unsynced, header }: Segment): FileMark {
+  firstMark(): FileMark {
+    const { sums, unsynced, header } = this.segment
     const lead = unsynced.length === 0 ? header : Buffer.concat([unsynced, header])
     return { ...sums.durable, taken: this.annotations.taken, lead }
   }

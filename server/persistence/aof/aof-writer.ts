@@ -1,6 +1,6 @@
 /**
- * Writes the command log to the append only file: a reader of the log with its own offset, which passes the
- * log's blocks to the disk without copying them, one write at a time.
+ * Decides when the command log is written to the append only file (`aof-appender.ts`), and when that is
+ * synced (`aof-syncer.ts`). It is a reader of the log with its own offset.
  *
  * The policy (`appendfsync`) decides when files become durable. `everysec`: one sync per second, next to the
  * writes. `no`: never; the system decides. `always`: everything that arrived while the disk was busy is
@@ -11,23 +11,20 @@
  * that (46 ms, measured on ext4), or hang with it; so another thread does it, and the replies wait.
  *
  * A failed write is cut off and retried a second later, as long as necessary; meanwhile `error` has the
- * reason, and the log keeps the unwritten bytes. After a failed sync it is unknown what the system has kept:
- * what the log still has is written again; otherwise `suspect` asks for a new base.
+ * reason, and the log keeps the unwritten bytes.
  */
 
-import { assert } from '../../../shared/bytes/assert.ts'
 import type { Server } from '../../engine/server.ts'
 import type { CommandLog, LogReader } from '../../log/command-log.ts'
-import { AofCursor, type FileMark } from './aof-cursor.ts'
+import { AofAppender, type WriterParts } from './aof-appender.ts'
+import { AofCursor } from './aof-cursor.ts'
+import { AofSyncer } from './aof-syncer.ts'
 import { type AppendFile, SUPERSEDED } from './append-disk.ts'
 import { divergedLine } from './place-line.ts'
 import type { SealFile } from './seal-file.ts'
 import type { Segment } from './segment.ts'
-import { sumLine } from './sum-line.ts'
 import { WriteFailures } from './write-failures.ts'
 
-/** The most bytes of one write. */
-const PIECE = 256 * 1024
 /** The most bytes of a turn that are written at once; other threads write larger amounts. */
 const AT_ONCE_MAX = 1024 * 1024
 const SYNC_MS = 1000
@@ -54,66 +51,70 @@ interface WriterEvents {
 export class AofWriter implements LogReader {
   /** The log must keep everything from this offset on; what is before it stays in the file. */
   offset: number
-  /** Everything before this log offset is durable. */
-  durable: number
-  /** Bytes before `written` may be lost although their sync succeeded. */
-  suspect: boolean
   /** Number of syncs that were due while another was under way. */
   delayed: number
-  /** How long the last sync took, including any time in which this thread was busy. */
-  lastSyncMs = 0
   /** Size of the earlier files, in bytes. */
   sizeBefore: number
+  readonly syncer: AofSyncer
+  private readonly appender: AofAppender
   private readonly server: Server
   private readonly replicationLog: CommandLog
   private readonly events: WriterEvents
   private readonly seal: SealFile
-  private segment: Segment
   private next: Segment | null
   private readonly cursor: AofCursor
   private readonly failures: WriteFailures
   /** The file that ends with the line of a diverged replica. */
   private marked: Segment | null = null
-  /** The end of what is durable of the current file. */
-  private synced: FileMark
-  private writing: boolean
-  private syncing: boolean
-  /** After a failed sync, until the file is cut back to what is durable. */
-  private rewinding = false
   private syncedAt: number
   /** End of the group that is being written, if each group is synced. */
   private target: number
   private flushing: Flush | null
-  private gone: boolean
 
   constructor(server: Server, events: WriterEvents, seal: SealFile, segment: Segment) {
     const { replicationLog } = server
     this.offset = segment.at
-    this.durable = segment.at
-    this.suspect = false
     this.delayed = 0
     this.sizeBefore = 0
     this.server = server
     this.replicationLog = replicationLog
     this.events = events
     this.seal = seal
-    this.segment = segment
     this.next = null
     this.cursor = new AofCursor(server, events.origin, segment)
     this.failures = new WriteFailures(server)
-    this.synced = this.cursor.firstMark(segment)
-    this.writing = false
-    this.syncing = false
+    const parts: WriterParts = {
+      server,
+      seal,
+      cursor: this.cursor,
+      failures: this.failures,
+      progress: () => events.progress(),
+      failed: (complaint, isNew) => this.failed(complaint, isNew),
+    }
+    this.appender = new AofAppender(parts)
+    this.syncer = new AofSyncer(parts, this.appender, {
+      keptFrom: () => this.offset,
+      synced: () => this.goOn(),
+      rewound: () => this.flushing === null || this.work(),
+    })
     this.syncedAt = server.keyspace.state.now
     this.target = segment.at
     this.flushing = null
-    this.gone = false
     replicationLog.addReader(this)
   }
 
   /** Everything before this log offset is written. */
   get written(): number {
     return this.cursor.written
+  }
+
+  /** Everything before this log offset is durable. */
+  get durable(): number {
+    return this.syncer.durable
+  }
+
+  get lastSyncMs(): number {
+    return this.syncer.lastMs
   }
 
   /** Size of the current file in bytes. */
@@ -138,17 +139,20 @@ export class AofWriter implements LogReader {
 
   /** The file that it writes to. */
   get file(): AppendFile {
-    return this.segment.file
+    return this.cursor.segment.file
   }
 
   /** Whether a sync is under way. */
   get syncsNow(): boolean {
-    return this.syncing
+    return this.syncer.busy
   }
 
-  /** A new file's first lines count too: they have the offset of its base. */
   private get isUnsynced(): boolean {
-    return this.durable < this.written || this.synced.size < this.size || this.failures.sync !== null
+    return this.syncer.isBehind || this.failures.sync !== null
+  }
+
+  private get isIdle(): boolean {
+    return !this.appender.busy && !this.syncer.busy && !this.appender.gone
   }
 
   private get always(): boolean {
@@ -178,10 +182,10 @@ export class AofWriter implements LogReader {
 
   /** Ends the writer at once, whatever is unwritten. */
   abandon(): void {
-    if (this.gone) return
-    this.gone = true
+    if (this.appender.gone) return
+    this.appender.gone = true
     this.replicationLog.removeReader(this)
-    this.segment.file.close()
+    this.cursor.segment.file.close()
     this.next?.file.close()
     if (this.flushing?.ends === false) this.endFlush(SUPERSEDED)
   }
@@ -190,18 +194,17 @@ export class AofWriter implements LogReader {
   tick(): void {
     const { now, steadyNow } = this.server.keyspace.state
     this.replicationLog.onDisk.tick(steadyNow, this.error !== null || this.file.shortage() !== null)
-    const isBehind = this.durable < this.written || this.synced.size < this.size
-    const due = this.server.settings.appendfsync === 'everysec' && isBehind
+    const due = this.server.settings.appendfsync === 'everysec' && this.syncer.isBehind
     // Only a sync that succeeds ends the error of one that failed, also with `no`.
-    if ((due || (this.failures.sync !== null && !this.always)) && !this.rewinding) {
+    if ((due || (this.failures.sync !== null && !this.always)) && !this.syncer.rewinding) {
       if (now - this.syncedAt >= SYNC_MS || now < this.syncedAt) {
         this.syncedAt = now
-        if (this.syncing) this.delayed++
+        if (this.syncer.busy) this.delayed++
         else if (!this.events.syncsPaused()) this.sync()
       }
     }
     this.work()
-    const isIdle = !this.writing && !this.syncing && !this.gone && this.error === null
+    const isIdle = this.isIdle && this.error === null
     if (isIdle && this.server.confirmation.quorumSyncs && this.seal.isBehind) this.sync()
   }
 
@@ -212,12 +215,12 @@ export class AofWriter implements LogReader {
   work(): void {
     this.cursor.annotate()
     this.markDivergence()
-    if (this.writing || this.gone) return
+    if (this.appender.busy || this.appender.gone) return
     if (this.failures.delays(this.server.keyspace.state.now)) return
-    if (this.rewinding) return this.unsynced()
+    if (this.syncer.rewinding) return this.syncer.rewind()
     const trouble = this.error
     this.writeNow()
-    if (this.writing || this.error !== trouble) return
+    if (this.appender.busy || this.error !== trouble) return
     const limit = this.limit()
     if (this.cursor.hasLead && limit > this.written) this.writeLead(limit)
     else if (this.flushing !== null && this.written >= this.flushing.at) this.settle()
@@ -236,41 +239,31 @@ export class AofWriter implements LogReader {
   /** Writes everything logged so far, a checksum and `line`; false if that is not possible at once. */
   close(line: Uint8Array): boolean {
     this.writeAtOnce()
-    if (this.writing || this.syncing || this.gone || this.turning || this.waiting > 0) return false
-    const { file, sums } = this.segment
-    const lines = Buffer.concat([sumLine(sums.sum), line])
-    if (this.rewinding || !file.writeWholeNow(lines)) return false
-    sums.add(lines)
-    this.cursor.goToEnd()
-    this.seal.writeNow()
-    return true
+    return (
+      this.isIdle &&
+      !this.turning &&
+      this.waiting <= 0 &&
+      !this.syncer.rewinding &&
+      this.appender.endWith(line)
+    )
   }
 
   private markDivergence(): void {
     const { command } = this.server.divergence
     if (command === null) this.marked = null
-    else if (this.marked !== this.segment && this.close(divergedLine(command))) this.marked = this.segment
+    else if (this.marked !== this.cursor.segment && this.close(divergedLine(command)))
+      this.marked = this.cursor.segment
   }
 
   private writeAtOnce(): void {
     this.cursor.annotate()
-    if (this.writing || this.syncing || this.gone || this.error !== null) return
-    const { file, sums } = this.segment
-    const { clock, observe } = this.server.parts
+    if (!this.isIdle || this.error !== null) return
     const start = this.written
     let left = AT_ONCE_MAX
     for (let limit = this.limit(); this.written < limit && left > 0; limit = this.limit()) {
-      const bytes = this.cursor.peek(Math.min(limit, this.written + left))
-      const before = clock.monotonicUs()
-      const result = file.writeNow(bytes)
-      observe.aofWrite((clock.monotonicUs() - before) / 1e6)
-      const written = typeof result === 'number' ? result : 0
-      if (written < bytes.length) {
-        this.seal.writeNow()
-        return this.cutOff(written, bytes, typeof result === 'string' ? result : null)
-      }
-      sums.add(bytes)
-      this.accept(written)
+      const written = this.appender.writeNow(Math.min(limit, this.written + left))
+      if (written === 0) return
+      this.keepFrom()
       left -= written
     }
     if (left < AT_ONCE_MAX) this.seal.writeNow()
@@ -285,11 +278,11 @@ export class AofWriter implements LogReader {
 
   /** Nothing is added to a group while it is synced, so that a failed sync is known to affect all of it. */
   private writeLead(limit: number): void {
-    if (!this.always || !this.syncing) this.write(limit)
+    if (!this.always || !this.syncer.busy) this.write(limit)
   }
 
   private workInGroups(limit: number): void {
-    if (this.syncing) return
+    if (this.syncer.busy) return
     if (this.durable === this.written || this.events.syncsPaused())
       this.target = Math.min(limit, this.written + GROUP_MAX)
     const upTo = Math.min(this.target, limit)
@@ -303,7 +296,7 @@ export class AofWriter implements LogReader {
     const { flushing, next } = this
     const turns = next !== null && this.written === next.at
     const flushed = flushing !== null && this.written >= flushing.at
-    if ((!turns && !flushed) || this.syncing) return
+    if ((!turns && !flushed) || this.syncer.busy) return
     if (this.isUnsynced) this.sync()
     else if (turns) this.turnOver(next)
     else this.endFlush(null)
@@ -311,10 +304,7 @@ export class AofWriter implements LogReader {
 
   /** Switches to the next file. */
   private turnOver(next: Segment): void {
-    this.writing = true
-    next.enter(error => {
-      this.writing = false
-      if (this.gone) return
+    this.appender.during(next.enter, error => {
       if (error === null) return this.turned(next)
       const isNew = this.failures.write === null
       this.failures.write = error
@@ -323,13 +313,13 @@ export class AofWriter implements LogReader {
   }
 
   private turned(next: Segment): void {
-    this.segment.file.close()
+    this.cursor.segment.file.close()
     this.sizeBefore += this.size
-    this.segment = next
     this.next = null
     this.cursor.enter(next)
-    this.synced = this.cursor.firstMark(next)
-    this.recovered(null, this.failures.sync)
+    this.syncer.entered()
+    this.failures.write = null
+    this.goOn()
   }
 
   private endFlush(error: string | null): void {
@@ -341,35 +331,11 @@ export class AofWriter implements LogReader {
 
   /** Has another thread write the next bytes before that log offset. */
   private write(limit: number): void {
-    const bytes = this.cursor.peek(limit)
-    this.writing = true
-    const { clock, observe } = this.server.parts
-    const piece = bytes.length > PIECE ? bytes.subarray(0, PIECE) : bytes
-    const before = clock.monotonicUs()
-    this.segment.file.write(piece, (written, error) => {
-      this.writing = false
-      if (this.gone) return
-      observe.aofWrite((clock.monotonicUs() - before) / 1e6)
-      if (written < piece.length) return this.cutOff(written, piece, error)
-      this.segment.sums.add(piece)
-      this.afterSeal(() => {
-        this.writing = false
-        if (!this.always && !this.syncing) this.file.keepReserve()
-        this.accept(written)
-        this.recovered(null, this.failures.sync)
-      })
+    this.appender.write(limit, () => {
+      if (!this.always && !this.syncer.busy) this.file.keepReserve()
+      this.failures.write = null
+      this.goOn()
     })
-  }
-
-  /** Nothing else is written until the seal has the file's new end, nor after that until `next` allows it. */
-  private afterSeal(next: () => void): void {
-    this.writing = true
-    this.seal.write(() => this.gone || next())
-  }
-
-  private accept(bytes: number): void {
-    this.cursor.advance(bytes)
-    this.keepFrom()
   }
 
   /** The log may drop what will not have to be written again. */
@@ -379,10 +345,8 @@ export class AofWriter implements LogReader {
     this.cursor.forget(this.offset)
   }
 
-  /** After a success: what remains wrong. */
-  private recovered(writeError: string | null, syncError: string | null): void {
-    this.failures.write = writeError
-    this.failures.sync = syncError
+  /** After a success. */
+  private goOn(): void {
     this.keepFrom()
     this.events.progress()
     this.work()
@@ -395,89 +359,9 @@ export class AofWriter implements LogReader {
     if (this.flushing !== null) this.endFlush(this.error)
   }
 
-  /** After a partial write: cuts off the incomplete part. */
-  private cutOff(written: number, bytes: Uint8Array, error: string | null): void {
-    const isNew = this.failures.write === null
-    this.failures.write = error ?? FULL
-    const complaint =
-      error !== null
-        ? `Error writing to the AOF file: ${error}`
-        : `Short write while writing to the AOF file: (nwritten=${written}, expected=${bytes.length})`
-    if (written === 0) {
-      this.failed(complaint, isNew)
-      return
-    }
-    // Writes must be refused from now on, not only once the file is cut off.
-    this.events.progress()
-    this.writing = true
-    this.segment.file.truncate(this.size, refusal => {
-      this.writing = false
-      if (this.gone) return
-      if (refusal !== null) {
-        this.server.logger.warning(`Could not remove a short write from the append only file: ${refusal}`)
-        // So the part remains, and the rest will follow it.
-        this.segment.sums.add(bytes.subarray(0, written))
-        this.seal.writeNow()
-        this.accept(written)
-      }
-      this.failed(complaint, isNew)
-    })
-  }
-
   private sync(): void {
-    this.syncing = true
     const { next, written } = this
-    const mark = this.cursor.mark()
     this.syncedAt = this.server.keyspace.state.now
-    const beganUs = this.server.parts.clock.monotonicUs()
-    const release = next?.at === written ? next.approach?.() : undefined
-    this.seal.syncWith(this.segment.file, error => {
-      this.syncing = false
-      if (!this.gone) this.syncEnded(error, written, mark, beganUs)
-      release?.()
-    })
-  }
-
-  private syncEnded(error: string | null, written: number, mark: FileMark, beganUs: number): void {
-    const { clock, observe } = this.server.parts
-    this.lastSyncMs = (clock.monotonicUs() - beganUs) / 1000
-    observe.fsync(this.lastSyncMs / 1000)
-    if (error !== null) {
-      const isNew = this.failures.sync === null
-      this.failures.sync = error
-      this.unsynced()
-      return this.failed(`Fail to fsync the AOF file: ${error}`, isNew)
-    }
-    assert(written >= this.durable, 'what is synced stays synced')
-    this.durable = written
-    this.synced = mark
-    this.segment.sums.durable = mark
-    this.seal.write()
-    this.recovered(this.failures.write, null)
-  }
-
-  /** After a failed sync: writes again what the log still has of the affected bytes. */
-  private unsynced(): void {
-    this.replicationLog.onDisk.clear()
-    this.rewinding = !this.writing && this.offset <= this.durable
-    this.suspect ||= !this.rewinding
-    if (!this.rewinding) return
-    this.cursor.written = this.durable
-    this.target = this.durable
-    this.segment.sums.cutTo(this.synced)
-    this.afterSeal(() => this.rewind())
-  }
-
-  private rewind(): void {
-    this.segment.file.truncate(this.synced.size, refusal => {
-      this.writing = false
-      if (this.gone) return
-      if (refusal !== null) return this.failed(`Fail to fsync the AOF file: ${refusal}`, false)
-      this.rewinding = false
-      this.cursor.rewind(this.synced)
-      if (this.flushing !== null) this.work()
-    })
+    this.syncer.sync(next?.at === written ? next.approach?.() : undefined)
   }
 }
-
-const FULL = 'No space left on device'

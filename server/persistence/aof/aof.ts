@@ -124,7 +124,7 @@ export class Aof implements LogFile, Rewritten {
   }
 
   get suspect(): boolean {
-    return this.repairing || this.writer?.suspect === true
+    return this.repairing || this.writer?.syncer.suspect === true
   }
 
   writeNow(): void {
@@ -355,7 +355,7 @@ export class Aof implements LogFile, Rewritten {
 
   rewriteBegins(): void {
     this.repairing = this.suspect
-    if (this.writer !== null) this.writer.suspect = false
+    if (this.writer !== null) this.writer.syncer.suspect = false
   }
 
   continueIn(segment: Segment): void {
