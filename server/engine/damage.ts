@@ -15,8 +15,8 @@ export interface Summed {
 export interface KeptFile extends Summed {
   /** Absolute. */
   readonly path: string
-  /** False once this process has begun to replace, shorten or remove it. */
-  isCurrent(): boolean
+  /** False once this process has begun to replace, shorten or remove it, which would explain that fault. */
+  isCurrent(fault?: string): boolean
   /** Writes it anew from memory, and then calls `Damage.mended`. */
   mend(): void
 }

@@ -157,7 +157,7 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
       `ok_up_to_line=${lineAt(path, valid)}, diff=${size - valid}`,
   )
   if (valid === size && reason === null) {
-    if (check.lines !== null) sumAnew(path, check.lines)
+    if (check.lines !== null) sumAnew(path, loader.splitsFrame ? [...check.lines, size] : check.lines)
     say(`${kind} ${path} is valid`)
     return true
   }
@@ -169,6 +169,7 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
   if (fix) {
     const isTimed = loader.done && !isWrong
     if (!shorten(part, size, valid, isTimed ? until : null)) return false
+    if (!isWrong && loader.splitsFrame) sumAnew(path, [valid])
     const note = part.sealed.noteChange(path, isTimed ? 'edited' : reason === TORN ? 'torn' : 'cut')
     if (note !== null) say(note)
     return true
@@ -233,7 +234,7 @@ function lineAt(path: string, offset: number): number {
 function load(path: string, loader: AofLoader): string | AofError | null {
   try {
     for (const piece of piecesOf(path)) loader.push(piece, 0, piece.length)
-    const { shortfall, torn } = loader.finish()
+    const { shortfall, torn } = loader.finish(loader.check.lines !== null)
     return shortfall ?? (torn && !loader.done ? TORN : null)
   } catch (error) {
     if (!(error instanceof AofError)) throw error

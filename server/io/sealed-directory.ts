@@ -3,6 +3,7 @@ import { closeSync, fsyncSync, openSync, readSync, rmSync, writeFileSync, writeS
 import { basename, dirname, resolve } from 'node:path'
 import { crc32 } from '../../shared/bytes/crc32.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
+import { sumLine } from '../log/frame.ts'
 import type { Manifest } from '../persistence/aof/manifest.ts'
 import {
   omissionIn,
@@ -13,7 +14,6 @@ import {
   sealPath,
   sealPrinter,
 } from '../persistence/aof/seal.ts'
-import { sumLine } from '../persistence/aof/sum-line.ts'
 import { bootId } from './process/system-process.ts'
 
 export class SealedDirectory {
@@ -63,7 +63,7 @@ export class SealedDirectory {
   }
 }
 
-/** Corrects the lines with checksums, which begin at these positions. */
+/** Writes the lines with checksums that begin at these positions; the last may be the end of the file. */
 export function sumAnew(path: string, lines: readonly number[]): void {
   const bytes = Buffer.allocUnsafeSlow(256 * 1024)
   const fd = openSync(path, 'r+')

@@ -18,8 +18,6 @@ export interface LoadedEnd {
   readonly tail: Uint8Array
   /** Commands follow the last line that names the history, and another program may have written them. */
   readonly isUnproven: boolean
-  /** So many of the last bytes have no checksum although the file has a seal, as after a loss of power. */
-  readonly unverified: number
 }
 
 /** The `end` of the current history. */

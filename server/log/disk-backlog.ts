@@ -4,25 +4,7 @@
  * for a replica: a killed process frees such a file before it closes its sockets, which delays a failover.
  */
 
-export interface ReadableFile {
-  /** Calls `done` later, in a turn and outside scripts: with null, or with bytes that last for that call. */
-  read(start: number, end: number, done: (bytes: Uint8Array | null) => void): void
-  isRemoved(): boolean
-  close(): void
-}
-
-/** A file with bytes of the log. */
-export interface LogPart {
-  reader(): ReadableFile
-}
-
-/** Bytes of the log with no annotation between them. */
-export interface Extent {
-  readonly part: LogPart
-  readonly position: number
-  readonly offset: number
-  length: number
-}
+import { addRun, copyLog, type Extent, type LogPart, narrowed, type ReadableFile } from './extents.ts'
 
 interface Held {
   readonly file: ReadableFile
@@ -31,8 +13,6 @@ interface Held {
   readAt: number
 }
 
-/** Each line with a checksum ends an extent, and with `aof-timestamp-enabled` so does each second. */
-export const EXTENTS_MAX = 262_144
 /** A file counts as in use for this long after a read. */
 const READING_MS = 10_000
 /** A replica may never catch up, and old files may keep a name. */
@@ -55,18 +35,23 @@ export class DiskBacklog {
     return last === undefined ? -1 : last.offset + last.length
   }
 
-  /** That file has `length` bytes of the log, from `offset` on, at `position`. */
-  add(part: LogPart, position: number, offset: number, length: number): void {
-    if (offset !== this.end) this.extents.length = 0
-    const { extents, held } = this
-    const last = extents.at(-1)
-    if (last?.part === part && last.position + last.length === position) {
-      last.length += length
-      return
-    }
-    if (extents.push({ part, position, offset, length }) > EXTENTS_MAX) extents.splice(0, EXTENTS_MAX / 2)
+  /** That file has `length` bytes of the log, from `offset` on, at `position`; see `addRun`. */
+  add(part: LogPart, position: number, offset: number, length: number, isFrame: boolean): void {
+    const previous = offset === this.end ? this.extents.at(-1)!.part : undefined
+    addRun(this.extents, part, position, offset, length, isFrame)
+    if (part !== previous) this.hold(part, previous)
+  }
+
+  /** Begins with what a start has found. */
+  restore(extents: Extent[]): void {
+    this.extents = extents
+    for (const [i, { part }] of extents.entries()) this.hold(part, extents[i - 1]?.part)
+  }
+
+  private hold(part: LogPart, previous: LogPart | undefined): void {
+    const { held } = this
     if (held.has(part)) return
-    for (const [older, each] of held) if (older !== last?.part) each.isOld = true
+    for (const [older, each] of held) if (older !== previous) each.isOld = true
     held.set(part, { file: part.reader(), isOld: false, readAt: Number.NEGATIVE_INFINITY })
   }
 
@@ -79,15 +64,14 @@ export class DiskBacklog {
     const last = ranges.at(-1)!
     const held = this.held.get(part)!
     held.readAt = this.now
-    held.file.read(start, last.position + last.length, read => {
+    held.file.read(start, last.end, read => {
       if (this.held.get(part) !== held) return done(false)
       if (read === null) {
         // Otherwise the replica would ask for the same bytes again and again.
         this.clear()
         return done(false)
       }
-      for (const { position, length, offset: at } of ranges)
-        bytes.set(read.subarray(position - start, position - start + length), at - offset)
+      for (const range of ranges) copyLog(range, read.subarray(range.position - start), bytes, offset)
       const end = last.offset + last.length
       this.read(end, bytes.subarray(end - offset), done)
     })
@@ -99,12 +83,8 @@ export class DiskBacklog {
     const ranges: Extent[] = []
     const first = extents.findLastIndex(each => each.offset <= from)
     if (first < 0 || from >= this.end) return ranges
-    for (let i = first, offset = from; offset < to && extents[i]?.part === extents[first]!.part; i++) {
-      const { part, position, length, offset: begins } = extents[i]!
-      const end = Math.min(to, begins + length)
-      ranges.push({ part, position: position + offset - begins, offset, length: end - offset })
-      offset = end
-    }
+    for (let i = first; extents[i]?.part === extents[first]!.part && extents[i]!.offset < to; i++)
+      ranges.push(narrowed(extents[i]!, from, to))
     return ranges
   }
 

@@ -289,12 +289,8 @@ function createGates(server: Server, replication: Replication, { eviction }: Upk
     isReplica: () => replication.isReplica(),
     primary: () => replication.primaryAddress(),
     linkUp: () => replication.linkUp(),
-    awaitsData() {
-      const { ancestry, end } = server.replicationLog
-      if (replication.history.known) return false
-      const isEmpty = server.settings.quorumWrites !== 'no' && server.keyspace.keys() === 0
-      return isEmpty || (ancestry.loadedAt(end)?.unverified ?? 0) > 0
-    },
+    awaitsData: () =>
+      server.settings.quorumWrites !== 'no' && !replication.history.known && server.keyspace.keys() === 0,
     goodReplicas: () => replication.goodReplicas(),
     makeRoom() {
       const room = eviction.makeRoom()

@@ -49,7 +49,7 @@ export class Scrub {
     const what = yield* compareFile(this.files, file.path, file, () => this.pause(file))
     if (what === null) return
     yield* this.turns.scriptEnded()
-    if (!file.isCurrent()) return
+    if (!file.isCurrent(what)) return
     this.server.damage.found(file.path, what, FROM_MEMORY)
     file.mend()
   }

@@ -24,13 +24,11 @@ export class Comparison {
   private readonly ours: readonly Branch[]
   private readonly end: number
   private readonly tail: Uint8Array
-  private readonly unverified: number
 
   constructor(log: CommandLog) {
     const loaded = log.ancestry.loadedAt(log.end)
     this.ours = log.ancestry.branches
     this.end = log.end
-    this.unverified = loaded?.unverified ?? 0
     this.tail = loaded?.tail ?? copyOut(log, Math.max(log.start, log.end - TAIL_MAX), log.end)
     this.range = `${this.end - this.tail.length}-${this.end}`
   }
@@ -41,7 +39,6 @@ export class Comparison {
     const branches = parseBranches(theirs)
     const length = end - Number(first)
     if (commonEnd(this.ours, branches) < end || length < 0 || length > tail.length) return 'unknown'
-    if (length < this.unverified) return 'differs'
     return sumOf(tail.subarray(tail.length - length)) === sum ? { branches } : 'differs'
   }
 }

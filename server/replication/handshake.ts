@@ -151,7 +151,7 @@ export class Handshake {
     if (compared === 'differs') {
       this.logger.warning(
         "Our log ends with other bytes than the master's has there: a data file was edited, or written by " +
-          'another program, or its end cannot be verified.',
+          'another program.',
       )
       this.asked = '?'
     } else if (compared !== 'unknown') {

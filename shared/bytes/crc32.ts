@@ -65,3 +65,15 @@ export function crc32(bytes: Uint8Array, before = 0): number {
   for (let at = 0; at < bytes.length; at += PIECE) sum = crc32(bytes.subarray(at, at + PIECE), sum)
   return sum
 }
+
+const TABLE = Int32Array.from({ length: 256 }, (_, byte) => ~native(Uint8Array.of(byte), 0xffffffff))
+/** For fewer bytes a loop is faster than a view and a call. */
+const LOOPED_MAX = 64
+
+/** The same for `bytes[from, to)`. */
+export function crc32Within(bytes: Uint8Array, from: number, to: number, before: number): number {
+  if (to - from > LOOPED_MAX) return crc32(bytes.subarray(from, to), before)
+  let sum = ~before
+  for (let at = from; at < to; at++) sum = TABLE[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8)
+  return ~sum >>> 0
+}

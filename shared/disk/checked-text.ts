@@ -49,13 +49,14 @@ function faulty(fault: string): Copy {
   return { text: '', serial: 0, fault }
 }
 
+export const UNREADABLE = 'it cannot be read'
 export const MISSING: Copy = faulty('it is missing')
 
 /** Null for an error that says nothing about the file's bytes. */
 export function faultOfRead({ code, message }: FileError): string | null {
   if (code === 'ENOENT') return MISSING.fault
   // Node may have no names for the errors of a file system's own checksums.
-  return /^(EIO|EBADMSG|EUCLEAN|unknown.*)$/i.test(code) ? `it cannot be read (${message})` : null
+  return /^(EIO|EBADMSG|EUCLEAN|unknown.*)$/i.test(code) ? `${UNREADABLE} (${message})` : null
 }
 
 /** For a format that has its stamp elsewhere: moves it to the end. */

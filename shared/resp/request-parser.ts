@@ -104,6 +104,11 @@ export class RequestParser {
     return this.pos < this.end ? this.buf[this.pos]! : -1
   }
 
+  /** Skips bytes between two requests. */
+  pass(bytes: number): void {
+    this.pos += bytes
+  }
+
   /** Takes `chunk[0, n)`. The chunk must not change until `retain` has been called. */
   feed(chunk: Uint8Array, n: number): void {
     if (this.held === 0) {

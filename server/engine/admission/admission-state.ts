@@ -6,7 +6,7 @@ export interface AdmissionState {
   primary(): string
   /** The link to it is up and the data complete. */
   linkUp(): boolean
-  /** We are a replica with unverified data; or under quorum writes, one that has not got any yet. */
+  /** Under quorum writes: we are a replica without keys that has not got its primary's yet. */
   awaitsData(): boolean
   /** How many replicas have answered within min-replicas-max-lag. */
   goodReplicas(): number

@@ -161,7 +161,7 @@ export class Checks {
     if (this.server.damage.withholdsData && needsData(flags)) return WITHHELD
     if ((flags & flagBit.stale) !== 0 || !admission.isReplica() || admission.linkUp()) return null
     if (!this.server.settings.replicaServeStaleData) return errors.masterDown
-    // Under quorum writes, no data is not stale data. Nor is data that the primary has yet to verify.
+    // Under quorum writes, no data is not stale data.
     return (flags & READS) !== 0 && admission.awaitsData() ? NO_DATA : null
   }
 

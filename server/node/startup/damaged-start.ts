@@ -15,13 +15,13 @@ export class Damaged extends Error {
   /** What a server alone logs before it ends. Where other copies exist, this advice could lose writes. */
   readonly lastWords: readonly string[]
   /** So many of its first bytes may be loaded. */
-  readonly verified: number
+  readonly loadable: number
 
-  constructor(path: string, what: string, lastWords: readonly string[], verified = 0) {
+  constructor(path: string, what: string, lastWords: readonly string[], loadable = 0) {
     super(what)
     this.path = path
     this.lastWords = lastWords
-    this.verified = verified
+    this.loadable = loadable
   }
 }
 

@@ -95,7 +95,8 @@ export class FindAof {
     try {
       if (!this.files.infoNow(path).isFile)
         throw new Fatal(`Can't read the AOF manifest ${path}: ${NOT_REGULAR}`)
-      return parseManifest(latin1(this.files.readNow(path)))
+      this.parts.manifestBytes = this.files.readNow(path)
+      return parseManifest(latin1(this.parts.manifestBytes))
     } catch (error) {
       if (error instanceof FileError) throw failure(path, error, `Can't read the AOF manifest ${path}`)
       if (!(error instanceof ManifestError)) throw error

@@ -8,6 +8,7 @@ import { orNull } from '../../../shared/disk/attempt.ts'
 import { FileError } from '../../../shared/ports/files.ts'
 import { EVIDENCE } from '../../engine/damage.ts'
 import { upTo } from '../../log/ancestry.ts'
+import { sumLine } from '../../log/frame.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
 import { EMPTY_MANIFEST, partsOf } from '../../persistence/aof/manifest.ts'
 import { omissionIn, type Seal, sealedNames, sealedOf } from '../../persistence/aof/seal.ts'
@@ -99,18 +100,18 @@ export class AofLoad {
   }
 
   /** Makes the files the backlog, and their history ours, if they name one. */
-  private *restoreLog({ log, offset: loadedEnd, place, unverified }: PartsLoad): Task {
+  private *restoreLog({ log, offset: loadedEnd, place }: PartsLoad): Task {
     const { replication, server } = this.context
     const { end, onDisk } = server.replicationLog
     const { branches, db, extents, namedAt } = log
     if (branches.length === 0 || end !== loadedEnd || db >= server.keyspace.databases.length) return
-    for (const { part, position, offset, length } of extents) onDisk.add(part, position, offset, length)
-    const tail = Buffer.alloc(Math.min(TAIL_MAX, Math.max(end - namedAt, unverified)))
+    onDisk.restore(extents)
+    const tail = Buffer.alloc(Math.min(TAIL_MAX, end - namedAt))
     if (!(yield* waitFor<boolean>(resume => onDisk.read(end - tail.length, tail, resume)))) return
     const isUnproven = end > namedAt && place?.id !== branches[0]!.id
     replication.restoreAncestry(
       branches,
-      { offset: end, at: server.keyspace.state.steadyNow, tail, isUnproven, unverified },
+      { offset: end, at: server.keyspace.state.steadyNow, tail, isUnproven },
       place?.db ?? db,
     )
   }
@@ -141,6 +142,17 @@ export class AofLoad {
     for (const [name, each] of sums) seal.sums.set(name, each)
     yield* waitFor(resume => seal.describe(directory, this.manifest, resume))
     if (excess !== null) this.cut(excess, size - excess.valid)
+    if (excess?.splitsFrame) this.closeFrame(excess)
+  }
+
+  /** Otherwise only the seal would tell the rest of the frame from a torn write. */
+  private closeFrame({ part, sums }: Excess): void {
+    const line = sumLine(sums.sum)
+    const file = this.context.files.openNow(this.finder.pathOf(part), 'append')
+    for (let at = 0; at < line.length; ) at += file.writeNow(line, at, line.length)
+    file.syncNow('data')
+    file.closeNow()
+    sums.add(line)
   }
 
   private shorten({ part, sums, valid }: Excess): void {

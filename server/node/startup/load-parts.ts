@@ -30,6 +30,8 @@ export interface Excess {
   readonly part: AofPart
   readonly sums: RunningSum
   readonly valid: number
+  /** See `AofLoader`. */
+  readonly splitsFrame: boolean
   readonly why: 'uncommitted' | 'torn' | 'open transaction'
 }
 
@@ -47,8 +49,6 @@ export class PartsLoad {
   excess: Excess | null = null
   /** See `PartCheck`. */
   lacksWritten = false
-  /** See `LoadedEnd`. */
-  unverified = 0
   /** By the name of the part, in order. */
   readonly sums: Map<string, RunningSum> = new Map()
   readonly log: LoadedLog = new LoadedLog()
@@ -84,12 +84,12 @@ export class PartsLoad {
   }
 
   /** Loads what precedes the damage. False if that fails too. */
-  *before(parts: readonly AofPart[], { path, verified }: Damaged): Task<boolean> {
+  *before(parts: readonly AofPart[], { path, loadable }: Damaged): Task<boolean> {
     for (const part of parts) {
       const isDamaged = this.finder.pathOf(part) === path
       const loader = this.loaderOf(part, isDamaged ? [] : this.sealed(part))
       try {
-        if (!isDamaged || verified > 0) yield* this.feed(part, loader, isDamaged ? verified : undefined)
+        if (!isDamaged || loadable > 0) yield* this.feed(part, loader, isDamaged ? loadable : undefined)
       } catch (error) {
         if (!(error instanceof AofError || error instanceof FileError)) throw error
         loader.discard()
@@ -118,11 +118,10 @@ export class PartsLoad {
       const end = yield* this.feed(part, loader, undefined, mayBeCut ? left => this.findCut(left) : undefined)
       if (end.shortfall !== null) this.fallsShort(part, end.shortfall, mayBeCut)
       this.lacksWritten ||= loader.check.lacksWritten
-      if (this.seal !== null && end.valid > 0) this.unverified += this.log.bytesAfter(loader.check.verified)
       if (!end.torn) return
       if (!loader.done) this.checkTorn(part, loader, isLast)
       const why = loader.done ? 'uncommitted' : end.openTransaction ? 'open transaction' : 'torn'
-      this.excess = { part, sums: loader.check.sums, valid: end.valid, why }
+      this.excess = { part, sums: loader.check.sums, valid: end.valid, splitsFrame: loader.splitsFrame, why }
     } catch (error) {
       if (!(error instanceof AofError || error instanceof FileError)) throw error
       loader.discard()

@@ -1,7 +1,7 @@
 /**
  * Lines in the append only file that the log does not contain: timestamps (`aof-timestamp-enabled`), a line
  * `#TS:` and seconds since 1970 before the first command of each second; the primary that the data comes
- * from, its history and offset (`place-line.ts`); checksums (`part-check.ts`). Each belongs to a log offset
+ * from, its history and offset (`place-line.ts`). Each belongs to a log offset
  * and is kept as long as the log's bytes there may have to be written again. Commands that a script meant
  * only for the file, or only for replicas, are handled in the same way; a line with the offset follows them.
  */
@@ -13,8 +13,7 @@ import { historyLine, offsetLine, originLine } from './place-line.ts'
 interface Annotation {
   /** Log offset of the command that follows it. */
   readonly at: number
-  /** Null for a checksum, which is known only when all before it is written. */
-  readonly line: Uint8Array | null
+  readonly line: Uint8Array
   /** The offset where the file continues, if it leaves out a part of the log. */
   readonly end?: number
 }
@@ -61,10 +60,6 @@ export class Annotations {
     if (second <= this.second) return
     this.second = second
     this.list.push({ at, line: latin1Bytes(annotation(now)) })
-  }
-
-  checksum(at: number): void {
-    this.list.push({ at, line: null })
   }
 
   /** The log from offset `at` on comes from the primary at `address`; null: from none. */

@@ -3,13 +3,11 @@
  * write that fails is cut off.
  */
 import type { Server } from '../../engine/server.ts'
+import { sumLine } from '../../log/frame.ts'
 import type { AofCursor } from './aof-cursor.ts'
 import type { SealFile } from './seal-file.ts'
-import { sumLine } from './sum-line.ts'
 import type { WriteFailures } from './write-failures.ts'
 
-/** The most bytes of one write. */
-const PIECE = 256 * 1024
 const FULL = 'No space left on device'
 
 /** What the writer shares with its appender and its syncer. */
@@ -44,11 +42,11 @@ export class AofAppender {
     const result = cursor.segment.file.writeNow(bytes)
     observe.aofWrite((clock.monotonicUs() - before) / 1e6)
     if (result === bytes.length) {
-      cursor.segment.sums.add(bytes)
-      cursor.advance(result)
+      cursor.wrote()
+      cursor.advance()
       return result
     }
-    seal.writeNow()
+    seal.follow()
     if (typeof result === 'string') this.cutOff(0, bytes, result)
     else this.cutOff(result, bytes, null)
     return 0
@@ -56,9 +54,9 @@ export class AofAppender {
 
   /** Has another thread do the same. Calls `done` only after a success. */
   write(limit: number, done: () => void): void {
-    const { cursor, server } = this.parts
+    const { cursor, seal, server } = this.parts
     const { clock, observe } = server.parts
-    const bytes = cursor.peek(limit).subarray(0, PIECE)
+    const bytes = cursor.peek(limit)
     const before = clock.monotonicUs()
     this.busy = true
     cursor.segment.file.write(bytes, (written, error) => {
@@ -66,11 +64,13 @@ export class AofAppender {
       if (this.gone) return
       observe.aofWrite((clock.monotonicUs() - before) / 1e6)
       if (written < bytes.length) return this.cutOff(written, bytes, error)
-      cursor.segment.sums.add(bytes)
-      this.afterSeal(() => {
-        cursor.advance(written)
+      cursor.wrote()
+      const accept = (): void => {
+        cursor.advance()
         done()
-      })
+      }
+      if (seal.isWitness) this.afterSeal(accept)
+      else accept()
     })
   }
 
@@ -79,7 +79,7 @@ export class AofAppender {
     const { cursor, seal } = this.parts
     const { file, sums } = cursor.segment
     const lines = Buffer.concat([sumLine(sums.sum), line])
-    if (!file.writeWholeNow(lines)) return false
+    if (cursor.stuck > 0 || !file.writeWholeNow(lines)) return false
     sums.add(lines)
     cursor.goToEnd()
     seal.writeNow()
@@ -120,10 +120,8 @@ export class AofAppender {
       if (refusal !== null) {
         server.logger.warning(`Could not remove a short write from the append only file: ${refusal}`)
         // So the part remains, and the rest will follow it.
-        cursor.segment.sums.add(bytes.subarray(0, written))
-        parts.seal.writeNow()
-        cursor.advance(written)
-      }
+        cursor.stuck += written
+      } else cursor.stuck = 0
       parts.failed(complaint, isNew)
     })
   }

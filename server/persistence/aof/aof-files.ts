@@ -13,7 +13,7 @@
  * is complete; here they stay, with their manifest under another name next to them.
  */
 
-import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
 import { utf8 } from '../../../shared/config/split-args.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Disk, NewFile } from '../disk.ts'
@@ -116,10 +116,7 @@ export class AofFiles {
   found(manifest: Manifest): void {
     this.manifest = manifest
     this.known = !this.isOutdated
-    const text = this.appendDisk.textNow(this.directory.file(this.directory.manifestName))
-    // The file may have been damaged during the load.
-    const isSame = typeof text === 'string' && JSON.stringify(this.onDisk()) === JSON.stringify(manifest)
-    this.manifestBytes = isSame ? latin1Bytes(text) : printManifest(manifest)
+    this.manifestBytes ??= printManifest(manifest)
     // Left by a process that ended after it had saved its first manifest.
     if (manifest.base !== null || manifest.incremental.length > 0) this.removePlan()
   }

@@ -1,8 +1,8 @@
 /**
  * Loads one file of an append only file into the data set: first the RDB image, if it begins with one, then
  * the commands, each run as written. Timestamps (`#TS:...`) are skipped, and the last line may be a position
- * in the replication history (`place-line.ts`). A transaction counts only if its EXEC is there. Errors name
- * the byte where the file is wrong.
+ * in the replication history (`place-line.ts`). A transaction counts only if its EXEC is there, and a frame
+ * only with its checksum. Errors name the byte where the file is wrong.
  */
 
 import type { Crc64 } from '../../../shared/bytes/crc64.ts'
@@ -17,6 +17,7 @@ import { type Change, MALFORMED, readRequest } from '../../engine/metadata/forma
 import { pushCopy } from '../../engine/queued-copy.ts'
 import { isOfModule } from '../../engine/skipped-commands.ts'
 import { controlBody, controlKind } from '../../log/control-records.ts'
+import { CRC } from '../../log/frame.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
 import { SESSIONS_FIELD } from '../../log/session-table.ts'
 import { DOES_NOT_FIT, isLackOfRoom, ROOM_ADVICE } from '../../memory/reserve.ts'
@@ -30,12 +31,13 @@ import { AofReader, type EntryTaker } from './aof-reader.ts'
 import type { LoadedLog } from './loaded-log.ts'
 import { PartCheck } from './part-check.ts'
 import { readDiverged, readOffset, readOrigin, readPlace } from './place-line.ts'
+import { isTornFrame } from './torn-end.ts'
 
 /** The state of a file at its end. */
 export interface AofEnd {
   /** The file consists of complete commands and transactions up to this byte. */
   readonly valid: number
-  /** More bytes follow: the beginning of a command or transaction (`torn-end.ts`), or zeros. */
+  /** More bytes follow: the beginning of a command, transaction or frame (`torn-end.ts`), or zeros. */
   readonly torn: boolean
   /** How it falls short of what the seal says, or null. */
   readonly shortfall: string | null
@@ -82,6 +84,9 @@ export class AofLoader implements EntryTaker {
   private readonly reader: AofReader
   /** The end of the last complete command outside a transaction. */
   valid: number
+  /** That is within a frame, so a file that is cut there needs a checksum. */
+  splitsFrame = false
+  private isInFrame = false
   /** Seconds since 1970. */
   private readonly until: number
   private readonly log: LoadedLog | null
@@ -145,7 +150,7 @@ export class AofLoader implements EntryTaker {
   push(chunk: Uint8Array, off: number, len: number, sum?: Crc64): void {
     this.check.enter(chunk.subarray(off, off + len))
     if (!this.done) this.parse(chunk, off, len, sum)
-    this.check.leave()
+    this.check.leave(this.reader.waits ? this.reader.at : undefined)
   }
 
   private parse(chunk: Uint8Array, off: number, len: number, sum?: Crc64): void {
@@ -167,13 +172,15 @@ export class AofLoader implements EntryTaker {
   }
 
   /**
-   * The file has ended.
+   * The file has ended. `isTrusted`: its last frame needs no checksum.
    * @throws AofError
    */
-  finish(): AofEnd {
+  finish(isTrusted = false): AofEnd {
     if (this.head !== null && this.head !== '') this.begin(this.head)
     const { image } = this
     if (image !== null && !image.done) this.guard(() => image.finish())
+    while (this.reader.waits) this.endFrame(isTrusted)
+    this.check.leave()
     this.reader.finish()
     const shortfall = this.check.finish()
     this.log?.reach(this.valid, this.validOffset)
@@ -190,6 +197,15 @@ export class AofLoader implements EntryTaker {
       diverged,
       offset,
     }
+  }
+
+  /** Of a torn frame, only what the seal verifies is loaded. */
+  private endFrame(isTrusted: boolean): void {
+    const { check, reader } = this
+    const rest = reader.unfinished()
+    const isTorn = !isTrusted && rest !== null && isTornFrame(rest, !Number.isNaN(this.offset))
+    if (isTorn) check.leave()
+    this.applying(() => reader.release(isTorn ? check.verified : Number.POSITIVE_INFINITY))
   }
 
   /** Abandons the load. */
@@ -240,11 +256,15 @@ export class AofLoader implements EntryTaker {
 
   /** Runs the commands in `bytes[0, n)`. */
   private run(bytes: Uint8Array, n: number): void {
+    this.applying(() => this.reader.push(bytes, n))
+  }
+
+  private applying(read: () => void): void {
     const { clients, keyspace } = this.engine.server
     clients.current = this.client
     keyspace.state.applying = true
     try {
-      this.reader.push(bytes, n)
+      read()
     } catch (error) {
       if (!isLackOfRoom(error)) throw error
       if (keyspace.detached.held) keyspace.detached.discard()
@@ -269,11 +289,27 @@ export class AofLoader implements EntryTaker {
     this.place = null
     this.diverged = null
     this.offset += end - this.reader.at
+    if (this.queue === null) this.reader.applied()
+    this.reach(end)
+  }
+
+  takeHead(length: number, end: number): void {
+    this.isInFrame = true
+    this.log?.frameLine(this.reader.at, end, this.offset, length)
+  }
+
+  takeSum(sum: number, end: number): void {
+    this.check.line(sum, end)
+    if (this.done) return
+    this.isInFrame = false
+    this.log?.frameLine(this.reader.at, end, this.offset)
+    this.place = null
     this.reach(end)
   }
 
   takeAnnotation(line: Args, end: number): void {
-    this.check.annotation(line, this.reader.at, end)
+    if (line.text(0).startsWith(CRC)) this.check.line(-1, end)
+    this.isInFrame = false
     const time = this.until === Number.POSITIVE_INFINITY ? 0 : writtenAt(line)
     if (this.firstTimestamp === 0) this.hasUndated = this.commandsTaken > 0
     this.firstTimestamp ||= time
@@ -291,6 +327,7 @@ export class AofLoader implements EntryTaker {
   private reach(end: number): void {
     if (this.queue !== null) return
     this.valid = end
+    this.splitsFrame = this.isInFrame
     this.validOffset = this.offset
   }
 

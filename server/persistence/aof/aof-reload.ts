@@ -89,7 +89,7 @@ function read(disk: Disk, { name, size }: WrittenPart, loader: AofLoader): strin
 }
 
 function finish(loader: AofLoader): void {
-  const { torn, valid } = loader.finish()
+  const { torn, valid } = loader.finish(true)
   if (torn) throw new AofError('it ends inside a command', valid, name => `Unexpected end of file in ${name}`)
   loader.image?.takeLibraries()
 }

@@ -261,12 +261,12 @@ export class AofWriter implements LogReader {
     const start = this.written
     let left = AT_ONCE_MAX
     for (let limit = this.limit(); this.written < limit && left > 0; limit = this.limit()) {
-      const written = this.appender.writeNow(Math.min(limit, this.written + left))
+      const written = this.appender.writeNow(limit)
       if (written === 0) return
       this.keepFrom()
       left -= written
     }
-    if (left < AT_ONCE_MAX) this.seal.writeNow()
+    if (left < AT_ONCE_MAX) this.seal.follow()
     if (this.written > start) this.events.progress()
   }
 
@@ -283,10 +283,10 @@ export class AofWriter implements LogReader {
 
   private workInGroups(limit: number): void {
     if (this.syncer.busy) return
-    if (this.durable === this.written || this.events.syncsPaused())
-      this.target = Math.min(limit, this.written + GROUP_MAX)
+    const grouped = this.events.syncsPaused() ? 0 : this.written - this.durable
+    if (grouped === 0) this.target = limit
     const upTo = Math.min(this.target, limit)
-    if (this.written < upTo) this.write(upTo)
+    if (this.written < upTo && grouped < GROUP_MAX) this.write(upTo)
     else if (this.isUnsynced && !this.events.syncsPaused()) this.sync()
     else this.settle()
   }

@@ -4,7 +4,7 @@
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import { type Branch, commonEnd } from '../../log/ancestry.ts'
-import { EXTENTS_MAX, type Extent, type LogPart } from '../../log/disk-backlog.ts'
+import { addRun, type Extent, type LogPart } from '../../log/extents.ts'
 import { readHistory, readOffset } from './place-line.ts'
 
 /** The size of the SELECT with which the writer begins, at most. */
@@ -32,6 +32,8 @@ export class LoadedLog {
   private part: LogPart | null = null
   /** Where the commands since the last annotation begin; -1 until the part has named its history. */
   private runAt = -1
+  /** Their length according to that annotation, or 0. */
+  private framed = 0
   /** The data is not what the log gives, whatever later lines say. */
   private differs = false
   /** The offset at the end of the parts before this one, if they say. */
@@ -68,6 +70,7 @@ export class LoadedLog {
       if (!isHeader) this.reach(at, offset)
       this.runAt = end
     }
+    this.framed = 0
     const named = readHistory(line)
     if (named !== null && named.db !== null) this.hasGap ||= stated !== (this.continues ?? stated)
     if (this.differs || this.hasGap) return this.name([])
@@ -78,21 +81,20 @@ export class LoadedLog {
     this.name(named.branches)
   }
 
+  /** The same for a line of a frame; `length` is what the first line announces. */
+  frameLine(at: number, end: number, offset: number, length = 0): void {
+    if (this.runAt < 0) return
+    this.reach(at, offset)
+    this.runAt = end
+    this.framed = length
+  }
+
   /** The commands since the last annotation end at that position and offset. */
   reach(position: number, offset: number): void {
     const { extents, part, runAt } = this
     const length = position - runAt
     if (runAt < 0 || length <= 0) return
-    if (extents.push({ part: part!, position: runAt, offset: offset - length, length }) > EXTENTS_MAX)
-      extents.splice(0, EXTENTS_MAX / 2)
-  }
-
-  /** How much of the log the current part has after that position. */
-  bytesAfter(from: number): number {
-    const ours = this.extents.filter(
-      ({ part, position, length }) => part === this.part && position + length > from,
-    )
-    return ours.reduce((sum, { position, length }) => sum + position + length - Math.max(from, position), 0)
+    addRun(extents, part!, runAt, offset - length, length, length === this.framed)
   }
 
   private name(branches: readonly Branch[]): void {

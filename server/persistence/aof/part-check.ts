@@ -3,13 +3,14 @@
  * the CRC32 of the whole file before it, and by the seal. Bytes that another program has appended are
  * unverified until we add the next line.
  */
-import { crc32 } from '../../../shared/bytes/crc32.ts'
-import type { Args } from '../../../shared/resp/args.ts'
+import { crc32Within } from '../../../shared/bytes/crc32.ts'
+import { FRAME_MAX, putSum, SUM_BYTES } from '../../log/frame.ts'
 import { endsEarly, wrongBytes } from '../files/compare-file.ts'
 import { RunningSum } from '../files/running-sum.ts'
 import { AofError } from './aof-error.ts'
 import type { Sealed } from './seal.ts'
-import { CRC, sumLine } from './sum-line.ts'
+
+const LINE = new Uint8Array(SUM_BYTES)
 
 /** Some byte after `offset` is wrong. */
 export class WrongSum extends AofError {}
@@ -28,7 +29,10 @@ export class PartCheck {
   private readonly synced: Sealed | undefined
   /** Only zeros follow this position, as they may after a loss of power. */
   private filled = 0
-  private unsummed: Uint8Array = new Uint8Array(0)
+  private size = 0
+  /** The bytes after `sums.size`, from `skipped` of the first piece on. */
+  private readonly unsummed: Uint8Array[] = []
+  private skipped = 0
 
   constructor(sealed: readonly Sealed[] = []) {
     this.synced = sealed[0]
@@ -43,26 +47,28 @@ export class PartCheck {
   /** The next bytes of the file, which must stay as they are until `leave`. */
   enter(bytes: Uint8Array): void {
     const last = bytes.findLastIndex(byte => byte !== 0)
-    if (last >= 0) this.filled = this.sums.size + last + 1
-    this.unsummed = bytes
+    if (last >= 0) this.filled = this.size + last + 1
+    this.size += bytes.length
+    this.unsummed.push(bytes)
   }
 
-  leave(): void {
-    this.reach(this.sums.size + this.unsummed.length)
+  /** Lines that end after `parsed` may still be reported. Only zeros make that more than a frame. */
+  leave(parsed: number = this.size): void {
+    const { unsummed } = this
+    this.reach(Math.max(parsed, this.size - 2 * FRAME_MAX))
+    if (unsummed.length > 0) unsummed.push(new Uint8Array(unsummed.pop()!))
   }
 
   /**
-   * An annotation at `[at, end)` of the file, which ends within those bytes.
+   * A line with a sum ends at that position; -1 stands for one that is malformed.
    * @throws WrongSum
    */
-  annotation(line: Args, at: number, end: number): void {
-    const text = line.text(0)
-    if (!text.startsWith(CRC)) return
-    const stated = Number.parseInt(text.slice(CRC.length), 16) >>> 0
-    const right = sumLine(stated)
-    if (this.lines !== null && end - at === right.length) return void this.lines.push(at)
+  line(stated: number, end: number): void {
+    if (stated < 0) this.refuse(end)
+    if (this.lines !== null) return void this.lines.push(end - SUM_BYTES)
+    if (end < this.sums.size) return
     this.reach(end)
-    if (crc32(right, stated) !== this.sums.sum) this.refuse(end)
+    if (crc32Within(LINE, 0, putSum(LINE, 0, stated), stated) !== this.sums.sum) this.refuse(end)
     this.verified = end
     this.lastLine = end
   }
@@ -93,9 +99,14 @@ export class PartCheck {
   }
 
   private sumUpTo(position: number): void {
-    const n = position - this.sums.size
-    this.sums.add(this.unsummed.subarray(0, n))
-    this.unsummed = this.unsummed.subarray(n)
+    const { sums, unsummed } = this
+    while (sums.size < position) {
+      const piece = unsummed[0]!
+      const to = Math.min(piece.length, this.skipped + position - sums.size)
+      sums.add(piece, this.skipped, to)
+      this.skipped = to < piece.length ? to : 0
+      if (to === piece.length) unsummed.shift()
+    }
   }
 
   private refuse(end: number): never {

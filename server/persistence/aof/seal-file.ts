@@ -1,10 +1,12 @@
 /**
- * Keeps the seal (`seal.ts`) up to date. It is written after the bytes that it describes, and before anybody
- * is told of them. A seal that cannot be written stops nothing: an old one only proves less.
+ * Keeps the seal (`seal.ts`) up to date. It is written after the bytes that it describes: a few times a
+ * second, and in a sync set before anybody is told of them. A seal that cannot be written or synced stops
+ * nothing: an old one only proves less.
  */
 
 import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { directoryOf, orNull } from '../../../shared/disk/attempt.ts'
+import { UNREADABLE } from '../../../shared/disk/checked-text.ts'
 import { FileError, type Files, type OpenFile } from '../../../shared/ports/files.ts'
 import { EVIDENCE, type KeptFile, type Summed } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
@@ -18,6 +20,7 @@ import { readSeal, type Seal, type SealText, sealPath, sealPrinter } from './sea
 /** Less than the time between two syncs of `appendfsync everysec`. */
 const SYNC_MS = 500
 const RETRY_MS = 1000
+const PROVES_LESS = 'If the append only file loses its end, that may go unnoticed.'
 const NOBODY = (): void => {}
 
 export interface SealParts {
@@ -53,6 +56,10 @@ export class SealFile {
   private synced: Summed | null = null
   private syncedAt = Number.NEGATIVE_INFINITY
   private writes = 0
+  /** The last write, and the size of the last part in it. */
+  private page: Uint8Array = new Uint8Array(0)
+  private reach = 0
+  private hasSyncFailed = false
   /** While another thread writes: those who wait for the write after that. */
   private waiting: (() => void)[] | null = null
   private failure: FileError | null = null
@@ -84,6 +91,16 @@ export class SealFile {
   /** See `SealText`. */
   get saves(): number {
     return this.text.saves
+  }
+
+  /** Whether a sync set may count on this server to notice the loss of any write that it has confirmed. */
+  get isWitness(): boolean {
+    return this.text.saves > 0
+  }
+
+  /** The last part has grown, by a caller that has just blocked on the same disk. */
+  follow(): void {
+    if (this.isWitness) this.writeNow()
   }
 
   noteSaves(saves: number): void {
@@ -151,7 +168,11 @@ export class SealFile {
   tick(): void {
     const isRemoved = orNull(() => this.file?.infoNow())?.links === 0
     if (isRemoved || this.turns.nowMs() >= this.retryAt) this.open(this.path, NOBODY)
-    else if (this.file !== null && !this.text.replicated && this.isReplicated) this.write()
+    else if (this.file !== null && this.waiting === null && this.isStale) this.write()
+  }
+
+  private get isStale(): boolean {
+    return this.reach !== this.last.size || (!this.text.replicated && this.isReplicated)
   }
 
   private get isReplicated(): boolean {
@@ -170,7 +191,9 @@ export class SealFile {
   private bytes(): Uint8Array {
     const replicated = this.isReplicated
     if (replicated !== this.text.replicated) this.change({ replicated })
-    return this.print(this.last, this.last.durable)
+    this.reach = this.last.size
+    this.page = this.print(this.last, this.last.durable)
+    return this.page
   }
 
   /** For a caller that has just blocked on the same disk. It runs in each turn, and creates no closure. */
@@ -225,7 +248,19 @@ export class SealFile {
       failure = error
       if (--awaited === 0) done(failure)
     })
-    this.sync(() => --awaited === 0 && done(failure))
+    this.sync(error => {
+      if (error !== null) this.syncFailed(error)
+      this.hasSyncFailed = error !== null
+      if (--awaited === 0) done(failure)
+    })
+  }
+
+  /** The system may have dropped the page, so the next sync needs another write. */
+  private syncFailed({ message }: FileError): void {
+    if (!this.hasSyncFailed) this.server.logger.warning(`Can't sync ${this.path}: ${message}. ${PROVES_LESS}`)
+    this.synced = null
+    this.syncedAt = Number.NEGATIVE_INFINITY
+    this.write()
   }
 
   /** Calls `done` in a turn, or at once if there is no file. */
@@ -240,19 +275,17 @@ export class SealFile {
 
   private report(error: FileError | null): void {
     if (error !== null && this.failure === null) {
-      this.server.logger.warning(
-        `Can't write ${this.path}: ${error.message}. The end of the append only file stays unverified.`,
-      )
+      this.server.logger.warning(`Can't write ${this.path}: ${error.message}. ${PROVES_LESS}`)
     }
     this.failure = error
   }
 
   private kept(): KeptFile[] {
-    const { file, path, writes } = this
+    const { file, page: bytes, path, writes } = this
     if (file === null || this.failure !== null || this.waiting !== null) return []
-    const bytes = this.print(this.last, this.last.durable)
-    // Each write repairs it.
-    const isCurrent = (): boolean => file === this.file && writes === this.writes
+    // Each write repairs wrong bytes, but not a sector that cannot be read.
+    const isCurrent = (fault = ''): boolean =>
+      file === this.file && (writes === this.writes || fault.startsWith(UNREADABLE))
     return [{ path, size: bytes.length, sum: crc32(bytes), isCurrent, mend: () => this.open(path, NOBODY) }]
   }
 }

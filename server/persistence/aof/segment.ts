@@ -1,8 +1,10 @@
 /** An incremental file as the writer sees it, and what precedes the log's bytes in it. */
 
+import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { CommandLog } from '../../log/command-log.ts'
-import type { LogPart } from '../../log/disk-backlog.ts'
+import type { LogPart } from '../../log/extents.ts'
+import { sumLine } from '../../log/frame.ts'
 import type { RunningSum } from '../files/running-sum.ts'
 import type { AppendFile } from './append-disk.ts'
 import { historyLine, offsetLine, originLine } from './place-line.ts'
@@ -47,7 +49,7 @@ export function headerOf(log: CommandLog, db: number): Uint8Array {
 
 /**
  * Writes the origin, offset and history of replicated data into a new file at once, since no command may
- * follow. Returns what was written.
+ * follow. Returns what was written, without its checksum.
  */
 export function writeFirstLines(
   { file, sums }: GrowingPart,
@@ -59,8 +61,9 @@ export function writeFirstLines(
   if (log.replicated)
     lines.push(offsetLine(log.end), historyLine(log.end, log.ancestry.proven(log.end), Math.max(0, db)))
   const bytes = Buffer.concat(lines)
-  if (bytes.length === 0 || !file.writeWholeNow(bytes)) return NOTHING
-  sums.add(bytes)
+  const summed = Buffer.concat([bytes, sumLine(crc32(bytes, sums.sum))])
+  if (bytes.length === 0 || !file.writeWholeNow(summed)) return NOTHING
+  sums.add(summed)
   return bytes
 }
 

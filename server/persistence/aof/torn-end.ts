@@ -7,6 +7,7 @@
  * decided: a length that is too large looks like a torn value that contains commands. It counts as damage if
  * commands begin in the middle of the value and continue to the end of the file.
  */
+import { CRC } from '../../log/frame.ts'
 import { PLACE } from './place-line.ts'
 
 export interface Damage {
@@ -26,6 +27,7 @@ const CR = 13
 const LF = 10
 const HASH = 35
 const STAR = 42
+const SELECT = '*2\r\n$6\r\nSELECT\r\n'
 const BYTE_ORDER_MARK = '\xef\xbb\xbf'
 /** The most bytes of a line with a count or a length. */
 const NUMBER_LINE_MAX = 13
@@ -55,17 +57,32 @@ export function damageOf(end: Buffer): Damage | null {
   return { what: 'a length that reaches past the end of the file, over the commands after it', remedy: null }
 }
 
+/**
+ * Whether the bytes of a frame that the file does not complete are only the beginning of our write. Another
+ * program may have gone on after the crash. It begins with a SELECT, and an earlier release whose log is
+ * replicated with an annotation.
+ */
+export function isTornFrame(bytes: Buffer, isReplicated: boolean): boolean {
+  for (let at = 0; ; ) {
+    const entry = readEntry(bytes, at)
+    if (entry.kind !== 'whole') return damageOf(bytes.subarray(at)) === null
+    if (bytes[at] === HASH || (!isReplicated && textAt(bytes, at, SELECT.length) === SELECT)) return false
+    at = entry.at
+  }
+}
+
 /** What a program for text has done to the entry that `bytes` begin with, or null. */
 export function editOf(bytes: Buffer): Damage | null {
   if (textAt(bytes, 0, BYTE_ORDER_MARK.length) === BYTE_ORDER_MARK) return MARKED
   return readEntry(bytes, 0).kind === 'bare-lf' ? CHANGED_LINE_ENDS : null
 }
 
-/** Whether a complete command, or the line of an orderly close, follows a line end, and then only entries. */
+/** Whether a complete command, a checksum or an orderly close follows a line end, and then only entries. */
 function endsInEntries(bytes: Buffer): boolean {
   for (let at = bytes.indexOf('\r\n'); at >= 0; at = bytes.indexOf('\r\n', at)) {
     at += 2
-    if (bytes[at] !== STAR && (bytes[at] !== HASH || textAt(bytes, at, PLACE.length) !== PLACE)) continue
+    const isOurLine = bytes[at] === HASH && [CRC, PLACE].some(name => textAt(bytes, at, name.length) === name)
+    if (bytes[at] !== STAR && !isOurLine) continue
     const first = readEntry(bytes, at)
     const rest = first.kind === 'whole' ? readEntries(bytes, first.at) : first
     if (first.kind === 'whole' && rest.kind === 'torn') return true

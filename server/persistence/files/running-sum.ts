@@ -1,9 +1,9 @@
 /**
- * The CRC32 of a file that grows, as it is written or loaded. It remembers the sum at the end of each block,
+ * The CRC32 of a file that grows, as it is written or loaded. It remembers the sum about every 64 KiB,
  * so that any range can be verified when it is read back.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
-import { crc32 } from '../../../shared/bytes/crc32.ts'
+import { crc32Within } from '../../../shared/bytes/crc32.ts'
 import type { Summed } from '../../engine/damage.ts'
 
 const BLOCK = 64 * 1024
@@ -17,16 +17,17 @@ export class RunningSum implements Summed {
   durable: Summed = NO_BYTES
   /** How often the file was shortened. */
   cuts = 0
-  private readonly blocks = [0]
+  private readonly known = [NO_BYTES]
 
-  add(bytes: Uint8Array): void {
-    for (let from = 0; from < bytes.length; ) {
-      const n = Math.min(bytes.length - from, BLOCK - (this.size % BLOCK))
-      this.sum = crc32(n === bytes.length ? bytes : bytes.subarray(from, from + n), this.sum)
-      this.size += n
-      from += n
-      if (this.size % BLOCK === 0) this.blocks.push(this.sum)
-    }
+  add(bytes: Uint8Array, from = 0, to: number = bytes.length): void {
+    this.extend(to - from, crc32Within(bytes, from, to, this.sum))
+  }
+
+  /** The file has grown by that many bytes, and has this sum now. */
+  extend(bytes: number, sum: number): void {
+    this.size += bytes
+    this.sum = sum
+    if (this.size - this.known.at(-1)!.size >= BLOCK) this.known.push({ size: this.size, sum })
   }
 
   cutTo({ size, sum }: Summed): void {
@@ -34,19 +35,21 @@ export class RunningSum implements Summed {
     this.size = size
     this.sum = sum
     this.cuts++
-    this.blocks.length = 1 + Math.floor(size / BLOCK)
+    this.known.length = this.countUpTo(size)
     if (this.durable.size > size) this.durable = { size, sum }
   }
 
   /** The nearest place with a known sum that is not after that position. */
   before(position: number): Summed {
-    const block = Math.floor(position / BLOCK)
-    return { size: block * BLOCK, sum: this.blocks[block]! }
+    return this.known[this.countUpTo(position) - 1]!
   }
 
   /** The nearest that is not before it. */
   after(position: number): Summed {
-    const end = Math.ceil(position / BLOCK) * BLOCK
-    return end < this.size ? this.before(end) : { size: this.size, sum: this.sum }
+    return this.known[this.countUpTo(position - 1)] ?? { size: this.size, sum: this.sum }
+  }
+
+  private countUpTo(position: number): number {
+    return 1 + this.known.findLastIndex(({ size }) => size <= position)
   }
 }

@@ -14,6 +14,8 @@ class Scene extends NodeGroup {
     this.say('BGREWRITEAOF')
     this.world.run(300)
     this.say('SET', 'balance', 'EUR-1000')
+// Until the seal has it.
+this.world.run(100)
   }
 
   say(...words: string[]) {
@@ -67,7 +69,7 @@ describe('at the start', () => {
     it.a.kill()
     it.a.disk.root.names.delete(SEAL)
     it.edit(INCR, forged)
-    expect(it.refusal()).toMatch(/the bytes 0 to 80\d{3} do not match.*--accept-edits/s)
+    expect(it.refusal()).toMatch(/the bytes 0 to 85 do not match.*--accept-edits/s)
   })
 
   test.each([
@@ -90,7 +92,7 @@ describe('at the start', () => {
   test.each(['yes', 'no'])('a lost end is reported, with aof-load-truncated %s', allowed => {
     const it = new Scene(`aof-load-truncated ${allowed}`)
     it.edit(INCR, text => text.slice(0, text.lastIndexOf('*3')))
-    expect(it.start()).toMatch(/Damage found in .*: it ends at byte 23, but had 63 bytes/)
+    expect(it.start()).toMatch(/Damage found in .*: it ends at byte 30, but had 85 bytes/)
     expect(it.a.isReady).toBe(allowed === 'yes')
   })
 

@@ -4,6 +4,7 @@
  */
 import { describe, expect, test } from 'vitest'
 import { SeededRandom } from '../../../simulation/world/random.ts'
+import { unframed } from '../../../support/frames.ts'
 import { AofRoom, DIRECTORY, loaded, originOn } from './aof-room.ts'
 import { ModelDisk } from './model-disk.ts'
 
@@ -130,7 +131,7 @@ describe('a disk that fails', () => {
 
   test('full: writes are refused, a short one is cut off, and it goes on when there is room', () => {
     for (const fsync of ['everysec', 'always']) {
-      for (let room = 0; room < 40; room++) {
+      for (let room = 0; room < 60; room++) {
         const it = AofRoom.started(undefined, { appendfsync: fsync })
         it.say('SET', 'before', 1)
         it.settle()
@@ -139,7 +140,7 @@ describe('a disk that fails', () => {
         it.say('SET', 'a', 1)
         it.settle()
         const short = it.aof.writeError !== null
-        expect(short).toBe(room < 27)
+        expect(short).toBe(room < 49)
         if (!short) continue
         it.say('SET', 'b', 1)
         // Clients that wait for the disk continue to wait.
@@ -351,7 +352,7 @@ describe('times', () => {
         lines++
       }
       // The checksum of an image may contain any byte.
-      if (!name.endsWith('.rdb')) expect(text.replaceAll(/#TS:\d{10}\r\n/g, '')).not.toMatch(/#(?!CRC:)/)
+      if (!name.endsWith('.rdb')) expect(text.replaceAll(/#TS:\d{10}\r\n/g, '')).not.toMatch(/#(?!CRC:|W:)/)
     }
     return lines
   }
@@ -402,14 +403,14 @@ describe('times', () => {
     it.say('SET', 'b', 1)
     it.settle()
     expect(text('1.base.aof')).toBe('#TS:1700000000\r\n#CRC:7134c5bc\r\n')
-    expect(text('1.incr.aof')).toMatch(/^#TS:1700000000\r\n\*2\r\n\$6\r\nSELECT[^#]*a[^#]*b[^#]*$/s)
+    expect(unframed(text('1.incr.aof'))).toMatch(/^#TS:1700000000\r\n\*2\r\n\$6\r\nSELECT[^#]*a[^#]*b[^#]*$/s)
     it.pass(1000)
     it.aof.rewriter.ask(false)
     it.settle()
     it.say('SET', 'c', 1)
     it.settle()
     expect(text('2.base.aof')).toMatch(/^#TS:1700000001\r\n\*2\r\n\$6\r\nSELECT[^#]*#CRC:\w{8}\r\n$/)
-    expect(text('2.incr.aof')).toMatch(/^#TS:1700000001\r\n\*2\r\n\$6\r\nSELECT[^#]*c[^#]*$/s)
+    expect(unframed(text('2.incr.aof'))).toMatch(/^#TS:1700000001\r\n\*2\r\n\$6\r\nSELECT[^#]*c[^#]*$/s)
     it.room.server.store.set([
       ['aof-timestamp-enabled', 'no'],
       ['aof-use-rdb-preamble', 'yes'],
