@@ -21,6 +21,7 @@ import { Core, step } from './core/step.ts'
 import { DisplacedData } from './displaced-data.ts'
 import { factsOf } from './facts.ts'
 import { Founding } from './founding.ts'
+import { LostWrites } from './lost-writes.ts'
 import { MemberLinks } from './member-links.ts'
 import { type Heartbeat, type Receipt, type Request, readReceipt, readReport } from './messages.ts'
 import { Remedy } from './remedy.ts'
@@ -68,6 +69,7 @@ export class Quorum {
   private readonly world: QuorumWorld
   readonly stream: QuorumStream
   private readonly retention: Retention
+  private readonly lostWrites: LostWrites
   private readonly remedy: Remedy
   /** Events that actions have caused. */
   private readonly events: Event[] = []
@@ -95,6 +97,7 @@ export class Quorum {
     this.protocol = new Core(factsOf(replication, this.links, this.founding), first)
     this.stream = new QuorumStream(replication, this.protocol, this)
     this.displaced = new DisplacedData(server, world.files)
+    this.lostWrites = new LostWrites(server, world.seal)
     this.remedy = new Remedy({ server, now })
     this.admission = new QuorumAdmission(replication, {
       now,
@@ -204,6 +207,7 @@ export class Quorum {
     const isWhole = server.divergence.command === null && server.skippedKeys === 0
     this.started = true
     this.handle({ type: 'started', bootId: this.world.bootId, isSnapshot, isWhole })
+    this.lostWrites.review(this.protocol.ctx.state, replication.history.id)
     if (!replication.isReplica() && !server.damage.withholdsData)
       this.displaced.startedAsPrimary(server.keyspace.keys(), isSnapshot)
     if (this.state === 'forming') this.founding.beginCount()
@@ -279,6 +283,7 @@ export class Quorum {
       if (this.leader !== null) slowWork.announce(confirmation.commit.graceMs)
       if (this.state === 'isolated' && this.now() < this.protocol.busyUntil) slowWork.goesOn()
       if (this.enforced || this.isJoining) this.admission.tick(ms)
+      this.lostWrites.review(this.protocol.ctx.state, this.replication.history.id)
       this.remedy.tick(this, ms)
       if (this.state !== 'off') this.act()
       this.keepTicking()

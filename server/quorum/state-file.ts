@@ -22,6 +22,7 @@ import { type Done, FileError, type Files, type OpenFile } from '../../shared/po
 import { EVIDENCE, type KeptFile, type Summed } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
 import { count, flag, id, oneOf, optional, orNull, parsed, record, word } from '../peers/schema.ts'
+import type { KnownCommit } from '../persistence/aof/seal.ts'
 import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import { NO_BYTES } from '../persistence/files/running-sum.ts'
 import { Level, type MemberState } from './core/member-state.ts'
@@ -55,6 +56,8 @@ export interface Witness {
   readonly exists: boolean
   readonly saves: number
   noteSaves(saves: number): void
+  readonly commit: KnownCommit | undefined
+  noteCommit(commit: KnownCommit): void
 }
 
 export class StateFile {

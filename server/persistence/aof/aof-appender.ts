@@ -69,7 +69,7 @@ export class AofAppender {
         cursor.advance()
         done()
       }
-      if (seal.isWitness) this.afterSeal(accept)
+      if (seal.mustFollow) this.afterSeal(accept)
       else accept()
     })
   }

@@ -15,7 +15,7 @@ import { RunningSum } from '../files/running-sum.ts'
 import type { AppendFile } from './append-disk.ts'
 import { type Manifest, partsOf } from './manifest.ts'
 import type { AofDirectory } from './manifest-file.ts'
-import { readSeal, type Seal, type SealText, sealPath, sealPrinter } from './seal.ts'
+import { type KnownCommit, readSeal, type Seal, type SealText, sealPath, sealPrinter } from './seal.ts'
 
 /** Less than the time between two syncs of `appendfsync everysec`. */
 const SYNC_MS = 500
@@ -70,7 +70,8 @@ export class SealFile {
     this.turns = turns
     this.files = files
     this.bootId = bootId
-    this.text = { bootId, replicated: false, saves: 0, whole: [], last: null }
+    // What changes often comes first, within the first sector.
+    this.text = { commit: undefined, bootId, replicated: false, saves: 0, whole: [], last: null }
     this.print = sealPrinter(this.text)
     server.damage.keepers.push(() => this.kept())
   }
@@ -85,7 +86,7 @@ export class SealFile {
     this.found = found
     if (found === null || typeof found === 'string') return
     this.exists = true
-    this.change({ saves: found.saves, replicated: found.replicated })
+    this.change({ commit: found.commit, saves: found.saves, replicated: found.replicated })
   }
 
   /** See `SealText`. */
@@ -93,14 +94,24 @@ export class SealFile {
     return this.text.saves
   }
 
-  /** Whether a sync set may count on this server to notice the loss of any write that it has confirmed. */
-  get isWitness(): boolean {
-    return this.text.saves > 0
+  get commit(): KnownCommit | undefined {
+    return this.text.commit
+  }
+
+  /** It goes with the next write. */
+  noteCommit(commit: KnownCommit): void {
+    this.change({ commit })
+    this.reach = -1
+  }
+
+  /** Whether the next confirmation must wait for it. A sync set counts on us to notice any lost write. */
+  get mustFollow(): boolean {
+    return this.text.saves > 0 || this.lacksCopies
   }
 
   /** The last part has grown, by a caller that has just blocked on the same disk. */
   follow(): void {
-    if (this.isWitness) this.writeNow()
+    if (this.mustFollow) this.writeNow()
   }
 
   noteSaves(saves: number): void {
@@ -172,7 +183,11 @@ export class SealFile {
   }
 
   private get isStale(): boolean {
-    return this.reach !== this.last.size || (!this.text.replicated && this.isReplicated)
+    return this.reach !== this.last.size || this.lacksCopies
+  }
+
+  private get lacksCopies(): boolean {
+    return !this.text.replicated && this.isReplicated
   }
 
   private get isReplicated(): boolean {

@@ -2,7 +2,7 @@
  * The seal of an append only file: a small file beside its directory, which says how long its parts are and
  * what their checksums. A sum within a part cannot show that its end is missing, or that it is an old copy.
  *
- * It is one page, overwritten in place. With up to six parts only its first sector changes, which a loss of
+ * It is one page, overwritten in place. With up to five parts only its first sector changes, which a loss of
  * power does not tear. All numbers are little-endian:
  *
  *    0  CRC32 of the text and then of the next 24 bytes
@@ -24,7 +24,12 @@ import { type Manifest, partsOf } from './manifest.ts'
 const SEAL_BYTES = 4096
 const TEXT_AT = 28
 
+/** An offset that a sync set has committed. Of the IDs it has only the beginnings. */
+export type KnownCommit = readonly [set: string, epoch: number, replid: string, offset: number]
+
 export interface SealText {
+  /** See `quorum/lost-writes.ts`. */
+  readonly commit?: KnownCommit | undefined
   /** What is only written outlasts the process, but not this boot of the system. */
   readonly bootId: string
   /** Whether other servers had the data too. */

@@ -1,4 +1,5 @@
 /* What the rollback of a member's directory may cost: writes that only one other has, if one has been away. */
+import { LOSS } from '../checkers/alarms.ts'
 import { listAt } from '../checkers/data.ts'
 import type { AcceptedLoss } from '../checkers/lists.ts'
 import type { Machine } from '../world/machine.ts'
@@ -32,8 +33,10 @@ export class Rollback {
     this.common = common
   }
 
+  /** A silent one is not accepted. */
   loss(kept: readonly string[]): AcceptedLoss | null {
-    if (!this.wasOneAway) return null
+    const tells = (line: string): boolean => line.includes(LOSS) || line.includes('known to be committed')
+    if (!this.wasOneAway || !this.group.world.trace.some(tells)) return null
     const sent = new Set(this.group.operations.flatMap(each => (each.kind === 'append' ? each.element : [])))
     const elements = sent.difference(this.safe).difference(new Set(kept))
     return { from: this.at!, until: this.group.world.time.now, elements }

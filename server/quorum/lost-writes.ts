@@ -1,0 +1,60 @@
+/**
+ * Tells when a leader goes on without writes that this member has. That is usual for uncommitted ones. For
+ * committed ones, a voter's whole directory must have gone back in time, which nobody could see while this
+ * member was away.
+ */
+import type { Server } from '../engine/server.ts'
+import type { KnownCommit } from '../persistence/aof/seal.ts'
+import type { MemberState } from './core/member-state.ts'
+import { milestonesOf } from './core/milestones.ts'
+import type { Witness } from './state-file.ts'
+import { isRatified } from './sync-set.ts'
+
+/** The seal has little room. */
+const ID_CHARS = 8
+
+export class LostWrites {
+  /** The end of our log in the stream of the known commit offset. */
+  private end = -1
+  private readonly server: Server
+  private readonly seal: Witness
+
+  constructor(server: Server, seal: Witness) {
+    this.server = server
+    this.seal = seal
+  }
+
+  /** At the start, and a few times a second. `stream` is the replication ID of our log. */
+  review(state: MemberState, stream: string): void {
+    const { confirmation, replicationLog } = this.server
+    const { dataEpoch, intact, replid, set } = state
+    if (set === null || !isRatified(set)) return
+    const setId = set.id.slice(0, ID_CHARS)
+    const known = this.seal.commit?.[0] === setId ? this.seal.commit : undefined
+    // Only an epoch that our data has reached is certain to last.
+    if (!intact || (this.end >= 0 && stream !== replid)) return
+    const isSame = known?.[1] === dataEpoch && replid.startsWith(known[2])
+    if (known !== undefined && !isSame) this.compare(known, state)
+    const offset = Math.max(confirmation.commit.offset, isSame ? known[3] : -1)
+    if (!isSame || offset > known[3])
+      this.seal.noteCommit([setId, dataEpoch, replid.slice(0, ID_CHARS), offset])
+    this.end = replicationLog.committed
+  }
+
+  private compare([, epoch, stream, commit]: KnownCommit, state: MemberState): void {
+    const { damage, logger } = this.server
+    const ours = { epoch: state.dataEpoch, offset: state.dataOffset, replid: state.replid }
+    const next = [...milestonesOf(state), ours].find(
+      each => each.epoch >= epoch && each.replid?.startsWith(stream) === false,
+    )
+    if (next === undefined || next.offset >= Math.max(commit, this.end)) return
+    const what = `Quorum: epoch ${next.epoch} has gone on from offset ${next.offset}, without the writes`
+    if (next.offset >= commit)
+      return logger.warning(`${what} up to ${this.end} that this server had. None was known to be committed.`)
+    damage.count++
+    logger.warning(
+      `${what} up to ${commit}. Confirmed writes are lost: the directory of another member must have ` +
+        'returned to an older state.',
+    )
+  }
+}
