@@ -75,7 +75,7 @@ export class Persistence {
       file: parts.file,
       snapshots: parts.snapshots,
       place: () => parts.place(),
-      begins: () => (aof.state === 'on' ? () => {} : aof.files.outdate()),
+      begins: () => aof.saveBegins(),
       wake: () => parts.wake(),
       ended: () => parts.changed(),
     })

@@ -51,11 +51,18 @@ export function onPurpose({ files, persistence }: LoadContext): string {
   return `If you have changed it on purpose, run: holdfast check-aof --accept-edits ${manifest}`
 }
 
-/** @throws Fatal on a server alone */
-export function reportDamage(context: LoadContext, { lastWords, message, path }: Damaged): void {
+/**
+ * `mayHaveCopies`: as with a damaged seal, nothing says that the server was alone.
+ * @throws Fatal on a server alone
+ */
+export function reportDamage(
+  context: LoadContext,
+  { lastWords, message, path }: Damaged,
+  mayHaveCopies = false,
+): void {
   const { damage, logger } = context.server
-  // A damaged seal cannot say that the server was alone.
-  const mends = hasOtherCopies(context) || typeof context.persistence.aof.files.seal.found === 'string'
+  const mends =
+    mayHaveCopies || hasOtherCopies(context) || typeof context.persistence.aof.files.seal.found === 'string'
   const next = mends
     ? 'This server serves no data until another has sent it a full copy. Leave its files as they are.'
     : 'This server knows of no other copy.'

@@ -36,6 +36,8 @@ import { Damaged } from './damaged-start.ts'
 import { removeKilledRewrites, removeKilledSaves } from './leftovers.ts'
 import { Fatal } from './load-context.ts'
 
+const BEGINNING = 1024 * 1024
+
 export class FindAof {
   private readonly parts: AofFiles
   private readonly files: Files
@@ -75,6 +77,17 @@ export class FindAof {
   /** A manifest of the parts that are there. */
   reconstruct(): Manifest {
     return manifestOf(partsAmong(this.names(), this.directory.stem))
+  }
+
+  /** Whether the beginning of an incremental file shows that its log was replicated. */
+  namesHistory(): boolean {
+    return this.reconstruct().incremental.some(part => {
+      const file = orNull(() => this.files.openNow(this.pathOf(part), 'read'))
+      const bytes = Buffer.alloc(BEGINNING)
+      orNull(() => file?.readNow(bytes, 0))
+      file?.closeNow()
+      return /^#(HISTORY|OFFSET):\d/m.test(latin1(bytes))
+    })
   }
 
   /** The manifest; null if it is missing or cannot be read, which is reported later. */

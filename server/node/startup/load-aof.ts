@@ -174,7 +174,7 @@ export class AofLoad {
     if (kept instanceof FileError) throw new Fatal(kept.message)
     if (why === 'uncommitted') {
       return logger.warning(
-        `Quorum: the last ${bytes} bytes of ${name} were never committed, and the leader goes on ` +
+        `Quorum: the last ${bytes} bytes of ${name} are not known to be committed, and the leader goes on ` +
           `without them. They are not loaded, and kept in ${kept}`,
       )
     }
@@ -232,7 +232,7 @@ export class AofLoad {
   private *withhold(damaged: Damaged): Task {
     const { aof, context, finder, manifestPath } = this
     const { files, server } = context
-    reportDamage(context, damaged)
+    reportDamage(context, damaged, this.seal === null && finder.namesHistory())
     const isManifest = damaged.path === manifestPath
     const manifest = isManifest ? finder.reconstruct() : this.manifest
     const text = isManifest ? orNull(() => files.readNow(manifestPath)) : null

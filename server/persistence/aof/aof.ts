@@ -42,6 +42,8 @@ export class Aof implements LogFile, Rewritten {
   private repairing = false
   /** The offset that damaged files reach. */
   private withheldAt = 0
+  /** The files were complete until the data was replaced, and have no new base yet. */
+  private hasFormerData = false
   private onStarted: ((error: string | null) => void) | null
 
   constructor(server: Server, parts: AofParts) {
@@ -212,6 +214,15 @@ export class Aof implements LogFile, Rewritten {
     this.rewriter.scheduled = true
   }
 
+  /**
+   * See `AofFiles.outdate`. After a full sync a member confirms nothing until it has a new base. So its former
+   * files let it vote after a crash, which the saved data would not.
+   */
+  saveBegins(): () => void {
+    const stands = this.state === 'on' || (this.hasFormerData && this.server.confirmation.commit.isEnforced)
+    return stands ? () => {} : this.files.outdate()
+  }
+
   /** Prepares CONFIG SET appendonly. */
   private prepareSwitch(): Prepared | Objection {
     const on = this.server.store.bool('appendonly')
@@ -239,6 +250,7 @@ export class Aof implements LogFile, Rewritten {
     this.rewriter.abort()
     this.rewriter.dropPayload()
     this.files.dropPrepared()
+    this.hasFormerData = false
     this.files.repair.settle(EMPTY_MANIFEST)
     this.state = 'off'
     this.rewriter.scheduled = false
@@ -271,6 +283,7 @@ export class Aof implements LogFile, Rewritten {
     this.retiring.clear()
     this.files.repair.keepsAll &&= this.awaitsData || this.server.replicationLog.end < this.withheldAt
     if (this.state === 'off') return
+    this.hasFormerData ||= this.state === 'on'
     const { writer } = this
     this.rewriter.abort()
     this.letGoOf(writer)
@@ -379,6 +392,7 @@ export class Aof implements LogFile, Rewritten {
   private succeeded(bytes: number): void {
     const { writer } = this
     this.repairing = false
+    this.hasFormerData = false
     this.settled = bytes
     // A file that the writer is about to leave no longer counts as a part.
     if (writer !== null) this.settled -= writer.sizeBefore + (writer.turning ? writer.size : 0)

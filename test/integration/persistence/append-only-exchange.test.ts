@@ -37,6 +37,27 @@ test.each(['yes', 'no'])('what it wrote is loaded, with aof-use-rdb-preamble %s'
   expect(await digest(ours)).toBe(whole)
 })
 
+test.each([0, 15, 500])('Redis goes on with our file less %i bytes, and we with that', async lost => {
+  const ours = await startHoldfast({ directory, args: ON })
+  const client = await ours.connect()
+  await client.pipeline([
+    ['SET', 'a', 1],
+    ['SET', 'b', 'x'.repeat(1000)],
+  ])
+  client.close()
+  await ours.kill9()
+  const file = part('appendonly.aof.1.incr.aof')
+  const bytes = readFileSync(file)
+  // As after a loss of power, the seal does not know the torn write.
+  if (lost > 0) rmSync(join(directory, 'appendonlydir.seal'))
+  writeFileSync(file, bytes.subarray(0, bytes.length - lost))
+  const theirs = await startRedis({ directory, args: ON })
+  await ask(theirs, 'SET', 'c', 1)
+  const whole = await digest(theirs)
+  await theirs.kill9()
+  expect(await digest(await startHoldfast({ directory, args: ON }))).toBe(whole)
+})
+
 /** Waits for the next second and returns it. */
 async function nextSecond(): Promise<number> {
   const now = Math.floor(Date.now() / 1000)

@@ -246,6 +246,7 @@ describe('damaged files', () => {
     writeFileSync(part(incremental), '')
     const base = part('appendonly.aof.1.base.rdb')
     const image = readFileSync(base)
+    rmSync(part('../appendonlydir.seal'))
     writeFileSync(base, Buffer.alloc(image.length))
     await expect(startHoldfast({ directory, args: ON })).rejects.toThrow('a base without any complete data')
     writeFileSync(base, image)

@@ -120,7 +120,7 @@ test.each([
   const write = async () => ask(await agreedPrimary(appliance), 'SET key:0 2', 'DBSIZE').catch(() => null)
   expect(await until('a write is confirmed', write, Boolean)).toBe(1000)
   await expectEqual(appliance, await agreedPrimary(appliance))
-  expect(a.output).not.toContain('never committed')
+  expect(a.output).not.toContain('known to be committed')
 })
 
 test('a server that is killed each time before its file has doubled still rewrites it', async () => {

@@ -11,12 +11,17 @@ const seeds = {
   'a primary with a damaged seal serves no unverified file': 2001681,
   'replicas that never followed a damaged primary have it replaced': 2001038,
   'an election waits for the member that has the last write before a loss of power': 2001730,
+  'a write that the seal lacks after a loss of power is verified': 2011227,
+  'so is one behind an old seal': 2011740,
+  'the scrub finds an unreadable seal although that is being written': 2011351,
 }
 
 const inCluster = {
-  'a replica continues only if its primary has compared all of an unverified end': 2011610,
-  'and answers no reads until then': 2011083,
+  'a replica does not continue from a wrong bit after its seal': 2011610,
+  'and answers no reads with it': 2011083,
   'the scrub finds a manifest that was damaged during the load': 2011167,
+  'a primary passes on no wrong bit that its seal did not cover': 2010637,
+  'a save right after a full sync does not cost a member its vote': 2010902,
 }
 
 vi.stubEnv('DAMAGE', 'one')

@@ -1,5 +1,6 @@
 /* A server alone with damaged files. The simulation's damage modes try servers that have other copies. */
 import { describe, expect, test } from 'vitest'
+import { VirtualMedium } from '../../simulation/world/medium.ts'
 import { NodeGroup } from './group.ts'
 
 const [BASE, INCR, MANIFEST] = ['2.base.rdb', '2.incr.aof', 'manifest'].map(
@@ -14,8 +15,8 @@ class Scene extends NodeGroup {
     this.say('BGREWRITEAOF')
     this.world.run(300)
     this.say('SET', 'balance', 'EUR-1000')
-// Until the seal has it.
-this.world.run(100)
+    // Until the seal has it.
+    this.world.run(100)
   }
 
   say(...words: string[]) {
@@ -69,7 +70,7 @@ describe('at the start', () => {
     it.a.kill()
     it.a.disk.root.names.delete(SEAL)
     it.edit(INCR, forged)
-    expect(it.refusal()).toMatch(/the bytes 0 to 85 do not match.*--accept-edits/s)
+    expect(it.refusal()).toMatch(/the bytes 38 to 100 do not match.*--accept-edits/s)
   })
 
   test.each([
@@ -92,7 +93,7 @@ describe('at the start', () => {
   test.each(['yes', 'no'])('a lost end is reported, with aof-load-truncated %s', allowed => {
     const it = new Scene(`aof-load-truncated ${allowed}`)
     it.edit(INCR, text => text.slice(0, text.lastIndexOf('*3')))
-    expect(it.start()).toMatch(/Damage found in .*: it ends at byte 30, but had 85 bytes/)
+    expect(it.start()).toMatch(/Damage found in .*: it ends at byte 45, but had 100 bytes/)
     expect(it.a.isReady).toBe(allowed === 'yes')
   })
 
@@ -130,7 +131,87 @@ describe('at the start', () => {
   })
 })
 
+describe('after the end that the seal knows', () => {
+  const SELECT = '*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n'
+  const SET = '*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\nlater\r\n'
+
+  /** One more write, of that many bytes. Returns a function that starts with a changed version of it. */
+  function unsealed(it: Scene, bytes = 0) {
+    const [seal, { length }] = [it.a.disk.text(SEAL), it.a.disk.text(INCR)]
+    it.say('MSET', 'balance', 'CHF-1000', 'filler', 'x'.repeat(bytes))
+    const whole = it.a.disk.text(INCR)
+    return (change: (write: string) => string) => {
+      it.a.kill()
+      it.edit(SEAL, () => seal)
+      it.edit(INCR, () => whole.slice(0, length) + change(whole.slice(length)))
+      return it.start()
+    }
+  }
+
+  test.each([0, 100_000, 700_000])('a write of %i bytes counts only with its checksum', bytes => {
+    const it = new Scene()
+    const startWith = unsealed(it, bytes)
+    expect(startWith(forged)).toContain('Damage found')
+    for (const [lost, zeros] of [
+      [1, 0],
+      [15, 0],
+      [15, 15],
+      [20, 900_000],
+    ] as const) {
+      expect(startWith(write => forged(write).slice(0, -lost) + '\0'.repeat(zeros))).toContain('cut off')
+      expect(it.say('GET', 'balance')).toBe('$8\r\nEUR-1000')
+      expect(it.start()).not.toMatch(/Damage|cut off/)
+    }
+    startWith(write => write)
+    expect(it.say('GET', 'balance')).toBe('$8\r\nCHF-1000')
+  })
+
+  test.each([
+    ['#W:', '#W:9'],
+    ['$0', '$90'],
+  ])('%s changed to %s is no torn end', (right, wrong) => {
+    expect(unsealed(new Scene())(write => write.replace(right, wrong))).toContain('Damage found')
+  })
+
+  test.each([0, 1000, 700_000])('another program may go on after a torn write of %i bytes', bytes => {
+    for (const first of [SELECT, '#OFFSET:7\r\n']) {
+      const it = new Scene()
+      unsealed(it, bytes)(write => write.slice(0, write.indexOf('*')) + first + SET)
+      it.say('SET', 'ours', 'again')
+      expect(it.start()).not.toMatch(/Damage|cut off/)
+      expect(it.say('EXISTS', 'k', 'ours')).toBe(':2')
+    }
+  })
+
+  test('a primary that has lost its seal still waits for its replica', () => {
+    const it = new Scene()
+    it.replica('b')
+    it.say('SET', 'k', 'v')
+    it.a.kill()
+    it.a.disk.root.names.delete(SEAL)
+    it.edit(BASE, forged)
+    expect(it.start()).toContain('until another has sent it a full copy')
+  })
+})
+
+test('a failed sync of the seal is reported once', () => {
+  const it = new Scene()
+  it.a.disk.failsSyncs = true
+  it.world.run(4000)
+  expect(it.a.log.filter(line => line.includes(`Can't sync /${SEAL}`))).toHaveLength(1)
+})
+
 describe('the scrub', () => {
+  test('finds an unreadable seal while that is written again and again', () => {
+    const it = new Scene('scrub-interval 1')
+    new VirtualMedium(it.a.disk).spoil(SEAL, 0, 512)
+    for (let i = 0; i < 30_000; i++) {
+      it.a.node.persistence.aof.files.seal.writeNow()
+      it.world.run(0.05)
+    }
+    expect(it.a.node.server.damage.count).toBe(1)
+  })
+
   test.each([BASE, INCR, MANIFEST, SEAL, 'dump.rdb'])('repairs %s from memory', path => {
     const it = new Scene('scrub-interval 1')
     it.say('SAVE')
