@@ -24,15 +24,15 @@ export class LostWrites {
     this.seal = seal
   }
 
-  /** At the start, and a few times a second. `stream` is the replication ID of our log. */
-  review(state: MemberState, stream: string): void {
+  /** At the start, and then a few times a second with the replication ID of our log. */
+  review(state: MemberState, stream: string = state.replid): void {
     const { confirmation, replicationLog } = this.server
     const { dataEpoch, intact, replid, set } = state
     if (set === null || !isRatified(set)) return
     const setId = set.id.slice(0, ID_CHARS)
     const known = this.seal.commit?.[0] === setId ? this.seal.commit : undefined
     // Only an epoch that our data has reached is certain to last.
-    if (!intact || (this.end >= 0 && stream !== replid)) return
+    if (!intact || stream !== replid) return
     const isSame = known?.[1] === dataEpoch && replid.startsWith(known[2])
     if (known !== undefined && !isSame) this.compare(known, state)
     const offset = Math.max(confirmation.commit.offset, isSame ? known[3] : -1)

@@ -207,7 +207,7 @@ export class Quorum {
     const isWhole = server.divergence.command === null && server.skippedKeys === 0
     this.started = true
     this.handle({ type: 'started', bootId: this.world.bootId, isSnapshot, isWhole })
-    this.lostWrites.review(this.protocol.ctx.state, replication.history.id)
+    this.lostWrites.review(this.protocol.ctx.state)
     if (!replication.isReplica() && !server.damage.withholdsData)
       this.displaced.startedAsPrimary(server.keyspace.keys(), isSnapshot)
     if (this.state === 'forming') this.founding.beginCount()

@@ -203,7 +203,13 @@ export class DamageRun {
       const says = (text: string): boolean => server.log.some(line => line.includes(text))
       if (hit(/^nodes\.conf /) && hit(/^nodes\.conf\.twin /) && says('nodes.conf.twin')) return 'both twins'
       const isAsync = this.plan.damage.mode === 'no'
-      if (isAsync && hit(/\.seal .*(gone|zeros|older)/) && says('knows of no other copy')) return 'no seal'
+      if (
+        isAsync &&
+        hit(/\.incr\.aof /) &&
+        hit(/\.seal .*(gone|zeros|older)/) &&
+        says('knows of no other copy')
+      )
+        return 'no seal'
     }
     return null
   }

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { CRC, SUM_BYTES } from '../../../server/log/frame.ts'
 import { sealPrinter } from '../../../server/persistence/aof/seal.ts'
 import { NO_BYTES } from '../../../server/persistence/files/running-sum.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
@@ -40,7 +41,7 @@ function fallBack(server: Machine, write: number, end = 'losePower'): void {
   const last = `key${write}\r\n$1\r\nv\r\n`
   const text = server.disk.text(path)
   expect(text).toContain(last)
-  server.disk.install(`/${path}`, text.slice(0, text.indexOf(last) + last.length))
+  server.disk.install(`/${path}`, text.slice(0, text.indexOf(CRC, text.indexOf(last)) + SUM_BYTES))
 }
 
 function expectChosen(it: Trio, best: Machine, keys: number): void {

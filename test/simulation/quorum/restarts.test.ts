@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { encodeRequest } from '../../../shared/resp/request.ts'
+import { unframed } from '../../support/frames.ts'
 import type { Machine } from '../world/machine.ts'
 import { statusOf } from './status.ts'
 import { Trio } from './trio.ts'
@@ -238,7 +239,7 @@ describe('an uncommitted tail', () => {
     it.leaveTail()
     a.boot()
     expect(it.settle(b)).toBe(0)
-    expect(it.files(a, /\.cut-/).map(({ text }) => text)).toEqual([
+    expect(it.files(a, /\.cut-/).map(({ text }) => unframed(text))).toEqual([
       command('SELECT 0') + command('SET uncommitted 1'),
     ])
     expect(it.count('may have lost writes that')).toBe(0)

@@ -426,7 +426,7 @@ describe('times', () => {
     ])
     it.say('SET', 'e', 1)
     it.settle()
-    expect(text('3.incr.aof')).not.toContain('#')
+    expect(text('3.incr.aof')).not.toContain('#TS')
   })
 
   test('a rewrite makes the base that was set when it was asked for', () => {
