@@ -215,8 +215,8 @@ export class Aof implements LogFile, Rewritten {
   }
 
   /**
-   * See `AofFiles.outdate`. After a full sync a member confirms nothing until it has a new base. So its former
-   * files let it vote after a crash, which the saved data would not.
+   * See `AofFiles.outdate`. After a full sync a member confirms nothing until it has a new base. So its
+   * former files let it vote after a crash, which the saved data would not.
    */
   saveBegins(): () => void {
     const stands = this.state === 'on' || (this.hasFormerData && this.server.confirmation.commit.isEnforced)

@@ -42,7 +42,7 @@ keepFinds([
     'sentinels do not wait for a provisional set whose founder is gone',
     'abandoning the provisional sync set',
     {
-      seed: 1085073,
+      seed: 1085116,
       setup: {
         servers: 3,
         sentinels: 3,

@@ -2,9 +2,10 @@
 
 import { expect, test } from 'vitest'
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
-import { CRC, SUM_BYTES } from '../../../server/log/frame.ts'
+import { sumLine } from '../../../server/log/frame.ts'
 import { sealPrinter } from '../../../server/persistence/aof/seal.ts'
 import { NO_BYTES } from '../../../server/persistence/files/running-sum.ts'
+import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
 import type { Machine } from '../world/machine.ts'
 import { infoAt } from './status.ts'
@@ -41,7 +42,8 @@ function fallBack(server: Machine, write: number, end = 'losePower'): void {
   const last = `key${write}\r\n$1\r\nv\r\n`
   const text = server.disk.text(path)
   expect(text).toContain(last)
-  server.disk.install(`/${path}`, text.slice(0, text.indexOf(CRC, text.indexOf(last)) + SUM_BYTES))
+  const kept = Buffer.from(text.slice(0, text.indexOf(last) + last.length), 'latin1')
+  server.disk.install(`/${path}`, Buffer.concat([kept, sumLine(crc32(kept))]).latin1Slice())
 }
 
 function expectChosen(it: Trio, best: Machine, keys: number): void {
