@@ -241,6 +241,7 @@ export class Durability {
   }
 }
 
-function counts({ intact, dataEpoch }: MemberState, { epoch }: Term): boolean {
-  return intact && dataEpoch === epoch
+/** An epoch can have a second stream after a voter's directory has gone back in time. */
+function counts({ intact, dataEpoch, replid }: MemberState, term: Term): boolean {
+  return intact && dataEpoch === term.epoch && replid === term.replid
 }

@@ -1,5 +1,6 @@
 /* Seeds in which the seal or the replicas know too little of a damaged server. */
 import { vi } from 'vitest'
+import { LOSS } from '../checkers/alarms.ts'
 import { keepFinds } from '../keep-finds.ts'
 import { damagePlanOf } from './plan.ts'
 
@@ -27,4 +28,6 @@ const inCluster = {
 vi.stubEnv('DAMAGE', 'one')
 keepFinds(Object.entries(seeds).map(([what, seed]) => [what, 'HARMED', damagePlanOf(seed, 'sentinels')]))
 keepFinds(Object.entries(inCluster).map(([what, seed]) => [what, 'HARMED', damagePlanOf(seed, 'cluster')]))
+vi.stubEnv('DAMAGE', 'rollback')
+keepFinds([['a member reports what a rollback has cost in its absence', LOSS, damagePlanOf(72, 'sentinels')]])
 vi.unstubAllEnvs()
