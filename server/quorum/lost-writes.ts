@@ -5,8 +5,9 @@
  */
 import type { Server } from '../engine/server.ts'
 import type { KnownCommit } from '../persistence/aof/seal.ts'
-import type { MemberState } from './core/member-state.ts'
+import type { MemberState, Milestone } from './core/member-state.ts'
 import { milestonesOf } from './core/milestones.ts'
+import type { Heartbeat } from './messages.ts'
 import type { Witness } from './state-file.ts'
 import { isRatified } from './sync-set.ts'
 
@@ -14,6 +15,8 @@ import { isRatified } from './sync-set.ts'
 const ID_CHARS = 8
 
 export class LostWrites {
+  /** The last leader's table. Ours lacks the epochs that a full sync has skipped. */
+  private heard: { readonly replid: string; readonly milestones: readonly Milestone[] } | null = null
   /** The end of our log in the stream of the known commit offset. */
   private end = -1
   private readonly server: Server
@@ -22,6 +25,10 @@ export class LostWrites {
   constructor(server: Server, seal: Witness) {
     this.server = server
     this.seal = seal
+  }
+
+  hear({ milestones, replid }: Heartbeat): void {
+    if (milestones !== undefined) this.heard = { replid, milestones }
   }
 
   /** At the start, and then a few times a second with the replication ID of our log. */
@@ -44,7 +51,8 @@ export class LostWrites {
   private compare([, epoch, stream, commit]: KnownCommit, state: MemberState): void {
     const { damage, logger } = this.server
     const ours = { epoch: state.dataEpoch, offset: state.dataOffset, replid: state.replid }
-    const next = [...milestonesOf(state), ours].find(
+    const heard = this.heard?.replid === state.replid ? this.heard.milestones : []
+    const next = [...heard, ...milestonesOf(state), ours].find(
       each => each.epoch >= epoch && each.replid?.startsWith(stream) === false,
     )
     if (next === undefined || next.offset >= Math.max(commit, this.end)) return

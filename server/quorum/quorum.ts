@@ -424,6 +424,7 @@ export class Quorum {
 
   private takeOffsets(beat: Heartbeat): void {
     const { commit } = this.server.confirmation
+    this.lostWrites.hear(beat)
     if (this.replication.history.id !== beat.replid) return
     this.replication.wiring.failovers.heartbeat()
     commit.advance(beat.commit)
