@@ -23,8 +23,8 @@ export const rules: Rule[] = [
   ),
   ofSet('a failed sync is repeated with appendfsync always, although there is nothing to write', /MISCONF/, [
     'server/persistence/aof/aof-writer.ts',
-    'this.size || this.failures.sync !== null',
-    'this.size',
+    'this.syncer.isBehind || this.failures.sync !== null',
+    'this.syncer.isBehind',
   ]),
   ofSet('a primary that syncs each write stays during a rewrite on slow disks', /suspicions/, [
     RELIEF,

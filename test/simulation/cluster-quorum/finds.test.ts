@@ -149,7 +149,7 @@ keepFinds([
     'two candidates do not split the votes again and again',
     'standing for election in epoch 4',
     {
-      seed: 700252,
+      seed: 700280,
       setup: {
         shards: 3,
         servers: 9,
