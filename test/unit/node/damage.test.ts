@@ -1,5 +1,8 @@
 /* A server alone with damaged files. The simulation's damage modes try servers that have other copies. */
 import { describe, expect, test } from 'vitest'
+import { sealPrinter } from '../../../server/persistence/aof/seal.ts'
+import { crc32 } from '../../../shared/bytes/crc32.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
 import { VirtualMedium } from '../../simulation/world/medium.ts'
 import { NodeGroup } from './group.ts'
 
@@ -181,6 +184,19 @@ describe('after the end that the seal knows', () => {
       expect(it.start()).not.toMatch(/Damage|cut off/)
       expect(it.say('EXISTS', 'k', 'ours')).toBe(':2')
     }
+  })
+
+  test('a frame keeps what the seal verifies, and then needs the seal no more', () => {
+    const it = new Scene()
+    it.a.kill()
+    const sealed = Buffer.from(`${it.a.disk.text(INCR)}#W:99\r\n${SET}`, 'latin1')
+    const summed = { size: sealed.length, sum: crc32(sealed) }
+    it.edit(INCR, () => sealed.latin1Slice() + SET.replace('later', 'lager'))
+    it.edit(SEAL, text => latin1(sealPrinter(JSON.parse(text.slice(28)))(summed, summed)))
+    expect(it.start()).toContain('cut off')
+    it.a.disk.root.names.delete(SEAL)
+    expect(it.start()).not.toMatch(/Damage|cut off/)
+    expect(it.say('GET', 'k')).toBe('$5\r\nlater')
   })
 
   test('a primary that has lost its seal still waits for its replica', () => {
