@@ -90,7 +90,15 @@ export function faultBeside(file: Copy, twin: Copy): string | null {
   if (file.text === '') return 'it is empty'
   if (twin.serial === 0) return null
   if (file.serial > 0) return file.serial < twin.serial ? 'it is older than the last save' : null
-  return twin.text.startsWith(file.text.slice(0, twin.text.search(STAMP))) ? 'its end is lost' : null
+  return isBeginning(file.text, twin.text) ? 'its end is lost' : null
+}
+
+/** No edit stops within a line before the last, so there a wrong byte may come on top. */
+function isBeginning(text: string, whole: string): boolean {
+  if (whole.startsWith(text.slice(0, whole.search(STAMP)))) return true
+  const { length } = text
+  const isMidLine = !text.endsWith('\n') && whole[length] !== '\n' && whole.slice(length, -1).includes('\n')
+  return isMidLine && [...text].filter((char, at) => char !== whole[at]).length === 1
 }
 
 interface Choice {

@@ -23,6 +23,7 @@ const inCluster = {
   'the scrub finds a manifest that was damaged during the load': 2011167,
   'a primary passes on no wrong bit that its seal did not cover': 2010637,
   'a save right after a full sync does not cost a member its vote': 2010902,
+  'a nodes.conf with a lost end and a wrong bit is no edit': 2100072,
 }
 
 vi.stubEnv('DAMAGE', 'one')
