@@ -6,6 +6,7 @@ const FAILOVER = 'sentinel/core/failover/failover.ts'
 const FILES = 'server/persistence/files/append-files.ts'
 const INFO = 'sentinel/core/monitoring/info.ts'
 const PRIMARY = 'server/replication/primary.ts'
+const SYNCER = 'server/persistence/aof/aof-syncer.ts'
 const WRITER = 'server/persistence/aof/aof-writer.ts'
 
 const NO_LINK = /the replica has its link/
@@ -65,13 +66,13 @@ export const rules: Rule[] = [
   mend(
     'a write is not confirmed when the file was cut after a failed sync and that cut failed too',
     /the writes in the file: expected 3/,
-    [WRITER, 'if (refusal !== null) return this.failed(', 'if (false) return this.failed('],
+    [SYNCER, 'if (refusal !== null) return parts.failed(', 'if (false) return parts.failed('],
   ),
   mend(
     'what is being cut off after a failed sync is not confirmed when appendfsync changes',
     /the replies to a lost write/,
-    [WRITER, 'this.cursor.written = this.durable', ''],
-    [WRITER, 'this.cursor.rewind(', 'this.cursor.written = this.durable; this.cursor.rewind('],
+    [SYNCER, 'cursor.written = this.durable', ''],
+    [SYNCER, 'cursor.rewind(', 'cursor.written = this.durable; cursor.rewind('],
   ),
   mend('a failed sync is repeated with appendfsync no, so that the error ends', /MISCONF/, [
     WRITER,
