@@ -139,7 +139,8 @@ export class Reconfiguration {
       const contact = leader.contact(id)
       const heard = leader.isHeard(contact)
       const address = heard ? contact.link!.address : listed(id)
-      const gone = contact.displaced || ctx.now - contact.heardAt > GONE_LEASES * set.leaseMs
+      const wasMe = !heard && !listed(me.id) && address !== undefined && sameAddress(address, { ...me, host })
+      const gone = contact.displaced || wasMe || ctx.now - contact.heardAt > GONE_LEASES * set.leaseMs
       const caughtUp = heard && !gone && (set.founding || contact.isBound) && leader.confirmedBy(id) >= target
       if (address !== undefined) {
         statuses.push({ member: { id, host: address.host, port: address.port }, caughtUp, gone })

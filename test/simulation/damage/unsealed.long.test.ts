@@ -15,6 +15,7 @@ const seeds = {
   'a write that the seal lacks after a loss of power is verified': 2011227,
   'so is one behind an old seal': 2011740,
   'the scrub finds an unreadable seal although that is being written': 2011351,
+  'a leader that has lost its state drops its former ID before it joins': 2100918,
 }
 
 const inCluster = {
