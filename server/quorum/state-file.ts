@@ -107,7 +107,8 @@ export class StateFile {
     const line = trim(lastLine(plainText(latin1(bytes))))
     const [, sum, rest = '', saves, sealed] = SUMMED.exec(line) ?? []
     const isRight = sum === sumOf(rest)
-    if (!isRight && line.includes('","format":')) return this.setAside(WRONG_SUM)
+    // Damage may have hit either sign of a sum.
+    if (!isRight && (sum !== undefined || line.includes('","format":'))) return this.setAside(WRONG_SUM)
     if (Number(saves) < this.seal.saves) return this.setAside('it lacks its last saves')
     this.saves = Number(saves ?? 0)
     this.hadSeal = sealed !== undefined

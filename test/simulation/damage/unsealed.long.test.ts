@@ -16,6 +16,8 @@ const seeds = {
   'so is one behind an old seal': 2011740,
   'the scrub finds an unreadable seal although that is being written': 2011351,
   'a leader that has lost its state drops its former ID before it joins': 2100918,
+  'the sum of quorum.state counts, in whatever order its fields are': 2101463,
+  'so a wrong bit there is not saved again with a new sum': 2101638,
 }
 
 const inCluster = {
