@@ -10,7 +10,6 @@ test.skipIf(obstacle() !== undefined)('applications with only a URL notice no fa
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-test-lab-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   await using sandbox = new Sandbox()
-  // The libraries' own timeouts begin at five seconds, and a failover must stay well below them.
   await sandbox.call('startProxy', {
     directory,
     downAfterMs: 1000,

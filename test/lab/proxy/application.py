@@ -6,7 +6,8 @@ from redis import Redis
 
 url = os.environ["REDIS_URL"]
 journal = os.open(os.environ["JOURNAL"], os.O_WRONLY | os.O_APPEND)
-app = Celery(broker=url)
+app = Celery(broker=url, backend=url)
+app.conf.result_expires = 120
 
 
 def note(*words):
@@ -27,6 +28,13 @@ def note_errors(logger, **_):
 @app.task(name="job")
 def job(n):
     note("ran", n)
+    return n
+
+
+def await_result(n):
+    """Celery learns of a result from a message, and would wait in vain if that were missed."""
+    assert job.delay(n).get(timeout=20) == n
+    return "-"
 
 
 def produce(pause, submit):
@@ -50,8 +58,8 @@ def consume(redis):
 
 if __name__ == "__main__":
     if sys.argv[1] == "Celery":
-        produce(0.05, lambda n: job.delay(n) and "-")
+        produce(0.05, await_result)
     else:
-        redis = Redis.from_url(url)
-        threading.Thread(target=consume, args=[redis], daemon=True).start()
+        redis, consumer = (Redis.from_url(each, socket_timeout=35) for each in [url, os.environ["OTHER_URL"]])
+        threading.Thread(target=consume, args=[consumer], daemon=True).start()
         produce(0.02, lambda n: redis.rpush("redis-py:list", n) and redis.incr("redis-py:count"))

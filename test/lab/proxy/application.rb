@@ -3,6 +3,8 @@ require "sidekiq"
 
 Redis.silence_deprecations = true
 Sidekiq.logger.level = Logger::WARN
+Sidekiq.configure_server { |config| config.redis = { timeout: 35 } }
+Sidekiq.configure_client { |config| config.redis = { timeout: 35 } }
 Sidekiq.error_handlers << ->(error, _) { note("error", error.inspect) }
 
 def note(*words)

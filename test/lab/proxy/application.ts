@@ -1,21 +1,35 @@
-// The applications in Node; see applications.ts. The argument names the library, which gets only the URL.
+// The applications in Node; see applications.ts. The argument names one. Its library gets only the URLs.
 import { appendFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { Redis } from 'ioredis'
 import { now } from '../clock.ts'
 
 const name = process.argv[2]!
-const url = process.env.REDIS_URL!
+const urls = [process.env.REDIS_URL!, process.env.OTHER_URL!]
 const [counter, list] = [`${name}:count`, `${name}:list`]
 const SCRIPT = "redis.call('RPUSH', KEYS[2], ARGV[1]) return redis.call('INCR', KEYS[1])"
+/** One in 25 has the largest. */
+const SIZES = [2 ** 20, ...[1, 2, 3, 4].flatMap(() => [10, 100, 1000, 20_000, 70_000, 100_000])]
+const SCANNED = 2000
 
 const note = (...words: unknown[]) => appendFileSync(process.env.JOURNAL!, `${words.join(' ')}\n`)
 const noteError = (error: unknown) => note('error', error)
+const connect = (): Redis[] => urls.map(url => new Redis(url).on('error', noteError))
+const payload = (n: number): string => ''.padEnd(SIZES[n % SIZES.length]!, `${n},`)
 
-/** @param submit returns the count that the server has then */
+function numberIn(value: string | null): number {
+  const n = Number.parseInt(value ?? '', 10)
+  if (value !== payload(n)) noteError(`a wrong value of ${value?.length} bytes`)
+  return n
+}
+
+let jobs = 0
+
+/** @param submit returns the count that the server has then, if there is one */
 async function produce(pauseMs: number, submit: (n: number) => Promise<unknown>): Promise<never> {
-  for (let n = 1; ; n++) {
-    const sent = now()
-    await submit(n).then(count => note('accepted', n, count, sent, now()), noteError)
+  for (;;) {
+    const [n, sent] = [++jobs, now()]
+    await submit(n).then(count => note('accepted', n, count ?? '-', sent, now()), noteError)
     await sleep(pauseMs)
   }
 }
@@ -28,31 +42,97 @@ async function consume(pop: () => Promise<unknown>): Promise<never> {
     )
 }
 
-if (name === 'ioredis') {
-  const { Redis } = await import('ioredis')
-  const [redis, consumer] = [0, 1].map(() => new Redis(url).on('error', noteError))
-  void consume(async () => (await consumer.blpop(list, 0))![1])
-  // So short a pause that many faults meet a request in flight.
-  await produce(2, async n => {
-    if (n % 3 === 0) return redis.eval(SCRIPT, 2, counter, list, n)
-    const results = (await (n % 3 === 1 ? redis.pipeline() : redis.multi())
-      .incr(counter)
-      .rpush(list, n)
-      .exec())!
-    for (const [error] of results) if (error) throw error
-    return results[0][1]
+/** Each job is one call, and the calls alternate between the connections. */
+function keepScanning(clients: Redis[], [command, ...key]: string[], members: string[]): Promise<never> {
+  let [cursor, calls, missing] = ['0', 0, new Set(members)]
+  return produce(20, async n => {
+    const reply = await clients[++calls % 2].call(command, ...key, cursor, 'MATCH', 'member:*', 'COUNT', 200)
+    const [next, found] = reply as [string, string[]]
+    for (const member of found) missing.delete(member)
+    note('ran', n)
+    cursor = next
+    if (calls === SCANNED) noteError(`${command} does not end`)
+    if (cursor !== '0') return
+    if (missing.size > 0) noteError(`${command} has missed ${missing.size}`)
+    missing = new Set(members)
+    calls = 0
   })
-} else if (name === 'node-redis') {
-  const { createClient } = await import('redis')
-  const [redis, consumer] = await Promise.all(
-    [0, 1].map(() => createClient({ url }).on('error', noteError).connect()),
-  )
-  void consume(async () => (await consumer.blPop(list, 0))!.element)
-  await produce(20, async n => (await Promise.all([redis.incr(counter), redis.rPush(list, `${n}`)]))[0])
-} else {
-  const { Queue, Worker } = await import('bullmq')
-  const options = { connection: { url } }
-  new Worker(name, async job => note('ran', job.data.n), options).on('error', noteError)
-  const queue = new Queue(name, options).on('error', noteError)
-  await produce(50, async n => (await queue.add('job', { n }, { removeOnComplete: true })).id)
 }
+
+const applications: Record<string, () => Promise<unknown>> = {
+  ioredis() {
+    const [redis, consumer] = connect()
+    void consume(async () => (await consumer.blpop(list, 0))![1])
+    // So short a pause that many faults meet a request in flight.
+    return produce(2, async n => {
+      if (n % 3 === 0) return redis.eval(SCRIPT, 2, counter, list, n)
+      const results = (await (n % 3 === 1 ? redis.pipeline() : redis.multi())
+        .incr(counter)
+        .rpush(list, n)
+        .exec())!
+      for (const [error] of results) if (error) throw error
+      return results[0][1]
+    })
+  },
+  async 'node-redis'() {
+    const { createClient } = await import('redis')
+    const [redis, consumer] = await Promise.all(
+      urls.map(url => createClient({ url }).on('error', noteError).connect()),
+    )
+    void consume(async () => (await consumer.blPop(list, 0))!.element)
+    await produce(20, async n => (await Promise.all([redis.incr(counter), redis.rPush(list, `${n}`)]))[0])
+  },
+  async BullMQ() {
+    const { Queue, Worker } = await import('bullmq')
+    const [own, other] = urls.map(url => ({ connection: { url } }))
+    new Worker(name, async job => note('ran', job.data.n), other).on('error', noteError)
+    const queue = new Queue(name, own).on('error', noteError)
+    await produce(50, async n => (await queue.add('job', { n }, { removeOnComplete: true })).id)
+  },
+  'large-jobs'() {
+    const [redis, consumer] = connect()
+    void consume(async () => numberIn((await consumer.brpop(list, 0))![1]))
+    return produce(20, async n => void (await redis.lpush(list, payload(n))))
+  },
+  async 'large-values'() {
+    const [redis] = connect()
+    for (const at of SIZES.keys()) await redis.set(`${name}:${at}`, payload(at))
+    // The INCR is sent before the value has arrived, as when handlers share a connection.
+    await produce(5, async n => {
+      const at = n % SIZES.length
+      const [value, count] = await Promise.all([redis.get(`${name}:${at}`), redis.incr(counter)])
+      if (numberIn(value) === at) note('ran', n)
+      return count
+    })
+  },
+  async scans() {
+    const clients = connect()
+    const members = Array.from({ length: SCANNED }, (_, i) => `member:${i}`)
+    const pairs = members.flatMap(member => [member, '0'])
+    await clients[0].multi().mset(pairs).sadd('set', members).hset('hash', pairs).exec()
+    await clients[0].zadd('zset', ...pairs.toReversed())
+    for (const words of ['SCAN', 'SSCAN set', 'HSCAN hash', 'ZSCAN zset'])
+      void keepScanning(clients, words.split(' '), members)
+  },
+  async messages() {
+    const [redis, subscriber] = connect()
+    let last = 0
+    const hear = (message: string): void => {
+      const n = Number.parseInt(message, 10)
+      if (n < last) noteError(`message ${n} follows ${last}`)
+      last = n
+      note('ran', n)
+    }
+    subscriber.on('pmessage', (_pattern, _channel, message) => hear(message))
+    for (const event of ['message', 'smessage']) subscriber.on(event, (_channel, message) => hear(message))
+    await subscriber.subscribe('plain')
+    await subscriber.psubscribe('pat*')
+    await subscriber.ssubscribe('shard')
+    await produce(2, async n => {
+      const message = n % 49 === 0 ? payload(n) : `${n}`
+      await redis.call(n % 3 === 0 ? 'SPUBLISH' : 'PUBLISH', ['shard', 'plain', 'pattern'][n % 3], message)
+    })
+  },
+}
+
+await applications[name]()

@@ -1,6 +1,7 @@
 /*
- * Applications that have nothing but the proxy's URL. Each submits numbered jobs and runs them: a plain
- * client with INCR and RPUSH, and BLPOP on a second connection. Its journal has these lines:
+ * Applications that have only URLs, and the timeouts of docs/applications.md. Each submits numbered jobs
+ * through one proxy and runs them through the other: a plain client with INCR and RPUSH, and with BLPOP.
+ * A message, a read or a step of a scan also counts as a job. The journal has these lines:
  *
  *   accepted <job> <the server's count, or -> <sent> <acknowledged>
  *   ran <job>
@@ -30,6 +31,10 @@ const programs = {
     ['ruby', 'application.rb'],
     ['sidekiq', '--require', './application.rb', '--concurrency', '2'],
   ],
+  'large-jobs': [inNode('large-jobs')],
+  'large-values': [inNode('large-values')],
+  scans: [inNode('scans')],
+  messages: [inNode('messages')],
 }
 
 export const applicationNames = Object.keys(programs) as (keyof typeof programs)[]
@@ -62,15 +67,15 @@ export class Application {
   private unfinishedLine = ''
 
   /** @param host has no other connections */
-  constructor(name: keyof typeof programs, host: Host, url: string, directory: string) {
+  constructor(name: keyof typeof programs, host: Host, urls: string[], directory: string) {
     const [path, log] = [join(directory, `${name}.journal`), openSync(join(directory, `${name}.log`), 'a')]
     this.account = { name, jobs: 0, errors: [], reconnects: 0, miscounted: 0, lost: 0, repeated: 0 }
     this.host = host
     this.journal = openSync(path, 'w+')
-    const env = { ...process.env, REDIS_URL: url, JOURNAL: path }
-    this.children = programs[name].map(command =>
-      host.spawn(command, { cwd: import.meta.dirname, env, stdio: ['ignore', log, log] }),
-    )
+    this.children = programs[name].map((command, at) => {
+      const env = { ...process.env, REDIS_URL: urls[at], OTHER_URL: urls[1 - at], JOURNAL: path }
+      return host.spawn(command, { cwd: import.meta.dirname, env, stdio: ['ignore', log, log] })
+    })
   }
 
   /** Whether it has submitted a job after this time, and was seen to run one. */

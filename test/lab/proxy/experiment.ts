@@ -1,4 +1,4 @@
-// An appliance with quorum writes, a proxy and its applications, through one fault after another.
+// An appliance with quorum writes, two proxies and their applications, through one fault after another.
 import { appendFileSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -20,33 +20,33 @@ const jitterMs = 300
 export class ProxyExperiment {
   private readonly appliance: Appliance
   private readonly network: Network
-  /** Of the proxy, which is on the majority's side. */
-  private readonly host: Host
+  /** Of the proxies, which are on the majority's side. */
+  private readonly hosts: Host[]
   private readonly directory: string
   private readonly applications: Application[] = []
 
-  private constructor(appliance: Appliance, network: Network, host: Host, directory: string) {
+  private constructor(appliance: Appliance, network: Network, hosts: Host[], directory: string) {
     this.appliance = appliance
     this.network = network
-    this.host = host
+    this.hosts = hosts
     this.directory = directory
   }
 
   static async start(network: Network, settings: Settings): Promise<ProxyExperiment> {
     const { directory } = settings
-    const [appliance, host] = [
-      await Appliance.start(systems.quorum, network, settings),
-      await network.addHost(),
-    ]
+    const appliance = await Appliance.start(systems.quorum, network, settings)
+    const hosts = [await network.addHost(), await network.addHost()]
     const sentinels = appliance.sentinels.map(each => `${each.host.address}:${each.port}`)
-    const args = `--sentinels ${sentinels} --port ${port} --control-bind ${host.address} --control-port ${controlPort}`
-    const log = openSync(join(directory, 'proxy.log'), 'a')
-    host.spawn([process.execPath, program, ...args.split(' ')], { stdio: ['ignore', log, log] })
-    await new Connection(host.address, port).demand('PING')
-    const experiment = new ProxyExperiment(appliance, network, host, directory)
+    for (const [at, host] of hosts.entries()) {
+      const args = `--sentinels ${sentinels} --port ${port} --control-bind ${host.address} --control-port ${controlPort}`
+      const log = openSync(join(directory, `proxy-${at + 1}.log`), 'a')
+      host.spawn([process.execPath, program, ...args.split(' ')], { stdio: ['ignore', log, log] })
+      await new Connection(host.address, port).demand('PING')
+    }
+    const experiment = new ProxyExperiment(appliance, network, hosts, directory)
+    const urls = hosts.map(({ address }) => `redis://${address}:${port}`)
     for (const name of applicationNames) {
-      const url = `redis://${host.address}:${port}`
-      experiment.applications.push(new Application(name, await network.addHost(), url, directory))
+      experiment.applications.push(new Application(name, await network.addHost(), urls.reverse(), directory))
       // Together their starts would take the processors from the servers.
       await experiment.untilAllWork()
     }
@@ -61,7 +61,7 @@ export class ProxyExperiment {
     await until(() => appliance.defect())
     const victim = appliance.primary
     const others = appliance.servers.filter(server => server !== victim)
-    const majority = [...others.map(({ host }) => host), this.host]
+    const majority = [...others.map(({ host }) => host), ...this.hosts]
     const scene = { deployment: appliance, network, victim, minority: [victim.host], majority }
     for (const application of applications) application.countReconnects()
     const began = now()
@@ -81,7 +81,7 @@ export class ProxyExperiment {
     return pausesMs
   }
 
-  /** With the proxy's counters, which show whether the faults have met requests in flight. */
+  /** With each proxy's counters, which show whether the faults have met requests in flight. */
   async finish(): Promise<{ accounts: Account[]; counters: string[] }> {
     const settle = async (application: Application) => {
       const due = application.waitingJobs()
@@ -91,8 +91,11 @@ export class ProxyExperiment {
       return { ...application.account, lost: left() }
     }
     const accounts = await Promise.all(this.applications.map(settle))
-    const metrics = await (await fetch(`http://${this.host.address}:${controlPort}/metrics`)).text()
-    return { accounts, counters: metrics.match(/(?<=^holdfast_proxy_)\w+_total\S* [1-9].*/gm) ?? [] }
+    const countersOf = async ({ address }: Host): Promise<string> => {
+      const metrics = await (await fetch(`http://${address}:${controlPort}/metrics`)).text()
+      return metrics.match(/(?<=^holdfast_proxy_)\w+_total\S* [1-9].*/gm)?.join(', ') ?? ''
+    }
+    return { accounts, counters: await Promise.all(this.hosts.map(countersOf)) }
   }
 
   private untilAllWork(): Promise<void> {

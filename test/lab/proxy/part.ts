@@ -36,7 +36,8 @@ export async function runProxy(options: Options, directory: string, step: () => 
     complaints.push(`${late} of ${partitions.length} partitions stopped writes for more than ${boundMs} ms`)
   try {
     const { accounts, counters } = await sandbox.call('finishProxy')
-    console.log(`\n${accountTable(accounts)}\n\nThe proxy: ${counters.join(', ')}`)
+    console.log(`\n${accountTable(accounts)}\n`)
+    for (const [at, text] of counters.entries()) console.log(`Proxy ${at + 1}: ${text}`)
     return [...complaints, ...accounts.flatMap(complaintsOf)]
   } catch (error) {
     return [...complaints, `The jobs could not be checked: ${(error as Error).message}`]
