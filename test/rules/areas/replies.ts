@@ -20,7 +20,7 @@ export const rules: Rule[] = [
     "a source precedes its own request's write",
     'large-replies',
     'a replica has the replies that the log only names (RESP2)',
-    /the reply to/,
+    /the log grows with GET/,
     [RECORDER, 'this.links.ctx.dirty > 0', 'false'],
   ),
   rule(
