@@ -225,6 +225,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const hasLasted = hub.now() - this.phaseAt > STABLE_MS
     const hasServed = isLive && (requests.answered > this.answeredBefore || hasLasted)
     if (isLive && upstream.isBroken) this.suspects.broken(upstream.runId, hasLasted)
+    else if (reason !== null) this.suspects.turnedAway(reason)
     upstream.close(true)
     this.upstream = null
     const { host, port } = upstream.address

@@ -40,6 +40,11 @@ export class Suspects {
     this.brokenBy = runId
   }
 
+  /** A server has turned the session away for now. If it is the same process, nothing has ended it. */
+  turnedAway(error: string): void {
+    if (error.endsWith(`(run ${this.brokenBy})`)) this.brokenBy = ''
+  }
+
   /** That server has given the replies that were committed, and the other requests are about to go to it. */
   attached(runId: string): void {
     const { sent } = this.requests

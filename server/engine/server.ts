@@ -246,6 +246,7 @@ export class Server {
   setLoading(loading: boolean): void {
     this.loading = loading
     this.keyspace.state.loading = loading
+    if (!loading) this.keyspace.state.streamEnds.loaded()
   }
 
   /** CONFIG RESETSTAT. */

@@ -29,9 +29,15 @@ export class StreamEnds {
   private times = new Float64Array(0)
   private words = new Int32Array(0)
   private next = 0
+  private loadedAt = 0
 
   constructor(state: State) {
     this.state = state
+  }
+
+  /** A file or a full sync has brought entries of unknown age. */
+  loaded(): void {
+    this.loadedAt = this.state.now + this.state.setBack
   }
 
   /** An entry is about to follow `end`. */
@@ -58,6 +64,7 @@ export class StreamEnds {
    */
   rewind({ hash, index }: Lookup, end: StreamId, time: number): boolean {
     const { times, words } = this
+    if (this.loadedAt > time + this.state.setBack) return false
     for (let back = 1; back <= NOTES; back++) {
       const at = (this.next - back + NOTES) % NOTES
       const w = at * WORDS

@@ -38,7 +38,8 @@ export function runProxy(ctx: NodeContext, args: Args): void {
   const wish = args.argc === 3 && args.is(1, 'ATTACH') ? readAttachment(args.text(2, ATTACHMENT_MAX)) : null
   if (wish === null) return reply.error(errors.syntax)
   const error = refusal(ctx, wish) ?? attach(ctx, wish)
-  if (error !== null) reply.error(error)
+  // It tells the proxy that this process has not ended.
+  if (error !== null) reply.error(error.startsWith('TRYAGAIN') ? `${error} (run ${server.runId})` : error)
 }
 
 function readAttachment(text: string): Attachment | null {

@@ -1,7 +1,6 @@
 /**
  * What a replica, or the loader of the append only file, does with the parts of large replies in a
  * transaction: it runs each source between the transaction's commands, and keeps what that yields.
- * The loader publishes nothing, so the messages of its file are kept here too.
  */
 import type { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import type { Viewed } from '../../../shared/bytes/view.ts'
@@ -28,22 +27,13 @@ export class Yields implements ReplySink {
 
   /** Whether this command of a transaction of the log has to go through `take`. */
   concerns(args: Args): boolean {
-    return this.next !== null || controlKind(args) === 'reply' || this.isLoadedMessage(args)
-  }
-
-  private isLoadedMessage(args: Args): boolean {
-    const { commands, server } = this.ctx
-    return (
-      server.loading && server.messageLog.last > 0 && commands.find(args)?.name.endsWith('publish') === true
-    )
+    return this.next !== null || controlKind(args) === 'reply'
   }
 
   take(args: Args, run: () => void): void {
     const { next } = this
     const { parts, stagedId: id } = this.ctx.server.sessionTable
     this.next = null
-    if (this.isLoadedMessage(args))
-      return void this.ctx.host.keepMessage!(args, this.ctx.commands.find(args)!.name === 'spublish')
     if (controlKind(args) !== 'reply')
       return next?.id === id ? this.keep(id, next.number, next.isResp3, run) : run()
     if (id === '') return

@@ -384,6 +384,9 @@ export class AofLoader implements EntryTaker {
   private apply(entry: CommandEntry, args: Args): void {
     const { client, engine } = this
     const { yields } = engine.nested
+    // Nobody hears it now, but a subscriber behind a proxy may have missed it.
+    if ((entry.flags & flagBit.pubsub) !== 0 && entry.name.endsWith('publish'))
+      engine.server.host.keepMessage!(args, entry.name === 'spublish')
     const isSource = yields.concerns(args)
     if (!changes(entry) && !isSource) return
     const { reply } = engine.server

@@ -25,9 +25,9 @@ export const rules: Rule[] = [
     '{}',
   ]),
   rule('the loader counts messages', 'through a restart of all', WRONG, [
-    'server/engine/proxied/yields.ts',
-    '|| this.isLoadedMessage(args)',
-    '',
+    'server/persistence/aof/aof-loader.ts',
+    "entry.name.endsWith('publish')",
+    'false',
   ]),
   rule('patterns have one order on all servers', 'still arrives by the other', WRONG, [
     'shared/pubsub/pubsub.ts',

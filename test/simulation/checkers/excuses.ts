@@ -15,7 +15,9 @@ export const EXCUSES = {
     'either shard is replaced or restarts while the slot is open.',
   'stray copy': 'A copy of such a key may stay behind on the other shard.',
   'old copy': 'Meanwhile a search may find the key by the values of that copy.',
-  'reply in a snapshot': 'A primary that has a write only from a snapshot cannot repeat its reply.',
+  'reply in a snapshot':
+    'A primary that has a write only from a snapshot cannot repeat its reply or messages.',
+  'two deaths': 'A request that was in flight when two servers ended gets an error.',
   evicted: 'Keys still expire and are evicted',
   'damaged majority': 'or starts on damaged files | what only they had | it **stops** |',
   rollback: 'writes that only one other member has can be lost while that member is away',

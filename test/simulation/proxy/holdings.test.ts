@@ -159,6 +159,21 @@ describe('XREAD', () => {
     expect(it.reasons()).toEqual([])
   })
 
+  test('gets an error if the stream has come from a file since', () => {
+    const it = start()
+    const reader = it.connect()
+    it.world.network.cut(it.proxy.host, it.servers[0].host)
+    it.unheard(reader, READ)
+    it.ask('XADD s 1 f v')
+    it.world.run(50)
+    for (const server of it.servers) server.kill()
+    for (const socket of it.world.network.sockets) if (socket.life.host === it.servers[0].host) socket.reset()
+    for (const server of it.servers) server.boot()
+    it.world.network.heal()
+    it.world.run(5000)
+    expect(reader.replies).toEqual([expect.stringMatching(/^-UNBLOCKED/)])
+  })
+
   test('gets an error if more was added meanwhile than a server remembers', () => {
     const it = start()
     const reader = it.connect()

@@ -24,12 +24,14 @@ const LAST_REPLIES_MS = 10_000
 export class ProxyRun extends QuorumRun {
   private readonly applications: (Application | Subscriber)[] = []
   private readonly proxies: ProxyMachine[] = []
+  private readonly lives = new Set<{ readonly alive: boolean } | null>()
   /** When the latest snapshot began; and the latest before some server has loaded one. */
   private snapshotAt = -1
   private loadedSnapshotAt = -1
 
   protected override step(): void {
     super.step()
+    for (const { life } of this.appliance.servers) this.lives.add(life)
     if (!this.history.isPromised || this.applications.length > 0) return
     const { world, sentinels, servers } = this.appliance
     world.network.beside.set('10.0.3.2', world.random.pick(servers).host)
@@ -83,6 +85,8 @@ export class ProxyRun extends QuorumRun {
     // The fault `reset` has struck between the application and its proxy.
     if (addr !== null && text !== 'closed') return
     if (this.losses.isAccepted) return count(this.tally, 'accepted loss')
+    const ended = [...this.lives].filter(life => life?.alive === false).length
+    if (ended >= 2 && text.includes('may have hung or ended a server')) return count(this.tally, 'two deaths')
     demand(addr !== null, 'exactly once', () => `${name}: ${text}`)
     const reason = proxy.reasons.get(addr!)
     const isStated = /unknown-outcome|missed-messages/.test(`${reason}`) && sentAt <= this.loadedSnapshotAt

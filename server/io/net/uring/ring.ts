@@ -5,7 +5,8 @@ const SETUP_CQSIZE = 1 << 3
 const SETUP_SUBMIT_ALL = 1 << 7
 /**
  * The kernel receives whenever this thread returns from a system call. With DEFER_TASKRUN it would not wake
- * Node's event loop.
+ * Node's event loop; that saves no CPU time, and raises the p99 from 3 to 17 ms. Nor does it pay to prefetch
+ * across the clients of a turn.
  */
 const SETUP_COOP_TASKRUN = 1 << 8
 const SETUP_SINGLE_ISSUER = 1 << 12
