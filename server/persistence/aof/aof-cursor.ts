@@ -10,9 +10,11 @@ import type { Server } from '../../engine/server.ts'
 import { FRAME_MAX, putHead, putSum } from '../../log/frame.ts'
 import { Annotations } from './annotations.ts'
 import { frameEnd } from './frame-end.ts'
+import { offsetLine } from './place-line.ts'
 import type { Segment } from './segment.ts'
 
 const NOTHING: Uint8Array = new Uint8Array(0)
+const HASH = 35
 /** Enough for both lines of a frame. */
 const LINES_MAX = 64
 
@@ -92,7 +94,9 @@ export class AofCursor {
     // The annotation precedes a header, unless part of that has already been written.
     if (this.stuck > 0 || (lead.length > 0 && lead !== this.segment.header)) return end
     const annotation = annotations.take()
-    this.lead = Buffer.concat([annotation.line, lead])
+    // A header from before the first replica is a bare SELECT, which a loader would count as the log's.
+    const isBare = lead.length > 0 && !lead.includes(HASH) && this.server.replicationLog.replicated
+    this.lead = Buffer.concat([annotation.line, lead, isBare ? offsetLine(written) : NOTHING])
     this.written = annotation.end ?? written
     return end
   }

@@ -3,7 +3,9 @@ import { describe, expect, test } from 'vitest'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { encodeRequest } from '../../../shared/resp/request.ts'
 import { unframed } from '../../support/frames.ts'
+import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
+import { World } from '../world/world.ts'
 import { statusOf } from './status.ts'
 import { Trio } from './trio.ts'
 
@@ -380,4 +382,22 @@ test('members whose state files are all damaged found no set, and keep their dat
   it.settle(b)
   const client = it.connect(c)
   expect([client.ask('SELECT 3'), client.ask('LLEN list')]).toEqual(['+OK', ':5'])
+})
+
+test('a file that was begun just before the first replica came keeps its history', () => {
+  const world = new World(1)
+  const primary = world.boot('10.0.0.1', 'appendonly yes\nrepl-diskless-sync-delay 0')
+  const ask = (line: string) => {
+    world.run(2000)
+    return new VirtualClient(world, primary.host).ask(line)
+  }
+  ask('SET a 1')
+  ask('BGREWRITEAOF')
+  world.run(2000)
+  world.boot('10.0.0.2', 'replicaof 10.0.0.1 6379')
+  ask('SET b 2')
+  world.run(100)
+  primary.kill()
+  primary.boot()
+  expect(ask('INFO stats')).toContain('sync_partial_ok:1')
 })
