@@ -37,8 +37,9 @@ export function writeLatin1(target: Uint8Array, off: number, text: string): numb
   const len = text.length
   // A small target may lie in V8's heap, and a native call would first move it out.
   const isNative = len >= NATIVE_TEXT_FROM && target.length > NATIVE_FROM && off + len <= target.length
+  // Reading a character flattens the string. If the native call has to, and collects garbage, V8 may abort.
+  for (let i = 0; i < (isNative ? 1 : len); i++) target[off + i] = text.charCodeAt(i)
   if (isNative) latin1Write.call(target as Buffer, text, off, len)
-  else for (let i = 0; i < len; i++) target[off + i] = text.charCodeAt(i)
   return off + len
 }
 

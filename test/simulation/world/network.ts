@@ -303,8 +303,10 @@ class Socket extends HoldingConnection implements Accepted {
     const { random, splitsPackets } = this.network
     const most = Math.min(this.underWay.length, WINDOW)
     const n = splitsPackets && random.below(4) === 0 ? 1 + random.below(most) : most
-    READ_BUFFER.latin1Write(this.underWay, 0, n)
-    this.underWay = this.underWay.slice(n)
+    // The slice flattens the string. If latin1Write has to, and that collects garbage, V8 may abort.
+    const { underWay } = this
+    this.underWay = underWay.slice(n)
+    READ_BUFFER.latin1Write(underWay, 0, n)
     this.network.carried(this.life.host, n)
     this.transmit()
     peer.events.data(READ_BUFFER, n)
