@@ -3,7 +3,7 @@
  * sources, a thread's program is started directly, and code still loads after an upgrade has removed
  * its file.
  */
-import { existsSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import type { SourceMap, SourceOrigin } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -38,21 +38,19 @@ process.on('uncaughtExceptionMonitor', error => {
   if (error?.stack) error.stack = error.stack.replace(/(?<=[ (])(\/.+\.js):(\d+):(\d+)/g, inSource)
 })
 
-/** The copy of the program's parts (bundle/lazy-parts.ts). An open file outlives its name. */
-let copy: number | null = null
+/** A compressed copy of the program's parts (bundle/lazy-parts.ts). */
+let copy: Buffer | null = null
 
 function removedCode(file: URL): string | undefined {
   if (copy === null || existsSync(file)) return undefined
-  const bytes = Buffer.alloc(fstatSync(copy).size)
-  readSync(copy, bytes, { position: 0 })
-  return JSON.parse(process.getBuiltinModule('node:zlib').gunzipSync(bytes).toString())[
+  return JSON.parse(process.getBuiltinModule('node:zlib').gunzipSync(copy).toString())[
     basename(file.pathname)
   ]
 }
 
 /** @param directory that of the program's files */
 export function keepLazyParts(directory: string): void {
-  copy = openSync(join(directory, 'lazy-parts.json.gz'), 'r')
+  copy = readFileSync(join(directory, 'lazy-parts.json.gz'))
   process.getBuiltinModule('node:module').registerHooks({
     resolve(specifier, context, next) {
       if (!/^[./].*\.js$/.test(specifier)) return next(specifier, context)
