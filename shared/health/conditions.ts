@@ -110,7 +110,7 @@ const OF_A_PROCESS = {
   busy: {
     severity: 'by role',
     cause: 'A script keeps a server busy',
-    remedy: 'Wait for it, or run "holdfast cli <server> script kill".',
+    remedy: 'Wait for it, or run "holdfast cli <server> script kill"; if it has written, "shutdown nosave".',
     writes: 'refused',
     unready: true,
     alert: 'HoldfastWritesRefused',
