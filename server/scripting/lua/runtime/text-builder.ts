@@ -51,8 +51,10 @@ function shortText(b: Uint8Array, at: number, length: number): string {
 /** Writes a string at `bytes[at]`; returns the offset after it. */
 export function writeText(bytes: Uint8Array, at: number, text: string): number {
   const { length } = text
-  if (length >= NATIVE_FROM) latin1Write.call(bytes as Buffer, text, at, length)
-  else for (let i = 0; i < length; i++) bytes[at + i] = text.charCodeAt(i)
+  const isNative = length >= NATIVE_FROM
+  // The first character in any case; see `writeLatin1`.
+  for (let i = 0; i < (isNative ? 1 : length); i++) bytes[at + i] = text.charCodeAt(i)
+  if (isNative) latin1Write.call(bytes as Buffer, text, at, length)
   return at + length
 }
 
