@@ -146,7 +146,8 @@ export class ProxyLink implements ProxiedClient {
     this.seal()
     this.isStarted = true
     if (starts) this.number = answered
-    this.recorder = starts && this.setId !== '' ? new Recorder(links, client, id, this.number) : null
+    this.recorder =
+      starts && this.setId !== '' ? new Recorder(links, client, id, this.number, this.version > 1) : null
     if (starts) this.feed?.start()
     if (!starts) this.links.end(this.id)
     else if (args.is(3, 'WATCHED')) this.client.set(clientState.dirtyCas)

@@ -29,8 +29,10 @@ const LARGE_FOR_OLDER = 64_001
 /** So many bytes of large replies are worth a record that only frees them. */
 const RELEASED_MIN = 16 * 1024
 /** The most that is kept of one read's reply, and of all. A write waits until the proxy has the others. */
-const READ_MAX = 256 * 1024
+const READ_MAX = 64_000
 const READS_MAX = 2 << 20
+/** After so many requests without a write, one wait costs less than to keep their large replies. */
+const READS_IN_A_ROW = 2048
 /** It also waits rather than log so much of earlier replies, or add to so much that the replicas keep. */
 const LITERAL_MAX = 8 * 1024
 const LOGGED_MAX = 4 << 20
@@ -44,12 +46,15 @@ export class Recorder implements ReplyTap {
   private readonly server: Server
   private readonly client: Client
   private readonly id: string
+  /** False behind a proxy of release 0.4.0, which acknowledges only with further requests. */
+  private readonly canWait: boolean
   /** Those that are neither logged nor acknowledged. */
   private readonly replies = new Replies()
   private readonly spool: Spool
   /** The number of the last reply that was not kept. */
   private omitted = 0
-  /** Whether the last request that may write has done so. */
+  /** The number of the last request that may write, and whether it has done so. */
+  private tried: number
   private didWrite = true
   /** The bytes so far of the reply that is being made, which end the spool. */
   private size = BETWEEN
@@ -63,8 +68,9 @@ export class Recorder implements ReplyTap {
   private lastWrite = 0
   private sizeToLog = 0
 
-  constructor(links: ProxyLinks, client: Client, id: string, answered: number) {
-    this.acked = answered
+  constructor(links: ProxyLinks, client: Client, id: string, answered: number, canWait: boolean) {
+    this.acked = this.tried = answered
+    this.canWait = canWait
     this.links = links
     this.server = links.server
     this.client = client
@@ -121,6 +127,7 @@ export class Recorder implements ReplyTap {
     // A command without keys may look at the log, save, or change the role.
     if (!entry.keys.any || end - this.batchAt > BATCH_BYTES) this.seal()
     this.mayWrite = (entry.flags & MAY_LOG) !== 0 || isExec(entry)
+    if (this.mayWrite) this.tried = this.replies.last + 1
     if (propagation.inTransaction || !this.mayWrite) return
     propagation.beginBatch()
     this.batchAt = this.wroteTo = this.server.replicationLog.end
@@ -188,7 +195,9 @@ export class Recorder implements ReplyTap {
   }
 
   private keeps(size: number, isOfWrite: boolean): boolean {
-    return isOfWrite ? size <= RECORDED_REPLY_MAX : size <= READ_MAX && this.spool.bytes.length <= READS_MAX
+    if (isOfWrite) return size <= RECORDED_REPLY_MAX
+    if (this.canWait && this.replies.last - this.tried > READS_IN_A_ROW) return false
+    return size <= READ_MAX && this.spool.bytes.length <= READS_MAX
   }
 
   omit(): void {

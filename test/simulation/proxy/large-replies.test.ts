@@ -159,6 +159,19 @@ test('a read whose key another client has changed keeps its value', () => {
   expect(brief(client.replies), 'the replies').toEqual(['3007:a', ':1'])
 })
 
+test('the first write after many reads waits for their replies', () => {
+  const it = start()
+  const client = it.connect(`SET k ${A}`)
+  client.write('PING\r\n'.repeat(3000))
+  it.world.runUntil(() => client.replies.length === 3000)
+  it.unheard(client, 'GET k', `SET k ${B}`)
+  it.failOver()
+  expect([brief(client.replies.slice(3000)), it.proxy.node.stats.resentRequests]).toEqual([
+    ['3007:a', '+OK'],
+    2,
+  ])
+})
+
 test('a replica with other data gives no reply', () => {
   const it = start()
   const client = it.connect(`SET k ${A}`)
