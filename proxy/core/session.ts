@@ -268,7 +268,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (welcome?.isBelieved === false)
       hub.warn("Clients are shown with the proxy's address: it has no login that may run PROXY")
     if (!this.isMovable) return this.close('state')
-    replies.listener.attached(welcome?.version ?? 0)
+    replies.listener.attached(this.upstream!.version)
     if (replies.listener.gap !== null) return this.closeForGap()
     if (!this.outcomes.mayGoOn(welcome)) return this.close('unknown-outcome')
     if (welcome === null && this.state.isWatching) return this.close('state')

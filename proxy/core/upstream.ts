@@ -27,7 +27,6 @@ export interface Welcome {
   /** Replies wait for a quorum, unless the client chooses otherwise. */
   readonly confirms: boolean
   readonly replies: Uint8Array
-  readonly version: number
   /** 0 before version 2. */
   readonly clientId: number
 }
@@ -127,7 +126,6 @@ export class Upstream {
         confirms: confirms === 1,
         clientId: Number(clientId),
         replies: latin1Bytes(String(replies)),
-        version: Number(version),
       })
     }
     const error = isError(reply) ? reply.error : 'An unexpected reply'
