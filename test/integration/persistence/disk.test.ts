@@ -125,6 +125,8 @@ test('what stands in the place of a temporary file is not opened', async () => {
     expect(readFileSync(path('whole')).equals(Buffer.alloc(MIB, 'b'))).toBe(true)
     mkdirSync(path('temp'))
     expect(await committed(make())).toBe('Is a directory')
+    // The failure is told before the temporary name is cleared, and `createNow` does not wait for that.
+    await idle(disk)
     rmSync(path('temp'), { recursive: true })
   }
 })
