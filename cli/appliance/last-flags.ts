@@ -6,8 +6,8 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { listOf, pairsOf, parsed, record, text } from '../../server/peers/schema.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
+import { listOf, pairsOf, parsed, record, text } from '../../shared/replication/schema.ts'
 import { Mistake } from '../mistake.ts'
 import { PRIVATE, replace } from './edit-config.ts'
 

@@ -1,10 +1,11 @@
 /* The directives and users with which a stopped appliance would start: its files, and the shared changes. */
-import { listOf, parsed, text } from '../../server/peers/schema.ts'
+
 import { type Entry, keyOf } from '../../server/shared-config/entry.ts'
 import { USUAL } from '../../server/shared-config/own-files.ts'
 import { isPasswordEdit } from '../../server/shared-config/password-edit.ts'
 import type { SavedState } from '../../server/shared-config/state-file.ts'
 import type { User } from '../../shared/acl/user.ts'
+import { listOf, parsed, text } from '../../shared/replication/schema.ts'
 import { Setup } from '../tools/settings/setup.ts'
 import { userWith } from '../tools/settings/user-change.ts'
 import { type Access, type Line, sharedKeyOf } from './access.ts'

@@ -3,7 +3,7 @@
  * are compared as texts, and the greater wins.
  */
 import { assert } from '../../shared/bytes/assert.ts'
-import { matching, type Schema } from '../peers/schema.ts'
+import { matching, type Schema } from '../../shared/replication/schema.ts'
 
 /** Of each half of a stamp. */
 export const DIGITS = 12

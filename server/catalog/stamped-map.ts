@@ -3,7 +3,7 @@
  * any order, are equal.
  */
 import { assert } from '../../shared/bytes/assert.ts'
-import { pairsOf, type Schema, text } from '../peers/schema.ts'
+import { pairsOf, type Schema, text } from '../../shared/replication/schema.ts'
 
 export interface Topic<Kind extends string = string> {
   readonly kind: Kind

@@ -2,13 +2,14 @@
  * Requests to other servers, `REPLCONF <prefix>-<verb> <JSON>`, which are answered with JSON or an error. A
  * server of another release must understand them, so what changes its meaning gets a new verb.
  */
+
+import type { Schema } from '../../shared/replication/schema.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { type ErrorReply, isError, type Reply } from '../../shared/resp/reply.ts'
 import type { ClusterNode } from '../cluster/cluster-node.ts'
 import type { Wiring } from '../replication/wiring.ts'
 import { type Address, nameOf } from './address.ts'
 import { LinkPool, NO_ANSWER, PeerLink } from './links.ts'
-import type { Schema } from './schema.ts'
 
 /** The error is the peer's, or begins with `NO_ANSWER`. */
 export type Answer<Value> = { readonly value: Value } | ErrorReply

@@ -2,8 +2,7 @@
  * What members say to each other: `REPLCONF QUORUM <request>`, answered with a status line. Both are JSON.
  * REPLCONF is a command that the user of a replica may already run.
  */
-import { QUORUM_MODES } from '../config/settings.ts'
-import type { Address } from '../peers/address.ts'
+
 import {
   address,
   count,
@@ -17,7 +16,9 @@ import {
   record,
   type Schema,
   word,
-} from '../peers/schema.ts'
+} from '../../shared/replication/schema.ts'
+import { QUORUM_MODES } from '../config/settings.ts'
+import type { Address } from '../peers/address.ts'
 import type { Milestone, Term } from './core/member-state.ts'
 import { MEMBERS_MAX, type Member, type SyncSet } from './sync-set.ts'
 

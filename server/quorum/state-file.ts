@@ -19,9 +19,19 @@ import { attempt } from '../../shared/disk/attempt.ts'
 import { faultOfRead, sumOf } from '../../shared/disk/checked-text.ts'
 import { SavedFile } from '../../shared/disk/saved-file.ts'
 import { type Done, FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
+import {
+  count,
+  flag,
+  id,
+  oneOf,
+  optional,
+  orNull,
+  parsed,
+  record,
+  word,
+} from '../../shared/replication/schema.ts'
 import { EVIDENCE, type KeptFile, type Summed } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
-import { count, flag, id, oneOf, optional, orNull, parsed, record, word } from '../peers/schema.ts'
 import type { KnownCommit } from '../persistence/aof/seal.ts'
 import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import { NO_BYTES } from '../persistence/files/running-sum.ts'

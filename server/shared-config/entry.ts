@@ -1,7 +1,8 @@
 /** The last change of a user, a directive or a script, in the forms in which it is stored and sent. */
+
+import { listOf, matching, oneOf, record, type Schema, text } from '../../shared/replication/schema.ts'
 import { stamp } from '../catalog/stamp.ts'
 import type { Topic as AnyTopic } from '../catalog/stamped-map.ts'
-import { listOf, matching, oneOf, record, type Schema, text } from '../peers/schema.ts'
 
 export { keyOf, topicOf } from '../catalog/stamped-map.ts'
 

@@ -3,7 +3,7 @@
  * from the user's entry, which may arrive after the start.
  */
 import type { Users } from '../../shared/acl/users.ts'
-import { listOf, parsed, text } from '../peers/schema.ts'
+import { listOf, parsed, text } from '../../shared/replication/schema.ts'
 import { userOf, valueOfUser } from './in-force.ts'
 
 function rulesOf(value: string): string[] {

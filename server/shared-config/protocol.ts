@@ -1,13 +1,23 @@
 /** What servers ask each other about users and settings, and how the ledger travels between shards. */
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { isOneWord } from '../../shared/acl/words.ts'
+import {
+  count,
+  flag,
+  listOf,
+  oneOf,
+  pairsOf,
+  parsed,
+  record,
+  type Schema,
+  text,
+} from '../../shared/replication/schema.ts'
 import type { Codec } from '../catalog/anti-entropy.ts'
 import { stamp } from '../catalog/stamp.ts'
 import { keyOf, type Versions, versions } from '../catalog/stamped-map.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import { isShared } from '../config/shared-directives.ts'
 import type { Peers, Protocol } from '../peers/peers.ts'
-import { count, flag, listOf, oneOf, pairsOf, parsed, record, type Schema, text } from '../peers/schema.ts'
 import type { Change } from './change.ts'
 import { type Entry, entries, FLUSH } from './entry.ts'
 import type { SharedState } from './shared-state.ts'

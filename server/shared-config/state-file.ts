@@ -5,8 +5,8 @@
 import { plainText } from '../../shared/config/edited-text.ts'
 import { type Around, BeyondRepair, HOW_TO_EDIT } from '../../shared/disk/checked-text.ts'
 import type { Files } from '../../shared/ports/files.ts'
+import { listOf, pairsOf, parsed, record, text } from '../../shared/replication/schema.ts'
 import type { Server } from '../engine/server.ts'
-import { listOf, pairsOf, parsed, record, text } from '../peers/schema.ts'
 import { CheckedFile } from '../persistence/files/checked-file.ts'
 import { type Entry, entries } from './entry.ts'
 

@@ -2,7 +2,7 @@
  * What members tell each other about a check, as JSON. The primary's orders are control records in its log;
  * a replica's reports come back on its link, as `REPLCONF ACK <report>`, which other servers ignore.
  */
-import { DEPTH_MAX, PREFIXES_MAX, type Scope, type Sums } from '../digest/tally.ts'
+
 import {
   count,
   flag,
@@ -15,7 +15,8 @@ import {
   type Schema,
   text,
   word,
-} from '../peers/schema.ts'
+} from '../../shared/replication/schema.ts'
+import { DEPTH_MAX, PREFIXES_MAX, type Scope, type Sums } from '../digest/tally.ts'
 
 /** Tally the data as it is at this record. */
 export interface TallyOrder {

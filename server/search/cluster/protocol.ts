@@ -1,9 +1,5 @@
 /** What the nodes of a cluster ask each other about search. */
 
-import { stamp } from '../../catalog/stamp.ts'
-import { versions } from '../../catalog/stamped-map.ts'
-import { NodeFlag } from '../../cluster/cluster-node.ts'
-import type { Protocol } from '../../peers/peers.ts'
 import {
   count,
   flag,
@@ -16,7 +12,11 @@ import {
   type Schema,
   text,
   word,
-} from '../../peers/schema.ts'
+} from '../../../shared/replication/schema.ts'
+import { stamp } from '../../catalog/stamp.ts'
+import { versions } from '../../catalog/stamped-map.ts'
+import { NodeFlag } from '../../cluster/cluster-node.ts'
+import type { Protocol } from '../../peers/peers.ts'
 import type { Row } from '../aggregate/value.ts'
 import { SEARCH_KINDS, type SearchKind } from '../stored.ts'
 
