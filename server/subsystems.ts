@@ -7,6 +7,7 @@ import type { BackupStatus } from './backup/status.ts'
 import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { Routing } from './cluster/routing/routing.ts'
+import type { Deployment } from './deployment/deployment.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { ThreadFigures } from './engine/stats.ts'
 import type { Health } from './health/health.ts'
@@ -45,6 +46,7 @@ export interface LazyCode {
 export interface Subsystems {
   readonly replication: Replication
   readonly quorum: Quorum
+  readonly deployment: Deployment
   readonly persistence: Persistence
   readonly health: Health
   readonly verifier: Verifier

@@ -6,6 +6,7 @@ import { COMMANDS, ERRORS, KEYSPACE, LATENCIES } from './calls.ts'
 import { CERTIFICATES } from './certificates.ts'
 import { CLIENTS } from './clients.ts'
 import { CLUSTER } from './cluster.ts'
+import { DEPLOYMENT } from './deployment.ts'
 import { FAILOVERS } from './failovers.ts'
 import { HEALTH } from './health.ts'
 import { MEMORY } from './memory.ts'
@@ -28,7 +29,7 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Persistence', usual: true, fields: [...PERSISTENCE, ...BACKUP] },
   { title: 'Threads', usual: false, fields: THREADS },
   { title: 'Stats', usual: true, fields: STATS },
-  { title: 'Replication', usual: true, fields: REPLICATION },
+  { title: 'Replication', usual: true, fields: [...REPLICATION, ...DEPLOYMENT] },
   { title: 'Quorum', usual: true, fields: QUORUM },
   { title: 'Health', usual: true, fields: HEALTH },
   { title: 'CPU', usual: true, fields: [...CPU, THREAD_TIMES] },

@@ -8,6 +8,7 @@
 
 import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
+import { Deployment } from '../deployment/deployment.ts'
 import { Gates } from '../engine/admission/gates.ts'
 import { Engine } from '../engine/engine.ts'
 import { Server, type World } from '../engine/server.ts'
@@ -145,6 +146,7 @@ export function createNode(
   })
   replication.wiring.consensus = quorum.stream
   watchDirectives(quorum)
+  const deployment = new Deployment(quorum)
   engine.proxyLinks.reign = {
     hasOlderReplica: () => replication.primary.peers.values().some(peer => peer.knocks && !peer.knowsParts),
     setId() {
@@ -171,6 +173,7 @@ export function createNode(
   )
   cron.listeners.push(
     () => replication.cron(),
+    () => deployment.review(),
     now => migrations.cron(now),
     reportLink(ports.process, replication),
     () => persistence.cron(),
@@ -241,6 +244,7 @@ export function createNode(
   const subsystems: Subsystems = {
     replication,
     quorum,
+    deployment,
     persistence,
     health,
     verifier,
@@ -301,6 +305,8 @@ function createGates(server: Server, replication: Replication, { eviction }: Upk
     evictUntil: (isEnough, bytes) => eviction.evictUntil(isEnough, bytes),
     // Set by `createPersistence`.
     diskError: () => null,
+    // Set by `Deployment`.
+    unfounded: () => null,
   })
 }
 

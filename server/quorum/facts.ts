@@ -30,14 +30,15 @@ export function factsOf(replication: Replication, links: MemberLinks, founding: 
     waitsForDisk: () => link.waitsForDisk,
     replicas: () =>
       [...primary.peers]
-        .filter(({ knowsQuorum, port }) => knowsQuorum && port !== 0)
+        .filter(peer => peer.knowsQuorum && peer.port !== 0 && !founding.roster.isStranger(peer))
         .map(({ ip, port }) => ({ host: ip, port })),
     isConnected: feed => primary.peers.has(feed as ReplicaPeer),
     isEmpty: () => server.keyspace.keys() === 0 && server.scripts.functions().codes().length === 0,
     mayHaveLostSet: () => founding.isCounting && founding.shard === null,
     isAnnounced: () => store.bool('replica-announced'),
     leaseMs: () => store.number('quorum-lease'),
-    minServers: () => store.number('quorum-min-servers'),
+    voters: () => founding.roster.voters,
+    minServers: () => founding.roster.voters?.length ?? store.number('quorum-min-servers'),
     timeoutMs: () => server.settings.quorumTimeoutMillis,
     inCluster: () => founding.shard !== null,
     isShardSettled: () => founding.shard?.isSettled !== false,

@@ -14,6 +14,7 @@ import type { QuorumMode } from '../config/settings.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
 import { mayChangeRole } from '../replication/rights.ts'
+import type { Roster } from './roster.ts'
 import type { Shard } from './shard.ts'
 import type { StateFile } from './state-file.ts'
 
@@ -39,6 +40,7 @@ export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean 
 export class Founding {
   /** Null without a cluster. */
   shard: Shard | null = null
+  roster!: Roster
   /** The last count of each sentinel, by the name of its connection. It falls when a server has left. */
   private readonly counts = new Map<string, { readonly servers: number; readonly until: number }>()
   private listensUntil = 0
@@ -78,6 +80,7 @@ export class Founding {
     const inCluster = this.shard?.obstacle() ?? null
     if (inCluster !== null) return inCluster
     if (mode === 'fsync' && !server.store.bool('appendonly')) return "the mode fsync needs 'appendonly yes'"
+    if (this.roster.id !== '') return this.roster.obstacle() ?? this.foreignSentinel()
     const least = server.store.number('quorum-min-servers')
     const { absent, inSync } = this
     if (inSync < least) return `${inSync} of ${least} servers (quorum-min-servers) are in sync`
@@ -112,7 +115,7 @@ export class Founding {
   }
 
   get isCounting(): boolean {
-    return this.listensUntil > 0
+    return this.listensUntil > 0 && this.roster.id === ''
   }
 
   /** While it counts: the servers of its deployment that do not follow it. */

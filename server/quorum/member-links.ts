@@ -7,9 +7,12 @@ import { messageMax, type Request } from './messages.ts'
 const REQUESTS_MAX = 65_536
 
 export class MemberLink extends PeerLink {
+  deploymentId!: () => string
+
   /** `answered` gets the JSON of the answer, or null if there will be none. */
   ask(message: Request, answered: (text: string | null) => void): void {
-    this.send(['REPLCONF', 'QUORUM', JSON.stringify(message)], reply =>
+    const deployment = this.deploymentId() || undefined
+    this.send(['REPLCONF', 'QUORUM', JSON.stringify({ ...message, deployment })], reply =>
       answered(typeof reply === 'string' ? reply : null),
     )
   }
@@ -22,6 +25,7 @@ export class MemberLinks extends LinkPool<MemberLink> {
       const limits = { replyBytes: bytes, lineBytes: bytes, requests: REQUESTS_MAX }
       const link = new MemberLink(address, wiring, limits)
       link.onLost = () => lost(link)
+      link.deploymentId = () => wiring.server.store.text('deployment-id')
       return link
     })
   }

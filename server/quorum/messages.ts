@@ -67,7 +67,8 @@ interface TakeOver {
   readonly set: SyncSet
 }
 
-export type Request = PreVote | RequestVote | Heartbeat | TakeOver
+/** `deployment` is the sender's `deployment-id`, if it has one. */
+export type Request = (PreVote | RequestVote | Heartbeat | TakeOver) & { readonly deployment?: string }
 
 /** The answer to a heartbeat. */
 export interface Receipt {

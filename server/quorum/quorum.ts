@@ -14,9 +14,10 @@ import { PING } from '../replication/keepalives.ts'
 import { hostOf } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
 import { QuorumAdmission } from './admission.ts'
+import { Bootstrap } from './bootstrap.ts'
 import type { Action, Ask, Event, QuorumState } from './core/events.ts'
 import type { Leader } from './core/leader.ts'
-import { firstState, type MemberState } from './core/member-state.ts'
+import { firstState, type MemberState, needsFile } from './core/member-state.ts'
 import { Core, step } from './core/step.ts'
 import { DisplacedData } from './displaced-data.ts'
 import { factsOf } from './facts.ts'
@@ -30,7 +31,7 @@ import { StateFile, type Witness } from './state-file.ts'
 import { type QuorumStatus, statusOf } from './status.ts'
 import { QuorumStream, Retention } from './stream.ts'
 import { Survivors } from './survivors.ts'
-import { governs, type SyncSet } from './sync-set.ts'
+import { governs, type Member, type SyncSet } from './sync-set.ts'
 import { troubleOf } from './trouble.ts'
 
 interface QuorumWorld {
@@ -71,6 +72,7 @@ export class Quorum {
   private readonly retention: Retention
   private readonly lostWrites: LostWrites
   private readonly remedy: Remedy
+  private readonly bootstrap: Bootstrap = new Bootstrap(this)
   /** Events that actions have caused. */
   private readonly events: Event[] = []
   private isStepping = false
@@ -127,6 +129,14 @@ export class Quorum {
 
   get memberId(): string {
     return this.protocol.ctx.state.id
+  }
+
+  get memberState(): MemberState {
+    return this.protocol.ctx.state
+  }
+
+  get self(): Member {
+    return this.protocol.ctx.self
   }
 
   get shard(): Shard | null {
@@ -220,7 +230,7 @@ export class Quorum {
   close(): void {
     this.isClosed = true
     this.handle({ type: 'closed' })
-    if (this.set !== null) this.file.writeNow(this.protocol.ctx.state)
+    if (needsFile(this.memberState)) this.file.writeNow(this.protocol.ctx.state)
   }
 
   /** Answers another member: at once, or after a save. A connection has one request at a time. */
@@ -231,6 +241,9 @@ export class Quorum {
     assert(!this.isStepping, 'no action runs a command')
     client.name = MEMBER_NAME
     if (sent.kind === 'take-over') this.replication.wiring.failovers.planned()
+    const { roster } = this.founding
+    if (!this.governs && sent.set !== null && sent.deployment === roster.id && this.started)
+      this.handle({ type: 'bind', set: sent.set, hasData: roster.hasFoundedData })
     this.askers.set(client.id, answered)
     this.handle({ type: 'request', asked: { request, connection: client.id, seen }, isDiskWaiting })
   }
@@ -258,7 +271,7 @@ export class Quorum {
    */
   leave(keepsDirective: boolean): void {
     const { replication, server } = this
-    if (this.set === null) return
+    if (!needsFile(this.memberState)) return
     const hasLed = this.leader !== null
     this.file.remove()
     this.handle({ type: 'left', id: server.random.hex(40) })
@@ -306,10 +319,18 @@ export class Quorum {
     this.work()
   }
 
-  private foundIfDue(): void {
+  get isFoundingDue(): boolean {
     const wanted = (this.state === 'pending' || this.state === 'forming') && !this.replication.isReplica()
-    if (!wanted || this.leader !== null) return
-    if (this.founding.obstacle(this.server.settings.quorumWrites) === null) this.handle({ type: 'found' })
+    return (
+      wanted && this.leader === null && this.founding.obstacle(this.server.settings.quorumWrites) === null
+    )
+  }
+
+  foundIfDue(): void {
+    const { id, voters } = this.founding.roster
+    if (!this.isFoundingDue) return
+    if (id === '') this.handle({ type: 'found' })
+    else if (voters !== null) this.bootstrap.attempt(this.self, voters)
   }
 
   /** At the end of a turn in which the log has grown, or after `Replication.wake`. */

@@ -1,5 +1,5 @@
 /**
- * The file with a member's state (`quorum-state-file`). A server that never had a sync set has none.
+ * The file with a member's state (`quorum-state-file`). There is none without a sync set or a record.
  *
  * An election waits for several saves in a row, so a save appends a line and takes one sync, where replacing
  * the file takes two. The last complete line counts. The file is replaced by one line at the first save of a
@@ -19,6 +19,7 @@ import { attempt } from '../../shared/disk/attempt.ts'
 import { faultOfRead, sumOf } from '../../shared/disk/checked-text.ts'
 import { SavedFile } from '../../shared/disk/saved-file.ts'
 import { type Done, FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
+import { deploymentRecord } from '../../shared/replication/deployment.ts'
 import {
   count,
   flag,
@@ -42,6 +43,7 @@ const STATE = record({
   format: oneOf([1]),
   id,
   set: orNull(syncSet),
+  deployment: optional(deploymentRecord),
   rival: optional(syncSet),
   epoch: count,
   dataEpoch: count,
@@ -131,7 +133,7 @@ export class StateFile {
   private setAside(what: string): string | null {
     const { path, server } = this
     // Only this file knew of the sync set: without it, the server could take writes on its own.
-    if (server.settings.quorumWrites === 'no') {
+    if (server.settings.quorumWrites === 'no' && server.store.text('deployment-id') === '') {
       server.damage.found(path, what, 'Add quorum-writes to the configuration before you remove it.')
       return this.refusal()
     }

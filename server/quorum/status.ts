@@ -27,7 +27,8 @@ export interface QuorumStatus {
   /** Also one that does not govern; `members` is empty then. */
   readonly set: SyncSet | null
   readonly members: readonly MemberStatus[]
-  /** `quorum-min-servers`. */
+  readonly hasRecord: boolean
+  /** The number of voters in the deployment's record, or else `quorum-min-servers`. */
   readonly minServers: number
   readonly epoch: number
   readonly dataEpoch: number
@@ -106,6 +107,7 @@ export function statusOf({
     self,
     set,
     members: governs(set) ? set.members.map(member => memberStatus(core, member)) : [],
+    hasRecord: founding.roster.voters !== null,
     minServers: facts.minServers(),
     epoch,
     dataEpoch,

@@ -8,9 +8,11 @@ import type { Replication } from '../replication/replication.ts'
 import { REPORT_BYTES } from '../replication/send-window.ts'
 import type { Event } from './core/events.ts'
 import type { Core } from './core/step.ts'
+import type { Roster } from './roster.ts'
 
 interface Protocol {
   readonly governs: boolean
+  readonly founding: { readonly roster: Roster }
   handle(event: Event): void
 }
 
@@ -84,6 +86,7 @@ export class QuorumStream implements Consensus {
   }
 
   maySucceed(peer: ReplicaPeer): boolean {
+    if (this.protocol.founding.roster.voters?.every(({ id }) => id !== peer.memberId)) return false
     const contacts = this.core.leadership.leader?.contacts.values() ?? []
     return !this.governs || [...contacts].some(({ feed }) => feed === peer)
   }

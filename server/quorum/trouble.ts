@@ -45,7 +45,8 @@ function troubleOfLeader(status: QuorumStatus): string | null {
     return `${answering} of ${length} members answer, ${needed} are needed${failedLink(status)}`
   }
   const least = status.minServers
-  if (length < least) return `the sync set has only ${length} of ${least} servers (quorum-min-servers)`
+  const wanted = status.hasRecord ? 'voters' : 'servers (quorum-min-servers)'
+  if (length < least) return `the sync set has only ${length} of ${least} ${wanted}`
   return status.foreignSentinel
 }
 

@@ -23,7 +23,15 @@ import type { Comparison } from './comparison.ts'
  */
 const ANNOUNCED_VERSION = '9.0.0'
 
+/** See server/deployment. */
+export interface Identity {
+  /** The argument of REPLCONF DEPLOYMENT; null without a `deployment-id`. */
+  introduction(): string | null
+  answered(line: string): void
+}
+
 export interface HandshakeOptions {
+  identity?: Identity | undefined
   user: string
   password: string
   /** The address that we announce; '' and 0 for none. */
@@ -64,6 +72,7 @@ type Expected =
   | 'ip-address'
   | 'capa'
   | 'version'
+  | 'deployment'
   | 'history'
   | 'info'
   | 'psync'
@@ -136,6 +145,7 @@ export class Handshake {
     if (text[0] !== '-' && text[0] !== '+')
       return failed(`Unexpected reply to ${step} from master: ${shown(text)}`)
     if (step === 'history') return this.compare(text)
+    if (step === 'deployment') return this.introduced(text)
     // An appliance without a password can follow a server that has none, and does not know the nodes' user.
     if (step === 'auth' && this.isOpen && this.options.user === NODE_USER) return this.next()
     if (step === 'auth' && text[0] === '-') return failed(`Unable to AUTH to MASTER: ${shown(text)}`)
@@ -143,6 +153,12 @@ export class Handshake {
     else if (text[0] === '-') {
       this.logger.notice(`(Non critical) Master does not understand REPLCONF ${step}: ${shown(text)}`)
     }
+    return this.next()
+  }
+
+  private introduced(text: string): Verdict {
+    if (text.startsWith('-NOMASTERLINK')) return this.psync(text)
+    this.options.identity!.answered(text)
     return this.next()
   }
 
@@ -201,6 +217,8 @@ export class Handshake {
     if (options.metadataDigest !== null) capabilities.push(`metadata-${options.metadataDigest}`)
     words.push(['capa', ['REPLCONF', ...capabilities.flatMap(each => ['capa', each])]])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])
+    const introduction = options.identity?.introduction()
+    if (introduction) words.push(['deployment', ['REPLCONF', 'deployment', introduction]])
     if (options.comparison) words.push(['history', ['REPLCONF', 'history', options.comparison.range]])
     if (options.accepts !== null) words.push(['info', ['INFO']])
     return words

@@ -103,6 +103,9 @@ export class ReplicaPeer implements LogReader {
   private bulkAt: number
   /** The chunk that was last passed to the socket. */
   private handed: BulkChunk | null
+  /** From REPLCONF DEPLOYMENT; '' without that. */
+  deploymentId = ''
+  memberId = ''
 
   constructor(client: Client) {
     this.client = client

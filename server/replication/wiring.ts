@@ -17,6 +17,7 @@ import type { ImageOrder } from '../persistence/worker-image.ts'
 import { CatchUp } from './catch-up.ts'
 import { type Consensus, NO_CONSENSUS } from './consensus.ts'
 import { FailoverLog } from './failover-log.ts'
+import type { Identity } from './handshake.ts'
 import { History } from './history.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
 
@@ -73,6 +74,7 @@ export interface Saves {
 }
 
 export class Wiring {
+  identity: Identity | undefined
   readonly server: Server
   readonly history: History
   readonly catchUp: CatchUp

@@ -40,7 +40,7 @@ const floors: Record<string, string[][]> = {
     ['quorum'],
     ['verify'],
     ['catalog'],
-    ['shared-config'],
+    ['deployment', 'shared-config'],
     ['search'],
     ['backup'],
     ['health'],

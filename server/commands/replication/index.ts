@@ -2,6 +2,7 @@
 
 import type { Command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
+import { deployment } from './deployment.ts'
 import { failover } from './failover.ts'
 import { psync, sync } from './psync.ts'
 import { quorum } from './quorum.ts'
@@ -21,4 +22,5 @@ export const replicationCommands: Command<NodeContext>[] = [
   waitaof,
   failover,
   quorum,
+  deployment,
 ]

@@ -17,17 +17,18 @@ const acceptLoss = command<NodeContext>({
   summary: 'Makes this server the primary without a quorum. Writes that it lacks are lost.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'stale', 'no_multi'],
-  run({ node: { quorum }, reply, server }) {
+  run({ node: { deployment, quorum }, reply, server }) {
     if (quorum.state === 'off') return reply.error(OFF)
     const { absentServers, leader, memberAhead, rival } = quorum.status()
     if (quorum.state === 'leader' && rival === null)
       return reply.error('ERR this server has a quorum: there is no loss to accept')
-    const isLast = absentServers > 0 && !quorum.core.rivals.isCalled
+    const isLast =
+      (absentServers > 0 || (deployment.record !== null && quorum.state === 'forming')) &&
+      !quorum.core.rivals.isCalled
     // Its members would take the new set for that of another deployment.
     if (!quorum.governs && quorum.state !== 'outsider' && !isLast) {
-      return reply.error(
-        'ERR this server knows no sync set: run this on a member, or lower quorum-min-servers',
-      )
+      const other = deployment.id === '' ? 'lower quorum-min-servers' : 'see "holdfast members"'
+      return reply.error(`ERR this server knows no sync set: run this on a member, or ${other}`)
     }
     if (leader !== null) {
       return reply.error(

@@ -51,6 +51,7 @@ export const replconf = command<NodeContext>({
     if (args.argc === 3 && args.is(1, 'QUORUM')) return answerMember(ctx, args)
     if (args.argc === 3 && args.is(1, 'BUSY')) return answerBusy(ctx, args)
     if (args.argc === 3 && args.is(1, 'HISTORY')) return answerComparison(ctx, args)
+    if (args.argc === 3 && args.is(1, 'DEPLOYMENT')) return answerIntroduction(ctx, args)
     for (let i = 1; i < args.argc; i += 2) {
       if (args.is(i, 'ACK')) {
         acknowledge(replication, ctx, args, i)
@@ -84,9 +85,21 @@ function answerMember(ctx: NodeContext, args: Args): void {
   if (server.busy !== null) return reply.error(server.busy)
   const request = args.len[2]! > messageMax(server) ? null : readRequest(args.text(2))
   if (request === null || !ctx.mayWait()) return reply.error('ERR REPLCONF QUORUM: not a request of a member')
+  const { id } = node.deployment
+  if (id !== '' && (request.deployment ?? id) !== id)
+    return reply.error(`ERR this server belongs to another deployment, ${id}`)
   answerWhenKnown(ctx, answered =>
     node.quorum.answer(request, client, each => answered(JSON.stringify(each))),
   )
+}
+
+/** `DEPLOYMENT introduction`: see server/deployment/deployment.ts. */
+function answerIntroduction({ client, node, reply, server }: NodeContext, args: Args): void {
+  if (!maySpeakAsMember(server, client))
+    return reply.error(`NOPERM ${notMember(server, client, 'REPLCONF DEPLOYMENT')}`)
+  const answer = node.deployment.introduce(ReplicaPeer.of(client), args.text(2, HOST_MAX))
+  if ('error' in answer) reply.error(answer.error)
+  else reply.status(answer.status)
 }
 
 /** `HISTORY range`: see server/replication/comparison.ts. */

@@ -3,6 +3,7 @@
 import { REDIS_VERSION } from '../../../shared/command/version.ts'
 import { type Directive, type DirectiveFlag, directive } from '../../../shared/config/directive.ts'
 import { bool, integer, memory, oneOf, text } from '../../../shared/config/kinds.ts'
+import { DEPLOYMENT_ID } from '../../../shared/replication/deployment.ts'
 import { addresses, baseName } from '../kinds.ts'
 import { QUORUM_MODES } from '../settings.ts'
 import { laterReleases } from './later-releases.ts'
@@ -188,6 +189,15 @@ export const holdfast = [
     about: 'milliseconds for which a server that works on one long command is not replaced; 0: as in Redis',
   }),
   directive({
+    name: 'deployment-id',
+    kind: text({
+      check: id =>
+        id === '' || DEPLOYMENT_ID.test(id) ? null : 'must be at most 64 letters, digits, "_", "." or "-"',
+    }),
+    default: '',
+    about: 'the deployment that this server belongs to; an empty server then waits for `holdfast members`',
+  }),
+  directive({
     name: 'quorum-writes',
     kind: oneOf([...QUORUM_MODES]),
     default: 'no',
@@ -199,7 +209,8 @@ export const holdfast = [
     name: 'quorum-min-servers',
     kind: integer(1, 9),
     default: '3',
-    about: 'a sync set is founded with at least this many servers, and does not shrink below it',
+    about:
+      'without `deployment-id`: a sync set is founded with at least this many servers, and keeps as many',
   }),
   directive({
     name: 'quorum-lease',

@@ -159,6 +159,9 @@ export class Checks {
   staleness(flags: number): string | null {
     const { admission } = this
     if (this.server.damage.withholdsData && needsData(flags)) return WITHHELD
+    const unfounded = admission.unfounded()
+    if (unfounded !== null && needsData(flags & flagBit.admin ? flags | flagBit.stale : flags))
+      return unfounded
     if ((flags & flagBit.stale) !== 0 || !admission.isReplica() || admission.linkUp()) return null
     if (!this.server.settings.replicaServeStaleData) return errors.masterDown
     // Under quorum writes, no data is not stale data.

@@ -80,7 +80,7 @@ export class Gates {
     if (server.memoryLimit() === 0) this.checks.full = false
     this.memoryMark = this.findMemoryMark()
     this.nearLimit = server.keyspace.arena.used >= this.memoryMark
-    if (admission.diskError() !== null) closed |= -1
+    if (admission.diskError() !== null || admission.unfounded() !== null) closed |= -1
     // Commands that run scripts have `no_mandatory_keys`; the script may declare that it writes.
     const writes = flagBit.write | flagBit.no_mandatory_keys
     if (settings.minReplicasToWrite > 0 || server.migratingKeys.size > 0) closed |= writes
@@ -170,6 +170,7 @@ export class Gates {
       admission.diskError() ??
       checks.noReplicas() ??
       checks.noWrites() ??
+      admission.unfounded() ??
       this.quorum?.writesRefused() ??
       null
     )

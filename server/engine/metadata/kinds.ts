@@ -16,6 +16,7 @@ export type Kind =
   | 'backup-slots'
   | 'backup-config'
   | 'restore'
+  | 'deployment'
   | 'marker-names'
   | 'user'
   | 'setting'
@@ -38,6 +39,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   'backup-config': { version: 1, isOfShard: true },
   /** server/commands/replication/replconf-restore.ts */
   restore: { version: 1, isOfShard: true },
+  /** server/deployment/deployment.ts */
+  deployment: { version: 1, isOfShard: true },
   /** marker-names.ts */
   'marker-names': { version: 1, isOfShard: false },
   /** These three: server/shared-config/entry.ts */

@@ -1,5 +1,6 @@
 /** What the steps of loading share, and how they give up. */
 import type { Files } from '../../../shared/ports/files.ts'
+import type { Deployment } from '../../deployment/deployment.ts'
 import type { Gates } from '../../engine/admission/gates.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Server } from '../../engine/server.ts'
@@ -16,6 +17,7 @@ export interface LoadContext {
   readonly persistence: Persistence
   readonly replication: Replication
   readonly quorum: Quorum
+  readonly deployment: Deployment
   readonly turns: Turns
   readonly files: Files
   readonly threads: Threads | null

@@ -61,6 +61,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
   parts.turns.begin()
   parts.sharing?.state.start()
   parts.quorum.start(parts.persistence.startedFromSnapshot)
+  parts.deployment.review()
   parts.clusterMode?.start()
   sessions.welcome()
   replication.start()
@@ -80,7 +81,7 @@ function* listen(parts: Parts, ports: NodePorts): Task {
   replication.takeRole()
   const { directory, seal } = parts.persistence.aof.files
   seal.read(directory)
-  check(quorum.load())
+  check(quorum.load() ?? parts.deployment.load())
   gates.refresh()
   check(yield* waitFor(resume => listeners.open(resume)))
   // Not earlier: that could overwrite the file of a server that already has the port.

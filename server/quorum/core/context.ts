@@ -7,7 +7,7 @@ import type { Address } from '../../peers/address.ts'
 import type { Request } from '../messages.ts'
 import type { Member, SyncSet } from '../sync-set.ts'
 import type { Action, Ask, Link, Sequel } from './events.ts'
-import type { MemberState } from './member-state.ts'
+import { type MemberState, needsFile } from './member-state.ts'
 
 /** What every part may read. Each declares what else it needs. */
 export interface ServerFacts {
@@ -118,11 +118,10 @@ export class Context<Facts = unknown> {
     if (saving !== this.state) this.beginSave()
   }
 
-  /** A server without a set has no file. */
   private beginSave(): void {
     this.saving = this.state
     this.savingSince = this.now
-    if (this.state.set === null) this.endSave(null)
+    if (!needsFile(this.state)) this.endSave(null)
     else this.emit({ type: 'save', state: this.state })
   }
 

@@ -8,7 +8,7 @@
  * is saved when everything confirmed so far has it, a lower one before anything is confirmed at it.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
-import { governs } from '../sync-set.ts'
+import { governs, type SyncSet } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Started } from './events.ts'
 import { Level, type MemberState, type Milestone, type Term } from './member-state.ts'
@@ -182,9 +182,9 @@ export class Durability {
     return state.set?.mode === 'fsync' && !(vouches(saved) && vouches(state))
   }
 
-  private wanted(): Level {
+  wanted(set: SyncSet | null = this.ctx.state.set): Level {
     const { file } = this.ctx.facts.aof
-    const { set, level } = this.ctx.state
+    const { level } = this.ctx.state
     if (!file.enabled) return Level.memory
     if (set?.mode === 'fsync') return Level.synced
     // A file that was just switched on has no base yet; writes do not wait for that.

@@ -1,4 +1,6 @@
 /** What goes into the core, and what comes out. */
+
+import type { DeploymentRecord } from '../../../shared/replication/deployment.ts'
 import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
 import type { QuorumMode } from '../../config/settings.ts'
 import type { Address } from '../../peers/address.ts'
@@ -104,7 +106,11 @@ export type Event =
   /** Another member works on a long command. That delays suspicion and timeouts, and grants nothing. */
   | { type: 'busy'; id: string }
   | { type: 'directive'; mode: QuorumMode }
-  | { type: 'found' | 'acceptLoss' }
+  | { type: 'deployment'; record: DeploymentRecord }
+  /** Founds a sync set of these members; tells of one that may have been founded with us. */
+  | { type: 'found'; members?: readonly Member[] }
+  | { type: 'bind'; set: SyncSet; hasData: boolean }
+  | { type: 'acceptLoss' }
   | { type: 'stand'; ordered: boolean }
   | { type: 'transferLeadership'; successor: Address }
   /** The state file is removed, and this server has a new ID. */

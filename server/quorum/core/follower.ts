@@ -109,8 +109,17 @@ export class Follower {
     if (ctx.state.set?.id === set.id) ctx.save(durability.reached(lostTerm))
   }
 
+  /** We are a founder of that set, and hear of it for the first time. */
+  bind(set: SyncSet, hasData: boolean): void {
+    const { id, set: ours } = this.ctx.state
+    const isNew = set.generation > (ours?.generation ?? 0) && !governs(ours)
+    if (!isNew || !isRatified(set) || !isMember(set, id)) return
+    this.ctx.emit({ type: 'cutStream' })
+    this.adopt(set, set.epoch, [], hasData)
+  }
+
   /** Makes this our set. Promises and data of another one mean nothing in it. */
-  adopt(set: SyncSet, epoch = 0, heard: readonly Milestone[] = []): void {
+  adopt(set: SyncSet, epoch = 0, heard: readonly Milestone[] = [], isFounder = false): void {
     const { ctx } = this
     const before = ctx.state.set
     const same = before?.id === set.id
@@ -124,7 +133,10 @@ export class Follower {
     if (directive !== ctx.state.directive) ctx.emit({ type: 'setDirective', mode: directive })
     const promised = Math.max(same ? ctx.state.epoch : 0, epoch)
     const earlierData = same ? this.durability.tableWith(heard) : heard
-    ctx.save({ ...(same ? {} : BLANK), set, directive, epoch: promised, earlierData })
+    // A founder has confirmed nothing yet, so it counts at once, and the set outlives its first leader.
+    const first = isFounder ? { ...BLANK, intact: true, level: this.durability.wanted(set) } : BLANK
+    if (isFounder) ctx.emit({ type: 'vouch', replid: null })
+    ctx.save({ ...(same ? {} : first), set, directive, epoch: promised, earlierData })
     ctx.changed()
   }
 

@@ -1,7 +1,7 @@
 /** How this server becomes the leader, by an election or with a new sync set, and how it stops being one. */
 import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
 import type { Address } from '../../peers/address.ts'
-import { governs, ledBy, type SyncSet } from '../sync-set.ts'
+import { governs, ledBy, type Member, type SyncSet } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import { Election, type ElectionFacts } from './election.ts'
@@ -76,10 +76,18 @@ export class Leadership {
     ctx.emit({ type: 'next', event: { type: 'campaign', round: election } })
   }
 
-  /** Founds a sync set, which gets its members when enough replicas have caught up. */
-  found(): void {
-    const { set } = this.ctx.state
-    this.lead(this.newSet(set, set === null ? 1 : set.generation + (set.founding ? 0 : 1), true))
+  /** Founds a sync set. Without `members` it gets them when enough replicas have caught up. */
+  found(members?: readonly Member[]): void {
+    const {
+      facts,
+      state: { set: last },
+    } = this.ctx
+    const set = this.newSet(
+      last,
+      last === null ? 1 : last.generation + (last.founding && !members ? 0 : 1),
+      !members,
+    )
+    this.lead(members ? { ...set, members, shard: facts.describeShard() } : set)
   }
 
   /** QUORUM ACCEPT-LOSS: goes on with this server's data, at first alone. The `rival` ends too. */
@@ -156,7 +164,7 @@ export class Leadership {
   promoted(shard: ShardRecord | undefined): void {
     const { ctx } = this
     const set = { ...this.takingOver!, shard }
-    this.follower.adopt(set, set.epoch)
+    this.follower.adopt(set, set.epoch, [], set.id !== ctx.state.set?.id && set.members.length > 1)
     this.leader = new Leader(ctx, this.durability, epoch => {
       this.withdraw()
       if (governs(ctx.state.set)) this.stand(false, epoch)

@@ -1,4 +1,6 @@
 /** What a member remembers across restarts. */
+
+import type { DeploymentRecord } from '../../../shared/replication/deployment.ts'
 import type { QuorumMode } from '../../config/settings.ts'
 import type { SyncSet } from '../sync-set.ts'
 
@@ -25,6 +27,8 @@ export interface MemberState {
   readonly format: 1
   readonly id: string
   readonly set: SyncSet | null
+  /** A copy of the record, which names this server by its ID. */
+  readonly deployment?: DeploymentRecord | undefined
   /** An earlier set of the same deployment, which stops ours until an operator decides (`rivals.ts`). */
   readonly rival?: SyncSet | undefined
   /** The latest epoch that it has promised. */
@@ -58,6 +62,10 @@ export const BLANK = {
   intact: false,
   level: Level.memory,
 } as const
+
+export function needsFile({ deployment, set }: MemberState): boolean {
+  return set !== null || deployment !== undefined
+}
 
 /** Of a server without a state file. */
 export function firstState(id: string, directive: QuorumMode): MemberState {

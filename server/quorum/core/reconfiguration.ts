@@ -22,6 +22,8 @@ export interface ReconfigurationFacts {
   leaseMs(): number
   minServers(): number
   timeoutMs(): number
+  /** Those of the deployment's record. Without one, every replica votes until it is silent for long. */
+  voters(): readonly Member[] | null
   /** See `Shard`. */
   isShardSettled(): boolean
   describeShard(): ShardRecord | undefined
@@ -72,7 +74,9 @@ export class Reconfiguration {
     if (mode === 'no') return { ending: true }
     const current = new Map(statuses.map(({ member }) => [member.id, member]))
     const leaseMs = ctx.facts.leaseMs()
-    const members = this.mayChangeMembers() ? nextMembers(set, statuses, ctx.facts.minServers()) : null
+    const members = this.mayChangeMembers()
+      ? nextMembers(set, this.byRecord(statuses), ctx.facts.minServers())
+      : null
     const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
     if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return null
     return { mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) }
@@ -122,6 +126,22 @@ export class Reconfiguration {
     const offset = leader.commitOffset
     const hasAll = (id: string): boolean => leader.confirmedBy(id) >= offset
     return offset >= leader.term.from && leader.isSaved() && mostMembers(leader.set, hasAll)
+  }
+
+  /** Only voters join, and all others leave, but not while the set needs them for its majority. */
+  private byRecord(statuses: Standing[]): Standing[] {
+    const {
+      ctx,
+      leader: { set },
+    } = this
+    const voters = ctx.facts.voters()
+    if (voters === null) return statuses
+    const working = statuses.filter(({ caughtUp, member }) => caughtUp && isMember(set, member.id)).length
+    return statuses.map(({ member, caughtUp }) => {
+      const votes = member.id === ctx.state.id || voters.some(({ id }) => id === member.id)
+      const isSpare = 2 * (working - Number(caughtUp)) >= set.members.length
+      return { member, caughtUp: caughtUp && votes, gone: !votes && isSpare }
+    })
   }
 
   private statuses(): Standing[] {

@@ -173,8 +173,13 @@ function dispatch(core: Core, event: Event): void {
       return durability.leaveStream()
     case 'directive':
       return setDirective(core, event.mode)
+    case 'deployment':
+      return ctx.save({ deployment: event.record })
+    case 'bind':
+      return follower.bind(event.set, event.hasData)
     case 'found':
-      if (!discovery.asynchronous || discovery.reachesReplicas()) leadership.found()
+      if (event.members !== undefined) leadership.found(event.members)
+      else if (!discovery.asynchronous || discovery.reachesReplicas()) leadership.found()
       return
     case 'acceptLoss':
       return leadership.acceptLoss(core.rivals.other)
@@ -185,8 +190,8 @@ function dispatch(core: Core, event: Event): void {
     case 'transferLeadership':
       return leadership.transferLeadership(event.successor)
     case 'left':
-      follower.left = ctx.state.set!.id
-      ctx.save({ ...BLANK, id: event.id, set: null })
+      follower.left = ctx.state.set?.id ?? ''
+      ctx.save({ ...BLANK, id: event.id, set: null, deployment: undefined })
       return follower.release()
     case 'record':
       return leader?.record(event.shard)

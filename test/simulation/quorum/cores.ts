@@ -84,6 +84,7 @@ class Process {
       mayHaveLostSet: () => false,
       isAnnounced: () => true,
       leaseMs: () => LEASE_MS,
+      voters: () => null,
       minServers: () => 3,
       timeoutMs: () => 1000,
       inCluster: () => false,

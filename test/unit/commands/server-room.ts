@@ -102,6 +102,7 @@ export class ServerRoom {
       primary: () => 'primary:6379',
       linkUp: () => true,
       makeRoom: () => this.makeRoom(),
+      unfounded: () => null,
       diskError: () => this.diskError(),
     })
     this.server.replicationLog.mode({ backlog: true })

@@ -1,0 +1,53 @@
+/** DEPLOYMENT: how `holdfast members` writes the record of the deployment. INFO shows it. */
+import { command } from '../../../shared/command/command.ts'
+import { helpCommand } from '../../../shared/command/help.ts'
+import { readRecord } from '../../../shared/replication/deployment.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { errors } from '../../../shared/resp/errors.ts'
+import type { NodeContext } from '../../subsystems.ts'
+
+const RECORD_BYTES_MAX = 64 * 1024
+
+function write(how: 'found' | 'change', { node, reply }: NodeContext, args: Args): void {
+  const record = args.len[2]! > RECORD_BYTES_MAX ? null : readRecord(args.text(2))
+  if (record === null || /[^ -~]/.test(JSON.stringify(record)))
+    return reply.error('ERR not a record of a deployment: at most 64 KiB of JSON in ASCII, as in INFO')
+  const error = node.replication.isReplica() ? errors.readOnly : node.deployment[how](record)
+  if (error === null) reply.ok()
+  else reply.error(error)
+}
+
+const found = command<NodeContext>({
+  name: 'FOUND',
+  group: 'server',
+  since: '7.2.4',
+  arity: 3,
+  summary: 'Gives a deployment its first record. All voters in it must follow this primary.',
+  complexity: 'O(N^2) for N members',
+  syntax: 'record',
+  flags: ['admin', 'noscript', 'stale', 'no_multi'],
+  run: (ctx, args) => write('found', ctx, args),
+})
+
+const set = command<NodeContext>({
+  name: 'SET',
+  group: 'server',
+  since: '7.2.4',
+  arity: 3,
+  summary: "Replaces the deployment's record by its next version.",
+  complexity: 'O(N^2) for N members',
+  syntax: 'record',
+  flags: ['admin', 'noscript', 'may_replicate', 'no_multi'],
+  run: (ctx, args) => write('change', ctx, args),
+})
+
+export const deployment = command<NodeContext>({
+  name: 'DEPLOYMENT',
+  group: 'server',
+  since: '7.2.4',
+  arity: -2,
+  summary: 'Holds the changes to the record of who belongs to the deployment.',
+  complexity: 'That of the subcommand.',
+  flags: [],
+  subcommands: [found, helpCommand({ group: 'server', since: '7.2.4' }), set],
+})

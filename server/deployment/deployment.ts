@@ -1,0 +1,288 @@
+/**
+ * This server in its deployment (docs/internals/members.md). The record travels as metadata. The state file
+ * has a copy, because data may be replaced by some that lacks it: a backup, or that of an outside primary.
+ */
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import type { Objection, Prepared } from '../../shared/config/change.ts'
+import {
+  type DeploymentRecord,
+  type DeploymentState,
+  isLater,
+  membersOf,
+  readRecord,
+  votersOf,
+} from '../../shared/replication/deployment.ts'
+import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
+import { logTogether } from '../catalog/logging.ts'
+import { mayAppend, mayBeReplaced } from '../engine/admission/may-append.ts'
+import type { Server } from '../engine/server.ts'
+import { nameOf } from '../peers/address.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import type { Roster } from '../quorum/roster.ts'
+import { type Member, sameAddress } from '../quorum/sync-set.ts'
+import type { Identity } from '../replication/handshake.ts'
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
+import { flawOf, obstacleToSet, type Present, refuseChange, refuseFounding, tracked } from './changes.ts'
+
+const DIRECTIVE = 'deployment-id'
+const NO_RECORD =
+  'this server has no record of its deployment. "holdfast members found" founds a new deployment; to a ' +
+  'running one, "holdfast members add" or "replace" adds this server'
+const UNSURE = 'the state file of this server was damaged, so it waits until most voters follow it'
+/** A replica that was refused asks again within this time, ms. */
+const ASKED_MS = 3000
+/** A replica behind a partition stays online until `repl-timeout`. */
+const LAG_MAX_SECONDS = 3
+/** The answer to REPLCONF DEPLOYMENT of a server that has nothing to serve. */
+const UNFOUNDED = 'UNFOUNDED'
+
+export class Deployment implements Roster, Identity {
+  id: string
+  voters: readonly Member[] | null = null
+  /** The record in the metadata. */
+  private logged: DeploymentRecord | null = null
+  /** A place in the log that is not before that record; null until the next review. */
+  private loggedBy: { readonly history: string; readonly offset: number } | null = null
+  /** Whether this process has had data that is older than any record. */
+  private hasEarlierData = false
+  /** Whether only the damaged state file may have known of a sync set, whose members would not follow us. */
+  private isUnsure = false
+  private isPrimaryServing = true
+  private askedAt = Number.NEGATIVE_INFINITY
+  private told: { state: DeploymentState | null; record: DeploymentRecord | null } = {
+    state: null,
+    record: null,
+  }
+  private readonly quorum: Quorum
+  private readonly server: Server
+
+  constructor(quorum: Quorum) {
+    const { replication, server } = quorum
+    const { metadata, store } = server
+    this.quorum = quorum
+    this.server = server
+    this.id = store.text(DIRECTIVE)
+    quorum.founding.roster = this
+    replication.wiring.identity = this
+    replication.wiring.gates.admission.unfounded = () => this.refusal()
+    metadata.listen('deployment', () => this.readLogged())
+    store.onPrepare([DIRECTIVE], (): Prepared | Objection =>
+      this.record === null ? {} : { reason: `this server belongs to the deployment ${this.id}` },
+    )
+    store.onChange(DIRECTIVE, () => {
+      this.hasEarlierData ||= this.id === '' && !quorum.enforced
+      this.id = store.text(DIRECTIVE)
+      this.readLogged()
+      // The primary hears of it in the handshake.
+      replication.link.suspend()
+    })
+  }
+
+  /** After the state file is read. Returns null, or why the server must not start. */
+  load(): string | null {
+    const { kept } = this
+    if (kept === null || kept.id === this.id) return null
+    if (this.id !== '') {
+      return (
+        `The data in this directory belongs to the deployment ${kept.id}, but ${DIRECTIVE} is ${this.id}. ` +
+        `Correct the directive; or remove ${this.server.store.path('quorum-state-file')} to use the ` +
+        'data in another deployment.'
+      )
+    }
+    this.id = kept.id
+    this.server.store.put(DIRECTIVE, [kept.id])
+    return null
+  }
+
+  private readLogged(): void {
+    this.logged = readRecord(this.server.metadata.get('deployment', this.id))
+    this.loggedBy = null
+  }
+
+  private get kept(): DeploymentRecord | null {
+    return this.quorum.memberState.deployment ?? null
+  }
+
+  get record(): DeploymentRecord | null {
+    const { kept, logged } = this
+    return kept !== null && (logged === null || isLater(kept, logged)) ? kept : logged
+  }
+
+  /** Null without an ID. */
+  get state(): DeploymentState | null {
+    const { quorum, server } = this
+    if (this.id === '') return null
+    if (this.record !== null) return this.isConfirmed ? 'confirmed' : 'recorded'
+    if (quorum.governs) return 'unrecorded'
+    if (quorum.now() - this.askedAt < ASKED_MS && !quorum.replication.isReplica()) return 'outsider'
+    return this.hasEarlierData || server.keyspace.keys() > 0 ? 'unrecorded' : 'unfounded'
+  }
+
+  private get isServing(): boolean {
+    const { enforced, replication, state } = this.quorum
+    const { damage, loading } = this.server
+    return !replication.isReplica() && !loading && !damage.withholdsData && (!enforced || state === 'leader')
+  }
+
+  private get isConfirmed(): boolean {
+    const { loggedBy, quorum } = this
+    if (!this.isServing || this.record !== this.logged || loggedBy?.history !== quorum.replication.history.id)
+      return false
+    return !quorum.enforced || this.server.confirmation.commit.offset >= loggedBy.offset
+  }
+
+  /** The error for a request that needs data, or null. In a cluster an empty node has no slots anyway. */
+  private refusal(): string | null {
+    const { inCluster, loading } = this.server
+    if (this.isUnsure) return `MASTERDOWN ${UNSURE}`
+    if (this.id === '' || this.logged !== null || inCluster || loading) return null
+    return this.state === 'unfounded' || this.state === 'outsider' ? `MASTERDOWN ${NO_RECORD}` : null
+  }
+
+  private get present(): Present {
+    const { replication, self } = this.quorum
+    const now = replication.wiring.now()
+    const peers = [...replication.primary.peers].filter(
+      peer =>
+        peer.deploymentId === this.id &&
+        peer.state === 'online' &&
+        peer.knowsQuorum &&
+        peer.lagSeconds(now) <= LAG_MAX_SECONDS,
+    )
+    return [self, ...peers.map(({ ip, memberId, port }) => ({ id: memberId, host: ip, port }))]
+  }
+
+  // The record ----------------------------------------------------------------------------------------------
+
+  /** About ten times a second, and after a command has changed the record. */
+  review(): void {
+    const { quorum, server } = this
+    const { replication } = quorum
+    if (this.id === '' || server.loading || server.busy !== null) return
+    this.hasEarlierData ||= this.state === 'unrecorded' || (replication.linkUp() && this.isPrimaryServing)
+    if (this.awaitsVoters()) return
+    if (!replication.isReplica()) this.maintain()
+    // A replica may have kept a version that was undone, so there the log counts.
+    const current = replication.isReplica() ? replication.linkUp() && this.logged : this.record
+    if (current && current !== this.kept) quorum.handle({ type: 'deployment', record: current })
+    if (this.loggedBy?.history !== replication.history.id)
+      this.loggedBy = { history: replication.history.id, offset: server.replicationLog.end }
+    const { record, state, told } = this
+    if (state === told.state && record === told.record) return
+    this.told = { state, record }
+    this.voters = record && votersOf(record).map(({ id = '', host, port }) => ({ id, host, port }))
+    if (state === 'unfounded' && !server.inCluster) server.logger.notice(`Deployment: ${NO_RECORD}.`)
+    replication.wiring.gates.refresh()
+    server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
+  }
+
+  private awaitsVoters(): boolean {
+    const { isUnsure, quorum, record } = this
+    const mayHaveHadSet =
+      quorum.file.obstacle() !== null && !quorum.enforced && !quorum.replication.isReplica()
+    this.isUnsure = mayHaveHadSet && record !== null && 2 * this.present.length <= votersOf(record).length
+    if (this.isUnsure !== isUnsure) quorum.replication.wiring.gates.refresh()
+    return this.isUnsure
+  }
+
+  /** On a primary: logs a record that the data lacks, and keeps the servers' entries current. */
+  private maintain(): void {
+    const { record, server } = this
+    if (record === null || !this.isServing || !mayAppend(server) || mayBeReplaced(server)) return
+    if (record !== this.logged) return this.log(record)
+    const next = this.isConfirmed ? tracked(record, this.present) : record
+    // A replica may announce any text as its address.
+    if (next !== record && readRecord(JSON.stringify(next)) !== null)
+      this.log({ ...next, version: record.version + 1 })
+  }
+
+  private log(record: DeploymentRecord): void {
+    const { logger, metadata } = this.server
+    logTogether(this.quorum, () => {
+      for (const [id] of metadata.entries('deployment')) if (id !== this.id) metadata.delete('deployment', id)
+      metadata.set('deployment', this.id, JSON.stringify(record))
+    })
+    const voters = votersOf(record).map(nameOf).join(', ')
+    logger.notice(`Deployment: version ${record.version} of the record, with the voters ${voters}.`)
+  }
+
+  /** DEPLOYMENT FOUND. Returns an error, or null. */
+  found(record: DeploymentRecord): string | null {
+    const { present, quorum, record: last } = this
+    if (last !== null && (this.isServing || quorum.governs)) return 'ERR the deployment is founded already'
+    if (this.state === 'outsider' || quorum.state === 'outsider')
+      return 'ERR the deployment is founded already: other servers have its data, which this one lacks'
+    const error = this.take(record, refuseFounding(record, last, present))
+    if (error === null) quorum.foundIfDue()
+    return error
+  }
+
+  /** DEPLOYMENT SET. Returns an error, or null. */
+  change(wanted: DeploymentRecord): string | null {
+    const { present, record: last } = this
+    if (last === null) return `ERR ${NO_RECORD}`
+    if (!this.isConfirmed) return 'TRYAGAIN the last version of the record is not confirmed yet'
+    const record = tracked(wanted, present)
+    return this.take(record, refuseChange(record, last, present))
+  }
+
+  private take(record: DeploymentRecord, refusal: string | null): string | null {
+    const flaw = record.id === this.id ? flawOf(record) : `this server's ${DIRECTIVE} is '${this.id}'`
+    if (flaw !== null) return `ERR the record is refused: ${flaw}`
+    if (refusal !== null) return refusal
+    if (!mayAppend(this.server) || this.server.damage.withholdsData)
+      return 'TRYAGAIN this server takes no writes now'
+    this.log(record)
+    this.review()
+    return null
+  }
+
+  // For quorum writes ---------------------------------------------------------------------------------------
+
+  get hasFoundedData(): boolean {
+    const { divergence, skippedKeys } = this.server
+    return this.logged !== null && divergence.command === null && skippedKeys === 0
+  }
+
+  obstacle(): string | null {
+    return this.record === null ? NO_RECORD : obstacleToSet(this.record, this.present)
+  }
+
+  isStranger({ deploymentId }: ReplicaPeer): boolean {
+    return this.id !== '' && deploymentId !== '' && deploymentId !== this.id
+  }
+
+  // REPLCONF DEPLOYMENT "<deployment ID> <member ID> <demand>" ----------------------------------------------
+
+  /**
+   * A member's address may pass to an empty server or to another deployment, whose data would replace ours.
+   * So we demand the record: of `any` primary at a listed address, and otherwise of one of our `own`
+   * deployment. A sync set and the cluster bus have their own checks.
+   */
+  introduction(): string | null {
+    const { quorum, record } = this
+    if (this.id === '') return null
+    const demands = record !== null && !quorum.governs && !this.server.inCluster
+    const isListed =
+      demands && membersOf(record, 'server').some(each => sameAddress(each, quorum.replication.link))
+    return `${this.id} ${quorum.memberId} ${isListed ? 'any' : demands ? 'own' : 'none'}`
+  }
+
+  answered(line: string): void {
+    this.isPrimaryServing = line !== `+${UNFOUNDED}`
+  }
+
+  /** Returns a status, or an error. */
+  introduce(peer: ReplicaPeer, text: string): { readonly status: string } | { readonly error: string } {
+    const [, id, memberId, demand] = /^([\w.-]{1,64}) ([0-9a-f]{40}) (\w+)/.exec(text) ?? []
+    if (id === undefined) return { error: 'ERR REPLCONF DEPLOYMENT: not an introduction of a replica' }
+    peer.deploymentId = id
+    peer.memberId = memberId!
+    if (demand === 'any' && this.isStranger(peer))
+      return { error: `NOMASTERLINK this server belongs to another deployment, ${this.id}` }
+    if (this.record !== null || demand === 'none' || (demand !== 'any' && id !== this.id))
+      return { status: this.refusal() === null ? 'OK' : UNFOUNDED }
+    if (!this.server.loading) this.askedAt = this.quorum.now()
+    return { error: "NOMASTERLINK this server lacks the deployment's record, and so its data" }
+  }
+}

@@ -1,0 +1,15 @@
+/** The fields of INFO replication that a server with a `deployment-id` has. */
+import { field, type InfoField } from '../../shared/info/field.ts'
+import type { Subject } from './subject.ts'
+
+export const DEPLOYMENT: readonly InfoField<Subject>[] = [
+  field('deployment_id', s => s.context.node.deployment.id || null),
+  field('deployment_state', s => s.context.node.deployment.state),
+  field('deployment_member_id', ({ context: { node } }) =>
+    node.deployment.id ? node.quorum.memberId : null,
+  ),
+  field('deployment_record', s => {
+    const { record } = s.context.node.deployment
+    return record && JSON.stringify(record)
+  }),
+]

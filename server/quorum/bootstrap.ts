@@ -1,0 +1,44 @@
+/**
+ * The first sync set of a deployment is the voters of its record, under the member IDs that the record has
+ * for them. Each ID is bound to one set, and a wiped disk has a new ID, so no second set finds a majority.
+ */
+import type { Event } from './core/events.ts'
+import type { MemberLinks } from './member-links.ts'
+import { readReport } from './messages.ts'
+import { governs, type Member } from './sync-set.ts'
+
+interface Founder {
+  readonly links: MemberLinks
+  readonly isFoundingDue: boolean
+  handle(event: Event): void
+}
+
+export class Bootstrap {
+  private unanswered = 0
+  private readonly founder: Founder
+
+  constructor(founder: Founder) {
+    this.founder = founder
+  }
+
+  /** Only a majority can end a set, so it is not founded before all voters have answered as members. */
+  attempt(from: Member, members: readonly Member[]): void {
+    if (this.unanswered > 0) return
+    const { founder } = this
+    const others = members.filter(({ id }) => id !== from.id)
+    let areFree = true
+    const answered = (): void => {
+      if (--this.unanswered === 0 && areFree && founder.isFoundingDue)
+        founder.handle({ type: 'found', members })
+    }
+    this.unanswered = others.length + 1
+    for (const member of others) {
+      founder.links.to(member).ask({ kind: 'probe', from, set: null }, text => {
+        const report = readReport(text ?? '')
+        areFree &&= report !== null && !governs(report.set)
+        answered()
+      })
+    }
+    answered()
+  }
+}

@@ -1,0 +1,15 @@
+/** What quorum writes ask of the deployment's record (server/deployment). */
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
+import type { Member } from './sync-set.ts'
+
+export interface Roster {
+  /** `deployment-id`; without one, sync sets are founded automatically. */
+  readonly id: string
+  /** Null without a record. */
+  readonly voters: readonly Member[] | null
+  /** Whether the data is whole, and reaches at least to the deployment's founding. */
+  readonly hasFoundedData: boolean
+  /** Why the voters cannot become a sync set now, or null. */
+  obstacle(): string | null
+  isStranger(peer: ReplicaPeer): boolean
+}
