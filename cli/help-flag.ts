@@ -13,7 +13,8 @@ export function settleHelpFlag(command: Command, args: readonly string[]): reado
   const at = args.indexOf('-h')
   if (at < 0) return args
   const next = args[at + 1]
-  if (command.options.some(({ short }) => short === '-h')) {
+  const { options } = command.name() === 'members' ? named('list')! : command
+  if (options.some(({ short }) => short === '-h')) {
     // The words of `cli` are the server's.
     const isAlone = args.slice(0, at).every(word => !word.startsWith('-') && command.name() !== 'cli')
     return next === undefined && isAlone ? args.with(at, '--help') : args

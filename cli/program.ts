@@ -7,6 +7,7 @@ import { addCluster } from './cluster/index.ts'
 import { settleHelpFlag } from './help-flag.ts'
 import { spelled } from './hints.ts'
 import { addInit } from './init/index.ts'
+import { addMembers } from './members/index.ts'
 import { asMistake, type Mistake } from './mistake.ts'
 import { runNode } from './run-node.ts'
 import { addTools } from './tools/index.ts'
@@ -36,6 +37,7 @@ function holdfast(): Command {
   addInit(program)
   addNodes(program)
   addTools(program)
+  addMembers(program)
   addCluster(program)
   addVersion(program)
   return program

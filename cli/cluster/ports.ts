@@ -8,7 +8,7 @@ import { warn } from '../tools/output.ts'
 
 export interface ToolPorts {
   /** @throws Mistake if the node cannot be reached */
-  open(address: Address, target: Target): Promise<Questioner>
+  open(address: Address, target: Target, kind?: 'server' | 'sentinel'): Promise<Questioner>
   /** Monotonic. */
   nowMs(): number
   sleep(ms: number): Promise<void>
@@ -17,7 +17,7 @@ export interface ToolPorts {
 }
 
 export const SYSTEM: ToolPorts = {
-  open: (address, target) => Session.open(address, 'server', target),
+  open: (address, target, kind = 'server') => Session.open(address, kind, target),
   nowMs: () => performance.now(),
   sleep: ms => sleep(ms),
   warn,

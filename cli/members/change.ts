@@ -1,0 +1,200 @@
+/** Brings the record to a wanted list of members, one step at a time, while the deployment serves. */
+import type { DeploymentMember, DeploymentRecord } from '../../shared/replication/deployment.ts'
+import { Mistake } from '../mistake.ts'
+import { addressText } from '../tools/connect/address.ts'
+import { attempt } from '../tools/failure.ts'
+import { catchUp, giveId, refuseOtherData, refuseOutdated, refuseStranger, silenceOf } from './enlist.ts'
+import { Errand } from './errand.ts'
+import { isConfirmed, isFedBy, type Look, lookAround, type Seen, seenIn } from './look.ts'
+import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
+import { entryOf, nameOf, Refusal, type Site } from './site.ts'
+import { after, describe, isVoter, type Situation, type Step, stepsTo, successorsIn } from './steps.ts'
+
+type Members = readonly DeploymentMember[]
+
+/** What differs from the record at the start. All else stays, also if somebody changes it meanwhile. */
+interface Wish {
+  readonly put: Members
+  readonly dropped: Members
+}
+
+/**
+ * Tells the plan, and then each step. New servers and sentinels must run; it waits for them.
+ * @throws Mistake if the change is refused, or makes no progress
+ */
+export function changeMembers(
+  site: Site,
+  wanted: Members | ((present: Members) => Members),
+  { dryRun = false }: { readonly dryRun?: boolean | undefined } = {},
+): Promise<DeploymentRecord> {
+  return Errand.run(site, async errand => {
+    let { seeds } = site
+    const withPrimary = <T extends object>(also: Members, use: (now: Look) => Promise<T | string>) =>
+      errand.until(async () => {
+        const now = await lookAround(errand, seeds, also)
+        if (now.record === null && now.primary !== null && seeds === site.seeds)
+          throw new Refusal('there is no record of the members yet; "holdfast members found" makes it')
+        if (!isConfirmed(now.primary)) return lackOfPrimary(now)
+        // The first seeds may be about to leave.
+        seeds = [now.primary!, ...now.record!.members]
+        return use(now)
+      })
+    const first = await withPrimary(typeof wanted === 'function' ? [] : wanted, async now => now.record!)
+    const wish = wishOf(first.members, typeof wanted === 'function' ? wanted(first.members) : wanted)
+    const plan = await withPrimary(wish.put, async now => checkedPlan(now, wish))
+    for (const line of plan) site.tell(line)
+    return dryRun ? first : withPrimary(wish.put, now => proceed(errand, now, wish))
+  })
+}
+
+function wishOf(present: Members, wanted: Members): Wish {
+  const isThere = (member: DeploymentMember, entry = entryOf(present, member)): boolean =>
+    entry !== undefined &&
+    isVoter(entry) === isVoter(member) &&
+    entry.machine === member.machine &&
+    !entry.drained === !member.drained
+  return {
+    put: wanted.filter(member => !isThere(member)),
+    dropped: present.filter(entry => !entryOf(wanted, entry)),
+  }
+}
+
+/** The primary lists a server at the address that it announces, which may not be the one in the wish. */
+function wantedIn(now: Look, { put, dropped }: Wish): Members {
+  const { members } = now.record!
+  const placed = put.map(member => {
+    const { id } = seenIn(now, member)
+    const moved = members.find(each => each.kind === 'server' && id !== undefined && each.id === id)
+    const { host, port } = entryOf(members, member) ?? moved ?? member
+    return { ...member, host, port }
+  })
+  return [...members.filter(entry => !entryOf([...placed, ...dropped], entry)), ...placed]
+}
+
+function situationIn(now: Look): Situation {
+  const [primary, present] = [now.primary!, now.record!.members]
+  return {
+    present,
+    primary: present.find(({ id }) => id === primary.id) ?? primary,
+    hasSyncSet: primary.fields!.quorum_state === 'leader',
+    isUp(member) {
+      if (member.kind === 'proxy' || !entryOf(present, member)) return true
+      if (member.kind === 'sentinel') return entryOf(sentinelsIn(now), member) !== undefined
+      return isFedBy(seenIn(now, member), primary)
+    },
+  }
+}
+
+function checkedPlan(now: Look, wish: Wish): string[] {
+  for (const member of wish.put) refuseAlias(now, seenIn(now, member))
+  const wanted = wantedIn(now, wish)
+  const steps = stepsTo(wanted, situationIn(now))
+  const newcomers = steps
+    .filter(({ act, member }) => act === 'add' && member.kind !== 'proxy')
+    .map(({ member }) => seenIn(now, member))
+  for (const newcomer of newcomers) refuseUnfit(now, newcomer)
+  // An outdated sentinel would go on counting those that are removed.
+  if (steps.some(({ act, member }) => act === 'remove' && member.kind === 'sentinel'))
+    for (const sentinel of sentinelsIn(now)) if (entryOf(wanted, sentinel)) refuseOutdated(sentinel)
+  if (steps.length === 0) return []
+  return [
+    'The plan:',
+    ...steps.map((step, at) => `  ${at + 1}. ${describe(step)}`),
+    ...newcomers.filter(({ fields }) => fields === null).map(each => `So far ${silenceOf(each)}`),
+  ]
+}
+
+/** A proxy answers as the primary, and a copy of a directory as its original. */
+function refuseAlias(now: Look, seen: Seen): void {
+  const { members } = now.record!
+  if (seen.id === undefined || entryOf(members, seen)) return
+  const original = members.find(member => seenIn(now, member).id === seen.id)
+  if (original !== undefined)
+    throw new Refusal(`${addressText(seen)} answers with the ID of ${nameOf(original)}, which is a member`)
+}
+
+function refuseUnfit(now: Look, newcomer: Seen): void {
+  refuseStranger(newcomer, now.record!.id)
+  if (newcomer.kind === 'server') refuseOtherData(newcomer, now.primary!)
+  refuseOutdated(newcomer)
+}
+
+async function proceed(errand: Errand, now: Look, wish: Wish): Promise<DeploymentRecord | string> {
+  const record = now.record!
+  const wanted = wantedIn(now, wish)
+  for (const sentinel of sentinelsIn(now)) await attempt(giveId(errand, sentinel, record.id))
+  const unsettled = lackInSentinels(now, wanted)
+  if (unsettled !== null) return unsettled
+  const situation = situationIn(now)
+  const [step, ...later] = stepsLeft(wanted, situation)
+  if (step === undefined) return lackInServers(now) ?? record
+  // Dead servers go together: after one of them, the rest might lack a majority.
+  const buries = ({ act, member }: Step): boolean =>
+    act === 'remove' && member.kind === 'server' && !situation.isUp(member)
+  const steps = buries(step) ? [step, ...later.filter(buries)] : [step]
+  for (const line of steps.map(describe)) if (errand.advance(line)) errand.site.tell(line)
+  const { act, member } = step
+  const seen = seenIn(now, member)
+  const joins = (act === 'add' || act === 'promote') && member.kind !== 'proxy'
+  // Whatever keeps the sync set from the voters must not keep us from removing a dead one.
+  const leaves = ['hand-over', 'demote', 'remove'].includes(act) && situation.isUp(member)
+  const obstacle = joins ? await prepare(errand, now, seen) : leaves ? lackInServers(now) : null
+  if (obstacle !== null) return obstacle
+  if (act === 'hand-over') return handOver(errand, now, wanted)
+  const members = (joins ? [{ act, member: { ...member, id: seen.id } }] : steps).reduce<Members>(
+    after,
+    record.members,
+  )
+  const next = { ...record, version: record.version + 1, members: members.map(each => refreshed(now, each)) }
+  await errand.ask(now.primary!, 'DEPLOYMENT', 'SET', JSON.stringify(next))
+  return `version ${next.version} of the record is under way`
+}
+
+/** A sentinel that has lost its file has a new ID. Those of servers are the primary's business. */
+function refreshed(now: Look, member: DeploymentMember): DeploymentMember {
+  return { ...member, id: (entryOf(sentinelsIn(now), member) ?? member).id }
+}
+
+/** Once the work has begun, a missing majority is waited for: after a failover, replicas are briefly away. */
+function stepsLeft(wanted: Members, situation: Situation): Step[] {
+  try {
+    return stepsTo(wanted, situation)
+  } catch (error) {
+    throw error instanceof Refusal ? new Mistake(error.why) : error
+  }
+}
+
+async function prepare(errand: Errand, now: Look, newcomer: Seen): Promise<string | null> {
+  if (newcomer.fields === null) return silenceOf(newcomer)
+  refuseUnfit(now, newcomer)
+  if (newcomer.deployment === undefined && newcomer.fields.loading !== '1') {
+    await giveId(errand, newcomer, now.record!.id)
+    return `${nameOf(newcomer)} lacks the deployment-id`
+  }
+  return newcomer.kind === 'server' ? catchUp(errand, now, newcomer, now.primary!) : null
+}
+
+async function handOver(errand: Errand, now: Look, wanted: Members): Promise<string> {
+  const primary = now.primary!
+  const priorityOf = ({ fields }: Seen): number => Number(fields!.slave_priority)
+  const [successor] = successorsIn(wanted)
+    .filter(member => isVoter(entryOf(now.record!.members, member)))
+    .map(member => seenIn(now, member))
+    .filter(server => isFedBy(server, primary) && priorityOf(server) > 0)
+    .sort((a, b) => priorityOf(a) - priorityOf(b))
+  if (successor === undefined) return 'every voter that could be the primary has replica-priority 0'
+  const { moves, name, target } = errand.site
+  const to = ['TO', successor.host, String(successor.port)]
+  await errand.order(`${nameOf(primary)} hands over`, async () => {
+    if (moves?.handOver !== undefined) return moves.handOver(primary, successor)
+    if (primary.fields!.cluster_enabled === '1') return errand.ask(successor, 'CLUSTER', 'FAILOVER')
+    if (name === null) return errand.ask(primary, 'FAILOVER', ...to, 'TIMEOUT', String(target.timeoutMs))
+    let reply: unknown = new Mistake('no sentinel answers that could lead the failover')
+    for (const sentinel of sentinelsIn(now).filter(each => entryOf(wanted, each))) {
+      reply = await attempt(errand.ask(sentinel, 'SENTINEL', 'FAILOVER', name, ...to))
+      if (!(reply instanceof Mistake)) return
+    }
+    throw reply
+  })
+  return `${nameOf(primary)} is still the primary`
+}

@@ -1,0 +1,130 @@
+/** `holdfast members` and its verbs: from the operator's words to the operations, and what they print. */
+import { randomBytes } from 'node:crypto'
+import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import { SYSTEM } from '../cluster/ports.ts'
+import { spelled } from '../hints.ts'
+import { Mistake } from '../mistake.ts'
+import { addressText } from '../tools/connect/address.ts'
+import { choosePrimary, findSentinels } from '../tools/connect/locate.ts'
+import { readCertainTarget, readTarget, type Target } from '../tools/connect/target.ts'
+import { exitCodes } from '../tools/failure.ts'
+import type { TargetFlags } from '../tools/flags.ts'
+import { print, printJson, warn } from '../tools/output.ts'
+import { changeMembers } from './change.ts'
+import { refuseOutdated } from './enlist.ts'
+import { found } from './found.ts'
+import { foundersOf } from './founders.ts'
+import { listingOf, memberLines, tally } from './listing.ts'
+import { latestIn, look, seenIn } from './look.ts'
+import { means, type Name, readNames, withAdded, withDrained, without, withReplaced } from './names.ts'
+import { entryOf, nameOf, type Site } from './site.ts'
+import { isVoter } from './steps.ts'
+
+type Members = readonly DeploymentMember[]
+type Change = 'add' | 'remove' | 'replace' | 'drain' | 'resume'
+export type Verb = 'list' | 'found' | Change
+
+interface MembersFlags extends TargetFlags {
+  readonly json?: boolean
+  readonly dryRun?: boolean
+  readonly learner?: boolean
+  readonly acceptLoss?: boolean
+  readonly id?: string
+  readonly proxyPort?: number
+  /** Seconds. */
+  readonly wait?: number
+}
+
+const UNCHANGED = 'Nothing was changed (--dry-run).'
+
+export async function members(verb: Verb, words: readonly string[], flags: MembersFlags): Promise<number> {
+  const target =
+    verb === 'list'
+      ? readTarget(words[0], flags, 'sentinel')
+      : readCertainTarget(undefined, flags, 'sentinel')
+  const { wait = 0 } = flags
+  const site = await siteOf(target, wait)
+  if (verb === 'list') await list(site, flags)
+  else if (verb === 'found') await foundNamed(site, readNames(words), flags)
+  else await change(site, verb, readNames(words), flags)
+  return exitCodes.ok
+}
+
+export async function siteOf(target: Target, seconds: number): Promise<Site> {
+  const { found: watchers } = await findSentinels(target)
+  const { name } = choosePrimary(watchers, target)
+  const seeds = watchers.map(({ address }): DeploymentMember => {
+    if ('path' in address)
+      throw new Mistake(`${address.path} is a unix socket; name a sentinel as host:port.`)
+    return { kind: 'sentinel', ...address }
+  })
+  const tell = (line: string): void => print(spelled(line))
+  return { ports: SYSTEM, target: { ...target, name }, name, seeds, waitMs: seconds * 1000, tell }
+}
+
+async function list(site: Site, { json }: MembersFlags): Promise<void> {
+  const now = await look(site)
+  if (now.record === null)
+    throw new Mistake(`${site.name} has no record of its members; "holdfast members found" makes it.`)
+  const listing = await listingOf(site, now)
+  if (json) return printJson({ name: site.name, ...listing })
+  print(
+    `${site.name}: ${tally(listing.members)} (deployment-id ${listing.id})`,
+    ...memberLines(listing.members),
+  )
+}
+
+async function foundNamed(site: Site, names: readonly Name[], flags: MembersFlags): Promise<void> {
+  const { acceptLoss, dryRun } = flags
+  const founders = await foundersOf(site, await look(site), names, flags.proxyPort)
+  const now = await look(site, founders)
+  const seen = founders.map(member => seenIn(now, member))
+  for (const each of seen) refuseOutdated(each)
+  const id =
+    flags.id ?? seen.find(({ deployment }) => deployment)?.deployment ?? randomBytes(8).toString('hex')
+  const isNew = latestIn(now.servers) === null
+  if (isNew) print(`The plan: found ${site.name} with these members.`, ...memberLines(founders))
+  const record = await found(site, { id, members: founders, acceptLoss, dryRun })
+  const missing = seen.find(
+    each => !entryOf(record.members, each) && !record.members.some(({ id }) => id && id === each.id),
+  )
+  if (missing !== undefined && !isNew) {
+    throw new Mistake(
+      `${site.name} is founded already, and ${nameOf(missing)} is no member; see "holdfast members --help".`,
+    )
+  }
+  warnIfFrail(record.members)
+  if (dryRun && isNew) return print(UNCHANGED)
+  print(`${site.name} is founded${isNew ? '' : ' already'}: ${tally(record.members)} (deployment-id ${id}).`)
+}
+
+async function change(site: Site, verb: Change, names: readonly Name[], flags: MembersFlags): Promise<void> {
+  const edits: Record<Change, (present: Members) => Members> = {
+    add: present => withAdded(present, names, flags.learner === true),
+    remove: present => without(present, names),
+    replace: present => withReplaced(present, names),
+    drain: present => withDrained(present, names, true),
+    resume: present => withDrained(present, names, false),
+  }
+  const leaving = verb === 'remove' ? names : verb === 'replace' ? names.slice(0, 1) : []
+  let before: Members = []
+  const wanted = (present: Members): Members => {
+    before = present
+    return edits[verb](present)
+  }
+  const record = await changeMembers(site, wanted, flags)
+  for (const name of leaving)
+    if (!before.some(member => means(name, member))) warn(`${name.text} is no member, so it was not removed.`)
+  warnIfFrail(flags.dryRun ? edits[verb](before) : record.members)
+  if (flags.dryRun) return print(UNCHANGED)
+  print(`${site.name} has ${tally(record.members)}.`)
+  const idle = before.filter(member => (verb === 'drain' ? names : leaving).some(name => means(name, member)))
+  if (idle.length > 0)
+    print(`When no application depends on them, you may stop ${idle.map(addressText).join(', ')}.`)
+}
+
+function warnIfFrail(all: Members): void {
+  const groups = [all.filter(isVoter), all.filter(({ kind }) => kind === 'sentinel')]
+  const few = groups.filter(group => group.length < 3).flat()
+  if (few.length > 0) warn(`With ${tally(few).replace(',', ' and')}, one failure leaves no majority.`)
+}

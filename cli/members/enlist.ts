@@ -1,0 +1,104 @@
+/** Brings a running process to where the record can list it: with the ID, and a server with the data. */
+import { addressText } from '../tools/connect/address.ts'
+import { isSentinel, keyCount } from '../tools/connect/fields.ts'
+import { attempt } from '../tools/failure.ts'
+import { count, size } from '../tools/output.ts'
+import type { Errand } from './errand.ts'
+import {
+  hasData,
+  isConfirmed,
+  isFedBy,
+  isSameProcess,
+  type Look,
+  primaryOf,
+  type Seen,
+  seenIn,
+} from './look.ts'
+import { isAt, nameOf, Refusal } from './site.ts'
+
+/** A voter that lags by more would hold up writes. */
+const LAG_BYTES_MAX = 4 << 20
+
+export function silenceOf(seen: Seen): string {
+  return `${nameOf(seen)} does not answer. ${seen.failure?.message ?? ''}`
+}
+
+export function refuseStranger(seen: Seen, id: string): void {
+  if ((seen.deployment ?? id) !== id)
+    throw new Refusal(`${nameOf(seen)} has the deployment-id ${seen.deployment}, and this one is ${id}`)
+  if (isSentinel(seen.fields ?? {})) throw new Refusal(`${addressText(seen)} is a sentinel, not a server`)
+}
+
+/** A former member has only an older state of the primary's data, unless it has served by itself. */
+export function refuseOtherData(server: Seen, primary: Seen): void {
+  if (!hasData(server) || isFedBy(server, primary)) return
+  const [own, its] = [server.fields!, primary.fields!]
+  const isReplica = own.role !== 'master'
+  if (isReplica && isAt(primaryOf(server), primary) && own.master_lineage_guard !== '1') return
+  const isFormer =
+    server.record !== null &&
+    server.record.generation === primary.record?.generation &&
+    Number(own.quorum_generation ?? 0) <= Number(its.quorum_generation ?? Number.POSITIVE_INFINITY)
+  if (isFormer && !isConfirmed(server)) return
+  throw new Refusal(
+    `${nameOf(server)} has other data (${count(keyCount(own), 'key')}), which it would lose; ` +
+      'if nobody needs that, start it with an empty directory',
+  )
+}
+
+export function refuseOutdated(seen: Seen): void {
+  if (seen.isOutdated)
+    throw new Refusal(`${nameOf(seen)} is Redis, Valkey or an earlier Holdfast; upgrade it first`)
+}
+
+export async function giveId(errand: Errand, seen: Seen, id: string): Promise<void> {
+  if (seen.fields === null || seen.deployment !== undefined || seen.isOutdated) return
+  if (seen.kind === 'sentinel')
+    await errand.ask(seen, 'SENTINEL', 'SET', errand.site.name!, 'deployment-id', id)
+  else await askAndSave(errand, seen, 'CONFIG', 'SET', 'deployment-id', id)
+}
+
+export async function askAndSave(errand: Errand, server: Seen, ...words: string[]): Promise<void> {
+  await errand.ask(server, ...words)
+  // It may have no file.
+  await attempt(errand.ask(server, 'CONFIG', 'REWRITE'))
+}
+
+/** Null when the server follows the primary itself, and closely; else what is still missing. */
+export async function catchUp(
+  errand: Errand,
+  now: Look,
+  server: Seen,
+  primary: Seen,
+): Promise<string | null> {
+  const { fields } = server
+  const name = nameOf(server)
+  if (fields === null) return silenceOf(server)
+  if (isSameProcess(server, primary)) return null
+  // Until it has loaded its files, nobody knows what it would lose.
+  if (fields.loading === '1' || fields.master_sync_in_progress === '1') {
+    const [read, loaded] = [
+      Number(fields.master_sync_read_bytes ?? 0),
+      Number(fields.loading_loaded_bytes ?? 0),
+    ]
+    errand.advance(`${name} reads`, read)
+    errand.advance(`${name} loads`, loaded)
+    return `${name} is loading data (${size(loaded || read)})`
+  }
+  if (fields.role === 'master' || !isSameProcess(seenIn(now, primaryOf(server)), primary)) {
+    refuseOtherData(server, primary)
+    await errand.order(`${name} follows ${nameOf(primary)}`, () => follow(errand, server, primary))
+  } else if (isFedBy(server, primary)) {
+    const lag = Number(primary.fields!.master_repl_offset) - Number(fields.slave_repl_offset)
+    return lag > LAG_BYTES_MAX ? `${name} is behind (${size(lag)})` : null
+  }
+  return `${name} has no link to the primary ${addressText(primary)}; if that lasts, its log says why`
+}
+
+async function follow(errand: Errand, server: Seen, primary: Seen): Promise<void> {
+  const { moves } = errand.site
+  if (moves?.follow !== undefined) return moves.follow(server, primary)
+  if (server.fields!.cluster_enabled !== '1')
+    return askAndSave(errand, server, 'REPLICAOF', primary.host, String(primary.port))
+  await errand.ask(server, 'CLUSTER', 'REPLICATE', await errand.ask(primary, 'CLUSTER', 'MYID'))
+}

@@ -1,0 +1,170 @@
+/** The one act that makes a record: for new servers, or for a deployment that has run without one. */
+import {
+  type DeploymentMember,
+  type DeploymentRecord,
+  votersOf,
+} from '../../shared/replication/deployment.ts'
+import { addressText } from '../tools/connect/address.ts'
+import {
+  askAndSave,
+  catchUp,
+  giveId,
+  refuseOtherData,
+  refuseOutdated,
+  refuseStranger,
+  silenceOf,
+} from './enlist.ts'
+import { Errand } from './errand.ts'
+import {
+  hasData,
+  isConfirmed,
+  isSameProcess,
+  type Look,
+  latestIn,
+  lookAround,
+  names,
+  type Seen,
+  seenIn,
+} from './look.ts'
+import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
+import { nameOf, Refusal, type Site } from './site.ts'
+import { isVoter, refuseSize } from './steps.ts'
+
+interface Founding {
+  /** By default the one that the members have. */
+  readonly id?: string | undefined
+  readonly members: readonly DeploymentMember[]
+  /** Also if the sentinels remember a deployment of which no server is left. */
+  readonly acceptLoss?: boolean | undefined
+  /** Only checks, and returns the record that it would make. */
+  readonly dryRun?: boolean | undefined
+}
+
+/**
+ * Waits for all voters and most sentinels. If a server has a record already, that is the result.
+ * @throws Mistake if the founding is refused, or makes no progress
+ */
+export function found(site: Site, founding: Founding): Promise<DeploymentRecord> {
+  return Errand.run(site, errand => {
+    refuseSize(founding.members)
+    let isOurs = false
+    return errand.until(async () => {
+      const now = await lookAround(errand, [...founding.members, ...site.seeds], [])
+      const members = founding.members.map(member => seenIn(now, member))
+      const id = founding.id ?? members.find(({ deployment }) => deployment !== undefined)?.deployment
+      if (id !== undefined) for (const member of members) refuseStranger(member, id)
+      const record = latestIn(now.servers.filter(({ deployment }) => deployment === id))
+      if (record === null || isAbandoned(now, record)) {
+        isOurs = true
+        return begin(errand, now, founding, id)
+      }
+      if (founding.dryRun) return record
+      if (isConfirmed(now.primary)) return finish(errand, now)
+      return isOurs || isUnused(now, record) ? lackOfPrimary(now) : record
+    })
+  })
+}
+
+/** No write can have been confirmed under this record, as far as those know who answer. */
+function isUnused({ servers, sentinels }: Look, { generation }: DeploymentRecord): boolean {
+  return (
+    !servers.some(each => hasData(each) || isConfirmed(each) || Number(each.fields?.quorum_generation) > 0) &&
+    !sentinels.some(({ record }) => record !== null && record.generation >= generation)
+  )
+}
+
+/** A voter has lost its disk in the middle of the founding, which waits for it in vain. */
+function isAbandoned(now: Look, record: DeploymentRecord): boolean {
+  const voters = votersOf(record)
+  return (
+    record.version === 1 &&
+    isUnused(now, record) &&
+    voters.every(voter => seenIn(now, voter).fields?.loading === '0') &&
+    voters.some(voter => seenIn(now, voter).id !== voter.id)
+  )
+}
+
+async function begin(
+  errand: Errand,
+  now: Look,
+  { members, acceptLoss, dryRun }: Founding,
+  id: string | undefined,
+): Promise<DeploymentRecord | string> {
+  const seen = members.map(member => seenIn(now, member))
+  const voters = seen.filter((_, at) => isVoter(members[at]))
+  const absence = absenceAmong(voters, seen)
+  if (absence !== null) return absence
+  if (id === undefined) throw new Refusal('no member has a deployment-id; --id gives them one')
+  const witness = now.sentinels.find(({ record }) => record?.id === id)
+  if (witness !== undefined && !acceptLoss) {
+    throw new Refusal(
+      `${nameOf(witness)} knows that the deployment was founded, and no server that answers has its ` +
+        'record; if their disks are lost for good, add --accept-loss',
+    )
+  }
+  const primary = choosePrimary(now, voters)
+  if (primary === undefined) return 'none of the voters is the primary'
+  const servers = seen.filter(({ kind, fields }) => kind === 'server' && fields !== null)
+  for (const server of servers) refuseOtherData(server, primary)
+  for (const server of servers) refuseOutdated(server)
+  const record = {
+    id,
+    generation: (now.record?.generation ?? 0) + 1,
+    version: 1,
+    members: members.map((member, at) => ({ ...member, id: seen[at]!.id })),
+  }
+  if (dryRun) return record
+  if (primary.fields!.role !== 'master') await askAndSave(errand, primary, 'REPLICAOF', 'NO', 'ONE')
+  const lacks = await Promise.all(servers.map(server => catchUp(errand, now, server, primary)))
+  const lack = lacks.find((each, at) => each !== null && voters.includes(servers[at]!))
+  if (lack) return lack
+  for (const server of servers) await giveId(errand, server, id)
+  if (voters.some(voter => voter.id === undefined)) return 'the servers lack the deployment-id'
+  await errand.ask(primary, 'DEPLOYMENT', 'FOUND', JSON.stringify(record))
+  errand.advance('founded')
+  return `${addressText(primary)} has not confirmed the record`
+}
+
+/** Those who are silent or still load may know of an earlier founding. */
+function absenceAmong(voters: readonly Seen[], all: readonly Seen[]): string | null {
+  const sentinels = all.filter(({ kind }) => kind === 'sentinel')
+  const silent = sentinels.filter(({ fields }) => fields === null)
+  const missing = [...voters, ...(2 * silent.length >= sentinels.length ? silent : [])].find(
+    ({ fields }) => fields === null,
+  )
+  if (missing !== undefined) return silenceOf(missing)
+  const loading = all.find(({ fields }) => fields?.loading === '1' && fields.master_sync_in_progress !== '1')
+  return loading === undefined ? null : `${nameOf(loading)} is loading data`
+}
+
+/** A replica is promoted only where there is nothing to lose, and no primary. */
+function choosePrimary({ primary, servers }: Look, voters: readonly Seen[]): Seen | undefined {
+  const acting = voters.filter(({ fields }) => fields!.role === 'master')
+  const named = acting.filter(each => primary !== null && isSameProcess(each, primary))
+  if (primary !== null && named.length === 0 && hasData(primary))
+    throw new Refusal(`the primary ${addressText(primary)} is not among the voters`)
+  const ranked = [...named, ...acting]
+  if (servers.some(hasData)) return ranked.find(hasData) ?? ranked[0]
+  return ranked[0] ?? voters[0]
+}
+
+async function finish(errand: Errand, now: Look): Promise<DeploymentRecord | string> {
+  const [primary, record] = [now.primary!, now.record!]
+  const sentinels = sentinelsIn(now)
+  for (const sentinel of sentinels) await giveId(errand, sentinel, record.id)
+  // One that names the primary tells the others.
+  const isAstray = (sentinel: Seen): boolean =>
+    !names(sentinel, primary) && (sentinel.record?.generation ?? 0) < record.generation
+  if (sentinels.every(isAstray)) {
+    for (const sentinel of sentinels)
+      await errand.ask(
+        sentinel,
+        'SENTINEL',
+        'RELOCATE',
+        errand.site.name!,
+        primary.host,
+        String(primary.port),
+      )
+  }
+  return lackInServers(now) ?? lackInSentinels(now, record.members) ?? record
+}

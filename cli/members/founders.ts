@@ -1,0 +1,57 @@
+/** The first members of a deployment: those that the operator names, or all that its sentinels know. */
+import { answerOf } from '../../shared/health/observation.ts'
+import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
+import { parsePort } from '../tools/connect/address.ts'
+import { addressIn } from '../tools/connect/fields.ts'
+import { surveyOne } from '../tools/quorum/deployment.ts'
+import { knownProxies } from './listing.ts'
+import { type Look, primaryOf } from './look.ts'
+import { type Name, processesOf } from './names.ts'
+import { entryOf, type Place, Refusal, type Site } from './site.ts'
+
+/** Proxies beside applications come and go, so only those on the members' hosts belong. */
+export async function foundersOf(
+  site: Site,
+  now: Look,
+  names: readonly Name[],
+  proxyPort: number | undefined,
+): Promise<DeploymentMember[]> {
+  if (names.length === 0 && now.record !== null) return [...now.record.members]
+  const sentinel = now.sentinels.find(({ fields }) => fields !== null)
+  if (sentinel === undefined) throw now.sentinels[0]!.failure
+  const layout = [primaryOf(sentinel), sentinel]
+  const nodes = names.length > 0 ? names.flatMap(name => processesOf(name, layout)) : await allThatRun(site)
+  if (!nodes.some(({ kind }) => kind === 'sentinel'))
+    throw new Refusal('no sentinel is among the members; name whole hosts, or add sentinel=host:port')
+  const hosts = [...new Set(nodes.map(({ host }) => host))]
+  const proxies =
+    proxyPort === undefined
+      ? (await knownProxies(site, now)).filter(({ host, state }) => hosts.includes(host) && state !== 'down')
+      : hosts.flatMap(host => (proxyPort === 0 ? [] : [{ host, port: parsePort(String(proxyPort)) }]))
+  const further = proxies.map(({ host, port }): DeploymentMember => ({ kind: 'proxy', host, port }))
+  return [...nodes, ...further.filter(proxy => !entryOf(nodes, proxy))]
+}
+
+async function allThatRun(site: Site): Promise<DeploymentMember[]> {
+  const { servers, sentinels } = await surveyOne(site.target)
+  const naming = 'name the hosts, as in "holdfast members found <host> <host> <host>"'
+  const silent = [...servers, ...sentinels].find(({ answer }) => answer instanceof Error)
+  if (silent !== undefined) throw new Refusal(`${silent.where} does not answer; start it, or ${naming}`)
+  const primary = answerOf(servers[0]!)!
+  if (primary.deployment_state === 'unfounded')
+    throw new Refusal(`the sentinels of a new deployment may not know all members yet; ${naming}`)
+  const set = listedMembers(primary)
+  const peers = sentinels.flatMap(each => answerOf(each)!.sentinels)
+  return [
+    ...servers.map((server): DeploymentMember => {
+      const votes = set.length === 0 || set.some(({ id }) => id === answerOf(server)!.quorum_member_id)
+      return { kind: 'server', ...(server.address as Place), role: votes ? 'voter' : 'learner' }
+    }),
+    // The operator may have reached one by an address that the others cannot use.
+    ...sentinels.map((sentinel): DeploymentMember => {
+      const row = peers.find(({ runid }) => runid === answerOf(sentinel)!.info.run_id)
+      return { kind: 'sentinel', ...(row === undefined ? (sentinel.address as Place) : addressIn(row)) }
+    }),
+  ]
+}

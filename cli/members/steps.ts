@@ -1,0 +1,133 @@
+/**
+ * The way from one list of members to another, as a pure function. Members come before others go, and dead
+ * ones go before live ones, so no step has a smaller majority than the first or the last.
+ */
+import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
+import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import { addressText } from '../tools/connect/address.ts'
+import { count } from '../tools/output.ts'
+import { entryOf, nameOf, Refusal } from './site.ts'
+
+type Members = readonly DeploymentMember[]
+
+export interface Step {
+  readonly act: 'add' | 'promote' | 'drain' | 'resume' | 'place' | 'hand-over' | 'demote' | 'remove'
+  /** As the record has it afterwards. */
+  readonly member: DeploymentMember
+}
+
+export interface Situation {
+  readonly present: Members
+  readonly primary: DeploymentMember
+  readonly hasSyncSet: boolean
+  /** True of a newcomer, because its step waits for it. */
+  isUp(member: DeploymentMember): boolean
+}
+
+export const isVoter = (member?: DeploymentMember): boolean =>
+  member?.kind === 'server' && member.role === 'voter'
+
+/** @throws Refusal */
+export function stepsTo(wanted: Members, situation: Situation): Step[] {
+  refuseLoss(wanted, situation)
+  const steps: Step[] = []
+  let { present } = situation
+  let primary: DeploymentMember | undefined = situation.primary
+  for (;;) {
+    const step = nextStep(present, wanted, primary, situation)
+    if (step === undefined) return steps
+    steps.push(step)
+    if (step.act === 'hand-over') primary = undefined
+    else present = after(present, step)
+  }
+}
+
+function nextStep(
+  present: Members,
+  wanted: Members,
+  primary: DeploymentMember | undefined,
+  { isUp }: Situation,
+): Step | undefined {
+  const hasRoom = present.filter(isVoter).length < MEMBERS_MAX
+  for (const member of wanted) {
+    const entry = entryOf(present, member)
+    if (entry === undefined)
+      return { act: 'add', member: member.kind === 'server' ? { ...member, role: 'learner' } : member }
+    if (isVoter(member) && !isVoter(entry) && hasRoom)
+      return { act: 'promote', member: { ...entry, role: 'voter' } }
+    if (member.machine !== entry.machine)
+      return { act: 'place', member: { ...entry, machine: member.machine } }
+    if (!member.drained !== !entry.drained)
+      return {
+        act: member.drained ? 'drain' : 'resume',
+        member: { ...entry, drained: member.drained || undefined },
+      }
+  }
+  const going = present.flatMap((entry): Step[] => {
+    const member = entryOf(wanted, entry)
+    if (member === undefined) return [{ act: 'remove', member: entry }]
+    return isVoter(entry) && !isVoter(member)
+      ? [{ act: 'demote', member: { ...entry, role: 'learner' } }]
+      : []
+  })
+  const dead = going.find(({ member }) => !isUp(member))
+  if (dead !== undefined || primary === undefined) return dead ?? going[0]
+  const fit = successorsIn(wanted).filter(member => isUp(member) && isVoter(entryOf(present, member)))
+  if (fit.length > 0 && !entryOf(fit, primary)) return { act: 'hand-over', member: primary }
+  return going.find(({ member }) => !entryOf([primary], member))
+}
+
+export function successorsIn(wanted: Members): DeploymentMember[] {
+  return wanted.filter(member => isVoter(member) && !member.drained)
+}
+
+/** A sentinel that has moved with its file is listed once. */
+export function after(present: Members, { act, member }: Step): DeploymentMember[] {
+  if (act === 'add') return [...present.filter(({ id }) => id === undefined || id !== member.id), member]
+  const entry = entryOf(present, member)
+  return present.flatMap(each => (each !== entry ? [each] : act === 'remove' ? [] : [member]))
+}
+
+export function refuseSize(members: Members): void {
+  const voters = members.filter(isVoter).length
+  if (voters === 0) throw new Refusal('no server would vote')
+  if (voters > MEMBERS_MAX)
+    throw new Refusal(`at most ${MEMBERS_MAX} servers can vote; further ones can be added with --learner`)
+  const twin = members.find((member, at) => entryOf(members.slice(0, at), member))
+  if (twin !== undefined) throw new Refusal(`${nameOf(twin)} is named twice`)
+}
+
+/** Where a majority is missing already, a change that does not make it worse may be the repair. */
+function refuseLoss(wanted: Members, { present, primary, hasSyncSet, isUp }: Situation): void {
+  refuseSize(wanted)
+  const groups = { voter: isVoter, sentinel: ({ kind }: DeploymentMember) => kind === 'sentinel' }
+  for (const [noun, belongs] of Object.entries(groups)) {
+    const isAway = (member: DeploymentMember): boolean =>
+      !isUp(member) || (member.drained === true && (hasSyncSet || noun === 'sentinel'))
+    const marginOf = (group: Members): number => group.length - 2 * group.filter(isAway).length
+    const [before, left] = [present.filter(belongs), wanted.filter(belongs)]
+    if (left.length === 0 && before.length > 0) throw new Refusal(`no ${noun} would be left`)
+    if (marginOf(left) > 0 || marginOf(left) >= marginOf(before)) continue
+    const away = left.filter(isAway).map(each => `${addressText(each)} ${isUp(each) ? 'drained' : 'down'}`)
+    throw new Refusal(
+      `it would leave ${left.length - away.length} of ${count(left.length, noun)}, ` +
+        `which is no majority (${away.join(', ')})`,
+    )
+  }
+  const isLastResort = primary.drained && isVoter(entryOf(wanted, primary))
+  if (!isLastResort && !successorsIn(wanted).some(isUp)) throw new Refusal('no voter could be the primary')
+}
+
+export function describe({ act, member }: Step): string {
+  const name = nameOf(member)
+  return {
+    add: member.kind === 'server' ? `Copy the data to ${name}, and add it as a learner.` : `Add ${name}.`,
+    promote: `Let ${name} vote.`,
+    drain: `Drain ${name}.`,
+    resume: `Resume ${name}.`,
+    place: `Note that ${name} is on ${member.machine ?? member.host}.`,
+    'hand-over': `Move the primary away from ${addressText(member)}, by a planned failover.`,
+    demote: `Make ${name} a learner.`,
+    remove: `Remove ${name}.`,
+  }[act]
+}
