@@ -5,6 +5,7 @@ import { logDirectives } from '../../shared/config/log.ts'
 import { ConfigStore } from '../../shared/config/store.ts'
 import { tlsDirectives } from '../../shared/config/tls.ts'
 import { LOG_LEVELS } from '../../shared/ports/log.ts'
+import { DEPLOYMENT_ID } from '../../shared/replication/deployment.ts'
 
 export interface Address {
   readonly host: string
@@ -19,7 +20,16 @@ const addresses = list({
   lines: () => [],
 })
 
-const TEXTS = ['primary-name', 'masteruser', 'sentinel-user', 'logins-from', 'unixsocket', 'pidfile']
+const TEXTS = [
+  'primary-name',
+  'deployment-id',
+  'announce-ip',
+  'masteruser',
+  'sentinel-user',
+  'logins-from',
+  'unixsocket',
+  'pidfile',
+]
 const SECRETS = ['masterauth', 'sentinel-pass']
 
 const directives: readonly Directive[] = [
@@ -29,6 +39,7 @@ const directives: readonly Directive[] = [
   directive({ name: 'hold-timeout', kind: integer(1), default: '30000' }),
   directive({ name: 'drain-timeout', kind: integer(0), default: '10000' }),
   directive({ name: 'port', kind: integer(0, 65535), default: '6379' }),
+  directive({ name: 'announce-port', kind: integer(0, 65535), default: '0' }),
   directive({ name: 'bind', kind: addresses, default: '* -::*' }),
   directive({ name: 'unixsocketperm', kind: octal(0o777), default: '0' }),
   directive({ name: 'tcp-backlog', kind: integer(0), default: '511' }),
@@ -58,6 +69,11 @@ export function createStore(): ConfigStore {
     const idle = ['user', 'rename-command'].find(name => store.fileLines(name).length > 0)
     if (idle !== undefined) return `A proxy does not apply '${idle}': set it on the servers instead`
     if (store.given('sentinel')) return "A proxy has no directive 'sentinel': use 'sentinels'"
+    const id = store.text('deployment-id')
+    if (id !== '' && !DEPLOYMENT_ID.test(id))
+      return "A deployment-id has up to 64 letters, digits, '.', '_' and '-'"
+    if (!/^[\w.:%-]{0,255}$/.test(store.text('announce-ip')))
+      return 'announce-ip must be a host name or an IP address'
     const given = store.list('sentinels').filter(Boolean)
     if (given.length === 0) return 'A proxy needs its sentinels: --sentinels host:port [host:port ...]'
     const wrong = given.find(each => readAddress(each) === null)

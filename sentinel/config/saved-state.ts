@@ -32,6 +32,8 @@ export interface SavedState {
 
 const COUNT = '# saved '
 const CONFIGURED = '# configured: '
+/** Hides the lines that an earlier release would refuse: nobody edits this file for a rollback. */
+const NEWER = '# since 0.5: '
 /** In `sentinel monitor <name> <host> <port> <quorum>`. */
 const QUORUM_AT = 5
 
@@ -47,7 +49,8 @@ export function formatSaved(
     `${COUNT}${count}`,
     ...configured.map(line => `${CONFIGURED}${line}`),
   ]
-  return stampSaved(`${head.join('\n')}\n${text}`, count)
+  const state = text.replace(/^(?=sentinel (deployment-id|known-deployment) )/gm, NEWER)
+  return stampSaved(`${head.join('\n')}\n${state}`, count)
 }
 
 /** Ends the text of a state file with a comment that has its checksum, instead of an earlier one. */
@@ -88,6 +91,7 @@ export function parseSaved(path: string, text: string): SavedState {
     const line = trimLine(raw)
     if (line.startsWith(COUNT)) count = Number(line.slice(COUNT.length)) || 0
     else if (line.startsWith(CONFIGURED)) configured.push(lineOf(path, number, line.slice(CONFIGURED.length)))
+    else if (line.startsWith(NEWER)) lines.push(lineOf(path, number, line.slice(NEWER.length)))
     else if (line !== '' && line[0] !== '#') lines.push(lineOf(path, number, line))
   }
   return { path, count, configured, lines }

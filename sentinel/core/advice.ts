@@ -12,7 +12,7 @@ const LASTING_MS = 3000
 
 export function advise(step: Step, master: Master): void {
   const { primary, name } = master
-  if (!primary.sdown || step.now - primary.sdownSince < LASTING_MS) return
+  if (master.isUnlisted || !primary.sdown || step.now - primary.sdownSince < LASTING_MS) return
   const advice = adviceOf(step, master)
   if (advice !== null) step.warnRarely(`${name} ${advice}`, `'${name}' has no primary: ${advice}`)
 }
@@ -44,7 +44,7 @@ function adviceOf({ state, now }: Step, master: Master): string | null {
     if (2 * intact.length <= servers.length)
       return `too few members can elect one. Start the missing ones ${lastResort}`
   }
-  if (selectReplica(state, master, now) === null && !mayBeReinstated(master))
+  if (selectReplica(state, master, now) === null && !mayBeReinstated(state, master))
     return `no replica can be promoted. Start the missing servers ${lastResort}`
   const { quorumReachable, majorityReachable } = checkQuorum(master)
   if (quorumReachable && majorityReachable) return null

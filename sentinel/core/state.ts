@@ -3,6 +3,7 @@
  * its fields, so all records of a kind have the same shape.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { type DeploymentMember, membersOf } from '../../shared/replication/deployment.ts'
 import { unknownLineage } from '../../shared/replication/lineage.ts'
 import type { Environment } from './environment.ts'
 import { DEFAULT_PERIODS } from './periods.ts'
@@ -124,6 +125,7 @@ export function createInstance(
     guardsAgainst: '',
     quorum: null,
     memberId: '',
+    deployment: null,
     failedPromotions: 0,
     diskPeakMs: 0,
     unready: false,
@@ -209,6 +211,12 @@ function createMaster(
     nonceSince: 0,
     unproven: '',
     unprovenSince: 0,
+    deploymentId: '',
+    record: null,
+    recordAppliedAt: 0,
+    isUnlisted: false,
+    strangers: new Map(),
+    proxies: new Map(),
     configEpoch: 0,
     configIsOurs: false,
     odown: false,
@@ -317,11 +325,24 @@ export function* allInstances(master: Master): Generator<Instance> {
   yield* master.sentinels.values()
 }
 
+/** The record's members of one kind. */
+export function listed({ record }: Master, kind: DeploymentMember['kind']): DeploymentMember[] {
+  return record === null ? [] : membersOf(record, kind)
+}
+
+/** How many sentinels count: the listed ones, or else we and all that we know. */
+export function sentinelCount(master: Master): number {
+  return listed(master, 'sentinel').length || master.sentinels.size + 1
+}
+
+export function majorityOf(size: number): number {
+  return Math.floor(size / 2) + 1
+}
+
 /**
  * The least number of sentinels that can elect a leader: a majority of all known ones, and at least the
  * quorum.
  */
 export function votesNeeded(master: Master): number {
-  const voters = master.sentinels.size + 1
-  return Math.max(Math.floor(voters / 2) + 1, master.quorum)
+  return Math.max(majorityOf(sentinelCount(master)), master.quorum)
 }

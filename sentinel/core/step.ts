@@ -5,6 +5,7 @@ import { runCommand } from './admin/commands.ts'
 import { resetAfterFailover } from './admin/reset.ts'
 import { advise } from './advice.ts'
 import { Step } from './context.ts'
+import { applyRecord, reviewRoster } from './deployment/roster.ts'
 import type { Action, Event, LinkId, RequestId } from './events.ts'
 import {
   advanceFailover,
@@ -91,6 +92,7 @@ function start(step: Step): void {
   step.persist()
   for (const master of step.state.masters.values()) {
     step.event('warning', '+monitor', master, master.primary, `quorum ${master.quorum}`)
+    applyRecord(step, master)
     watch(step, master)
   }
 }
@@ -103,7 +105,7 @@ function becameConnected(step: Step, link: LinkId, localAddress: string): void {
     // We may have missed the challenges that our first hello caused.
     if (master.sentinels.size === 0) instance.lastHelloSent = 0
     // We may also have missed a change of its state.
-    if (instance.quorum !== null) roleChanged(step, master, instance)
+    if (instance.quorum !== null || instance.deployment !== null) roleChanged(step, master, instance)
     return
   }
   holdReturned(step, master, instance)
@@ -137,6 +139,7 @@ function tick(step: Step): void {
   checkTime(step)
   for (const master of state.masters.values()) {
     resetAfterFailover(step, master)
+    reviewRoster(step, master)
     watch(step, master)
     if (!state.tilt) act(step, master)
   }

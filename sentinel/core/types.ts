@@ -1,4 +1,6 @@
 /* The state of the sentinel's core. state.ts creates it; events.ts has what goes in and what comes out. */
+
+import type { DeploymentRecord } from '../../shared/replication/deployment.ts'
 import type { Lineage } from '../../shared/replication/lineage.ts'
 import type { Environment } from './environment.ts'
 import type { Action, Answer, LinkId, LinkKind, LogLevel, RequestId } from './events.ts'
@@ -43,6 +45,34 @@ export interface QuorumReport {
   readonly intact: boolean
   /** Since when it has had a sync set and not the lease; otherwise 0. */
   unledSince: number
+}
+
+/** What a server with a `deployment-id` reports in INFO (deployment/standing.ts). */
+export interface DeploymentReport {
+  readonly state: string
+  readonly memberId: string
+  /** null: it has none of our deployment. */
+  readonly record: DeploymentRecord | null
+  /** A mere copy has a record that does not list it. */
+  readonly listsItself: boolean
+  /** It has another ID, or was founded again with other sentinels. */
+  readonly isStranger: boolean
+}
+
+/** A sentinel whose hellos we refuse. */
+export interface Stranger {
+  readonly address: string
+  readonly since: number
+  readonly heardAt: number
+  /** Its badge is the reason; otherwise our record is. */
+  isForeign: boolean
+}
+
+interface KnownProxy {
+  readonly host: string
+  readonly port: number
+  readonly isReady: boolean
+  readonly heardAt: number
 }
 
 export type InstanceKind = 'master' | 'slave' | 'sentinel'
@@ -123,6 +153,8 @@ export interface Instance {
   quorum: QuorumReport | null
   /** Its ID in sync sets; '' with quorum writes off. */
   memberId: string
+  /** null: it has no `deployment-id`, or we have none. */
+  deployment: DeploymentReport | null
   /** How often our promotion of it has timed out in this outage. */
   failedPromotions: number
   /** The longest that it has lately waited for its disk, ms; 0 if it does not say. */
@@ -197,7 +229,7 @@ export interface Master {
   primary: Instance
   /** By "ip:port". */
   replicas: Map<string, Instance>
-  /** By run id. */
+  /** By run ID; by address while a listed one's is unknown. */
   sentinels: Map<string, Instance>
   /** The nonce of our challenges (proof.ts), '' before the first one, and when it was made. */
   nonce: string
@@ -205,6 +237,16 @@ export interface Master {
   /** The run ID of a sender of hellos that has not proven itself, '' for none; when it was first heard. */
   unproven: string
   unprovenSince: number
+
+  /** '' for none; then there is no record either. */
+  deploymentId: string
+  record: DeploymentRecord | null
+  recordAppliedAt: number
+  /** The record lists sentinels, and not us: we watch and answer, but neither greet nor command. */
+  isUnlisted: boolean
+  /** By run ID, and by address; the one last heard is last. */
+  strangers: Map<string, Stranger>
+  proxies: Map<string, KnownProxy>
 
   configEpoch: number
   /** Our own failover created the configuration of configEpoch. */

@@ -363,9 +363,12 @@ export const laterLines: [line: string, reply: unknown][] = [
 export const ourCommands = [
   'client|setinfo',
   'quit',
+  'sentinel|deployment',
   'sentinel|get-primary-addr-by-name',
   'sentinel|is-primary-down-by-addr',
   'sentinel|primaries',
   'sentinel|primary',
+  'sentinel|proxies',
+  'sentinel|proxy',
   'sentinel|relocate',
 ]

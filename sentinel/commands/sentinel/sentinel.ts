@@ -5,6 +5,7 @@ import type { SentinelContext } from '../../engine/context.ts'
 import { sentinelCkquorum } from './ckquorum.ts'
 import { sentinelConfig } from './config.ts'
 import { sentinelDebug } from './debug.ts'
+import { sentinelDeployment } from './deployment.ts'
 import { sentinelFailover } from './failover.ts'
 import { sentinelFlushconfig } from './flushconfig.ts'
 import { sentinelGetMasterAddrByName } from './get-master-addr-by-name.ts'
@@ -19,6 +20,8 @@ import { sentinelMyid } from './myid.ts'
 import { sentinelPendingScripts } from './pending-scripts.ts'
 import { sentinelPrimaries } from './primaries.ts'
 import { sentinelPrimary } from './primary.ts'
+import { sentinelProxies } from './proxies.ts'
+import { sentinelProxy } from './proxy.ts'
 import { sentinelRelocate } from './relocate.ts'
 import { sentinelRemove } from './remove.ts'
 import { sentinelReplicas } from './replicas.ts'
@@ -40,6 +43,7 @@ export const sentinel = command<SentinelContext>({
     sentinelCkquorum,
     sentinelConfig,
     sentinelDebug,
+    sentinelDeployment,
     sentinelFailover,
     sentinelFlushconfig,
     sentinelGetMasterAddrByName,
@@ -55,6 +59,8 @@ export const sentinel = command<SentinelContext>({
     sentinelPendingScripts,
     sentinelPrimaries,
     sentinelPrimary,
+    sentinelProxies,
+    sentinelProxy,
     sentinelRelocate,
     sentinelRemove,
     sentinelReplicas,

@@ -5,6 +5,7 @@
 
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import type { Step } from '../context.ts'
+import { mayBeElected } from '../deployment/strangers.ts'
 import type { Answer, CoreCommand } from '../events.ts'
 import { noteIntent, vote } from '../failover/election.ts'
 import { advanceFailover, startFailover } from '../failover/failover.ts'
@@ -62,6 +63,7 @@ function isMasterDown(step: Step, args: readonly string[]): Answer {
   const master = findByAddress(step, host, port)
   if (master === null) return [0, '*', 0]
   const wantsVote = candidate !== '*'
+  if (wantsVote && !mayBeElected(step, master, candidate)) return [0, '*', 0]
   if (wantsVote) vote(step, master, epoch, candidate)
   else noteIntent(step, master, epoch)
   askBack(step, master)
@@ -140,6 +142,8 @@ function failover(step: Step, args: readonly string[]): Answer {
   if (option !== undefined && option !== 'coordinated' && !named) {
     return { error: 'ERR Unknown failover option specified' }
   }
+  // With this code, a primary that shuts down asks the next sentinel.
+  if (master.isUnlisted) return { error: 'NOGOODSLAVE This sentinel is no member of the deployment' }
   const handover = planHandover(master, option !== undefined)
   if (handover === null) return { error: 'NOGOODPRIMARY Primary does not support FAILOVER command' }
   if (master.failoverState !== 'none') return { error: 'INPROG Failover already in progress' }

@@ -40,6 +40,8 @@ function pushMaster(lines: string[], state: SentinelState, master: Master): void
   if (master.refusedAfter !== 0) push('refused-after-milliseconds', master.refusedAfter)
   if (!master.fastDetection) push('fast-detection', 'no')
   if (!master.rebootGuard) push('reboot-guard', 'no')
+  if (master.deploymentId !== '') push('deployment-id', master.deploymentId)
+  if (master.record !== null) push('known-deployment', JSON.stringify(master.record))
   push('config-epoch', master.configEpoch)
   push('leader-epoch', master.leaderEpoch)
   for (const replica of master.replicas.values()) {
@@ -49,7 +51,8 @@ function pushMaster(lines: string[], state: SentinelState, master: Master): void
     const { host, port } = swapped ? primary : replica
     push('known-replica', host, port)
   }
-  for (const peer of master.sentinels.values()) push('known-sentinel', peer.host, peer.port, peer.runId)
+  for (const peer of master.sentinels.values())
+    if (peer.runId !== '') push('known-sentinel', peer.host, peer.port, peer.runId)
   for (const [from, to] of master.renamedCommands) push('rename-command', from, to)
 }
 

@@ -3,6 +3,7 @@
  * they are processed in three passes: global ones, the monitors, then the rest. Error texts are Redis's.
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { DEPLOYMENT_ID, readRecord } from '../../../shared/replication/deployment.ts'
 import { addMaster, addressKey, createInstance } from '../state.ts'
 import type { Master, SentinelState } from '../types.ts'
 import { canonicalName } from './names-of-settings.ts'
@@ -56,6 +57,9 @@ export function loadDirectives(
     const reason = loadOne(state, directive.args, now)
     if (reason !== null) return { line: directive.line, text: directive.text, reason }
   }
+  // An edit of the ID, or its removal, ends the membership.
+  for (const master of state.masters.values())
+    if (master.record?.id !== master.deploymentId) master.record = null
   return null
 }
 
@@ -227,11 +231,29 @@ const PER_MASTER: Readonly<Record<string, readonly [readonly number[], LoadMaste
   'refused-after-milliseconds': [[2], time('refusedAfter')],
   'fast-detection': [[2], masterFlag('fastDetection', 'fast-detection')],
   'reboot-guard': [[2], masterFlag('rebootGuard', 'reboot-guard')],
+  'deployment-id': [[2], loadDeploymentId],
+  'known-deployment': [[2], loadRecord],
   'config-epoch': [[2], epoch('configEpoch')],
   'leader-epoch': [[2], epoch('leaderEpoch')],
   'rename-command': [[3], loadRename],
   'known-replica': [[3], loadKnownReplica],
   'known-sentinel': [[3, 4], loadKnownSentinel],
+}
+
+function loadDeploymentId(
+  _state: SentinelState,
+  master: Master,
+  [id = '']: readonly string[],
+): string | null {
+  master.deploymentId = id
+  return id === '' || DEPLOYMENT_ID.test(id)
+    ? null
+    : "A deployment-id has up to 64 letters, digits, '.', '_' and '-'."
+}
+
+function loadRecord(_state: SentinelState, master: Master, [json]: readonly string[]): string | null {
+  master.record = readRecord(json)
+  return master.record === null ? 'Malformed record of the deployment.' : null
 }
 
 function loadRename(_state: SentinelState, master: Master, [from, to]: readonly string[]): string | null {

@@ -4,13 +4,14 @@
  */
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { BUSY_SHOWN_MS } from '../../../shared/replication/hello.ts'
+import { strangersOf } from '../deployment/strangers.ts'
 import type { Answer } from '../events.ts'
-import { announced, currentAddress, nameOf } from '../state.ts'
+import { announced, currentAddress, majorityOf, nameOf, sentinelCount } from '../state.ts'
 import type { Instance, Master, SentinelState } from '../types.ts'
 import { globText } from './glob-text.ts'
 import { DEBUG_PERIODS, globalParameters } from './settings.ts'
 
-const NO_SUCH_MASTER: Answer = { error: 'ERR No such master with that name' }
+export const NO_SUCH_MASTER: Answer = { error: 'ERR No such master with that name' }
 
 export function masters(state: SentinelState, now: number): Answer {
   return [...state.masters.values()].map(master => ({ fields: fieldsOf(state, master, master.primary, now) }))
@@ -56,10 +57,10 @@ interface QuorumCheck {
 }
 
 export function checkQuorum(found: Master): QuorumCheck {
-  let usable = 1
+  let usable = found.isUnlisted ? 0 : 1
   for (const peer of found.sentinels.values()) if (!peer.sdown) usable++
-  const voters = found.sentinels.size + 1
-  const majorityReachable = usable >= Math.floor(voters / 2) + 1
+  const voters = sentinelCount(found)
+  const majorityReachable = usable >= majorityOf(voters)
   return { usable, voters, quorumReachable: usable >= found.quorum, majorityReachable }
 }
 
@@ -195,7 +196,7 @@ export function fieldsOf(state: SentinelState, found: Master, inst: Instance, no
       ['role-reported', inst.roleReported],
       ['role-reported-time', now - inst.roleReportedTime],
     )
-    fields.push(...(inst.kind === 'master' ? masterFields(found, now) : replicaFields(inst)))
+    fields.push(...(inst.kind === 'master' ? masterFields(state, found, now) : replicaFields(inst)))
   }
   return fields.flatMap(([name, value]) => [
     name,
@@ -203,7 +204,7 @@ export function fieldsOf(state: SentinelState, found: Master, inst: Instance, no
   ])
 }
 
-function masterFields(found: Master, now: number): [string, string | number][] {
+function masterFields(state: SentinelState, found: Master, now: number): [string, string | number][] {
   const fields: [string, string | number][] = [
     ['config-epoch', found.configEpoch],
     ['num-slaves', found.replicas.size],
@@ -213,6 +214,10 @@ function masterFields(found: Master, now: number): [string, string | number][] {
     ['parallel-syncs', found.parallelSyncs],
   ]
   // Our own fields are omitted at their defaults, because clients may compare the list with Redis's.
+  if (found.deploymentId !== '') fields.push(['deployment-id', found.deploymentId])
+  if (found.isUnlisted) fields.push(['unlisted', 1])
+  const strangers = strangersOf(state, found, now)
+  if (strangers.length > 0) fields.push(['strangers', strangers.join()])
   if (!found.fastDetection) fields.push(['fast-detection', 'no'])
   if (!found.rebootGuard) fields.push(['reboot-guard', 'no'])
   if (found.rebootBehindSince !== 0) fields.push(['reboot-behind-time', now - found.rebootBehindSince])

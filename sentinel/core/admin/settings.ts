@@ -4,8 +4,11 @@
  */
 
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { DEPLOYMENT_ID } from '../../../shared/replication/deployment.ts'
 import type { Step } from '../context.ts'
+import { forget } from '../deployment/roster.ts'
 import type { Answer } from '../events.ts'
+import { requestInfo } from '../failover/failover.ts'
 import { greetAtOnce } from '../failover/switch.ts'
 import { closeLinks } from '../monitoring/links.ts'
 import type { Periods } from '../periods.ts'
@@ -84,6 +87,26 @@ function credentialOption(field: 'authPass' | 'authUser'): MasterOption {
   }
 }
 
+/** The empty ID drops the record, so that a mistaken command cannot move a member to another deployment. */
+function setDeploymentId(step: Step, master: Master, id: string): boolean | Answer {
+  if (id !== '' && !DEPLOYMENT_ID.test(id)) return false
+  if (id === master.deploymentId) return true
+  if (id !== '' && master.record !== null)
+    return { error: `ERR This sentinel has the record of '${master.deploymentId}': set an empty ID first` }
+  master.deploymentId = id
+  master.record = null
+  master.isUnlisted = false
+  master.strangers.clear()
+  master.proxies.clear()
+  for (const inst of allInstances(master)) {
+    if (inst.deployment?.isStranger) inst.replicaAnnounced = true
+    inst.deployment = null
+    if (inst.kind !== 'sentinel') requestInfo(step, master, inst)
+    else if (inst.runId === '') forget(step, master, inst)
+  }
+  return true
+}
+
 const MASTER_OPTIONS: Readonly<Record<string, MasterOption>> = {
   'down-after-milliseconds': numberOption('downAfter'),
   'failover-timeout': numberOption('failoverTimeout'),
@@ -96,6 +119,7 @@ const MASTER_OPTIONS: Readonly<Record<string, MasterOption>> = {
   'master-reboot-down-after-period': periodOption('masterRebootDownAfterPeriod'),
   'refused-after-milliseconds': periodOption('refusedAfter'),
   'fast-detection': switchOption('fastDetection'),
+  'deployment-id': setDeploymentId,
   'reboot-guard': switchOption('rebootGuard'),
 }
 

@@ -90,7 +90,7 @@ export function leaderGreeted(step: Step, master: Master, peer: Instance): void 
 export function failoverIsDue(step: Step, master: Master): boolean {
   // The candidate that has our vote gets it only after the save, and waits for a save of its own.
   const savingMs = master.foreignVoteSince === 0 ? 0 : saveMs(step)
-  const early = step.now < master.failoverNotBefore + savingMs || abstains(step)
+  const early = step.now < master.failoverNotBefore + savingMs || abstains(step) || master.isUnlisted
   if (!master.odown || master.failoverState !== 'none' || early) {
     master.failoverScheduledAt = 0
     return false
@@ -160,7 +160,9 @@ export function noteIntent(step: Step, master: Master, epoch: number): void {
 
 /** Whether our own vote is still for ourselves: we may have voted for another candidate in a later epoch. */
 function isCandidate(step: Step, master: Master): boolean {
-  return master.leader === step.state.myid && master.leaderEpoch === master.failoverEpoch
+  return (
+    !master.isUnlisted && master.leader === step.state.myid && master.leaderEpoch === master.failoverEpoch
+  )
 }
 
 /** Sends the vote request to every peer that has not received it on its current link. */

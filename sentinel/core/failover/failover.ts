@@ -173,7 +173,7 @@ function select(step: Step, master: Master): void {
       NO_REPLICA_RETRY_MAX_MS,
       NO_REPLICA_RETRY_MS << Math.min(master.failoverAttempts, 4),
     )
-    if (mayBeReinstated(master)) reinstate(step, master)
+    if (mayBeReinstated(state, master)) reinstate(step, master)
     abort(step, master, '-failover-abort-no-good-slave', wait)
     return
   }

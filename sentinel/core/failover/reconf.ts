@@ -5,6 +5,7 @@
 
 import type { Step } from '../context.ts'
 import { slaveofTransaction } from '../context.ts'
+import { isInOurCare, mayPoint } from '../deployment/standing.ts'
 import { sameAddress } from '../state.ts'
 import { lacksLease, rivalLeader } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
@@ -25,6 +26,7 @@ export function demotePredecessor(step: Step, master: Master, promoted: Instance
 
 /** Tells a server to follow `primary`; returns whether the commands could be sent. */
 export function pointAt(step: Step, master: Master, server: Instance, primary: Instance): boolean {
+  if (!mayPoint(step.state, master, server, primary)) return false
   const commands = slaveofTransaction(step.state, master, server, primary.host, primary.port)
   if (!step.send(server, 'slaveof', commands)) return false
   server.lastRepairTime = step.now
@@ -79,6 +81,7 @@ function finishWhenDone(step: Step, master: Master, promoted: Instance): void {
   const hurries = late || master.resetAsked
   let open = 0
   for (const replica of master.replicas.values()) {
+    if (!isInOurCare(step.state, master, replica)) continue
     if (replica !== promoted && replica.reconf !== 'done' && !replica.sdown) open++
   }
   // If the new primary is already down, it must be monitored as a primary, whatever the state of the

@@ -15,7 +15,8 @@
  */
 
 import type { Step } from '../context.ts'
-import { hasCurrentInfo, sameAddress } from '../state.ts'
+import { isInOurCare } from '../deployment/standing.ts'
+import { hasCurrentInfo, majorityOf, sameAddress, sentinelCount } from '../state.ts'
 import { lacksLease, leads } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
 import { requestInfo } from './failover.ts'
@@ -86,7 +87,9 @@ function followsPrimary({ state }: Step, { primary }: Master, replica: Instance)
 
 /** The number of reachable replicas that are syncing with our primary, or have yet to. */
 function unsynced(step: Step, master: Master): number {
-  const reachable = [...master.replicas.values()].filter(replica => !replica.sdown)
+  const reachable = [...master.replicas.values()].filter(
+    replica => !replica.sdown && isInOurCare(step.state, master, replica),
+  )
   return reachable.filter(replica => !replica.masterLinkUp || !followsPrimary(step, master, replica)).length
 }
 
@@ -105,5 +108,5 @@ function majorityConfirms(step: Step, master: Master, since: number): boolean {
     if (peer.lastHelloReceived <= since + HELLO_DELAY_MS || peer.helloEpoch > master.configEpoch) continue
     if (sameAddress(step.state, peer.helloMasterHost, peer.helloMasterPort, host, port)) confirming++
   }
-  return confirming >= Math.floor((master.sentinels.size + 1) / 2) + 1
+  return confirming >= majorityOf(sentinelCount(master))
 }

@@ -11,6 +11,7 @@
  * The members of a sync set need none of the rules about data, because they catch up before they serve.
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { promotable, willing } from '../deployment/standing.ts'
 import { holdsWhatWasLost } from '../monitoring/reboot.ts'
 import { hasCurrentInfo } from '../state.ts'
 import { compareMembers, generationOf, isMember, leads } from '../sync-set.ts'
@@ -44,18 +45,22 @@ export function candidates(
   only: Instance | null = null,
 ): Instance[] {
   const considered = only === null ? [...master.replicas.values()] : [only]
-  const available = considered.filter(replica => isAvailable(state, master, replica, now))
+  const available = promotable(state, master, considered).filter(replica =>
+    isAvailable(state, master, replica, now),
+  )
   if (generationOf(master) > 0) {
     const leader = considered.find(replica => leads(master, replica, now))
     if (leader !== undefined) return [leader]
     const members = available.filter(replica => isMember(master, replica) && !replica.loading)
-    return members.sort((a, b) => compareMembers(a, b) || compare(a, b, replica => replica.replOffset))
+    return willing(state, master, members).sort(
+      (a, b) => compareMembers(a, b) || compare(a, b, replica => replica.replOffset),
+    )
   }
   const fit = available.filter(replica => hasData(master, replica, now))
   const keepers = fit.filter(replica => holdsWhatWasLost(state, master, replica, now))
-  if (keepers.length > 0) return ranked(master, keepers, heldOffset)
+  if (keepers.length > 0) return ranked(master, willing(state, master, keepers), heldOffset)
   if (master.rebootBehindSince !== 0) return []
-  return ranked(master, fit, replica => replica.replOffset)
+  return ranked(master, willing(state, master, fit), replica => replica.replOffset)
 }
 
 /** Those that are ready go first where that loses nothing: with as much data, or in a handover. */
@@ -71,10 +76,11 @@ function ranked(master: Master, fit: Instance[], offset: (replica: Instance) => 
  * replica of a server that it cannot follow, for example because it could not rewrite its configuration. It
  * must not replace the data of others by nothing.
  */
-export function mayBeReinstated(master: Master): boolean {
+export function mayBeReinstated(state: SentinelState, master: Master): boolean {
   const { primary, replicas, failoverForced } = master
   if (failoverForced || primary.roleReported !== 'slave' || !hasCurrentInfo(primary)) return false
   if (primary.masterLinkUp || primary.loading || primary.priority === 0) return false
+  if (promotable(state, master, [primary]).length === 0) return false
   if (generationOf(master) > 0) return isMember(master, primary)
   return primary.holdsKeys || [...replicas.values()].every(({ holdsKeys, sdown }) => !holdsKeys && !sdown)
 }

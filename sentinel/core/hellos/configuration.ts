@@ -6,6 +6,7 @@
  * addresses with one epoch, about which Redis's sentinels would disagree for ever; here the smaller one wins.
  */
 import type { Step } from '../context.ts'
+import { backing, belongs } from '../deployment/standing.ts'
 import { requestInfo } from '../failover/failover.ts'
 import { clearFailover, switchMaster } from '../failover/switch.ts'
 import { queueReconfScript } from '../scripts.ts'
@@ -37,6 +38,7 @@ export function raiseEpoch(step: Step, master: Master, epoch: number): void {
 export function followPeer(step: Step, master: Master, peer: Instance): void {
   const { helloMasterHost: host, helloMasterPort: port, helloConfigEpoch: epoch } = peer
   if (!replacesOurs(step, master, host, port, epoch)) return
+  if (findReplica(step.state, master, host, port)?.deployment?.isStranger) return askServers(step, master)
   // We were away while every server was replaced by one at a new address. None that we know is left to bear
   // the hello out, so when all of them are down, the peer's word is enough.
   if (isOfTheSet(step, master, host, port) || serversOf(master).every(({ sdown }) => sdown)) {
@@ -53,7 +55,8 @@ export function followPeer(step: Step, master: Master, peer: Instance): void {
 export function followPeersAgain(step: Step, master: Master): void {
   for (const peer of master.sentinels.values()) {
     const recent = step.now - peer.lastHelloReceived < step.state.periods.publish
-    if (recent && peer.helloConfigEpoch > master.configEpoch) followPeer(step, master, peer)
+    const least = master.configEpoch + Number(master.record === null)
+    if (recent && peer.helloConfigEpoch >= least) followPeer(step, master, peer)
   }
 }
 
@@ -72,9 +75,12 @@ export function followHearsay(step: Step, master: Master, hello: Hello): void {
 }
 
 function replacesOurs(step: Step, master: Master, host: string, port: number, epoch: number): boolean {
-  if (epoch !== master.configEpoch || epoch === 0) return epoch > master.configEpoch
+  if (epoch !== master.configEpoch) return epoch > master.configEpoch
   const theirs = findReplica(step.state, master, host, port)
   if (theirs === undefined) return false
+  // The file of a new sentinel may name any server, and there may never have been a failover.
+  const lead = backing(step.state, master, theirs) - backing(step.state, master, currentAddress(master))
+  if (lead !== 0 || epoch === 0) return lead > 0
   const key = (inst: Instance) => addressKey(step.state.environment.addressOf(inst.host), inst.port)
   return key(theirs) < key(currentAddress(master))
 }
@@ -108,7 +114,7 @@ function hasTakenOver(step: Step, master: Master, host: string, port: number): b
   // seen this very process as a replica, or a server must follow it.
   const promoted = named.runId !== '' && named.replicaRunId === named.runId
   const followed = serversOf(master).some(each => follows(step, each, host, port))
-  return actsAsPrimary(named) && (promoted || followed)
+  return actsAsPrimary(named) && belongs(step.state, master, named) && (promoted || followed)
 }
 
 function askServers(step: Step, master: Master): void {

@@ -16,6 +16,8 @@ import {
   SLOW_WORK,
 } from '../../../shared/replication/hello.ts'
 import type { Step } from '../context.ts'
+import { mirrorPeer } from '../deployment/mirror.ts'
+import { admits, noteBadge } from '../deployment/strangers.ts'
 import type { LinkId } from '../events.ts'
 import { leaderGreeted, noteWithdrawal, WITHDRAWN } from '../failover/election.ts'
 import { noteShutdown } from '../monitoring/crash.ts'
@@ -24,7 +26,7 @@ import { roleChanged } from '../monitoring/info.ts'
 import { addressKey } from '../state.ts'
 import type { Instance, Master } from '../types.ts'
 import { followHearsay, followPeer, raiseEpoch } from './configuration.ts'
-import { type Hello, parseHello } from './hello.ts'
+import { type Badge, type Hello, parseBadge, parseHello } from './hello.ts'
 import { findOrAddPeer, knownPeer } from './peers.ts'
 import { answerChallenge, CHALLENGE, challenge, PROOF, provenHello } from './proof.ts'
 
@@ -38,7 +40,8 @@ const UNPROVEN_MS = 10_000
 export function hearOnPort(step: Step, text: string, anonymous: boolean): void {
   if (text.startsWith(IS_BUSY)) return noteBusy(step, text.slice(IS_BUSY.length))
   if (text.startsWith(WITHDRAWN)) return noteWithdrawal(step, text.slice(WITHDRAWN.length))
-  const hello = readHello(step, text)
+  const badge = parseBadge(text)
+  const hello = badge?.hello ?? readHello(step, text)
   const master = hello === null ? undefined : step.state.masters.get(hello.masterName)
   if (hello === null || master === undefined) return
   if (anonymous && step.state.sentinelPass !== '' && knownPeer(step, master, hello) === undefined) {
@@ -46,6 +49,8 @@ export function hearOnPort(step: Step, text: string, anonymous: boolean): void {
     step.warnRarely('anonymous hello', `${senderOf(hello)} is not added: ${why}`)
     return
   }
+  if (badge !== null) return hearBadge(step, master, badge, true)
+  if (!admits(step, master, hello)) return
   const peer = believe(step, master, hello)
   peer.lastHelloReceived = step.now
   leaderGreeted(step, master, peer)
@@ -59,7 +64,10 @@ export function hearOnServer(step: Step, link: LinkId, text: string): void {
   instance.pubsub.lastActivity = step.now
   // The count of servers is a sentinel's message to that server.
   if (text.length > MESSAGE_MAX || text.startsWith(KNOWN_SERVERS)) return
-  if (text === ROLE_CHANGED) roleChanged(step, master, instance)
+  const badge = parseBadge(text)
+  if (badge !== null) {
+    if (speaksForItself(instance)) hearBadge(step, master, badge, false)
+  } else if (text === ROLE_CHANGED) roleChanged(step, master, instance)
   else if (text === SHUTTING_DOWN) noteShutdown(step, instance)
   else if (text.startsWith(SLOW_WORK)) noteSlowWork(step, instance, Number(text.slice(SLOW_WORK.length)))
   else if (text.startsWith(IS_BUSY)) {
@@ -67,11 +75,19 @@ export function hearOnServer(step: Step, link: LinkId, text: string): void {
   } else if (text.startsWith(CHALLENGE)) answerChallenge(step, master, instance, text)
   else if (text.startsWith(PROOF)) {
     const hello = provenHello(step, master, text)
-    if (hello !== null && isUsable(step, hello)) believe(step, master, hello)
+    if (hello !== null && isUsable(step, hello) && admits(step, master, hello)) believe(step, master, hello)
   } else {
     const hello = readHello(step, text)
-    if (hello?.masterName === master.name) consider(step, master, instance, hello)
+    if (hello?.masterName === master.name && admits(step, master, hello))
+      consider(step, master, instance, hello)
   }
+}
+
+function hearBadge(step: Step, master: Master, badge: Badge, isOnPort: boolean): void {
+  const { hello, record } = badge
+  if (master.deploymentId === '' || hello.masterName !== master.name || !isUsable(step, hello)) return
+  noteBadge(step, master, badge, isOnPort)
+  if (isOnPort && record !== null) mirrorPeer(step, master, hello, record)
 }
 
 function readHello(step: Step, text: string): Hello | null {

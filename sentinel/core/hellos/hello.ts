@@ -4,12 +4,18 @@
  *
  *     ip,port,runid,current_epoch,master_name,master_ip,master_port,master_config_epoch
  *
+ * Redis accepts no ninth field. So with a `deployment-id` a badge precedes each hello and each proof, which
+ * has the record only on a sentinel's port:
+ *
+ *     deployment,id,generation,number of listed sentinels,<the hello>,<the record>
+ *
  * hearing.ts decides what a hello that arrives may change.
  */
 
+import { type DeploymentRecord, readRecord } from '../../../shared/replication/deployment.ts'
 import type { Step } from '../context.ts'
 import { helloCommand } from '../context.ts'
-import { announced, currentAddress } from '../state.ts'
+import { announced, currentAddress, listed } from '../state.ts'
 import type { Instance, Master } from '../types.ts'
 
 export interface Hello {
@@ -23,6 +29,17 @@ export interface Hello {
   configEpoch: number
 }
 
+const BADGE = 'deployment,'
+
+export interface Badge {
+  readonly id: string
+  /** 0 without a record. */
+  readonly generation: number
+  readonly listsSentinels: boolean
+  readonly hello: Hello
+  readonly record: DeploymentRecord | null
+}
+
 export function formatHello(step: Step, master: Master, inst: Instance): string {
   const { state } = step
   const host = state.announceIp || inst.localAddress
@@ -33,9 +50,36 @@ export function formatHello(step: Step, master: Master, inst: Instance): string 
 }
 
 export function sendHello(step: Step, master: Master, inst: Instance): void {
-  if (step.send(inst, 'hello', [helloCommand(master, inst, formatHello(step, master, inst))])) {
-    inst.lastHelloSent = step.now
-  }
+  if (introduce(step, master, inst, formatHello(step, master, inst))) inst.lastHelloSent = step.now
+}
+
+/** Publishes a hello or a proof, after our badge. Returns whether it was sent. */
+export function introduce(step: Step, master: Master, inst: Instance, text: string): boolean {
+  if (master.isUnlisted) return false
+  const texts = master.deploymentId === '' ? [text] : [formatBadge(step, master, inst), text]
+  return step.send(
+    inst,
+    'hello',
+    texts.map(each => helloCommand(master, inst, each)),
+  )
+}
+
+function formatBadge(step: Step, master: Master, inst: Instance): string {
+  const { deploymentId, record } = master
+  const head = `${BADGE}${deploymentId},${record?.generation ?? 0},${listed(master, 'sentinel').length}`
+  const shown = record !== null && inst.kind === 'sentinel' ? JSON.stringify(record) : ''
+  return `${head},${formatHello(step, master, inst)},${shown}`
+}
+
+/** null: the text is no badge. */
+export function parseBadge(text: string): Badge | null {
+  if (!text.startsWith(BADGE)) return null
+  const [, id = '', generation, sentinels, ...rest] = text.split(',')
+  const hello = parseHello(rest.splice(0, 8).join())
+  const record = readRecord(rest.join() || undefined)
+  return (
+    hello && { id, generation: Number(generation) || 0, listsSentinels: sentinels !== '0', hello, record }
+  )
 }
 
 /** null: the text is not a hello. */

@@ -1,5 +1,6 @@
 /* The other sentinels of a master: added, moved and replaced by hellos that we believe (hearing.ts). */
 import type { Step } from '../context.ts'
+import { applyRecord } from '../deployment/roster.ts'
 import { greetAtOnce } from '../failover/switch.ts'
 import { closeLinks } from '../monitoring/links.ts'
 import { createInstance, sameAddress } from '../state.ts'
@@ -27,6 +28,7 @@ export function findOrAddPeer(step: Step, master: Master, hello: Hello): Instanc
   peer.runId = hello.runId
   master.sentinels.set(hello.runId, peer)
   step.event('notice', '+sentinel', master, peer)
+  applyRecord(step, master)
   greetAtOnce(master)
   return peer
 }
@@ -39,12 +41,12 @@ function dropOthersAt(step: Step, master: Master, hello: Hello): void {
       !sameAddress(step.state, other.host, other.port, hello.host, hello.port)
     )
       continue
-    step.event('notice', '+sentinel-invalid-addr', master, other)
+    if (other.runId !== '') step.event('notice', '+sentinel-invalid-addr', master, other)
     for (const each of step.state.masters.values()) {
-      const obsolete = each.sentinels.get(other.runId)
+      const obsolete = each.sentinels.get(other.name)
       if (obsolete === undefined) continue
       closeLinks(step, each, obsolete)
-      each.sentinels.delete(other.runId)
+      each.sentinels.delete(other.name)
     }
   }
 }

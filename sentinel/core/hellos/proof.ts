@@ -11,11 +11,12 @@
  * proves nothing. Redis's sentinels ignore both messages, because they do not have eight fields.
  */
 import { helloCommand, type Step } from '../context.ts'
+import { strangerWith } from '../deployment/strangers.ts'
 import { holdsWrites } from '../failover/planned-failover.ts'
 import { randomBelow } from '../random.ts'
 import { peerPassword } from '../state.ts'
 import type { Instance, Master, SentinelState } from '../types.ts'
-import { formatHello, type Hello, parseHello } from './hello.ts'
+import { formatHello, type Hello, introduce, parseHello } from './hello.ts'
 
 export const CHALLENGE = 'challenge,'
 export const PROOF = 'proof,'
@@ -32,15 +33,18 @@ export function challenge(step: Step, master: Master, server: Instance, runId: s
     master.nonce = `${step.state.myid}-${Math.floor(step.now)}-${randomBelow(step.state, 2 ** 32)}`
     master.nonceSince = step.now
   }
-  publish(step, master, server, `${CHALLENGE}${master.name},${runId},${master.nonce}`)
+  const text = `${CHALLENGE}${master.name},${runId},${master.nonce}`
+  step.send(server, 'hello', [helloCommand(master, server, text)])
 }
 
 export function answerChallenge(step: Step, master: Master, server: Instance, text: string): void {
   const [, name, runId, nonce] = text.split(',', 4)
   if (name !== master.name || runId !== step.state.myid || !nonce || !mayPublish(master, server)) return
+  // A nonce begins with its maker's run ID. One that knows no badges would take us for a peer.
+  if (strangerWith(step, master, nonce.split('-')[0]!) !== undefined) return
   const hello = formatHello(step, master, server)
   const signed = signatures(step.state, master, nonce, hello).join(' ')
-  publish(step, master, server, `${PROOF}${nonce},${signed},${hello}`)
+  introduce(step, master, server, `${PROOF}${nonce},${signed},${hello}`)
 }
 
 /** The hello in a proof; null unless the proof answers our own challenge and has a right signature. */
@@ -62,8 +66,4 @@ function signatures(state: SentinelState, master: Master, nonce: string, hello: 
 
 function mayPublish(master: Master, server: Instance): boolean {
   return server.command.connected && server.pending < PENDING_MAX && !holdsWrites(master, server)
-}
-
-function publish(step: Step, master: Master, server: Instance, text: string): void {
-  step.send(server, 'hello', [helloCommand(master, server, text)])
 }

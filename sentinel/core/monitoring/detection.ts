@@ -11,7 +11,8 @@ import { STUCK, STUCK_EVENT } from '../../../shared/replication/hello.ts'
 import { isError, type Reply } from '../../../shared/resp/reply.ts'
 import type { Step } from '../context.ts'
 import { commandName } from '../context.ts'
-import { serversOf } from '../state.ts'
+import { isImpostor } from '../deployment/standing.ts'
+import { hasCurrentInfo, serversOf } from '../state.ts'
 import { hasLostTheLead } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
 import { hasCrashed } from './crash.ts'
@@ -86,6 +87,7 @@ export function looksDown(step: Step, master: Master, inst: Instance): boolean {
   if (master.refusedAfter > 0 && inst.refusedSince !== 0 && now - inst.refusedSince > master.refusedAfter)
     return true
   if (inst.kind !== 'master') return false
+  if (hasCurrentInfo(inst) && isImpostor(state, master, inst)) return true
   const roleIsWrongFor = inst.roleReported === 'slave' ? now - inst.roleReportedTime : 0
   if (master.rebootBehindSince !== 0 || hasLostTheLead(state, master, now)) return true
   if (roleIsWrongFor > master.downAfter + state.periods.info * 2) return true
@@ -138,7 +140,7 @@ export function expireDownReplies(step: Step, master: Master): void {
  * candidate asks for votes instead.
  */
 export function askPeers(step: Step, master: Master): void {
-  if (!master.primary.sdown || master.failoverState === 'wait_start') return
+  if (!master.primary.sdown || master.isUnlisted || master.failoverState === 'wait_start') return
   const period = master.odown ? step.state.periods.ask : Math.min(ASK_EAGER_MS, step.state.periods.ask)
   for (const peer of master.sentinels.values()) {
     const since = step.now - peer.lastAskSent

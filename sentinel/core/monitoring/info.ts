@@ -8,6 +8,8 @@ import {
 } from '../../../shared/replication/lineage.ts'
 import type { Reply } from '../../../shared/resp/reply.ts'
 import type { Step } from '../context.ts'
+import { mirrorServer } from '../deployment/mirror.ts'
+import { belongs, deploymentReport } from '../deployment/standing.ts'
 import {
   askRole,
   confirmPromotion,
@@ -26,7 +28,7 @@ import { noteReturn, primaryRebooted } from './reboot.ts'
 const QUORUM = 'quorum_'
 /** The lines that matter, about one in eight. */
 const FIELD = new RegExp(
-  `^(${LINEAGE_FIELDS}|(?:master|slave|replica|quorum|holdfast_replica|health_disk|health_ready)_\\w+):(.*)`,
+  `^(${LINEAGE_FIELDS}|(?:master|slave|replica|quorum|deployment|holdfast_replica|health_disk|health_ready)_\\w+):(.*)`,
   'gm',
 )
 /** With this many pending requests a change of role is asked about later, so that PINGs find room. */
@@ -45,10 +47,12 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   inst.diskPeakMs = 0
   inst.unready = false
   inst.guardsAgainst = ''
+  if (inst.deployment?.isStranger) inst.replicaAnnounced = true
   const lineage = unknownLineage()
   let role: Instance['roleReported'] | null = null
   const following = { host: inst.masterHost, port: inst.masterPort }
   const quorum: Record<string, string> = {}
+  const deployment: Record<string, string> = {}
   for (const field of reply.matchAll(FIELD)) {
     const name = field[1]!
     const value = field[2]!
@@ -58,12 +62,20 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
     else if (name === 'master_host') following.host = value
     else if (name === 'master_port') following.port = Number(value)
     else if (name.startsWith(QUORUM)) quorum[name] = value
+    else if (name.startsWith('deployment_')) deployment[name] = value
     else noteField(inst, name, value)
   }
   inst.lineage = lineage
   const generation = inst.quorum?.generation || Number.POSITIVE_INFINITY
   inst.quorum = quorumReport(quorum, inst.quorum, now)
   inst.memberId = quorum.quorum_member_id ?? ''
+  inst.deployment = deploymentReport(step.state, master, inst, deployment)
+  if (inst.deployment?.isStranger) {
+    // Its sync set and its replicas are not ours, and clients must not read from it.
+    inst.quorum = null
+    inst.replicaAnnounced = false
+    return
+  }
   forgetAbandonedSets(master)
   if (inst.kind === 'master') noteReturn(step, master)
   if (role === null) return
@@ -79,6 +91,8 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   if (role === 'master' && inst.quorum?.state === 'forming') tellKnownServers(step, master, inst)
   if (role === 'slave' && inst.quorum !== null) discoverLeader(step, master, inst)
   noteRole(step, master, inst, role)
+  mirrorServer(step, master, inst)
+  if (!belongs(step.state, master, inst)) inst.quorum = null
   if (step.state.tilt) return
   if (role === 'slave' && inst.kind === 'slave') noteReconfProgress(step, master, inst)
 }

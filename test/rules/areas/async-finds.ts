@@ -23,7 +23,7 @@ export const rules: Rule[] = [
   mend(
     'a primary that has come back as a replica gets its role again if no replica has the data',
     /READONLY/,
-    [FAILOVER, 'if (mayBeReinstated(master))', 'if (false)'],
+    [FAILOVER, 'if (mayBeReinstated(state, master))', 'if (false)'],
   ),
   mend(
     'a promotion is not repeated to another process at the address of the chosen replica',

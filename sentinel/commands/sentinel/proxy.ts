@@ -1,0 +1,31 @@
+/** SENTINEL PROXY: a proxy reports, and is briefed. Only Holdfast has it. */
+import { command } from '../../../shared/command/command.ts'
+import { PROXY_REPORTS } from '../../../shared/replication/briefing.ts'
+import { NO_SUCH_MASTER } from '../../core/admin/queries.ts'
+import { briefingFor, noteProxy } from '../../core/deployment/proxies.ts'
+import type { SentinelContext } from '../../engine/context.ts'
+
+export const sentinelProxy = command<SentinelContext>({
+  name: 'PROXY',
+  group: 'sentinel',
+  since: '7.2.4',
+  arity: 7,
+  summary: 'Takes the report of a proxy, and tells it the sentinels.',
+  complexity: 'O(N) for N members.',
+  syntax: 'master-name deployment-id ip port:integer state',
+  flags: ['admin', 'only_sentinel'],
+  run(ctx, args) {
+    const { sentinel } = ctx
+    const master = sentinel.state.masters.get(args.text(2))
+    if (master === undefined) return ctx.answer(NO_SUCH_MASTER)
+    if (args.text(3) !== master.deploymentId)
+      return ctx.reply.error('ERR That is not the ID of this deployment')
+    const [host, digits] = [args.text(4), args.text(5)]
+    const port = Number(digits)
+    const report = PROXY_REPORTS.find(each => each === args.text(6))
+    if (!/^[\w.:%-]{1,255}$/.test(host) || !/^\d+$/.test(digits) || port > 65_535 || report === undefined)
+      return ctx.reply.error('ERR Invalid address or state of a proxy')
+    noteProxy(master, host, port, report, sentinel.now())
+    ctx.answer(JSON.stringify(briefingFor(sentinel.state, master, host, port)))
+  },
+})

@@ -1,0 +1,73 @@
+/* The proxies of a deployment. Each reports to every sentinel once a second; nothing of that is saved. */
+import type { Briefing, ProxyReport } from '../../../shared/replication/briefing.ts'
+import { addressKey, allInstances, announced, currentAddress, listed } from '../state.ts'
+import type { Master, SentinelState } from '../types.ts'
+import { isImpostor, isUnfounded, samePlace } from './standing.ts'
+
+const DOWN_MS = 5000
+/** An unlisted proxy that has fallen silent is shown for this long. */
+const KEPT_MS = 300_000
+const PROXIES_MAX = 4096
+
+interface ProxyRow {
+  readonly host: string
+  readonly port: number
+  readonly state: 'ok' | 'unready' | 'drained' | 'down'
+  readonly isListed: boolean
+}
+
+export function noteProxy(
+  { proxies }: Master,
+  host: string,
+  port: number,
+  report: ProxyReport,
+  now: number,
+): void {
+  const key = addressKey(host, port)
+  proxies.delete(key)
+  if (report !== 'gone') proxies.set(key, { host, port, isReady: report === 'ok', heardAt: now })
+  if (proxies.size > PROXIES_MAX) proxies.delete(proxies.keys().next().value!)
+}
+
+/** The listed ones first. */
+export function proxiesOf(state: SentinelState, master: Master, now: number): ProxyRow[] {
+  const heard = [...master.proxies.values()].filter(({ heardAt }) => now - heardAt < KEPT_MS)
+  const entries = listed(master, 'proxy')
+  const stateOf = (proxy: (typeof heard)[number] | undefined, isDrained = false): ProxyRow['state'] => {
+    if (proxy === undefined || now - proxy.heardAt > DOWN_MS) return 'down'
+    return proxy.isReady ? 'ok' : isDrained ? 'drained' : 'unready'
+  }
+  const others = heard.filter(proxy => !entries.some(entry => samePlace(state, entry, proxy)))
+  others.sort((a, b) => Number(a.host > b.host) - Number(a.host < b.host) || a.port - b.port)
+  return [
+    ...entries.map(({ host, port, drained }) => {
+      const proxy = heard.findLast(each => samePlace(state, each, { host, port }))
+      return { host, port, state: stateOf(proxy, drained), isListed: true }
+    }),
+    ...others.map(proxy => ({ host: proxy.host, port: proxy.port, state: stateOf(proxy), isListed: false })),
+  ]
+}
+
+/** What the proxy at that address is told. */
+export function briefingFor(state: SentinelState, master: Master, host: string, port: number): Briefing {
+  const { record } = master
+  const primary = currentAddress(master)
+  const sentinels = [...master.sentinels.values()].map(peer => ({
+    host: announced(state, peer.host),
+    port: peer.port,
+    id: peer.runId,
+  }))
+  const ownHost =
+    state.announceIp || allInstances(master).find(each => each.localAddress !== '')?.localAddress
+  if (ownHost && !master.isUnlisted)
+    sentinels.push({ host: ownHost, port: state.announcePort || state.port, id: state.myid })
+  return {
+    id: state.myid,
+    generation: record?.generation ?? 0,
+    version: record?.version ?? 0,
+    vouches:
+      primary.info === '' ? record !== null : !isUnfounded(primary) && !isImpostor(state, master, primary),
+    drained: listed(master, 'proxy').some(each => each.drained && samePlace(state, each, { host, port })),
+    sentinels,
+  }
+}
