@@ -21,12 +21,14 @@ import { Handshakes } from '../shared/io/tls/handshakes.ts'
 import { Tls } from '../shared/io/tls/tls.ts'
 import { ClientLimit } from '../shared/net/client-limit.ts'
 import { createStore } from './config/directives.ts'
-import type { Logins } from './core/ports.ts'
+import type { Logins } from './config/sentinel-file.ts'
 import { ProxyNode } from './core/proxy.ts'
 import { dialler } from './io/dialler.ts'
 import { watchLogins } from './io/logins.ts'
 
 const READY = 'Ready to accept connections'
+/** Descriptors are set aside for this many besides the configured ones. */
+const LEARNED_SENTINELS = 9
 const FULL = Buffer.from('-ERR max number of clients reached\r\n')
 const USAGE = `Usage: holdfast proxy [file] [--directive value ...] [-]
 
@@ -112,7 +114,7 @@ async function run({ store, log, logins }: Loaded): Promise<void> {
 }
 
 function socketsOf(proxy: ProxyNode, store: ConfigStore, tls: Tls, log: ProcessLog): ListeningSockets {
-  const planned = 2 * (store.list('sentinels').length + store.list('bind').length)
+  const planned = 2 * (store.list('sentinels').length + LEARNED_SENTINELS + store.list('bind').length)
   const descriptors = new Descriptors(planned, store.number('control-port') > 0)
   // Each client takes two.
   const wanted = 2 * store.number('maxclients')

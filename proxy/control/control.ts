@@ -38,10 +38,8 @@ function answer(proxy: ProxyNode, path: string): [number, string] {
   if (path === '/healthz') return [200, 'alive']
   if (path === '/metrics') return [200, metricsOf(proxy)]
   if (path !== '/readyz') return [404, 'A proxy has /healthz, /readyz and /metrics.']
-  if (proxy.isDraining) return [503, 'draining']
-  if (proxy.isCutOff) return [503, 'the primary is out of reach']
-  // It stays ready through a failover, since holding clients is what it is for.
-  return proxy.primary === null ? [503, 'no sentinel has named a primary'] : [200, 'ready']
+  const { unreadiness } = proxy
+  return unreadiness === null ? [200, 'ready'] : [503, unreadiness]
 }
 
 function metricsOf({ primary, sentinels, sessions, stats, waiting }: ProxyNode): string {

@@ -6,8 +6,7 @@ import type { Random } from '../../shared/ports/random.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { Address } from '../config/directives.ts'
-
-export type Logins = Readonly<Record<'server' | 'sentinel', readonly [user: string, password: string]>>
+import type { Logins } from '../config/sentinel-file.ts'
 
 export interface ProxyPorts {
   readonly clock: Clock

@@ -1,7 +1,7 @@
 /** A whole proxy over ports: its sessions, and when those without a server try again. */
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
-import { type Address, sentinelsOf } from '../config/directives.ts'
+import type { Address } from '../config/directives.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Reach } from './reach.ts'
 import { Sentinels } from './sentinels.ts'
@@ -50,7 +50,8 @@ export class ProxyNode implements Hub {
     this.reach = new Reach(ports)
     this.usesTls = store.bool('tls-replication')
     this.upAt = this.now()
-    this.sentinels = new Sentinels(sentinelsOf(store), store.text('primary-name'), ports, {
+    this.sentinels = new Sentinels(store, ports, {
+      report: () => (this.isDraining ? 'gone' : this.unreadiness === null ? 'ok' : 'unready'),
       moved: () => this.moved(),
       stuck: (tag, number) => {
         for (const { suspects } of this.sessions) if (suspects.tag === tag) suspects.name(number)
@@ -65,6 +66,14 @@ export class ProxyNode implements Hub {
     this.ports.timers.every(TICK_MS, () => this.tick())
     this.ports.timers.every(WARN_AGAIN_MS, () => this.warned.clear())
     this.tick()
+  }
+
+  /** Why new clients should go elsewhere. A failover is no reason, since holding clients is what it is for. */
+  get unreadiness(): string | null {
+    if (this.isDraining) return 'draining'
+    if (this.sentinels.membership.briefing?.drained) return 'drained'
+    if (this.isCutOff) return 'the primary is out of reach'
+    return this.primary === null ? 'no sentinel has named a primary' : null
   }
 
   now(): number {
@@ -94,6 +103,7 @@ export class ProxyNode implements Hub {
   /** The process ends when all connections have closed, or after `drain-timeout`. */
   drain(): void {
     this.isDraining = true
+    this.sentinels.reportChange()
     this.ports.log.notice(`Draining ${this.sessions.size} connections`)
     this.ports.timers.after(this.store.number('drain-timeout'), () => this.ports.exit(0))
     for (const session of this.sessions) session.drain()

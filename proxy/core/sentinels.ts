@@ -1,13 +1,18 @@
 /**
  * Where the primary is. All sentinels are asked every second, and at once when one announces a change. The
  * answer with the highest configuration epoch counts, so the proxy moves with the first sentinel that does.
+ * In a deployment with an ID, the sentinels that they name are asked too (membership.ts).
  */
+
+import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Dial } from '../../shared/ports/dial.ts'
+import { type Briefing, type ProxyReport, readBriefing } from '../../shared/replication/briefing.ts'
 import { STUCK_EVENT } from '../../shared/replication/hello.ts'
 import { RespClient } from '../../shared/resp/client.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { authRequest } from '../../shared/resp/request.ts'
-import { type Address, NO_CLUSTER } from '../config/directives.ts'
+import { type Address, NO_CLUSTER, sentinelsOf } from '../config/directives.ts'
+import { isSame, Membership } from './membership.ts'
 import type { ProxyPorts } from './ports.ts'
 
 const LIMITS = { replyBytes: 1 << 20, requests: 64 }
@@ -20,12 +25,17 @@ interface View extends Address {
   readonly runId: string
   readonly isDown: boolean
   readonly at: number
+  readonly briefing: Briefing | null
 }
 
 interface Watch {
   readonly address: Address
   /** For requests and for news; none while it is not connected. */
   clients: RespClient[]
+  /** Our end of them. */
+  laddr: string
+  /** What it was last told on them; null unless it has our deployment's ID. */
+  reported: ProxyReport | null
   view: View | null
   askedAt: number
   heardAt: number
@@ -34,6 +44,7 @@ interface Watch {
 }
 
 interface Listener {
+  report(): ProxyReport
   moved(): void
   /** The address is the same, but the process there may be another. */
   restarted(): void
@@ -43,23 +54,21 @@ interface Listener {
 
 export class Sentinels {
   primary: Address | null = null
+  readonly membership: Membership
+  /** '' for the only one that they monitor. */
   private name: string
   private epoch = 0
-  private readonly watches: Watch[]
+  private watches: Watch[] = []
+  private readonly configured: readonly Address[]
+  /** From `logins-from`. */
+  private neighbours: readonly Address[] = []
   private readonly ports: ProxyPorts
   private readonly listener: Listener
 
-  /** @param name '' for the only one that they monitor */
-  constructor(addresses: readonly Address[], name: string, ports: ProxyPorts, listener: Listener) {
-    this.name = name
-    this.watches = addresses.map(address => ({
-      address,
-      clients: [],
-      view: null,
-      askedAt: 0,
-      heardAt: 0,
-      problem: '',
-    }))
+  constructor(store: ConfigStore, ports: ProxyPorts, listener: Listener) {
+    this.name = store.text('primary-name')
+    this.configured = sentinelsOf(store)
+    this.membership = new Membership(store)
     this.ports = ports
     this.listener = listener
   }
@@ -76,6 +85,7 @@ export class Sentinels {
   /** @param isUrgent clients are waiting */
   tick(isUrgent: boolean): void {
     const now = this.now()
+    this.review(now)
     for (const watch of this.watches) {
       const isAsked = watch.clients.length > 0 && watch.clients[0]!.pending > 0
       if (isAsked && now - watch.heardAt > SILENCE_MS) this.drop(watch, 'it does not answer')
@@ -85,13 +95,54 @@ export class Sentinels {
     }
   }
 
+  /** Tells the sentinels at once if our state has changed. */
+  reportChange(): void {
+    const state = this.listener.report()
+    for (const watch of this.watches) if ((watch.reported ?? state) !== state) this.ask(watch)
+  }
+
+  /** The configured ones stay, because such an address may stand for any sentinel. */
+  private review(now: number): void {
+    const views = this.views(now)
+    const { briefing } = this.membership
+    if (views.length === 0) this.neighbours = this.ports.logins().sentinels ?? []
+    const given = [...this.configured, ...this.neighbours]
+    const isGiven = ({ address }: Watch): boolean => given.some(each => isSame(each, address))
+    const reached = this.watches
+      .filter(each => isGiven(each) && each.reported !== null)
+      .map(({ view }) => view?.briefing?.id)
+    const wanted = [...given, ...(briefing?.sentinels.filter(({ id }) => !reached.includes(id)) ?? [])]
+    const gone = this.watches.filter(({ address }) => !wanted.some(each => isSame(each, address)))
+    for (const client of gone.flatMap(({ clients }) => clients)) client.destroy()
+    this.watches = this.watches.filter(watch => !gone.includes(watch))
+    for (const { host, port } of wanted) {
+      const address = { host, port }
+      if (this.watches.some(watch => isSame(watch.address, address))) continue
+      this.watches.push({
+        address,
+        clients: [],
+        laddr: '',
+        reported: null,
+        view: null,
+        askedAt: 0,
+        heardAt: 0,
+        problem: '',
+      })
+    }
+  }
+
   private now(): number {
     return this.ports.clock.monotonicUs() / 1000
   }
 
-  private views(): View[] {
-    const since = this.now() - SILENCE_MS
-    return this.watches.flatMap(({ view }) => (view !== null && view.at > since ? [view] : []))
+  /** Those that count, one of each sentinel. */
+  private views(now: number = this.now()): View[] {
+    const views = new Map<unknown, View>()
+    for (const { address, view } of this.watches) {
+      if (view !== null && view.at > now - SILENCE_MS && this.membership.believes(address, view.briefing))
+        views.set(view.briefing?.id ?? view, view)
+    }
+    return [...views.values()]
   }
 
   private connect(watch: Watch): void {
@@ -100,6 +151,7 @@ export class Sentinels {
     const [user, password] = this.ports.logins().sentinel
     const open = (): RespClient => {
       const client = new RespClient(dial, address.host, address.port, LIMITS, {
+        opened: laddr => (watch.laddr = laddr),
         pushed: message => this.hear(watch, message),
         closed: reason => this.drop(watch, reason ?? 'it has closed the connection'),
       })
@@ -127,6 +179,7 @@ export class Sentinels {
     if (problem !== watch.problem)
       this.ports.log.warning(`No word from the sentinel at ${host}:${port}: ${problem}`)
     watch.problem = problem
+    watch.reported = null
   }
 
   private ask(watch: Watch): void {
@@ -136,11 +189,21 @@ export class Sentinels {
     // The leader of a failover names the new primary in the second reply first.
     const requests = ['MASTER', 'GET-MASTER-ADDR-BY-NAME'].map(verb => ['SENTINEL', verb, this.name])
     let fields: Reply = null
+    let briefing: Briefing | null = null
+    const reports = watch.reported !== null
+    if (reports) {
+      watch.reported = this.listener.report()
+      client.ask(
+        this.membership.report(this.name, watch.laddr, watch.reported),
+        reply => (briefing = readBriefing(reply)),
+      )
+    }
     client.askAll(requests, (reply, index) => {
       if (!Array.isArray(reply)) this.explain(watch, reply)
       else if (index === 0) fields = reply
       else if (fields !== null) {
         const field = fieldsOf(fields)
+        if (!this.identify(watch, field('deployment-id'), reports)) return
         this.heard(watch, {
           host: String(reply[0]),
           port: Number(reply[1]),
@@ -148,9 +211,28 @@ export class Sentinels {
           runId: field('runid'),
           isDown: field('flags').includes('s_down'),
           at: this.now(),
+          briefing,
         })
+        this.reportChange()
       }
     })
+  }
+
+  /** Whether its answer can be used. One with an ID is first asked again, with our report. */
+  private identify(watch: Watch, id: string, hasReported: boolean): boolean {
+    const isLastHope =
+      id !== '' && this.connected === 0 && this.configured.some(each => isSame(each, watch.address))
+    if (!this.membership.accepts(id, isLastHope)) {
+      watch.view = null
+      this.drop(watch, `it belongs to the deployment ${id}`)
+      return false
+    }
+    if (id === '') watch.reported = null
+    else if (watch.reported === null) {
+      watch.reported = this.listener.report()
+      this.ask(watch)
+    }
+    return id === '' || hasReported
   }
 
   private askName(watch: Watch): void {
@@ -181,11 +263,29 @@ export class Sentinels {
     watch.problem = ''
     const isCurrent = ({ host, port }: View): number =>
       Number(host === this.primary?.host && port === this.primary.port)
+    const { membership } = this
+    const known = membership.briefing
+    const generation = ({ briefing }: View): number => (briefing ?? known)?.generation ?? 0
+    const version = ({ briefing }: View): number => briefing?.version ?? 0
+    const isDoubtful = ({ briefing }: View): number => Number(briefing?.vouches === false)
+    const byAge = (a: View, b: View): number => generation(b) - generation(a) || b.epoch - a.epoch
     const rank = (a: View, b: View): number =>
-      b.epoch - a.epoch || Number(a.isDown) - Number(b.isDown) || isCurrent(b) - isCurrent(a)
-    const best = this.views().sort(rank)[0] ?? view
+      byAge(a, b) ||
+      isDoubtful(a) - isDoubtful(b) ||
+      Number(a.isDown) - Number(b.isDown) ||
+      isCurrent(b) - isCurrent(a)
+    const views = this.views()
+    const best = views.toSorted(rank)[0]
+    if (best === undefined) return
+    const size = known?.generation ? known.sentinels.length : this.watches.length
     // Epochs fall only when sentinels lose their state; otherwise this one has missed a failover.
-    if (best.epoch < this.epoch && 2 * this.connected <= this.watches.length) return
+    const lead = generation(best) - (known?.generation ?? 0) || best.epoch - this.epoch
+    if (lead < 0 && 2 * this.connected <= size) return
+    const latest = views
+      .sort((a, b) => byAge(a, b) || version(b) - version(a))
+      .find(({ briefing }) => briefing)
+    membership.learn(latest?.briefing ?? null, 2 * views.length > size)
+    if (isDoubtful(best)) return
     this.epoch = best.epoch
     if (!isCurrent(best)) {
       this.primary = { host: best.host, port: best.port }

@@ -1,12 +1,16 @@
 /* A host on which a real proxy runs. */
 import { createStore } from '../../../proxy/config/directives.ts'
+import { readSentinelFile } from '../../../proxy/config/sentinel-file.ts'
 import { ProxyNode } from '../../../proxy/core/proxy.ts'
 import { Host, type Surroundings } from './host.ts'
+import type { SentinelMachine } from './sentinel-machine.ts'
 
 export class ProxyMachine extends Host {
   node!: ProxyNode
   /** Why it has closed each connection, by the client's address. */
   readonly reasons = new Map<string, string>()
+  /** The sentinel whose file `logins-from` names. */
+  neighbour: SentinelMachine | null = null
   private readonly config: string
 
   constructor(world: Surroundings, host: string, sentinels: readonly Host[], config = '') {
@@ -28,7 +32,10 @@ export class ProxyMachine extends Host {
       ...ports,
       log: { ...ports.log, verbose },
       dial: ({ host, port }, events) => network.dial(life, host, port, events),
-      logins: () => ({ server: [store.text('masteruser'), store.text('masterauth')], sentinel: ['', ''] }),
+      logins: () =>
+        this.neighbour !== null
+          ? readSentinelFile(this.configLines(this.neighbour.file), '', false)
+          : { server: [store.text('masteruser'), store.text('masterauth')], sentinel: ['', ''] },
       exit: () => life.close(),
     })
     network.listen(life, 6379, connection => this.node.accept(connection, null, false))

@@ -27,7 +27,7 @@ export class SentinelMachine extends Host {
   readonly forgot = false
   onStart: () => void = () => {}
   onStep: (actions: readonly Action[]) => void = () => {}
-  private file: string
+  file: string
 
   constructor(world: Surroundings, host: string, file: string) {
     super(world, host)

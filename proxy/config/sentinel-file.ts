@@ -1,0 +1,41 @@
+/*
+ * `logins-from`: the proxy logs in as a sentinel on its machine does, and finds the sentinels that this one
+ * knows. A copy would be wrong after `holdfast rotate-password` or a change of hosts, while a sentinel saves
+ * both in its file.
+ */
+import { lowerCase } from '../../shared/bytes/ascii.ts'
+import type { ConfigLine } from '../../shared/config/parse.ts'
+import type { Address } from './directives.ts'
+
+type Login = readonly [user: string, password: string]
+
+export interface Logins {
+  readonly server: Login
+  readonly sentinel: Login
+  /** That sentinel and its peers, if it has a `deployment-id`. */
+  readonly sentinels?: readonly Address[]
+}
+
+/**
+ * All texts have one character per byte.
+ * @param name of the primary; '' for any
+ */
+export function readSentinelFile(lines: Iterable<ConfigLine>, name: string, usesTls: boolean): Logins {
+  const values = new Map<string, string>()
+  const sentinels: Address[] = []
+  for (const { argv } of lines) {
+    const [topic = '', ...args] = argv?.slice(argv[0] === 'sentinel' ? 1 : 0) ?? []
+    if (args.length !== 1 && name !== '' && args[0] !== name) continue
+    values.set(lowerCase(topic), args.at(-1) ?? '')
+    if (topic === 'known-sentinel') sentinels.push({ host: args[1] ?? '', port: Number(args[2]) })
+  }
+  const value = (topic: string): string => values.get(topic) ?? ''
+  const port = Number(value('announce-port')) || Number(value(usesTls ? 'tls-port' : 'port') || 26379)
+  sentinels.push({ host: value('announce-ip') || '127.0.0.1', port })
+  return {
+    server: [value('auth-user'), value('auth-pass')],
+    sentinel: [value('sentinel-user'), value('sentinel-pass') || value('requirepass')],
+    sentinels:
+      value('deployment-id') === '' ? [] : sentinels.filter(each => each.port > 0 && each.port < 65_536),
+  }
+}

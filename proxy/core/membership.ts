@@ -1,0 +1,69 @@
+/**
+ * The proxy's place in a deployment with an ID: what it reports to the sentinels, and which of them it
+ * believes. Sentinels without an ID give no briefing, and among those alone all are believed.
+ */
+import type { ConfigStore } from '../../shared/config/store.ts'
+import type { Briefing, ProxyReport } from '../../shared/replication/briefing.ts'
+import type { Address } from '../config/directives.ts'
+
+/** These say nothing about where other hosts find the proxy. */
+const VAGUE_BIND = /^-|\*|^(0\.0\.0\.0|::|127\.0\.0\.1|::1|localhost)$/
+
+export function isSame(a: Address, b: Address): boolean {
+  return a.host === b.host && a.port === b.port
+}
+
+function compare(a: Briefing, b: Briefing): number {
+  return a.generation - b.generation || a.version - b.version
+}
+
+export class Membership {
+  /** `deployment-id`, or else that of the first sentinel with one. */
+  id: string
+  /** The last that we have gone by. */
+  briefing: Briefing | null = null
+  private readonly store: ConfigStore
+
+  constructor(store: ConfigStore) {
+    this.store = store
+    this.id = store.text('deployment-id')
+  }
+
+  /**
+   * Whether a sentinel with that ID may be ours.
+   * @param isLastHope it is configured, and no other answers; then an ID that we have only learned gives way
+   */
+  accepts(id: string, isLastHope: boolean): boolean {
+    if (id === '' || id === this.id) return true
+    if (this.store.text('deployment-id') !== '' || (this.id !== '' && !isLastHope)) return false
+    this.id = id
+    this.briefing = null
+    return true
+  }
+
+  /** Not one that has lost the record, nor one that was removed and has come back with an old one. */
+  believes(address: Address, theirs: Briefing | null): boolean {
+    const ours = this.briefing
+    if (ours === null || ours.generation === 0) return true
+    if (theirs?.generation === 0) return false
+    if (theirs !== null && compare(theirs, ours) >= 0) return true
+    return ours.sentinels.some(each => isSame(each, address) || each.id === theirs?.id)
+  }
+
+  /** @param mayGoBack a majority answers, so a later record that none of them has was undone */
+  learn(briefing: Briefing | null, mayGoBack: boolean): void {
+    if (briefing !== null && (mayGoBack || compare(briefing, this.briefing ?? briefing) >= 0))
+      this.briefing = briefing
+  }
+
+  /** @param laddr our end of the connection to that sentinel */
+  report(name: string, laddr: string, state: ProxyReport): string[] {
+    const { store } = this
+    const host =
+      store.text('announce-ip') ||
+      store.list('bind').find(each => !VAGUE_BIND.test(each)) ||
+      laddr.replace(/^\[?(?:::ffff:)?(.*?)\]?:\d+$/, '$1')
+    const port = store.number('announce-port') || store.number('port') || store.number('tls-port')
+    return ['SENTINEL', 'PROXY', name, this.id, host, String(port), state]
+  }
+}
