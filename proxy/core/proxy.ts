@@ -68,7 +68,7 @@ export class ProxyNode implements Hub {
     this.tick()
   }
 
-  /** Why new clients should go elsewhere. A failover is no reason, since holding clients is what it is for. */
+  /** Why new clients should go elsewhere. A failover is no reason: holding clients is what it is for. */
   get unreadiness(): string | null {
     if (this.isDraining) return 'draining'
     if (this.sentinels.membership.briefing?.drained) return 'drained'

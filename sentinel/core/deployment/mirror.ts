@@ -63,7 +63,7 @@ function take(step: Step, master: Master, record: DeploymentRecord): void {
   for (const server of serversOf(master)) server.changedAt ||= step.now
 }
 
-/** A majority stays one. Another quorum stays as it is, unless fewer sentinels could then fail than before. */
+/** A majority stays one. Another quorum is kept, unless fewer sentinels could then fail than before. */
 function quorumAmong(master: Master, size: number): number {
   const { quorum } = master
   const before = listed(master, 'sentinel').length

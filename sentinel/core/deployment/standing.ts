@@ -94,7 +94,7 @@ export function isReplicaOf(state: SentinelState, server: Instance, primary: Pla
   return roleReported === 'slave' && samePlace(state, { host, port }, primary)
 }
 
-/** Whether it is listed, or follows one of our servers. An unlisted one that has stopped following has left. */
+/** Whether it is listed, or follows one of our servers. An unlisted one that does not has left. */
 export function belongs(state: SentinelState, master: Master, server: Instance): boolean {
   if (server.deployment?.isStranger) return false
   if (master.record === null || server === master.primary || server === master.promoted) return true
@@ -129,7 +129,7 @@ export function isImpostor(state: SentinelState, master: Master, server: Instanc
   return isLater(record, deployment.record) && entryOf(state, master, server) === undefined
 }
 
-/** A server of an earlier release shows no record. It is known by its member ID or the history of its data. */
+/** A server of an earlier release shows no record. It is known by its member ID or its history. */
 function isUnrelated(master: Master, { lineage, memberId }: Instance): boolean {
   if (memberId !== '' && master.record!.members.some(({ id }) => id === memberId)) return false
   const holders = serversOf(master).filter(

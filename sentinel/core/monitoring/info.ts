@@ -26,11 +26,9 @@ import { listedReplicas } from './listed-replicas.ts'
 import { noteReturn, primaryRebooted } from './reboot.ts'
 
 const QUORUM = 'quorum_'
+const PREFIXES = 'master|slave|replica|quorum|deployment|holdfast_replica|health_disk|health_ready'
 /** The lines that matter, about one in eight. */
-const FIELD = new RegExp(
-  `^(${LINEAGE_FIELDS}|(?:master|slave|replica|quorum|deployment|holdfast_replica|health_disk|health_ready)_\\w+):(.*)`,
-  'gm',
-)
+const FIELD = new RegExp(`^(${LINEAGE_FIELDS}|(?:${PREFIXES})_\\w+):(.*)`, 'gm')
 /** With this many pending requests a change of role is asked about later, so that PINGs find room. */
 const PENDING_MAX = 16
 
