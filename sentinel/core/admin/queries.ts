@@ -4,7 +4,7 @@
  */
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { BUSY_SHOWN_MS } from '../../../shared/replication/hello.ts'
-import { strangersOf } from '../deployment/strangers.ts'
+import { strangersOf, unlistedOf } from '../deployment/strangers.ts'
 import type { Answer } from '../events.ts'
 import { announced, currentAddress, majorityOf, nameOf, sentinelCount } from '../state.ts'
 import type { Instance, Master, SentinelState } from '../types.ts'
@@ -218,6 +218,8 @@ function masterFields(state: SentinelState, found: Master, now: number): [string
   if (found.isUnlisted) fields.push(['unlisted', 1])
   const strangers = strangersOf(state, found, now)
   if (strangers.length > 0) fields.push(['strangers', strangers.join()])
+  const unlisted = unlistedOf(state, found, now)
+  if (unlisted.length > 0) fields.push(['unlisted-sentinels', unlisted.join()])
   if (!found.fastDetection) fields.push(['fast-detection', 'no'])
   if (!found.rebootGuard) fields.push(['reboot-guard', 'no'])
   if (found.rebootBehindSince !== 0) fields.push(['reboot-behind-time', now - found.rebootBehindSince])

@@ -85,19 +85,23 @@ export function mayBeElected(step: Step, master: Master, candidate: string): boo
   return listed(master, 'sentinel').length === 0 || master.sentinels.has(candidate)
 }
 
-/** The addresses of the sentinels that we keep refusing, and of foreign servers in the place of ours. */
-export function strangersOf(state: SentinelState, master: Master, now: number): string[] {
-  const sentinels = [...master.strangers.values()].filter(
+function refused(state: SentinelState, { strangers }: Master, now: number, isForeign: boolean): string[] {
+  const lasting = [...strangers.values()].filter(
     each => isRecent(state, each.heardAt, now) && persists(state, each),
   )
+  return lasting.filter(each => each.isForeign === isForeign).map(({ address }) => address)
+}
+
+/** The addresses of the sentinels that we keep refusing only because the record lacks them. */
+export function unlistedOf(state: SentinelState, master: Master, now: number): string[] {
+  return refused(state, master, now, false)
+}
+
+/** The addresses of foreign sentinels that we keep hearing, and of foreign servers in the place of ours. */
+export function strangersOf(state: SentinelState, master: Master, now: number): string[] {
   const servers = serversOf(master).filter(each => hasCurrentInfo(each) && each.deployment?.isStranger)
   const intruders = servers.filter(
     each => each === master.primary || listed(master, 'server').some(entry => samePlace(state, entry, each)),
   )
-  return [
-    ...new Set([
-      ...sentinels.map(({ address }) => address),
-      ...intruders.map(({ host, port }) => addressKey(host, port)),
-    ]),
-  ]
+  return [...refused(state, master, now, true), ...intruders.map(({ host, port }) => addressKey(host, port))]
 }
