@@ -6,32 +6,8 @@
  */
 
 import { IF_GONE } from '../replication/remedies.ts'
-
-export type Severity = 'critical' | 'warning'
-
-export interface Row {
-  /** `by role`: critical on a primary, a warning on a replica. */
-  readonly severity: Severity | 'by role'
-  /** A headline. */
-  readonly cause: string
-  /** `<server>` stands for the address of the process. */
-  readonly remedy: string
-  /** What a client's write meets while the condition is critical. */
-  readonly writes?: 'refused' | 'delayed'
-  /** /readyz is 503. So it is for any condition that a primary answers writes with. */
-  readonly unready?: true
-  /** A failover brings it about on all replicas, so it counts against none in an election. */
-  readonly inFailover?: true
-  /**
-   * /servingz is 503: always, on a replica, or on a replica that may not answer with old data or has not been
-   * ready since it loaded its data. That takes a pod out of its Service and halts a rolling update, so it is
-   * only for a process whose clients are better off with another. A full memory, a hung storage system or an
-   * expired certificate would take out all of them at once.
-   */
-  readonly sheds?: 'always' | 'replica' | 'stale'
-  /** The alert for a condition that a process reports of itself. */
-  readonly alert?: string
-}
+import { type Row, WAIT } from './condition-row.ts'
+import { OF_A_DEPLOYMENT } from './observed-conditions.ts'
 
 /** The remedy for a loss that is known. */
 export function acceptingWith(command: string): string {
@@ -42,7 +18,6 @@ const RENEW =
   'Replace the file, which is read within a minute. ' +
   'For a deployment from init, "holdfast init --renew --hosts <all>" makes new ones.'
 const START_MEMBERS = 'Start the missing members with their data, or wait for busy ones: that loses nothing.'
-const WAIT = 'It ends by itself.'
 
 /** The order is that of the reasons of a probe: the first that holds is given. */
 const OF_A_PROCESS = {
@@ -386,65 +361,6 @@ const OF_A_SENTINEL = {
     alert: 'HoldfastSentinelTilt',
   },
 } as const satisfies Record<string, Row>
-
-const critical = (cause: string, remedy: string): Row => ({ severity: 'critical', cause, remedy })
-const warning = (cause: string, remedy: string): Row => ({ severity: 'warning', cause, remedy })
-const stop = (cause: string, remedy: string): Row => ({ ...critical(cause, remedy), writes: 'refused' })
-
-const START_OR_REACH = 'Start it. If it is running, it hangs or cannot be reached.'
-const NETWORK = 'Check the network and the passwords between them.'
-
-/** These show only to one who compares several processes. */
-const OF_A_DEPLOYMENT = {
-  'primary-down': stop('The primary is down', 'If no replica takes over, start it with its data.'),
-  'primary-is-replica': stop('The primary is a replica', 'If no failover follows, run "holdfast relocate".'),
-  'two-primaries': critical('There are two primaries', 'Let the sentinels reach both.'),
-  'nobody-promotable': critical(
-    'No replica could take over',
-    'One must answer, have the data, and have a priority above 0.',
-  ),
-  'stale-sync-set': critical(
-    'Replicas have a sync set that the primary lacks',
-    'If the primary has the right data, send them QUORUM LEAVE.',
-  ),
-  'sentinels-disagree': critical('The sentinels name different primaries', NETWORK),
-  'slots-unassigned': stop('Slots have no owner', 'Bring their owner back.'),
-  'too-few-shards': critical('No automatic failover is possible', 'Add shards, or switch quorum writes on.'),
-  'long-command': {
-    severity: 'by role',
-    cause: 'A server works on a long command',
-    remedy: 'Its clients wait; past busy-limit it counts as down. Afterwards SLOWLOG GET names the command.',
-    writes: 'delayed',
-  },
-  failover: warning('Failing over', WAIT),
-  'primary-suspected': warning('Sentinels do not reach the primary', NETWORK),
-  'replica-down': warning('A replica is missing', START_OR_REACH),
-  'replica-suspected': warning('The sentinels do not reach a replica', NETWORK),
-  'replica-errors': warning(
-    'A replica of Redis or Valkey has skipped commands',
-    'Its log names them, and CONFIG RESETSTAT clears the count.',
-  ),
-  'wrong-primary': warning('A server does not follow the primary', 'If that lasts, send it REPLICAOF.'),
-  lag: warning('A replica is behind', 'Look at its load, its disk and its network.'),
-  unreachable: warning('A process cannot be asked', 'Its state is unknown until it can.'),
-  'sentinel-down': warning('A sentinel is missing', START_OR_REACH),
-  'sentinel-cut-off': warning('A sentinel does not reach the others', NETWORK),
-  'quorums-differ': warning('The sentinels have different quorums', 'SENTINEL SET makes them alike.'),
-  'users-differ': warning('The servers have different users', '"holdfast user set" makes them alike.'),
-  'settings-differ': warning(
-    'The servers have different settings',
-    '"holdfast config set" makes them alike.',
-  ),
-  'backup-differs': warning('A replica has another backup-to', 'Give all servers the same.'),
-  'backup-replaced': warning(
-    'A server has started from a backup that the others did not get',
-    '"holdfast restore --replace" gives it to all; removing the file ends the warning.',
-  ),
-  'node-replaced': warning('Another node answers at the address of a member', 'Run "holdfast cluster fix".'),
-  'nodes-moved': warning('Nodes have old addresses of each other', 'Run "holdfast cluster fix" with all.'),
-  'node-suspected': warning('Nodes do not reach another', NETWORK),
-  'nodes-disagree': warning('The nodes disagree', 'If that lasts, check the cluster bus between them.'),
-} satisfies Record<string, Row>
 
 export type Code = keyof typeof OF_A_PROCESS | keyof typeof OF_A_SENTINEL | keyof typeof OF_A_DEPLOYMENT
 

@@ -1,5 +1,6 @@
 /** From the conditions that hold to what is shown: problems, the verdict, and the answers of the probes. */
-import { CONDITIONS, type Code, rowOf, type Severity } from './conditions.ts'
+import type { Severity } from './condition-row.ts'
+import { CONDITIONS, type Code, rowOf } from './conditions.ts'
 
 /** A condition as a process finds it in itself. */
 export interface Finding {
