@@ -7,7 +7,12 @@ import { licensesOf } from './licenses.ts'
 const SOURCES = 'sentinel/control/page'
 
 /** The paths of styles begin at the root. */
-const STYLES = ['node_modules/uplot/dist/uPlot.min.css', `${SOURCES}/page.css`, `${SOURCES}/diagnosis.css`]
+const STYLES = [
+  'node_modules/uplot/dist/uPlot.min.css',
+  `${SOURCES}/page.css`,
+  `${SOURCES}/diagnosis.css`,
+  `${SOURCES}/machines.css`,
+]
 
 /** By the program that serves it. */
 const PAGES = {

@@ -12,7 +12,7 @@ import { eventRoutes } from '../../shared/control/event-routes.ts'
 import type { InternalClient } from '../../shared/control/internal-client.ts'
 import { ProblemError } from '../../shared/control/problem.ts'
 import { seriesRoute } from '../../shared/control/series-route.ts'
-import { VERDICT, verdictAnswer } from '../../shared/control/verdict-answer.ts'
+import { verdictAnswer, WHOLE_VERDICT } from '../../shared/control/verdict-answer.ts'
 import type { Master } from '../core/types.ts'
 import type { Subject } from '../info/subject.ts'
 import { sentinelTopology } from '../info/topology.ts'
@@ -108,7 +108,7 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
       schema: {
         summary: 'The verdict on each master and its servers, by name, with the problems of holdfast status.',
         tags: ['state'],
-        response: { 200: byName(VERDICT) },
+        response: { 200: byName(WHOLE_VERDICT) },
       },
     },
     async () =>

@@ -1,9 +1,11 @@
 /** What a sentinel finds in itself, and what it has seen of a deployment. */
 import { certificateFindings } from '../../shared/health/certificates.ts'
 import { type Fields, hasFlag, parsePairs } from '../../shared/health/fields.ts'
+import { estrangement } from '../../shared/health/listing.ts'
 import { type Observation, type View, whereIn } from '../../shared/health/observation.ts'
 import type { Checkup, Finding } from '../../shared/health/verdict.ts'
 import type { Certificates } from '../../shared/ports/process.ts'
+import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { ckquorum, fieldsOf } from '../core/admin/queries.ts'
 import type { Instance, Master, SentinelState } from '../core/types.ts'
 
@@ -27,7 +29,7 @@ export function checkupOf(
 }
 
 interface Sources {
-  /** This sentinel: host:port, and the fields of its INFO health. */
+  /** This sentinel: host:port until a link has shown its address, and the fields of its INFO health. */
   readonly where: string
   readonly info: Fields
   readonly now: number
@@ -48,21 +50,24 @@ export function observe(
     replicas: replicas.map(rowOf),
     sentinels: [...master.sentinels.values()].map(rowOf),
     noQuorum: lackOfQuorum(state, master.name),
+    id: state.myid,
   }
   const silent = newest.sentinels.filter(row => hasFlag(row, 's_down'))
   // From the promotion on, clients are sent to the replica.
   const named = replicas.find(each => whereIn(rowOf(each)) === whereIn(newest.primary)) ?? master.primary
+  const host = state.announceIp || [master.primary, ...replicas].find(each => each.localAddress)?.localAddress
   return {
     name: master.name,
     newest,
     sentinels: [
-      { where, answer: newest },
+      { where: host ? hostAndPort(host, state.announcePort || state.port) : where, answer: newest },
       ...silent.map(row => ({ where: whereIn(row), answer: new Error('It does not answer this one.') })),
     ],
     unasked: newest.sentinels.length - silent.length,
-    servers: [named, ...replicas.filter(each => each !== named)].map(server => ({
-      where: whereIn(rowOf(server)),
-      answer: infoOf(server),
-    })),
+    servers: [named, ...replicas.filter(each => each !== named)].map(server => {
+      const heard = { where: whereIn(rowOf(server)), answer: infoOf(server) }
+      const why = estrangement(newest, heard)
+      return why === null ? heard : { ...heard, answer: new Error(why) }
+    }),
   }
 }

@@ -16,7 +16,7 @@ import type { InternalClient } from '../../shared/control/internal-client.ts'
 import { ProblemError } from '../../shared/control/problem.ts'
 import { ANSWER_MS, type Channel, Sampler, type Source } from '../../shared/control/sampler.ts'
 import { seriesRoute } from '../../shared/control/series-route.ts'
-import { VERDICT, verdictAnswer } from '../../shared/control/verdict-answer.ts'
+import { verdictAnswer, WHOLE_VERDICT } from '../../shared/control/verdict-answer.ts'
 import { type Answer, Conversation } from '../../shared/io/net/conversation.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
@@ -66,7 +66,7 @@ export function peerRoutes(app: FastifyInstance, peers: Peers): void {
   const summary = 'The verdict on the cluster, as this node sees it.'
   app.get(
     '/cluster/health',
-    { config: STATE, schema: { ...schema, summary, response: { 200: VERDICT } } },
+    { config: STATE, schema: { ...schema, summary, response: { 200: WHOLE_VERDICT } } },
     async () => {
       await sampler.refresh()
       return verdictAnswer(clusterVerdict(peers.cluster, node => sampler.answer(nameOf(node))))

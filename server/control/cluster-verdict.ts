@@ -1,11 +1,12 @@
 /** The verdict on a cluster, from this node's table and the INFO of all nodes. */
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
-import { listed, ofCluster, type SeenShard } from '../../shared/health/cluster.ts'
+import { clusterRoster, listed, ofCluster, type SeenShard } from '../../shared/health/cluster.ts'
 import type { Code } from '../../shared/health/conditions.ts'
 import type { Fields } from '../../shared/health/fields.ts'
 import { type Heard, LAG_LIMITS } from '../../shared/health/observation.ts'
 import { reports } from '../../shared/health/process.ts'
 import { replicaRow, type Seen, serverRow } from '../../shared/health/report.ts'
+import { type Outlook, outlookOf } from '../../shared/health/roster.ts'
 import { type Problem, problem, type Verdict, verdictOf } from '../../shared/health/verdict.ts'
 import { count } from '../../shared/health/words.ts'
 import { giveUpShards } from '../../shared/replication/remedies.ts'
@@ -19,7 +20,7 @@ import { nameOf } from './cluster-events.ts'
 export function clusterVerdict(
   { state, topology }: Cluster,
   infoOf: (node: Member) => Fields | Error,
-): Verdict {
+): Verdict & Outlook {
   const { myself } = topology
   const nodes = [...state.members.values()].filter(node => !node.has(NodeFlag.handshake))
   const heard = (node: Member): Heard<Fields> => ({ where: nameOf(node), answer: infoOf(node) })
@@ -51,9 +52,10 @@ export function clusterVerdict(
     seen(node).isDown
       ? problem('replica-down', nameOf(node), `${nameOf(node)} is down, and has no slots.`)
       : problem('no-slots', nameOf(node), `The primary ${nameOf(node)} has no slots.`)
-  return verdictOf([
+  const verdict = verdictOf([
     ...ofCluster(cluster, count(unassigned, 'slot'), LAG_LIMITS),
     ...(open.length > 0 ? [problem('open-slots', null, `Slots are open at ${listed(open)}.`)] : []),
     ...primaries.filter(node => node.slotCount === 0).map(idle),
   ])
+  return { ...verdict, ...outlookOf(clusterRoster(cluster.shards)) }
 }

@@ -1,12 +1,38 @@
 /** A verdict as the API answers it. */
 import type { Verdict } from '../health/verdict.ts'
-import { flag, list, orNull, shape, text } from './answers.ts'
+import { flag, integer, list, orNull, shape, text } from './answers.ts'
 
-export const VERDICT: object = shape({
+const JUDGED = {
   status: { type: 'string', enum: ['healthy', 'warning', 'critical'] },
   title: { ...text, description: 'The cause of the worst problem.' },
   takes_writes: flag,
   problems: list(shape({ severity: text, code: text, address: orNull(text), message: text })),
+}
+
+export const VERDICT: object = shape(JUDGED)
+
+/** That on a deployment or a cluster. */
+export const WHOLE_VERDICT: object = shape({
+  ...JUDGED,
+  members: list(
+    shape({
+      kind: text,
+      address: text,
+      machine: text,
+      role: orNull(text),
+      listed: flag,
+      drained: flag,
+      state: text,
+    }),
+  ),
+  resilience: orNull(
+    shape({
+      tolerated: { ...integer, description: 'How many machines may fail together now.' },
+      planned: { ...integer, description: 'The same if every member worked.' },
+      lacks: list(text),
+      machines: list(shape({ name: text, lacks: list(text) })),
+    }),
+  ),
 })
 
 export function verdictAnswer({ takesWrites, ...verdict }: Verdict): object {

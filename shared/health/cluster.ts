@@ -4,22 +4,24 @@ import { SLOT_COUNT } from '../bytes/key-slot.ts'
 import { IF_GONE } from '../replication/remedies.ts'
 import { summarizeSyncSet } from '../replication/sync-set-summary.ts'
 import { ofReplica } from './deployment.ts'
-import type { Fields } from './fields.ts'
-import { answerOf, type Heard, infosOf, type LagLimits } from './observation.ts'
+import { recordIn } from './listing.ts'
+import { ofFounding, ofResilience, ofUnlisted } from './membership.ts'
+import { answerOf, infosOf, type LagLimits } from './observation.ts'
 import { ofLongCommand, ofProcess, ofSilence, withStops } from './process.ts'
-import { isUnseen, type ReplicaRow, type ServerRow } from './report.ts'
+import { isUnseen } from './report.ts'
+import { lossesIn, resilienceOf } from './resilience.ts'
+import { joined, needOfPrimaries, type Roster, type SeenServers, serverRoster } from './roster.ts'
 import { ofQuorumWrites } from './sync-set.ts'
 import { type Problems, problem } from './verdict.ts'
 
 /** With fewer, the primaries that are left after a failure are no majority. A sync set needs no votes. */
 const SHARDS_FOR_FAILOVER = 3
 
-export interface SeenShard {
+interface ShardServers extends SeenServers {
   readonly slotCount: number
-  /** The primary is the first. */
-  readonly servers: readonly Heard<Fields>[]
-  readonly primary: ServerRow
-  readonly replicas: readonly ReplicaRow[]
+}
+
+export interface SeenShard extends ShardServers {
   /** The command that goes on without the data that the shard has lost. */
   readonly givingUp: string
   /** Whether blank nodes answer at the addresses of all that do not answer. */
@@ -62,6 +64,25 @@ export function* ofCluster(cluster: SeenCluster, unassigned: string, limits: Lag
     const found = [...ofShard(shard, limits)]
     yield* shard.slotCount > 0 ? withStops(shard.servers[0]!, found) : found
   }
+  yield* ofMachines(clusterRoster(shards))
+}
+
+export function clusterRoster(shards: readonly ShardServers[]): Roster {
+  const rosters = shards.filter(({ slotCount }) => slotCount > 0).map(shard => serverRoster(shard))
+  const needsVotes = rosters.some(({ needs }) => !needs?.some(need => need.of === 'voters'))
+  return joined([...rosters, { members: [], needs: needsVotes ? [needOfPrimaries(rosters)] : [] }])
+}
+
+function* ofMachines({ members, needs }: Roster): Problems {
+  if (!needs?.length) return
+  const ofShards = needs.filter(need => need.of !== 'primaries')
+  const forget = '"holdfast cluster add-replica" and remove-node replace a node that is gone for good.'
+  yield* ofResilience({ members, needs: ofShards }, forget)
+  // Failovers leave the primaries wherever they were promoted.
+  if (members.some(({ state }) => state !== 'up') || resilienceOf(ofShards).tolerated === 0) return
+  const all = resilienceOf(needs)
+  if (all.tolerated === 0 && all.planned > 0)
+    yield problem('primaries-gathered', null, lossesIn(all).join(' '))
 }
 
 function* ofShard(shard: SeenShard, limits: LagLimits): Problems {
@@ -78,6 +99,9 @@ function* ofShard(shard: SeenShard, limits: LagLimits): Problems {
     yield problem('primary-down', where, facts, { remedy: remedyOf(shard) })
   }
   if (hasSlots) {
+    const record = recordIn(shard)
+    yield* ofFounding(servers, record)
+    yield* ofUnlisted(serverRoster(shard), shard, record)
     if (!rows.some(row => row.promotable || isUnseen(row))) {
       const why = replicas.length === 0 ? 'has no replica' : 'has no replica that can be promoted'
       const remedy =

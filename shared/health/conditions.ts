@@ -175,6 +175,25 @@ const OF_A_PROCESS = {
     remedy: 'Its log says why.',
     alert: 'HoldfastReplicaLinkDown',
   },
+  'not-founded': {
+    severity: 'critical',
+    cause: 'The deployment is not founded',
+    remedy:
+      'If all its hosts are new, start them and run "holdfast members found <hosts>". To join one that ' +
+      'exists, run holdfast members add, or replace, on one of its hosts.',
+    writes: 'refused',
+    unready: true,
+    alert: 'HoldfastWritesRefused',
+  },
+  outsider: {
+    severity: 'critical',
+    cause: 'A primary lacks the record of its deployment',
+    remedy: `Start the other members with their data: one takes over, and this server follows it. ${IF_GONE}`,
+    writes: 'refused',
+    unready: true,
+    sheds: 'always',
+    alert: 'HoldfastWritesRefused',
+  },
   'rival-sync-sets': {
     severity: 'critical',
     cause: 'Two sync sets have confirmed writes',

@@ -3,6 +3,8 @@
 import { IF_GONE, RELOCATE, relocateTo } from '../replication/remedies.ts'
 import { BY_REPAIR } from '../replication/verification.ts'
 import { type Fields, hasFlag, isOurs } from './fields.ts'
+import { isUnlisted, recordIn } from './listing.ts'
+import { isBlank, ofFounding, ofProxies, ofResilience, ofStrangers, ofUnlisted } from './membership.ts'
 import {
   answerOf,
   type Heard,
@@ -15,16 +17,25 @@ import {
 } from './observation.ts'
 import { ofLongCommand, ofProcess, ofSilence, reports, withStops } from './process.ts'
 import { isDown, type ReplicaRow, type Report, reportOf, rowAt } from './report.ts'
+import { deploymentRoster, type Outlook, outlookOf } from './roster.ts'
 import { ofQuorumWrites } from './sync-set.ts'
-import { type Problems, problem, type Verdict, verdictOf } from './verdict.ts'
+import { type Problems, problem, stopsWrites, type Verdict, verdictOf } from './verdict.ts'
 import { count, size } from './words.ts'
 
-export function deploymentVerdict(seen: Observation, limits: LagLimits = LAG_LIMITS): Verdict {
+const FORGET =
+  'A sentinel that is gone for good still counts, until the others get SENTINEL RESET, half a minute apart.'
+
+export function deploymentVerdict(seen: Observation, limits: LagLimits = LAG_LIMITS): Verdict & Outlook {
   const report = reportOf(seen)
+  const record = recordIn(seen)
+  const roster = deploymentRoster(seen, report)
   const [primary, ...replicas] = seen.servers
   // Causes come before their effects.
   const found = [
     ...seen.servers.flatMap(server => [...ofProcess(server, server === primary)]),
+    ...ofFounding(seen.servers, record),
+    ...ofStrangers(seen),
+    ...ofUnlisted(roster, seen, record),
     ...ofPrimary(seen, report),
     ...ofQuorumWrites(seen, report.quorumWrites),
     ...ofFailover(report),
@@ -32,9 +43,17 @@ export function deploymentVerdict(seen: Observation, limits: LagLimits = LAG_LIM
     ...ofSentinels(seen, report),
   ]
   const problems = withStops(primary!, found)
+  const missesSentinel = report.quorum.usable < report.quorum.known && !seen.newest.record
+  problems.push(
+    ...ofProxies(roster, !problems.some(stopsWrites)),
+    ...ofResilience(roster, missesSentinel ? FORGET : ''),
+  )
   // The sentinels keep trying, but such a failover does not end by itself.
   const isHalted = problems.some(({ code }) => code === 'possible-loss')
-  return verdictOf(problems.filter(({ code }) => !isHalted || code !== 'failover'))
+  return {
+    ...verdictOf(problems.filter(({ code }) => !isHalted || code !== 'failover')),
+    ...outlookOf(roster),
+  }
 }
 
 /** What ends the lack of a primary, if the sentinels will not. */
@@ -78,7 +97,7 @@ function* ofPrimary(seen: Observation, report: Report): Problems {
     const follows = `${answer.master_host}:${answer.master_port}`
     const facts = `The sentinels name ${where}, but it is a replica of ${follows}.`
     yield problem('primary-is-replica', where, facts, { remedy })
-  } else if (seeing('s_down') + seeing('disconnected') > 0) {
+  } else if (seeing('s_down') + seeing('disconnected') > 0 && !isBlank(answer)) {
     const who = some(Math.max(seeing('s_down'), seeing('disconnected')))
     const unled = !['leader', 'pending', undefined].includes(answer.quorum_state)
     const text = unled ? `has no quorum, so ${who} count it as down` : `answers here, but not to ${who}`
@@ -131,7 +150,11 @@ function* ofLink(where: string, info: Fields, row: ReplicaRow, primary: Heard<Fi
   const follows = `${info.master_host}:${info.master_port}`
   if (row.role === 'primary') {
     // Of the members of a sync set, only the leader takes writes.
-    if (ofPrimary?.role === 'master' && !(Number(info.quorum_generation) > 0)) {
+    if (
+      ofPrimary?.role === 'master' &&
+      !(Number(info.quorum_generation) > 0) &&
+      ![info, ofPrimary].some(isBlank)
+    ) {
       yield problem('two-primaries', where, `Both ${primary.where} and ${where} are primaries.`)
     } else {
       const facts = `${where} is a primary, but the sentinels name ${primary.where}.`
@@ -167,7 +190,7 @@ function* ofSentinels({ sentinels, newest }: Observation, report: Report): Probl
       `The replica ${address} answers here, but not to the sentinels.`,
     )
   }
-  const answering = sentinels.filter(sentinel => answerOf(sentinel) !== null).length
+  const answering = sentinels.filter(sentinel => answerOf(sentinel) !== null && !isUnlisted(sentinel)).length
   for (const [at, { where, answer: view }] of sentinels.entries()) {
     const sentinel = `The sentinel ${where}`
     const { state } = report.sentinels[at]!
@@ -176,6 +199,7 @@ function* ofSentinels({ sentinels, newest }: Observation, report: Report): Probl
       else yield ofSilence(where, view, false)
       continue
     }
+    if (isUnlisted(sentinels[at]!)) continue
     yield* ofProcess({ where, answer: view.info }, false)
     if (state === 'tilt') yield problem('tilt', where, `${sentinel} is in TILT mode, and does not act.`)
     if (!isSameServer(view.primary, newest.primary)) {

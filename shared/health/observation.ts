@@ -1,4 +1,5 @@
 /** What an observer has heard from the processes of a deployment: `holdfast status`, or a sentinel. */
+import type { DeploymentRecord } from '../replication/deployment.ts'
 import { hostAndPort } from '../replication/remedies.ts'
 import type { ServerInfo } from '../replication/sync-set-summary.ts'
 import { addressIn, type Fields } from './fields.ts'
@@ -18,6 +19,10 @@ export interface View {
   readonly sentinels: readonly Fields[]
   /** The error of SENTINEL CKQUORUM, if it has one. */
   readonly noQuorum: string | null
+  /** The rest is absent if the sentinel does not tell. */
+  readonly id?: string | undefined
+  readonly record?: DeploymentRecord | null
+  readonly proxies?: readonly Fields[] | undefined
 }
 
 export interface Observation {

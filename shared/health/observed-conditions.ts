@@ -14,7 +14,7 @@ export const OF_A_DEPLOYMENT = {
   'two-primaries': critical('There are two primaries', 'Let the sentinels reach both.'),
   'nobody-promotable': critical(
     'No replica could take over',
-    'One must answer, have the data, and have a priority above 0.',
+    'One that is no learner must answer, have the data, and have a priority above 0.',
   ),
   'stale-sync-set': critical(
     'Replicas have a sync set that the primary lacks',
@@ -23,6 +23,7 @@ export const OF_A_DEPLOYMENT = {
   'sentinels-disagree': critical('The sentinels name different primaries', NETWORK),
   'slots-unassigned': stop('Slots have no owner', 'Bring their owner back.'),
   'too-few-shards': critical('No automatic failover is possible', 'Add shards, or switch quorum writes on.'),
+  'no-proxy': critical('No proxy is left', 'Start one; if one is running, its log says what it lacks.'),
   'long-command': {
     severity: 'by role',
     cause: 'A server works on a long command',
@@ -42,6 +43,29 @@ export const OF_A_DEPLOYMENT = {
   unreachable: warning('A process cannot be asked', 'Its state is unknown until it can.'),
   'sentinel-down': warning('A sentinel is missing', START_OR_REACH),
   'sentinel-cut-off': warning('A sentinel does not reach the others', NETWORK),
+  'proxy-down': warning(
+    'A proxy is missing',
+    'Start it. If it is gone for good, run "holdfast members remove <server>".',
+  ),
+  'proxy-unready': warning('A proxy is not ready', 'Its /readyz says why.'),
+  fragile: warning(
+    'Fewer hosts may fail than planned',
+    'Start the members that are down, or run "holdfast members replace <old> <new>".',
+  ),
+  'primaries-gathered': warning(
+    'Too many primaries share a host',
+    '"holdfast cluster failover <replica>" moves one to the host of that replica.',
+  ),
+  'not-recorded': warning('The members are not recorded', '"holdfast members found" records those that run.'),
+  'not-a-member': warning(
+    'A process is not in the record',
+    'If it was removed, stop it; otherwise run "holdfast members add <server>".',
+  ),
+  stranger: warning(
+    'A process of another deployment is in the way',
+    'Stop it, or correct the addresses in its configuration. If it has the address of a member, ' +
+      'run "holdfast members replace <server> <new>".',
+  ),
   'quorums-differ': warning('The sentinels have different quorums', 'SENTINEL SET makes them alike.'),
   'users-differ': warning('The servers have different users', '"holdfast user set" makes them alike.'),
   'settings-differ': warning(

@@ -20,6 +20,8 @@ const SEEN_BETTER: ReadonlySet<string> = new Set<Code>([
   'syncing',
   'link-down',
   'sync-refused',
+  'not-founded',
+  'outsider',
   'rival-sync-sets',
   'possible-loss',
   'outside-sync-set',

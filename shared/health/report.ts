@@ -1,7 +1,10 @@
 /** An observation as the rows that `status` prints; also the form of `--json`. Null stands for unknown. */
+
+import type { DeploymentRecord } from '../replication/deployment.ts'
 import { type SyncSetSummary, summarizeSyncSet } from '../replication/sync-set-summary.ts'
 import { type BackupRow, backupRow } from './backups.ts'
 import { type Fields, hasFlag, keyCount, listedReplicas, product } from './fields.ts'
+import { recordIn, serverEntry } from './listing.ts'
 import { answerOf, type Heard, infosOf, type Observation, whereIn } from './observation.ts'
 import { runsUnseen } from './process.ts'
 
@@ -77,10 +80,11 @@ export function reportOf(survey: Observation): Report {
   const up = sentinels.filter(({ state }) => state !== 'down').length + (survey.unasked ?? 0)
   const usable = Math.min(known - down, up)
   const primary = serverRow(servers[0]!, seenIn(newest.primary))
+  const record = recordIn(survey)
   const replicas = servers.slice(1).map(server => {
     const row = rowAt(newest.replicas, server.where)
     const priority = numberOf(answerOf(server)?.slave_priority ?? row?.['slave-priority'])
-    return replicaRow(server, servers[0]!, row && seenIn(row), priority)
+    return replicaRow(server, servers[0]!, row && seenIn(row), priority, record)
   })
   const set = summarizeSyncSet(infosOf(survey))
   const quorumWritesKnown = isModeKnown(set, [primary, ...replicas])
@@ -145,6 +149,7 @@ export function replicaRow(
   itsPrimary: Heard<Fields>,
   seen: Seen | undefined,
   priority: number | null,
+  record: DeploymentRecord | null = recordIn({ servers: [itsPrimary, server] }),
 ): ReplicaRow {
   const row = serverRow(server, seen)
   const info = answerOf(server)
@@ -158,14 +163,14 @@ export function replicaRow(
   const hasData =
     link === 'up' || (info !== null && info.master_link_down_since_seconds !== '-1') || !!row.keys
   const isReady = link !== null && link !== 'syncing' && row.state !== 'loading' && hasData
+  const mayLead = priority !== 0 && (record === null || serverEntry(record, server)?.role === 'voter')
   return {
     ...row,
     link,
     lagBytes: follows && end !== null ? Math.max(0, end - reached) : null,
     lagSeconds: listed?.state === 'online' ? numberOf(listed.lag) : null,
     priority,
-    promotable:
-      isReady && priority !== 0 && (seen === undefined ? info?.replica_announced === '0' : !seen.isDown),
+    promotable: isReady && mayLead && (seen === undefined ? info?.replica_announced === '0' : !seen.isDown),
   }
 }
 

@@ -4,6 +4,7 @@ import { IF_GONE } from '../replication/remedies.ts'
 import { byLatestData, type ServerInfo, type SyncSetSummary } from '../replication/sync-set-summary.ts'
 import { acceptingWith } from './conditions.ts'
 import { keyCount } from './fields.ts'
+import { isBlank } from './membership.ts'
 import { answerOf, infosOf, type Observation } from './observation.ts'
 import { runsUnseen } from './process.ts'
 import { type Problems, problem } from './verdict.ts'
@@ -56,6 +57,8 @@ export function* ofQuorumWrites(
   // A server that refuses to be asked may be the leader.
   if (state !== 'serving' && servers.some(({ answer }) => answer instanceof Error && runsUnseen(answer)))
     return
+  // No sync set comes before the record, whose lack is a condition of its own.
+  if (set.generation === 0 && isBlank(primary)) return
   const dispute = disputeIn(infosOf({ servers }))
   if (dispute !== null) yield problem('rival-sync-sets', null, dispute, { remedy: '' })
   else if (state === 'serving') yield* whileServing(servers, set)
@@ -65,7 +68,7 @@ export function* ofQuorumWrites(
     const isSmall = trouble?.includes('quorum-min-servers') || primary?.quorum_absent_servers
     const facts = `Writes are refused until there is a sync set: ${trouble}.`
     yield problem('sync-set-forming', where, facts, isSmall ? {} : { remedy: '' })
-  } else if (primary?.role === 'master' && primary.quorum_state === undefined) {
+  } else if (primary?.role === 'master' && primary.quorum_state === undefined && !isBlank(primary)) {
     const what = `The primary ${where} has quorum writes off, but other servers have a sync set`
     const holders = servers.filter(server => Number(answerOf(server)?.quorum_generation) > 0)
     const commands = holders.map(server => `"holdfast cli ${server.where} quorum leave"`)
@@ -73,9 +76,9 @@ export function* ofQuorumWrites(
     yield problem('stale-sync-set', where, `${what}, and do not follow it.`, { remedy })
   } else if (state === 'halted') {
     const facts = `Writes have stopped: ${named('not-intact').join(', ')} may have lost confirmed writes.`
-    const isBlank = (address: string): boolean =>
+    const lacksSet = (address: string): boolean =>
       servers.some(each => each.where === address && !Number(answerOf(each)?.quorum_generation))
-    const blanks = named('not-intact').filter(isBlank)
+    const blanks = named('not-intact').filter(lacksSet)
     const first = `Restart ${blanks.join(', ')} with the former data directory. Only if that is gone, `
     const remedy = (blanks.length > 0 ? first : '') + acceptingWith(accept)
     yield problem('possible-loss', null, facts, { remedy })

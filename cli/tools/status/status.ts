@@ -1,14 +1,16 @@
 /** `holdfast status`: prints a deployment or a cluster and its problems, once or again and again. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
+import { clusterRoster } from '../../../shared/health/cluster.ts'
 import { deploymentVerdict } from '../../../shared/health/deployment.ts'
 import type { LagLimits } from '../../../shared/health/observation.ts'
 import { type Report, reportOf } from '../../../shared/health/report.ts'
+import { type Outlook, outlookOf } from '../../../shared/health/roster.ts'
 import type { Problem } from '../../../shared/health/verdict.ts'
 import { LiveCluster, Standalone } from '../../cluster/live-cluster.ts'
 import { clusterProblems } from '../../cluster/problems.ts'
-import { type ClusterReport, clusterReport, describeCluster } from '../../cluster/report.ts'
-import type { ClusterView } from '../../cluster/view.ts'
+import { type ClusterReport, clusterReport, describeCluster, infoOf } from '../../cluster/report.ts'
+import { type ClusterView, membersOf } from '../../cluster/view.ts'
 import { spelled } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
 import { NotASentinel } from '../connect/locate.ts'
@@ -20,6 +22,7 @@ import { driftProblems } from '../settings/holdings.ts'
 import { serversOf } from '../settings/members.ts'
 import { describeBackup } from './backups.ts'
 import { describeMode, describeProblems, headline, replication, serverCells } from './lines.ts'
+import { describeOutlook } from './outlook.ts'
 import { type Survey, surveyAll } from './survey.ts'
 
 interface StatusFlags extends TargetFlags, LagLimits {
@@ -28,7 +31,7 @@ interface StatusFlags extends TargetFlags, LagLimits {
   readonly interval: number
 }
 
-interface Judged extends Report {
+interface Judged extends Report, Outlook {
   readonly problems: readonly Problem[]
 }
 
@@ -38,8 +41,8 @@ interface Status {
   /** Why nobody could be asked. */
   readonly error: string | null
   readonly deployments: readonly Judged[]
-  readonly cluster?: ClusterReport
-  /** Only that of `holdfast up` is known. */
+  readonly cluster?: ClusterReport & Outlook
+  /** That of `holdfast up`. */
   readonly proxy?: { readonly url: string; readonly running: boolean }
 }
 
@@ -97,7 +100,12 @@ async function watch(flags: StatusFlags, look: () => Promise<Status>): Promise<n
 async function judgeCluster(view: ClusterView | Mistake, target: Target, limits: LagLimits): Promise<Status> {
   if (view instanceof Mistake) return judge(view, target, limits)
   const drift = await driftProblems(serversOf(view), target)
-  const cluster = clusterReport(view, [...clusterProblems(view, limits), ...drift])
+  const report = clusterReport(view, [...clusterProblems(view, limits), ...drift])
+  const shards = report.shards.map((row, at) => ({
+    ...row,
+    servers: membersOf(view.shards[at]!).map(infoOf),
+  }))
+  const cluster = { ...report, ...outlookOf(clusterRoster(shards)) }
   return { ...(await judge([], target, limits)), ok: cluster.problems.length === 0, cluster }
 }
 
@@ -107,11 +115,13 @@ async function judge(surveys: Survey[] | Mistake, target: Target, limits: LagLim
   const drifts = await Promise.all(surveys.map(({ servers }) => driftProblems(servers, target)))
   const deployments = surveys.map((survey, at) => {
     const report = reportOf(survey)
-    const problems = [...deploymentVerdict(survey, limits).problems, ...drifts[at]!]
+    const { members, resilience, problems } = deploymentVerdict(survey, limits)
     return {
       ...report,
       replicas: report.replicas.toSorted((a, b) => (a.address < b.address ? -1 : 1)),
-      problems,
+      members,
+      resilience,
+      problems: [...problems, ...drifts[at]!],
     }
   })
   const ok = deployments.every(({ problems }) => problems.length === 0)
@@ -135,7 +145,14 @@ function withHints(found: Status): Status {
 }
 
 function linesOf({ error, deployments, cluster, proxy }: Status): string[] {
-  if (cluster !== undefined) return describeCluster(cluster)
+  if (cluster !== undefined) {
+    const lines = describeCluster(cluster)
+    return lines.toSpliced(
+      lines.length - cluster.problems.length,
+      0,
+      ...describeOutlook(cluster, cluster.problems),
+    )
+  }
   if (error !== null) return [spelled(error)]
   return [
     ...deployments.flatMap(each => ['', ...describe(each)]).slice(1),
@@ -149,6 +166,7 @@ function describe(judged: Judged): string[] {
     serverCells('primary', primary),
     ...replicas.map(row => [...serverCells(row.role ?? 'replica', row), replication(row)]),
     ...sentinels.map(row => ['sentinel', row.address, row.state, row.version ?? '']),
+    ...judged.members.filter(({ kind }) => kind === 'proxy').map(row => ['proxy', row.address, row.state]),
   ]
   return [
     headline(name, problems),
@@ -157,6 +175,7 @@ function describe(judged: Judged): string[] {
       `a failover needs ${quorum.needed}`,
     ...describeMode(judged.quorumWrites, judged.quorumWritesKnown).map(line => `  ${line}`),
     ...describeBackup(primary.backup).map(line => `  ${line}`),
+    ...describeOutlook(judged, problems),
     ...describeProblems(problems),
   ]
 }

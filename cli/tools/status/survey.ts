@@ -4,8 +4,10 @@
  */
 
 import { withDifferingKeys } from '../../../shared/control/examine.ts'
+import { estrangement, isUnlisted } from '../../../shared/health/listing.ts'
 import { answerOf, isSameServer, type Observation, type View } from '../../../shared/health/observation.ts'
 import { lacksDirective, MIN_REPLICAS } from '../../../shared/health/process.ts'
+import { readRecord } from '../../../shared/replication/deployment.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Address, addressText } from '../connect/address.ts'
 import { addressIn, type Fields, listedReplicas, parsePairs, parseRows } from '../connect/fields.ts'
@@ -65,14 +67,24 @@ export async function askSentinels(name: string, seeds: readonly Address[], targ
 async function survey(name: string, seeds: Address[], missing: Address[], target: Target): Promise<Survey> {
   const asked = await askSentinels(name, [...seeds, ...missing], target)
   const sentinels = asked.toSorted((a, b) => (a.where < b.where ? -1 : 1))
-  const views = asked.map(answerOf).filter(view => view !== null)
+  const counting = asked.filter(each => answerOf(each) !== null && !isUnlisted(each))
+  const views = (counting.length > 0 ? counting : asked).map(answerOf).filter(view => view !== null)
   const epoch = ({ primary }: View) => Number(primary['config-epoch'])
   const agreeing = ({ primary }: View) => views.filter(view => isSameServer(view.primary, primary)).length
-  const newest = views.toSorted((a, b) => epoch(b) - epoch(a) || agreeing(b) - agreeing(a))[0]!
+  // A sentinel that is new does not know the dead ones, which the others still count.
+  const newest = views.toSorted(
+    (a, b) => epoch(b) - epoch(a) || agreeing(b) - agreeing(a) || b.sentinels.length - a.sentinels.length,
+  )[0]!
   const rows = [newest, ...views].flatMap(({ primary, replicas }) => [primary, ...replicas])
   // Redis's sentinels take a backup in progress for a replica on port 0.
   const addresses = rows.map(addressIn).filter(({ port }) => port > 0)
-  const askAll = (all: Address[]) => askEach(all, 'server', target, examine)
+  const askAll = (all: Address[]) =>
+    askEach(all, 'server', target, async session => {
+      const answer = await examine(session)
+      const why = estrangement(newest, { where: session.where, answer })
+      if (why !== null) throw new Mistake(why)
+      return answer
+    })
   const known = await askAll(addresses)
   // The sentinels do not list a replica that is new to them, or that has `replica-announced no`.
   const primary = answerOf(known[0]!) ?? {}
@@ -101,6 +113,19 @@ async function viewOf(session: Session, name: string): Promise<View> {
     replicas: parseRows(replicas),
     sentinels: parseRows(sentinels),
     noQuorum: quorum?.startsWith('NOQUORUM') ? quorum : null,
+    ...(parsePairs(primary)['deployment-id'] && (await membersSeenBy(session, name))),
+  }
+}
+
+/** The user may lack the right to ask these. */
+async function membersSeenBy(session: Session, name: string): Promise<Partial<View>> {
+  const [id, record, proxies] = await Promise.all(
+    [['MYID'], ['DEPLOYMENT', name], ['PROXIES', name]].map(words => session.request(['SENTINEL', ...words])),
+  )
+  return {
+    id: typeof id === 'string' ? id : undefined,
+    record: typeof record === 'string' ? readRecord(record) : null,
+    proxies: Array.isArray(proxies) ? parseRows(proxies) : undefined,
   }
 }
 

@@ -15,6 +15,7 @@ import {
 import { WhySlow } from './diagnosis.tsx'
 import { AskToken } from './dialogs.tsx'
 import type { Latest } from './history.ts'
+import { Machines } from './machines.tsx'
 import { bytes, timeOfDay } from './numbers.ts'
 import { Plots } from './plot.tsx'
 import { usePolling } from './polling.ts'
@@ -78,6 +79,7 @@ function Page() {
               />
             ))}
           </div>
+          <Machines verdict={verdict} />
           <Plots
             plotted={plotted}
             addresses={nodesOf(cluster).map(nameOf)}

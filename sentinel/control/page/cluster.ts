@@ -1,6 +1,6 @@
 /** A node's replies below /api/v1/cluster. */
 import type { Told } from './event-words.ts'
-import { stopOf, type Verdict } from './verdict.ts'
+import { mayLead, stopOf, type Verdict } from './verdict.ts'
 
 export interface ClusterNode {
   id: string
@@ -67,7 +67,9 @@ export function troubleOf(node: ClusterNode, isReplica: boolean, { problems }: V
 /** The replicas to which the primary can hand over, the furthest first. */
 export function heirsOf({ slots, primary, replicas }: Shard, verdict: Verdict): ClusterNode[] {
   if (slots.length === 0 || !isOnline(primary)) return []
-  return replicas.filter(node => troubleOf(node, true, verdict) === '').sort((a, b) => b.offset - a.offset)
+  return replicas
+    .filter(node => troubleOf(node, true, verdict) === '' && mayLead(nameOf(node), verdict))
+    .sort((a, b) => b.offset - a.offset)
 }
 
 const TONES: Record<string, Told['tone']> = { silent: 'bad', back: 'good', failover: 'good' }

@@ -6,6 +6,7 @@ import { WhySlow } from './diagnosis.tsx'
 import { AskToken } from './dialogs.tsx'
 import { type Told, told } from './event-words.ts'
 import type { Latest, Plotted } from './history.ts'
+import { Machines } from './machines.tsx'
 import { timeOfDay } from './numbers.ts'
 import { Plots } from './plot.tsx'
 import { usePolling } from './polling.ts'
@@ -86,7 +87,9 @@ function Page() {
           />
         </main>
       )}
-      {asking && master !== undefined && <Handover master={master} onClose={() => ask(false)} />}
+      {asking && master !== undefined && (
+        <Handover master={master} verdict={verdict} onClose={() => ask(false)} />
+      )}
     </>
   )
 }
@@ -114,6 +117,7 @@ function View({ master, verdict, set, plotted, latest, events, own, onFailOver, 
     <>
       <Servers master={master} verdict={verdict} now={latest} addresses={addresses} onFailOver={onFailOver} />
       {set !== undefined && <QuorumWrites set={set} />}
+      <Machines verdict={verdict} />
       <Plots plotted={plotted} addresses={addresses} colours={[...addresses.keys()]} events={about} />
       <WhySlow
         key={master.name}

@@ -5,7 +5,7 @@ import type { LagPoint, Latest } from './history.ts'
 import { bytes } from './numbers.ts'
 import { failOver } from './source.ts'
 import { COUNTING, isAway, isDown, type Master, type Node, type Replica, type SyncSet } from './topology.ts'
-import { type Level, stopOf, type Verdict } from './verdict.ts'
+import { type Level, mayLead, stopOf, type Verdict } from './verdict.ts'
 
 interface Given {
   master: Master
@@ -179,8 +179,18 @@ export function Sentinels({ master, own }: { master: Master; own: string }) {
   )
 }
 
-export function Handover({ master, onClose }: { master: Master; onClose: () => void }) {
-  const fit = master.replicas.filter(replica => !isAway(replica) && replica.priority > 0)
+export function Handover({
+  master,
+  verdict,
+  onClose,
+}: {
+  master: Master
+  verdict: Verdict
+  onClose: () => void
+}) {
+  const fit = master.replicas.filter(
+    replica => !isAway(replica) && replica.priority > 0 && mayLead(replica.address, verdict),
+  )
   return (
     <FailOverDialog name={master.name} begin={() => failOver(master.name)} onClose={onClose}>
       <p>

@@ -1,8 +1,9 @@
 /** The verdict as the API answers it. The pages judge nothing themselves. */
 import { rowOf } from '../../../shared/health/conditions.ts'
+import type { Outlook } from '../../../shared/health/roster.ts'
 import { type Verdict as Judged, type Problem, stopsWrites } from '../../../shared/health/verdict.ts'
 
-export type Verdict = Pick<Judged, 'status' | 'title' | 'problems'>
+export type Verdict = Pick<Judged, 'status' | 'title' | 'problems'> & Partial<Outlook>
 export type Level = 'good' | 'warning' | 'bad'
 
 export const LEVELS: Record<Verdict['status'], Level> = {
@@ -22,4 +23,10 @@ export function stopOf(problems: readonly Problem[]): string {
   if (stop === undefined) return ''
   if (stop.code === 'max-clients') return 'takes no new clients'
   return rowOf(stop.code)!.writes === 'delayed' ? 'keeps writes waiting' : 'takes no writes'
+}
+
+/** Whether the record, if there is one, lets a planned failover choose this server. */
+export function mayLead(address: string, { members = [] }: Verdict): boolean {
+  const row = members.find(each => each.address === address)
+  return row?.role !== 'learner' && !row?.drained
 }

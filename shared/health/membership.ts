@@ -1,0 +1,123 @@
+/**
+ * What is wrong with who belongs to a deployment. Founding is advised only where nobody has a record,
+ * because a server that looks new may be the empty replacement of one whose deployment is alive.
+ */
+import { type DeploymentRecord, votersOf } from '../replication/deployment.ts'
+import type { Fields } from './fields.ts'
+import { serverEntry } from './listing.ts'
+import { answerOf, type Heard, type Observation } from './observation.ts'
+import { isWeakened, lossesIn, resilienceOf, whatCanFail } from './resilience.ts'
+import { addressesIn, hostIn, type MemberRow, type Roster } from './roster.ts'
+import { type Problems, problem } from './verdict.ts'
+import { count } from './words.ts'
+
+const command = (...words: string[]): string => `"holdfast members ${words.join(' ')}"`
+
+/** Whether a server has a `deployment-id`, but neither a record nor data from before. */
+export function isBlank(info: Fields | null): boolean {
+  return info?.deployment_state === 'unfounded' || info?.deployment_state === 'outsider'
+}
+
+/** @param servers the primary is the first */
+export function* ofFounding(servers: readonly Heard<Fields>[], record: DeploymentRecord | null): Problems {
+  const { where } = servers[0]!
+  const info = answerOf(servers[0]!)
+  if (info?.role !== 'master' || info.loading === '1') return
+  const state = info.deployment_state
+  // The cluster decides who is a primary, so an asynchronous shard serves without a record.
+  const serves = state === 'unrecorded' || (info.cluster_enabled === '1' && info.quorum_mode === 'no')
+  if (state !== 'unrecorded' && !isBlank(info)) return
+  if (record === null && state !== 'outsider') {
+    yield serves
+      ? problem('not-recorded', where, `The primary ${where} has a deployment-id, but no record.`)
+      : problem(
+          'not-founded',
+          where,
+          `${where} waits for the deployment ${info.deployment_id} to be founded.`,
+        )
+    return
+  }
+  const emptied = servers.filter(server => answerOf(server)?.loading === '0')
+  const isLost =
+    record !== null &&
+    !servers.some(server => answerOf(server)?.deployment_record) &&
+    votersOf(record).every(voter => emptied.some(server => serverEntry(record, server) === voter))
+  const remedy = isLost
+    ? 'So do all voters: restart them with their former data directories. Only if those are gone, ' +
+      `${command('found', '--accept-loss')} begins anew.`
+    : undefined
+  yield problem('outsider', where, `The primary ${where} lacks the record of its deployment.`, { remedy })
+}
+
+export function* ofStrangers(seen: Observation): Problems {
+  const ours = seen.newest.primary['deployment-id']
+  const asked = seen.sentinels.filter(
+    each => ours && (answerOf(each)?.primary['deployment-id'] || ours) !== ours,
+  )
+  for (const where of new Set([...addressesIn(seen, 'strangers'), ...asked.map(each => each.where)]))
+    yield problem('stranger', where, `${where} belongs to another deployment, and is refused.`)
+}
+
+/** Proxies may come and go without an entry, and so may replicas that do not claim to belong. */
+export function* ofUnlisted(
+  { members }: Roster,
+  { servers, newest }: Pick<Observation, 'servers'> & Partial<Observation>,
+  record: DeploymentRecord | null,
+): Problems {
+  if (record === null) return
+  const claims = ({ kind, address, state }: MemberRow): boolean =>
+    kind === 'sentinel'
+      ? state === 'up' && Boolean(newest?.record)
+      : servers.some(each => each.where === address && answerOf(each)?.deployment_id === record.id)
+  for (const { kind, address } of members.filter(row => !row.listed && claims(row)))
+    yield problem(
+      'not-a-member',
+      address,
+      `The ${kind} ${address} has this deployment's ID, but is not in its record.`,
+    )
+}
+
+/** @param takesWrites without a primary no proxy is ready, which is no fault of theirs */
+export function* ofProxies({ members }: Roster, takesWrites: boolean): Problems {
+  const proxies = members.filter(({ kind }) => kind === 'proxy')
+  const failed = proxies.filter(({ state }) => state === 'down' || (state === 'unready' && takesWrites))
+  if (proxies.length > 0 && proxies.every(row => row.drained || failed.includes(row))) {
+    const drained = proxies.find(row => !failed.includes(row))
+    const remedy = drained && `${command('resume', drained.address)} brings a drained one back.`
+    yield problem('no-proxy', null, 'No proxy is ready for applications.', { remedy })
+  }
+  for (const { address, listed, state } of failed) {
+    const remedy = listed ? undefined : 'Start it. If it is gone for good, the sentinels will forget it.'
+    yield state === 'down'
+      ? problem('proxy-down', address, `The proxy ${address} is down or hangs.`, { remedy })
+      : problem('proxy-unready', address, `The proxy ${address} is not ready.`)
+  }
+}
+
+/** @param forget how members are removed where there is no record */
+export function* ofResilience({ members, needs }: Roster, forget: string): Problems {
+  if (!needs?.length || !isWeakened(needs)) return
+  const resilience = resilienceOf(needs)
+  const facts =
+    lossesIn(resilience).join(' ') ||
+    `It was made to survive the loss of ${count(resilience.planned, 'host')}, ` +
+      `but now only of ${whatCanFail(resilience)}.`
+  yield problem('fragile', null, facts, { remedy: mending(members, forget) })
+}
+
+function mending(members: readonly MemberRow[], forget: string): string {
+  const down = members.filter(({ state, role }) => state === 'down' && role !== 'learner')
+  if (down.length === 0) {
+    const drained = members.find(row => row.drained && row.kind === 'proxy')
+    return drained
+      ? `${command('resume', drained.address)} ends a drain.`
+      : 'Stop no host until all members are ready.'
+  }
+  const start = `Start ${down.map(({ address }) => address).join(', ')}.`
+  const gone = down.find(({ listed }) => listed)
+  if (gone === undefined) return [start, forget].filter(Boolean).join(' ')
+  const host = hostIn(gone.address)
+  const old = members.some(row => hostIn(row.address) === host && row.state !== 'down') ? gone.address : host
+  const commands = `${command('replace', old, '<new>')} or ${command('remove', old)}`
+  return `${start} If ${old} is gone for good, run ${commands}.`
+}

@@ -1,0 +1,114 @@
+/**
+ * What can fail now? A deployment has needs, such as a majority of its voters, and each is met by processes
+ * on certain machines. This works out what the loss of each machine would leave unmet.
+ */
+import { count } from './words.ts'
+
+const LACKS = {
+  voters: 'no majority of the voters',
+  sentinels: 'too few sentinels for a failover',
+  primaries: 'too few primaries for a failover',
+  server: 'no server that may be the primary',
+  proxy: 'no proxy',
+}
+
+type Lack = keyof typeof LACKS
+
+interface Supply {
+  readonly needed: number
+  /** That of each process, so one may be named several times. */
+  readonly machines: readonly string[]
+}
+
+export interface Need {
+  readonly of: Lack
+  readonly now: Supply
+  /** If every member worked. */
+  readonly planned: Supply
+}
+
+export interface Resilience {
+  /** How many machines may fail together, whichever they are. */
+  readonly tolerated: number
+  /** The same if every member worked. */
+  readonly planned: number
+  /** Without any further failure. */
+  readonly lacks: readonly Lack[]
+  /** With what would be lacking after the loss of each. */
+  readonly machines: readonly { readonly name: string; readonly lacks: readonly Lack[] }[]
+}
+
+export function majorityOf(machines: readonly string[]): Supply {
+  return { needed: Math.floor(machines.length / 2) + 1, machines }
+}
+
+function isMet({ needed, machines }: Supply, lost?: string): boolean {
+  return machines.filter(machine => machine !== lost).length >= needed
+}
+
+/** At worst, the machines with the most processes fail. */
+function toleranceOf({ needed, machines }: Supply): number {
+  const shares = [...new Set(machines)].map(name => machines.filter(each => each === name).length)
+  let spare = machines.length - needed
+  let failed = 0
+  for (const share of shares.sort((a, b) => b - a)) {
+    spare -= share
+    if (spare >= 0) failed++
+  }
+  return failed
+}
+
+function machinesIn(needs: readonly Need[], more: readonly string[]): string[] {
+  return [
+    ...new Set(more.concat(needs.flatMap(({ now, planned }) => [...now.machines, ...planned.machines]))),
+  ].sort()
+}
+
+/**
+ * @param needs at least one
+ * @param more machines to list even if nothing depends on them
+ */
+export function resilienceOf(needs: readonly Need[], more: readonly string[] = []): Resilience {
+  const lacksWithout = (lost?: string): Lack[] => [
+    ...new Set(needs.filter(({ now }) => !isMet(now, lost)).map(need => need.of)),
+  ]
+  return {
+    tolerated: Math.min(...needs.map(({ now }) => toleranceOf(now))),
+    planned: Math.min(...needs.map(({ planned }) => toleranceOf(planned))),
+    lacks: lacksWithout(),
+    machines: machinesIn(needs, more).map(name => ({ name, lacks: lacksWithout(name) })),
+  }
+}
+
+/** Whether all needs are met, but a failure that the full deployment would survive would end that. */
+export function isWeakened(needs: readonly Need[]): boolean {
+  const { tolerated, planned, lacks, machines } = resilienceOf(needs)
+  const wasSpare = (name: string): boolean => needs.every(need => isMet(need.planned, name))
+  return (
+    lacks.length === 0 &&
+    (tolerated < planned || machines.some(each => each.lacks.length > 0 && wasSpare(each.name)))
+  )
+}
+
+export function lacksText(lacks: readonly Lack[]): string {
+  return lacks.map(lack => LACKS[lack]).join(' and ')
+}
+
+/** The answer to the question, as a phrase. */
+export function whatCanFail({ tolerated, lacks, machines }: Resilience): string {
+  if (lacks.length > 0) return `nothing, with ${lacksText(lacks)}`
+  if (machines.length === 1) return 'no host, because everything runs on one'
+  if (tolerated > 0) return tolerated === 1 ? 'any one host' : `any ${count(tolerated, 'host')}`
+  const spare = machines.filter(each => each.lacks.length === 0).map(({ name }) => name)
+  return spare.length === 0 ? 'no host' : `only ${spare.join(' or ')}`
+}
+
+/** What that phrase leaves out, in sentences. */
+export function lossesIn({ lacks, machines }: Resilience): string[] {
+  if (lacks.length > 0 || machines.length === 1) return []
+  const outcomes = new Set(machines.map(each => lacksText(each.lacks)).filter(Boolean))
+  return [...outcomes].map(outcome => {
+    const names = machines.filter(each => lacksText(each.lacks) === outcome).map(({ name }) => name)
+    return `The loss of ${names.join(' or ')} would leave ${outcome}.`
+  })
+}

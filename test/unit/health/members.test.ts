@@ -1,0 +1,230 @@
+/* What can fail now, and the conditions of members, from what an observer has heard. */
+import { expect, test } from 'vitest'
+import { describeOutlook } from '../../../cli/tools/status/outlook.ts'
+import { clusterRoster, ofCluster } from '../../../shared/health/cluster.ts'
+import { deploymentVerdict } from '../../../shared/health/deployment.ts'
+import { LAG_LIMITS } from '../../../shared/health/observation.ts'
+import { replicaRow, serverRow } from '../../../shared/health/report.ts'
+import { whatCanFail } from '../../../shared/health/resilience.ts'
+import { outlookOf } from '../../../shared/health/roster.ts'
+
+const SILENT = new Error('It does not answer.')
+
+/** A host is a letter. Its server has the port 1, its sentinel 2, and its proxy 3. */
+const USUAL = {
+  voters: 'abc',
+  learners: '',
+  unlisted: '',
+  sentinels: 'abc',
+  proxies: 'abc',
+  quorum: 2,
+  hasRecord: true,
+  hasSet: true,
+  /** Hosts, or addresses. */
+  down: [] as string[],
+  drained: '',
+  machines: {},
+  proxyState: 'ok',
+  /** By host, or `all`. */
+  infos: {},
+  master: {},
+}
+
+function observed(given: Partial<typeof USUAL>) {
+  const plan = { ...USUAL, ...given }
+  const isDown = (host, port) => plan.down.includes(host) || plan.down.includes(`${host}:${port}`)
+  const entries = (hosts, kind, port, role?) =>
+    [...hosts].map(host => ({
+      kind,
+      host,
+      port,
+      role,
+      machine: plan.machines[host],
+      drained: plan.drained.includes(host),
+    }))
+  const members = [
+    ...entries(plan.voters, 'server', 1, 'voter'),
+    ...entries(plan.learners, 'server', 1, 'learner'),
+    ...entries(plan.sentinels, 'sentinel', 2),
+    ...entries(plan.proxies, 'proxy', 3),
+  ]
+  const record = plan.hasRecord ? { id: 'shop', generation: 1, version: 1, members } : null
+  const set = [...plan.voters].map((host, at) => [
+    `quorum_member${at}`,
+    `id=${host},ip=${host},port=1,state=online`,
+  ])
+  const infoOf = (host, at) => ({
+    loading: '0',
+    ...(at === 0 ? { role: 'master' } : { role: 'slave', master_link_status: 'up' }),
+    ...(record && {
+      deployment_id: 'shop',
+      deployment_state: at === 0 ? 'confirmed' : 'recorded',
+      deployment_record: JSON.stringify(record),
+    }),
+    ...(plan.hasSet && {
+      ...Object.fromEntries(set),
+      quorum_mode: 'receipt',
+      quorum_member_id: host,
+      quorum_generation: '1',
+      quorum_intact: '1',
+      quorum_state: at === 0 ? 'leader' : 'follower',
+      quorum_members_needed: `${(set.length >> 1) + 1}`,
+    }),
+    ...(plan.infos[host] ?? plan.infos.all),
+  })
+  const row = (ip, port) => ({ ip, port: `${port}`, runid: ip, flags: isDown(ip, port) ? 's_down' : '' })
+  const hosts = [...(plan.voters + plan.learners + plan.unlisted)]
+  const viewOf = id => ({
+    id,
+    record,
+    info: {},
+    primary: { ...row(hosts[0], 1), quorum: `${plan.quorum}`, ...plan.master },
+    replicas: hosts.slice(1).map(host => row(host, 1)),
+    sentinels: [...plan.sentinels.replace(id, '')].map(host => row(host, 2)),
+    proxies: [...plan.proxies].map(host => ({
+      ...row(host, 3),
+      state: isDown(host, 3) ? 'down' : plan.proxyState,
+    })),
+    noQuorum: null,
+  })
+  const sentinels = [...plan.sentinels].map(host => ({
+    where: `${host}:2`,
+    answer: isDown(host, 2) ? SILENT : viewOf(host),
+  }))
+  const servers = hosts.map((host, at) => ({
+    where: `${host}:1`,
+    answer: isDown(host, 1) ? SILENT : infoOf(host, at),
+  }))
+  return { name: 'm', newest: sentinels[0].answer, sentinels, servers }
+}
+
+const judge = given => deploymentVerdict(observed(given))
+const codesOf = ({ problems }) => problems.map(({ code }) => code)
+const said = (given, wanted) => judge(given).problems.find(({ code }) => code === wanted)?.message
+
+const FIVE = { voters: 'abcde', sentinels: 'abcde', proxies: 'abcde' }
+const ONE_MACHINE = { machines: { a: 'm', b: 'm', c: 'm' } }
+
+test.each([
+  [{}, 'any one host', false],
+  [FIVE, 'any 2 hosts', false],
+  [{ ...FIVE, down: ['e'] }, 'any one host', true],
+  [{ down: ['c:1'] }, 'only c', true],
+  [{ down: ['c:1'], hasSet: false }, 'any one host', false],
+  [{ down: ['c:1'], learners: 'd' }, 'only c or d', true],
+  [{ down: ['d'], learners: 'd' }, 'any one host', false],
+  [{ down: ['b:1'], voters: 'ab', learners: 'c', hasSet: false }, 'only b or c', true],
+  [{ down: ['c:2'] }, 'only c', true],
+  [{ down: ['c:3'] }, 'any one host', false],
+  [{ down: ['c:3'], drained: 'b' }, 'only b or c', true],
+  [{ down: ['b:2', 'c:2'] }, 'nothing, with too few sentinels for a failover', false],
+  [{ quorum: 3 }, 'no host', false],
+  [{ proxies: 'a' }, 'only b or c', false],
+  [{ proxies: 'a', down: ['c'] }, 'only c', true],
+  [{ machines: { a: 'm', b: 'm' } }, 'only c', false],
+  [ONE_MACHINE, 'no host, because everything runs on one', false],
+  [{ ...ONE_MACHINE, down: ['c'] }, 'no host, because everything runs on one', false],
+])('%j: %s can fail; less than planned: %s', (given, answer, isFragile) => {
+  const verdict = judge(given)
+  expect([whatCanFail(verdict.resilience), codesOf(verdict).includes('fragile')]).toEqual([answer, isFragile])
+  expect(verdict.status === 'healthy').toBe(!('down' in given))
+})
+
+test('a dead sentinel counts until it is removed, in the way that the deployment has for it', () => {
+  const given = { voters: 'abd', sentinels: 'abcd', proxies: '', down: ['c'] }
+  const facts = 'The loss of a or b or d would leave too few sentinels for a failover. Start c:2.'
+  expect(said({ ...given, hasRecord: false }, 'fragile')).toMatch(new RegExp(`^${facts}.*SENTINEL RESET`))
+  expect(said(given, 'fragile')).toBe(
+    `${facts} If c is gone for good, run "holdfast members replace c <new>" or "holdfast members remove c".`,
+  )
+  expect(said({ down: ['c:2'] }, 'fragile')).toContain('members remove c:2"')
+})
+
+test.each([true, false])(
+  'a sentinel that is asked as localhost is on its own host (record: %s)',
+  hasRecord => {
+    const seen = observed({ hasRecord })
+    seen.sentinels[0].where = 'localhost:2'
+    const { resilience, problems } = deploymentVerdict(seen)
+    expect([resilience.machines.map(({ name }) => name), problems]).toEqual([['a', 'b', 'c'], []])
+  },
+)
+
+test('nothing is promised while the servers refuse to be asked', () => {
+  const seen = observed({})
+  for (const server of seen.servers) server.answer = Object.assign(new Error('NOAUTH.'), { isRefusal: true })
+  expect(deploymentVerdict(seen).resilience).toBeNull()
+})
+
+test('status names learners, drained members and the hosts that must not fail', () => {
+  expect(describeOutlook(judge({ learners: 'd', drained: 'c', proxies: 'a' }), [])).toEqual([
+    '  learners: d:1',
+    '  drained: c:1, c:2',
+    '  what can fail now: only b or c or d',
+    '    The loss of a would leave no proxy.',
+  ])
+})
+
+test.each([
+  [{ down: ['c:3'] }, ['proxy-down']],
+  [{ proxies: 'a', down: ['a:3'] }, ['no-proxy', 'proxy-down']],
+  [{ proxies: 'a', proxyState: 'unready' }, ['no-proxy', 'proxy-unready']],
+  [{ proxies: 'c', drained: 'c', proxyState: 'drained' }, ['no-proxy']],
+  [{ proxyState: 'unready', down: ['a:1'], hasSet: false }, ['primary-down']],
+  [{ voters: 'a', learners: 'bc', hasSet: false }, ['nobody-promotable']],
+  [{ unlisted: 'd' }, ['not-a-member']],
+  [{ unlisted: 'd', infos: { d: { deployment_id: undefined } } }, []],
+  [{ master: { 'unlisted-sentinels': 'x:2' } }, ['not-a-member']],
+  [{ master: { strangers: 'x:2,y:2' } }, ['stranger', 'stranger']],
+  [{ hasRecord: false, infos: { all: { deployment_state: 'unrecorded' } } }, ['not-recorded']],
+])('%j: %j', (given, codes) => {
+  expect(codesOf(judge(given))).toEqual(codes)
+})
+
+test('a proxy is up if any sentinel hears it', () => {
+  const seen = observed({})
+  for (const proxy of seen.newest.proxies) proxy.state = 'down'
+  expect(codesOf(deploymentVerdict(seen))).toEqual([])
+})
+
+const BLANK = {
+  deployment_id: 'shop',
+  deployment_state: 'unfounded',
+  deployment_record: undefined,
+  quorum_state: 'forming',
+  quorum_generation: '0',
+}
+
+test.each([
+  [{ hasRecord: false, infos: { all: BLANK } }, 'not-founded', ['members found <hosts>']],
+  [{ hasRecord: false, infos: { all: { ...BLANK, deployment_state: 'outsider' } } }, 'outsider', null],
+  [{ infos: { a: BLANK } }, 'outsider', null],
+  [{ infos: { all: BLANK }, down: ['c'] }, 'outsider', null],
+  [{ infos: { all: BLANK } }, 'outsider', ['members found --accept-loss']],
+])('an empty primary is told to found only if no data can be left: %#', (given, code, advice) => {
+  const verdict = judge(given)
+  expect([codesOf(verdict)[0], verdict.takesWrites]).toEqual([code, false])
+  expect(JSON.stringify(verdict).match(/members found[^\\]*|accept-loss|min-servers|quorum leave/g)).toEqual(
+    advice,
+  )
+})
+
+test.each([
+  ['abc bca cab', {}, 'any one host', []],
+  ['abc acb cab', {}, 'any one host', []],
+  ['abc bca cab', { hasSet: false }, 'any one host', []],
+  ['abc acb cab', { hasSet: false }, 'only b or c', ['primaries-gathered']],
+  ['abc def', { down: ['f'] }, 'only a or b or c or f', ['replica-down', 'fragile']],
+  ['abc def', { down: ['f'], hasRecord: false }, 'only a or b or c or f', ['replica-down', 'fragile']],
+  ['abc bca cab', { ...ONE_MACHINE, hasSet: false }, 'no host, because everything runs on one', []],
+])('the shards %s, %j: %s can fail', (layout, given, answer, codes) => {
+  const seen = ({ answer }) => ({ isDown: answer === SILENT, isLinked: null })
+  const shards = layout.split(' ').map(voters => {
+    const { servers } = observed({ ...given, voters })
+    const [first, ...others] = servers
+    const replicas = others.map(each => replicaRow(each, first, seen(each), null))
+    return { slotCount: 8192, servers, primary: serverRow(first, seen(first)), replicas }
+  })
+  expect(whatCanFail(outlookOf(clusterRoster(shards)).resilience)).toBe(answer)
+  expect(codesOf({ problems: [...ofCluster({ shards, down: [] }, '', LAG_LIMITS)] })).toEqual(codes)
+})
