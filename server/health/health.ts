@@ -12,6 +12,7 @@ import type { Certificates } from '../../shared/ports/process.ts'
 import { BY_REPAIR } from '../../shared/replication/verification.ts'
 import { errors } from '../../shared/resp/errors.ts'
 import type { Cluster } from '../cluster/cluster.ts'
+import type { Deployment } from '../deployment/deployment.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import { evictionPolicy } from '../engine/import-mode.ts'
 import { shownExpiring } from '../keyspace/table/slot-table.ts'
@@ -28,6 +29,7 @@ const SLOW_MS = 500
 type Findings = Generator<Finding, void>
 
 interface Parts extends RecoveryParts {
+  readonly deployment: Deployment
   readonly gates: Gates
   readonly limit: ClientLimit
   readonly verifier: Verifier
@@ -66,6 +68,7 @@ export class Health {
       ...this.ofDisk(),
       ...this.ofDamage(),
       ...(isReplica ? this.ofReplica() : this.ofPrimary()),
+      ...this.ofDeployment(),
       ...this.ofQuorum(),
       ...this.recovery.findings(),
       ...this.parts.verifier.findings(),
@@ -189,6 +192,16 @@ export class Health {
       const detail = server.settings.replicaServeStaleData ? 'link with MASTER is down' : errors.masterDown
       yield { code: 'link-down', detail }
     }
+  }
+
+  /** An empty node of a cluster has no slots, and an empty replica gets the record with the data. */
+  private *ofDeployment(): Findings {
+    const { cluster, deployment, gates, replication, server } = this.parts
+    if (cluster !== null || server.loading || replication.isReplica()) return
+    const { id, state } = deployment
+    if (state !== 'unfounded' && state !== 'outsider') return
+    const code = state === 'outsider' ? state : 'not-founded'
+    yield { code, detail: `it has no record of ${id}`, refusal: gates.writesRefused() }
   }
 
   private *ofQuorum(): Findings {

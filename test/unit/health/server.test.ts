@@ -4,6 +4,7 @@ import { Subject } from '../../../server/info/subject.ts'
 import { parseInfo } from '../../../shared/health/fields.ts'
 import { ofProcess } from '../../../shared/health/process.ts'
 import { readinessOf, servingOf, verdictOf } from '../../../shared/health/verdict.ts'
+import { Recorded } from '../../simulation/quorum/recorded.ts'
 import { infoAt } from '../../simulation/quorum/status.ts'
 import { Trio } from '../../simulation/quorum/trio.ts'
 import type { Machine } from '../../simulation/world/machine.ts'
@@ -53,6 +54,20 @@ test.each([
   expect(seen(a)).toEqual(stopped(code))
   client.ask(remedy)
   expect(seen(a)).toEqual(WELL)
+})
+
+test('an empty primary is not founded, and an outsider once others have the record', () => {
+  const it = new Recorded('no')
+  const [a] = it.servers
+  const first = () => new Subject(a.node.engine.ctx).checkup.findings[0]
+  expect(first()).toMatchObject({ code: 'not-founded', refusal: expect.stringContaining('MASTERDOWN') })
+  expect(seen(a)).toMatchObject({ status: 'critical', ready: false, serving: true })
+  it.demand(a, it.founding())
+  it.world.run(1000)
+  expect(seen(a)).toEqual(WELL)
+  it.restartEmpty(a)
+  expect(first().code).toBe('outsider')
+  expect(seen(a)).toMatchObject({ status: 'critical', ready: false, serving: false })
 })
 
 test.each(['always', 'everysec'])('a disk that hangs, with appendfsync %s', policy => {
