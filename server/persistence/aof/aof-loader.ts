@@ -299,7 +299,7 @@ export class AofLoader implements EntryTaker {
   }
 
   takeSum(sum: number, end: number): void {
-    this.check.line(sum, end)
+    this.check.line(sum, end, this.queue !== null)
     if (this.done) return
     this.isInFrame = false
     this.log?.frameLine(this.reader.at, end, this.offset)

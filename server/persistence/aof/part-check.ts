@@ -19,7 +19,7 @@ export class PartCheck {
   readonly sums: RunningSum = new RunningSum()
   /** The bytes before this position are right. */
   verified = 0
-  /** The end of the last line with a sum, which is between two transactions. */
+  /** The end of the last line with a sum that is between two transactions. */
   lastLine = 0
   /** If set, lines with sums are not verified, and their positions are added here. */
   lines: number[] | null = null
@@ -63,14 +63,14 @@ export class PartCheck {
    * A line with a sum ends at that position; -1 stands for one that is malformed.
    * @throws WrongSum
    */
-  line(stated: number, end: number): void {
+  line(stated: number, end: number, isInTransaction = false): void {
     if (stated < 0) this.refuse(end)
     if (this.lines !== null) return void this.lines.push(end - SUM_BYTES)
     if (end < this.sums.size) return
     this.reach(end)
     if (crc32Within(LINE, 0, putSum(LINE, 0, stated), stated) !== this.sums.sum) this.refuse(end)
     this.verified = end
-    this.lastLine = end
+    if (!isInTransaction) this.lastLine = end
   }
 
   /**

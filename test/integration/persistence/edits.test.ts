@@ -39,3 +39,19 @@ test('an edit is refused until it is accepted, and damage until it is cut off', 
   await server.start()
   expect(await ask(server, 'KEYS', '*')).toEqual(['first'])
 })
+
+test('damage is not cut off within a transaction that has several checksums', async () => {
+  const server = await startHoldfast({ directory, args: ON })
+  // Only beside a replica does the file differ from the log.
+  await startHoldfast({ args: ['--replicaof', '127.0.0.1', String(server.port)] })
+  await ask(server, 'SET', 'first', '1')
+  await ask(server, 'WAIT', '1', '0')
+  const script = `redis.call('SET', 'a', 1) redis.set_repl(redis.REPL_AOF) redis.call('SET', 'b', 1)
+    redis.set_repl(redis.REPL_ALL) redis.call('SET', 'balance', 'EUR-1000')`
+  await ask(server, 'EVAL', script, '0')
+  await server.kill9()
+  expect(readFileSync(part(INCR), 'latin1')).toMatch(/MULTI.*#CRC.*EXEC/s)
+  edit('EUR-1000', 'EUR-9000')
+  expect([check('--fix'), check()]).toEqual([0, 0])
+  expect(readFileSync(part(INCR), 'latin1').match(/first|MULTI/g)).toEqual(['first'])
+})
