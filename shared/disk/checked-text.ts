@@ -19,6 +19,7 @@ export const HOW_TO_EDIT = 'To edit it on purpose, also delete its checksum, the
 export class BeyondRepair extends Error {}
 
 const STAMP = /crc32:(\d+):([0-9a-f]{8})(" \}|)[ \n]*$/
+const WRONG_MAX = 3
 
 export interface Copy {
   /** Latin-1, with plain line ends. */
@@ -93,12 +94,13 @@ export function faultBeside(file: Copy, twin: Copy): string | null {
   return isBeginning(file.text, twin.text) ? 'its end is lost' : null
 }
 
-/** No edit stops within a line before the last, so there a wrong byte may come on top. */
+/** No edit stops within a word, or a line before the last, so there a few wrong bytes may come on top. */
 function isBeginning(text: string, whole: string): boolean {
   if (whole.startsWith(text.slice(0, whole.search(STAMP)))) return true
   const { length } = text
   const isMidLine = !text.endsWith('\n') && whole[length] !== '\n' && whole.slice(length, -1).includes('\n')
-  return isMidLine && [...text].filter((char, at) => char !== whole[at]).length === 1
+  const isMidWord = text.at(-1) === whole[length - 1] && /^\S\S$/.test(whole.slice(length - 1, length + 1))
+  return (isMidLine || isMidWord) && [...text].filter((char, at) => char !== whole[at]).length <= WRONG_MAX
 }
 
 interface Choice {
