@@ -6,12 +6,12 @@
  */
 import type { Accepted } from '../../shared/ports/network.ts'
 import { Bus } from './bus/bus.ts'
-import type { Publication } from './bus/packet.ts'
+import { HoldfastFlag, type Publication } from './bus/packet.ts'
 import { wallTime } from './core/describe.ts'
 import { failureReports } from './core/detection.ts'
 import { load } from './core/load.ts'
 import type { Options } from './core/options.ts'
-import { publish } from './core/packets.ts'
+import { publish, sendHeartbeat } from './core/packets.ts'
 import { receive } from './core/receive.ts'
 import type { Request } from './core/requests.ts'
 import { type Action, ClusterState, Link, type Member } from './core/state.ts'
@@ -32,6 +32,10 @@ export class Cluster {
   readonly bus: Bus
   /** Called after each step, outside a turn. */
   readonly onStep: (() => void)[] = []
+  /** Before `load`: the reminders that have come, by their senders (`core/reminders.ts`). */
+  readonly reminders: Map<string, string> = new Map()
+  /** Until `load`, the core does not run, and callers are asked for reminders. */
+  isLost = false
   private readonly world: ClusterWorld
   private readonly createTimes = new WeakMap<Link, number>()
   private awaitingSave: { readonly change: number; done(failure: string | null): void }[] = []
@@ -50,6 +54,13 @@ export class Cluster {
    */
   load(file: NodesFile | null): void {
     const { state } = this
+    if (this.isLost) {
+      this.isLost = false
+      this.reminders.clear()
+      this.bus.closeAll()
+      state.links.clear()
+      advanceTo(state, this.world.now())
+    }
     if (file !== null) load(state, file)
     configure(state, state.options)
     state.saving.settled = state.saving.latest
@@ -58,6 +69,7 @@ export class Cluster {
   /** Returns the error for a request that has failed, or null. */
   handle(event: Event): string | null {
     const { state, world } = this
+    if (this.isLost) return this.handleLost(event)
     if (event.kind === 'packet' && 'channel' in event.packet) {
       // These may be many, and change nothing that a step would act on.
       advanceTo(state, world.now())
@@ -68,6 +80,20 @@ export class Cluster {
     world.stepped()
     for (const listener of this.onStep) listener()
     return error
+  }
+
+  private handleLost(event: Event): string | null {
+    const { reminders, state } = this
+    if (event.kind === 'accepted') state.links.add(event.link)
+    else if (event.kind === 'closed') state.links.delete(event.link)
+    else if (event.kind === 'packet' && 'gossip' in event.packet) {
+      const { extensions, header, type } = event.packet
+      if (extensions.reminder !== undefined && reminders.size < STRANGERS_MAX)
+        reminders.set(header.sender, extensions.reminder)
+      if (type === 'ping' && header.holdfastFlags !== null)
+        sendHeartbeat(state, event.link, 'pong', HoldfastFlag.lost)
+    }
+    return this.perform(state.actions.splice(0))
   }
 
   /** Takes a connection to the bus port. */

@@ -99,7 +99,8 @@ function isBeginning(text: string, whole: string): boolean {
   if (whole.startsWith(text.slice(0, whole.search(STAMP)))) return true
   const { length } = text
   const isMidLine = !text.endsWith('\n') && whole[length] !== '\n' && whole.slice(length, -1).includes('\n')
-  const isMidWord = text.at(-1) === whole[length - 1] && /^\S\S$/.test(whole.slice(length - 1, length + 1))
+  const isMidWord =
+    text.at(-1) === whole[length - 1] && /^[^ \n]{2}$/.test(whole.slice(length - 1, length + 1))
   return (isMidLine || isMidWord) && [...text].filter((char, at) => char !== whole[at]).length <= WRONG_MAX
 }
 

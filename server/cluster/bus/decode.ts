@@ -165,6 +165,7 @@ function readExtension(into: Extensions, type: number, data: Buffer): void {
   if (type === ExtensionType.hostname && isHostname(text)) into.hostname = text
   else if (type === ExtensionType.humanName && isHumanName(text)) into.humanName = text
   else if (type === ExtensionType.registers) into.registers = text
+  else if (type === ExtensionType.reminder) into.reminder = text
   else if (type === ExtensionType.backupSuffix && /^(\.[0-9a-f]{8})?$/.test(text)) into.backupSuffix = text
   else if (type === ExtensionType.shardId && isNodeId(id)) into.shardId = id
   else if (type === ExtensionType.clientIpv4 && isIpv4(text)) into.clientIpv4 = text

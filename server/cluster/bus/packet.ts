@@ -52,6 +52,8 @@ export const HoldfastFlag = {
   offering: 4,
   /** A replica that could not serve at once, for example because it is building its indexes. */
   unready: 8,
+  /** In a PONG: it has lost its nodes.conf, so the other fields mean nothing (`core/reminders.ts`). */
+  lost: 16,
 } as const
 
 /** What a header says of the sender's registers (`core/ownership/registers.ts`). */
@@ -125,6 +127,8 @@ export interface Extensions {
   registers?: string
   /** With the shard's ID, but not to Redis or Valkey; see `ClusterNode`. */
   backupSuffix?: string
+  /** Only to a node that has said `HoldfastFlag.lost`. */
+  reminder?: string
 }
 
 export interface Heartbeat {
@@ -224,6 +228,7 @@ export const ExtensionType = {
   openSlots: HOLDFAST_MARK,
   registers: HOLDFAST_MARK + 1,
   backupSuffix: HOLDFAST_MARK + 2,
+  reminder: HOLDFAST_MARK + 3,
 } as const
 
 export function hasSlot(bitmap: Uint8Array, slot: number): boolean {

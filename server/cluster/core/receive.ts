@@ -5,6 +5,7 @@ import {
   type Gossip,
   type Header,
   type Heartbeat,
+  HoldfastFlag,
   type Packet,
 } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
@@ -27,6 +28,7 @@ import { hearOpenSlots } from './open-slots.ts'
 import { hearUpdate } from './ownership/claims.ts'
 import { hearDigest, hearRegisters } from './ownership/rules.ts'
 import { sendHeartbeat } from './packets.ts'
+import { remind } from './reminders.ts'
 import { hearRole } from './roles.ts'
 import { changed } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
@@ -70,7 +72,8 @@ function identify(state: ClusterState, link: Link, packet: Packet): Member | nul
   const node = link.node!
   if (header === null) return known(state, node.id)
   if (node === known(state, header.sender)) return node
-  if (!node.has(NodeFlag.handshake)) loseAddress(state, link, node, header.sender)
+  if (((header.holdfastFlags ?? 0) & HoldfastFlag.lost) !== 0) remind(state, link)
+  else if (!node.has(NodeFlag.handshake)) loseAddress(state, link, node, header.sender)
   else if (packet.type === 'pong') return finishHandshake(state, link, node, header)
   return null
 }

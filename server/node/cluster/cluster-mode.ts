@@ -8,16 +8,23 @@ import { Cluster } from '../../cluster/cluster.ts'
 import { nodesFile } from '../../cluster/core/describe.ts'
 import { TICK_MS } from '../../cluster/core/step.ts'
 import type { SlotMigrations } from '../../cluster/migration/slot-migrations.ts'
-import { CorruptNodesFile, formatNodesFile, parseNodesFile } from '../../cluster/nodes-file.ts'
+import {
+  CorruptNodesFile,
+  formatNodesFile,
+  type NodesFile,
+  parseNodesFile,
+} from '../../cluster/nodes-file.ts'
 import type { SlotRouter } from '../../cluster/routing/router.ts'
 import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
+import type { Task } from '../../scheduler/task.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import type { HandOver } from '../disk-relief.ts'
 import type { BusPort, NodePorts } from '../ports.ts'
+import { askCallers, CALLED_MS } from './ask-callers.ts'
 import { busPasswords, hasTlsOrSecret } from './bus-passwords.ts'
 import { ClusterConfigFile } from './config-file.ts'
 import { hideMovingSlots } from './hidden-slots.ts'
@@ -28,8 +35,8 @@ import { handOverInCluster, leaveCluster } from './shutdown.ts'
 import { createSlotMigrations, type SlotMigrationParts } from './slot-migrations.ts'
 
 const START_BLANK =
-  "If another node of the shard has the data, move this node's files away, start it, " +
-  "and run 'holdfast cluster fix'."
+  'No other node has told this one who it is: start it again while they run. Or, if another node of the ' +
+  "shard has the data, move this node's files away, start it, and run 'holdfast cluster fix'."
 
 export class ClusterMode implements BusPort {
   readonly cluster: Cluster
@@ -44,6 +51,8 @@ export class ClusterMode implements BusPort {
   private readonly router: SlotRouter
   private readonly shard: ShardQuorum
   private readonly file: ClusterConfigFile
+  /** What the start has found in it. */
+  private found: string | BeyondRepair = ''
 
   constructor(
     parts: SlotMigrationParts & { readonly quorum: Quorum; isReadyToLead(): boolean },
@@ -83,9 +92,12 @@ export class ClusterMode implements BusPort {
     this.cluster.publish(sharded ? 'publishshard' : 'publish', channel, message)
   }
 
-  /** Reads nodes.conf and begins to talk to the other nodes. Returns null, or the reason to exit. */
+  /**
+   * Reads nodes.conf and, unless that leaves the cluster `isLost`, begins to talk to the other nodes. Returns
+   * null, or the reason to exit.
+   */
   open(): string | null {
-    const { cluster, server } = this
+    const { cluster, file, server } = this
     const { store } = server
     const base = store.bool('tls-cluster') ? 'tls-port' : 'port'
     if (store.number(base) === 0) {
@@ -97,8 +109,47 @@ export class ClusterMode implements BusPort {
     const invalid = invalidAnnouncement(store)
     if (invalid !== null) return `${invalid.name} ${invalid.reason}.`
     store.onPrepare(Object.keys(ANNOUNCED_TEXTS), () => invalidAnnouncement(store) ?? {})
-    const failure = this.load()
-    if (failure !== null) return failure
+    try {
+      const lock = file.lock()
+      if (lock === 'taken') return `The cluster config file ${file.path} is in use by another node.`
+      if (lock === 'unsupported')
+        server.logger.warning(`${file.path} cannot be locked against a second node.`)
+      this.found = file.read()
+      cluster.isLost = this.found instanceof BeyondRepair || file.isDoubtful(this.found)
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error
+      return `Cannot open the cluster config file ${file.path}: ${error.message}`
+    }
+    return cluster.isLost ? null : this.load(null)
+  }
+
+  /** The rest of `open` for a node that is lost, once its bus port is open. */
+  *findItself(): Task<string | null> {
+    const { file, found } = this
+    const what = found instanceof BeyondRepair ? found.message : `${file.path} is missing or incomplete.`
+    this.server.logger.warning(`${what} Waiting up to ${CALLED_MS / 1000} s for nodes that know this one.`)
+    const told = yield* askCallers(this.cluster, this.turns, file.remains())
+    if (told !== null) file.condemn()
+    return this.load(told)
+  }
+
+  private load(told: NodesFile | null): string | null {
+    const { cluster, file, found, server } = this
+    const { state } = cluster
+    const { store } = server
+    if (told === null && found instanceof BeyondRepair)
+      return `${found.message} ${START_BLANK} ${HOW_TO_EDIT}`
+    try {
+      const saved = told ?? parseNodesFile(String(found), state.options.tls)
+      cluster.load(saved)
+      const what = saved === null ? 'No cluster configuration found' : 'Node configuration loaded'
+      server.logger.notice(`${what}, I'm ${state.myself.id}`)
+    } catch (error) {
+      if (!(error instanceof CorruptNodesFile)) throw error
+      return `Unrecoverable error: corrupted cluster config file ${file.path}: ${error.message}`
+    }
+    const failure = file.saveNow(formatNodesFile(nodesFile(state), state.options.tls))
+    if (failure !== null) return `Cannot save the cluster config file ${file.path}: ${failure}`
     this.role.prepare()
     const refresh = (): void => {
       cluster.topology.endpointType = store.text('cluster-preferred-endpoint-type') as EndpointType
@@ -138,31 +189,6 @@ export class ClusterMode implements BusPort {
     if (isOpen || hasTlsOrSecret(this.server) || remoteHost === '127.0.0.1' || remoteHost === '::1')
       return null
     return 'protected mode is enabled, and there is neither a password nor a cluster-secret'
-  }
-
-  private load(): string | null {
-    const { file, server } = this
-    const { state } = this.cluster
-    try {
-      const lock = file.lock()
-      if (lock === 'taken') {
-        return `The cluster config file ${file.path} is in use by another node.`
-      }
-      if (lock === 'unsupported')
-        server.logger.warning(`${file.path} cannot be locked against a second node.`)
-      const saved = parseNodesFile(file.read(), state.options.tls)
-      this.cluster.load(saved)
-      const found = saved === null ? 'No cluster configuration found' : 'Node configuration loaded'
-      server.logger.notice(`${found}, I'm ${state.myself.id}`)
-    } catch (error) {
-      if (error instanceof FileError)
-        return `Cannot open the cluster config file ${file.path}: ${error.message}`
-      if (error instanceof BeyondRepair) return `${error.message} ${START_BLANK} ${HOW_TO_EDIT}`
-      if (!(error instanceof CorruptNodesFile)) throw error
-      return `Unrecoverable error: corrupted cluster config file ${file.path}: ${error.message}`
-    }
-    const failure = file.saveNow(formatNodesFile(nodesFile(state), state.options.tls))
-    return failure === null ? null : `Cannot save the cluster config file ${file.path}: ${failure}`
   }
 
   private world(): ClusterWorld {

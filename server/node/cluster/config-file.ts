@@ -1,4 +1,7 @@
 /** nodes.conf on disk: locked while the server runs, and replaced as a whole, by the system's threads. */
+import { latin1 } from '../../../shared/bytes/text.ts'
+import { orNull } from '../../../shared/disk/attempt.ts'
+import { BeyondRepair, TWIN } from '../../../shared/disk/checked-text.ts'
 import type { Files } from '../../../shared/ports/files.ts'
 import type { Server } from '../../engine/server.ts'
 import { CheckedFile } from '../../persistence/files/checked-file.ts'
@@ -6,11 +9,13 @@ import { CheckedFile } from '../../persistence/files/checked-file.ts'
 export class ClusterConfigFile {
   /** Absolute, because `dir` may change. */
   readonly path: string
+  private readonly server: Server
   private readonly files: Files
   private readonly file: CheckedFile
   private text = ''
 
   constructor(server: Server, files: Files) {
+    this.server = server
     this.files = files
     this.path = files.resolve(server.store.path('cluster-config-file'))
     this.file = new CheckedFile(server, files, {
@@ -27,10 +32,37 @@ export class ClusterConfigFile {
 
   /**
    * '' if there is no such file.
-   * @throws FileError, BeyondRepair
+   * @throws FileError
    */
-  read(): string {
-    return this.file.read() ?? ''
+  read(): string | BeyondRepair {
+    try {
+      return this.file.read() ?? ''
+    } catch (error) {
+      if (error instanceof BeyondRepair) return error
+      throw error
+    }
+  }
+
+  /**
+   * Whether that text of `read` may be what damage has left, although it may be an operator's too: it stops
+   * within a line and has no twin, or only the state of a member is left.
+   */
+  isDoubtful(text: string): boolean {
+    const { files, path } = this
+    if (text.endsWith('\n') || files.existsNow(path + TWIN)) return false
+    if (text !== '') return this.file.hasData()
+    return files.existsNow(this.server.store.path('quorum-state-file'))
+  }
+
+  /** What can be read of both copies. */
+  remains(): string {
+    return ['', TWIN].map(end => orNull(() => latin1(this.files.readNow(this.path + end)))).join('\n')
+  }
+
+  /** The next save sets both copies aside. */
+  condemn(): void {
+    for (const end of ['', TWIN])
+      this.file.found(this.path + end, 'neither copy is sound', 'It is restored from the other nodes.')
   }
 
   /** Returns null, or the system's reason. */

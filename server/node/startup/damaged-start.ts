@@ -2,12 +2,16 @@
  * A start on damaged files. A server that has other copies withholds what it could load, and leaves its files
  * as they are until a full sync has brought the data; so a second start finds the same. A server alone ends.
  */
+import { membersOf } from '../../../shared/replication/deployment.ts'
+import { HELLO_CHANNEL } from '../../../shared/replication/hello.ts'
 import { governs } from '../../quorum/sync-set.ts'
 import type { Task } from '../../scheduler/task.ts'
 import { Fatal, type LoadContext } from './load-context.ts'
 
 /** After this time without data it names the way out, and a primary without quorum writes ends. */
 const REPLACED_MS = 60_000
+/** A sentinel has connected again within this time. */
+const WATCHED_MS = 2000
 
 export class Damaged extends Error {
   /** Relative to `dir`, or absolute. */
@@ -38,11 +42,18 @@ export function isMember({ quorum: { set } }: LoadContext): boolean {
 }
 
 export function hasOtherCopies(context: LoadContext): boolean {
-  const { persistence, quorum, replication, server } = context
+  const { deployment, persistence, quorum, replication, server } = context
   const { found } = persistence.aof.files.seal
   if (replication.isReplica() || isMember(context)) return true
-  if (quorum.enforced) return server.store.number('quorum-min-servers') > 1
+  if (deployment.record !== null && membersOf(deployment.record, 'server').length > 1) return true
+  if (quorum.enforced && deployment.record === null) return server.store.number('quorum-min-servers') > 1
   return server.store.bool('appendonly') && typeof found === 'object' && found?.replicated === true
+}
+
+/** Whether a sentinel calls, which could replace this server. */
+export function* isWatched({ server, turns }: LoadContext): Task<boolean> {
+  yield* turns.sleep(WATCHED_MS)
+  return server.pubsub.numsub(HELLO_CHANNEL) > 0
 }
 
 export function onPurpose({ files, persistence }: LoadContext): string {

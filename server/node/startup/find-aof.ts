@@ -21,6 +21,7 @@ import {
   type Manifest,
   ManifestError,
   parseManifest,
+  partsOf,
   printManifest,
 } from '../../persistence/aof/manifest.ts'
 import type { AofDirectory } from '../../persistence/aof/manifest-file.ts'
@@ -79,15 +80,26 @@ export class FindAof {
     return manifestOf(partsAmong(this.names(), this.directory.stem))
   }
 
-  /** Whether the beginning of an incremental file shows that its log was replicated. */
+  /** Whether the beginning of a part shows that its log was replicated. */
   namesHistory(): boolean {
-    return this.reconstruct().incremental.some(part => {
-      const file = orNull(() => this.files.openNow(this.pathOf(part), 'read'))
-      const bytes = Buffer.alloc(BEGINNING)
-      orNull(() => file?.readNow(bytes, 0))
-      file?.closeNow()
-      return /^#(HISTORY|OFFSET):\d/m.test(latin1(bytes))
+    return partsOf(this.reconstruct()).some(part => {
+      const text = this.beginningOf(this.pathOf(part))
+      return part.name.endsWith('.rdb') ? text.includes('\naof-offset') : /^#(HISTORY|OFFSET):\d/m.test(text)
     })
+  }
+
+  /** Whether damage to that file may have taken such a line with it. Another program's file never had one. */
+  mayHaveNamedHistory(path: string): boolean {
+    return path.endsWith('.incr.aof') && /^\0|#CRC:/.test(this.beginningOf(path))
+  }
+
+  /** With zeros for what cannot be read. */
+  private beginningOf(path: string): string {
+    const file = orNull(() => this.files.openNow(path, 'read'))
+    const bytes = Buffer.alloc(BEGINNING)
+    orNull(() => file?.readNow(bytes, 0))
+    file?.closeNow()
+    return latin1(bytes)
   }
 
   /** The manifest; null if it is missing or cannot be read, which is reported later. */

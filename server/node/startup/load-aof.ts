@@ -17,7 +17,7 @@ import { cutOff } from '../../persistence/files/cut-off.ts'
 import { emptyData } from '../../persistence/replace-data.ts'
 import { TAIL_MAX } from '../../replication/comparison.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
-import { Damaged, hasOtherCopies, isMember, onPurpose, reportDamage } from './damaged-start.ts'
+import { Damaged, hasOtherCopies, isMember, isWatched, onPurpose, reportDamage } from './damaged-start.ts'
 import { FindAof } from './find-aof.ts'
 import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
 import { type Excess, PartsLoad } from './load-parts.ts'
@@ -135,10 +135,11 @@ export class AofLoad {
   }
 
   /** The seal comes first: after a crash in between, it must not claim what was cut off. */
-  private *sealAndCut({ excess, sums }: PartsLoad): Task {
+  private *sealAndCut({ excess, log, sums }: PartsLoad): Task {
     const { directory, seal } = this.aof.files
     const size = excess?.sums.size ?? 0
     if (excess !== null) this.shorten(excess)
+    if (seal.found === null && log.branches.length > 0) seal.noteCopies()
     for (const [name, each] of sums) seal.sums.set(name, each)
     yield* waitFor(resume => seal.describe(directory, this.manifest, resume))
     if (excess !== null) this.cut(excess, size - excess.valid)
@@ -232,7 +233,7 @@ export class AofLoad {
   private *withhold(damaged: Damaged): Task {
     const { aof, context, finder, manifestPath } = this
     const { files, server } = context
-    reportDamage(context, damaged, this.seal === null && finder.namesHistory())
+    reportDamage(context, damaged, this.seal === null && (yield* this.showsCopies(damaged)))
     const isManifest = damaged.path === manifestPath
     const manifest = isManifest ? finder.reconstruct() : this.manifest
     const text = isManifest ? orNull(() => files.readNow(manifestPath)) : null
@@ -250,6 +251,17 @@ export class AofLoad {
     server.divergence.withhold()
     if (isLoaded) server.replicationLog.ancestry.inherit(upTo(load.log.branches, load.offset))
     aof.awaitData(manifest)
+  }
+
+  /** Without a seal: whether anything else says that this server was not alone. */
+  private *showsCopies({ path }: Damaged): Task<boolean> {
+    const { context, finder } = this
+    const { cluster } = context
+    if (hasOtherCopies(context) || typeof this.aof.files.seal.found === 'string') return true
+    if (finder.namesHistory()) return true
+    if (cluster !== null)
+      return cluster.state.peers().some(node => node.shardId === cluster.state.myself.shardId)
+    return finder.mayHaveNamedHistory(path) && (yield* isWatched(context))
   }
 
   private unload(): void {

@@ -1,5 +1,6 @@
 /** What the steps of loading share, and how they give up. */
 import type { Files } from '../../../shared/ports/files.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
 import type { Deployment } from '../../deployment/deployment.ts'
 import type { Gates } from '../../engine/admission/gates.ts'
 import type { Engine } from '../../engine/engine.ts'
@@ -18,6 +19,7 @@ export interface LoadContext {
   readonly replication: Replication
   readonly quorum: Quorum
   readonly deployment: Deployment
+  readonly cluster: Cluster | null
   readonly turns: Turns
   readonly files: Files
   readonly threads: Threads | null

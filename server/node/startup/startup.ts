@@ -73,17 +73,23 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
 }
 
 function* listen(parts: Parts, ports: NodePorts): Task {
-  const { server, gates, replication, quorum, sharing, listeners, shutdown } = parts
+  const { server, gates, replication, quorum, sharing, listeners, shutdown, clusterMode } = parts
   check(loadUsers(server.host, server.store, server.logger))
   check(sharing?.load() ?? null)
   // Clients must neither see nor change incomplete data.
   server.setLoading(true)
+  // Its role comes over the bus then. No client is read before `welcome`.
+  const isLost = clusterMode?.cluster.isLost
+  if (isLost) {
+    check(yield* waitFor(resume => listeners.open(resume)))
+    check(yield* clusterMode.findItself())
+  }
   replication.takeRole()
   const { directory, seal } = parts.persistence.aof.files
   seal.read(directory)
   check(quorum.load() ?? parts.deployment.load())
   gates.refresh()
-  check(yield* waitFor(resume => listeners.open(resume)))
+  if (!isLost) check(yield* waitFor(resume => listeners.open(resume)))
   // Not earlier: that could overwrite the file of a server that already has the port.
   shutdown.pidfile = ports.process.writePidFile()
   ports.process.onSignal(signal => shutdown.signalled(signal))

@@ -98,6 +98,11 @@ export class SealFile {
     return this.text.commit
   }
 
+  /** The seal was lost, and the parts show that other servers had the data. */
+  noteCopies(): void {
+    this.change({ replicated: true })
+  }
+
   /** It goes with the next write. */
   noteCommit(commit: KnownCommit): void {
     this.change({ commit })

@@ -61,7 +61,7 @@ export class CheckedFile extends SavedFile {
     this.server.damage.found(path, what, next)
   }
 
-  private hasData(): boolean {
+  hasData(): boolean {
     return DATA_FILES.some(name => orNull(() => this.files.existsNow(this.server.store.path(name))))
   }
 

@@ -21,9 +21,6 @@ export const EXCUSES = {
   evicted: 'Keys still expire and are evicted',
   'damaged majority': 'or starts on damaged files | what only they had | it **stops** |',
   rollback: 'writes that only one other member has can be lost while that member is away',
-  'both twins': 'A node exits if both `nodes.conf` and its twin are damaged.',
-  'no seal':
-    'Without quorum writes, so does a damaged primary that has also lost its seal and its incremental file.',
   'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
 } as const
 

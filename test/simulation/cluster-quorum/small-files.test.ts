@@ -84,15 +84,19 @@ describe.each(['nodes.conf', 'shared-config.state', 'backup.state'])('%s', name 
   })
 })
 
-test.each(['nodes.conf', 'shared-config.state'])('without a sound copy of %s, the start is refused', name => {
-  const { server, disk, put } = scene()
-  const bad = flipped(disk.text(name), 3)
-  server.kill()
-  for (const file of [name, `${name}.twin`]) put(file, bad)
-  server.boot()
-  expect([server.exitCode, disk.text(name)]).toEqual([1, bad])
-  expect(server.log.at(-1)).toMatch(new RegExp(`/${name} is damaged: it does not match .* on purpose`))
-})
+test.each(['nodes.conf', 'shared-config.state'])(
+  'without a sound copy of %s, a start alone is refused',
+  name => {
+    const { it, server, disk, put } = scene()
+    const bad = flipped(disk.text(name), 3)
+    for (const each of it.servers) each.kill()
+    for (const file of [name, `${name}.twin`]) put(file, bad)
+    server.boot()
+    it.until(() => !server.isRunning)
+    expect([server.exitCode, disk.text(name)]).toEqual([1, bad])
+    expect(server.log.at(-1)).toMatch(new RegExp(`/${name} is damaged: it does not match .* on purpose`))
+  },
+)
 
 test('a node whose nodes.conf is removed with its data begins anew, as in Redis', () => {
   const { server, put, damage } = scene()

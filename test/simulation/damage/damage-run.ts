@@ -5,7 +5,7 @@
 import { ALARM, type Harm, type Image, imageOf, inflict } from '../../support/harms.ts'
 import { HARMED } from '../checkers/alarms.ts'
 import { listAt } from '../checkers/data.ts'
-import { count, type Excuse, type Tally } from '../checkers/excuses.ts'
+import { count, type Tally } from '../checkers/excuses.ts'
 import { difference } from '../checkers/health.ts'
 import { checkLists, costOf } from '../checkers/lists.ts'
 import type { Append } from '../checkers/operation.ts'
@@ -44,8 +44,7 @@ export class DamageRun {
   private readonly group: Group
   private readonly auditor: Auditor
   private readonly past = new Map<Machine, Image[]>()
-  /** What was done to the files of each. */
-  private readonly harmed = new Map<Machine, string[]>()
+  private readonly harmed = new Set<Machine>()
   private readonly rollback: Rollback | null
   private readonly tally: Tally = {}
   private clients: Client[] = []
@@ -164,7 +163,7 @@ export class DamageRun {
   private harm(server: Machine, harm: Harm, dice: SeededRandom, atLog?: number): void {
     const done = inflict(harm, new VirtualMedium(server.disk), this.past.get(server)!, dice, atLog)
     if (done === null) return
-    this.harmed.getOrInsert(server, []).push(done)
+    this.harmed.add(server)
     if (this.rollback !== null) this.rollback.at ??= this.group.world.time.now
     this.group.world.note('*', `${HARMED} ${server.host} ${done}`)
   }
@@ -188,30 +187,9 @@ export class DamageRun {
 
   private checkStop(wrong: string | null): Violation[] {
     if (wrong === null) return []
-    const excuse = this.excuse()
-    if (excuse === null) return [new Violation(this.harmed.size > 1 ? 'silent stop' : 'healing', wrong)]
-    count(this.tally, excuse)
+    if (!this.mayStop()) return [new Violation(this.harmed.size > 1 ? 'silent stop' : 'healing', wrong)]
+    count(this.tally, 'damaged majority')
     return []
-  }
-
-  /** Why the deployment need not become whole; null if it must. */
-  private excuse(): Excuse | null {
-    if (this.mayStop()) return 'damaged majority'
-    for (const [server, harms] of this.harmed) {
-      if (!server.exitCode || (this.harmed.size === 1 && !this.isServed())) continue
-      const hit = (pattern: RegExp): boolean => harms.some(each => pattern.test(each))
-      const says = (text: string): boolean => server.log.some(line => line.includes(text))
-      if (hit(/^nodes\.conf /) && hit(/^nodes\.conf\.twin /) && says('nodes.conf.twin')) return 'both twins'
-      const isAsync = this.plan.damage.mode === 'no'
-      if (
-        isAsync &&
-        hit(/\.incr\.aof /) &&
-        hit(/\.seal .*(gone|zeros|older)/) &&
-        says('knows of no other copy')
-      )
-        return 'no seal'
-    }
-    return null
   }
 
   private isServed(): boolean {
@@ -249,7 +227,7 @@ export class DamageRun {
     for (let waitedMs = 0; ; waitedMs += STEP_MS) {
       const wrong = problem()
       if (wrong === null || waitedMs >= HEALING_MAX_MS) return wrong
-      if (waitedMs > 0 && waitedMs % STOPPED_MS === 0 && this.excuse() !== null) return wrong
+      if (waitedMs > 0 && waitedMs % STOPPED_MS === 0 && this.mayStop()) return wrong
       if (waitedMs === PATIENCE_MS) for (const client of this.clients) client.slowdown = 10
       if (waitedMs < PATIENCE_MS || waitedMs % PATIENCE_MS === 0) this.step()
       else this.group.world.run(STEP_MS)

@@ -27,6 +27,8 @@ const inCluster = {
   'a primary passes on no wrong bit that its seal did not cover': 2010637,
   'a save right after a full sync does not cost a member its vote': 2010902,
   'a nodes.conf with a lost end and a wrong bit is no edit': 2100072,
+  'nor is it if it ends within its last line': 2200416,
+  'a primary that no replica can replace gets its nodes.conf from the others': 2000068,
 }
 
 vi.stubEnv('DAMAGE', 'one')
