@@ -7,6 +7,7 @@ import type { Checkup, Finding } from '../../shared/health/verdict.ts'
 import type { Certificates } from '../../shared/ports/process.ts'
 import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { ckquorum, fieldsOf } from '../core/admin/queries.ts'
+import { proxiesOf } from '../core/deployment/proxies.ts'
 import type { Instance, Master, SentinelState } from '../core/types.ts'
 
 function lackOfQuorum(state: SentinelState, name: string): string | null {
@@ -51,6 +52,12 @@ export function observe(
     sentinels: [...master.sentinels.values()].map(rowOf),
     noQuorum: lackOfQuorum(state, master.name),
     id: state.myid,
+    record: master.record,
+    proxies: proxiesOf(state, master, now).map(each => ({
+      ip: each.host,
+      port: `${each.port}`,
+      state: each.state,
+    })),
   }
   const silent = newest.sentinels.filter(row => hasFlag(row, 's_down'))
   // From the promotion on, clients are sent to the replica.
