@@ -183,6 +183,7 @@ const OF_A_PROCESS = {
       'exists, run holdfast members add, or replace, on one of its hosts.',
     writes: 'refused',
     unready: true,
+    sheds: 'always',
     alert: 'HoldfastWritesRefused',
   },
   outsider: {

@@ -61,7 +61,7 @@ test('an empty primary is not founded, and an outsider once others have the reco
   const [a] = it.servers
   const first = () => new Subject(a.node.engine.ctx).checkup.findings[0]
   expect(first()).toMatchObject({ code: 'not-founded', refusal: expect.stringContaining('MASTERDOWN') })
-  expect(seen(a)).toMatchObject({ status: 'critical', ready: false, serving: true })
+  expect(seen(a)).toMatchObject({ status: 'critical', ready: false, serving: false })
   it.demand(a, it.founding())
   it.world.run(1000)
   expect(seen(a)).toEqual(WELL)
