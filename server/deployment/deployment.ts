@@ -99,6 +99,12 @@ export class Deployment implements Roster, Identity {
     this.loggedBy = null
   }
 
+  /** The data stays until the next shard's replaces it, but its record is no longer ours. */
+  leaveShard(): void {
+    this.logged = null
+    this.hasEarlierData = false
+  }
+
   private get kept(): DeploymentRecord | null {
     return this.quorum.memberState.deployment ?? null
   }

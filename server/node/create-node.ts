@@ -191,6 +191,7 @@ export function createNode(
     gates,
     replication,
     quorum,
+    deployment,
     turns,
     background,
     cron,

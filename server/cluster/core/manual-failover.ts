@@ -30,6 +30,8 @@ export function failOver(state: ClusterState, mode: FailoverMode): string | null
   if (mode === 'plain' && (primary.has(NodeFlag.fail) || !primary.outbound?.isOpen)) {
     return 'ERR Master is down or failed, please use CLUSTER FAILOVER FORCE'
   }
+  if (state.options.standing === 'learner' && mode !== 'takeover')
+    return 'ERR This replica is no voter of its shard; "holdfast members add" makes it one'
   const isMember = state.facts.syncSet.governs
   if (primary.hasSyncSet && !isMember) return 'ERR This replica has not joined the sync set of its shard'
   // A plain failover waits until the data is complete.

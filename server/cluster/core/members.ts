@@ -160,6 +160,8 @@ export function makeReplica(state: ClusterState, node: Member, primary: Member |
 export function follow(state: ClusterState, primary: Member): void {
   closeOpenSlots(state)
   if (primary.shardId !== state.myself.shardId) state.hasForeignData = true
+  const isRecorded = state.options.standing !== null && !state.facts.syncSet.governs
+  if (isRecorded && primary.shardId !== state.myself.shardId) state.actions.push({ kind: 'leave' })
   makeReplica(state, state.myself, primary)
   state.manual = null
   state.election = null

@@ -1,4 +1,8 @@
 /** The directives that the core reads. Times are ms. */
+
+/** What the record of our shard makes of us; null without one. An unlisted node counts as a learner. */
+export type Standing = 'voter' | 'drained' | 'learner' | null
+
 export interface Options {
   readonly nodeTimeout: number
   readonly pingInterval: number
@@ -12,6 +16,7 @@ export interface Options {
   readonly allowsReplicaMigration: boolean
   readonly requiresFullCoverage: boolean
   readonly noFailover: boolean
+  readonly standing: Standing
   readonly fastFailover: boolean
   /** Whether the bus has TLS. */
   readonly tls: boolean

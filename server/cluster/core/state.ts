@@ -141,7 +141,7 @@ export type Action =
   | { readonly kind: 'close'; readonly link: Link }
   /** To be answered by the event `saved`. */
   | { readonly kind: 'save'; readonly file: NodesFile }
-  /** We have left our shard, and with it its sync set. */
+  /** We have left our shard, and with it its sync set and its record. */
   | { readonly kind: 'leave' }
   /** The request of this step is not carried out. */
   | { readonly kind: 'refuse'; readonly error: string }

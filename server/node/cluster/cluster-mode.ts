@@ -6,6 +6,7 @@ import type { Accepted } from '../../../shared/ports/network.ts'
 import type { Publication } from '../../cluster/bus/packet.ts'
 import { Cluster } from '../../cluster/cluster.ts'
 import { nodesFile } from '../../cluster/core/describe.ts'
+import type { Standing } from '../../cluster/core/options.ts'
 import { TICK_MS } from '../../cluster/core/step.ts'
 import type { SlotMigrations } from '../../cluster/migration/slot-migrations.ts'
 import {
@@ -17,6 +18,7 @@ import {
 import type { SlotRouter } from '../../cluster/routing/router.ts'
 import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
+import type { Deployment } from '../../deployment/deployment.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
@@ -28,7 +30,7 @@ import { askCallers, CALLED_MS } from './ask-callers.ts'
 import { busPasswords, hasTlsOrSecret } from './bus-passwords.ts'
 import { ClusterConfigFile } from './config-file.ts'
 import { hideMovingSlots } from './hidden-slots.ts'
-import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf } from './options.ts'
+import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf, standingIn } from './options.ts'
 import { Role } from './role.ts'
 import { ShardQuorum } from './shard-quorum.ts'
 import { handOverInCluster, leaveCluster } from './shutdown.ts'
@@ -50,12 +52,18 @@ export class ClusterMode implements BusPort {
   private readonly role: Role
   private readonly router: SlotRouter
   private readonly shard: ShardQuorum
+  private readonly deployment: Deployment
+  private readonly standing: () => Standing
   private readonly file: ClusterConfigFile
   /** What the start has found in it. */
   private found: string | BeyondRepair = ''
 
   constructor(
-    parts: SlotMigrationParts & { readonly quorum: Quorum; isReadyToLead(): boolean },
+    parts: SlotMigrationParts & {
+      readonly quorum: Quorum
+      readonly deployment: Deployment
+      isReadyToLead(): boolean
+    },
     router: SlotRouter,
     ports: NodePorts,
   ) {
@@ -66,6 +74,8 @@ export class ClusterMode implements BusPort {
     this.turns = turns
     this.ports = ports
     this.router = router
+    this.deployment = parts.deployment
+    this.standing = () => standingIn(parts.deployment.record, parts.quorum.memberId)
     this.port = busPortOf(store)
     this.file = new ClusterConfigFile(server, ports.files)
     this.shard = new ShardQuorum(engine, parts.quorum, turns)
@@ -151,16 +161,25 @@ export class ClusterMode implements BusPort {
     const failure = file.saveNow(formatNodesFile(nodesFile(state), state.options.tls))
     if (failure !== null) return `Cannot save the cluster config file ${file.path}: ${failure}`
     this.role.prepare()
-    const refresh = (): void => {
-      cluster.topology.endpointType = store.text('cluster-preferred-endpoint-type') as EndpointType
-      cluster.handle({ kind: 'configured', options: optionsOf(store, this.port) })
-    }
-    refresh()
-    store.onCommit(refresh)
-    this.ports.timers.every(TICK_MS, () =>
-      cluster.handle({ kind: server.debug.cronPaused ? 'review' : 'tick' }),
-    )
+    this.configure()
+    store.onCommit(() => this.configure())
+    server.metadata.listen('deployment', () => this.ports.timers.soon(() => this.followRecord()))
+    this.ports.timers.every(TICK_MS, () => {
+      this.followRecord()
+      cluster.handle({ kind: server.debug.cronPaused ? 'review' : 'tick' })
+    })
     return null
+  }
+
+  private configure(): void {
+    const { cluster } = this
+    const { store } = this.server
+    cluster.topology.endpointType = store.text('cluster-preferred-endpoint-type') as EndpointType
+    cluster.handle({ kind: 'configured', options: optionsOf(store, this.port, this.standing()) })
+  }
+
+  private followRecord(): void {
+    if (this.standing() !== this.cluster.state.options.standing) this.configure()
   }
 
   /** When the data is loaded, in a turn. */
@@ -222,7 +241,10 @@ export class ClusterMode implements BusPort {
         role.lose(slots)
       },
       nominate: () => shard.nominate(),
-      leaveSyncSet: () => shard.leave(),
+      leaveSyncSet: () => {
+        this.deployment.leaveShard()
+        return shard.leave()
+      },
       stepped() {
         shard.stepped()
         role.check()

@@ -1,6 +1,7 @@
 /** The directives of the cluster, as its core wants them. */
 import type { ConfigStore } from '../../../shared/config/store.ts'
-import type { Options } from '../../cluster/core/options.ts'
+import { type DeploymentRecord, votersOf } from '../../../shared/replication/deployment.ts'
+import type { Options, Standing } from '../../cluster/core/options.ts'
 import { TICK_MS } from '../../cluster/core/step.ts'
 import { BUS_PORT_OFFSET, isAddress, isHumanName, isIpv4, isIpv6 } from '../../cluster/names.ts'
 
@@ -26,8 +27,14 @@ export function invalidAnnouncement(store: ConfigStore): { name: string; reason:
   return null
 }
 
+export function standingIn(record: DeploymentRecord | null, memberId: string): Standing {
+  if (record === null) return null
+  const entry = votersOf(record).find(({ id }) => id === memberId)
+  return entry === undefined ? 'learner' : entry.drained ? 'drained' : 'voter'
+}
+
 /** `busPort` is the one that was opened at the start: it does not move with `port`. */
-export function optionsOf(store: ConfigStore, busPort: number): Options {
+export function optionsOf(store: ConfigStore, busPort: number, standing: Standing = null): Options {
   // Redis looks for silent nodes only at its ticks, so a shorter timeout works there.
   const nodeTimeout = Math.max(store.number('cluster-node-timeout'), TICK_MS)
   const validity = store.number('cluster-replica-validity-factor')
@@ -41,9 +48,10 @@ export function optionsOf(store: ConfigStore, busPort: number): Options {
     dataAgeMax: validity === 0 ? Number.POSITIVE_INFINITY : dataAgeMax,
     gossipPercent: store.number('cluster-message-gossip-perc'),
     migrationBarrier: store.number('cluster-migration-barrier'),
-    allowsReplicaMigration: store.bool('cluster-allow-replica-migration'),
+    allowsReplicaMigration: store.bool('cluster-allow-replica-migration') && standing === null,
     requiresFullCoverage: store.bool('cluster-require-full-coverage'),
-    noFailover: store.bool('cluster-replica-no-failover'),
+    noFailover: store.bool('cluster-replica-no-failover') || standing === 'learner',
+    standing,
     fastFailover: store.bool('cluster-fast-failover'),
     tls: store.bool('tls-cluster'),
     announced: {
