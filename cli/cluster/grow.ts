@@ -7,6 +7,7 @@ import { attempt } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import type { LiveCluster, Pending } from './live-cluster.ts'
 import { evenSlots } from './plan.ts'
+import { deploymentOf, list, type Role, recordShard, unlistElsewhere } from './records.ts'
 import { lackOfLeader, refuseForeignReplica, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
 import {
   type Answer,
@@ -17,6 +18,7 @@ import {
   type NodeView,
   ownLine,
   shardOf,
+  shardWith,
   slotsOf,
   slotsText,
 } from './view.ts'
@@ -37,6 +39,7 @@ export async function create(cluster: LiveCluster, shards: readonly (readonly Ad
   const rest = [...nodes]
   const groups = shards.map(({ length }) => rest.splice(0, length))
   for (const node of nodes) refuseStranger(node, nodes)
+  const deployment = deploymentOf(nodes)
   const [local, remote] = [true, false].map(wanted => nodes.find(({ ip }) => isLoopback(ip) === wanted))
   if (local !== undefined && remote !== undefined) throw unreachable(remote, local)
   const primaries = groups.map(group => group.find(({ line }) => line.slots.length > 0) ?? group[0]!)
@@ -74,6 +77,7 @@ export async function create(cluster: LiveCluster, shards: readonly (readonly Ad
   await Promise.all(
     groups.flatMap((group, shard) => group.map(node => follow(cluster, node, primaries[shard]!))),
   )
+  if (deployment !== undefined) await record(cluster, nodes, primaries)
   await untilJoined(cluster, nodes, true)
 }
 
@@ -84,6 +88,7 @@ export async function create(cluster: LiveCluster, shards: readonly (readonly Ad
 export async function addShard(cluster: LiveCluster, addresses: readonly Address[]): Promise<string> {
   const view = await cluster.readServing()
   const nodes = await questionAll(cluster, addresses)
+  const deployment = deploymentOf([...view.nodes, ...nodes])
   const isLeading = ({ id }: Named) => nodes.some(({ line }) => line.primary === id)
   const primary = nodes.find(node => node.line.slots.length > 0) ?? nodes.find(isLeading) ?? nodes[0]!
   for (const node of nodes) {
@@ -108,30 +113,56 @@ export async function addShard(cluster: LiveCluster, addresses: readonly Address
   }
   await join(cluster, view, nodes)
   await Promise.all(nodes.map(node => follow(cluster, node, primary)))
+  if (deployment !== undefined) await record(cluster, nodes, [primary])
   await untilJoined(cluster, nodes, true)
   // With quorum writes it takes none before it has its replicas.
   if (isNew) await copyFunctions(cluster, model, primary)
   return primary.id
 }
 
+async function record(
+  cluster: LiveCluster,
+  nodes: readonly Named[],
+  primaries: readonly Named[],
+): Promise<void> {
+  await untilJoined(cluster, nodes, false)
+  for (const { id } of primaries) await recordShard(cluster, id)
+}
+
 /**
  * Makes a blank node, a primary without slots or a replica of another shard a replica.
  * @param memberId any node of the shard
  */
-export async function addReplica(cluster: LiveCluster, address: Address, memberId: string): Promise<void> {
+export async function addReplica(
+  cluster: LiveCluster,
+  address: Address,
+  memberId: string,
+  role?: Role,
+): Promise<void> {
+  const { view, node, primary } = await checkReplica(cluster, address, memberId)
+  await unlistElsewhere(cluster, view, node, shardWith(view, primary.id))
+  await join(cluster, view, [node])
+  await follow(cluster, node, primary)
+  await untilJoined(cluster, [node], false)
+  if (deploymentOf(view.nodes) !== undefined) await list(cluster, node.id, role)
+}
+
+/** @throws Mistake if `addReplica` would refuse that node */
+export async function checkReplica(
+  cluster: LiveCluster,
+  address: Address,
+  memberId: string,
+): Promise<{ view: ClusterView; node: Named; primary: NodeView }> {
   const view = await cluster.readServing()
   const [node] = (await questionAll(cluster, [address])) as [Named]
-  const primary = shardOf(view, memberId)?.primary
-  if (primary === undefined) throw new Mistake(`No shard of the cluster has the node ${memberId}.`)
+  const { primary } = shardWith(view, memberId)
   refuseOutsider(node, view, [node])
   refuseForeignReplica(node, primary)
   const own = view.shards.find(shard => shard.primary.id === node.id && shard.primary !== primary)
   if (own !== undefined && own.slots.length + own.replicas.length > 0) {
     throw new Mistake(`${node.where} is the primary of another shard; remove it first.`)
   }
-  await join(cluster, view, [node])
-  await follow(cluster, node, primary)
-  await untilJoined(cluster, [node], false)
+  return { view, node, primary }
 }
 
 /**
@@ -202,8 +233,12 @@ function refuseRegrouping({ where, line, answer }: Named, group: readonly Named[
   throw new Mistake(`${where} is a replica with data already; ${remedy}.`)
 }
 
-/** A node that is no member yet must be blank, or know only the members and its companions. */
+/**
+ * No node may be of another deployment. One that is no member yet must be blank, or know only the members and
+ * its companions.
+ */
 function refuseOutsider(node: Named, view: ClusterView, companions: readonly Named[]): void {
+  deploymentOf([...view.nodes, ...companions])
   if (view.nodes.some(({ id }) => id === node.id)) return
   refuseStranger(node, [...view.nodes, ...companions])
   refuseKeys(node)

@@ -48,6 +48,7 @@ export class LiveCluster {
   readonly progress: (done: number, total: number) => void
   readonly options: Options
   readonly ports: ToolPorts
+  readonly waitMs: number
   private readonly sessions = new Map<string, Promise<Questioner>>()
   /** Where the next look begins. */
   private seeds: readonly Address[]
@@ -59,6 +60,7 @@ export class LiveCluster {
     this.target = { ...target, logins: { ...logins, server: logins.url ?? logins.server } }
     this.options = options
     this.ports = options.ports ?? SYSTEM
+    this.waitMs = options.waitMs ?? WAIT_MS
     this.seeds = target.addresses
     this.tell = options.tell ?? (() => {})
     this.progress = options.progress ?? (() => {})
@@ -163,10 +165,10 @@ export class LiveCluster {
 
   /** Looks until nothing is pending; a Mistake of a look ends the wait. */
   async until(look: () => Promise<Pending | null>): Promise<void> {
-    const { waitMs = WAIT_MS, signal } = this.options
+    const { options, waitMs } = this
     let since = this.ports.nowMs()
     for (let pauseMs = POLL_MS.first; ; pauseMs = Math.min(POLL_MS.most, pauseMs * 1.5)) {
-      if (signal?.aborted) throw new Mistake('Interrupted.')
+      if (options.signal?.aborted) throw new Mistake('Interrupted.')
       const pending = await look()
       if (pending === null) return
       if (pending.isBusy) since = this.ports.nowMs()

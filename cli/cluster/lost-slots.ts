@@ -5,6 +5,8 @@ import { foundWith } from '../tools/quorum/found.ts'
 import { slotsOfferedTo } from './atomic-move.ts'
 import { copyFunctions, enlist } from './grow.ts'
 import type { LiveCluster } from './live-cluster.ts'
+import { deploymentOf, foundShard } from './records.ts'
+import { fieldsOf, recordOf } from './shard-site.ts'
 import { forget } from './shrink.ts'
 import { isStopped } from './stops.ts'
 import { lackOfLeader, refuseMixedModes } from './sync-sets.ts'
@@ -98,11 +100,20 @@ export async function assignOwnerless(cluster: LiveCluster): Promise<void> {
   if (rest.length > 0) await deal(cluster, rest, primaries)
 }
 
-/** Waits until a shard with quorum writes has a leader, however few nodes it has left. */
+/** Waits until a shard with quorum writes has a leader, however few nodes are left. Founds a new shard. */
 export async function untilLeading(cluster: LiveCluster, memberId: string): Promise<void> {
   const shard = shardOf(await cluster.read(), memberId)
-  if (shard === undefined || heardFrom(shard.primary) === null || lackOfLeader(shard.primary) === null) return
+  if (shard === undefined || heardFrom(shard.primary) === null) return
   const { primary } = shard
+  const id = deploymentOf([primary])
+  const isUnled = lackOfLeader(primary) !== null
+  if (
+    id !== undefined &&
+    recordOf(shard) === null &&
+    (isUnled || fieldsOf(primary).deployment_state === 'unfounded')
+  )
+    return foundShard(cluster, shard, id)
+  if (!isUnled) return
   await foundWith(await cluster.session(primary.address), membersOf(shard).filter(heardFrom).length, urge =>
     cluster.untilView(async view => {
       await urge()

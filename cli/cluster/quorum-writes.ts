@@ -1,18 +1,12 @@
 /** Quorum writes in a cluster, where each shard has a sync set of its own. */
 
 import { answerOf } from '../../shared/health/observation.ts'
-import { Mistake } from '../mistake.ts'
 import { chooseSurvivor } from '../tools/quorum/accept-loss.ts'
 import { switchServers } from '../tools/quorum/switch-mode.ts'
 import type { LiveCluster } from './live-cluster.ts'
+import { adoptIfDue } from './records.ts'
 import { infoOf, shardRow } from './report.ts'
-import { type ClusterView, heardFrom, membersOf, type Shard, shardOf } from './view.ts'
-
-function shardWith(view: ClusterView, id: string): Shard {
-  const shard = shardOf(view, id)
-  if (shard === undefined) throw new Mistake(`No shard of the cluster has the node ${id}.`)
-  return shard
-}
+import { heardFrom, membersOf, shardWith } from './view.ts'
 
 /** Shard by shard. Returns whether every node has the mode, also in its file. */
 export async function switchClusterMode(
@@ -21,7 +15,9 @@ export async function switchClusterMode(
   seconds: number,
 ): Promise<boolean> {
   let complete = true
-  for (const { primary } of (await cluster.readServing()).shards) {
+  const view = await cluster.readServing()
+  if (mode !== 'no') await adoptIfDue(cluster, view)
+  for (const { primary } of view.shards) {
     const look = async () => membersOf(shardWith(await cluster.read(), primary.id)).map(infoOf)
     if (!(await switchServers(cluster.target, look, mode, seconds))) complete = false
   }

@@ -13,6 +13,7 @@ import { enlist } from './grow.ts'
 import type { LiveCluster } from './live-cluster.ts'
 import { assignOwnerless, replaceShard, untilLeading } from './lost-slots.ts'
 import { acceptShardLoss } from './quorum-writes.ts'
+import { adoptIfDue, deploymentOf, mendRecords } from './records.ts'
 import { shardRow } from './report.ts'
 import { reshard } from './reshard.ts'
 import { forget } from './shrink.ts'
@@ -40,6 +41,7 @@ import {
 export async function recover(cluster: LiveCluster, accepted: readonly string[]): Promise<void> {
   await reunite(cluster)
   const before = await cluster.read()
+  const deployment = deploymentOf(before.nodes)
   const named = before.shards.filter(shard => membersOf(shard).some(({ id }) => accepted.includes(id)))
   const stopped = named.filter(shard => isStopped(before, shard))
   for (const { primary, replicas } of stopped.map(shard => shardRow(before, shard)))
@@ -51,6 +53,7 @@ export async function recover(cluster: LiveCluster, accepted: readonly string[])
   if (accepted.includes(UNASSIGNED)) await assignOwnerless(cluster)
   await readmit(cluster)
   for (const id of revived) await untilLeading(cluster, id)
+  if (deployment !== undefined && accepted.length === 0) await adoptIfDue(cluster, await cluster.read())
   if (accepted.length === 0) {
     await untilNoneStopped(cluster)
     // An emptied primary has a shard to join only when its replica has taken over.
@@ -63,6 +66,7 @@ export async function recover(cluster: LiveCluster, accepted: readonly string[])
     // The report names what is left, with its command.
     if (stoppedShards(view).length + view.unassigned.length > 0) return
   }
+  if (deployment !== undefined) await mendRecords(cluster)
   await reshard(cluster, new Map(), () => [])
   await cluster.untilView(({ nodes }) => {
     const down = nodes.find(node => heardFrom(node)?.clusterInfo.cluster_state === 'fail')

@@ -1,12 +1,15 @@
 /** Takes nodes out of a cluster, and primaries out of their role, without the loss of a slot or a write. */
 import { IF_GONE } from '../../shared/replication/remedies.ts'
+import { isVoter } from '../members/steps.ts'
 import { Mistake } from '../mistake.ts'
 import { keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { openSlots } from './legacy-move.ts'
 import type { LiveCluster } from './live-cluster.ts'
 import { planDrain } from './plan.ts'
+import { unlist } from './records.ts'
 import { reshard } from './reshard.ts'
+import { entryFor, recordOf } from './shard-site.ts'
 import { lastResort } from './stops.ts'
 import { refuseSmallShard, untilSpared } from './sync-sets.ts'
 import {
@@ -16,7 +19,6 @@ import {
   heardFrom,
   membersOf,
   type NodeView,
-  type Shard,
   shardOf,
 } from './view.ts'
 
@@ -68,17 +70,13 @@ function isTransient(error: Error): false {
  */
 export async function removeNodes(cluster: LiveCluster, ids: readonly string[]): Promise<void> {
   const leaves = ({ id }: NodeView): boolean => ids.includes(id)
-  const view = await cluster.read()
+  let view = await cluster.read()
   if (!view.nodes.some(leaves)) return
+  await checkRemoval(cluster, view, leaves)
+  // That moves a primary to a voter that stays.
+  if (await unlist(cluster, view, leaves)) view = await cluster.read()
   const headless = view.shards.filter(({ primary }) => leaves(primary))
   const ending = headless.filter(shard => membersOf(shard).every(leaves))
-  refuseRemoval(view, headless, leaves)
-  for (const shard of view.shards.filter(each => !ending.includes(each))) {
-    const staying = membersOf(shard).filter(node => !leaves(node))
-    // To forget the dead takes nothing away.
-    if (membersOf(shard).filter(leaves).some(heardFrom))
-      await refuseSmallShard(cluster, shard.primary, staying.length)
-  }
   for (const { replicas } of headless.filter(shard => !ending.includes(shard))) {
     const staying = replicas.filter(node => !leaves(node))
     const linked = staying.find(node => heardFrom(node)?.info.master_link_status === 'up')
@@ -96,7 +94,28 @@ export async function removeNodes(cluster: LiveCluster, ids: readonly string[]):
   await dismiss(cluster, leaves)
 }
 
-function refuseRemoval(view: ClusterView, headless: Shard[], leaves: (node: NodeView) => boolean): void {
+/** @throws Mistake if the cluster cannot do without these nodes */
+export async function checkRemoval(
+  cluster: LiveCluster,
+  view: ClusterView,
+  leaves: (node: NodeView) => boolean,
+): Promise<void> {
+  refuseRemoval(view, leaves)
+  for (const shard of view.shards.filter(each => !membersOf(each).every(leaves))) {
+    const record = recordOf(shard)
+    const voters = membersOf(shard).filter(node => record === null || isVoter(entryFor(record.members, node)))
+    // To forget the dead takes nothing away.
+    if (voters.filter(leaves).some(heardFrom))
+      await refuseSmallShard(
+        cluster,
+        shard.primary,
+        voters.filter(node => !leaves(node)).length,
+        record ? 'voter' : 'node',
+      )
+  }
+}
+
+function refuseRemoval(view: ClusterView, leaves: (node: NodeView) => boolean): void {
   if (!view.shards.some(shard => shard.slots.length > 0 && !membersOf(shard).every(leaves))) {
     throw new Mistake('No shard would be left for the slots; the last one cannot be removed.')
   }
@@ -111,7 +130,7 @@ function refuseRemoval(view: ClusterView, headless: Shard[], leaves: (node: Node
     const remedy = `start it, or give them up with CLUSTER SETSLOT ${slot} STABLE on the slot's owner`
     throw new Mistake(`${dead.where} is down, and may have keys of the open slot ${slot}: ${remedy}.`)
   }
-  for (const { primary, replicas, slots } of headless) {
+  for (const { primary, replicas, slots } of view.shards.filter(shard => leaves(shard.primary))) {
     if (slots.length > 0 && primary.answer instanceof Mistake) {
       throw new Mistake(
         `${primary.answer.message} It has slots: start it, or let a replica take over. ${lastResort(view)}`,

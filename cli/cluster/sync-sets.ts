@@ -34,13 +34,18 @@ export function refuseForeignReplica(node: NodeView, primary: NodeView): void {
 }
 
 /** @param size the nodes that the shard of `primary` would have */
-export async function refuseSmallShard(cluster: LiveCluster, primary: NodeView, size: number): Promise<void> {
+export async function refuseSmallShard(
+  cluster: LiveCluster,
+  primary: NodeView,
+  size: number,
+  noun = 'node',
+): Promise<void> {
   if (!hasQuorumWrites(primary)) return
   const reply = await attempt(cluster.ask(primary, 'CONFIG', 'GET', 'quorum-min-servers'))
   const least = Number(parsePairs(reply)['quorum-min-servers'] ?? MIN_SERVERS)
   if (size >= least) return
   const needs = `quorum writes need ${least} (quorum-min-servers)`
-  const what = `The shard of ${primary.where} would have ${count(size, 'node')}, but ${needs}`
+  const what = `The shard of ${primary.where} would have ${count(size, noun)}, but ${needs}`
   throw new Mistake(`${what}; give it more nodes, or switch quorum writes off.`)
 }
 

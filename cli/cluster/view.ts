@@ -107,6 +107,12 @@ export function shardOf({ shards }: ClusterView, id: string): Shard | undefined 
   return shards.find(shard => membersOf(shard).some(node => node.id === id))
 }
 
+export function shardWith(view: ClusterView, id: string): Shard {
+  const shard = shardOf(view, id)
+  if (shard === undefined) throw new Mistake(`No shard of the cluster has the node ${id}.`)
+  return shard
+}
+
 /**
  * @param name `host:port` with its IP address or its announced name, its ID, or the beginning of that
  * @throws Mistake if several IDs begin like that

@@ -1,6 +1,6 @@
 /* What a seed stands for in a cluster with quorum writes. Slots move in every run. */
 
-import type { ClusterSetup } from '../cluster/shards.ts'
+import { type ClusterSetup, recordedIn } from '../cluster/shards.ts'
 import type { DiskPlan } from '../disks/plan.ts'
 import type { DocumentPlan } from '../documents/workload.ts'
 import type { Fault } from '../scenarios/plan.ts'
@@ -40,6 +40,7 @@ export function shardPlanOf(seed: number): ShardPlan {
     `quorum-lease ${random.pick([300, 500, 1000])}`,
     `quorum-timeout ${random.pick([300, 1000])}`,
     ...OPTIONS.filter(() => random.chance(0.25)),
+    ...recordedIn(seed),
   ]
   const setup = {
     shards,

@@ -14,6 +14,7 @@ import { commandsWith } from '../cluster/commands.ts'
 import { migrationsAt, movementAmong, OUTCOMES } from '../cluster/observer.ts'
 import { type Grounds, Operator, PATIENCE_MS } from '../cluster/operator.ts'
 import { idOf, slotOf } from '../cluster/shards.ts'
+import { formAndFound } from '../cluster/tool.ts'
 import { TRIAL_SYNC_MS } from '../disks/plan.ts'
 import { shardSite } from '../disks/sites.ts'
 import { tryTrial } from '../disks/trial.ts'
@@ -143,7 +144,8 @@ export class ShardRun {
 
   private async toTheEnd(): Promise<Violation[]> {
     const { shards, journal, lists, operator, plan } = this
-    const { world } = shards.form()
+    const { world } = shards
+    await formAndFound(shards)
     await this.until(() => shards.setIllness())
     const keeper = listKeeper(clusterSite(shards, lists), journal.operations, this.losses)
     // After a MIGRATE that has failed, a key that is deleted may come back.

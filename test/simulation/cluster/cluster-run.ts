@@ -2,6 +2,7 @@
  * A cluster serves a client for each shard through the faults and migrations of a plan, and must then agree
  * again.
  */
+
 import { noteFault } from '../attempts.ts'
 import type { Tally } from '../checkers/excuses.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
@@ -17,6 +18,7 @@ import { type Grounds, Operator, PATIENCE_MS } from './operator.ts'
 import { type ClusterPlan, isAccident } from './plan.ts'
 import { type ClusterFaultKind, RUN_FAULTS, type Scene, STRIKE_MS } from './run-faults.ts'
 import { clusterOf, idOf, Shards, slotOf } from './shards.ts'
+import { formAndFound } from './tool.ts'
 import { Traffic } from './traffic.ts'
 import { Wiretap } from './wiretap.ts'
 
@@ -112,7 +114,8 @@ export class ClusterRun {
 
   private async toTheEnd(): Promise<void> {
     const { shards, judge, operator, clients, emptied, plan } = this
-    const { world } = shards.form()
+    const { world } = shards
+    await formAndFound(shards)
     this.writeOldData()
     // After a MIGRATE that has failed, a key that is deleted may come back.
     const mayDelete = !this.has(['moved keys']) || !plan.faults.some(({ kind }) => isAccident(kind))

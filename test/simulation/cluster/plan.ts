@@ -4,7 +4,7 @@ import type { Fault } from '../scenarios/plan.ts'
 import { type Strain, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 import { type ClusterFaultKind, RUN_FAULTS } from './run-faults.ts'
-import type { ClusterSetup } from './shards.ts'
+import { type ClusterSetup, recordedIn } from './shards.ts'
 
 export interface ClusterPlan extends DocumentPlan {
   readonly cluster: true
@@ -67,7 +67,11 @@ export function largeClusterPlanOf(seed: number, servers: number): ClusterPlan {
 
 export function clusterPlanOf(seed: number): ClusterPlan {
   const random = new SeededRandom(~seed)
-  const directives = [...random.pick(PERSISTENCE), ...OPTIONS.filter(() => random.chance(0.25))]
+  const directives = [
+    ...random.pick(PERSISTENCE),
+    ...OPTIONS.filter(() => random.chance(0.25)),
+    ...recordedIn(seed),
+  ]
   const nodeTimeoutMs = random.pick([600, 1000, 2000])
   const setup = { ...random.pick(SHAPES), nodeTimeoutMs, hasNames: random.chance(0.5), directives }
   const isPlanned = random.chance(0.2)

@@ -20,6 +20,15 @@ const OPERATOR_TIMEOUT_MS = 5000
 /** More servers than this begin with their nodes.conf: meeting would take them most of a run. */
 const MEETING_MAX = 20
 
+export const RECORDED = 'deployment-id d'
+/** Lower seeds keep the runs for which they are pinned. */
+const RECORDED_FROM = 2_300_000
+
+/** The directive, for every other seed. */
+export function recordedIn(seed: number): string[] {
+  return seed >= RECORDED_FROM && seed % 2 === 1 ? [RECORDED] : []
+}
+
 export interface ClusterSetup {
   readonly shards: number
   /** The first are the primaries; the others are dealt out to them as replicas. */

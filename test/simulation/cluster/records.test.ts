@@ -1,0 +1,235 @@
+/* The tools of a cluster whose nodes have a `deployment-id`, and what the bus makes of the records. */
+import { describe, expect, test } from 'vitest'
+import { addReplica, addShard, create } from '../../../cli/cluster/grow.ts'
+import { type HostChange, planChange } from '../../../cli/cluster/hosts.ts'
+import type { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
+import { adopt, type Role } from '../../../cli/cluster/records.ts'
+import { recover } from '../../../cli/cluster/recover.ts'
+import { removeNodes } from '../../../cli/cluster/shrink.ts'
+import { readNames } from '../../../cli/members/names.ts'
+import { statusOf } from '../quorum/status.ts'
+import type { Machine } from '../world/machine.ts'
+import { expectWhole } from './formed.ts'
+import { idOf, PORT, RECORDED, Shards } from './shards.ts'
+import { useTool } from './tool.ts'
+import { Writer } from './writer.ts'
+
+const at = ({ host }: Machine) => ({ host, port: PORT })
+const CHANGES = /^(DEPLOYMENT|CLUSTER (ADDSLOTS|REPLICATE|FAILOVER|RESET SOFT|FORGET))/
+
+class Scene extends Shards {
+  /** The nodes of each shard, its primary first. */
+  readonly groups = this.keys.map((_, shard) => this.servers.filter((_, i) => i % this.keys.length === shard))
+
+  /** Without a sync set, only a majority of three primaries can replace one. */
+  constructor(mode: string, id = [RECORDED], shards = mode === 'no' ? 3 : 2) {
+    const usual = ['appendonly yes', 'save ""', 'repl-diskless-sync-delay 0', `quorum-writes ${mode}`]
+    super(1, { shards, servers: 3 * shards, nodeTimeoutMs: 1000, directives: [...usual, ...id] })
+  }
+
+  async create(): Promise<this> {
+    this.start(...this.servers)
+    await this.haltingly(cluster =>
+      create(
+        cluster,
+        this.groups.map(group => group.map(at)),
+      ),
+    )
+    return this
+  }
+
+  start(...servers: Machine[]): Machine {
+    for (const server of servers) server.boot()
+    this.world.runUntil(() => servers.every(({ isReady }) => isReady))
+    return servers[0]!
+  }
+
+  wipe(server: Machine): void {
+    server.kill()
+    server.replaceDisk(
+      ['cluster-enabled yes', 'cluster-node-timeout 1000', ...this.setup.directives].join('\n'),
+    )
+    this.start(server)
+  }
+
+  retire(server: Machine): void {
+    server.kill()
+    this.servers.splice(this.servers.indexOf(server), 1)
+  }
+
+  /** Ends the tool before each change that it has not tried yet, and runs it again. */
+  async haltingly(work: (cluster: LiveCluster) => Promise<unknown>): Promise<void> {
+    const tried = new Set<string>()
+    const halt = new RangeError('halted')
+    for (let isHalted = true; isHalted; ) {
+      isHalted = false
+      this.onRequest = ({ host }, words) => {
+        const line = `${words.join(' ')} ${host}`
+        if (!isHalted && (!CHANGES.test(line) || tried.has(line))) return
+        tried.add(line)
+        isHalted = true
+        throw halt
+      }
+      await useTool(this, work).catch(error => isHalted || Promise.reject(error))
+      await this.world.pass(isHalted ? 300 : 0)
+    }
+    this.onRequest = () => {}
+  }
+
+  members(verb: HostChange, servers: Machine[], role?: Role): Promise<void> {
+    return this.haltingly(async cluster => {
+      const names = readNames(servers.map(({ host }) => host))
+      for (const { run } of await planChange(cluster, verb, names, role)) await run()
+    })
+  }
+
+  /** Both by the record and by the sync set, if there is one. */
+  expectVoters(voters: Machine[], learners: Machine[] = []): void {
+    const primary =
+      this.servers.find(
+        ({ host }) =>
+          host === voters[0]!.node.replication.link.host && voters[0]!.node.replication.isReplica(),
+      ) ?? voters[0]!
+    const { deployment, quorum } = primary.node
+    const ids = (some: Machine[]) => some.map(({ node }) => node.quorum.memberId).sort()
+    const listed = (role: Role) =>
+      deployment
+        .record!.members.filter(each => each.role === role)
+        .map(({ id }) => id)
+        .sort()
+    expect([deployment.state, listed('voter'), listed('learner')]).toEqual([
+      'confirmed',
+      ids(voters),
+      ids(learners),
+    ])
+    if (quorum.state !== 'off') expect(statusOf(primary).members.toSorted()).toEqual(ids(voters))
+  }
+
+  /** Kills the primary of the first shard, and starts it again when it is replaced. */
+  successor(): Machine {
+    const former = this.owner(this.keys[0]!)!
+    former.kill()
+    this.until(() => this.owner(this.keys[0]!) !== undefined)
+    former.boot()
+    this.world.run(500)
+    this.settle()
+    return this.owner(this.keys[0]!)!
+  }
+}
+
+describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
+  test('a primary, alive and then dead, is replaced under writes', async () => {
+    const it = await new Scene(mode).create()
+    for (const group of it.groups) it.expectVoters(group)
+    const writer = new Writer(it, it.keys[0]!, 100)
+    let voters = it.groups[0]!
+    for (const [round, fresh] of [it.addServer(), it.addServer()].entries()) {
+      const old = it.owner(writer.key)!
+      if (round === 1) old.kill()
+      await it.members('replace', [old, it.start(fresh)])
+      if (round === 0) expect(old.node.deployment.record).toBe(null)
+      it.retire(old)
+      voters = [...voters.filter(each => each !== old), fresh]
+      it.expectVoters(voters)
+    }
+    it.successor()
+    expectWhole(it, writer)
+  })
+
+  test('a learner is never elected, and a drained voter last', async () => {
+    const it = await new Scene(mode).create()
+    const voters = it.groups[0]!
+    const learner = it.start(it.addServer())
+    await it.members('add', [learner], 'learner')
+    it.expectVoters(voters, [learner])
+    expect(it.ask(learner, 'CLUSTER FAILOVER FORCE')).toContain('is no voter')
+    // The least ID would win a tie.
+    const [drained, ...others] = voters.toSorted((a, b) => (idOf(a) < idOf(b) ? -1 : 1))
+    await it.members('drain', [drained!])
+    it.world.run(3000)
+    expect(others.includes(it.successor())).toBe(true)
+    const ids = voters.map(idOf)
+    for (const voter of voters) voter.kill()
+    it.world.run(6000)
+    expect(it.owner(it.keys[0]!)?.host).toBe(undefined)
+    await useTool(it, cluster => recover(cluster, [idOf(learner)]))
+    await useTool(it, cluster => removeNodes(cluster, ids))
+    it.expectVoters([learner])
+    it.demand(learner, `SET ${it.keys[0]} 1`)
+  })
+
+  test('shards and replicas come, move and go', async () => {
+    const it = await new Scene(mode).create()
+    const [extra, ...third] = [0, 1, 2, 3].map(() => it.start(it.addServer('deployment-id ""')))
+    await it.haltingly(cluster => addShard(cluster, [...third, extra!].map(at)))
+    it.expectVoters([...third, extra!])
+    await it.haltingly(cluster => addReplica(cluster, at(extra!), idOf(it.servers[0]!)))
+    it.expectVoters(third)
+    it.expectVoters([...it.groups[0]!, extra!])
+    await it.members('remove', [extra!, ...third])
+    it.expectVoters(it.groups[0]!)
+    for (const server of [extra!, ...third]) {
+      server.kill()
+      expect(it.start(server).node.deployment.record).toBe(null)
+    }
+  })
+
+  test('fix takes in an emptied node, and founds an emptied shard only if the loss is accepted', async () => {
+    const it = await new Scene(mode).create()
+    const [first, second] = it.groups as [Machine[], Machine[]]
+    it.wipe(first[0]!)
+    it.world.run(4000)
+    await it.haltingly(cluster => recover(cluster, []))
+    it.expectVoters(first)
+    const lost = idOf(second[0]!)
+    for (const server of second) server.kill()
+    for (const server of second) it.wipe(server)
+    it.world.run(2000)
+    await expect(useTool(it, cluster => recover(cluster, []))).rejects.toThrow('Nothing was given up')
+    await useTool(it, cluster => recover(cluster, [lost]))
+    it.expectVoters(second)
+    it.demand(it.owner(it.keys[1]!)!, `SET ${it.keys[1]} 1`)
+  })
+
+  test('a cluster without an ID is adopted under writes, and then refuses a stranger', async () => {
+    const it = await new Scene(mode, []).create()
+    const writer = new Writer(it, it.keys[0]!, 30)
+    await expect(it.members('drain', [it.servers[0]!])).rejects.toThrow('members found')
+    await it.haltingly(cluster => adopt(cluster, { id: 'd' }))
+    for (const group of it.groups) it.expectVoters(group)
+    expectWhole(it, writer)
+    const stranger = it.start(it.addServer('deployment-id other'))
+    await expect(it.members('add', [stranger])).rejects.toThrow('has the deployment-id other')
+    await expect(useTool(it, cluster => addShard(cluster, [at(stranger)]))).rejects.toThrow(
+      'deployment-id other',
+    )
+  })
+})
+
+test('what would cost one shard its majority changes none', async () => {
+  const it = await new Scene('receipt').create()
+  const [a, b, , ofB] = it.servers as [Machine, Machine, Machine, Machine]
+  await expect(it.members('remove', [a])).rejects.toThrow('would have 2 voters')
+  ofB.kill()
+  await expect(it.members('drain', [a, b])).rejects.toThrow('no majority')
+  expect(a.node.deployment.record!.version).toBe(1)
+})
+
+test('a replica stays in the shard that lists it, and drops that record when it is moved by hand', async () => {
+  const it = await new Scene('no').create()
+  const [[, moved], [b, ...ofB]] = it.groups as [Machine[], Machine[]]
+  for (const server of ofB) server.kill()
+  it.world.run(9000)
+  expect(b!.node.replication.primary.peers.size).toBe(0)
+  it.isolate(moved!)
+  it.demand(moved!, `CLUSTER REPLICATE ${idOf(b!)}`)
+  expect(moved!.node.deployment.record).toBe(null)
+  it.world.network.heal()
+  it.until(() => moved!.node.replication.linkUp())
+  expect(moved!.node.deployment.record).toEqual(b!.node.deployment.record)
+  it.start(...ofB)
+  it.settle()
+  await it.members('add', [moved!])
+  it.expectVoters([b!, ...ofB, moved!])
+  it.expectVoters(it.groups[0]!.filter(each => each !== moved))
+})
