@@ -44,11 +44,11 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_absent_servers',
-    ofQuorum(({ founding }) => founding.absent || null),
+    ofQuorum(({ founding }) => founding.census.absent || null),
   ),
   field(
     'quorum_rival_members',
-    ofQuorum(({ core }) => core.rivals.other?.members.map(nameOf).join(',') ?? null),
+    ofQuorum(({ rivals }) => rivals.other?.members.map(nameOf).join(',') ?? null),
   ),
   field(
     'quorum_replaced_backup',

@@ -150,7 +150,7 @@ export function createNode(
   engine.proxyLinks.reign = {
     hasOlderReplica: () => replication.primary.peers.values().some(peer => peer.knocks && !peer.knowsParts),
     setId() {
-      const { set } = quorum.core.ctx.state
+      const { set } = quorum.memberState
       return governs(set) ? set.id : ''
     },
     historyId: () => replication.history.id,

@@ -91,7 +91,7 @@ export class DiskRelief {
     // Our own vote may never be saved.
     const canElect =
       leader !== null &&
-      mostMembers(leader.set, id => better.some(peer => peer === leader.contacts.get(id)?.feed))
+      mostMembers(leader.set, id => better.some(peer => peer.client.id === leader.contacts.get(id)?.feed))
     const task = (governs ? canElect : better.length > 0) ? this.handOver(better, ATTEMPT_MS) : null
     if (task === null) return
     replication.wiring.failovers.leavesDisk()

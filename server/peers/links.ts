@@ -2,7 +2,6 @@
  * A pool of connections to other servers, with the login and TLS of replication. A link is opened by its
  * first request, pipelines the next ones, and repeats none.
  */
-import { REFUSED } from '../../shared/ports/dial.ts'
 import { type ClientLimits, RespClient } from '../../shared/resp/client.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { authRequest, type Words } from '../../shared/resp/request.ts'
@@ -21,6 +20,7 @@ export class PeerLink {
   since = 0
   /** Called when a connection that has worked is lost. */
   onLost: () => void = () => {}
+  onUnused: () => void = () => {}
   private readonly wiring: Wiring
   private readonly limits: ClientLimits
   private client: RespClient | null = null
@@ -34,11 +34,6 @@ export class PeerLink {
 
   get idle(): boolean {
     return this.waiting.length === 0
-  }
-
-  /** Whether the host has said that nothing listens on the port. */
-  get refused(): boolean {
-    return this.failure === REFUSED
   }
 
   /** Calls `answered` once. */
@@ -113,6 +108,7 @@ export class LinkPool<Each extends PeerLink = PeerLink> {
       if (!link.idle || now - link.since <= unusedMs) continue
       this.byName.delete(name)
       link.close('unused')
+      link.onUnused()
     }
   }
 }

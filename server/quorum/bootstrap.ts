@@ -2,13 +2,16 @@
  * The first sync set of a deployment is the voters of its record, under the member IDs that the record has
  * for them. Each ID is bound to one set, and a wiped disk has a new ID, so no second set finds a majority.
  */
+
 import type { Event } from './core/events.ts'
 import type { MemberLinks } from './member-links.ts'
 import { readReport } from './messages.ts'
+import type { Shard } from './shard.ts'
 import { governs, type Member } from './sync-set.ts'
 
 interface Founder {
   readonly links: MemberLinks
+  readonly shard: Shard | null
   readonly isFoundingDue: boolean
   handle(event: Event): void
 }
@@ -29,7 +32,7 @@ export class Bootstrap {
     let areFree = true
     const answered = (): void => {
       if (--this.unanswered === 0 && areFree && founder.isFoundingDue)
-        founder.handle({ type: 'found', members })
+        founder.handle({ type: 'found', members, shard: founder.shard?.describe() })
     }
     this.unanswered = others.length + 1
     for (const member of others) {

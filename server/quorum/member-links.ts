@@ -1,12 +1,14 @@
 /** The links to other members. They are a pool of their own, so that no heartbeat waits behind other work. */
+
 import { LinkPool, PeerLink } from '../peers/links.ts'
 import type { Wiring } from '../replication/wiring.ts'
+import type { Event } from './core/events.ts'
 import { messageMax, type Request } from './messages.ts'
 
 /** Most requests wait for an idle link, but each change of the set goes at once: one per slot, at worst. */
 const REQUESTS_MAX = 65_536
 
-export class MemberLink extends PeerLink {
+class MemberLink extends PeerLink {
   deploymentId!: () => string
 
   /** `answered` gets the JSON of the answer, or null if there will be none. */
@@ -19,12 +21,13 @@ export class MemberLink extends PeerLink {
 }
 
 export class MemberLinks extends LinkPool<MemberLink> {
-  constructor(wiring: Wiring, lost: (link: MemberLink) => void) {
+  constructor(wiring: Wiring, handle: (event: Event) => void) {
     super(address => {
       const bytes = messageMax(wiring.server)
       const limits = { replyBytes: bytes, lineBytes: bytes, requests: REQUESTS_MAX }
       const link = new MemberLink(address, wiring, limits)
-      link.onLost = () => lost(link)
+      link.onLost = () => handle({ type: 'linkLost', address })
+      link.onUnused = () => handle({ type: 'linkUnused', address })
       link.deploymentId = () => wiring.server.store.text('deployment-id')
       return link
     })

@@ -28,7 +28,7 @@ export interface PreVote {
   /** The host is '' unless the sender announces one: then the receiver takes that of the connection. */
   readonly from: Member
   readonly set: SyncSet | null
-  /** See `core/rivals.ts`. */
+  /** See `automatic/rivals.ts`. */
   readonly rival?: SyncSet
 }
 

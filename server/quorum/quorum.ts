@@ -1,7 +1,8 @@
 /**
- * The shell around the core (docs/internals/quorum.md): turns what happens into events, and performs the
- * actions. Without a sync set and with `quorum-writes no` it has no timer and no part in any request.
+ * The shell around the core (docs/internals/quorum.md): turns what happens into events.
+ * Without a sync set and with `quorum-writes no` it has no timer and no part in any request.
  */
+
 import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
@@ -10,21 +11,23 @@ import { flagBit } from '../../shared/command/entry.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
 import type { Server } from '../engine/server.ts'
-import { PING } from '../replication/keepalives.ts'
 import { hostOf } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
 import { QuorumAdmission } from './admission.ts'
+import { type AnyEvent, AutomaticFounding } from './automatic/adapter.ts'
+import type { Rivals } from './automatic/rivals.ts'
 import { Bootstrap } from './bootstrap.ts'
-import type { Action, Ask, Event, QuorumState } from './core/events.ts'
+import type { Action, Event, QuorumState } from './core/events.ts'
 import type { Leader } from './core/leader.ts'
 import { firstState, type MemberState, needsFile } from './core/member-state.ts'
 import { Core, step } from './core/step.ts'
 import { DisplacedData } from './displaced-data.ts'
-import { factsOf } from './facts.ts'
 import { Founding } from './founding.ts'
 import { LostWrites } from './lost-writes.ts'
 import { MemberLinks } from './member-links.ts'
-import { type Heartbeat, type Receipt, type Request, readReceipt, readReport } from './messages.ts'
+import type { Receipt, Request } from './messages.ts'
+import { Observer } from './observer.ts'
+import { Performer } from './performer.ts'
 import { Remedy } from './remedy.ts'
 import type { Shard } from './shard.ts'
 import { StateFile, type Witness } from './state-file.ts'
@@ -47,6 +50,8 @@ interface QuorumWorld {
 const UNCONFIRMED = 'the members have not confirmed the last writes'
 const TICKS_PER_LEASE = 8
 const TICK_MAX_MS = 250
+/** Requests cause these. They need neither a new `Setting` nor automatic founding. */
+const FREQUENT = new Set<string>(['settle', 'progress', 'confirmation', 'stalling', 'disconnected'])
 const SETTLE: Event = { type: 'settle' }
 const STALLING: Event = { type: 'stalling' }
 
@@ -67,20 +72,18 @@ export class Quorum {
   /** Whether a call to the disk takes unusually long. */
   isDiskWaiting = false
   private readonly protocol: Core
-  private readonly world: QuorumWorld
+  readonly world: QuorumWorld
   readonly stream: QuorumStream
-  private readonly retention: Retention
-  private readonly lostWrites: LostWrites
+  readonly observer: Observer
+  private readonly automatic: AutomaticFounding
+  private readonly performer: Performer
+  readonly retention: Retention
+  readonly lostWrites: LostWrites
   private readonly remedy: Remedy
   private readonly bootstrap: Bootstrap = new Bootstrap(this)
   /** Events that actions have caused. */
-  private readonly events: Event[] = []
+  private readonly events: AnyEvent[] = []
   private isStepping = false
-  /** By connection: what takes the answer to its request. */
-  private readonly askers = new Map<number, (answer: Receipt) => void>()
-  private isClosed = false
-  /** The last replication ID that had an epoch. */
-  private usedReplid = ''
   private started = false
   private ticking = false
 
@@ -91,12 +94,19 @@ export class Quorum {
     this.replication = replication
     this.world = world
     this.file = new StateFile(server, world.files, world.seal)
-    this.links = new MemberLinks(wiring, link => this.handle({ type: 'linkLost', link }))
+    this.links = new MemberLinks(wiring, event => this.handle(event))
     this.retention = new Retention(server)
     this.survivors = new Survivors(now)
     this.founding = new Founding(replication, now, this.file)
     const first = firstState(server.runId, server.settings.quorumWrites)
-    this.protocol = new Core(factsOf(replication, this.links, this.founding), first)
+    this.observer = new Observer(replication, this.founding)
+    this.protocol = new Core(this.observer.offsets(), first, server.random)
+    this.automatic = new AutomaticFounding(this.protocol, {
+      isEmpty: () => server.keyspace.keys() === 0 && server.scripts.functions().codes().length === 0,
+      mayHaveLostSet: () => this.founding.census.isCounting && this.shard === null,
+      describeShard: () => this.shard?.describe(),
+    })
+    this.performer = new Performer(this)
     this.stream = new QuorumStream(replication, this.protocol, this)
     this.displaced = new DisplacedData(server, world.files)
     this.lostWrites = new LostWrites(server, world.seal)
@@ -120,7 +130,11 @@ export class Quorum {
 
   /** For reading only. */
   get core(): Core {
-    return this.protocol.at(this.now())
+    return this.protocol.at(this.observer.offsets(this.now()))
+  }
+
+  get rivals(): Rivals {
+    return this.automatic.rivals
   }
 
   get leader(): Leader | null {
@@ -136,7 +150,7 @@ export class Quorum {
   }
 
   get self(): Member {
-    return this.protocol.ctx.self
+    return this.protocol.at(this.observer.all(this.protocol.ctx.now)).ctx.self
   }
 
   get shard(): Shard | null {
@@ -158,13 +172,14 @@ export class Quorum {
   }
 
   status(): QuorumStatus {
+    this.protocol.at(this.observer.all(this.protocol.ctx.now))
     return statusOf(this)
   }
 
   /** Whether writes have stopped, as far as this server can tell. */
   get isStopped(): boolean {
     const { core, state } = this
-    if (core.rivals.other !== null) return true
+    if (this.rivals.other !== null) return true
     if (this.server.loading || !this.enforced || state === 'leader' || this.now() < core.busyUntil)
       return false
     return state !== 'follower' || core.follower.leader === null
@@ -180,15 +195,21 @@ export class Quorum {
   // Events --------------------------------------------------------------------------------------------------
 
   /** An event that an action causes waits until the other actions of that step are performed. */
-  handle(event: Event): void {
+  handle(event: AnyEvent): void {
     if (this.isStepping) return void this.events.push(event)
     this.isStepping = true
     try {
-      for (let next: Event | undefined = event; next !== undefined; next = this.events.shift())
-        for (const action of step(this.protocol, next, this.now())) this.perform(action)
+      for (let next: AnyEvent | undefined = event; next !== undefined; next = this.events.shift())
+        for (const action of this.step(next)) this.performer.perform(action)
     } finally {
       this.isStepping = false
     }
+  }
+
+  private step(event: AnyEvent): readonly Action[] {
+    if (FREQUENT.has(event.type))
+      return step(this.protocol, event as Event, this.observer.offsets(this.now()))
+    return this.automatic.step(event, this.observer.all(this.now()))
   }
 
   /** In cluster mode, before `load`. */
@@ -220,7 +241,7 @@ export class Quorum {
     this.lostWrites.review(this.protocol.ctx.state)
     if (!replication.isReplica() && !server.damage.withholdsData)
       this.displaced.startedAsPrimary(server.keyspace.keys(), isSnapshot)
-    if (this.state === 'forming') this.founding.beginCount()
+    if (this.state === 'forming') this.founding.census.beginCount()
     if (this.governs && !replication.isReplica()) server.replicationLog.mode({ backlog: true })
     this.handle({ type: 'review' })
     if (this.state !== 'off') this.act()
@@ -228,7 +249,7 @@ export class Quorum {
 
   /** The process ends, and its other files are complete. Nothing may be logged any more, so this blocks. */
   close(): void {
-    this.isClosed = true
+    this.performer.isClosed = true
     this.handle({ type: 'closed' })
     if (needsFile(this.memberState)) this.file.writeNow(this.protocol.ctx.state)
   }
@@ -244,13 +265,13 @@ export class Quorum {
     const { roster } = this.founding
     if (!this.governs && sent.set !== null && sent.deployment === roster.id && this.started)
       this.handle({ type: 'bind', set: sent.set, hasData: roster.hasFoundedData })
-    this.askers.set(client.id, answered)
+    this.performer.askers.set(client.id, answered)
     this.handle({ type: 'request', asked: { request, connection: client.id, seen }, isDiskWaiting })
   }
 
   disconnected(client: Client): void {
     const hungUp = !client.has(clientState.closed | clientState.closeAfterReply)
-    const hasAsked = this.askers.delete(client.id)
+    const hasAsked = this.performer.askers.delete(client.id)
     if (hasAsked || this.set !== null) this.handle({ type: 'disconnected', connection: client.id, hungUp })
   }
 
@@ -262,7 +283,7 @@ export class Quorum {
 
   acceptLoss(): void {
     this.lossAcceptedAt = this.server.keyspace.state.now
-    this.handle({ type: 'acceptLoss' })
+    this.handle({ type: 'acceptLoss', rival: this.rivals.other })
   }
 
   /**
@@ -329,12 +350,12 @@ export class Quorum {
   foundIfDue(): void {
     const { id, voters } = this.founding.roster
     if (!this.isFoundingDue) return
-    if (id === '') this.handle({ type: 'found' })
+    if (id === '') this.handle({ type: 'foundAutomatically' })
     else if (voters !== null) this.bootstrap.attempt(this.self, voters)
   }
 
   /** At the end of a turn in which the log has grown, or after `Replication.wake`. */
-  private work(): void {
+  work(): void {
     if (this.server.busy !== null) return
     this.handle(SETTLE)
     this.server.confirmation.commit.settle()
@@ -343,126 +364,15 @@ export class Quorum {
     if (election?.donor) this.handle({ type: 'decide', round: election })
   }
 
-  // Actions -------------------------------------------------------------------------------------------------
-
-  private perform(action: Action): void {
-    const { replication, server } = this
-    const { commit } = server.confirmation
-    switch (action.type) {
-      case 'commit':
-        commit.advance(action.offset)
-        return this.shard?.committed()
-      case 'ask':
-        return this.ask(action)
-      case 'answer':
-        this.askers.get(action.connection)?.(action.answer)
-        return void this.askers.delete(action.connection)
-      case 'save':
-        return this.save(action.state)
-      case 'next':
-        return this.handle(action.event)
-      case 'after':
-        return this.handleLater(action.ms, action.event)
-      case 'log':
-        return server.logger[action.level](action.text)
-      case 'changed':
-        return this.refresh(action.state, action.set)
-      case 'setDirective':
-        return void server.store.put('quorum-writes', [action.mode])
-      case 'setReplicaof': {
-        const { host, port } = replication.link
-        if (!action.listed) server.store.put('replicaof', [])
-        else if (replication.isReplica()) server.store.put('replicaof', [host, String(port)])
-        return
-      }
-      case 'follow':
-        return replication.follow(action.address.host, action.address.port)
-      case 'cutStream':
-        return replication.link.suspend()
-      case 'vouch':
-        // Without a place in another history the data is the start of a new one, which others can copy.
-        replication.history.known = true
-        if (action.replid !== null) replication.history.continueFrom(action.replid, server.replicationLog.end)
-        return
-      case 'promote':
-        return this.promote(action.set)
-      case 'elected':
-        return replication.failover.cancel('This server was elected again')
-      case 'deposed':
-        return this.shard?.deposed(action.shard)
-      case 'appendEntry':
-        server.replicationLog.append(PING, 0, PING.length)
-        commit.changes?.addAll()
-        return replication.wake()
-      case 'retain':
-        return this.retention.keepFrom(action.offset)
-      case 'takeOffsets':
-        return this.takeOffsets(action.beat)
-      default:
-        commit[action.type]()
-    }
-  }
-
-  private save(state: MemberState): void {
-    if (this.isClosed) return
-    this.file.write(state, failure =>
-      this.world.outsideScript(() => {
-        this.handle({ type: 'saved', failure })
-        this.work()
-      }),
-    )
-  }
-
-  private handleLater(ms: number, event: Event): void {
-    this.after(ms, () => this.handle(event))
-  }
-
-  private ask(ask: Ask): void {
-    const { link, purpose, request } = ask
-    this.links.to(link.address).ask(request, text => {
-      if (purpose === 'lease')
-        return this.handle({ type: 'receipt', ask, receipt: text === null ? null : readReceipt(text) })
-      const report = text === null ? null : readReport(text)
-      if (report !== null && report.id !== request.from.id) this.survivors.note(link.address, report)
-      this.handle({ type: 'report', ask, report })
-    })
-  }
-
-  private promote({ founding, shard: last }: SyncSet): void {
-    const { replication, server } = this
-    const shard = last && this.shard?.succeed(last)
-    server.divergence.end()
-    if (replication.isReplica()) replication.promote()
-    else if (!founding || !replication.backlogActive()) replication.branch(this.usedReplid)
-    // Without a backlog, the first replica's full sync would begin a new history, and so change the
-    // replication ID that names this epoch. So the history begins here.
-    if (!replication.backlogActive()) server.replicationLog.beginHistory()
-    server.replicationLog.mode({ backlog: true })
-    this.admission.elected()
-    this.usedReplid = replication.history.id
-    this.handle({ type: 'promoted', shard })
-  }
-
-  private takeOffsets(beat: Heartbeat): void {
-    const { commit } = this.server.confirmation
-    this.lostWrites.hear(beat)
-    if (this.replication.history.id !== beat.replid) return
-    this.replication.wiring.failovers.heartbeat()
-    commit.advance(beat.commit)
-    this.replication.wiring.catchUp.hear(beat.end)
-    if (governs(beat.set)) this.retention.keepFrom(beat.needed ?? beat.commit)
-    commit.stalledMs = Math.min(commit.stalledMs, beat.stalledMs ?? commit.stalledMs)
-  }
-
   /** Draws the consequences of a change for requests and replies. */
-  private refresh(state: QuorumState, set: SyncSet | null): void {
+  refresh(state: QuorumState, set: SyncSet | null): void {
     const { admission, founding, replication, server, state: before } = this
     const { confirmation, pauses } = server
     this.state = state
     this.set = set
     if (state === 'leader') replication.wiring.failovers.gotLease()
-    if (state !== 'forming' && state !== 'outsider') founding.endCount()
-    else if (before === 'pending' && this.leader === null) founding.beginCount()
+    if (state !== 'forming' && state !== 'outsider') founding.census.endCount()
+    else if (before === 'pending' && this.leader === null) founding.census.beginCount()
     this.displaced.review(this.protocol.ctx.state.intact || state === 'off', replication.isReplica())
     admission.byDefault = (governs(set) ? set.mode : server.settings.quorumWrites) !== 'optional'
     confirmation.quorumSyncs = set?.mode === 'fsync'

@@ -13,3 +13,11 @@ export interface Roster {
   obstacle(): string | null
   isStranger(peer: ReplicaPeer): boolean
 }
+
+export const NO_ROSTER: Roster = {
+  id: '',
+  voters: null,
+  hasFoundedData: false,
+  obstacle: () => null,
+  isStranger: () => false,
+}

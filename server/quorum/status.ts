@@ -1,7 +1,9 @@
 /** What a server knows of its part in quorum writes, as plain data for INFO, probes and error messages. */
+
 import { EXPIRED } from '../../shared/health/certificates.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { Address } from '../peers/address.ts'
+import type { Rivals } from './automatic/rivals.ts'
 import type { QuorumState } from './core/events.ts'
 import type { Core } from './core/step.ts'
 import type { Founding } from './founding.ts'
@@ -80,6 +82,7 @@ interface Sources {
   readonly core: Core
   readonly founding: Founding
   readonly links: Pick<MemberLinks, 'all'>
+  readonly rivals: Rivals
   readonly survivors: Survivors
   readonly admission: { readonly refused: number }
   readonly lossAcceptedAt: number
@@ -91,6 +94,7 @@ export function statusOf({
   founding,
   links,
   lossAcceptedAt,
+  rivals,
   state,
   survivors,
 }: Sources): QuorumStatus {
@@ -99,7 +103,7 @@ export function statusOf({
   const { dataEpoch, intact } = core.durability
   const { election, leader } = core.leadership
   const { shard } = founding
-  const founds = !facts.isReplica() && (state === 'pending' || state === 'forming')
+  const founds = !facts.isReplica && (state === 'pending' || state === 'forming')
   const link = links.all().find(each => each.failure?.startsWith('-'))
   return {
     state,
@@ -108,12 +112,12 @@ export function statusOf({
     set,
     members: governs(set) ? set.members.map(member => memberStatus(core, member)) : [],
     hasRecord: founding.roster.voters !== null,
-    minServers: facts.minServers(),
+    minServers: facts.setting.minServers,
     epoch,
     dataEpoch,
     intact,
-    isReplica: facts.isReplica(),
-    loading: facts.isLoading(),
+    isReplica: facts.isReplica,
+    loading: facts.isLoading,
     leading: leader && {
       hasLease: leader.hasLease,
       leaseMs: Math.max(0, Math.min(Math.floor(leader.leaseUntil - now), set!.leaseMs)),
@@ -127,9 +131,9 @@ export function statusOf({
     foreignSentinel: leader && founding.foreignSentinel(),
     refusedReplica: founding.refusedReplica,
     refusal: link === undefined ? null : { address: link.address, error: link.failure!.slice(1) },
-    rival: core.rivals.other,
-    absentServers: founding.absent,
-    memberAhead: survivors.ahead(set, { dataEpoch, offset: facts.log.committed }),
+    rival: rivals.other,
+    absentServers: founding.census.absent,
+    memberAhead: survivors.ahead(set, { dataEpoch, offset: facts.complete }),
     canElect: set !== null && survivors.canElect(set, intact ? self.id : null),
     isHalted:
       leader === null &&
@@ -151,7 +155,7 @@ function memberStatus({ ctx, leadership: { leader } }: Core, member: Member): Me
   if (!leader.isOnline(contact)) return { ...member, state: 'down', offset }
   return {
     ...member,
-    state: offset >= 0 && ctx.facts.isConnected(contact.feed) ? 'online' : 'syncing',
+    state: offset >= 0 && leader.isConnected(contact.feed) ? 'online' : 'syncing',
     offset,
   }
 }

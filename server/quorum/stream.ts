@@ -1,4 +1,5 @@
 /** The sync set and replication: whose stream this server takes, what it confirms, and what it keeps. */
+
 import type { Server } from '../engine/server.ts'
 import type { LogReader } from '../log/command-log.ts'
 import type { Address } from '../peers/address.ts'
@@ -7,11 +8,14 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
 import { REPORT_BYTES } from '../replication/send-window.ts'
 import type { Event } from './core/events.ts'
+import type { Term } from './core/member-state.ts'
 import type { Core } from './core/step.ts'
+import type { Observer } from './observer.ts'
 import type { Roster } from './roster.ts'
 
 interface Protocol {
   readonly governs: boolean
+  readonly observer: Observer
   readonly founding: { readonly roster: Roster }
   handle(event: Event): void
 }
@@ -38,13 +42,17 @@ export class QuorumStream implements Consensus {
 
   /** More of the log may be ours to confirm. */
   readonly progressed = (): void => {
-    const { durability, follower, leadership } = this.core
+    const { follower, leadership } = this.core
     const { link } = this.replication
     if (leadership.leader !== null) this.protocol.handle(PROGRESS)
     else if (follower.term !== null) {
-      const hasMore = durability.confirm(follower.term) > this.acknowledged
+      const hasMore = this.confirm(follower.term) > this.acknowledged
       if (hasMore || link.received - this.reported >= REPORT_BYTES) link.acknowledge()
     }
+  }
+
+  private confirm(term: Term): number {
+    return this.core.at(this.protocol.observer.offsets()).durability.confirm(term)
   }
 
   mayConnect(): boolean {
@@ -62,7 +70,7 @@ export class QuorumStream implements Consensus {
     const { ctx, durability, follower } = this.core
     const { link, server } = this.replication
     const { term } = follower
-    this.acknowledged = term === null ? -1 : durability.confirm(term)
+    this.acknowledged = term === null ? -1 : this.confirm(term)
     this.reported = link.received
     if (term === null) return []
     const received = ['RECEIVED', String(this.reported)]
@@ -88,7 +96,7 @@ export class QuorumStream implements Consensus {
   maySucceed(peer: ReplicaPeer): boolean {
     if (this.protocol.founding.roster.voters?.every(({ id }) => id !== peer.memberId)) return false
     const contacts = this.core.leadership.leader?.contacts.values() ?? []
-    return !this.governs || [...contacts].some(({ feed }) => feed === peer)
+    return !this.governs || [...contacts].some(({ feed }) => feed === peer.client.id)
   }
 
   transferLeadership(successor: Address): void {

@@ -24,7 +24,7 @@ const acceptLoss = command<NodeContext>({
       return reply.error('ERR this server has a quorum: there is no loss to accept')
     const isLast =
       (absentServers > 0 || (deployment.record !== null && quorum.state === 'forming')) &&
-      !quorum.core.rivals.isCalled
+      !quorum.rivals.isCalled
     // Its members would take the new set for that of another deployment.
     if (!quorum.governs && quorum.state !== 'outsider' && !isLast) {
       const other = deployment.id === '' ? 'lower quorum-min-servers' : 'see "holdfast members"'

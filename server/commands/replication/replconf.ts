@@ -146,7 +146,7 @@ function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: 
   quorum.handle({
     type: 'confirmation',
     id: args.text(at + 1, 40),
-    feed: peer,
+    feed: ctx.client.id,
     epoch: args.integer(at + 2),
     offset: args.integer(at + 3),
     level: args.integer(at + 4) as Level,

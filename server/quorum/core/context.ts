@@ -1,34 +1,35 @@
-/**
- * The step that is being taken: its time, its actions, and the member's state with its saves. Facts are read
- * and never changed here, and they show an action only in a later step.
- */
+/** The step that is being taken: its facts, its actions, and the member's state with its saves. */
+
 import { assert } from '../../../shared/bytes/assert.ts'
-import type { Address } from '../../peers/address.ts'
+import type { Random } from '../../../shared/ports/random.ts'
+import { type Address, nameOf } from '../../peers/address.ts'
 import type { Request } from '../messages.ts'
 import type { Member, SyncSet } from '../sync-set.ts'
-import type { Action, Ask, Link, Sequel } from './events.ts'
+import type { Action, Ask, Link, Sequel, Standing } from './events.ts'
+import type { Facts, Setting } from './facts.ts'
 import { type MemberState, needsFile } from './member-state.ts'
 
-/** What every part may read. Each declares what else it needs. */
-export interface ServerFacts {
-  readonly log: { readonly end: number; readonly committed: number }
-  readonly history: { readonly id: string; readonly known: boolean }
-  /** The host is '' unless this server announces one. */
-  ownAddress(): Address
-  isReplica(): boolean
-  isLoading(): boolean
-  link(address: Address): Link
+/** Where automatic founding (../automatic) has a say. A set that is founded from a record needs none. */
+export interface Adapter {
+  /** The set, the role or the lease may have changed. */
+  changed(): void
+  admits(set: SyncSet): boolean
+  /** On the leader: a change that comes before any other; and the last word on each new version. */
+  nextStage(statuses: readonly Standing[]): Partial<SyncSet> | null
+  amend(set: SyncSet): SyncSet
 }
 
 const NONE: readonly Action[] = []
 
-export class Context<Facts = unknown> {
-  readonly facts: Facts & ServerFacts
+export class Context {
+  facts: Facts
+  adapter: Adapter | null = null
+  readonly random: Pick<Random, 'below' | 'hex'>
+  /** By the name of the address. */
+  readonly links = new Map<string, Link>()
   readonly callers: Callers = new Callers(this)
   /** Draws the consequences of a change of the set, the role or the lease. */
   readonly changed: () => void
-  /** Monotonic ms. */
-  now = 0
   /** The host that another member has first seen our requests come from; '' before that. */
   seenAs = ''
   /** Decisions go by `state`. What others rely on must also be in `saved`, which this process has written. */
@@ -45,11 +46,20 @@ export class Context<Facts = unknown> {
   private awaitingNext: Sequel[] = []
   private actions: Action[] | null = null
 
-  constructor(facts: Facts & ServerFacts, state: MemberState, changed: () => void) {
+  constructor(facts: Facts, state: MemberState, random: Context['random'], changed: () => void) {
     this.facts = facts
+    this.random = random
     this.state = state
     this.saved = state
     this.changed = changed
+  }
+
+  get now(): number {
+    return this.facts.now
+  }
+
+  get setting(): Setting {
+    return this.facts.setting
   }
 
   emit(action: Action): void {
@@ -129,7 +139,7 @@ export class Context<Facts = unknown> {
 
   /** This server as the sender of a request. */
   get self(): Member {
-    return { id: this.state.id, ...this.facts.ownAddress() }
+    return { id: this.state.id, ...this.setting.ownAddress }
   }
 
   /** Whether that is our entry in the set, as far as we can tell. */
@@ -138,15 +148,21 @@ export class Context<Facts = unknown> {
     return id === me.id && port === me.port && host === (me.host || this.seenAs || host)
   }
 
+  link({ host, port }: Address): Link {
+    const address = { host, port }
+    return this.links.getOrInsert(nameOf(address), { address, unanswered: 0, failure: null })
+  }
+
   linksTo(addresses: readonly Address[]): Set<Link> {
-    return new Set(addresses.map(address => this.facts.link(address)))
+    return new Set(addresses.map(address => this.link(address)))
   }
 
   isIdle(link: Link): boolean {
-    return link.idle && !this.actions?.some(action => action.type === 'ask' && action.link === link)
+    return link.unanswered === 0
   }
 
   ask(link: Link, request: Request, purpose: Ask['purpose'], round: object | null = null): void {
+    link.unanswered++
     this.emit({ type: 'ask', link, request, purpose, round, sentAt: this.now })
   }
 }

@@ -3,17 +3,8 @@ import type { Address } from '../../peers/address.ts'
 import type { Report } from '../messages.ts'
 import { governs, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
-import type { Ask, Link } from './events.ts'
-import type { Follower, FollowerFacts } from './follower.ts'
-import type { LeaderFacts } from './leader.ts'
-
-export interface DiscoveryFacts
-  extends Pick<FollowerFacts, 'primary' | 'isLinkUp'>,
-    Pick<LeaderFacts, 'leaseMs' | 'minServers' | 'replicas'> {
-  /** Identifies the present connection to our primary. */
-  primaryConnection(): unknown
-  inCluster(): boolean
-}
+import type { Ask } from './events.ts'
+import type { Follower } from './follower.ts'
 
 export class Discovery {
   /**
@@ -22,14 +13,12 @@ export class Discovery {
    */
   asynchronous = false
   /** The last connection found to lead to the leader under another name, and the last in question. */
-  private direct: unknown = null
-  private doubted: { readonly term: Follower['term']; readonly connection: unknown } | null = null
-  /** When the server behind a link last answered a survey. */
-  private readonly reachedAt = new WeakMap<Link, number>()
-  private readonly ctx: Context<DiscoveryFacts>
+  private direct: number | null = null
+  private doubted: { readonly term: Follower['term']; readonly connection: number | null } | null = null
+  private readonly ctx: Context
   private readonly follower: Follower
 
-  constructor(ctx: Context<DiscoveryFacts>, follower: Follower) {
+  constructor(ctx: Context, follower: Follower) {
     this.ctx = ctx
     this.follower = follower
   }
@@ -40,11 +29,11 @@ export class Discovery {
     const { set } = ctx.state
     if (governs(set) && follower.leader !== null) return this.leaveChain()
     if (!governs(set) && this.asynchronous) return
-    this.join(ctx.facts.primary)
+    this.join(ctx.setting.primary)
     // Our address may have changed, or the leader may have removed us.
     if (governs(set)) for (const member of set.members) if (!ctx.isSelf(member)) this.join(member)
     // Our primary may have lost the set whose data we have copied.
-    if (set === null && !ctx.facts.isLinkUp()) this.askCallers()
+    if (set === null && !ctx.setting.isLinkUp) this.askCallers()
   }
 
   /**
@@ -54,11 +43,10 @@ export class Discovery {
    */
   private leaveChain(): void {
     const { ctx } = this
-    const { facts } = ctx
+    const { isLinkUp, primary, primaryConnection: connection } = ctx.setting
     const { term } = this.follower
-    const connection = facts.primaryConnection()
-    if (!facts.isLinkUp() || connection === this.direct || sameAddress(facts.primary, term!.leader)) return
-    const link = facts.link(facts.primary)
+    if (!isLinkUp || connection === this.direct || sameAddress(primary, term!.leader)) return
+    const link = ctx.link(primary)
     if (!ctx.isIdle(link)) return
     this.doubted = { term, connection }
     ctx.ask(link, { kind: 'join', from: ctx.self, set: ctx.state.set }, 'chain', this.doubted)
@@ -68,7 +56,7 @@ export class Discovery {
     const { ctx, doubted } = this
     const { term } = this.follower
     if (round !== doubted || term !== doubted!.term) return
-    if (ctx.facts.primaryConnection() !== doubted!.connection) return
+    if (ctx.setting.primaryConnection !== doubted!.connection) return
     if (leading) this.direct = doubted!.connection
     else ctx.emit({ type: 'follow', address: term!.leader })
   }
@@ -77,55 +65,38 @@ export class Discovery {
   askCallers(): void {
     const { ctx } = this
     for (const { member, set } of ctx.callers.list()) {
-      const link = ctx.facts.link(member)
+      const link = ctx.link(member)
       if (governs(set) && ctx.isIdle(link))
         ctx.ask(link, { kind: 'probe', from: ctx.self, set: null }, 'survey')
     }
   }
 
-  /**
-   * Asks our replicas, and returns whether enough for a sync set have just answered. The former primary of a
-   * rolling change follows us with its port closed while it shuts down. A founding would last until its
-   * restart, and the replicas that had joined would serve no reads meanwhile.
-   */
-  reachesReplicas(): boolean {
-    const { ctx } = this
-    const { facts } = ctx
-    let reached = 1
-    for (const link of ctx.linksTo(facts.replicas())) {
-      if (this.reachedAt.has(link) && ctx.now - this.reachedAt.get(link)! < facts.leaseMs()) reached++
-      else if (ctx.isIdle(link)) ctx.ask(link, { kind: 'probe', from: ctx.self, set: null }, 'survey')
-    }
-    return reached >= facts.minServers()
-  }
-
-  surveyAnswered({ link }: Ask, report: Report): void {
-    const { facts, now } = this.ctx
-    this.reachedAt.set(link, now)
+  surveyAnswered(report: Report): void {
+    const { facts } = this.ctx
     // A set that we have left for another primary calls us too.
-    if (facts.isReplica() && report.set?.members.some(member => sameAddress(member, facts.primary)))
+    if (facts.isReplica && report.set?.members.some(member => sameAddress(member, facts.setting.primary)))
       this.follower.recognizeData(report)
   }
 
   /** Asks a server to contact us if it leads or stands for election, and learns about its sync set. */
   join(address: Address): void {
     const { ctx } = this
-    const link = ctx.facts.link(address)
+    const link = ctx.link(address)
     if (ctx.isIdle(link)) ctx.ask(link, { kind: 'join', from: ctx.self, set: ctx.state.set }, 'join')
   }
 
   joinAnswered({ link }: Ask, report: Report | null): void {
     const { ctx, follower } = this
     const { facts } = ctx
-    if (!facts.isReplica()) return
+    if (!facts.isReplica) return
     ctx.seenAs ||= report?.seen ?? ''
     follower.learn(report?.set ?? null)
     // An election alone is no reason: a member takes no stream until a leader can call it.
     if (report?.lost) follower.recognizeData(report)
-    if (governs(ctx.state.set) || !sameAddress(link.address, facts.primary)) return
+    if (governs(ctx.state.set) || !sameAddress(link.address, facts.setting.primary)) return
     // We are new, and were configured with the address of a primary that has been replaced since. That
     // server knows the leader, so we turn there.
-    if (report?.leader && !facts.inCluster() && follower.mayJoin(report.set))
+    if (report?.leader && !facts.setting.inCluster && follower.mayJoin(report.set))
       ctx.emit({ type: 'follow', address: report.leader })
     this.asynchronous ||= report?.asynchronous ?? link.failure?.startsWith('-ERR') === true
     ctx.changed()

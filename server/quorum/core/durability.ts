@@ -7,26 +7,14 @@
  * the level at which we confirm (memory, written, synced), and never claims more than is true: a higher level
  * is saved when everything confirmed so far has it, a lower one before anything is confirmed at it.
  */
+
 import { assert } from '../../../shared/bytes/assert.ts'
 import { governs, type SyncSet } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Started } from './events.ts'
+import { sharedEnd } from './facts.ts'
 import { Level, type MemberState, type Milestone, type Term } from './member-state.ts'
 import { latestOf, milestonesOf } from './milestones.ts'
-
-export interface DurabilityFacts {
-  /** Up to which offset our log is the stream with that replication ID; -1 if that is unknown. */
-  sharedEnd(replid: string): number
-  /** The append only file, with the offsets up to which it is written and synced. */
-  readonly aof: {
-    readonly file: {
-      readonly enabled: boolean
-      readonly suspect: boolean
-      readonly progress: { readonly offset: number } | null
-    }
-    readonly synced: number
-  }
-}
 
 /** For so long a member in doubt makes elections wait for one more vote, which may never come. */
 const UNSURE_MS = 10_000
@@ -36,16 +24,16 @@ export class Durability {
   private confirmed = -1
   private closed = false
   private unsureUntil = 0
-  private readonly ctx: Context<DurabilityFacts>
+  private readonly ctx: Context
 
-  constructor(ctx: Context<DurabilityFacts>) {
+  constructor(ctx: Context) {
     this.ctx = ctx
   }
 
   /** Whether this server may answer for its data in an election. */
   get intact(): boolean {
     const { intact, rival } = this.ctx.state
-    return intact && rival === undefined && this.ctx.facts.history.known && !this.ctx.facts.isLoading()
+    return intact && rival === undefined && this.ctx.facts.isKnown && !this.ctx.facts.isLoading
   }
 
   /** The last write before a loss of power is missing: most likely torn, but possibly confirmed. */
@@ -64,7 +52,7 @@ export class Durability {
   /** Whether our log has other bytes than the leader's. While no set governs us, we may become a primary. */
   get hasStrayed(): boolean {
     const { facts, state } = this.ctx
-    return facts.sharedEnd(state.replid) < facts.log.end
+    return sharedEnd(facts, state.replid) < facts.end
   }
 
   /** Such bytes must not pass for the epoch's stream, or we would win against a member with its writes. */
@@ -79,7 +67,7 @@ export class Durability {
    */
   get dataEpoch(): number {
     const { facts, state } = this.ctx
-    const passed = milestonesOf(state).filter(({ offset }) => offset <= facts.log.committed)
+    const passed = milestonesOf(state).filter(({ offset }) => offset <= facts.complete)
     // An abandoned branch may have the offsets of later epochs, so they decide only if no ID is known.
     const proven = passed.findLast(each => this.hasPassed(each))
     if (state.intact) return Math.max(state.dataEpoch, proven?.epoch ?? 0)
@@ -103,7 +91,7 @@ export class Durability {
   }
 
   private hasPassed({ replid, offset }: Milestone): boolean {
-    return replid !== undefined && this.ctx.facts.sharedEnd(replid) >= offset
+    return replid !== undefined && sharedEnd(this.ctx.facts, replid) >= offset
   }
 
   /** The last stream that the data is known to have reached. */
@@ -116,8 +104,8 @@ export class Durability {
   /** Whether the data has reached that stream before this server could note it. */
   hasUnnoted({ epoch, from, replid }: Term): boolean {
     const { facts, state } = this.ctx
-    if (state.intact || state.dataEpoch >= epoch || facts.isLoading()) return false
-    return facts.sharedEnd(replid) >= Math.max(from, facts.log.end)
+    if (state.intact || state.dataEpoch >= epoch || facts.isLoading) return false
+    return sharedEnd(facts, replid) >= Math.max(from, facts.end)
   }
 
   /** The fields of the state for data that has reached that stream. */
@@ -136,7 +124,7 @@ export class Durability {
     const intact = ctx.state.intact && this.survived(ctx.state, started)
     // We were the primary, have restarted with all our data, and have promised no later epoch. So our data is
     // still that epoch's stream, and our replicas can continue without a full sync.
-    const continues = governs(set) && !ctx.facts.isReplica() && epoch === dataEpoch
+    const continues = governs(set) && !ctx.facts.isReplica && epoch === dataEpoch
     if (intact) ctx.emit({ type: 'vouch', replid: continues ? replid : null })
     else if (ctx.state.intact) {
       ctx.log(
@@ -149,12 +137,11 @@ export class Durability {
   }
 
   private survived({ closedAt, level, bootId, dataOffset }: MemberState, started: Started): boolean {
-    const { aof, log } = this.ctx.facts
-    const { end } = log
+    const { end, hasFile } = this.ctx.facts
     if (!started.isWhole) return false
     if (closedAt >= 0) return closedAt === end
     // A snapshot that was loaded for lack of an append only file is older, or of other data.
-    if (!aof.file.enabled || started.isSnapshot || end < dataOffset) return false
+    if (!hasFile || started.isSnapshot || end < dataOffset) return false
     // What was written survives the process, but not the operating system.
     return level === Level.synced || (level === Level.written && bootId !== '' && bootId === started.bootId)
   }
@@ -162,7 +149,7 @@ export class Durability {
   /** The process ends, and its files are complete. */
   close(): void {
     this.closed = true
-    if (this.intact) this.ctx.save({ closedAt: this.ctx.facts.log.end })
+    if (this.intact) this.ctx.save({ closedAt: this.ctx.facts.end })
   }
 
   /** A full sync has replaced the data, and with it the meaning of offsets. */
@@ -183,19 +170,18 @@ export class Durability {
   }
 
   wanted(set: SyncSet | null = this.ctx.state.set): Level {
-    const { file } = this.ctx.facts.aof
+    const { hasBase, hasFile, isFileSuspect } = this.ctx.facts
     const { level } = this.ctx.state
-    if (!file.enabled) return Level.memory
+    if (!hasFile) return Level.memory
     if (set?.mode === 'fsync') return Level.synced
     // A file that was just switched on has no base yet; writes do not wait for that.
-    const beginning = file.progress === null && level === Level.memory && this.confirmed >= 0
-    return beginning || file.suspect ? Level.memory : Level.written
+    const beginning = !hasBase && level === Level.memory && this.confirmed >= 0
+    return beginning || isFileSuspect ? Level.memory : Level.written
   }
 
   private offsetAt(level: Level): number {
-    const { aof, log } = this.ctx.facts
-    if (level === Level.synced) return aof.synced
-    return level === Level.written ? (aof.file.progress?.offset ?? -1) : log.committed
+    const { complete, synced, written } = this.ctx.facts
+    return level === Level.synced ? synced : level === Level.written ? written : complete
   }
 
   /**
@@ -221,8 +207,8 @@ export class Durability {
     const { facts, state } = this.ctx
     if (!governs(state.set) || !this.intact) return
     const level = this.wanted()
-    const rises = level > state.level && this.offsetAt(level) >= facts.log.committed
-    if (rises || (level < state.level && facts.aof.file.suspect)) this.ctx.save({ level })
+    const rises = level > state.level && this.offsetAt(level) >= facts.complete
+    if (rises || (level < state.level && facts.isFileSuspect)) this.ctx.save({ level })
   }
 
   /** The offset up to which we have that stream, at `level`; -1 while we do not count. */
@@ -230,14 +216,14 @@ export class Durability {
     const { facts, failure, saved, state } = this.ctx
     if (!this.follows(term) || failure !== null || !counts(state, term) || !counts(saved, term)) return -1
     const offset = this.offsetAt(this.level)
-    assert(offset <= facts.log.end, 'a member confirms no more than it has')
+    assert(offset <= facts.end, 'a member confirms no more than it has')
     this.confirmed = Math.max(this.confirmed, offset)
     return offset
   }
 
   private follows({ epoch, replid }: Term): boolean {
-    const { history } = this.ctx.facts
-    return !this.closed && this.ctx.state.epoch === epoch && history.known && history.id === replid
+    const { facts, state } = this.ctx
+    return !this.closed && state.epoch === epoch && facts.isKnown && facts.replid === replid
   }
 }
 

@@ -10,7 +10,7 @@
  * It has won when it has that data, and the lease of the old leader has surely ended.
  */
 
-import type { Random } from '../../../shared/ports/random.ts'
+import { REFUSED } from '../../../shared/ports/dial.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import { compareData, type Report, type Request } from '../messages.ts'
 import {
@@ -25,12 +25,6 @@ import {
 import type { Context } from './context.ts'
 import type { Ask, Link } from './events.ts'
 import type { Follower } from './follower.ts'
-
-export interface ElectionFacts {
-  readonly random: Pick<Random, 'below' | 'hex'>
-  /** Our disk refuses writes, so we could take no stream. */
-  waitsForDisk(): boolean
-}
 
 interface ElectionOptions {
   readonly ordered: boolean
@@ -71,11 +65,11 @@ export class Election {
   private over = false
   /** Answers to requests of an earlier round are ignored. */
   private answers = new Map<string, Answer>()
-  private readonly ctx: Context<ElectionFacts>
+  private readonly ctx: Context
   private readonly follower: Follower
   private readonly options: ElectionOptions
 
-  constructor(ctx: Context<ElectionFacts>, follower: Follower, options: ElectionOptions) {
+  constructor(ctx: Context, follower: Follower, options: ElectionOptions) {
     this.ctx = ctx
     this.follower = follower
     this.ordered = options.ordered
@@ -155,7 +149,7 @@ export class Election {
     this.epoch = 0
     this.donor = null
     this.answers = new Map()
-    this.notBefore = this.ctx.now + this.ctx.facts.random.below(Math.ceil(this.set.leaseMs * BACK_OFF))
+    this.notBefore = this.ctx.now + this.ctx.random.below(Math.ceil(this.set.leaseMs * BACK_OFF))
   }
 
   /** Goes on as far as possible. */
@@ -183,7 +177,7 @@ export class Election {
   private awaitsLateVotes(voters: Answer[]): boolean {
     const { answers, ctx, set } = this
     const mayVote = (member: Member): boolean =>
-      !answers.get(member.id)?.report.accepted && !ctx.facts.link(member).refused
+      !answers.get(member.id)?.report.accepted && ctx.link(member).failure !== REFUSED
     const isProven = voters.filter(({ report }) => !report.restarted).length >= majority(set)
     if (isProven || !set.members.some(mayVote)) return false
     this.late ??= { since: ctx.now, leases: LATE_VOTES }
@@ -221,7 +215,7 @@ export class Election {
       if (leader !== null) this.ctx.emit({ type: 'follow', address: leader })
       return false
     }
-    if (this.ctx.facts.waitsForDisk()) {
+    if (this.ctx.setting.waitsForDisk) {
       this.obstacle = 'its disk does not accept writes'
       return false
     }
@@ -284,9 +278,9 @@ export class Election {
       ctx.emit({ type: 'follow', address: best.link!.address })
       return false
     }
-    const { history, log } = ctx.facts
+    const { facts } = ctx
     const { replid, offset } = source.report
-    return history.known && history.id === replid && log.committed >= offset
+    return facts.isKnown && facts.replid === replid && facts.complete >= offset
   }
 
   private leaseIsOver(promised: Answer[]): boolean {
@@ -306,7 +300,7 @@ export class Election {
   private hasStopped({ leaseHolder, leaseLeftMs, holderGone }: Report): boolean {
     if (leaseLeftMs === 0 || this.answers.get(leaseHolder)?.report.leading === false) return true
     const holder = this.set.members.find(({ id }) => id === leaseHolder)
-    return holderGone && holder !== undefined && this.ctx.facts.link(holder).refused
+    return holderGone && holder !== undefined && this.ctx.link(holder).failure === REFUSED
   }
 }
 

@@ -19,19 +19,22 @@ export type QuorumState =
   | 'candidate'
   | 'follower'
 
-/** Our connection to another member. */
+/** What the events have told of our connection to another member. */
 export interface Link {
   readonly address: Address
-  /** No request waits for its answer. */
-  readonly idle: boolean
-  /** Why the last request got no answer, or null; and whether that was because nothing listens there. */
-  readonly failure: string | null
-  readonly refused: boolean
+  unanswered: number
+  /** Why the last request got no answer, or null. */
+  failure: string | null
 }
 
-/** The connection on which a replica takes our stream. */
-export interface Feed {
-  readonly received: number
+/** A server, as the leader sees it. */
+export interface Standing {
+  /** With its current address. */
+  readonly member: Member
+  /** It answers, and has the committed writes. */
+  readonly caughtUp: boolean
+  /** It has not answered for long, or a new server answers at its address. */
+  readonly gone: boolean
 }
 
 /** Sends a request. It comes back in one `receipt` if it is a heartbeat, or else in one `report`. */
@@ -39,7 +42,7 @@ export interface Ask {
   readonly type: 'ask'
   readonly link: Link
   readonly request: Request
-  readonly purpose: 'lease' | 'election' | 'join' | 'chain' | 'survey' | 'rival' | 'handover'
+  readonly purpose: 'lease' | 'election' | 'join' | 'chain' | 'survey' | 'news' | 'handover'
   /** Stands for the attempt that has asked, so that a later one ignores the answer. */
   readonly round: object | null
   readonly sentAt: number
@@ -56,7 +59,8 @@ export interface Asked {
 export interface Confirmation {
   readonly type: 'confirmation'
   readonly id: string
-  readonly feed: Feed
+  /** The connection on which it takes our stream. */
+  readonly feed: number
   readonly epoch: number
   readonly offset: number
   readonly level: Level
@@ -92,10 +96,10 @@ export type Event =
   /** Between commands, when the log has grown; and when more of it is in our file. */
   | { type: 'settle' | 'progress' }
   | { type: 'request'; asked: Asked; isDiskWaiting?: boolean }
-  | { type: 'receipt'; ask: Ask; receipt: Receipt | null }
-  | { type: 'report'; ask: Ask; report: Report | null }
-  /** A link that worked has ended; so has a connection to us, by its other end if `hungUp`. */
-  | { type: 'linkLost'; link: Link }
+  | { type: 'receipt'; ask: Ask; receipt: Receipt | null; failure: string | null }
+  | { type: 'report'; ask: Ask; report: Report | null; failure: string | null }
+  /** A working link is lost, or one unused; a connection to us has ended, by its other end if `hungUp`. */
+  | { type: 'linkLost' | 'linkUnused'; address: Address }
   | { type: 'disconnected'; connection: number; hungUp: boolean }
   /** Our role or primary has changed; a full sync replaces the data; a stream of no epoch is offered. */
   | { type: 'roleChanged' | 'dataReplaced' | 'foreignStream' }
@@ -108,9 +112,10 @@ export type Event =
   | { type: 'directive'; mode: QuorumMode }
   | { type: 'deployment'; record: DeploymentRecord }
   /** Founds a sync set of these members; tells of one that may have been founded with us. */
-  | { type: 'found'; members?: readonly Member[] }
+  | { type: 'found'; members: readonly Member[]; shard: ShardRecord | undefined }
   | { type: 'bind'; set: SyncSet; hasData: boolean }
-  | { type: 'acceptLoss' }
+  /** Goes on with our data; a set that disputes the deployment with ours ends too. */
+  | { type: 'acceptLoss'; rival: SyncSet | null }
   | { type: 'stand'; ordered: boolean }
   | { type: 'transferLeadership'; successor: Address }
   /** The state file is removed, and this server has a new ID. */

@@ -6,28 +6,10 @@
 import type { QuorumMode } from '../../config/settings.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt, Report, RequestVote } from '../messages.ts'
-import {
-  governs,
-  isMember,
-  isProvisional,
-  isRatified,
-  replaces,
-  type SyncSet,
-  sameAddress,
-} from '../sync-set.ts'
+import { governs, isMember, isRatified, replaces, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import { BLANK, type Milestone, type Term } from './member-state.ts'
-
-export interface FollowerFacts {
-  /** Where a replica takes its stream from, and whether it does. */
-  readonly primary: Address
-  isLinkUp(): boolean
-  /** `replica-announced`. */
-  isAnnounced(): boolean
-  /** The number of replies that wait for the commit offset. */
-  readonly commit: { readonly waiting: number }
-}
 
 export class Follower {
   /** The stream that we take, and where it comes from; null while no leader of our epoch is known. */
@@ -38,18 +20,16 @@ export class Follower {
   private promisedTo = ''
   /** The ID of the set that we have left, until the next REPLICAOF. */
   left = ''
-  /** The IDs of sets that we have declined: a heartbeat with an earlier version may still be on its way. */
-  readonly declined = new Set<string>()
   /** See `Report.opening`. */
   isOpening = false
   /** The last lease that we granted, and the connection on which we did. */
   private lease = { holder: '', until: 0, connection: -1, hungUp: false }
-  private readonly ctx: Context<FollowerFacts>
+  private readonly ctx: Context
   private readonly durability: Durability
   /** Another server has our promise, or leads: we must neither lead nor stand. */
   private readonly superseded: () => void
 
-  constructor(ctx: Context<FollowerFacts>, durability: Durability, superseded: () => void) {
+  constructor(ctx: Context, durability: Durability, superseded: () => void) {
     this.ctx = ctx
     this.superseded = superseded
     this.durability = durability
@@ -126,7 +106,7 @@ export class Follower {
     if (!same || set.mode === 'no') this.release()
     if (!same) ctx.emit({ type: 'forget' })
     // A later leader has dissolved the set, and may not have what we could not commit.
-    else if (set.mode === 'no' && !ctx.facts.isReplica()) ctx.emit({ type: 'giveUp' })
+    else if (set.mode === 'no' && !ctx.facts.isReplica) ctx.emit({ type: 'giveUp' })
     if (same && before.founding && governs(set) && this.durability.hasStrayed) this.durability.leaveStream()
     const mode = (of: SyncSet | null): QuorumMode | undefined => (of?.ending ? 'no' : of?.mode)
     const directive = mode(before) === mode(set) ? ctx.state.directive : mode(set)!
@@ -198,10 +178,10 @@ export class Follower {
     const { ctx } = this
     const { from, set } = beat
     if (set.mode === 'no') {
-      if (!ctx.facts.isLoading()) this.learn(set)
+      if (!ctx.facts.isLoading) this.learn(set)
       return false
     }
-    if (ctx.facts.isLoading() || from.id === ctx.state.id || !this.accepts(beat)) return false
+    if (ctx.facts.isLoading || from.id === ctx.state.id || !this.accepts(beat)) return false
     const ours = ctx.state.set
     const fresh = ours?.id !== set.id || this.term?.replid !== beat.replid
     if (fresh) this.superseded()
@@ -246,18 +226,15 @@ export class Follower {
     if (governs(ours)) return replaces(set, ours)
     // A member of another deployment had our address, and its leader still calls it. So a server without a
     // set joins only the leader whose stream it is taking already.
-    return facts.history.id === replid && facts.isLinkUp() && this.mayJoin(set)
+    return facts.replid === replid && facts.setting.isLinkUp && this.mayJoin(set)
   }
 
-  /** No member returns to a set before that is ratified: others may have abandoned it on its word. */
   private mayTake(set: SyncSet): boolean {
-    const { id, set: ours } = this.ctx.state
-    if (ours?.id === set.id || isRatified(set)) return true
-    return !this.declined.has(set.id) && !(isProvisional(set) && isMember(set, id))
+    return this.ctx.adapter?.admits(set) ?? true
   }
 
   mayJoin(set: SyncSet | null): boolean {
-    return set?.id !== this.left && this.ctx.facts.isAnnounced()
+    return set?.id !== this.left && this.ctx.setting.isAnnounced
   }
 
   /** The first heartbeat of a leader, or the first since REPLICAOF. */
@@ -268,16 +245,16 @@ export class Follower {
     this.term = { epoch: set.epoch, replid, from: ctx.state.intact ? mark : end, leader: from }
     this.promisedTo = ''
     ctx.log('notice', `following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
-    if (set.shard !== undefined && !ctx.facts.isReplica()) ctx.emit({ type: 'deposed', shard: set.shard })
+    if (set.shard !== undefined && !ctx.facts.isReplica) ctx.emit({ type: 'deposed', shard: set.shard })
     // The change of the role is an event of its own.
-    if (ctx.facts.isLinkUp() && ctx.facts.history.id === replid) ctx.changed()
+    if (ctx.setting.isLinkUp && ctx.facts.replid === replid) ctx.changed()
     else ctx.emit({ type: 'follow', address: from })
   }
 
   /** Whether the link leads elsewhere and is down. One that works may use another name of the leader. */
   private strays(leader: Address): boolean {
     const { facts } = this.ctx
-    return !facts.isLinkUp() && !sameAddress(facts.primary, leader)
+    return !facts.setting.isLinkUp && !sameAddress(facts.setting.primary, leader)
   }
 
   disconnected(connection: number, hungUp: boolean): void {
@@ -321,8 +298,8 @@ export class Follower {
       dataEpoch: ctx.state.intact ? ctx.state.dataEpoch : durability.dataEpoch,
       heldEpoch: durability.dataEpoch,
       milestones: durability.milestones,
-      replid: ctx.facts.history.id,
-      offset: ctx.facts.log.committed,
+      replid: ctx.facts.replid,
+      offset: ctx.facts.complete,
       leaseHolder: holder,
       leaseLeftMs: Math.max(0, Math.ceil(until - this.ctx.now)),
       holderGone: hungUp,
@@ -332,6 +309,6 @@ export class Follower {
   /** Whether this member may lack writes that it has confirmed, with all its data loaded. */
   get hasLost(): boolean {
     const { ctx, durability } = this
-    return governs(ctx.state.set) && !durability.intact && !ctx.facts.isLoading()
+    return governs(ctx.state.set) && !durability.intact && !ctx.facts.isLoading
   }
 }

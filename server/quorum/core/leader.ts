@@ -19,22 +19,11 @@ import {
 } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
-import type { Ask, Confirmation, Feed, Link } from './events.ts'
+import type { Ask, Confirmation, Link } from './events.ts'
+import { replicasOf } from './facts.ts'
 import { Level, type Milestone, type Term } from './member-state.ts'
 import { Contact, Progress } from './progress.ts'
-import { Reconfiguration, type ReconfigurationFacts } from './reconfiguration.ts'
-
-export interface LeaderFacts extends ReconfigurationFacts {
-  /** See `Commit`. */
-  readonly commit: Readonly<Record<'offset' | 'recentOffset' | 'target' | 'stalledMs', number>>
-  /** The length of what `appendEntry` logs. */
-  readonly entryBytes: number
-  /** The ancestry of the log, as text. */
-  branches(): string
-  /** Our replicas that could be members. */
-  replicas(): Address[]
-  isConnected(feed: Feed | null): boolean
-}
+import { Reconfiguration } from './reconfiguration.ts'
 
 /** The share of the lease time that the leader uses: clocks run at slightly different speeds. */
 const LEASE_USED = 0.95
@@ -50,7 +39,7 @@ export class Leader {
   /** The version in effect. A later one takes effect when saving it has ended. */
   set: SyncSet
   private isAnnounced = false
-  private readonly ctx: Context<LeaderFacts>
+  private readonly ctx: Context
   private readonly durability: Durability
   private readonly reconfiguration: Reconfiguration
   /** A member has promised a later epoch to a candidate that is no longer at work. */
@@ -72,7 +61,7 @@ export class Leader {
   private readonly milestones: readonly Milestone[]
 
   /** The state has the set with the new epoch. The replication ID must be one that no epoch has used. */
-  constructor(ctx: Context<LeaderFacts>, durability: Durability, outdated: (epoch: number) => void) {
+  constructor(ctx: Context, durability: Durability, outdated: (epoch: number) => void) {
     this.ctx = ctx
     this.durability = durability
     this.reconfiguration = new Reconfiguration(ctx, this)
@@ -86,7 +75,7 @@ export class Leader {
     // later data epoch, and undo it. So inherited writes are committed only with this first entry of our own
     // epoch (Raft, section 5.4.2).
     this.recordedAt = this.appendEntry()
-    this.term = { epoch: this.set.epoch, replid: ctx.facts.history.id, from: this.recordedAt }
+    this.term = { epoch: this.set.epoch, replid: ctx.facts.replid, from: this.recordedAt }
   }
 
   announce(): void {
@@ -98,7 +87,7 @@ export class Leader {
   /** Returns the offset after the entry. */
   private appendEntry(): number {
     this.ctx.emit({ type: 'appendEntry' })
-    return this.ctx.facts.log.end + this.ctx.facts.entryBytes
+    return this.ctx.facts.end + this.ctx.setting.entryBytes
   }
 
   get commitOffset(): number {
@@ -138,7 +127,7 @@ export class Leader {
     const offsets = set.members.map(({ id }) => {
       if (id === ctx.state.id) return this.commitOffset
       const { feed, confirmed } = this.contact(id)
-      return isEarly || ctx.facts.isConnected(feed) ? confirmed : this.commitOffset
+      return isEarly || this.isConnected(feed) ? confirmed : this.commitOffset
     })
     this.needed = Math.min(...offsets)
     ctx.emit({ type: 'retain', offset: this.needed })
@@ -148,19 +137,19 @@ export class Leader {
   private sendHeartbeats(anyway: boolean): void {
     const { ctx } = this
     const members = this.set.members.filter(({ id }) => id !== ctx.state.id)
-    for (const link of ctx.linksTo([...members, ...ctx.facts.replicas(), ...ctx.callers.members()]))
+    for (const link of ctx.linksTo([...members, ...replicasOf(ctx.setting), ...ctx.callers.members()]))
       if (anyway || ctx.isIdle(link)) this.beat(link)
   }
 
   invite(address: Address): void {
-    const link = this.ctx.facts.link(address)
+    const link = this.ctx.link(address)
     if (this.isAnnounced && this.ctx.isIdle(link)) this.beat(link)
   }
 
   /** `isBrief`: it only tells a follower the commit offset, which may happen after each write. */
   private beat(link: Link, isBrief = false): void {
     const { commitOffset, ctx, set, term } = this
-    const { commit, log } = ctx.facts
+    const { commit, complete } = ctx.facts
     const beat: Heartbeat = {
       kind: 'heartbeat',
       from: ctx.self,
@@ -168,7 +157,7 @@ export class Leader {
       replid: term.replid,
       mark: term.from,
       commit: commitOffset,
-      end: log.committed,
+      end: complete,
       needed: this.needed,
       stalledMs: commitOffset > commit.offset ? 0 : Math.ceil(commit.stalledMs),
       milestones: isBrief ? undefined : this.milestones,
@@ -207,7 +196,6 @@ export class Leader {
     contact.lacksSync = receipt.lacksSync === true
     contact.waiting = receipt.waiting
     contact.told = commit
-    contact.cannotAbandon = receipt.declines === undefined
     contact.isBound = !set.founding
     if (contact.isBound) contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
     this.ctx.seenAs ||= receipt.seen
@@ -223,6 +211,10 @@ export class Leader {
     if (!isMember(set, id)) return false
     this.contact(id).heardAt = ctx.now
     return mostMembers(set, each => each === ctx.state.id || this.isHeard(this.contact(each)))
+  }
+
+  isConnected(feed: number): boolean {
+    return this.ctx.setting.feeds.some(({ connection }) => connection === feed)
   }
 
   isOnline(contact: Contact): boolean {
@@ -262,7 +254,7 @@ export class Leader {
 
   /** An offset that we have not logged cannot be of our stream, and confirms nothing. */
   confirmed({ id, feed, epoch, offset, level, waiting }: Confirmation): void {
-    if (epoch !== this.term.epoch || !(offset >= 0 && offset <= this.ctx.facts.log.end)) return
+    if (epoch !== this.term.epoch || !(offset >= 0 && offset <= this.ctx.facts.end)) return
     const contact = this.contact(id)
     const first = contact.confirmed < 0
     contact.confirmed = offset
@@ -290,7 +282,7 @@ export class Leader {
     const confirmed = reachedByMajority(this.set, this.confirmedBy)
     const offset = Math.min(confirmed, unsaved[0]?.offset ?? confirmed)
     if (offset <= this.commitOffset || offset < this.term.from || this.set.founding) return
-    assert(offset <= this.ctx.facts.log.end, 'a leader commits no more than it has logged')
+    assert(offset <= this.ctx.facts.end, 'a leader commits no more than it has logged')
     this.committed = offset
     this.ctx.emit({ type: 'commit', offset })
     for (const contact of this.contacts.values()) this.tellCommit(contact)
@@ -315,7 +307,8 @@ export class Leader {
     const { ctx } = this
     const advances = this.progress.look(this.set, ctx.facts.commit.target, id => {
       const feed = id === ctx.state.id ? null : this.contact(id).feed
-      return { received: feed?.received ?? 0, confirmed: this.confirmedBy(id) }
+      const received = ctx.setting.feeds.find(({ connection }) => connection === feed)?.received ?? 0
+      return { received, confirmed: this.confirmedBy(id) }
     })
     if (advances) ctx.emit({ type: 'progressed' })
   }
@@ -334,7 +327,7 @@ export class Leader {
   record(shard: ShardRecord): void {
     const latest = this.ctx.state.set!
     const version = latest.version + 1
-    this.unsaved.push({ version, offset: this.ctx.facts.log.end })
+    this.unsaved.push({ version, offset: this.ctx.facts.end })
     this.recordedAt = this.appendEntry()
     this.propose({ ...latest, shard, version })
   }
@@ -356,11 +349,6 @@ export class Leader {
     if (changes !== null) this.change(changes)
   }
 
-  /** Whether all members have saved the present version. */
-  get isAgreed(): boolean {
-    return this.set.members.every(({ id }) => this.hasSaved(id, this.set.version))
-  }
-
   /** Whether a majority has saved that version. */
   isSaved(version = this.set.version): boolean {
     return mostMembers(this.set, id => this.hasSaved(id, version))
@@ -373,7 +361,7 @@ export class Leader {
     return mostMembers(set, id => this.hasSaved(id, set.version) && !lacksSync(id))
   }
 
-  private hasSaved(id: string, version: number): boolean {
+  hasSaved(id: string, version: number): boolean {
     const { failure, saved, state } = this.ctx
     if (id !== state.id) return this.contact(id).version >= version
     return failure === null && saved.set?.epoch === this.set.epoch && this.set.version >= version
@@ -381,9 +369,8 @@ export class Leader {
 
   private change(changes: Partial<SyncSet>): void {
     const { ctx } = this
-    const set = { ...this.set, ...changes, version: this.set.version + 1 }
-    const isGrowing = (set.founders?.length ?? 0) < ctx.facts.minServers()
-    if (isGrowing && isRatified(set)) set.founders = set.members.map(nameOf)
+    const next = { ...this.set, ...changes, version: this.set.version + 1 }
+    const set = ctx.adapter?.amend(next) ?? next
     this.propose(set)
     // From here on, a change of roles needs an election.
     if (this.set.founding && governs(set)) ctx.changed()

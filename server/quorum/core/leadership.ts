@@ -1,17 +1,12 @@
 /** How this server becomes the leader, by an election or with a new sync set, and how it stops being one. */
 import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
 import type { Address } from '../../peers/address.ts'
-import { governs, ledBy, type Member, type SyncSet } from '../sync-set.ts'
+import { governs, ledBy, type SyncSet } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
-import { Election, type ElectionFacts } from './election.ts'
+import { Election } from './election.ts'
 import type { Follower } from './follower.ts'
-import { Leader, type LeaderFacts } from './leader.ts'
-
-export interface LeadershipFacts extends ElectionFacts, LeaderFacts {
-  /** Whether we get our primary's data or stream. */
-  isCopying(): boolean
-}
+import { Leader } from './leader.ts'
 
 /** How long a replica that was told to take over keeps trying, ms. */
 const CANDIDACY_MS = 5000
@@ -27,11 +22,11 @@ export class Leadership {
   private candidacyEnds = 0
   /** When a primary may stand by itself; monotonic ms. */
   private quietUntil = 0
-  private readonly ctx: Context<LeadershipFacts>
+  private readonly ctx: Context
   private readonly durability: Durability
   private readonly follower: Follower
 
-  constructor(ctx: Context<LeadershipFacts>, follower: Follower, durability: Durability) {
+  constructor(ctx: Context, follower: Follower, durability: Durability) {
     this.ctx = ctx
     this.follower = follower
     this.durability = durability
@@ -42,15 +37,15 @@ export class Leadership {
     const { election, follower, leader, ctx } = this
     const { facts } = ctx
     if (leader !== null) {
-      if (facts.history.id === leader.term.replid) leader.tick()
+      if (facts.replid === leader.term.replid) leader.tick()
       else this.withdraw()
     } else if (election !== null) {
-      if (!facts.isReplica() || (election.donor !== null && facts.isCopying()))
+      if (!facts.isReplica || (election.donor !== null && facts.setting.isCopying))
         this.candidacyEnds = ctx.patientNow + CANDIDACY_MS
       if (ctx.patientNow < this.candidacyEnds) return election.tick()
       ctx.log('warning', `not elected, this server stays a replica: ${election.obstacle}.`)
       this.withdraw()
-    } else if (governs(ctx.state.set) && !facts.isReplica()) {
+    } else if (governs(ctx.state.set) && !facts.isReplica) {
       if (follower.backs === '' && ctx.now >= this.quietUntil) this.stand(false)
     }
   }
@@ -76,20 +71,6 @@ export class Leadership {
     ctx.emit({ type: 'next', event: { type: 'campaign', round: election } })
   }
 
-  /** Founds a sync set. Without `members` it gets them when enough replicas have caught up. */
-  found(members?: readonly Member[]): void {
-    const {
-      facts,
-      state: { set: last },
-    } = this.ctx
-    const set = this.newSet(
-      last,
-      last === null ? 1 : last.generation + (last.founding && !members ? 0 : 1),
-      !members,
-    )
-    this.lead(members ? { ...set, members, shard: facts.describeShard() } : set)
-  }
-
   /** QUORUM ACCEPT-LOSS: goes on with this server's data, at first alone. The `rival` ends too. */
   acceptLoss(rival: SyncSet | null): void {
     const { ctx } = this
@@ -106,7 +87,7 @@ export class Leadership {
         'are lost.',
     )
     ctx.emit({ type: 'giveUp' })
-    this.lead({ ...this.newSet(last, generation, false), absorbed: rival?.origin ?? last?.absorbed })
+    this.found(last, { generation, absorbed: rival?.origin ?? last?.absorbed, shard: last?.shard })
   }
 
   /** Resigns, and asks that member to stand for election. */
@@ -115,7 +96,7 @@ export class Leadership {
     this.quietUntil = ctx.now + CANDIDACY_MS
     this.withdraw()
     const request = { kind: 'take-over', from: ctx.self, set: ctx.state.set! } as const
-    ctx.ask(ctx.facts.link(successor), request, 'handover')
+    ctx.ask(ctx.link(successor), request, 'handover')
   }
 
   /** Ends our leadership or candidacy. Replies that wait may still leave if we are elected again. */
@@ -129,27 +110,28 @@ export class Leadership {
     if (leader !== null || election !== null) ctx.changed()
   }
 
-  private newSet(last: SyncSet | null, generation: number, founding: boolean): SyncSet {
+  /** Leads the next generation after `last`. Nobody else knows the new set, so that needs no election. */
+  found(last: SyncSet | null, particulars: Partial<SyncSet>): void {
     const { ctx } = this
     const { set } = ctx.state
     const me = ctx.self
-    const id = ctx.facts.random.hex(40)
-    return {
+    const id = ctx.random.hex(40)
+    this.lead({
       id,
       origin: last?.origin ?? id,
-      generation,
+      generation: (last?.generation ?? 0) + 1,
       founders: last?.founders,
       absorbed: last?.absorbed,
       epoch: 1,
       leader: me.id,
       version: 1,
       mode: governs(set) ? set.mode : ctx.state.directive,
-      founding,
+      founding: false,
       ending: false,
-      leaseMs: ctx.facts.leaseMs(),
+      leaseMs: ctx.setting.leaseMs,
       members: [me],
-      shard: founding ? undefined : last?.shard,
-    }
+      ...particulars,
+    })
   }
 
   private lead(set: SyncSet): void {

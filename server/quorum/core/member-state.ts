@@ -29,7 +29,7 @@ export interface MemberState {
   readonly set: SyncSet | null
   /** A copy of the record, which names this server by its ID. */
   readonly deployment?: DeploymentRecord | undefined
-  /** An earlier set of the same deployment, which stops ours until an operator decides (`rivals.ts`). */
+  /** An earlier set of the same deployment, which stops ours until an operator decides (`Rivals`). */
   readonly rival?: SyncSet | undefined
   /** The latest epoch that it has promised. */
   readonly epoch: number

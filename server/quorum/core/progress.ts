@@ -1,6 +1,6 @@
 /** What the leader knows of the other servers, and what follows from that for timeouts. */
 import { mostMembers, type SyncSet } from '../sync-set.ts'
-import type { Feed, Link } from './events.ts'
+import type { Link } from './events.ts'
 import { Level } from './member-state.ts'
 
 export class Contact {
@@ -15,10 +15,8 @@ export class Contact {
   lacksSync = false
   /** That version is past the founding, so it joins no other set. */
   isBound = false
-  /** It is of release 0.3, and would stay in a provisional set that the others have abandoned. */
-  cannotAbandon = false
   /** The offset that it has confirmed, at which level, and on which connection. */
-  feed: Feed | null = null
+  feed = -1
   confirmed = -1
   level: Level = Level.memory
   /** It has replies that wait for the commit offset; and the offset that it was last told. */

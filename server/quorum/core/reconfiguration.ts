@@ -1,33 +1,12 @@
-/** Which change of the sync set is due next: of its stage, its mode or its members. */
-import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
+/** Which change of the sync set is due next: of its mode or its members. */
+
 import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
 import type { Address } from '../../peers/address.ts'
-import {
-  isMember,
-  isProvisional,
-  MEMBERS_MAX,
-  type Member,
-  mostMembers,
-  type SyncSet,
-  sameAddress,
-} from '../sync-set.ts'
+import { isMember, MEMBERS_MAX, type Member, mostMembers, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
+import type { Standing } from './events.ts'
 import type { Term } from './member-state.ts'
 import type { Contact } from './progress.ts'
-
-export interface ReconfigurationFacts {
-  /** See `Commit`. */
-  readonly commit: Readonly<Record<'recentOffset' | 'stalledMs', number>>
-  /** `quorum-lease`, `quorum-min-servers` and `quorum-timeout`. */
-  leaseMs(): number
-  minServers(): number
-  timeoutMs(): number
-  /** Those of the deployment's record. Without one, every replica votes until it is silent for long. */
-  voters(): readonly Member[] | null
-  /** See `Shard`. */
-  isShardSettled(): boolean
-  describeShard(): ShardRecord | undefined
-}
 
 /** See `Leader`. */
 interface LeaderView {
@@ -36,7 +15,6 @@ interface LeaderView {
   readonly contacts: Map<string, Contact>
   readonly commitOffset: number
   readonly hasLease: boolean
-  readonly isAgreed: boolean
   contact(id: string): Contact
   confirmedBy(id: string): number
   isHeard(contact: Contact): boolean
@@ -49,10 +27,10 @@ const GONE_LEASES = 10
 export class Reconfiguration {
   /** The end of the log when a weaker mode was asked for; -1 if none is. */
   private weakenedAt = -1
-  private readonly ctx: Context<ReconfigurationFacts>
+  private readonly ctx: Context
   private readonly leader: LeaderView
 
-  constructor(ctx: Context<ReconfigurationFacts>, leader: LeaderView) {
+  constructor(ctx: Context, leader: LeaderView) {
     this.ctx = ctx
     this.leader = leader
   }
@@ -67,34 +45,19 @@ export class Reconfiguration {
     const { set } = leader
     const statuses = this.statuses()
     const mode = ctx.state.directive
-    if (set.founding) return this.whileFounding(statuses, mode)
-    if (isProvisional(set) && leader.isAgreed) return { provisionalIn: undefined }
-    if (!leader.hasLease || !ctx.facts.isShardSettled() || this.owesMode(mode)) return null
+    const stage = ctx.adapter?.nextStage(statuses) ?? null
+    if (stage !== null) return stage
+    if (!leader.hasLease || !ctx.setting.isShardSettled || this.owesMode(mode)) return null
     if (set.ending) return leader.isSaved() ? { mode: 'no' } : null
     if (mode === 'no') return { ending: true }
     const current = new Map(statuses.map(({ member }) => [member.id, member]))
-    const leaseMs = ctx.facts.leaseMs()
+    const leaseMs = ctx.setting.leaseMs
     const members = this.mayChangeMembers()
-      ? nextMembers(set, this.byRecord(statuses), ctx.facts.minServers())
+      ? nextMembers(set, this.byRecord(statuses), ctx.setting.minServers)
       : null
     const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
     if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return null
     return { mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) }
-  }
-
-  private whileFounding(statuses: Standing[], mode: QuorumMode): Partial<SyncSet> | null {
-    const { facts, state } = this.ctx
-    const { contacts, set } = this.leader
-    const members = statuses.filter(({ caughtUp }) => caughtUp).map(({ member }) => member)
-    const ready = members.length >= facts.minServers() && members.some(({ id }) => id === state.id)
-    if (!ready && mode !== 'no') return mode === set.mode ? null : { mode }
-    return {
-      founding: false,
-      provisionalIn: contacts.values().some(each => each.cannotAbandon) ? undefined : set.epoch,
-      mode,
-      members: ready ? members.slice(0, MEMBERS_MAX) : set.members,
-      shard: facts.describeShard(),
-    }
   }
 
   /**
@@ -109,9 +72,9 @@ export class Reconfiguration {
       this.weakenedAt = -1
       return false
     }
-    if (this.weakenedAt < 0) this.weakenedAt = facts.log.end
+    if (this.weakenedAt < 0) this.weakenedAt = facts.end
     // After the timeout their connections are closed, and the weaker mode may be the way out.
-    if (leader.commitOffset < this.weakenedAt && facts.commit.stalledMs < facts.timeoutMs()) return true
+    if (leader.commitOffset < this.weakenedAt && facts.commit.stalledMs < facts.setting.timeoutMs) return true
     this.weakenedAt = -1
     return false
   }
@@ -134,7 +97,7 @@ export class Reconfiguration {
       ctx,
       leader: { set },
     } = this
-    const voters = ctx.facts.voters()
+    const voters = ctx.setting.voters
     if (voters === null) return statuses
     const working = statuses.filter(({ caughtUp, member }) => caughtUp && isMember(set, member.id)).length
     return statuses.map(({ member, caughtUp }) => {
@@ -168,15 +131,6 @@ export class Reconfiguration {
     }
     return statuses
   }
-}
-
-interface Standing {
-  /** With its current address. */
-  readonly member: Member
-  /** It answers, and has the committed writes. */
-  readonly caughtUp: boolean
-  /** It has not answered for long, or a new server answers at its address. */
-  readonly gone: boolean
 }
 
 /**

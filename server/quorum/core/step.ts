@@ -1,54 +1,45 @@
 /**
- * The protocol as a function: takes an event and a time, returns actions, and changes the core in place
+ * The protocol as a function: takes an event and facts, returns actions, and changes the core in place
  * (docs/internals/quorum.md).
  */
+
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { QuorumMode } from '../../config/settings.ts'
+import { printBranches } from '../../log/ancestry.ts'
+import { nameOf } from '../../peers/address.ts'
 import type { Receipt, Report } from '../messages.ts'
 import { governs, type SyncSet } from '../sync-set.ts'
-import { Context, type ServerFacts } from './context.ts'
-import { Discovery, type DiscoveryFacts } from './discovery.ts'
-import { Durability, type DurabilityFacts } from './durability.ts'
+import { Context } from './context.ts'
+import { Discovery } from './discovery.ts'
+import { Durability } from './durability.ts'
 import type { Action, Ask, Asked, Event, QuorumState, Sequel } from './events.ts'
-import { Follower, type FollowerFacts } from './follower.ts'
-import { Founder } from './founder.ts'
-import { Leadership, type LeadershipFacts } from './leadership.ts'
+import type { Facts } from './facts.ts'
+import { Follower } from './follower.ts'
+import { Leadership } from './leadership.ts'
 import { BLANK, type MemberState } from './member-state.ts'
-import { Rivals, type RivalsFacts } from './rivals.ts'
-
-export type Facts = ServerFacts &
-  DiscoveryFacts &
-  DurabilityFacts &
-  FollowerFacts &
-  LeadershipFacts &
-  RivalsFacts
 
 export class Core {
-  readonly ctx: Context<Facts>
+  readonly ctx: Context
   readonly durability: Durability
   readonly follower: Follower
-  readonly founder: Founder
   readonly leadership: Leadership
   readonly discovery: Discovery
-  readonly rivals: Rivals
   state: QuorumState = 'off'
   /** Until when a busy member explains that nothing advances. */
   busyUntil = 0
 
-  constructor(facts: Facts, state: MemberState) {
-    const ctx = new Context<Facts>(facts, state, () => this.changed())
+  constructor(facts: Facts, state: MemberState, random: Context['random']) {
+    const ctx = new Context(facts, state, random, () => this.changed())
     this.ctx = ctx
     this.durability = new Durability(ctx)
     this.follower = new Follower(ctx, this.durability, () => this.leadership.withdraw())
-    this.founder = new Founder(ctx, this.follower, this.durability)
     this.leadership = new Leadership(ctx, this.follower, this.durability)
     this.discovery = new Discovery(ctx, this.follower)
-    this.rivals = new Rivals(ctx, this.follower)
   }
 
-  /** For reading between steps: leases and the like are judged by that time. */
-  at(now: number): this {
-    this.ctx.now = now
+  /** For reading between steps: leases and the like are judged by these facts. */
+  at(facts: Facts): this {
+    this.ctx.facts = facts
     return this
   }
 
@@ -64,7 +55,7 @@ export class Core {
   private changed(): void {
     const { ctx, leadership } = this
     if (leadership.takingOver !== null) return
-    this.rivals.review()
+    ctx.adapter?.changed()
     if (ctx.state.set?.mode === 'no') leadership.withdraw()
     if (governs(ctx.state.set)) this.discovery.asynchronous = false
     this.state = this.currentState()
@@ -77,19 +68,19 @@ export class Core {
     const ours = state.set?.id
     if (!governs(state.set)) {
       if (state.directive === 'no') return 'off'
-      if (this.discovery.asynchronous || facts.isReplica()) return 'pending'
+      if (this.discovery.asynchronous || facts.isReplica) return 'pending'
       return callers.list().some(({ set }) => governs(set) && set.id !== ours) ? 'outsider' : 'forming'
     }
     if (leader?.hasLease) return leader.isRatified ? 'leader' : 'forming'
     if (leader?.hadLease) return 'isolated'
     if (leader !== null && state.set.epoch === 1) return 'forming'
-    return election !== null || !facts.isReplica() ? 'candidate' : 'follower'
+    return election !== null || !facts.isReplica ? 'candidate' : 'follower'
   }
 }
 
-/** `now`: monotonic ms. The actions must be performed in order, and all of them before the next step. */
-export function step(core: Core, event: Event, now: number): readonly Action[] {
-  dispatch(core.at(now), event)
+/** The actions must be performed in order, and all of them before the next step. */
+export function step(core: Core, event: Event, facts: Facts): readonly Action[] {
+  dispatch(core.at(facts), event)
   checkInvariants(core)
   return core.ctx.take()
 }
@@ -124,13 +115,18 @@ function dispatch(core: Core, event: Event): void {
     case 'request':
       return requested(core, event.asked, event.isDiskWaiting)
     case 'receipt':
-      if (event.receipt === null || event.ask.round !== leader) return
-      leader!.answered(event.ask, event.receipt)
-      return core.founder.answered(event.ask.request.set, event.receipt)
     case 'report':
-      return reported(core, event.ask, event.report)
+      event.ask.link.unanswered--
+      event.ask.link.failure = event.failure
+      if (event.type === 'report') reported(core, event.ask, event.report)
+      else if (event.receipt !== null && event.ask.round === leader)
+        leader!.answered(event.ask, event.receipt)
+      return
     case 'linkLost':
-      return leader?.lost(event.link)
+      ctx.link(event.address).failure ??= 'lost'
+      return leader?.lost(ctx.link(event.address))
+    case 'linkUnused':
+      return void ctx.links.delete(nameOf(event.address))
     case 'disconnected':
       ctx.dropAnswers(event.connection)
       return follower.disconnected(event.connection, event.hungUp)
@@ -146,10 +142,10 @@ function dispatch(core: Core, event: Event): void {
       if (ctx.now < core.busyUntil) ctx.emit({ type: 'progressed' })
       return leadership.leader?.watchProgress()
     case 'tick':
-      if (ctx.facts.isReplica() && leadership.election === null) discovery.tick()
+      if (ctx.facts.isReplica && leadership.election === null) discovery.tick()
       else leadership.tick()
       if (core.state === 'outsider') discovery.askCallers()
-      return core.rivals.tick()
+      return
     case 'loaded':
       ctx.state = event.state
       follower.restore()
@@ -178,11 +174,9 @@ function dispatch(core: Core, event: Event): void {
     case 'bind':
       return follower.bind(event.set, event.hasData)
     case 'found':
-      if (event.members !== undefined) leadership.found(event.members)
-      else if (!discovery.asynchronous || discovery.reachesReplicas()) leadership.found()
-      return
+      return leadership.found(ctx.state.set, { members: event.members, shard: event.shard })
     case 'acceptLoss':
-      return leadership.acceptLoss(core.rivals.other)
+      return leadership.acceptLoss(event.rival)
     case 'stand':
       return leadership.stand(event.ordered)
     case 'promoted':
@@ -219,18 +213,18 @@ function resume(core: Core, event: Sequel): void {
 
 function roleChanged(core: Core): void {
   const { ctx, leadership } = core
-  const { primary } = ctx.facts
-  if (ctx.facts.isReplica()) {
+  const { primary } = ctx.setting
+  if (ctx.facts.isReplica) {
     if (!leadership.election?.pullsFrom(primary)) leadership.withdraw()
     core.follower.pointedAt(primary)
-    if (!core.mayConnect && !ctx.facts.isLoading()) core.discovery.join(primary)
+    if (!core.mayConnect && !ctx.facts.isLoading) core.discovery.join(primary)
   }
   ctx.changed()
 }
 
 function setDirective({ ctx, discovery, leadership }: Core, directive: QuorumMode): void {
   ctx.save({ directive })
-  if (!ctx.facts.isReplica()) discovery.asynchronous = false
+  if (!ctx.facts.isReplica) discovery.asynchronous = false
   ctx.changed()
   if (leadership.leader !== null) ctx.whenSaved({ type: 'reconfigure', round: leadership.leader })
 }
@@ -242,13 +236,11 @@ function learn({ follower, leadership }: Core, set: SyncSet | null): void {
 
 function reported(core: Core, ask: Ask, report: Report | null): void {
   const { discovery, leadership } = core
-  core.founder.consider(report?.set ?? null)
   if (ask.purpose === 'election') leadership.election?.answered(ask, report)
   else if (ask.purpose === 'join') discovery.joinAnswered(ask, report)
   else if (ask.purpose === 'chain' && report !== null) discovery.chainAnswered(ask, report)
-  else if (ask.purpose === 'survey' && report !== null) discovery.surveyAnswered(ask, report)
-  else if (ask.purpose === 'rival') learn(core, report?.set ?? null)
-  if (report !== null) core.founder.answered(ask.request.set, report)
+  else if (ask.purpose === 'survey' && report !== null) discovery.surveyAnswered(report)
+  else if (ask.purpose === 'news') learn(core, report?.set ?? null)
 }
 
 function requested(core: Core, asked: Asked, isDiskWaiting = false): void {
@@ -272,12 +264,10 @@ function requested(core: Core, asked: Asked, isDiskWaiting = false): void {
 
 /** Acts on a request, and returns whether we agree to it, provided that what we have noted can be saved. */
 function consider(core: Core, { request }: Asked): boolean {
-  const { ctx, follower, leadership, rivals } = core
-  core.founder.consider(request.set)
-  rivals.hear(request)
+  const { ctx, follower, leadership } = core
   if (request.kind === 'heartbeat') return follower.heartbeat(request)
   const { kind, from, set } = request
-  if (ctx.facts.isLoading() || from.id === ctx.state.id) return false
+  if (ctx.facts.isLoading || from.id === ctx.state.id) return false
   learn(core, set)
   const ours = ctx.state.set
   const related = set !== null && set.origin === ours?.origin
@@ -288,9 +278,8 @@ function consider(core: Core, { request }: Asked): boolean {
 }
 
 function answer(core: Core, { request, connection, seen }: Asked, agreed: boolean): void {
-  const { ctx, follower, founder } = core
-  const send = (answer: Receipt): void =>
-    ctx.emit({ type: 'answer', connection, answer: { ...answer, declines: founder.declines(request.set) } })
+  const { ctx, follower } = core
+  const send = (answer: Receipt): void => ctx.emit({ type: 'answer', connection, answer })
   if (request.kind === 'heartbeat') {
     const accepted = agreed && follower.grantLease(request, connection)
     if (accepted) core.discovery.asynchronous = false
@@ -305,7 +294,7 @@ function reportOf({ ctx, follower, leadership, state }: Core, hasVoted: boolean,
   return {
     ...follower.report(hasVoted, seen),
     leading,
-    asynchronous: !leading && !ctx.facts.isReplica() && (state === 'off' || state === 'pending'),
-    ...(leadership.leader?.isRecorded && { history: ctx.facts.branches() }),
+    asynchronous: !leading && !ctx.facts.isReplica && (state === 'off' || state === 'pending'),
+    ...(leadership.leader?.isRecorded && { history: printBranches(ctx.facts.branches) }),
   }
 }

@@ -3,7 +3,8 @@ import { rowsIn } from '../rows.ts'
 import type { Edit, Rule } from '../rules.ts'
 
 const CORE = 'server/quorum/core'
-const FOUNDING = 'server/quorum/founding.ts'
+const AUTOMATIC = 'server/quorum/automatic'
+const CENSUS = `${AUTOMATIC}/census.ts`
 const RELIEF = 'server/node/disk-relief.ts'
 const SUMMARY = 'shared/replication/sync-set-summary.ts'
 const FOUNDERS = 'simulation/quorum/founders.test.ts'
@@ -19,7 +20,7 @@ export const rules: Rule[] = [
   ofSet(
     'a member with appendfsync always confirms nothing that a failed sync cuts off again',
     /only one file keeps: expected '\+OK'/,
-    [`${CORE}/durability.ts`, 'progress?.offset', 'progress?.written'],
+    ['server/quorum/observer.ts', 'progress?.offset', 'progress?.written'],
   ),
   ofSet('a failed sync is repeated with appendfsync always, although there is nothing to write', /MISCONF/, [
     'server/persistence/aof/aof-writer.ts',
@@ -88,7 +89,7 @@ export const rules: Rule[] = [
 
   {
     name: 'a set is founded without a primary that shuts down for good after it was counted',
-    off: [[FOUNDING, 'const servers = Number(count)', 'const servers = Math.max(Number(count), this.known)']],
+    off: [[CENSUS, 'const servers = Number(count)', 'const servers = Math.max(Number(count), this.known)']],
     scenario: [LOST_DISKS, 'each sentinel can lower only its own count of servers'],
     fails: /expected \[ 'forming', 'forming' \]/,
   },
@@ -98,7 +99,7 @@ export const rules: Rule[] = [
     '',
   ]),
   ofSet('the count of a sentinel that has lost its disk does not hold up a founding', /expected 'forming'/, [
-    FOUNDING,
+    CENSUS,
     'up ? now() + UP_MS :',
     '',
   ]),
@@ -113,19 +114,19 @@ export const rules: Rule[] = [
     [`${CORE}/leader.ts`, 'if (this.set.founding && governs(set)) ctx.changed()', ''],
   ),
   ofFounding('a new set does not give way to one that was abandoned after its call', /the new set serves/, [
-    `${CORE}/rivals.ts`,
+    `${AUTOMATIC}/rivals.ts`,
     'isProvisional(stranger.set) ? 0 :',
     '',
   ]),
   {
     name: 'a founder that was promoted before it heard of the finished set does not stop the others',
-    off: [[`${CORE}/founder.ts`, 'if (!follows)', 'if (false)']],
+    off: [[`${AUTOMATIC}/founder.ts`, 'if (!follows)', 'if (false)']],
     scenario: [FOUNDERS, 'is abandoned if that one is promoted'],
     fails: /to not include/,
   },
   {
     name: 'a leader that completed its set unheard joins the one that the others have founded',
-    off: [[`${CORE}/founder.ts`, 'if (declines &&', 'if (false &&']],
+    off: [[`${AUTOMATIC}/founder.ts`, 'if (declines &&', 'if (false &&']],
     scenario: [FOUNDERS, 'gives way to one that this founder makes with two other servers'],
     fails: /no quorum_members:5/,
   },

@@ -43,7 +43,7 @@ export const rules: Rule[] = [
       `this.promisedTo = candidate
       if (candidate === this.ctx.state.id) { this.term = null; this.ctx.emit({ type: 'cutStream' }) }`,
     ],
-    [DURABILITY, 'this.ctx.state.epoch === epoch &&', ''],
+    [DURABILITY, 'state.epoch === epoch &&', ''],
   ),
   rule('a vote outlasts a restart', LOST, [
     'server/quorum/core/step.ts',
@@ -55,7 +55,7 @@ export const rules: Rule[] = [
     LOST,
     [FOLLOWER, 'set.epoch >= epoch &&', ''],
     [FOLLOWER, 'if (!this.isIn(set, set.epoch)) return false', ''],
-    [DURABILITY, 'this.ctx.state.epoch === epoch &&', ''],
+    [DURABILITY, 'state.epoch === epoch &&', ''],
   ),
   rule(
     'an epoch is promised to one candidate',

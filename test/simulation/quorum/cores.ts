@@ -26,11 +26,10 @@ class Process {
   history
   entries: number[]
   /** Stands for the connection to our primary while that is up. */
-  connection: object | null = null
+  connection: number | null = null
   primary: Server | null
-  readonly aof = { file: { enabled: true, suspect: false, progress: { offset: -1 } }, synced: -1 }
+  readonly aof = { written: -1, synced: -1 }
   readonly commit = { offset: -1, recentOffset: -1, target: -1, stalledMs: 0, waiting: 0 }
-  readonly links = new Map()
   readonly askers = new Map()
   readonly events: Event[] = []
   readonly core: Core
@@ -46,50 +45,48 @@ class Process {
       id: world.random.hex(40),
       known: this.primary === null,
     }
-    this.core = new Core(this.facts(), server.state)
+    this.core = new Core(this.facts(), server.state, world.random)
     this.handle({ type: 'loaded', state: server.state })
     this.handle({ type: 'started', bootId: '', isSnapshot: false, isWhole: true })
     this.after(world.random.below(TICK_MS), this.tick)
   }
 
   private facts() {
-    const it = this
-    const { random, servers } = this.world
+    const { connection, entries, history, primary, server, world } = this
+    const followers = world.servers.filter(each => each.process?.primary === server)
     return {
-      get log() {
-        return { end: it.entries.length, committed: it.entries.length }
+      now: world.time.now,
+      end: entries.length,
+      complete: entries.length,
+      replid: history.id,
+      isKnown: history.known,
+      branches: [{ id: history.id, end: entries.length }],
+      secondId: '',
+      secondEnd: -1,
+      hasFile: true,
+      hasBase: true,
+      isFileSuspect: false,
+      ...this.aof,
+      commit: { ...this.commit },
+      isReplica: primary !== null,
+      isLoading: false,
+      setting: {
+        ownAddress: server.address,
+        primary: primary?.address ?? { host: '', port: 0 },
+        primaryConnection: connection,
+        isLinkUp: connection !== null,
+        isCopying: connection !== null,
+        waitsForDisk: false,
+        feeds: followers.map(({ address }) => ({ connection: address.port, received: 0, address })),
+        voters: null,
+        minServers: 3,
+        isAnnounced: true,
+        leaseMs: LEASE_MS,
+        timeoutMs: 1000,
+        entryBytes: 1,
+        inCluster: false,
+        isShardSettled: true,
       },
-      get primary() {
-        return it.primary?.address ?? { host: '', port: 0 }
-      },
-      history: this.history,
-      aof: this.aof,
-      commit: this.commit,
-      random,
-      entryBytes: 1,
-      branches: () => '',
-      sharedEnd: (id: string) => (id === this.history.id ? this.entries.length : -1),
-      ownAddress: () => this.server.address,
-      link: ({ host, port }) =>
-        this.links.getOrInsert(port, { address: { host, port }, idle: true, failure: null, refused: false }),
-      isReplica: () => this.primary !== null,
-      isLoading: () => false,
-      isLinkUp: () => this.connection !== null,
-      isCopying: () => this.connection !== null,
-      primaryConnection: () => this.connection,
-      waitsForDisk: () => false,
-      replicas: () => servers.filter(each => each.process.primary === this.server).map(each => each.address),
-      isConnected: feed => feed !== null,
-      isEmpty: () => false,
-      mayHaveLostSet: () => false,
-      isAnnounced: () => true,
-      leaseMs: () => LEASE_MS,
-      voters: () => null,
-      minServers: () => 3,
-      timeoutMs: () => 1000,
-      inCluster: () => false,
-      isShardSettled: () => true,
-      describeShard: () => undefined,
     }
   }
 
@@ -101,12 +98,12 @@ class Process {
     const { events, world } = this
     if (events.push(event) > 1) return
     for (; events.length > 0; events.shift())
-      for (const action of step(this.core, events[0], world.time.now)) this.perform(action)
+      for (const action of step(this.core, events[0], this.facts())) this.perform(action)
     world.checkLeases()
   }
 
   get leader() {
-    return this.alive ? this.core.at(this.world.time.now).leadership.leader : null
+    return this.alive && this.core.leadership.leader ? this.core.at(this.facts()).leadership.leader : null
   }
 
   private readonly tick = (): void => {
@@ -122,7 +119,7 @@ class Process {
   private sync(): void {
     const { core, server } = this
     server.entries = this.entries.slice()
-    this.aof.synced = this.aof.file.progress.offset = this.entries.length
+    this.aof.synced = this.aof.written = this.entries.length
     this.handle({ type: 'settle' })
     this.handle({ type: 'progress' })
     const { term } = core.follower
@@ -132,7 +129,7 @@ class Process {
     const { epoch } = term
     const { level } = core.durability
     const { id } = server.state
-    const feed = { received: offset }
+    const feed = server.address.port
     const to = this.primary.process
     this.world.send(this, to, () =>
       to.handle({ type: 'confirmation', id, feed, epoch, offset, level, waiting: false }),
@@ -152,11 +149,11 @@ class Process {
       if (history.id === id && entries.length < this.entries.length) return
       if (!beginsWith(entries, this.entries)) {
         this.handle({ type: 'dataReplaced' })
-        this.aof.synced = this.aof.file.progress.offset = this.commit.offset = -1
+        this.aof.synced = this.aof.written = this.commit.offset = -1
       }
       Object.assign(history, { id, known: true })
       this.entries = entries
-      this.connection ??= {}
+      this.connection ??= this.world.nextConnection++
     })
   }
 
@@ -223,15 +220,14 @@ class Process {
     let isOver = false
     const end = answer => {
       if (isOver) return
-      isOver = link.idle = true
-      link.failure = answer === null ? 'no answer' : null
+      isOver = true
+      const failure = answer === null ? 'no answer' : null
       this.handle(
         ask.purpose === 'lease'
-          ? { type: 'receipt', ask, receipt: answer }
-          : { type: 'report', ask, report: answer },
+          ? { type: 'receipt', ask, failure, receipt: answer }
+          : { type: 'report', ask, failure, report: answer },
       )
     }
-    link.idle = false
     this.after(LEASE_MS, () => end(null))
     to.askers.set(connection, answer => {
       const { epoch, set } = to.server.state
@@ -241,7 +237,10 @@ class Process {
         demand(set?.id === request.set.id && !replaces(request.set, set), 'a set is saved before its receipt')
       world.send(to, this, () => end(answer))
     })
-    world.send(this, to, () => to.handle({ type: 'request', asked: { request, connection, seen: 'host' } }))
+    world.send(this, to, () => {
+      if (request.set !== null) to.handle({ type: 'bind', set: request.set, hasData: true })
+      to.handle({ type: 'request', asked: { request, connection, seen: 'host' } })
+    })
   }
 }
 
@@ -277,7 +276,8 @@ export class Cores {
     this.servers = Array.from({ length: this.random.between(3, 5) }, (_, port) => new Server(port))
     for (const server of this.servers.slice(1)) server.replicaof = this.servers[0]
     for (const server of this.servers) server.process = new Process(server, this)
-    this.servers[0].process.handle({ type: 'found' })
+    const members = this.servers.map(({ address, state }) => ({ ...address, id: state.id }))
+    this.servers[0].process.handle({ type: 'found', members, shard: undefined })
     this.run(1000)
   }
 

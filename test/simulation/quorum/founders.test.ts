@@ -2,7 +2,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
 import { chooseSurvivor } from '../../../cli/tools/quorum/accept-loss.ts'
-import { Founder } from '../../../server/quorum/core/founder.ts'
+import { Founder } from '../../../server/quorum/automatic/founder.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { PROCESS } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
@@ -162,7 +162,7 @@ test('a new set does not give way to one that was abandoned after its call', () 
     restart(it, server, server === b ? '' : `replicaof ${b.host} 6379`)
   }
   it.world.network.heal()
-  it.world.runUntil(() => b.node.quorum.core.rivals.isCalled)
+  it.world.runUntil(() => b.node.quorum.rivals.isCalled)
   a.kill()
   it.add(`replicaof ${b.host} 6379\n`)
   it.world.run(6000)

@@ -227,7 +227,8 @@ export class QuorumRun extends Run {
   /** The server to go on with, if the faults have left no majority. */
   private survivor(): Machine | undefined {
     const { damage, deployment } = this
-    if (damage.hasVanished()) return deployment.primaries.find(({ node }) => node.quorum.founding.absent > 0)
+    if (damage.hasVanished())
+      return deployment.primaries.find(({ node }) => node.quorum.founding.census.absent > 0)
     if (!damage.hasNoMajority()) return undefined
     const infos = deployment.servers.map(server => ({
       server,

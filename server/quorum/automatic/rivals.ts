@@ -9,12 +9,12 @@
  */
 
 import { nameOf } from '../../peers/address.ts'
+import { CALLER_MS, type Context } from '../core/context.ts'
+import type { Follower } from '../core/follower.ts'
 import type { Request } from '../messages.ts'
 import { governs, isMember, isProvisional, majority, replaces, type SyncSet } from '../sync-set.ts'
-import { CALLER_MS, type Context } from './context.ts'
-import type { Follower } from './follower.ts'
 
-export interface RivalsFacts {
+export interface RivalsHost {
   /** It has neither keys nor functions. */
   isEmpty(): boolean
   /** It is a primary outside a cluster that has had no set since it started. */
@@ -33,10 +33,12 @@ export class Rivals {
   private stranger: Heard | null = null
   /** A set that has ours as its rival. */
   private challenger: Heard | null = null
-  private readonly ctx: Context<RivalsFacts>
+  private readonly ctx: Context
   private readonly follower: Follower
+  private readonly host: RivalsHost
 
-  constructor(ctx: Context<RivalsFacts>, follower: Follower) {
+  constructor(ctx: Context, follower: Follower, host: RivalsHost) {
+    this.host = host
     this.ctx = ctx
     this.follower = follower
   }
@@ -60,7 +62,7 @@ export class Rivals {
     const { set } = request
     const ours = ctx.state.set
     const rival = request.kind === 'join' ? request.rival : undefined
-    if (!governs(set) || ctx.facts.isLoading()) return
+    if (!governs(set) || ctx.facts.isLoading) return
     if (set.id === ours?.id) {
       if (rival !== undefined && rival.id !== set.id) this.meet(rival)
     } else if (rival !== undefined && rival.origin === ours?.origin) {
@@ -83,8 +85,8 @@ export class Rivals {
    * stop calling; so we join theirs. In a cluster the bus tells us whom to follow.
    */
   private isInvitedTo(set: SyncSet): boolean {
-    const { facts, state } = this.ctx
-    if (!facts.mayHaveLostSet() || governs(state.set) || !this.isCalled) return false
+    const { state } = this.ctx
+    if (!this.host.mayHaveLostSet() || governs(state.set) || !this.isCalled) return false
     return set.id !== this.stranger!.set.id && replaces(set, this.stranger!.set)
   }
 
@@ -105,14 +107,14 @@ export class Rivals {
     const { rival, set } = ctx.state
     if (rival === undefined || set === null) return
     for (const link of ctx.linksTo([...set.members, ...rival.members]))
-      if (ctx.isIdle(link)) ctx.ask(link, { kind: 'join', from: ctx.self, set, rival }, 'rival')
+      if (ctx.isIdle(link)) ctx.ask(link, { kind: 'join', from: ctx.self, set, rival }, 'news')
   }
 
   private meet(rival: SyncSet): void {
     const { ctx } = this
     if (!governs(ctx.state.set) || ctx.state.rival !== undefined) return
     const members = rival.members.map(nameOf).join(', ')
-    if (ctx.facts.isEmpty()) {
+    if (this.host.isEmpty()) {
       ctx.log('warning', `this empty server gives up its sync set for the earlier one of ${members}.`)
       this.follower.adopt(rival)
       return

@@ -4,23 +4,20 @@
  * write, until all members have saved the same version; then its leader *ratifies* it. A member that has
  * gone another way *declines* it, and whoever hears that *abandons* it and is free for the next founding.
  */
-import type { Random } from '../../../shared/ports/random.ts'
+import type { Context } from '../core/context.ts'
+import type { Durability } from '../core/durability.ts'
+import type { Follower } from '../core/follower.ts'
 import type { Receipt } from '../messages.ts'
-import { isMember, isProvisional, replaces, type SyncSet } from '../sync-set.ts'
-import type { Context } from './context.ts'
-import type { Durability } from './durability.ts'
-import type { Follower } from './follower.ts'
-
-interface FounderFacts {
-  readonly random: Pick<Random, 'hex'>
-}
+import { isMember, isProvisional, isRatified, replaces, type SyncSet } from '../sync-set.ts'
 
 export class Founder {
-  private readonly ctx: Context<FounderFacts>
+  /** The IDs of sets that we have declined: a heartbeat with an earlier version may still be on its way. */
+  private readonly declined = new Set<string>()
+  private readonly ctx: Context
   private readonly durability: Durability
   private readonly follower: Follower
 
-  constructor(ctx: Context<FounderFacts>, follower: Follower, durability: Durability) {
+  constructor(ctx: Context, follower: Follower, durability: Durability) {
     this.ctx = ctx
     this.follower = follower
     this.durability = durability
@@ -30,16 +27,22 @@ export class Founder {
   consider(set: SyncSet | null): void {
     const { ctx, durability } = this
     const ours = ctx.state.set
-    if (!this.isAskedBy(set) || ours?.id !== set.id || !ours.founding || ctx.facts.isLoading()) return
-    const follows = ctx.facts.isReplica() && durability.intact && !durability.hasStrayed
+    if (!this.isAskedBy(set) || ours?.id !== set.id || !ours.founding || ctx.facts.isLoading) return
+    const follows = ctx.facts.isReplica && durability.intact && !durability.hasStrayed
     if (!follows) this.abandon('this server has left its stream')
+  }
+
+  /** No member returns to a set before that is ratified: others may have abandoned it on its word. */
+  admits(set: SyncSet): boolean {
+    if (this.ctx.state.set?.id === set.id || isRatified(set)) return true
+    return !this.declined.has(set.id) && !this.isAskedBy(set)
   }
 
   /** Whether we answer that we will never take that set. A restart must not undo that. */
   declines(set: SyncSet | null): boolean {
     const { saved, state } = this.ctx
     if (!this.isAskedBy(set) || state.set?.id === set.id || saved.set !== state.set) return false
-    this.follower.declined.add(set.id)
+    this.declined.add(set.id)
     return true
   }
 
@@ -53,7 +56,7 @@ export class Founder {
   /** What remains is a founding without a leader, which keeps the origin and generation for the next. */
   private abandon(reason: string): void {
     const { ctx } = this
-    const id = ctx.facts.random.hex(40)
+    const id = ctx.random.hex(40)
     ctx.log('notice', `abandoning the provisional sync set: ${reason}.`)
     this.follower.adopt({ ...ctx.state.set!, id, founding: true, provisionalIn: undefined })
   }
