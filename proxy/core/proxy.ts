@@ -76,6 +76,10 @@ export class ProxyNode implements Hub {
     return this.primary === null ? 'no sentinel has named a primary' : null
   }
 
+  get deploymentId(): string {
+    return this.sentinels.membership.id
+  }
+
   now(): number {
     return this.ports.clock.monotonicUs() / 1000
   }

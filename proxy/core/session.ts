@@ -48,6 +48,7 @@ const NEXT: Readonly<Record<Phase, readonly Phase[]>> = {
 export interface Hub {
   readonly ports: ProxyPorts
   readonly stats: Stats
+  readonly deploymentId: string
   readonly primary: Address | null
   readonly usesTls: boolean
   readonly buffered: Buffered
@@ -189,6 +190,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       ...this.replies.lastWrite,
       ...this.identity,
       version: PROXY_VERSION,
+      deployment: hub.deploymentId || undefined,
       clientId: this.state.holdings.clientId,
       tag: this.suspects.tag,
       secret,

@@ -2,8 +2,9 @@
 import { atSentinel, hostAndPort, IF_GONE, RELOCATE, relocateTo } from '../../shared/replication/remedies.ts'
 import { checkQuorum } from './admin/queries.ts'
 import type { Step } from './context.ts'
+import { isImpostor } from './deployment/standing.ts'
 import { mayBeReinstated, selectReplica } from './failover/selection.ts'
-import { allInstances, findReplica, serversOf } from './state.ts'
+import { allInstances, findReplica, hasCurrentInfo, serversOf } from './state.ts'
 import { generationOf, isMember, leads } from './sync-set.ts'
 import type { Master } from './types.ts'
 
@@ -27,6 +28,11 @@ function adviceOf({ state, now }: Step, master: Master): string | null {
   if (servers.some(server => server.loading && server.command.connected)) return null
   if (answering.length === 0 && !master.primary.command.connected)
     return `no server answers. Start them; if they have new addresses, ${run(RELOCATE)}`
+  if (
+    master.record !== null &&
+    servers.every(each => hasCurrentInfo(each) && isImpostor(state, master, each))
+  )
+    return 'no server has its record. If their disks are lost, run "holdfast members found --accept-loss".'
   const { masterHost, masterPort, masterLinkUp, roleReported, command } = master.primary
   const isLinked = command.connected && roleReported === 'slave' && masterLinkUp
   if (isLinked && findReplica(state, master, masterHost, masterPort) === undefined) {

@@ -13,6 +13,8 @@ export function recoveredBytesMax(version: number): number {
 /** The argument of PROXY ATTACH, as JSON. Texts hold bytes, as Latin-1. */
 export interface Attachment {
   readonly version: number
+  /** The proxy's `deployment-id`, if it has one. */
+  readonly deployment?: string | undefined
   /** Whoever knows it owns the session. Logs and files have only its hash. */
   readonly secret: string
   /** Stands for the session in the busy signal; 0 for none. */

@@ -13,6 +13,7 @@ import type { Instance, Master } from '../types.ts'
 import { belongs, entryFor, isOwnPlace, omitsUs, samePlace } from './standing.ts'
 
 const AGAIN_MS = 250
+const ASK_AGAIN_MS = 1000
 
 export function reviewRoster(step: Step, master: Master): void {
   if (step.now - master.recordAppliedAt >= AGAIN_MS) applyRecord(step, master)
@@ -73,17 +74,15 @@ function seatServers(step: Step, master: Master): void {
     master.successor,
     ...entries.map(each => occupantOf(step, master, each)),
   ])
-  // They would be discovered again.
-  if (hasCurrentInfo(primary))
-    for (const { host, port } of listedReplicas(primary.info))
-      kept.add(findReplica(state, master, host, port) ?? null)
   for (const replica of master.replicas.values()) {
     if (kept.has(replica)) continue
-    const isAlias =
-      replica.runId !== '' &&
-      serversOf(master).some(each => (each === primary || kept.has(each)) && each.runId === replica.runId)
-    if (replica.sdown || isAlias || (hasCurrentInfo(replica) && !belongs(state, master, replica)))
+    const isAlias = replica.runId !== '' && [primary, ...kept].some(each => each?.runId === replica.runId)
+    if (!replica.sdown && !isAlias && (!hasCurrentInfo(replica) || belongs(state, master, replica))) continue
+    // While the primary shows it, it would be discovered again.
+    const shown = hasCurrentInfo(primary) ? listedReplicas(primary.info, true) : []
+    if (!shown.some(({ host, port }) => findReplica(state, master, host, port) === replica))
       forget(step, master, replica)
+    else if (step.now - primary.lastInfoSent >= ASK_AGAIN_MS) primary.changedAt ||= step.now
   }
 }
 

@@ -53,18 +53,23 @@ export function deploymentReport(
   if (master.deploymentId === '' || id === undefined) return null
   const held = readRecord(fields.deployment_record)
   const record = id === master.deploymentId && held?.id === id ? held : null
-  const isCopy =
-    record !== null &&
-    record.generation > (master.record?.generation ?? record.generation) &&
-    omitsUs(state, master, record)
+  const listsItself =
+    record !== null && entryFor(state, membersOf(record, 'server'), memberId, server) !== undefined
+  const isCopy = record !== null && server !== master.primary && isOfOthers(state, master, record, memberId)
   return {
     state: fields.deployment_state ?? '',
     memberId,
     record,
-    listsItself:
-      record !== null && entryFor(state, membersOf(record, 'server'), memberId, server) !== undefined,
-    isStranger: id !== master.deploymentId || (isCopy && server !== master.primary),
+    listsItself,
+    isStranger: id !== master.deploymentId || isCopy,
   }
+}
+
+/** A later record without us is of another founding, unless a member of our own generation has it. */
+function isOfOthers(state: SentinelState, master: Master, record: DeploymentRecord, holder: string): boolean {
+  const ours = master.record
+  if (ours === null || !isLater(record, ours) || !omitsUs(state, master, record)) return false
+  return record.generation > ours.generation || !ours.members.some(({ id }) => id === holder)
 }
 
 /** Its record, if that is later than ours. A replica may be ahead of us, and so may a new primary. */

@@ -140,7 +140,8 @@ function noteFollowing(step: Step, inst: Instance, host: string, port: number): 
 }
 
 function discoverReplicas(step: Step, master: Master, info: string): void {
-  for (const { host, port } of listedReplicas(info)) discover(step, master, host, port)
+  for (const { host, port } of listedReplicas(info, master.record !== null))
+    discover(step, master, host, port)
 }
 
 /** The members of a sync set may have elected a server that we have never heard of. */

@@ -66,6 +66,9 @@ function refusal({ client, host, node, server }: NodeContext, wish: Attachment):
   const { store } = server
   if (client.commandsRun > 0) return 'ERR PROXY ATTACH must be the first request of a connection'
   if (server.inCluster) return 'DENIED The proxy does not support cluster mode'
+  const { id, state } = node.deployment
+  if (id !== '' && id !== (wish.deployment ?? id)) return 'TRYAGAIN It belongs to another deployment'
+  if (state === 'unfounded' || state === 'outsider') return "TRYAGAIN It lacks the deployment's data"
   if (wish.isRemote && store.bool('protected-mode') && host.users.default.noPassword)
     return 'DENIED The server is in protected mode: without a password it accepts only clients on loopback'
   if (wish.lacksCertificate && store.text('tls-auth-clients') === 'yes')

@@ -183,6 +183,7 @@ class Attempt {
     const link = new SentinelLink(this.network, this.turns.timers, host, port)
     try {
       yield* link.logIn(sentinelLogins(store))
+      if (store.text('deployment-id') !== '') yield* this.checkWatched(link, masterName)
       const answer = yield* this.askForFailover(link, masterName)
       if (!(answer instanceof SentinelError) || answer.message.startsWith('INPROG')) yield* this.takenOver()
       else if (this.staysUp || answer.message.startsWith('NOGOODSLAVE')) throw answer
@@ -195,6 +196,14 @@ class Attempt {
     } finally {
       link.close()
     }
+  }
+
+  /** A copy has heard the sentinels of its original in the log, and must not have that one fail over. */
+  private *checkWatched(link: SentinelLink, masterName: string): Task {
+    const fields = yield* link.ask('SENTINEL', 'MASTER', masterName)
+    // One of our own may only be late, so it is asked again.
+    if (Array.isArray(fields) && !fields.includes(this.replication.server.runId))
+      throw new SentinelError('NOGOODSLAVE It watches another primary')
   }
 
   /** Asks for a failover to a successor; if that is not possible, to any replica, where that will do. */

@@ -13,7 +13,7 @@ export class ProxyMachine extends Host {
   neighbour: SentinelMachine | null = null
   private readonly config: string
 
-  constructor(world: Surroundings, host: string, sentinels: readonly Host[], config = '') {
+  constructor(world: Surroundings, host: string, sentinels: readonly Pick<Host, 'host'>[], config = '') {
     super(world, host)
     this.config = `sentinels ${sentinels.map(each => each.host).join(' ')}\n${config}\n`
   }
