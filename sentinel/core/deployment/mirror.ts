@@ -40,7 +40,8 @@ function wasUndone({ state }: Step, master: Master, earlier: DeploymentRecord): 
 export function mirrorPeer(step: Step, master: Master, hello: Hello, record: DeploymentRecord): void {
   const { primary, record: ours } = master
   if (record.id !== master.deploymentId || (ours !== null && !isLater(record, ours))) return
-  if (omitsUs(step.state, master, record)) return
+  // Our first record may list us by a name that we have yet to look up.
+  if (ours !== null && omitsUs(step.state, master, record)) return
   const agrees = sameAddress(step.state, primary.host, primary.port, hello.masterHost, hello.masterPort)
   const isOutdated = record.generation === ours?.generation && hello.configEpoch < master.configEpoch
   if (!isOutdated && (primary.sdown || !agrees)) take(step, master, record)
