@@ -29,16 +29,17 @@ export class Membership {
     this.id = store.text('deployment-id')
   }
 
-  /**
-   * Whether a sentinel with that ID may be ours.
-   * @param isLastHope it is configured, and no other answers; then an ID that we have only learned gives way
-   */
-  accepts(id: string, isLastHope: boolean): boolean {
-    if (id === '' || id === this.id) return true
-    if (this.store.text('deployment-id') !== '' || (this.id !== '' && !isLastHope)) return false
-    this.id = id
+  /** Whether a sentinel with that ID may be ours. */
+  accepts(id: string): boolean {
+    this.id ||= id
+    return id === '' || id === this.id
+  }
+
+  /** Only a configured sentinel of another deployment answers. What we have merely learned gives way. */
+  startOver(): void {
+    if (this.store.text('deployment-id') !== '') return
+    this.id = ''
     this.briefing = null
-    return true
   }
 
   /** Not one that has lost the record, nor one that was removed and has come back with an old one. */

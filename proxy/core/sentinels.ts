@@ -220,9 +220,11 @@ export class Sentinels {
 
   /** Whether its answer can be used. One with an ID is first asked again, with our report. */
   private identify(watch: Watch, id: string, hasReported: boolean): boolean {
-    const isLastHope =
-      id !== '' && this.connected === 0 && this.configured.some(each => isSame(each, watch.address))
-    if (!this.membership.accepts(id, isLastHope)) {
+    const { configured, membership } = this
+    const isOurs = id === '' ? membership.believes(watch.address, null) : membership.accepts(id)
+    if (!isOurs && this.connected === 0 && configured.some(each => isSame(each, watch.address)))
+      membership.startOver()
+    if (!membership.accepts(id)) {
       watch.view = null
       this.drop(watch, `it belongs to the deployment ${id}`)
       return false

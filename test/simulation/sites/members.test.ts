@@ -13,7 +13,7 @@ function expectFailover(site: Site): void {
 }
 
 function scenarios(mode: string): void {
-  test('a replaced sentinel no longer counts, also after a restart and a reset', () => {
+  test(`a replaced sentinel no longer counts, also after a restart and a reset (${mode})`, () => {
     const site = new Site(mode).start().found()
     site.replace(3, 4)
     site.ask(site.sentinels[4], 'SENTINEL RESET m')
@@ -29,7 +29,7 @@ function scenarios(mode: string): void {
     expectFailover(site)
   })
 
-  test('a second, empty primary gets no client, and joins once it is listed', () => {
+  test(`a second, empty primary gets no client, and joins once it is listed (${mode})`, () => {
     const site = new Site(mode).start().found()
     site.ask(site.proxies[1], 'SET k v')
     site.install(4, [4, 2, 3])
@@ -43,7 +43,7 @@ function scenarios(mode: string): void {
     expect(site.ask(site.servers[4], 'GET k')).toBe('v')
   })
 
-  test('a wiped host takes its seats again, and is not the primary', () => {
+  test(`a wiped host takes its seats again, and is not the primary (${mode})`, () => {
     const site = new Site(mode).start().found()
     site.ask(site.proxies[1], 'SET k v')
     site.world.run(50)
@@ -60,7 +60,7 @@ function scenarios(mode: string): void {
     expectFailover(site)
   })
 
-  test('a sentinel that has missed the replacement of all others catches up', () => {
+  test(`a sentinel that has missed the replacement of all others catches up (${mode})`, () => {
     const site = new Site(mode).start().found()
     site.sentinels[3].kill()
     for (const n of [4, 5]) {
@@ -78,7 +78,7 @@ function scenarios(mode: string): void {
     expect(site.master(3)).toMatchObject({ ip: site.servers[site.primary].host, quorum: '2' })
   })
 
-  test('removed hosts that return with their old files, a majority of old, change nothing', () => {
+  test(`removed hosts that return with their old files, a majority of old, change nothing (${mode})`, () => {
     const site = new Site(mode).start().found()
     const files = [1, 2].map(n => site.sentinels[n].file)
     site.ask(site.servers[3], 'CONFIG SET replica-priority 200')
@@ -110,7 +110,7 @@ function scenarios(mode: string): void {
     expect(site.master(1).ip).toBe(ip)
   })
 
-  test('learners and unlisted replicas only follow, and a drained voter is the last resort', () => {
+  test(`learners and unlisted replicas only follow, and a drained voter is the last resort (${mode})`, () => {
     const site = new Site(mode).start().found()
     const { servers, sentinels, world } = site
     for (const n of [4, 5]) site.install(n, [1, 2, 3])
@@ -137,7 +137,7 @@ function scenarios(mode: string): void {
     expect(site.ask(servers[5], 'ROLE')[0]).toBe('master')
   })
 
-  test('a record with only old addresses strands nobody', () => {
+  test(`a record with only old addresses strands nobody (${mode})`, () => {
     const site = new Site(mode).start().found()
     const { servers, sentinels, world } = site
     for (const n of [1, 2, 3]) for (const each of site.host(n)) each.kill()
@@ -165,8 +165,8 @@ function scenarios(mode: string): void {
   })
 }
 
-describe('quorum-writes no', () => scenarios('no'))
-describe('quorum-writes receipt', { tags: 'long' }, () => scenarios('receipt'))
+describe('without quorum writes', () => scenarios('no'))
+describe('with quorum writes', { tags: 'long' }, () => scenarios('receipt'))
 
 test('the quorum follows the size, whatever size a file was written for', () => {
   const site = new Site().start().found()
