@@ -17,7 +17,7 @@ export function configurationOf(
   secret: Secrets,
   wishes: readonly string[],
 ): string {
-  if (service.kind === 'proxy') return `${proxyLines(plan, service).join('\n')}\n`
+  if (service.kind === 'proxy') return `${proxyLines(plan, service, secret).join('\n')}\n`
   const quoted: Secrets = name => quoteIfNeeded(secret(name))
   const lines = [
     '# Written by `holdfast init`. It holds secrets, and failovers rewrite it.',
@@ -31,6 +31,8 @@ export function configurationOf(
 
 function serverLines(plan: Plan, service: Service, secret: Secrets, wishes: readonly string[]): string[] {
   return [
+    '# With this an empty server founds nothing: it serves when it has joined the deployment.',
+    `deployment-id ${secret('deployment-id')}`,
     '# Changes of users and settings reach all servers, and never touch the login of the nodes.',
     'shared-config yes',
     `masteruser ${NODE_USER}`,
@@ -85,6 +87,7 @@ function sentinelLines(plan: Plan, { host }: Service, secret: Secrets): string[]
     `sentinel announce-ip ${host}`,
     `sentinel sentinel-pass ${secret('password')}`,
     `sentinel monitor ${name} ${primary.host} ${primary.port} ${Math.floor(hosts.length / 2) + 1}`,
+    `sentinel deployment-id ${name} ${secret('deployment-id')}`,
     `sentinel auth-user ${name} ${NODE_USER}`,
     `sentinel auth-pass ${name} ${secret('node-secret')}`,
     `sentinel down-after-milliseconds ${name} 5000`,
@@ -99,7 +102,11 @@ function handoverLines(nodeSecret: string): string[] {
   ]
 }
 
-function proxyLines({ services, hasNames, tls, name }: Plan, { host, port, controlPort }: Service): string[] {
+function proxyLines(
+  { services, hasNames, tls, name }: Plan,
+  { host, port, controlPort }: Service,
+  secret: Secrets,
+): string[] {
   const sentinels = services.filter(({ kind }) => kind === 'sentinel')
   const addresses = addressesOf(host, hasNames)
   return [
@@ -113,6 +120,8 @@ function proxyLines({ services, hasNames, tls, name }: Plan, { host, port, contr
     `control-port ${controlPort}`,
     `sentinels ${sentinels.map(addressText).join(' ')}`,
     `primary-name ${name}`,
+    `deployment-id ${secret('deployment-id')}`,
+    `announce-ip ${host}`,
     `logins-from ${CONFIG_DIRECTORY}/${sentinels[0]!.configFile}`,
   ]
 }

@@ -1,5 +1,5 @@
 /* The directory that `holdfast init` fills. Files are collected first, so a mistake changes nothing. */
-import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { Mistake } from '../mistake.ts'
@@ -22,6 +22,12 @@ export class Output {
     return join(this.directory, name)
   }
 
+  /** What the directory has now. */
+  entries(): string[] {
+    const { directory } = this
+    return existsSync(directory) ? orCannot(`read ${directory}`, () => readdirSync(directory).sort()) : []
+  }
+
   /** The file as it will be; undefined if there is none. */
   read(name: string): string | undefined {
     const path = this.path(name)
@@ -38,10 +44,10 @@ export class Output {
   }
 
   /** A file that follows from the flags and the kept files. */
-  put(name: string, text: string): void {
+  put(name: string, text: string, mayReplace = this.mayReplace): void {
     const old = this.read(name)
     if (old === text) return
-    if (old !== undefined && !this.mayReplace) {
+    if (old !== undefined && !mayReplace) {
       throw new Mistake(
         `${this.path(name)} would change, so nothing was written; --force replaces it and keeps the secrets.`,
       )

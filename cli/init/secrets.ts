@@ -1,6 +1,7 @@
 /* The secrets of a deployment: a file each, which is made when it is first needed and never replaced. */
 import { randomBytes } from 'node:crypto'
 import { fromUtf8 } from '../../shared/config/split-args.ts'
+import { DEPLOYMENT_ID } from '../../shared/replication/deployment.ts'
 import { Mistake } from '../mistake.ts'
 import type { Output } from './output.ts'
 import type { Plan } from './plan.ts'
@@ -12,13 +13,19 @@ const FORMS = {
   'control-token': [/^[!-~]+$/, 'one word of ASCII'],
   'node-secret': [/^[^\r\n]{16,}$/, 'one line of 16 characters or more'],
   'cluster-secret': [/^[^\r\n]{16,}$/, 'one line of 16 characters or more'],
+  'deployment-id': [DEPLOYMENT_ID, 'up to 64 letters, digits, dots, - and _'],
 } as const
 
 /** Returns a secret, one character per byte. */
 export type Secrets = (name: keyof typeof FORMS) => string
 
 /** @param password the user's choice */
-export function secretsIn(output: Output, { services }: Plan, password: string | undefined): Secrets {
+export function secretsIn(
+  output: Output,
+  { services }: Plan,
+  password: string | undefined,
+  earlierId: string | undefined,
+): Secrets {
   const earlier = services
     .map(({ host, configFile }) => `${host}/${configFile}`)
     .find(name => output.read(name))
@@ -28,6 +35,7 @@ export function secretsIn(output: Output, { services }: Plan, password: string |
     const given = name === 'password' && password !== undefined ? fromUtf8(password) : undefined
     if (given !== undefined && !form.test(given)) throw new Mistake(`The password must be ${wanted}.`)
     const make = (): string => {
+      if (name === 'deployment-id') return `${earlierId ?? randomBytes(8).toString('hex')}\n`
       if (earlier === undefined) return `${given ?? randomBytes(24).toString('hex')}\n`
       // That file may have the only copy.
       throw new Mistake(

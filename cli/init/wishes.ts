@@ -16,7 +16,7 @@ const TAKEN: readonly [names: RegExp, instead: string][] = [
   [/^(tls-|cluster-|control-)?port$/, 'use --port'],
   [/^(requirepass|masterauth|primaryauth)$/, 'use --password'],
   [/^(masteruser|primaryuser|shared-config)$/, "the nodes' login depends on it"],
-  [/^(control-token|cluster-secret)$/, 'write it into the directory secrets'],
+  [/^(control-token|cluster-secret|deployment-id)$/, 'write it into the directory secrets'],
   [/^(replicaof|slaveof|(replica|slave|cluster)-announce-(ip|hostname))$/, 'use --hosts'],
   [/^(control-tls|tls-(replication|cluster|cert-file|key-file|ca-cert-file))$/, 'use --tls'],
   [/^cluster-enabled$/, 'use --shards'],

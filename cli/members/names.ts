@@ -89,7 +89,10 @@ export function withReplaced(present: Members, [old, fresh, ...rest]: readonly N
   if (old === undefined || fresh === undefined || rest.length > 0)
     throw new Mistake('Name one old member, and one new one.')
   const leaving = present.filter(member => means(old, member))
-  if (leaving.length === 0 && !present.some(member => means(fresh, member))) throw noMember(old)
+  if (leaving.length === 0 && !present.some(member => means(fresh, member)))
+    throw new Mistake(
+      `${old.text} is no member; if it has left already, run "holdfast members add ${fresh.text}".`,
+    )
   if (leaving.length > 1 && (fresh.port > 0 || fresh.kind !== undefined))
     throw new Mistake(`${old.text} has several processes; name two hosts, or two processes.`)
   const coming = leaving.map(({ kind, port, role }) => ({

@@ -98,7 +98,10 @@ export class LabCluster implements Deployment {
   /** Kills the primary of the next shard, and returns the ms until a replica of it acknowledges a write. */
   async killPrimary(): Promise<number> {
     const shard = this.kills++ % keys.length
-    await until(async () => clusterProblems(await this.live.read())[0]?.message)
+    await until(
+      async () =>
+        clusterProblems(await this.live.read()).find(({ code }) => code !== 'primaries-gathered')?.message,
+    )
     const write = (node: Daemon) => node.connection.ask('SET', keys[shard]!, this.kills)
     const nodes = this.shards[shard]!
     let replies: unknown[] = []

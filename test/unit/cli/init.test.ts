@@ -175,3 +175,36 @@ test('--force alone drops nothing protective, and the printed command reverts wh
   exec('sh', '-c', /To revert it: (.*)/.exec(said)![1]!)
   expect(files()).toEqual(first)
 })
+
+const commandsIn = (said: string) =>
+  said.match(/(?<= )members [a-z]+ .*-u \S+/g)?.map(each => each.replace(/ --id ".*"/, ''))
+
+test.each([{}, { shards: 3 }])('all processes get one deployment-id, which stays: %j', flags => {
+  run(flags)
+  const id = read('secrets/deployment-id')
+  rmSync(path('secrets/deployment-id'))
+  run({ ...flags, hosts: ['d,b,c'], force: true })
+  const ids = names('*/*.conf').map(name => /deployment-id (?:mymaster )?(.*\n)/.exec(read(name))?.[1])
+  expect(ids).toEqual(Array(12).fill(id))
+})
+
+test('each run prints the commands that lead from the hosts of the last one', () => {
+  const to = (hosts: string) => commandsIn(run({ hosts: [hosts], force: true }))
+  expect(to('a,b,c')).toEqual(['members found a b c --proxy-port 16379 -u a:26379,b:26379,c:26379'])
+  expect(to('d,b,c')).toEqual(['members replace a d -u b:26379,c:26379'])
+  expect(to('d,b,c,e,f')).toEqual(['members add e f -u d:26379,b:26379,c:26379'])
+  expect(to('e,f,a')).toEqual([
+    'members replace d a -u e:26379,f:26379',
+    'members remove b c -u e:26379,f:26379',
+  ])
+})
+
+test('the hosts of an output without a deployment-id are adopted before they change', () => {
+  run()
+  for (const name of ['.hosts', 'secrets/deployment-id']) rmSync(path(name))
+  for (const name of names('*/*.conf')) writeFileSync(path(name), read(name).replace(/.*deployment-id.*/, ''))
+  expect(commandsIn(run({ hosts: ['a,b,d'], force: true }))).toEqual([
+    'members found a b c -u a:26379,b:26379,c:26379',
+    'members replace c d -u a:26379,b:26379',
+  ])
+})

@@ -1,0 +1,126 @@
+/* What the operator does with the files of `holdfast init`: found a deployment, or change its hosts. */
+import { programWords, shellWord } from '../hints.ts'
+import { addressText } from '../tools/connect/address.ts'
+import { CA_FILE } from './certificates.ts'
+import type { LastRun } from './last-run.ts'
+import type { Output } from './output.ts'
+import { COPIES, type Plan, portsOf, type Service } from './plan.ts'
+import { SECRETS } from './secrets.ts'
+
+type Step = readonly [text: string, ...commands: string[]]
+
+export function nextSteps(plan: Plan, last: LastRun, output: Output): string[] {
+  const { hosts, shards, tls, name } = plan
+  const control = addressText({ host: hosts[0]!, port: entryOf(plan).controlPort })
+  const page = `${tls ? 'https' : 'http'}://${control}/ui/`
+  return [
+    ...stepsOf(plan, last, file => shellWord(output.path(file))).flatMap(([text, ...commands], at) => [
+      ...`${at + 1}. ${text.replaceAll('\n', '\n   ')}`.split('\n'),
+      ...commands.map(command => `     ${command}`),
+    ]),
+    '',
+    ...(shards > 0 ? [] : [describeProxies(plan)]),
+    shards > 0
+      ? 'Cluster clients start from any of these nodes, with that password.'
+      : `Clients ask these sentinels for ${name}, with that password for sentinels and servers.`,
+    `The topology page is ${page}; its token is in ${output.path(`${SECRETS}/control-token`)}.`,
+  ]
+}
+
+/** Where tools and clients begin. */
+function entryOf({ services, shards }: Plan): Service {
+  return services.find(({ kind }) => shards > 0 || kind === 'sentinel')!
+}
+
+function stepsOf(plan: Plan, last: LastRun, path: (file: string) => string): Step[] {
+  const { hosts, services, shards, tls } = plan
+  const { port } = entryOf(plan)
+  const target = (some: readonly string[]): string =>
+    shellWord(some.map(host => addressText({ host, port })).join())
+  const run = (...commands: string[]): string[] => [
+    `export HOLDFAST_PASSWORD="$(cat ${path(`${SECRETS}/password`)})"`,
+    ...commands.map(words => `${programWords()} ${words}${tls ? ` --cacert ${path(CA_FILE)}` : ''}`),
+  ]
+  const found = (some: readonly string[], ...flags: string[]): string =>
+    [
+      'members found',
+      ...(shards > 0 ? [] : [...some, ...flags]),
+      `--id "$(cat ${path(`${SECRETS}/deployment-id`)})" -u ${target(some)}`,
+    ].join(' ')
+  const isOld = last.hosts.length > 0 && last.deploymentId === undefined
+  const changes = last.hosts.length === 0 ? [] : changesBetween(last.hosts, hosts)
+  if (changes.length > 0) {
+    const adoption: Step = [
+      'Upgrade the former hosts, and give them a record of their members; leave out a host that is lost:',
+      ...run(found(last.hosts)),
+    ]
+    const staying = hosts.filter(host => last.hosts.includes(host))
+    const fresh = hosts.filter(host => !last.hosts.includes(host))
+    return [
+      ...(isOld ? [adoption] : []),
+      ...(fresh.length > 0 ? installation(plan, fresh, 'new host', path) : []),
+      [
+        'Change the members. (If nothing runs yet, repeat this init to see the first steps.)',
+        ...run(
+          ...changes.map(words => `members ${words} -u ${target(staying.length > 0 ? staying : last.hosts)}`),
+        ),
+      ],
+    ]
+  }
+  const nodes = shellWord(services.map(addressText).join())
+  const proxyPort = services.find(({ kind }) => kind === 'proxy')?.port ?? 0
+  const founding: Step =
+    shards > 0
+      ? [
+          'Form the cluster, from a machine that reaches no host by a loopback address:',
+          ...run(`cluster create ${nodes} --replicas ${COPIES - 1}`),
+        ]
+      : [
+          'Found the deployment, and check it. New servers take no requests before; running ones go on:',
+          ...run(found(hosts, `--proxy-port ${proxyPort}`), `status ${target(hosts)}`),
+        ]
+  const adoption: Step = ['If the cluster runs already, record its members instead:', ...run(found(hosts))]
+  return [...installation(plan, hosts, 'host', path), founding, ...(isOld && shards > 0 ? [adoption] : [])]
+}
+
+/** The words after `holdfast members`. */
+function changesBetween(before: readonly string[], after: readonly string[]): string[] {
+  const coming = after.filter(host => !before.includes(host))
+  const going = before.filter(host => !after.includes(host))
+  const pairs = Math.min(coming.length, going.length)
+  return [
+    ...(coming.length > pairs ? [`add ${coming.slice(pairs).join(' ')}`] : []),
+    ...going.slice(0, pairs).map((host, at) => `replace ${host} ${coming[at]}`),
+    ...(going.length > pairs ? [`remove ${going.slice(pairs).join(' ')}`] : []),
+  ]
+}
+
+function installation(
+  plan: Plan,
+  hosts: readonly string[],
+  noun: string,
+  path: (file: string) => string,
+): Step[] {
+  const ports = [...new Set(plan.services.flatMap(portsOf))].sort((a, b) => a - b)
+  return [
+    [
+      `On each ${noun}, install Holdfast for the whole machine (install.sh --global).\n` +
+        `Open these ports to your private network only: ${ports.join(', ')}.`,
+    ],
+    [
+      `Give each ${noun} its directory, and run the script in it:`,
+      `for host in ${hosts.join(' ')}; do`,
+      `  tar -C ${path('.')} -cf - "./$host" |`,
+      `    ssh "$host" 'mkdir -p holdfast-init && tar -C holdfast-init -xf -'`,
+      '  ssh -t "$host" "sudo sh holdfast-init/$host/install.sh && rm -r holdfast-init/$host"',
+      'done',
+    ],
+  ]
+}
+
+function describeProxies({ services, tls }: Plan): string {
+  const proxy = services.find(({ kind }) => kind === 'proxy')
+  if (proxy === undefined) return 'There are no proxies; --proxy-port gives them a port.'
+  const url = `${tls ? 'rediss' : 'redis'}://${addressText(proxy)}`
+  return `Applications connect to the proxy of any host, such as ${url}, with that password.`
+}
