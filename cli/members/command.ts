@@ -1,15 +1,13 @@
 /** `holdfast members` and its verbs: from the operator's words to the operations, and what they print. */
 import { randomBytes } from 'node:crypto'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
-import { SYSTEM } from '../cluster/ports.ts'
-import { spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
-import { choosePrimary, findSentinels } from '../tools/connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../tools/connect/target.ts'
-import { exitCodes } from '../tools/failure.ts'
+import { attempt, exitCodes } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 import { print, printJson, warn } from '../tools/output.ts'
+import { awaitLook } from '../tools/quorum/deployment.ts'
 import { changeMembers } from './change.ts'
 import { refuseOutdated } from './enlist.ts'
 import { found } from './found.ts'
@@ -17,6 +15,7 @@ import { foundersOf } from './founders.ts'
 import { listingOf, memberLines, tally } from './listing.ts'
 import { latestIn, look, seenIn } from './look.ts'
 import { means, type Name, readNames, withAdded, withDrained, without, withReplaced } from './names.ts'
+import { siteOf } from './real-site.ts'
 import { entryOf, nameOf, type Site } from './site.ts'
 import { isVoter } from './steps.ts'
 
@@ -43,6 +42,7 @@ export async function members(verb: Verb, words: readonly string[], flags: Membe
       ? readTarget(words[0], flags, 'sentinel')
       : readCertainTarget(undefined, flags, 'sentinel')
   const { wait = 0 } = flags
+  if (verb === 'found') await untilListening(target, wait)
   const site = await siteOf(target, wait)
   if (verb === 'list') await list(site, flags)
   else if (verb === 'found') await foundNamed(site, readNames(words), flags)
@@ -50,16 +50,11 @@ export async function members(verb: Verb, words: readonly string[], flags: Membe
   return exitCodes.ok
 }
 
-export async function siteOf(target: Target, seconds: number): Promise<Site> {
-  const { found: watchers } = await findSentinels(target)
-  const { name } = choosePrimary(watchers, target)
-  const seeds = watchers.map(({ address }): DeploymentMember => {
-    if ('path' in address)
-      throw new Mistake(`${address.path} is a unix socket; name a sentinel as host:port.`)
-    return { kind: 'sentinel', ...address }
-  })
-  const tell = (line: string): void => print(spelled(line))
-  return { ports: SYSTEM, target: { ...target, name }, name, seeds, waitMs: seconds * 1000, tell }
+/** New hosts may still be starting. */
+async function untilListening(target: Target, seconds: number): Promise<void> {
+  const refusalIn = (site: Site | Mistake): string | null =>
+    site instanceof Mistake && site.message.startsWith('Cannot connect') ? site.message : null
+  await awaitLook(() => attempt(siteOf(target, seconds)), seconds, refusalIn)
 }
 
 async function list(site: Site, { json }: MembersFlags): Promise<void> {

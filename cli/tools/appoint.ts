@@ -14,7 +14,8 @@ type Server = Asked<Fields>
 export function byMostData(a: Fields, b: Fields): number {
   const offset = (info: Fields): number => Number(info.slave_repl_offset ?? info.master_repl_offset) || 0
   const [ofA, ofB] = [keyCount(a), keyCount(b)]
-  return Number(ofB > 0) - Number(ofA > 0) || offset(b) - offset(a) || ofB - ofA
+  const byRecord = Number(b.deployment_record !== undefined) - Number(a.deployment_record !== undefined)
+  return Number(ofB > 0) - Number(ofA > 0) || byRecord || offset(b) - offset(a) || ofB - ofA
 }
 
 /** Before anything is changed. A sentinel that knows the command misses its arguments. */

@@ -12,8 +12,12 @@ import {
   type ServerInfo,
   summarizeSyncSet,
 } from '../../../shared/replication/sync-set-summary.ts'
+import { found } from '../../members/found.ts'
+import { look, seenIn } from '../../members/look.ts'
+import { siteOf } from '../../members/real-site.ts'
 import { Mistake } from '../../mistake.ts'
 import { appointAmong, byMostData, refuseUnfitSentinels, tellSentinels } from '../appoint.ts'
+import { addressText } from '../connect/address.ts'
 import { type Fields, keyCount } from '../connect/fields.ts'
 import type { Questioner } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
@@ -113,6 +117,8 @@ export function electableIn(servers: readonly ServerInfo[]): string | undefined 
 export async function acceptLoss(target: Target, wanted: string | null, seconds: number): Promise<string> {
   const survey = await surveyOne(target)
   const hasSet = byLatestData(infosOf(survey)).length > 0
+  const founder = hasSet ? null : await foundAgain(survey, target, seconds)
+  if (founder !== null) return founder
   const { address, where } = await (hasSet ? continueSet : promoteLast)(survey, target, wanted)
   const generationOf = (server: Asked<Fields>): number => Number(answerOf(server)?.quorum_generation ?? 0)
   const ended = Math.max(...survey.servers.map(generationOf))
@@ -135,6 +141,27 @@ export async function acceptLoss(target: Target, wanted: string | null, seconds:
   )
   if (obstacle !== null) throw new Mistake(sentence(`${where} has accepted the loss, but ${obstacle}`))
   return primary
+}
+
+/** Where no server that answers has anything, not even the record. Returns the primary; elsewhere null. */
+async function foundAgain(survey: Survey, target: Target, seconds: number): Promise<string | null> {
+  const infos = survey.servers.map(answerOf).filter(info => info !== null)
+  if (infos.length === 0 || infos.some(info => info.deployment_id === undefined || info.deployment_record))
+    return null
+  const site = { ...(await siteOf(target, seconds)), tell: warn }
+  const now = await look(site)
+  if (now.record === null) {
+    if (infos.some(info => info.deployment_state === 'unrecorded')) return null
+    throw refusal(`${survey.name} is not founded (see "holdfast members found --help")`)
+  }
+  const { primary, replicas } = reportOf(survey)
+  refuseUnseen([primary, ...replicas])
+  const gone = now.record.members.filter(each => each.kind !== 'proxy' && seenIn(now, each).fields === null)
+  const members = now.record.members.filter(each => !gone.includes(each))
+  await found(site, { id: now.record.id, members, acceptLoss: true })
+  warn(`${survey.name} is founded again, without the data that it had. "holdfast restore" loads a backup.`)
+  if (gone.length > 0) warn(`These are down, and no members any longer: ${gone.map(addressText).join(', ')}.`)
+  return (await surveyOne(target)).servers[0]!.where
 }
 
 async function continueSet(survey: Survey, target: Target, wanted: string | null): Promise<Asked<Fields>> {
@@ -160,7 +187,8 @@ async function continueSet(survey: Survey, target: Target, wanted: string | null
 async function promoteLast(survey: Survey, target: Target, wanted: string | null): Promise<Asked<Fields>> {
   const { name, primary, replicas } = reportOf(survey)
   const named = answerOf(survey.servers[0]!)
-  if (named?.role === 'master' && named.quorum_state !== 'forming')
+  const isWiped = ['unfounded', 'outsider'].includes(named?.deployment_state ?? '')
+  if (named?.role === 'master' && named.quorum_state !== 'forming' && !isWiped)
     throw refusal(`${primary.address} is the primary of ${name}, and there is no loss to accept`)
   refuseUnseen([primary, ...replicas])
   const real = unknownPrimary(survey)

@@ -6,7 +6,7 @@ const LEAST = 'quorum-min-servers'
 
 /**
  * Lowers `quorum-min-servers` to the servers that are left while `untilLed` runs. The set grows again when
- * replicas are added.
+ * replicas are added. With a `deployment-id` that directive does not count.
  * @param untilLed calls `urge` before each look: the primary may hear of the missing servers only later
  */
 export async function foundWith<T>(
@@ -14,12 +14,14 @@ export async function foundWith<T>(
   size: number,
   untilLed: (urge: () => Promise<void>) => Promise<T>,
 ): Promise<T> {
+  const hasId = (await primary.info('replication')).deployment_id !== undefined
   const urge = async (): Promise<void> => {
     const { quorum_state, quorum_absent_servers } = await primary.info('quorum')
-    if (quorum_state === 'forming' && quorum_absent_servers) await primary.errorOf('QUORUM', 'ACCEPT-LOSS')
+    if (quorum_state === 'forming' && (quorum_absent_servers || hasId))
+      await primary.errorOf('QUORUM', 'ACCEPT-LOSS')
   }
   const least = parsePairs(await primary.ask('CONFIG', 'GET', LEAST))[LEAST]!
-  if (size >= Number(least)) return untilLed(urge)
+  if (hasId || size >= Number(least)) return untilLed(urge)
   await primary.ask('CONFIG', 'SET', LEAST, String(size))
   try {
     return await untilLed(urge)

@@ -1,0 +1,21 @@
+/** The deployment that a target's sentinels watch, over the real network. */
+import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import { SYSTEM } from '../cluster/ports.ts'
+import { spelled } from '../hints.ts'
+import { Mistake } from '../mistake.ts'
+import { choosePrimary, findSentinels } from '../tools/connect/locate.ts'
+import type { Target } from '../tools/connect/target.ts'
+import { print } from '../tools/output.ts'
+import type { Site } from './site.ts'
+
+export async function siteOf(target: Target, seconds: number): Promise<Site> {
+  const { found: watchers } = await findSentinels(target)
+  const { name } = choosePrimary(watchers, target)
+  const seeds = watchers.map(({ address }): DeploymentMember => {
+    if ('path' in address)
+      throw new Mistake(`${address.path} is a unix socket; name a sentinel as host:port.`)
+    return { kind: 'sentinel', ...address }
+  })
+  const tell = (line: string): void => print(spelled(line))
+  return { ports: SYSTEM, target: { ...target, name }, name, seeds, waitMs: seconds * 1000, tell }
+}

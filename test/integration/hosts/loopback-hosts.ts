@@ -1,0 +1,130 @@
+/* Hosts at 127.0.0.n that run the files of `holdfast init`, and an operator who pastes what it prints. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { until } from '../../lab/clock.ts'
+import { freePorts } from '../../support/free-port.ts'
+import { node, program } from '../../support/programs.ts'
+
+const FILES = { sentinel: 'sentinel.conf', server: 'redis.conf', proxy: 'proxy.conf' }
+type Kind = keyof typeof FILES
+const KINDS = Object.keys(FILES) as Kind[]
+
+export const PASSWORD = 'sesame'
+export const address = (n: number) => `127.0.0.${n}`
+
+export class LoopbackHosts {
+  readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-test-members-'))
+  /** Of the servers; the sentinels have the next, and the proxies the one after. */
+  port: number
+  /** Those of the last `init`. */
+  hosts: readonly number[] = []
+  /** The program that runs `init` and new processes. */
+  main = program('cli')
+  private flags: string
+  private readonly running = new Map<string, ChildProcess>()
+
+  static async create(flags = ''): Promise<LoopbackHosts> {
+    const it = new LoopbackHosts()
+    it.port = await freePorts(3)
+    it.flags = flags
+    onTestFinished(async ({ task }) => {
+      await Promise.all([...it.running.keys()].map(name => it.end(name, 'SIGKILL')))
+      if (task.result.state === 'fail') console.log(`The logs are in ${it.directory}.`)
+      else rmSync(it.directory, { recursive: true })
+    })
+    return it
+  }
+
+  /** Returns the `members` commands that it prints. */
+  async init(...hosts: number[]): Promise<string> {
+    const { port, main } = this
+    this.hosts = hosts
+    const ports = `-p ${port} -s ${port + 1} ${main === program('cli') ? `--proxy-port ${port + 2}` : ''}`
+    const said = await this.shell(
+      `node '${main}' init --hosts ${hosts.map(address)} -o out ${ports} --force ${this.flags}`,
+    )
+    return said.match(/^ {5}.* members .*/gm)?.join('\n') ?? ''
+  }
+
+  /** Like install.sh on an empty host. */
+  install(n: number, from = n): void {
+    const home = this.path(`${n}`)
+    rmSync(home, { recursive: true, force: true })
+    cpSync(this.path(`out/${address(from)}`), home, { recursive: true })
+    for (const file of Object.values(FILES)
+      .map(name => join(home, name))
+      .filter(existsSync)) {
+      const text = readFileSync(file, 'utf8').replaceAll('/etc/holdfast', home)
+      writeFileSync(file, text.replace(/(bind|announce-ip) 127.*/g, `$1 ${address(n)}`))
+    }
+  }
+
+  start(n: number, kinds = KINDS): void {
+    for (const kind of kinds.filter(each => existsSync(this.path(`${n}/${FILES[each]}`)))) {
+      const log = openSync(this.path(`${n}.${kind}.log`), 'a')
+      const child = spawn(node, [this.main, kind, FILES[kind]], {
+        cwd: this.path(`${n}`),
+        stdio: ['ignore', log, log],
+      })
+      this.running.set(`${n} ${kind}`, child)
+    }
+  }
+
+  launch(...hosts: number[]): void {
+    for (const n of hosts) {
+      this.install(n)
+      this.start(n)
+    }
+  }
+
+  async stop(hosts: readonly number[], kinds = KINDS, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
+    await Promise.all(hosts.flatMap(n => kinds.map(kind => this.end(`${n} ${kind}`, signal))))
+  }
+
+  /** A subcommand with the sentinels as its target. */
+  holdfast(words: string, last = ''): Promise<string> {
+    const sentinels = this.hosts.map(n => `${address(n)}:${this.port + 1}`)
+    const tls = this.flags.includes('--tls') ? '--cacert out/ca.crt' : ''
+    return this.shell(`node '${program('cli')}' ${words} --sentinel ${sentinels} ${tls} ${last}`)
+  }
+
+  /** Repeats it until it succeeds. */
+  async insist(words: string, last = ''): Promise<string> {
+    let said: string | Error
+    await until(async () => {
+      said = await this.holdfast(words, `${last} || { sleep 0.5; false; }`).catch(error => error)
+      return said instanceof Error ? said.message : undefined
+    }, 120_000)
+    return String(said)
+  }
+
+  async primary(): Promise<number> {
+    const { members } = JSON.parse(await this.holdfast('members --json'))
+    return Number(members.find(({ state }) => state === 'primary').host.split('.')[3])
+  }
+
+  shell(script: string): Promise<string> {
+    const env = { PATH: `${dirname(node)}:${process.env.PATH}`, HOLDFAST_PASSWORD: PASSWORD }
+    return new Promise((resolve, reject) =>
+      execFile('sh', ['-ec', `exec 2>&1\n${script}`], { cwd: this.directory, env }, (error, said) => {
+        writeFileSync(this.path('operator.log'), `${new Date().toISOString()} ${script}\n${said}`, {
+          flag: 'a',
+        })
+        error === null ? resolve(said.trim()) : reject(new Error(said))
+      }),
+    )
+  }
+
+  path(name: string): string {
+    return join(this.directory, name)
+  }
+
+  private async end(name: string, signal: NodeJS.Signals): Promise<void> {
+    const child = this.running.get(name)
+    if (child?.kill(signal)) await once(child, 'exit')
+  }
+}

@@ -1,0 +1,157 @@
+/* Hosts change as docs/hosts.md says, with real processes from the files of `holdfast init`. */
+import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Redis } from 'ioredis'
+import { expect, onTestFinished, test } from 'vitest'
+import { until } from '../../lab/clock.ts'
+import { program } from '../../support/programs.ts'
+import { address, LoopbackHosts, PASSWORD } from './loopback-hosts.ts'
+
+const APPLICATION = 100
+
+async function founded(flags = ''): Promise<LoopbackHosts> {
+  const it = await LoopbackHosts.create(flags)
+  const founding = await it.init(1, 2, 3)
+  it.launch(1, 2, 3)
+  expect(await it.shell(founding)).toContain('is founded: 3 voters, 3 sentinels, 3 proxies')
+  await it.holdfast('cli', 'set k v')
+  return it
+}
+
+/** Appends numbers on one connection, through a proxy beside it whose file names only the first sentinels. */
+async function startApplication(it: LoopbackHosts) {
+  it.install(APPLICATION, 1)
+  it.start(APPLICATION, ['proxy'])
+  const ready = `http://${address(APPLICATION)}:${it.port + 3002}/readyz`
+  await until(async () => ((await fetch(ready).catch(() => null))?.ok ? undefined : 'the proxy is unready'))
+  const redis = new Redis(`rediss://:${PASSWORD}@${address(APPLICATION)}:${it.port + 2}`, {
+    tls: { ca: readFileSync(it.path('out/ca.crt')), checkServerIdentity: () => undefined },
+    retryStrategy: null,
+  })
+  onTestFinished(() => redis.disconnect())
+  const written: string[] = []
+  let failure: unknown
+  const write = async () => {
+    for (;;) {
+      expect(await redis.rpush('list', written.length)).toBe(written.length + 1)
+      written.push(String(written.length))
+      await sleep(20)
+    }
+  }
+  write().catch(error => (failure = error))
+  return async function expectWrites(): Promise<void> {
+    const length = written.length + 3
+    await until(() => (failure !== undefined || written.length >= length ? undefined : 'nothing is written'))
+    expect(failure).toBeUndefined()
+    expect(await redis.lrange('list', 0, length - 1)).toEqual(written.slice(0, length))
+  }
+}
+
+test('under writes each host is replaced, then three become five and three, and any may die', async () => {
+  const it = await founded('--tls')
+  const expectWrites = await startApplication(it)
+  for (const list of ['423', '453', '456', '45678', '678']) {
+    const [before, hosts] = [it.hosts, [...list].map(Number)]
+    const change = await it.init(...hosts)
+    it.launch(...hosts.filter(n => !before.includes(n)))
+    const { length } = hosts
+    expect(await it.shell(change)).toContain(`has ${length} voters, ${length} sentinels, ${length} proxies`)
+    await it.stop(before.filter(n => !hosts.includes(n)))
+    for (const n of new Set([await it.primary(), ...hosts])) {
+      await it.stop([n])
+      await expectWrites()
+      it.start(n)
+      await it.insist('status')
+    }
+  }
+  await expectWrites()
+}, 900_000)
+
+test('a dead host that is replaced counts no longer, and a new first host is no second primary', async () => {
+  const it = await founded()
+  await it.stop([3])
+  await expect(it.holdfast(`members drain ${address(2)}`)).rejects.toThrow('no majority')
+  const change = await it.init(1, 2, 4)
+  it.launch(4)
+  await it.shell(change)
+  expect(await it.shell(change)).toContain('has 3 voters')
+  await it.stop([1])
+  const cli = (n: number, port: number, words: string) =>
+    it.shell(`node '${program('cli')}' cli -h ${address(n)} -p ${port} ${words}`)
+  expect(await cli(4, it.port + 2, 'append k w')).toBe('2')
+
+  const next = await it.init(5, 2, 4)
+  it.launch(5)
+  await until(() => cli(5, it.port, 'info').then(said => said.match(/^loading:1/m)?.[0], String))
+  await expect(cli(5, it.port, 'set k other')).rejects.toThrow('"holdfast members add" or "replace"')
+  await it.shell(next)
+  expect(await cli(5, it.port + 2, 'get k')).toBe('vw')
+  const primary = await it.primary()
+  await it.holdfast(`members drain ${address(primary)}`)
+  expect(await it.holdfast('members')).toMatch(
+    new RegExp(`${address(primary)}:${it.port} +voter +up +drained`),
+  )
+  await it.holdfast(`members resume ${address(primary)}`)
+  await it.insist('status')
+})
+
+test.each(['receipt', 'no'])('the tools for disasters keep the record, with quorum-writes %s', async mode => {
+  const it = await founded(`--quorum-writes ${mode === 'no' ? 'receipt' : 'no'}`)
+  await it.holdfast(`quorum-writes ${mode}`)
+  await it.holdfast('backup saved.rdb')
+  await it.holdfast('check')
+  await it.shell(
+    `for file in 1/redis.conf 1/sentinel.conf saved.rdb; do node '${program('cli')}' check $file; done`,
+  )
+
+  await it.stop([1, 2])
+  await it.insist('failover --accept-loss')
+  expect(await it.holdfast('cli', 'append k w')).toBe('2')
+  const change = await it.init(3, 4, 5)
+  it.launch(4, 5)
+  expect(await it.shell(change)).toMatch(/has 3 voters, 3 sentinels, 3 proxies.\n.*$/)
+
+  const restartServers = async (script: string) => {
+    await it.stop(it.hosts, ['server'])
+    await it.shell(`for n in 3 4 5; do ${script}; done`)
+    for (const n of it.hosts) it.start(n, ['server'])
+  }
+  await restartServers('rm -rf $n/appendonlydir $n/quorum.state $n/*.rdb')
+  await expect(it.holdfast('members found')).rejects.toThrow('add --accept-loss')
+  await it.holdfast('failover --accept-loss')
+  await it.holdfast('restore saved.rdb --replace')
+
+  await restartServers(`sed -i -E "s/(bind|announce-ip) .*/\\1 127.0.0.1$n/" $n/redis.conf`)
+  await it.insist(`relocate --servers ${[13, 14, 15].map(n => `${address(n)}:${it.port}`)}`)
+  await it.insist('status')
+  expect(await it.holdfast('members')).toMatch(/(server +127\.0\.0\.1[345]:.*\s+){3}sentinel/)
+  expect(await it.holdfast('cli', 'get k')).toBe('v')
+})
+
+test('the hosts and the output of 0.4.0 are upgraded, adopted and changed', async () => {
+  const it = await LoopbackHosts.create()
+  const release = execFileSync(join(import.meta.dirname, '../../released/build-last.sh'), ['44e9611d'])
+  it.main = join(String(release).trim(), 'dist/cli/main.js')
+  await it.init(1, 2, 3)
+  it.launch(1, 2, 3)
+  await it.insist('cli', 'set k v')
+  await it.insist('status')
+  await expect(it.holdfast('members found')).rejects.toThrow('upgrade it first')
+  it.main = program('cli')
+  for (const n of [3, 2, 1]) {
+    for (const kind of ['server', 'sentinel'] as const) await it.stop([n], [kind], 'SIGTERM')
+    it.start(n)
+    await it.insist('status')
+  }
+  expect(await it.holdfast('members found --dry-run')).toMatch(
+    /(voter\s.*){3}(sentinel.*){3}Nothing was changed/s,
+  )
+  const [adoption, ...changes] = (await it.init(1, 2, 4)).split('\n')
+  await it.shell(adoption)
+  it.launch(4)
+  await it.shell(changes.join('\n'))
+  await it.stop([3, await it.primary()])
+  expect(await it.insist('cli', 'get k')).toBe('v')
+})

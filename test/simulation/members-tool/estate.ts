@@ -1,0 +1,133 @@
+/* Numbered hosts with a real server and sentinel each, and an operator who runs the code of cli/members. */
+import { changeMembers } from '../../../cli/members/change.ts'
+import { found } from '../../../cli/members/found.ts'
+import type { Site } from '../../../cli/members/site.ts'
+import { bareTarget } from '../../../cli/tools/connect/target.ts'
+import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
+import { VirtualClient } from '../world/client.ts'
+import type { Machine } from '../world/machine.ts'
+import { SentinelMachine } from '../world/sentinel-machine.ts'
+import { toolPorts, type Witness } from '../world/tool-ports.ts'
+import { World } from '../world/world.ts'
+
+export const server = (n: number): DeploymentMember => ({
+  kind: 'server',
+  host: `10.0.1.${n}`,
+  port: 6379,
+  role: 'voter',
+})
+export const sentinel = (n: number): DeploymentMember => ({
+  kind: 'sentinel',
+  host: `10.0.2.${n}`,
+  port: 26379,
+})
+export const hosts = (...numbers: number[]) => numbers.flatMap(n => [server(n), sentinel(n)])
+
+export class Estate {
+  readonly world: World
+  readonly servers = new Map<number, Machine>()
+  readonly sentinels = new Map<number, SentinelMachine>()
+  readonly told: string[] = []
+  /** The requests that change something. */
+  readonly orders: string[] = []
+  beforeOrder: () => void = () => {}
+  private readonly mode: string
+
+  constructor(mode = 'receipt', id = 'one', seed = 1) {
+    this.world = new World(seed)
+    this.mode = mode
+    for (const n of [1, 2, 3]) this.start(n, 1, id)
+  }
+
+  /** With one key. */
+  static async founded(mode = 'receipt', seed = 1): Promise<Estate> {
+    const it = new Estate(mode, 'one', seed)
+    await it.found()
+    it.ask(1, 'SET k v')
+    it.world.run(100)
+    it.orders.length = 0
+    return it
+  }
+
+  /** With empty disks, and files that name `first` as the primary. */
+  start(n: number, first = n, id = 'one'): void {
+    this.startServer(n, first, id)
+    const lines = [
+      `monitor m ${server(first).host} 6379 2`,
+      'down-after-milliseconds m 1000',
+      'failover-timeout m 5000',
+    ]
+    if (id) lines.push(`deployment-id m ${id}`)
+    const machine = new SentinelMachine(
+      this.world,
+      sentinel(n).host,
+      lines.map(line => `sentinel ${line}\n`).join(''),
+    )
+    this.sentinels.set(n, machine)
+    machine.boot()
+  }
+
+  startServer(n: number, first = n, id = 'one', mode = this.mode): void {
+    const lines = ['appendonly yes', `quorum-writes ${mode}`]
+    if (id) lines.push(`deployment-id ${id}`)
+    if (first !== n) lines.push(`replicaof ${server(first).host} 6379`)
+    this.servers.get(n)?.kill()
+    this.servers.set(n, this.world.boot(server(n).host, `${lines.join('\n')}\n`))
+  }
+
+  kill(...numbers: number[]): void {
+    for (const n of numbers) {
+      this.servers.get(n).kill()
+      this.sentinels.get(n)?.kill()
+    }
+  }
+
+  ask(n: number, line: string): string | null {
+    const client = new VirtualClient(this.world, server(n).host)
+    const reply = client.ask(line)
+    client.close()
+    return reply
+  }
+
+  /** Waits for one. */
+  primary(): number {
+    const find = () =>
+      [...this.servers].find(([, { isReady, node }]) => isReady && node.deployment.state === 'confirmed')
+    this.world.runUntil(() => find() !== undefined)
+    return find()[0]
+  }
+
+  found(more: Partial<Parameters<typeof found>[1]> = {}) {
+    return this.finish(found(this.site, { members: hosts(1, 2, 3), ...more }))
+  }
+
+  change(wanted: readonly DeploymentMember[], dryRun = false) {
+    return this.finish(changeMembers(this.site, wanted, { dryRun }))
+  }
+
+  private get site(): Site {
+    const witness: Witness = (_, words) => {
+      const line = words.join(' ')
+      if (/^(INFO|CONFIG GET|SENTINEL (MASTER|MYID|DEPLOYMENT))/.test(line)) return undefined
+      this.beforeOrder()
+      this.orders.push(line)
+    }
+    const ports = toolPorts(this.world, witness)
+    const seeds = [...this.sentinels.keys()].map(sentinel)
+    return {
+      ports,
+      target: bareTarget([]),
+      name: 'm',
+      seeds,
+      waitMs: 30_000,
+      tell: line => this.told.push(line),
+    }
+  }
+
+  private async finish<T>(work: Promise<T>): Promise<T> {
+    let isOver = false
+    void Promise.allSettled([work]).then(() => (isOver = true))
+    while (!isOver) await this.world.pass(20)
+    return work
+  }
+}
