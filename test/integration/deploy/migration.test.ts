@@ -253,6 +253,7 @@ for (const peer of ['redis', 'redis-8.8', 'valkey-9.1'] as const) {
       await machines.run(name, `redis-cli -p 6379 config set ${directives}`)
     }
     await machines.run('redis-1', 'holdfast quorum-writes receipt -p 26379')
+    if (peer !== 'valkey-9.1') await machines.run('redis-1', 'holdfast members found -p 26379')
     await follow(['The way back'], old)
   })
 }

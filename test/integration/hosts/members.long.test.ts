@@ -7,6 +7,7 @@ import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { until } from '../../lab/clock.ts'
 import { program } from '../../support/programs.ts'
+import { startRedis } from '../../support/server-process.ts'
 import { address, LoopbackHosts, PASSWORD } from './loopback-hosts.ts'
 
 const APPLICATION = 100
@@ -128,6 +129,19 @@ test.each(['receipt', 'no'])('the tools for disasters keep the record, with quor
   await it.insist('status')
   expect(await it.holdfast('members')).toMatch(/(server +127\.0\.0\.1[345]:.*\s+){3}sentinel/)
   expect(await it.holdfast('cli', 'get k')).toBe('v')
+})
+
+test('a failover leads back to Redis, but not to a learner', async () => {
+  const it = await founded('--quorum-writes no')
+  await it.holdfast(`members add --learner ${address(3)}`)
+  await expect(it.holdfast(`failover --to ${address(3)}:${it.port}`)).rejects.toThrow('is no voter')
+  const secret = readFileSync(it.path('out/secrets/node-secret'), 'utf8').trim()
+  const logins = `masterauth ${PASSWORD}\nuser holdfast-node on >${secret} ~* &* +@all\n`
+  const redis = await startRedis({ config: `replicaof ${address(1)} ${it.port}\n${logins}` })
+  onTestFinished(() => redis.stop())
+  await it.insist(`failover --to 127.0.0.1:${redis.port}`)
+  await it.stop(it.hosts, ['server'])
+  expect(await it.holdfast('cli', 'append k w')).toBe('2')
 })
 
 test('the hosts and the output of 0.4.0 are upgraded, adopted and changed', async () => {
