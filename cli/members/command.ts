@@ -114,8 +114,9 @@ async function change(site: Site, verb: Change, names: readonly Name[], flags: M
   if (flags.dryRun) return print(UNCHANGED)
   print(`${site.name} has ${tally(record.members)}.`)
   const idle = before.filter(member => (verb === 'drain' ? names : leaving).some(name => means(name, member)))
-  if (idle.length > 0)
-    print(`When no application depends on them, you may stop ${idle.map(addressText).join(', ')}.`)
+  const where = idle.map(addressText).join(', ')
+  if (verb === 'drain') print(`You may now stop ${where}.`)
+  else if (idle.length > 0) print(`Point no application to ${where}; stop them, and keep them off.`)
 }
 
 function warnIfFrail(all: Members): void {
