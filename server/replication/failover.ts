@@ -116,9 +116,15 @@ export class Failover {
     const { target } = this
     return [...this.primary.peers].find(peer => {
       if (peer.state !== 'online' || peer.isReader || peer.ackOffset < end) return false
-      if (!this.wiring.consensus.maySucceed(peer)) return false
+      if (!this.maySucceed(peer, target !== null)) return false
       return target === null || (peer.ip === target.host && peer.port === target.port)
     })
+  }
+
+  /** No record can list Redis or Valkey, so naming one is the only way back to them. */
+  maySucceed(peer: ReplicaPeer, isNamed: boolean): boolean {
+    const { consensus } = this.wiring
+    return (isNamed && !peer.knowsQuorum && !consensus.governs) || consensus.maySucceed(peer)
   }
 
   private handOver({ host, port }: { host: string; port: number }): void {

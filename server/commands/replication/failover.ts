@@ -76,7 +76,7 @@ function begin(replication: Replication, client: Client, options: Options): stri
     const peer = failover.find(host, port)
     if (peer === undefined) return 'ERR FAILOVER target HOST and PORT is not a replica.'
     if (peer.state !== 'online') return 'ERR FAILOVER target replica is not online.'
-    if (!replication.wiring.consensus.maySucceed(peer)) return 'ERR FAILOVER target is not in the sync set.'
+    if (!failover.maySucceed(peer, true)) return 'ERR FAILOVER target is not in the sync set.'
   }
   if (primary.peers.size === 0) return 'ERR FAILOVER requires connected replicas.'
   failover.begin(host === null ? null : { host, port }, timeout, force)
