@@ -189,8 +189,10 @@ async function handOver(errand: Errand, now: Look, wanted: Members): Promise<str
     if (moves?.handOver !== undefined) return moves.handOver(primary, successor)
     if (primary.fields!.cluster_enabled === '1') return errand.ask(successor, 'CLUSTER', 'FAILOVER')
     if (name === null) return errand.ask(primary, 'FAILOVER', ...to, 'TIMEOUT', String(target.timeoutMs))
-    let reply: unknown = new Mistake('no sentinel answers that could lead the failover')
+    let reply: unknown = new Mistake('the sentinels that could lead the failover are down or in TILT')
     for (const sentinel of sentinelsIn(now).filter(each => entryOf(wanted, each))) {
+      // In TILT it would accept the order, and sit on it.
+      if ((await errand.with(sentinel, each => each.info('sentinel'))).sentinel_tilt === '1') continue
       reply = await attempt(errand.ask(sentinel, 'SENTINEL', 'FAILOVER', name, ...to))
       if (!(reply instanceof Mistake)) return
     }

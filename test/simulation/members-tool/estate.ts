@@ -91,9 +91,12 @@ export class Estate {
 
   /** Waits for a confirmed one that a sentinel names. */
   primary(): number {
-    const isNamed = (host: string) => [...this.sentinels.values()].some(({ state }) => state.masters.get('m').primary.host === host)
+    const isNamed = (host: string) =>
+      [...this.sentinels.values()].some(({ state }) => state.masters.get('m').primary.host === host)
     const find = () =>
-      [...this.servers].find(([, { host, isReady, node }]) => isReady && isNamed(host) && node.deployment.state === 'confirmed')
+      [...this.servers].find(
+        ([, { host, isReady, node }]) => isReady && isNamed(host) && node.deployment.state === 'confirmed',
+      )
     this.world.runUntil(() => find() !== undefined)
     return find()[0]
   }
