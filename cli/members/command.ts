@@ -1,8 +1,11 @@
 /** `holdfast members` and its verbs: from the operator's words to the operations, and what they print. */
 import { randomBytes } from 'node:crypto'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import { Standalone } from '../cluster/live-cluster.ts'
+import { clusterMembers } from '../cluster/members.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
+import { NotASentinel } from '../tools/connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
@@ -43,7 +46,13 @@ export async function members(verb: Verb, words: readonly string[], flags: Membe
       : readCertainTarget(undefined, flags, 'sentinel')
   const { wait = 0 } = flags
   if (verb === 'found') await untilListening(target, wait)
-  const site = await siteOf(target, wait)
+  const site = target.appliance?.isCluster ? null : await attempt(siteOf(target, wait))
+  if (site === null || site instanceof NotASentinel) {
+    return clusterMembers(verb, words, target, { ...flags, wait }).catch(error => {
+      throw error instanceof Standalone ? (site ?? error) : error
+    })
+  }
+  if (site instanceof Mistake) throw site
   if (verb === 'list') await list(site, flags)
   else if (verb === 'found') await foundNamed(site, readNames(words), flags)
   else await change(site, verb, readNames(words), flags)
@@ -77,9 +86,10 @@ async function foundNamed(site: Site, names: readonly Name[], flags: MembersFlag
   for (const each of seen) refuseOutdated(each)
   const id =
     flags.id ?? seen.find(({ deployment }) => deployment)?.deployment ?? randomBytes(8).toString('hex')
-  const isNew = latestIn(now.servers) === null
-  if (isNew) print(`The plan: found ${site.name} with these members.`, ...memberLines(founders))
+  const earlier = latestIn(now.servers)
+  if (earlier === null) print(`The plan: found ${site.name} with these members.`, ...memberLines(founders))
   const record = await found(site, { id, members: founders, acceptLoss, dryRun })
+  const isNew = record.generation !== earlier?.generation
   const missing = seen.find(
     each => !entryOf(record.members, each) && !record.members.some(({ id }) => id && id === each.id),
   )

@@ -54,7 +54,12 @@ export function found(site: Site, founding: Founding): Promise<DeploymentRecord>
       const id = founding.id ?? members.find(({ deployment }) => deployment !== undefined)?.deployment
       if (id !== undefined) for (const member of members) refuseStranger(member, id)
       const record = latestIn(now.servers.filter(({ deployment }) => deployment === id))
-      if (record === null || isAbandoned(now, record)) {
+      const isVacant = record === null || isAbandoned(now, record)
+      if (isVacant || isRestored(now, record)) {
+        if (!isVacant && !founding.acceptLoss)
+          throw new Refusal(
+            'the servers have their record only from a backup; to go on with it, add --accept-loss',
+          )
         isOurs = true
         return begin(errand, now, founding, id)
       }
@@ -81,6 +86,19 @@ function isAbandoned(now: Look, record: DeploymentRecord): boolean {
     isUnused(now, record) &&
     voters.every(voter => seenIn(now, voter).fields?.loading === '0') &&
     voters.some(voter => seenIn(now, voter).id !== voter.id)
+  )
+}
+
+/** The record has come with a file, and the servers cannot serve under it. */
+function isRestored({ servers, sentinels }: Look, record: DeploymentRecord): boolean {
+  if (servers.some(({ fields }) => Number(fields?.quorum_generation) > 0 || fields?.loading === '1'))
+    return false
+  if (sentinels.some(({ record: known }) => known?.id === record.id && known.generation > record.generation))
+    return true
+  const isMember = ({ id }: Seen): boolean => id !== undefined && record.members.some(each => each.id === id)
+  return (
+    !servers.some(each => isConfirmed(each) || isMember(each)) &&
+    servers.some(({ fields }) => fields?.quorum_state === 'forming')
   )
 }
 

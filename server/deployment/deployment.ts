@@ -214,7 +214,9 @@ export class Deployment implements Roster, Identity {
 
   /** DEPLOYMENT FOUND. Returns an error, or null. */
   found(record: DeploymentRecord): string | null {
-    const { present, quorum, record: last } = this
+    const { present, quorum, record: own } = this
+    // Whoever skips a generation has seen a founding after ours: we run on a backup from before it.
+    const last = own !== null && record.generation > own.generation + 1 && !quorum.governs ? null : own
     if (last !== null && (this.isServing || quorum.governs)) return 'ERR the deployment is founded already'
     if (this.state === 'outsider' || quorum.state === 'outsider')
       return 'ERR the deployment is founded already: other servers have its data, which this one lacks'

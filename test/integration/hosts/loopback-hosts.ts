@@ -39,15 +39,16 @@ export class LoopbackHosts {
     return it
   }
 
-  /** Returns the `members` commands that it prints. */
+  /** Returns the printed commands that found or change the deployment. */
   async init(...hosts: number[]): Promise<string> {
     const { port, main } = this
     this.hosts = hosts
-    const ports = `-p ${port} -s ${port + 1} ${main === program('cli') ? `--proxy-port ${port + 2}` : ''}`
+    const others = `-s ${port + 1} ${main === program('cli') ? `--proxy-port ${port + 2}` : ''}`
+    const ports = `-p ${port} ${this.flags.includes('--shards') ? '' : others}`
     const said = await this.shell(
       `node '${main}' init --hosts ${hosts.map(address)} -o out ${ports} --force ${this.flags}`,
     )
-    return said.match(/^ {5}.* members .*/gm)?.join('\n') ?? ''
+    return said.match(/^ {5}.* (members|cluster) .*/gm)?.join('\n') ?? ''
   }
 
   /** Like install.sh on an empty host. */
@@ -55,6 +56,8 @@ export class LoopbackHosts {
     const home = this.path(`${n}`)
     rmSync(home, { recursive: true, force: true })
     cpSync(this.path(`out/${address(from)}`), home, { recursive: true })
+    const ofCluster = join(home, `redis-${this.port}.conf`)
+    if (existsSync(ofCluster)) cpSync(ofCluster, join(home, FILES.server))
     for (const file of Object.values(FILES)
       .map(name => join(home, name))
       .filter(existsSync)) {

@@ -17,7 +17,9 @@ async function founded(flags = ''): Promise<LoopbackHosts> {
   const founding = await it.init(1, 2, 3)
   it.launch(1, 2, 3)
   expect(await it.shell(founding)).toContain('is founded: 3 voters, 3 sentinels, 3 proxies')
-  await it.holdfast('cli', 'set k v')
+  await it.insist('cli', 'set k v')
+  // On a busy machine, another may have taken over.
+  await it.insist(`failover --to ${address(1)}:${it.port}`)
   return it
 }
 
@@ -59,7 +61,11 @@ test('under writes each host is replaced, then three become five and three, and 
     it.launch(...hosts.filter(n => !before.includes(n)))
     const { length } = hosts
     expect(await it.shell(change)).toContain(`has ${length} voters, ${length} sentinels, ${length} proxies`)
-    await it.stop(before.filter(n => !hosts.includes(n)))
+    await it.stop(
+      before.filter(n => !hosts.includes(n)),
+      undefined,
+      'SIGTERM',
+    )
     for (const n of new Set([await it.primary(), ...hosts])) {
       await it.stop([n])
       await expectWrites()
@@ -129,6 +135,26 @@ test.each(['receipt', 'no'])('the tools for disasters keep the record, with quor
   await it.insist('status')
   expect(await it.holdfast('members')).toMatch(/(server +127\.0\.0\.1[345]:.*\s+){3}sentinel/)
   expect(await it.holdfast('cli', 'get k')).toBe('v')
+})
+
+test('a host of a cluster is replaced by the same command', async () => {
+  const it = await LoopbackHosts.create('--shards 1')
+  const run = (words: string) => it.shell(`node '${program('cli')}' ${words}`)
+  const at = (n: number) => `-u ${address(n)}:${it.port}`
+  const launch = async (n: number) => {
+    it.launch(n)
+    await until(() => run(`cli ${at(n)} dbsize`).then(() => undefined, String))
+  }
+  const creation = await it.init(1, 2, 3)
+  for (const n of it.hosts) await launch(n)
+  await it.shell(creation)
+  await run(`cli -c ${at(1)} set k v`)
+  const change = await it.init(4, 2, 3)
+  await launch(4)
+  await it.shell(change)
+  await it.stop([1])
+  expect((await run(`members ${at(4)}`)).match(/\d(?=:\d+ +voter)/g).sort()).toEqual(['2', '3', '4'])
+  expect(await run(`cli -c ${at(4)} get k`)).toBe('v')
 })
 
 test('a failover leads back to Redis, but not to a learner', async () => {

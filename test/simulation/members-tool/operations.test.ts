@@ -83,6 +83,24 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     },
   )
 
+  test('servers that have only a backup from before the last founding go on with it, after consent', async () => {
+    const it = await Estate.founded(mode)
+    it.ask(1, 'SAVE')
+    const backup = it.servers.get(1).disk.text('dump.rdb')
+    for (const n of [1, 2, 3]) it.startServer(n, 1)
+    await it.found({ acceptLoss: true })
+    for (const n of [1, 2, 3]) it.startServer(n, 1)
+    const first = it.servers.get(1)
+    first.kill()
+    first.replaceDisk(`deployment-id one\nquorum-writes ${mode}\n`)
+    first.disk.install('/dump.rdb', backup)
+    first.boot()
+    it.world.run(3000)
+    await expect(it.found()).rejects.toThrow('only from a backup')
+    expect(await it.found({ acceptLoss: true })).toMatchObject({ generation: 3 })
+    expectWhole(it, 1, 2, 3)
+  })
+
   test('a second founding needs the loss of all disks, and consent', async () => {
     const it = await Estate.founded(mode)
     it.startServer(1)
