@@ -151,9 +151,11 @@ export function hasLostTheLead(state: SentinelState, master: Master, now: number
  * linked. So the sign is a member without a link to the primary.
  */
 function hasLostItsSet(state: SentinelState, master: Master): boolean {
-  const { host, port } = master.primary
+  const { host, port, deployment } = master.primary
   for (const replica of master.replicas.values()) {
     if (!isMember(master, replica) || replica.sdown || !hasCurrentInfo(replica)) continue
+    // At a founding the replicas connect anew, and may report the set before our INFO of the founder does.
+    if (deployment !== null && replica.quorum!.members.includes(deployment.memberId)) continue
     const linked = replica.roleReported === 'slave' && replica.masterLinkUp
     if (!linked || !sameAddress(state, replica.masterHost, replica.masterPort, host, port)) return true
   }

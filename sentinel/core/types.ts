@@ -72,6 +72,8 @@ interface KnownProxy {
   readonly host: string
   readonly port: number
   readonly isReady: boolean
+  /** If the record lacks it now, it was removed, and its end is expected. */
+  readonly wasListed: boolean
   readonly heardAt: number
 }
 

@@ -25,7 +25,7 @@ export const sentinelProxy = command<SentinelContext>({
     const report = PROXY_REPORTS.find(each => each === args.text(6))
     if (!/^[\w.:%-]{1,255}$/.test(host) || !/^\d+$/.test(digits) || port > 65_535 || report === undefined)
       return ctx.reply.error('ERR Invalid address or state of a proxy')
-    noteProxy(master, host, port, report, sentinel.now())
+    noteProxy(sentinel.state, master, host, port, report, sentinel.now())
     ctx.answer(JSON.stringify(briefingFor(sentinel.state, master, host, port)))
   },
 })

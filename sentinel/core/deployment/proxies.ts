@@ -5,7 +5,7 @@ import type { Master, SentinelState } from '../types.ts'
 import { isImpostor, isUnfounded, samePlace } from './standing.ts'
 
 const DOWN_MS = 5000
-/** An unlisted proxy that has fallen silent is shown for this long. */
+/** A silent proxy that was never listed is shown for this long. */
 const KEPT_MS = 300_000
 const PROXIES_MAX = 4096
 
@@ -17,21 +17,28 @@ interface ProxyRow {
 }
 
 export function noteProxy(
-  { proxies }: Master,
+  state: SentinelState,
+  master: Master,
   host: string,
   port: number,
   report: ProxyReport,
   now: number,
 ): void {
   const key = addressKey(host, port)
+  const { proxies } = master
+  const wasListed =
+    proxies.get(key)?.wasListed ||
+    listed(master, 'proxy').some(each => samePlace(state, each, { host, port }))
   proxies.delete(key)
-  if (report !== 'gone') proxies.set(key, { host, port, isReady: report === 'ok', heardAt: now })
+  if (report !== 'gone') proxies.set(key, { host, port, isReady: report === 'ok', wasListed, heardAt: now })
   if (proxies.size > PROXIES_MAX) proxies.delete(proxies.keys().next().value!)
 }
 
 /** The listed ones first. */
 export function proxiesOf(state: SentinelState, master: Master, now: number): ProxyRow[] {
-  const heard = [...master.proxies.values()].filter(({ heardAt }) => now - heardAt < KEPT_MS)
+  const heard = [...master.proxies.values()].filter(
+    ({ heardAt, wasListed }) => now - heardAt <= (wasListed ? DOWN_MS : KEPT_MS),
+  )
   const entries = listed(master, 'proxy')
   const stateOf = (proxy: (typeof heard)[number] | undefined, isDrained = false): ProxyRow['state'] => {
     if (proxy === undefined || now - proxy.heardAt > DOWN_MS) return 'down'

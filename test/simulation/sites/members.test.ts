@@ -168,6 +168,19 @@ function scenarios(mode: string): void {
 describe('without quorum writes', () => scenarios('no'))
 describe('with quorum writes', { tags: 'long' }, () => scenarios('receipt'))
 
+test('a founder is not down because its replicas report the sync set before it does', () => {
+  const site = new Site().start()
+  const { servers, sentinels, world } = site
+  site.ask(sentinels[1], 'SENTINEL SET m down-after-milliseconds 5000')
+  sentinels[1].state.periods.info = 25
+  world.network.cut(servers[1].host, sentinels[1].host)
+  world.onNote.add((who, text) => {
+    if (who === servers[2].host && text.startsWith('Quorum: following')) servers[1].pause(150)
+  })
+  site.found()
+  expect(sentinels[1].log.filter(line => line.startsWith('+sdown'))).toEqual([])
+})
+
 test('the quorum follows the size, whatever size a file was written for', () => {
   const site = new Site().start().found()
   site.ask(site.sentinels[2], 'SENTINEL SET m quorum 1')

@@ -44,10 +44,14 @@ test('sentinels know which proxies serve', () => {
   expect(site.ask(proxies[3], 'SET k v')).toBe('OK')
   site.mark([proxies[3]], { drained: false })
   expect(states().slice(1, 3)).toEqual(['10.0.3.2 1 ok', '10.0.3.3 1 ok'])
+  proxies[2].kill()
+  site.change(all => all.filter(({ host }) => host !== proxies[2].host))
+  world.run(4000)
+  expect(states()).toEqual(['10.0.3.1 1 down', '10.0.3.3 1 ok', 'app 0 down'])
   site.lose(1, 2)
   for (const each of [site.servers[3], proxies[3]]) each.kill()
   world.run(300_000)
-  expect(states()).toHaveLength(3)
+  expect(states()).toHaveLength(2)
 })
 
 test.each(['two', ''])("a proxy ignores a foreign sentinel with a higher epoch (its ID is '%s')", id => {
