@@ -16,6 +16,7 @@ const SEEDS = {
   proxy: seedsOfSuite(2, 40),
   damage: seedsOfSuite(6, 60),
   'cluster-damage': seedsOfSuite(2, 20),
+  members: seedsOfSuite(4, 60),
 }
 /** So many plans have even the rarest kind often. Only those run that have one which has not applied yet. */
 const PLANS = 2000

@@ -36,6 +36,7 @@ export const STEPS = {
   'fix --accept-loss': '| A shard has no primary or no leader, but a node with data. |',
   'fix --accept-loss unassigned': '| Slots have no owner. |',
   'QUORUM ACCEPT-LOSS': '| Most members of the sync set are gone, or may have lost writes. |',
+  'members found --accept-loss': '`holdfast members found --accept-loss`',
   'replica-priority': 'its `replica-priority` is above 0',
   REPLICAOF: 'let the sentinels reconfigure it, or run `REPLICAOF` yourself',
 } as const

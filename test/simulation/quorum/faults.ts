@@ -16,7 +16,12 @@ const LAG_MS = 150
 /** Enough for a failover and a second founding. */
 const FOUNDING_MS = 3000
 
-function cutOff({ hosts, world }: Deployment, servers: Machine[], ms: number, only?: 'out' | 'in'): void {
+export function cutOff(
+  { hosts, world }: Deployment,
+  servers: Machine[],
+  ms: number,
+  only?: 'out' | 'in',
+): void {
   for (const { host } of hosts.filter(other => !servers.includes(other as Machine))) {
     for (const server of servers) {
       if (only !== 'in') world.network.cut(server.host, host)

@@ -9,6 +9,8 @@ import { DamageRun } from '../damage/damage-run.ts'
 import { type DamagePlan, damagePlanOf } from '../damage/plan.ts'
 import { withDisks, withSlowFiles } from '../disks/plan.ts'
 import { slowDown, withDocuments } from '../documents/workload.ts'
+import { MembersRun } from '../membership/members-run.ts'
+import { type MembersPlan, membersPlanOf } from '../membership/plan.ts'
 import { type ProxyPlan, ProxyRun } from '../proxy/proxy-run.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
@@ -17,7 +19,15 @@ import { busyPlanOf, withLongCommands } from './long-commands.ts'
 import { type Plan, planOf } from './plan.ts'
 import type { Hooks, Outcome } from './run.ts'
 
-export type AnyPlan = Plan | QuorumPlan | ClusterPlan | ShardPlan | BackupPlan | ProxyPlan | DamagePlan
+export type AnyPlan =
+  | Plan
+  | QuorumPlan
+  | ClusterPlan
+  | ShardPlan
+  | BackupPlan
+  | ProxyPlan
+  | DamagePlan
+  | MembersPlan
 
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
@@ -30,6 +40,7 @@ export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['proxy', seed => ({ ...withSlowFiles(withDisks(withLongCommands(quorumPlanOf(seed)))), proxies: true })],
   ['damage', seed => damagePlanOf(seed, 'sentinels')],
   ['cluster-damage', seed => damagePlanOf(seed, 'cluster')],
+  ['members', membersPlanOf],
 ])
 
 export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome> {
@@ -45,6 +56,7 @@ export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome
 
 function outcomeOf(plan: AnyPlan, hooks: Hooks): Outcome | Promise<Outcome> {
   if ('damage' in plan) return new DamageRun(plan, hooks).outcome()
+  if ('voters' in plan) return new MembersRun(plan).outcome()
   if ('proxies' in plan) return new ProxyRun(plan, hooks).outcome()
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()

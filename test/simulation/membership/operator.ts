@@ -1,0 +1,111 @@
+/* An operator who runs the real `holdfast members`, one command at a time, and repeats it until it is done. */
+import { changeMembers } from '../../../cli/members/change.ts'
+import { found } from '../../../cli/members/found.ts'
+import type { Site } from '../../../cli/members/site.ts'
+import { Mistake } from '../../../cli/mistake.ts'
+import { bareTarget } from '../../../cli/tools/connect/target.ts'
+import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
+import type { Done } from '../attempts.ts'
+import type { Deployment } from '../quorum/deployment.ts'
+import { SERVER_PORT } from '../scenarios/appliance.ts'
+import type { Host } from '../world/host.ts'
+import { Machine } from '../world/machine.ts'
+import type { SeededRandom } from '../world/random.ts'
+import { SENTINEL_PORT, SentinelMachine } from '../world/sentinel-machine.ts'
+import { toolPorts } from '../world/tool-ports.ts'
+import type { Errand } from './plan.ts'
+
+const SERVERS_MAX = 9
+
+export class Operator {
+  /** What the command that is under way has last said; null if there is none. */
+  work: string | null = null
+  /** An error of the tool that is no Mistake. */
+  crash: unknown = null
+  /** Whether the next attempt founds again, with --accept-loss. */
+  hasLostAll = false
+  private wanted: DeploymentMember[]
+  private sentinelsBuilt = 3
+  private readonly deployment: Deployment
+
+  constructor(deployment: Deployment, voters: number) {
+    this.deployment = deployment
+    this.wanted = deployment.hosts.map((host, i) => entryOf(host, i < voters))
+  }
+
+  found(): void {
+    this.repeat(site => found(site, { members: this.wanted }))
+  }
+
+  begin(errand: Errand, dice: SeededRandom): Done {
+    const { deployment } = this
+    const voters = this.wanted.filter(({ role }) => role === 'voter').map(({ host }) => host)
+    const voter = dice.pick(deployment.servers.filter(({ host }) => voters.includes(host)))
+    const grows = errand === 'add' || errand === 'replace'
+    if (this.work !== null || (grows && deployment.servers.length >= SERVERS_MAX)) return null
+    if (errand === 'remove' && voters.length <= 3) return null
+    if (errand === 'found again') {
+      this.found()
+      return 'the same command'
+    }
+    const leaves = { replace: voter, remove: voter, 'replace sentinel': dice.pick(deployment.sentinels) }[
+      errand
+    ]
+    const comes = grows
+      ? deployment.scaleUp()
+      : errand === 'replace sentinel'
+        ? this.newSentinel()
+        : undefined
+    this.wanted = [
+      ...this.wanted.filter(({ host }) => host !== leaves?.host),
+      ...(comes ? [entryOf(comes)] : []),
+    ].map(each => ({ ...each, drained: (errand === 'drain' && each.host === voter.host) || undefined }))
+    // Half of those that are removed are left running.
+    const stops = dice.chance(0.5)
+    this.repeat(async site => {
+      await changeMembers(site, this.wanted)
+      if (leaves instanceof Machine) deployment.removeServer(leaves)
+      else if (leaves) deployment.sentinels.splice(deployment.sentinels.indexOf(leaves), 1)
+      if (stops) leaves?.kill()
+    })
+    return [leaves, comes, errand === 'drain' && voter].flatMap(each => each?.host ?? []).join(' ')
+  }
+
+  private newSentinel(): SentinelMachine {
+    const { deployment } = this
+    const sentinel = new SentinelMachine(
+      deployment.world,
+      `10.0.2.${++this.sentinelsBuilt}`,
+      deployment.sentinelConfig(),
+    )
+    sentinel.periods = deployment.sentinels[0].periods
+    deployment.sentinels.push(sentinel)
+    sentinel.boot()
+    return sentinel
+  }
+
+  private async repeat(command: (site: Site) => Promise<unknown>): Promise<void> {
+    const ports = toolPorts(this.deployment.world, () => undefined)
+    const target = { ...bareTarget([]), timeoutMs: 500 }
+    const site = { ports, target, name: 'm', seeds: this.wanted, waitMs: 2000, tell: ports.warn }
+    this.work = 'it has begun'
+    for (let pauseMs = 0; this.work !== null && this.crash === null; pauseMs = 300) {
+      await ports.sleep(pauseMs)
+      try {
+        if (this.hasLostAll) await found(site, { members: this.wanted, acceptLoss: true })
+        this.hasLostAll = false
+        await command(site)
+        this.work = null
+      } catch (error) {
+        if (error instanceof Mistake) ports.warn((this.work = error.message))
+        else this.crash = error
+      }
+    }
+  }
+}
+
+function entryOf(member: Host, votes = true): DeploymentMember {
+  const { host } = member
+  if (member instanceof SentinelMachine) return { kind: 'sentinel', host, port: SENTINEL_PORT }
+  return { kind: 'server', host, port: SERVER_PORT, role: votes ? 'voter' : 'learner' }
+}
