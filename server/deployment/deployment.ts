@@ -252,6 +252,16 @@ export class Deployment implements Roster, Identity {
     return this.logged !== null && divergence.command === null && skippedKeys === 0
   }
 
+  /** An empty server has nothing to lose, so it joins without waiting for a sentinel. */
+  calledBy(leader: Member): void {
+    const { replication } = this.quorum
+    const { link } = replication
+    const isEmpty = this.record === null && !this.hasEarlierData && this.server.keyspace.keys() === 0
+    if (!isEmpty || this.server.inCluster || link.phase === 'transfer' || sameAddress(link, leader)) return
+    this.server.logger.notice(`Deployment: this empty server joins ${nameOf(leader)}, which has called it.`)
+    replication.follow(leader.host, leader.port)
+  }
+
   obstacle(): string | null {
     return this.record === null ? NO_RECORD : obstacleToSet(this.record, this.present)
   }

@@ -263,8 +263,10 @@ export class Quorum {
     client.name = MEMBER_NAME
     if (sent.kind === 'take-over') this.replication.wiring.failovers.planned()
     const { roster } = this.founding
-    if (!this.governs && sent.set !== null && sent.deployment === roster.id && this.started)
+    if (!this.governs && sent.set !== null && sent.deployment === roster.id && this.started) {
       this.handle({ type: 'bind', set: sent.set, hasData: roster.hasFoundedData })
+      if (sent.kind === 'heartbeat' && !this.governs) roster.calledBy(request.from)
+    }
     this.performer.askers.set(client.id, answered)
     this.handle({ type: 'request', asked: { request, connection: client.id, seen }, isDiskWaiting })
   }

@@ -9,6 +9,8 @@ export interface Roster {
   readonly voters: readonly Member[] | null
   /** Whether the data is whole, and reaches at least to the deployment's founding. */
   readonly hasFoundedData: boolean
+  /** A leader of our deployment has called this server, which has no sync set. */
+  calledBy(leader: Member): void
   /** Why the voters cannot become a sync set now, or null. */
   obstacle(): string | null
   isStranger(peer: ReplicaPeer): boolean
@@ -18,6 +20,7 @@ export const NO_ROSTER: Roster = {
   id: '',
   voters: null,
   hasFoundedData: false,
+  calledBy() {},
   obstacle: () => null,
   isStranger: () => false,
 }

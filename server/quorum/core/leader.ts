@@ -136,7 +136,8 @@ export class Leader {
   /** `anyway`: also where an earlier one is unanswered. */
   private sendHeartbeats(anyway: boolean): void {
     const { ctx } = this
-    const members = this.set.members.filter(({ id }) => id !== ctx.state.id)
+    const newcomers = ctx.setting.voters?.filter(({ id }) => !isMember(this.set, id)) ?? []
+    const members = [...this.set.members, ...newcomers].filter(({ id }) => id !== ctx.state.id)
     for (const link of ctx.linksTo([...members, ...replicasOf(ctx.setting), ...ctx.callers.members()]))
       if (anyway || ctx.isIdle(link)) this.beat(link)
   }

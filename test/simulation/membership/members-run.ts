@@ -49,6 +49,8 @@ export class MembersRun {
   /** The IDs of the sets that have served, in order, and the disks of the members that had the last. */
   private readonly served: string[] = []
   private readonly holders = new Set<VirtualDisk>()
+  /** How often the operator had founded when the last of them began to serve. */
+  private foundings = 0
   private acceptedLosses = 0
   private healedAfterMs = 0
 
@@ -168,7 +170,9 @@ export class MembersRun {
       if (set.id === served.at(-1)) holders.add(disk)
       else if (node.quorum.state === 'leader' && node.quorum.set.id === set.id) {
         // A founding that is typed when no member's disk is left begins a new deployment.
-        if (served.length > 0 && !deployment.servers.some(each => holders.has(each.disk))) this.accept()
+        const isGone = served.length > 0 && !deployment.servers.some(each => holders.has(each.disk))
+        if (isGone && this.operator.foundings > this.foundings) this.accept()
+        this.foundings = this.operator.foundings
         const isAllowed = served.length <= this.acceptedLosses && !served.includes(set.id)
         demand(isAllowed, 'writers', () => `${host} leads a second sync set`)
         served.push(set.id)

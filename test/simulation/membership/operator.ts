@@ -24,6 +24,7 @@ export class Operator {
   crash: unknown = null
   /** Whether the next attempt founds again, with --accept-loss. */
   hasLostAll = false
+  foundings = 0
   private wanted: DeploymentMember[]
   private sentinelsBuilt = 3
   private readonly deployment: Deployment
@@ -85,7 +86,9 @@ export class Operator {
   }
 
   private async repeat(command: (site: Site) => Promise<unknown>): Promise<void> {
-    const ports = toolPorts(this.deployment.world, () => undefined)
+    const ports = toolPorts(this.deployment.world, (_, words) => {
+      if (words[1] === 'FOUND') this.foundings++
+    })
     const target = { ...bareTarget([]), timeoutMs: 500 }
     const site = { ports, target, name: 'm', seeds: this.wanted, waitMs: 2000, tell: ports.warn }
     this.work = 'it has begun'
