@@ -155,7 +155,13 @@ export class Deployment implements Roster, Identity {
         peer.knowsQuorum &&
         peer.lagSeconds(now) <= LAG_MAX_SECONDS,
     )
-    return [self, ...peers.map(({ ip, memberId, port }) => ({ id: memberId, host: ip, port }))]
+    // With a new ID and no announced host, we find our entry by the address that replicas reach us at.
+    const isListed = this.record?.members.some(({ id }) => id === self.id) ?? true
+    const reachedAt = isListed ? '' : (peers[0]?.client.laddr.replace(/^\[|\]?:\d+$/g, '') ?? '')
+    return [
+      { ...self, host: self.host || reachedAt },
+      ...peers.map(({ ip, memberId, port }) => ({ id: memberId, host: ip, port })),
+    ]
   }
 
   // The record ----------------------------------------------------------------------------------------------

@@ -21,7 +21,7 @@ test('an edit needs exactly one place, however that is formatted', () => {
   expect(() => switchedOff(rule, 'f', 'a && b, a && b')).toThrow('f has 2 times')
 })
 
-test.each(['quorum', 'proxy'])('each numbered rule of docs/internals/%s.md has a switch', area => {
+test.each(['quorum', 'proxy', 'members'])('each numbered rule of docs/internals/%s.md has a switch', area => {
   const sentences = [...read(`docs/internals/${area}.md`).matchAll(/^\d+\. \*\*(.)([^*]+?)\.?\*\*/gm)]
   const ids = sentences.map(([, first, rest]) => `${first!.toLowerCase()}${rest!.replace(/\s+/g, ' ')}`)
   expect(ids.length).toBeGreaterThan(0)

@@ -1,7 +1,15 @@
 /**
  * Automatic founding, for servers without a `deployment-id` and beside releases 0.3 and 0.4. Nobody has named
- * the founders, so a primary leads a set that is still *founding* until enough replicas have caught up, and
- * the set is then *provisional* (`founder.ts`). This wraps the core, and does nothing for other sets.
+ * the founders, so a set passes three stages:
+ *
+ *   founding     Its servers hold their reads, but may be promoted or follow another server. This ends when
+ *                `quorum-min-servers` have caught up.
+ *   provisional  They elect leaders and change members, but take no write until all have saved one version
+ *                (`founder.ts`). Beside 0.3 this is skipped, and a founder that has left the stream does not
+ *                vote until it has caught up.
+ *   ratified     They serve, once a majority has saved that.
+ *
+ * This wraps the core, and does nothing for a set that is founded from a record.
  */
 import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
 import { nameOf } from '../../peers/address.ts'

@@ -49,8 +49,7 @@ export class MembersRun {
   /** The IDs of the sets that have served, in order, and the disks of the members that had the last. */
   private readonly served: string[] = []
   private readonly holders = new Set<VirtualDisk>()
-  /** How often the operator had founded when the last of them began to serve. */
-  private foundings = 0
+  private hasFounded = false
   private acceptedLosses = 0
   private healedAfterMs = 0
 
@@ -66,6 +65,12 @@ export class MembersRun {
     this.operator = new Operator(deployment, plan.voters)
     this.damage = new Damage(group, deployment.world.time, this.losses)
     this.history.isPromised = true
+    // A founding that is typed when no member's disk is left begins a new deployment.
+    this.operator.onFounding = () => {
+      const isGone = !deployment.servers.some(({ disk }) => this.holders.has(disk))
+      if (isGone && this.hasFounded) this.accept()
+      this.hasFounded = true
+    }
     deployment.onNewServer = server => {
       this.everyServer.push(server)
       server.onReady = () => this.damage.started(server)
@@ -163,16 +168,12 @@ export class MembersRun {
   }
 
   private checkSets(): void {
-    const { deployment, holders, served } = this
+    const { holders, served } = this
     for (const { disk, host, isReady, node } of this.everyServer) {
       const set = isReady ? node.quorum.core.ctx.saved.set : null
       if (set === null) continue
       if (set.id === served.at(-1)) holders.add(disk)
       else if (node.quorum.state === 'leader' && node.quorum.set.id === set.id) {
-        // A founding that is typed when no member's disk is left begins a new deployment.
-        const isGone = served.length > 0 && !deployment.servers.some(each => holders.has(each.disk))
-        if (isGone && this.operator.foundings > this.foundings) this.accept()
-        this.foundings = this.operator.foundings
         const isAllowed = served.length <= this.acceptedLosses && !served.includes(set.id)
         demand(isAllowed, 'writers', () => `${host} leads a second sync set`)
         served.push(set.id)

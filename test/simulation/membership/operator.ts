@@ -24,7 +24,7 @@ export class Operator {
   crash: unknown = null
   /** Whether the next attempt founds again, with --accept-loss. */
   hasLostAll = false
-  foundings = 0
+  onFounding: () => void = () => {}
   private wanted: DeploymentMember[]
   private sentinelsBuilt = 3
   private readonly deployment: Deployment
@@ -87,7 +87,7 @@ export class Operator {
 
   private async repeat(command: (site: Site) => Promise<unknown>): Promise<void> {
     const ports = toolPorts(this.deployment.world, (_, words) => {
-      if (words[1] === 'FOUND') this.foundings++
+      if (words[1] === 'FOUND') this.onFounding()
     })
     const target = { ...bareTarget([]), timeoutMs: 500 }
     const site = { ports, target, name: 'm', seeds: this.wanted, waitMs: 2000, tell: ports.warn }

@@ -6,7 +6,7 @@ import { Trio } from './trio.ts'
 const hostsOf = servers => servers.map(({ host }) => host)
 
 describe.each(['no', 'receipt', 'fsync'])('with quorum-writes %s', mode => {
-  test('empty servers serve nothing until they are founded', () => {
+  test(`empty servers serve nothing until they are founded (${mode})`, () => {
     const it = new Recorded(mode)
     const [a, b] = it.servers
     it.world.run(5000)
@@ -24,16 +24,16 @@ describe.each(['no', 'receipt', 'fsync'])('with quorum-writes %s', mode => {
     expect(it.ask(a, it.founding(it.servers, 2))).toMatch(/founded already/)
   })
 
-  test('a wiped primary serves nothing, overwrites nobody, and joins again', () => {
+  test(`a wiped primary serves nothing, overwrites nobody, and joins again (${mode})`, () => {
     const it = Recorded.founded(mode)
     const [a, b, c] = it.servers
     it.demand(a, 'SET k v', 'WAIT 2 0')
     it.restartEmpty(a)
     it.demand(b, 'REPLICAOF 10.0.1.1 6379')
     it.world.run(2000)
+    expect(b.node.server.keyspace.keys(), 'the keys of the replica').toBe(1)
     expect(it.ask(a, 'GET k')).toMatch(/^-MASTERDOWN/)
     expect(it.ask(a, it.founding([a]))).toMatch(/founded already/)
-    expect(b.node.server.keyspace.keys(), 'the keys of the replica').toBe(1)
     it.demand(b, 'REPLICAOF NO ONE')
     for (const each of [a, c]) it.demand(each, 'REPLICAOF 10.0.1.2 6379')
     it.world.run(4000)
@@ -173,4 +173,28 @@ test("another deployment at a member's address overwrites nobody", () => {
   a.boot()
   it.untilLogged(b, 'belongs to another deployment, two')
   expect(b.node.server.keyspace.keys()).toBe(1)
+})
+
+test('an empty server joins the leader that calls it, without any sentinel', () => {
+  const it = Recorded.founded()
+  const [a, b] = it.servers
+  it.elect(b)
+  it.demand(b, 'SET k v')
+  it.restartEmpty(a)
+  expect(it.ask(a, 'GET k'), 'the read').toBe('$1\r\nv')
+})
+
+test('a primary whose state file is damaged waits for a voter, and takes its entry under a new ID', () => {
+  const it = Recorded.founded('no')
+  const [a] = it.servers
+  it.demand(a, 'SET k v')
+  a.kill()
+  a.disk.install('/quorum.state', 'damaged')
+  it.isolate(a)
+  it.restart(a)
+  expect(it.ask(a, 'SET k w'), 'the write').toMatch(/^-MASTERDOWN the state file/)
+  it.world.network.heal()
+  it.world.run(5000)
+  expect(it.ask(a, 'SET k w')).toBe('+OK')
+  expect(a.node.deployment.record.members[0], 'its entry').toEqual(entryOf(a))
 })

@@ -1,0 +1,58 @@
+/* The rules of docs/internals/members.md in their order, and further clauses. */
+import type { Edit, Rule } from '../rules.ts'
+
+const DEPLOYMENT = 'server/deployment/deployment.ts'
+
+function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
+  return { name, off, fails, scenario: ['simulation/quorum/record.test.ts', test] }
+}
+
+export const rules: Rule[] = [
+  rule(
+    'an empty server serves nothing',
+    'empty servers serve nothing until they are founded (no)',
+    /expected '\+OK'/,
+    [DEPLOYMENT, '() => this.refusal()', '() => null'],
+  ),
+  rule(
+    'a replica takes no stream that lacks the record',
+    'a wiped primary serves nothing, overwrites nobody, and joins again (no)',
+    /the keys of the replica/,
+    [DEPLOYMENT, 'const demands =', 'const demands = false &&'],
+  ),
+  rule(
+    'the first sync set has the member IDs of the record',
+    'with a server that has only the record',
+    /the read: expected '\$-1'/,
+    [DEPLOYMENT, 'record === null || !this.isServing ||', 'record === null ||'],
+    [DEPLOYMENT, 'this.isConfirmed ? tracked', 'true ? tracked'],
+  ),
+  rule(
+    'a founder votes at once',
+    'a set outlives a founder that only one other has heard',
+    /no quorum_state:leader/,
+    ['server/quorum/quorum.ts', 'hasData: roster.hasFoundedData', 'hasData: false'],
+  ),
+  rule('only voters join the sync set', 'so their end stops nothing', /the write/, [
+    'server/quorum/core/reconfiguration.ts',
+    'if (voters === null) return statuses',
+    'return statuses',
+  ]),
+  rule('an empty server joins the leader that calls it', 'without any sentinel', /the read/, [
+    'server/quorum/quorum.ts',
+    'roster.calledBy(request.from)',
+    '{}',
+  ]),
+  rule(
+    'a primary whose state file was damaged waits for most voters',
+    'takes its entry under a new ID',
+    /the write/,
+    [DEPLOYMENT, 'if (this.awaitsVoters()) return', ''],
+  ),
+  rule(
+    'a primary finds its entry by the address at which it is reached',
+    'takes its entry under a new ID',
+    /its entry/,
+    [DEPLOYMENT, 'self.host || reachedAt', 'self.host'],
+  ),
+]
