@@ -3,7 +3,15 @@ import type { DeploymentMember, DeploymentRecord } from '../../shared/replicatio
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { attempt } from '../tools/failure.ts'
-import { catchUp, giveId, refuseOtherData, refuseOutdated, refuseStranger, silenceOf } from './enlist.ts'
+import {
+  catchUp,
+  giveId,
+  refuseOtherData,
+  refuseOutdated,
+  refuseStranger,
+  refuseUnresolved,
+  silenceOf,
+} from './enlist.ts'
 import { Errand } from './errand.ts'
 import { isConfirmed, isFedBy, type Look, lookAround, type Seen, seenIn } from './look.ts'
 import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
@@ -41,7 +49,7 @@ export function changeMembers(
       })
     const first = await withPrimary(typeof wanted === 'function' ? [] : wanted, async now => now.record!)
     const wish = wishOf(first.members, typeof wanted === 'function' ? wanted(first.members) : wanted)
-    const plan = await withPrimary(wish.put, async now => checkedPlan(now, wish))
+    const plan = await withPrimary(wish.put, now => checkedPlan(errand, now, wish))
     for (const line of plan) site.tell(line)
     return dryRun ? first : withPrimary(wish.put, now => proceed(errand, now, wish))
   })
@@ -85,7 +93,7 @@ function situationIn(now: Look): Situation {
   }
 }
 
-function checkedPlan(now: Look, wish: Wish): string[] {
+async function checkedPlan(errand: Errand, now: Look, wish: Wish): Promise<string[]> {
   for (const member of wish.put) refuseAlias(now, seenIn(now, member))
   const wanted = wantedIn(now, wish)
   const steps = stepsTo(wanted, situationIn(now))
@@ -93,6 +101,7 @@ function checkedPlan(now: Look, wish: Wish): string[] {
     .filter(({ act, member }) => act === 'add' && member.kind !== 'proxy')
     .map(({ member }) => seenIn(now, member))
   for (const newcomer of newcomers) refuseUnfit(now, newcomer)
+  await refuseUnresolved(errand, sentinelsIn(now), newcomers)
   // An outdated sentinel would go on counting those that are removed.
   if (steps.some(({ act, member }) => act === 'remove' && member.kind === 'sentinel'))
     for (const sentinel of sentinelsIn(now)) if (entryOf(wanted, sentinel)) refuseOutdated(sentinel)

@@ -1,6 +1,7 @@
 /** Brings a running process to where the record can list it: with the ID, and a server with the data. */
+import { isIP } from 'node:net'
 import { addressText } from '../tools/connect/address.ts'
-import { isSentinel, keyCount } from '../tools/connect/fields.ts'
+import { isSentinel, keyCount, parsePairs } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { count, size } from '../tools/output.ts'
 import type { Errand } from './errand.ts'
@@ -49,6 +50,21 @@ export function refuseOtherData(server: Seen, primary: Seen): void {
 export function refuseOutdated(seen: Seen): void {
   if (seen.isOutdated)
     throw new Refusal(`${nameOf(seen)} is Redis, Valkey or an earlier Holdfast; upgrade it first`)
+}
+
+/** The sentinels would count a member that they can never reach. */
+export async function refuseUnresolved(
+  errand: Errand,
+  sentinels: readonly Seen[],
+  newcomers: readonly Seen[],
+): Promise<void> {
+  const named = newcomers.find(({ kind, host }) => kind !== 'proxy' && isIP(host) === 0)
+  if (named === undefined) return
+  for (const sentinel of sentinels.filter(({ fields }) => fields !== null)) {
+    const setting = await attempt(errand.ask(sentinel, 'SENTINEL', 'CONFIG', 'GET', 'resolve-hostnames'))
+    if (parsePairs(setting)['resolve-hostnames'] === 'no')
+      throw new Refusal(`${nameOf(sentinel)} has resolve-hostnames no; name ${named.host} by its IP address`)
+  }
 }
 
 export async function giveId(errand: Errand, seen: Seen, id: string): Promise<void> {

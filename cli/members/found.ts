@@ -12,6 +12,7 @@ import {
   refuseOtherData,
   refuseOutdated,
   refuseStranger,
+  refuseUnresolved,
   silenceOf,
 } from './enlist.ts'
 import { Errand } from './errand.ts'
@@ -125,6 +126,7 @@ async function begin(
   const servers = seen.filter(({ kind, fields }) => kind === 'server' && fields !== null)
   for (const server of servers) refuseOtherData(server, primary)
   for (const server of servers) refuseOutdated(server)
+  await refuseUnresolved(errand, now.sentinels, seen)
   const record = {
     id,
     generation: (now.record?.generation ?? 0) + 1,

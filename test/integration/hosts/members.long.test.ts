@@ -143,7 +143,7 @@ test('a host of a cluster is replaced by the same command', async () => {
   const at = (n: number) => `-u ${address(n)}:${it.port}`
   const launch = async (n: number) => {
     it.launch(n)
-    await until(() => run(`cli ${at(n)} dbsize`).then(() => undefined, String))
+    await until(() => run(`cli ${at(n)} cluster myid`).then(() => undefined, String))
   }
   const creation = await it.init(1, 2, 3)
   for (const n of it.hosts) await launch(n)

@@ -160,6 +160,13 @@ test('a server with other data or another ID is left alone', async () => {
   expect([it.ask(4, 'GET k'), it.servers.get(1).node.quorum.set.members.length]).toEqual([VALUE, 3])
 })
 
+test('a name that the sentinels would not resolve is refused', async () => {
+  const it = await Estate.founded()
+  await expect(it.change([...hosts(1, 2, 3), { ...sentinel(4), host: 'db-4' }])).rejects.toThrow(
+    'by its IP address',
+  )
+})
+
 test('a drained primary hands over, and a removed host may return with its data', async () => {
   const it = await Estate.founded()
   await it.change([...drained(1), ...hosts(2, 3)])
