@@ -16,7 +16,16 @@ import { Errand } from './errand.ts'
 import { isConfirmed, isFedBy, type Look, lookAround, type Seen, seenIn } from './look.ts'
 import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
 import { entryOf, nameOf, Refusal, type Site } from './site.ts'
-import { after, describe, isVoter, type Situation, type Step, stepsTo, successorsIn } from './steps.ts'
+import {
+  after,
+  describe,
+  isVoter,
+  type Situation,
+  type Step,
+  stepsTo,
+  successorsIn,
+  together,
+} from './steps.ts'
 
 type Members = readonly DeploymentMember[]
 
@@ -137,10 +146,7 @@ async function proceed(errand: Errand, now: Look, wish: Wish): Promise<Deploymen
   const situation = situationIn(now)
   const [step, ...later] = stepsLeft(wanted, situation)
   if (step === undefined) return lackInServers(now) ?? record
-  // Dead servers go together: after one of them, the rest might lack a majority.
-  const buries = ({ act, member }: Step): boolean =>
-    act === 'remove' && member.kind === 'server' && !situation.isUp(member)
-  const steps = buries(step) ? [step, ...later.filter(buries)] : [step]
+  const steps = together(step, later, situation)
   for (const line of steps.map(describe)) if (errand.advance(line)) errand.site.tell(line)
   const { act, member } = step
   const seen = seenIn(now, member)

@@ -77,6 +77,18 @@ function nextStep(
   return going.find(({ member }) => !entryOf([primary], member))
 }
 
+/**
+ * The steps of one version. Dead servers go together, because after one the rest might lack a majority. A
+ * learner that waits for a vote gets it as it becomes free, so that no interruption leaves it without.
+ */
+export function together(first: Step, later: readonly Step[], { isUp }: Situation): Step[] {
+  const buries = ({ act, member }: Step): boolean =>
+    act === 'remove' && member.kind === 'server' && !isUp(member)
+  const steps = buries(first) ? [first, ...later.filter(buries)] : [first]
+  const freed = steps.filter(({ act, member }) => act === 'remove' && isVoter(member)).length
+  return [...steps, ...later.filter(({ act }) => act === 'promote').slice(0, freed)]
+}
+
 export function successorsIn(wanted: Members): DeploymentMember[] {
   return wanted.filter(member => isVoter(member) && !member.drained)
 }

@@ -195,5 +195,7 @@ test('one of nine voters is replaced, and a tenth is refused', async () => {
   const all = [...hosts(1, 2, 3), ...more.map(server)]
   await expect(it.change(all)).rejects.toThrow('at most 9 servers can vote')
   await it.change(all.slice(0, -1))
+  it.orders.length = 0
   expect(shapeOf((await it.change(all.slice(1))).members)).toEqual(shapeOf(all.slice(1)))
+  expect(it.orders.flatMap(order => order.match(/voter/g)?.length ?? [])).toEqual([9, 9])
 })
