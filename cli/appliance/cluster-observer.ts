@@ -43,6 +43,10 @@ import {
 /** Problems that waiting does not cure, and with which the cluster serves. */
 const TOLERATED = [
   'too-few-shards',
+  'not-recorded',
+  'not-a-member',
+  'fragile',
+  'primaries-gathered',
   'no-slots',
   'open-slots',
   'nobody-promotable',
@@ -244,7 +248,8 @@ export class ClusterObserver implements Observer {
 
   async examine(): Promise<Condition> {
     const view = await attempt(this.use(cluster => cluster.read()))
-    if (view instanceof Mistake) return { problems: [view.message], mode: 'no', isHalted: false }
+    if (view instanceof Mistake)
+      return { problems: [view.message], mode: 'no', isHalted: false, hasRecord: false }
     this.primaries.clear()
     this.replicas.clear()
     for (const node of this.nodes) {
@@ -261,7 +266,14 @@ export class ClusterObserver implements Observer {
       problems,
       mode: [...modes].join(' and '),
       isHalted: sets.some(set => set?.state === 'halted'),
+      hasRecord: view.shards.every(
+        ({ primary, slots }) => slots.length === 0 || heardFrom(primary)?.info.deployment_record,
+      ),
     }
+  }
+
+  adopt(id: string, signal: AbortSignal): Promise<unknown> {
+    return this.use(cluster => foundShards(cluster, id), signal)
   }
 
   /** A primary that returns takes itself for one until it hears of its successor. */

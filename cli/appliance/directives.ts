@@ -46,7 +46,10 @@ const RESERVED: readonly [topics: RegExp, why: string][] = [
   [/^quorum-writes$/, 'use --quorum-writes'],
   [/^cluster-enabled$/, 'use --shards'],
   [/^dir$/, 'use --data'],
-  [/^(replicaof|daemonize|pidfile|logfile|cluster-config-file)$/, 'the supervisor depends on it'],
+  [
+    /^(replicaof|daemonize|pidfile|logfile|cluster-config-file|deployment-id)$/,
+    'the supervisor depends on it',
+  ],
   [/^(include|primary-port|sentinel .*)$/, "edit the nodes' files instead"],
 ]
 

@@ -2,6 +2,8 @@
 import type { ConnectionOptions } from 'node:tls'
 import { Redis } from 'ioredis'
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
+import { addressOf } from '../../shared/health/listing.ts'
+import { readRecord, votersOf } from '../../shared/replication/deployment.ts'
 import {
   type ServerInfo,
   type SyncSetSummary,
@@ -214,6 +216,8 @@ interface Health<N> {
   primary: N | undefined
   /** Null without quorum writes. */
   syncSet: SyncSetSummary | null
+  /** Of the servers that answer. */
+  infos: Fields[]
 }
 
 /**
@@ -259,12 +263,17 @@ export async function health<N extends Probed>(
       problems.push(`${name} knows ${view.otherSentinels} other sentinels`)
     }
   }
-  return { problems, primary, syncSet }
+  return { problems, primary, syncSet, infos: infos.flatMap(({ info }) => info ?? []) }
 }
 
 function syncSetProblems({ state, trouble, members }: SyncSetSummary, servers: ServerInfo[]): string[] {
   if (state !== 'serving') return [`the sync set is ${state}${trouble === null ? '' : ` (${trouble})`}`]
   const counting = members.filter(member => member.state === 'leader' || member.state === 'online').length
-  const wanted = Math.min(servers.length, MEMBERS_MAX)
+  const record = readRecord(servers[0]!.info?.deployment_record)
+  const voters = record && votersOf(record).map(addressOf)
+  const wanted = Math.min(
+    servers.filter(({ address }) => voters?.includes(address) ?? true).length,
+    MEMBERS_MAX,
+  )
   return counting < wanted ? [`${counting} of ${wanted} servers confirm writes`] : []
 }

@@ -10,6 +10,7 @@ export interface Condition {
   readonly mode: string
   /** A sync set cannot elect a leader until a loss is accepted, which is possible now. */
   readonly isHalted: boolean
+  readonly hasRecord: boolean
 }
 
 /** Reports an event. */
@@ -18,8 +19,10 @@ export type Tell = (what: string) => void
 export interface Observer {
   /** Called when all servers answer. False, with nothing changed, if it takes a loss that is not accepted. */
   prepare(signal: AbortSignal, acceptsLoss: boolean): Promise<boolean>
-  /** Asks all nodes. */
-  examine(): Promise<Condition>
+  /** Asks all nodes, and founds the deployment when that is all that they wait for. */
+  examine(signal: AbortSignal): Promise<Condition>
+  /** Gives a healthy appliance a record, if it has run without one. */
+  adopt(id: string, signal: AbortSignal): Promise<unknown>
   /** Asks one node and tells of a new primary; returns whether the node has answered. */
   look(probe: Probe, isReturning: boolean): Promise<boolean>
   isPrimary(node: Node): boolean

@@ -31,6 +31,7 @@ export async function startInMode(
     await supervisor.observer.switchMode(mode)
     whyNot = await supervisor.settle()
   }
+  whyNot ??= await supervisor.adopt()
   if (whyNot !== undefined) throw new Mistake(whyNot)
 }
 

@@ -1,21 +1,32 @@
 /* The roles in an appliance with sentinels: the primary is the server that they name. */
+import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import { found } from '../members/found.ts'
+import type { Site } from '../members/site.ts'
+import { Mistake } from '../mistake.ts'
 import type { Target } from '../tools/connect/target.ts'
+import { attempt } from '../tools/failure.ts'
 import { acceptLoss } from '../tools/quorum/accept-loss.ts'
 import { switchMode } from '../tools/quorum/switch-mode.ts'
 import { askSentinel, askServer, health, type Probe, type SentinelView } from './health.ts'
 import { host, masterName, type Node } from './layout.ts'
+import { keepRecord } from './membership.ts'
 import { afterDeath, type Condition, type Observer, type Tell, targetOf, WAIT_SECONDS } from './observer.ts'
+import { membersFor, siteOf } from './site.ts'
 
 export class SentinelObserver implements Observer {
   private readonly probes: Probe[]
   private readonly sentinels: Node[]
+  private readonly members: DeploymentMember[]
   private readonly tell: Tell
   private primary: Node | undefined
   private primaryDiedAtMs: number | undefined
   /** The last state reported by each sentinel that replies. */
   private readonly views = new Map<Node, SentinelView>()
 
-  constructor(probes: Probe[], tell: Tell) {
+  /** @param proxyPort 0 without a proxy */
+  constructor(probes: Probe[], tell: Tell, proxyPort: number) {
+    const proxies = proxyPort === 0 ? [] : [{ kind: 'proxy', port: proxyPort } as const]
+    this.members = membersFor([...probes.map(({ node }) => node), ...proxies])
     this.probes = probes
     this.sentinels = probes.map(({ node }) => node).filter(({ kind }) => kind === 'sentinel')
     this.tell = tell
@@ -26,12 +37,24 @@ export class SentinelObserver implements Observer {
     return true
   }
 
-  async examine(): Promise<Condition> {
-    const { problems, primary, syncSet } = await health(this.probes)
+  async examine(signal: AbortSignal): Promise<Condition> {
+    const { problems, primary, syncSet, infos } = await health(this.probes)
     this.primary = primary
-    // Accepting the loss needs the sentinels.
-    const isHalted = syncSet?.state === 'halted' && !problems.some(text => text.endsWith('does not answer'))
-    return { problems, mode: syncSet?.mode ?? 'no', isHalted }
+    // Founding needs the sentinels, and so does accepting a loss.
+    const allAnswer = !problems.some(text => text.endsWith('does not answer'))
+    const change = allAnswer && (await attempt(keepRecord(this.site(signal), infos, this.tell)))
+    if (change instanceof Mistake) problems.push(change.message.replace(/\.$/, ''))
+    else if (change || infos[0]?.deployment_state === 'recorded') problems.push('the record is not confirmed')
+    return {
+      problems,
+      mode: syncSet?.mode ?? 'no',
+      isHalted: syncSet?.state === 'halted' && allAnswer,
+      hasRecord: infos.some(info => info.deployment_record),
+    }
+  }
+
+  adopt(id: string, signal: AbortSignal): Promise<unknown> {
+    return found(this.site(signal), { id, members: this.members })
   }
 
   async look(probe: Probe): Promise<boolean> {
@@ -91,6 +114,10 @@ export class SentinelObserver implements Observer {
 
   switchMode(mode: string): Promise<unknown> {
     return switchMode(this.target(), mode, WAIT_SECONDS)
+  }
+
+  private site(signal: AbortSignal): Site {
+    return siteOf(this.target(), masterName, this.members, signal)
   }
 
   private target(): Target {

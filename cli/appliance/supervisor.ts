@@ -9,11 +9,15 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { existsChecked } from '../../shared/io/disk/checked-files.ts'
 import { systemReason } from '../../shared/io/disk/config-files.ts'
+import { spelled } from '../hints.ts'
+import { Mistake } from '../mistake.ts'
 import type { Login } from '../tools/connect/address.ts'
 import type { Fields } from '../tools/connect/fields.ts'
+import { attempt } from '../tools/failure.ts'
 import { accessOf } from './access.ts'
 import { ClusterObserver } from './cluster-observer.ts'
 import { askServer, Probe } from './health.ts'
+import { deploymentId, identifyProxy } from './identity.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import { NodeProcess } from './node-process.ts'
 import { HALTED_LOOKS, type Observer, POLL_MS } from './observer.ts'
@@ -39,6 +43,8 @@ export class Supervisor {
   readonly observer: Observer
   private proxy: ProxySupervisor | undefined
   private haltedFor = 0
+  private hasRecord = false
+  private readonly plan: Layout
   private readonly processes: NodeProcess[]
   private readonly probes: Probe[]
   private readonly restarts = new Set<NodeJS.Timeout>()
@@ -49,8 +55,9 @@ export class Supervisor {
   private readonly silent = new Set<Node>()
 
   /** @param given the user's logins; those in the nodes' files are tried after them */
-  constructor(plan: Layout, given: Readonly<Record<Node['kind'], readonly Login[]>>) {
+  constructor(plan: Layout, given: Readonly<Record<Node['kind'], readonly Login[]>>, proxyPort: number) {
     const { nodes } = plan
+    this.plan = plan
     const tell = (what: string) => this.tell(what)
     this.processes = nodes.map(node => new NodeProcess(node))
     const loginsAt = (at: number) => {
@@ -62,7 +69,9 @@ export class Supervisor {
     const tls = clientTls(plan)
     this.probes = nodes.map((node, at) => new Probe(node, () => loginsAt(at), tls))
     this.observer =
-      plan.shards > 0 ? new ClusterObserver(plan, tell, this.probes) : new SentinelObserver(this.probes, tell)
+      plan.shards > 0
+        ? new ClusterObserver(plan, tell, this.probes)
+        : new SentinelObserver(this.probes, tell, proxyPort)
   }
 
   private get stopping(): boolean {
@@ -89,10 +98,23 @@ export class Supervisor {
     return (await this.until(performance.now() + healthyWithinMs, () => this.problems())) ?? this.supervise()
   }
 
+  /** For a healthy appliance of an earlier release, which also serves if this fails; returns like `start`. */
+  async adopt(): Promise<string | undefined> {
+    if (this.hasRecord || this.stopping) return undefined
+    const failure = await attempt(this.observer.adopt(deploymentId(this.plan), this.ending.signal))
+    this.tell(
+      failure instanceof Mistake
+        ? spelled(`the members are not recorded. ${failure.message}`)
+        : 'the members are recorded now',
+    )
+    return this.settle()
+  }
+
   /** @returns why there is no proxy, if one is wanted */
-  async startProxy(plan: Layout, port: number): Promise<string | undefined> {
+  async startProxy(port: number): Promise<string | undefined> {
     if (port === 0 || this.stopping) return undefined
-    this.proxy = new ProxySupervisor(plan, port, what => this.tell(what))
+    identifyProxy(this.plan)
+    this.proxy = new ProxySupervisor(this.plan, port, what => this.tell(what))
     return this.proxy.start()
   }
 
@@ -175,7 +197,8 @@ export class Supervisor {
   }
 
   private async problems(): Promise<string[]> {
-    const { problems, mode, isHalted } = await this.observer.examine()
+    const { problems, mode, isHalted, hasRecord } = await this.observer.examine(this.ending.signal)
+    this.hasRecord = hasRecord
     this.mode = mode
     this.haltedFor = isHalted ? this.haltedFor + 1 : 0
     this.halted = this.haltedFor >= HALTED_LOOKS

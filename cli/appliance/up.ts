@@ -28,6 +28,7 @@ import {
   supervisorPid,
   writeFirstConfigs,
 } from './directory.ts'
+import { applyIdentity } from './identity.ts'
 import { LastFlags } from './last-flags.ts'
 import { busSetting, host, type Layout, layout, masterName, mostShards, portProblem } from './layout.ts'
 import {
@@ -80,7 +81,7 @@ export async function up(given: Given, words: Words): Promise<void> {
   const last = await writeNodeFiles(plan, given, wishes, words)
   if (typeof proxyPort === 'number') writeProxyConfig(plan, proxyPort)
   becomeSupervisor(plan)
-  const supervisor = new Supervisor(plan, logins)
+  const supervisor = new Supervisor(plan, logins, typeof proxyPort === 'number' ? proxyPort : 0)
   let stopped: Promise<void> | undefined
   const stop = (): Promise<void> => {
     stopped ??= supervisor.stop().then(() => removePid(plan.pidPath))
@@ -106,7 +107,7 @@ export async function up(given: Given, words: Words): Promise<void> {
     await stop()
     throw failure
   }
-  const noProxy = typeof proxyPort === 'number' ? await supervisor.startProxy(plan, proxyPort) : proxyPort
+  const noProxy = typeof proxyPort === 'number' ? await supervisor.startProxy(proxyPort) : proxyPort
   if (!stopped) await supervisor.awaitIndexes()
   if (!stopped) await supervisor.awaitHistory()
   if (!stopped) {
@@ -135,6 +136,7 @@ async function writeNodeFiles(
       ? { lines: [], notes: [] }
       : (await import('./changes.ts')).changesOf(plan, wishes.lines, last, given.force === true)
   writeFirstConfigs(plan)
+  applyIdentity(plan, fresh)
   if (wishes.pems !== null) applyTls(plan, fresh, wishes.pems)
   inheritAccess(fresh, plan.nodes)
   applyDirectives(plan, fresh, lines)

@@ -40,6 +40,8 @@ function check(options: Options): void {
     timeoutMs: integer(1),
   })
   checkDirectives(options.config ?? {}, isCluster)
+  if (options.config?.['deployment-id'] !== undefined)
+    throw new TypeError('The directive deployment-id cannot be in config: each appliance gets its own.')
   for (const name of ['name', 'sentinels', 'sentinelPassword'] as const) {
     if (!isCluster || options[name] === undefined) continue
     throw new TypeError(`The option ${name} does not go with shards: a cluster has no sentinels.`)

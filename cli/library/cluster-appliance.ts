@@ -6,7 +6,7 @@ import { evenSlots } from '../cluster/plan.ts'
 import type * as api from './api.d.ts'
 import { dissentIn, form, opinionsOf, primaryIn, type ShardPlan } from './cluster-nodes.ts'
 import { DOWN_AFTER_MS, hasQuorumWrites, REPLICAS, serverDirectives } from './defaults.ts'
-import { Fleet, mostAreActive } from './fleet.ts'
+import { Fleet, mostAreActive, votersAmong } from './fleet.ts'
 import type { TestNode } from './test-node.ts'
 
 /** A node gives a manual failover up after five seconds, and its primary pauses for one more. */
@@ -45,7 +45,7 @@ export class ClusterAppliance implements api.ClusterAppliance {
           'cluster-announce-ip': host,
           'cluster-node-timeout': downAfterMs,
           'cluster-allow-replica-migration': false,
-          ...serverDirectives(this.#given),
+          ...serverDirectives(this.#given, this.#fleet.deploymentId),
         }
         servers.push(await this.#fleet.add('server', password, config))
       }
@@ -53,6 +53,7 @@ export class ClusterAppliance implements api.ClusterAppliance {
     }
     await this.#fleet.start()
     await this.#fleet.until('The cluster did not form', probes => form(this.shards, probes))
+    await Promise.all(this.shards.map(({ servers }) => this.#fleet.found(null, servers)))
     await this.healthy()
   }
 
@@ -80,8 +81,8 @@ export class ClusterAppliance implements api.ClusterAppliance {
       const voters = opinions.filter(({ own }) => own.slots.length > 0).length
       const canLead = ({ servers }: ShardPlan): boolean =>
         hasQuorumWrites(this.#given)
-          ? mostAreActive(servers)
-          : servers.some(({ active }) => active) && voters > this.shards.length / 2
+          ? mostAreActive(votersAmong(servers))
+          : votersAmong(servers).some(({ active }) => active) && voters > this.shards.length / 2
       return !canLead(shard) || this.#examine(this.shards.every(canLead) ? this.shards : [shard], probes)
     })
     return victim
@@ -125,7 +126,7 @@ export class ClusterAppliance implements api.ClusterAppliance {
   }
 
   async #failover(shard: ShardPlan): Promise<TestNode> {
-    const active = shard.servers.filter(server => server.active)
+    const active = votersAmong(shard.servers).filter(server => server.active)
     if (active.length < 2) throw new Error('There can be no failover: no replica is running.')
     await this.healthy()
     const old = await this.#primary(shard)

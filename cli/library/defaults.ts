@@ -10,7 +10,7 @@ export function hasQuorumWrites({ quorumWrites = 'no' }: api.ApplianceOptions): 
   return quorumWrites !== 'no'
 }
 
-export function serverDirectives(options: api.ApplianceOptions): api.Directives {
+export function serverDirectives(options: api.ApplianceOptions, deploymentId: string): api.Directives {
   const { password, quorumWrites, downAfterMs = 0, config } = options
   const quorum = { 'quorum-writes': quorumWrites, 'quorum-timeout': Math.max(downAfterMs, DOWN_AFTER_MS) }
   return {
@@ -19,5 +19,6 @@ export function serverDirectives(options: api.ApplianceOptions): api.Directives 
     masterauth: password,
     ...(hasQuorumWrites(options) ? quorum : {}),
     ...config,
+    'deployment-id': deploymentId,
   }
 }

@@ -1,7 +1,14 @@
 /* The processes of one appliance, with sentinels or as a cluster, and the waits for what they do. */
+import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Probe } from '../appliance/health.ts'
+import { membersFor, siteOf } from '../appliance/site.ts'
 import type { Program } from '../become.ts'
+import { found } from '../members/found.ts'
+import { Mistake } from '../mistake.ts'
+import type { Address, Login } from '../tools/connect/address.ts'
+import { bareTarget } from '../tools/connect/target.ts'
+import { attempt } from '../tools/failure.ts'
 import type * as api from './api.d.ts'
 import { TIMEOUT_MS } from './options.ts'
 import { type Reservation, reservePort } from './ports.ts'
@@ -14,6 +21,7 @@ const POLL_MS = 25
 type Look<T> = (probes: Probe<TestNode>[]) => Promise<T | string>
 
 export class Fleet {
+  readonly deploymentId = randomBytes(8).toString('hex')
   readonly servers: TestNode[] = []
   readonly sentinels: TestNode[] = []
   readonly proxies: TestNode[] = []
@@ -56,6 +64,18 @@ export class Fleet {
     await Promise.all(starts)
   }
 
+  /** @param name among the sentinels; null for a shard */
+  async found(name: string | null, nodes: readonly TestNode[] = this.#nodes()): Promise<void> {
+    const members = membersFor(nodes)
+    const loginAt = (address: Address): Login | undefined =>
+      nodes.filter(({ port }) => 'port' in address && port === address.port).flatMap(loginsOf)[0]
+    const site = siteOf({ ...bareTarget([]), loginAt }, name, members)
+    await this.until('The appliance was not founded', async () => {
+      const record = await attempt(found(site, { members }))
+      return record instanceof Mistake ? record.message.replace(/\.$/, '') : record
+    })
+  }
+
   stop(): Promise<void> {
     this.#stopped ??= Promise.allSettled(this.#nodes().map(node => node.stop())).then(() => {
       for (const reservation of this.#reservations) reservation.release()
@@ -66,7 +86,6 @@ export class Fleet {
 
   /** Looks at the active nodes again and again. Connections last only this long, so none is left open. */
   async until<T extends object | true>(failure: string, look: Look<T>): Promise<T> {
-    const loginsOf = ({ options: { password } }: TestNode) => (password ? [{ user: '', password }] : [])
     const probes = [...this.servers, ...this.sentinels].map(node => new Probe(node, () => loginsOf(node)))
     const deadline = performance.now() + this.#timeoutMs
     try {
@@ -89,6 +108,15 @@ export class Fleet {
   }
 }
 
+function loginsOf({ options: { password } }: TestNode): Login[] {
+  return password ? [{ user: '', password }] : []
+}
+
 export function mostAreActive(nodes: readonly TestNode[]): boolean {
   return nodes.filter(node => node.active).length > nodes.length / 2
+}
+
+export function votersAmong(servers: readonly TestNode[]): TestNode[] {
+  const members = membersFor(servers)
+  return servers.filter((_, at) => members[at]!.role === 'voter')
 }

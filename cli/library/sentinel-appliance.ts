@@ -1,10 +1,10 @@
 /* An appliance with sentinels. They decide everything; this only asks them, and waits. */
 import { join } from 'node:path'
-import { askSentinel, askServer, health } from '../appliance/health.ts'
+import { askSentinel, health } from '../appliance/health.ts'
 import { host, masterName } from '../appliance/layout.ts'
 import type * as api from './api.d.ts'
 import { DOWN_AFTER_MS, hasQuorumWrites, NODES_MAX, REPLICAS, serverDirectives } from './defaults.ts'
-import { Fleet, mostAreActive } from './fleet.ts'
+import { Fleet, mostAreActive, votersAmong } from './fleet.ts'
 import type { TestNode } from './test-node.ts'
 
 const REFUSED_AFTER_MS = 200
@@ -45,25 +45,21 @@ export class SentinelAppliance implements api.Appliance {
 
   async start(): Promise<void> {
     const { replicas = REPLICAS, sentinels = 3, password, sentinelPassword } = this.#given
-    const config = serverDirectives(this.#given)
+    const config = serverDirectives(this.#given, this.#fleet.deploymentId)
     const primary = await this.#fleet.add('server', password, config)
     await primary.restart()
     for (let i = 0; i < replicas; i++)
       await this.#fleet.add('server', password, { ...config, replicaof: [host, primary.port] })
-    await this.#fleet.start()
-    // Sentinels that start earlier learn of the replicas only with their second INFO.
-    await this.#fleet.until('The replicas did not connect', async ([probe]) => {
-      const connected = (probe && (await askServer(probe))?.connectedReplicas) ?? 0
-      return connected >= replicas || `the primary has ${connected}`
-    })
     const sentinel = this.#monitoring(primary, Math.floor(sentinels / 2) + 1)
     for (let i = 0; i < sentinels; i++) await this.#fleet.add('sentinel', sentinelPassword, { sentinel })
     await this.#fleet.add('proxy', password, {
       sentinels: this.sentinels.map(({ port }) => `${host}:${port}`),
+      'deployment-id': this.#fleet.deploymentId,
       'primary-name': this.name,
       'logins-from': join(this.sentinels[0]!.dir, 'sentinel.conf'),
     })
     await this.#fleet.start()
+    await this.#fleet.found(this.name)
     await this.healthy()
   }
 
@@ -103,7 +99,9 @@ export class SentinelAppliance implements api.Appliance {
   async kill(node?: api.Server): Promise<TestNode> {
     const victim = node === undefined ? await this.primary() : this.#fleet.own(node)
     await victim.kill()
-    const canLead = hasQuorumWrites(this.#given) ? mostAreActive(this.servers) : this.#hasReplica(victim)
+    const canLead = hasQuorumWrites(this.#given)
+      ? mostAreActive(votersAmong(this.servers))
+      : this.#hasReplica(victim)
     if (victim.kind === 'server' && mostAreActive(this.sentinels) && canLead) await this.#healthy()
     return victim
   }
@@ -126,7 +124,7 @@ export class SentinelAppliance implements api.Appliance {
   }
 
   #hasReplica(of: TestNode): boolean {
-    return this.servers.some(server => server !== of && server.active)
+    return votersAmong(this.servers).some(server => server !== of && server.active)
   }
 
   /** The arguments of a sentinel's `sentinel` lines. */
@@ -135,6 +133,7 @@ export class SentinelAppliance implements api.Appliance {
     const { password, sentinelPassword, downAfterMs = DOWN_AFTER_MS } = this.#given
     return [
       ['monitor', name, host, primary.port, quorum],
+      ['deployment-id', name, this.#fleet.deploymentId],
       ['down-after-milliseconds', name, downAfterMs],
       ['refused-after-milliseconds', name, REFUSED_AFTER_MS],
       ['failover-timeout', name, FAILOVER_TIMEOUT_MS],

@@ -1,0 +1,48 @@
+/*
+ * The `deployment-id` of an appliance. A directory of an earlier release starts without one, exactly as it
+ * did then, and gets it when it is healthy.
+ */
+import { randomBytes } from 'node:crypto'
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { trim } from '../../shared/bytes/ascii.ts'
+import { readEdited } from '../../shared/io/disk/config-files.ts'
+import { Access } from './access.ts'
+import { writeLines } from './edit-config.ts'
+import { type Layout, masterName, type Node, proxyIn } from './layout.ts'
+
+/** The servers' state is bound to the ID, so it must outlast the loss of their configuration. */
+const ID_FILE = 'deployment-id'
+
+function idOf(node: Node): string {
+  return new Access(node).value(node.kind === 'server' ? 'deployment-id' : 'sentinel deployment-id')
+}
+
+function configuredId({ nodes }: Layout): string | undefined {
+  return nodes.map(idOf).find(Boolean)
+}
+
+/** The first call for a directory makes it up. */
+export function deploymentId(plan: Layout): string {
+  const path = join(plan.dataDirectory, ID_FILE)
+  const kept = existsSync(path) ? trim(readEdited(path)) : ''
+  const id = configuredId(plan) ?? (kept || randomBytes(8).toString('hex'))
+  if (id !== kept) writeFileSync(path, `${id}\n`)
+  return id
+}
+
+/** @param fresh the nodes whose files have just been written */
+export function applyIdentity(plan: Layout, fresh: readonly Node[]): void {
+  if (fresh.length < plan.nodes.length && configuredId(plan) === undefined) return
+  const id = deploymentId(plan)
+  for (const node of plan.nodes.filter(each => idOf(each) === ''))
+    writeLines(node, [
+      node.kind === 'server' ? ['deployment-id', id] : ['sentinel', 'deployment-id', masterName, id],
+    ])
+}
+
+/** Just before its start, because the nodes may have got their ID in this run. */
+export function identifyProxy(plan: Layout): void {
+  const id = configuredId(plan)
+  if (id !== undefined) writeLines(proxyIn(plan.dataDirectory), [['deployment-id', id]])
+}

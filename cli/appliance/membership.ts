@@ -1,0 +1,51 @@
+/* Makes the record of an appliance with sentinels, and keeps the processes of this run in it. */
+import { type DeploymentMember, readRecord, votersOf } from '../../shared/replication/deployment.ts'
+import { changeMembers } from '../members/change.ts'
+import { found } from '../members/found.ts'
+import { look } from '../members/look.ts'
+import { entryOf, type Site } from '../members/site.ts'
+import type { Fields } from '../tools/connect/fields.ts'
+import { host } from './layout.ts'
+import type { Tell } from './observer.ts'
+
+type Members = readonly DeploymentMember[]
+
+/**
+ * Does what the record needs now, and returns whether there was anything.
+ * @param site its seeds are the appliance's processes, which all answer but for the proxy
+ * @param infos of the servers
+ */
+export async function keepRecord(site: Site, infos: readonly Fields[], tell: Tell): Promise<boolean> {
+  const record = readRecord(infos.find(info => info.deployment_state === 'confirmed')?.deployment_record)
+  if (record !== null) {
+    const { members } = record
+    const wanted = withOwn(members, site.seeds)
+    if (wanted.length === members.length && wanted.every(each => members.includes(each))) return false
+    await changeMembers(site, wanted)
+    return true
+  }
+  if (!awaitsFounding(infos)) return false
+  const former = (await look(site)).record
+  // A voter that runs elsewhere may still have the data.
+  const acceptLoss = former !== null && votersOf(former).every(voter => entryOf(site.seeds, voter))
+  const { generation } = await found(site, { members: site.seeds, acceptLoss })
+  if (former !== null && generation > former.generation)
+    tell('all servers have lost their state, and go on with the data in their directories')
+  return true
+}
+
+/** A sync set, or an asynchronous replica with the record, comes to a primary by itself. */
+function awaitsFounding(infos: readonly Fields[]): boolean {
+  if (infos.some(info => info.deployment_id === undefined || Number(info.quorum_generation) > 0)) return false
+  return infos.some(info => info.quorum_state === 'forming') || !infos.some(info => info.deployment_record)
+}
+
+/** Those on new ports replace the local ones of their kind. What else the user has added stays. */
+function withOwn(present: Members, own: Members): Members {
+  const missing = own.filter(each => !entryOf(present, each))
+  const isFormer = (member: DeploymentMember): boolean =>
+    member.host === host &&
+    !entryOf(own, member) &&
+    (member.kind === 'proxy' || missing.some(({ kind }) => kind === member.kind))
+  return [...present.filter(member => !isFormer(member)), ...missing]
+}

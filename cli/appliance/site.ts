@@ -1,0 +1,32 @@
+/* The processes of an appliance on this machine, as the operations of cli/members take them. */
+import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
+import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import { SYSTEM } from '../cluster/ports.ts'
+import type { Site } from '../members/site.ts'
+import { Mistake } from '../mistake.ts'
+import type { Target } from '../tools/connect/target.ts'
+import { host } from './layout.ts'
+
+/** The caller tries again, after it has looked whether its processes still run. */
+const WAIT_MS = 5000
+
+/** @param nodes the servers come first */
+export function membersFor(nodes: readonly Pick<DeploymentMember, 'kind' | 'port'>[]): DeploymentMember[] {
+  return nodes.map(({ kind, port }, at) => ({
+    kind,
+    host,
+    port,
+    ...(kind === 'server' && { role: at < MEMBERS_MAX ? 'voter' : 'learner' }),
+  }))
+}
+
+export function siteOf(
+  target: Target,
+  name: string | null,
+  seeds: readonly DeploymentMember[],
+  signal?: AbortSignal,
+): Site {
+  const sleep = (ms: number): Promise<void> =>
+    signal?.aborted ? Promise.reject(new Mistake('Interrupted.')) : SYSTEM.sleep(ms)
+  return { ports: { ...SYSTEM, sleep }, target, name, seeds, waitMs: WAIT_MS, tell: () => {} }
+}
