@@ -1,0 +1,145 @@
+/* The record of `holdfast up`, whatever has happened to its directory between two runs. */
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { freePorts } from '../../support/free-port.ts'
+import { node } from '../../support/programs.ts'
+import { directory, holdfast, launch } from '../cli/tool.ts'
+import { up } from './running-up.ts'
+
+const [port, sentinelPort, otherPort, proxyPort] = [
+  await freePorts(3),
+  await freePorts(3),
+  await freePorts(3),
+  await freePorts(2),
+]
+const PORTS = ['--port', port, '--sentinel-port', sentinelPort, '--proxy-port', proxyPort]
+const three = (first: number) => [first, first + 1, first + 2]
+const ALL = [...three(port), ...three(sentinelPort), proxyPort]
+
+const cli = async (data: string, ...words: string[]) =>
+  (await holdfast('cli', '--data', data, ...words)).out.trim()
+
+async function status(data: string) {
+  const { code, out } = await holdfast('status', '--data', data, '--json')
+  const { deployments, cluster = deployments[0] } = JSON.parse(out)
+  const listed = cluster.members
+    .filter(each => each.listed)
+    .map(({ address }) => Number(address.split(':')[1]))
+  const problems = cluster.problems.filter(each => !each.code.startsWith('backup-'))
+  return { code, problems, listed: listed.sort() }
+}
+
+async function expectWhole(data: string, value: string, ports = ALL): Promise<void> {
+  await expect
+    .poll(() => status(data), { interval: 500 })
+    .toMatchObject({ problems: [], listed: ports.toSorted() })
+  expect(await cli(data, 'get', 'k')).toBe(value)
+  expect(await cli(data, 'set', 'k', 'v')).toBe('OK')
+}
+
+describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
+  const path = (...names: string[]) => join(directory, mode, ...names)
+  const wipe = (kind: string, numbers = [1, 2, 3]) => {
+    for (const n of numbers) rmSync(path(`${kind}-${n}`), { recursive: true })
+  }
+  const flags = [...PORTS, '--quorum-writes', mode]
+
+  test('a first start that was interrupted is finished by the next', async () => {
+    const { child, ended } = launch(['up', '--data', mode, ...flags])
+    await expect.poll(() => existsSync(path('sentinel-3', 'pid')), { interval: 10 }).toBe(true)
+    child.kill()
+    await ended
+    await up(mode)
+    await expectWhole(mode, '')
+    expect((await holdfast('backup', `${mode}.rdb`, '--data', mode)).code).toBe(0)
+  })
+
+  test('the proxy and the sentinels move to other ports', async () => {
+    wipe('sentinel')
+    await up(mode, ['--sentinel-port', otherPort, '--proxy-port', proxyPort + 1])
+    await expectWhole(mode, 'v', [...three(port), ...three(otherPort), proxyPort + 1])
+  })
+
+  test('the proxy is left out', async () => {
+    wipe('sentinel')
+    await up(mode, ['--sentinel-port', sentinelPort, '--proxy-port', 0])
+    await expectWhole(mode, 'v', ALL.slice(0, 6))
+  })
+
+  test('the primary and a sentinel have lost their directories', async () => {
+    wipe('server', [1])
+    wipe('sentinel', [1])
+    await up(mode, flags)
+    await expectWhole(mode, 'v')
+  })
+
+  test('all servers have lost their directories', async () => {
+    wipe('server')
+    const { said } = await up(mode, flags)
+    await expectWhole(mode, '')
+    expect(said.out).toContain('all servers have lost their state')
+  })
+
+  test('a backup of the earlier founding is put in their place', async () => {
+    wipe('server')
+    mkdirSync(path('server-1'))
+    copyFileSync(join(directory, `${mode}.rdb`), path('server-1', 'dump.rdb'))
+    await up(mode, flags)
+    await expectWhole(mode, 'v')
+  })
+
+  test('a new appliance begins with that backup', async () => {
+    rmSync(path(), { recursive: true })
+    mkdirSync(path('server-1'), { recursive: true })
+    copyFileSync(join(directory, `${mode}.rdb`), path('server-1', 'dump.rdb'))
+    await up(mode, flags)
+    await expectWhole(mode, 'v')
+  })
+})
+
+test('status fails while the proxy hangs', async () => {
+  await up('frozen', PORTS)
+  const { out } = await holdfast('status', '--data', 'frozen')
+  expect(out).toMatch(new RegExp(`proxy +127.0.0.1:${proxyPort} +up\n.*what can fail now: no host`, 's'))
+  const pid = Number(readFileSync(join(directory, 'frozen/proxy/pid'), 'utf8'))
+  process.kill(pid, 'SIGSTOP')
+  try {
+    await expect
+      .poll(() => status('frozen'), { interval: 1000 })
+      .toMatchObject({ code: 2, problems: [{ code: 'no-proxy' }, { code: 'proxy-down' }] })
+  } finally {
+    process.kill(pid, 'SIGCONT')
+  }
+  await expectWhole('frozen', '')
+})
+
+test.each([
+  ['0.3.0', '039cc481', [...PORTS.slice(0, 4), '--quorum-writes', 'no'], ALL],
+  ['0.4.0', '44e9611d', PORTS, ALL],
+  ['0.4.0-shards', '44e9611d', ['--port', port, '--shards', 1, '--bus-port', otherPort], three(port)],
+])('a directory of %s is adopted', async (data, commit, flags, ports) => {
+  const built = String(
+    execFileSync(join(import.meta.dirname, '../../released/build-last.sh'), [commit]),
+  ).trim()
+  const old = spawn(node, [join(built, 'dist/cli/main.js'), 'up', '--data', data, ...flags.map(String)], {
+    cwd: directory,
+  })
+  onTestFinished(() => void old.kill())
+  let said = ''
+  old.stdout.on('data', text => {
+    said += text
+  })
+  await expect.poll(() => said).toContain('stops everything')
+  await cli(data, 'set', 'k', 'v')
+  old.kill()
+  await once(old, 'exit')
+  for (const adopts of [true, false]) {
+    const stop = await up(data, ports === ALL ? PORTS : [])
+    expect(stop.said.out.includes('the members are recorded now')).toBe(adopts)
+    await expectWhole(data, 'v', ports)
+    await stop()
+  }
+})
