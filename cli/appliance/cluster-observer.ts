@@ -12,6 +12,7 @@ import { LiveCluster } from '../cluster/live-cluster.ts'
 import { replaceShard } from '../cluster/lost-slots.ts'
 import { clusterProblems } from '../cluster/problems.ts'
 import { acceptShardLoss, switchClusterMode } from '../cluster/quorum-writes.ts'
+import { adopt, adoptIfDue } from '../cluster/records.ts'
 import { shardRow, suspectersOf } from '../cluster/report.ts'
 import { removeNodes } from '../cluster/shrink.ts'
 import {
@@ -246,7 +247,7 @@ export class ClusterObserver implements Observer {
     return shardOf(view, this.memberOf(view, node)?.id ?? '')
   }
 
-  async examine(): Promise<Condition> {
+  async examine(signal: AbortSignal): Promise<Condition> {
     const view = await attempt(this.use(cluster => cluster.read()))
     if (view instanceof Mistake)
       return { problems: [view.message], mode: 'no', isHalted: false, hasRecord: false }
@@ -261,6 +262,8 @@ export class ClusterObserver implements Observer {
       .filter(({ code, address }) => !TOLERATED.includes(code) && own.includes(address))
       .map(({ message }) => message.replace(/\.$/, ''))
     const sets = view.shards.map(shard => shardRow(view, shard).quorumWrites)
+    if (sets.some(set => set?.state === 'forming'))
+      await this.use(cluster => adoptIfDue(cluster, view), signal)
     const modes = new Set(sets.map(set => set?.mode ?? 'no'))
     return {
       problems,
@@ -273,7 +276,7 @@ export class ClusterObserver implements Observer {
   }
 
   adopt(id: string, signal: AbortSignal): Promise<unknown> {
-    return this.use(cluster => foundShards(cluster, id), signal)
+    return this.use(cluster => adopt(cluster, { id }), signal)
   }
 
   /** A primary that returns takes itself for one until it hears of its successor. */

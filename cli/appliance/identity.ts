@@ -4,8 +4,9 @@
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { trim } from '../../shared/bytes/ascii.ts'
+import { existsChecked } from '../../shared/io/disk/checked-files.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { Access } from './access.ts'
 import { writeLines } from './edit-config.ts'
@@ -23,19 +24,31 @@ function configuredId({ nodes }: Layout): string | undefined {
 }
 
 /** The first call for a directory makes it up. */
-export function deploymentId(plan: Layout): string {
+export function deploymentId(plan: Layout, isNew = false): string {
   const path = join(plan.dataDirectory, ID_FILE)
   const kept = existsSync(path) ? trim(readEdited(path)) : ''
-  const id = configuredId(plan) ?? (kept || randomBytes(8).toString('hex'))
+  const id = (isNew ? '' : (configuredId(plan) ?? kept)) || randomBytes(8).toString('hex')
   if (id !== kept) writeFileSync(path, `${id}\n`)
   return id
 }
 
-/** @param fresh the nodes whose files have just been written */
+function hasState(node: Node): boolean {
+  const access = new Access(node)
+  return existsChecked(
+    resolve(node.directory, access.value('dir'), access.value('quorum-state-file') || 'quorum.state'),
+  )
+}
+
+/**
+ * If no server has its state, a new deployment begins. The old record, which the sentinels or a backup may
+ * still have, then binds nobody.
+ * @param fresh the nodes whose files have just been written
+ */
 export function applyIdentity(plan: Layout, fresh: readonly Node[]): void {
   if (fresh.length < plan.nodes.length && configuredId(plan) === undefined) return
-  const id = deploymentId(plan)
-  for (const node of plan.nodes.filter(each => idOf(each) === ''))
+  const isNew = !plan.nodes.some(hasState)
+  const id = deploymentId(plan, isNew)
+  for (const node of plan.nodes.filter(each => isNew || idOf(each) === ''))
     writeLines(node, [
       node.kind === 'server' ? ['deployment-id', id] : ['sentinel', 'deployment-id', masterName, id],
     ])

@@ -1,12 +1,10 @@
 /* Makes the record of an appliance with sentinels, and keeps the processes of this run in it. */
-import { type DeploymentMember, readRecord, votersOf } from '../../shared/replication/deployment.ts'
+import { type DeploymentMember, readRecord } from '../../shared/replication/deployment.ts'
 import { changeMembers } from '../members/change.ts'
 import { found } from '../members/found.ts'
-import { look } from '../members/look.ts'
 import { entryOf, type Site } from '../members/site.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { host } from './layout.ts'
-import type { Tell } from './observer.ts'
 
 type Members = readonly DeploymentMember[]
 
@@ -15,7 +13,11 @@ type Members = readonly DeploymentMember[]
  * @param site its seeds are the appliance's processes, which all answer but for the proxy
  * @param infos of the servers
  */
-export async function keepRecord(site: Site, infos: readonly Fields[], tell: Tell): Promise<boolean> {
+export async function keepRecord(
+  site: Site,
+  infos: readonly Fields[],
+  acceptLoss: boolean,
+): Promise<boolean> {
   const record = readRecord(infos.find(info => info.deployment_state === 'confirmed')?.deployment_record)
   if (record !== null) {
     const { members } = record
@@ -25,12 +27,7 @@ export async function keepRecord(site: Site, infos: readonly Fields[], tell: Tel
     return true
   }
   if (!awaitsFounding(infos)) return false
-  const former = (await look(site)).record
-  // A voter that runs elsewhere may still have the data.
-  const acceptLoss = former !== null && votersOf(former).every(voter => entryOf(site.seeds, voter))
-  const { generation } = await found(site, { members: site.seeds, acceptLoss })
-  if (former !== null && generation > former.generation)
-    tell('all servers have lost their state, and go on with the data in their directories')
+  await found(site, { members: site.seeds, acceptLoss })
   return true
 }
 

@@ -18,6 +18,7 @@ export class SentinelObserver implements Observer {
   private readonly sentinels: Node[]
   private readonly members: DeploymentMember[]
   private readonly tell: Tell
+  private acceptsLoss = false
   private primary: Node | undefined
   private primaryDiedAtMs: number | undefined
   /** The last state reported by each sentinel that replies. */
@@ -33,7 +34,8 @@ export class SentinelObserver implements Observer {
   }
 
   /** The configuration files have made the roles. */
-  async prepare(): Promise<boolean> {
+  async prepare(_signal: AbortSignal, acceptsLoss: boolean): Promise<boolean> {
+    this.acceptsLoss = acceptsLoss
     return true
   }
 
@@ -42,7 +44,7 @@ export class SentinelObserver implements Observer {
     this.primary = primary
     // Founding needs the sentinels, and so does accepting a loss.
     const allAnswer = !problems.some(text => text.endsWith('does not answer'))
-    const change = allAnswer && (await attempt(keepRecord(this.site(signal), infos, this.tell)))
+    const change = allAnswer && (await attempt(keepRecord(this.site(signal), infos, this.acceptsLoss)))
     if (change instanceof Mistake) problems.push(change.message.replace(/\.$/, ''))
     else if (change || infos[0]?.deployment_state === 'recorded') problems.push('the record is not confirmed')
     return {

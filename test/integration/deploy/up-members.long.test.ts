@@ -78,9 +78,8 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
 
   test('all servers have lost their directories', async () => {
     wipe('server')
-    const { said } = await up(mode, flags)
+    await up(mode, flags)
     await expectWhole(mode, '')
-    expect(said.out).toContain('all servers have lost their state')
   })
 
   test('a backup of the earlier founding is put in their place', async () => {
