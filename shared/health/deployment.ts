@@ -3,8 +3,8 @@
 import { IF_GONE, RELOCATE, relocateTo } from '../replication/remedies.ts'
 import { BY_REPAIR } from '../replication/verification.ts'
 import { type Fields, hasFlag, isOurs } from './fields.ts'
-import { isUnlisted, recordIn } from './listing.ts'
-import { isBlank, ofFounding, ofProxies, ofResilience, ofStrangers, ofUnlisted } from './membership.ts'
+import { isBlank, isUnlisted, recordIn } from './listing.ts'
+import { ofFounding, ofProxies, ofResilience, ofStrangers, ofUnlisted } from './membership.ts'
 import {
   answerOf,
   type Heard,
@@ -24,6 +24,12 @@ import { count, size } from './words.ts'
 
 const FORGET =
   'A sentinel that is gone for good still counts, until the others get SENTINEL RESET, half a minute apart.'
+
+/** While the first holds, the remedy of the second would mislead: neither ends by itself then. */
+const HIDES = new Map([
+  ['possible-loss', 'failover'],
+  ['not-founded', 'not-admitted'],
+])
 
 export function deploymentVerdict(seen: Observation, limits: LagLimits = LAG_LIMITS): Verdict & Outlook {
   const report = reportOf(seen)
@@ -48,10 +54,9 @@ export function deploymentVerdict(seen: Observation, limits: LagLimits = LAG_LIM
     ...ofProxies(roster, !problems.some(stopsWrites)),
     ...ofResilience(roster, missesSentinel ? FORGET : ''),
   )
-  // The sentinels keep trying, but such a failover does not end by itself.
-  const isHalted = problems.some(({ code }) => code === 'possible-loss')
+  const hidden = problems.map(({ code }) => HIDES.get(code))
   return {
-    ...verdictOf(problems.filter(({ code }) => !isHalted || code !== 'failover')),
+    ...verdictOf(problems.filter(({ code }) => !hidden.includes(code))),
     ...outlookOf(roster),
   }
 }

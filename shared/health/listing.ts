@@ -47,6 +47,11 @@ export function serverEntry(
   return entryOf(record, 'server', server.where, answerOf(server)?.deployment_member_id)
 }
 
+/** Whether a server has a `deployment-id`, but neither a record nor data from before. */
+export function isBlank(info: Fields | null): boolean {
+  return info?.deployment_state === 'unfounded' || info?.deployment_state === 'outsider'
+}
+
 /** Whether a sentinel knows that it does not count. */
 export function isUnlisted(sentinel: Heard<View>): boolean {
   return answerOf(sentinel)?.primary.unlisted === '1'

@@ -4,7 +4,7 @@
  */
 import { type DeploymentRecord, votersOf } from '../replication/deployment.ts'
 import type { Fields } from './fields.ts'
-import { serverEntry } from './listing.ts'
+import { isBlank, serverEntry } from './listing.ts'
 import { answerOf, type Heard, type Observation } from './observation.ts'
 import { isWeakened, lossesIn, resilienceOf, whatCanFail } from './resilience.ts'
 import { addressesIn, hostIn, type MemberRow, type Roster } from './roster.ts'
@@ -12,11 +12,6 @@ import { type Problems, problem } from './verdict.ts'
 import { count } from './words.ts'
 
 const command = (...words: string[]): string => `"holdfast members ${words.join(' ')}"`
-
-/** Whether a server has a `deployment-id`, but neither a record nor data from before. */
-export function isBlank(info: Fields | null): boolean {
-  return info?.deployment_state === 'unfounded' || info?.deployment_state === 'outsider'
-}
 
 /** @param servers the primary is the first */
 export function* ofFounding(servers: readonly Heard<Fields>[], record: DeploymentRecord | null): Problems {

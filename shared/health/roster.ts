@@ -5,7 +5,7 @@
 import { type DeploymentMember, type DeploymentRecord, membersOf } from '../replication/deployment.ts'
 import { listedMembers, summarizeSyncSet } from '../replication/sync-set-summary.ts'
 import type { Fields } from './fields.ts'
-import { addressOf, entryOf, isUnlisted, recordIn, serverEntry } from './listing.ts'
+import { addressOf, entryOf, isBlank, isUnlisted, recordIn, serverEntry } from './listing.ts'
 import { answerOf, type Heard, infosOf, type Observation, whereIn } from './observation.ts'
 import { isDown, isModeKnown, type ReplicaRow, type Report, type ServerRow } from './report.ts'
 import { majorityOf, type Need, type Resilience, resilienceOf } from './resilience.ts'
@@ -128,7 +128,11 @@ export function serverRoster(seen: SeenServers, record: DeploymentRecord | null 
   const fit = heirs.filter(
     row => row.state === 'unknown' || (replicas[rows.indexOf(row) - 1]?.promotable ?? works(row)),
   )
-  const needs = [needOf('server', 1, fit, heirs)]
+  // Before the founding no server takes writes, except in an asynchronous shard.
+  const isIdle = (info: Fields | null): boolean =>
+    set?.state === 'forming' || (isBlank(info) && info!.cluster_enabled !== '1')
+  const able = fit.filter(row => !isIdle(answerOf(servers[rows.indexOf(row)]!)))
+  const needs = [needOf('server', 1, able, heirs)]
   if (set === null || set.members.length === 0) return { members, needs }
   const known = servers.flatMap(server => listedMembers(answerOf(server) ?? {}))
   const inSet = set.members.map(({ address }) => {

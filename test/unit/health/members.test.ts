@@ -204,6 +204,7 @@ test.each([
 ])('an empty primary is told to found only if no data can be left: %#', (given, code, advice) => {
   const verdict = judge(given)
   expect([codesOf(verdict)[0], verdict.takesWrites]).toEqual([code, false])
+  expect(verdict.resilience.tolerated).toBe(0)
   expect(JSON.stringify(verdict).match(/members found[^\\]*|accept-loss|min-servers|quorum leave/g)).toEqual(
     advice,
   )
