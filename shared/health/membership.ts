@@ -113,6 +113,8 @@ function mending(members: readonly MemberRow[], forget: string): string {
   if (gone === undefined) return [start, forget].filter(Boolean).join(' ')
   const host = hostIn(gone.address)
   const old = members.some(row => hostIn(row.address) === host && row.state !== 'down') ? gone.address : host
-  const commands = `${command('replace', old, '<new>')} or ${command('remove', old)}`
+  // With fewer than three, a removal would end the warning but not the danger.
+  const isSpare = members.filter(row => row.kind === gone.kind && row.role === gone.role).length > 3
+  const commands = command('replace', old, '<new>') + (isSpare ? ` or ${command('remove', old)}` : '')
   return `${start} If ${old} is gone for good, run ${commands}.`
 }

@@ -45,7 +45,7 @@ export const OF_A_DEPLOYMENT = {
   'sentinel-cut-off': warning('A sentinel does not reach the others', NETWORK),
   'proxy-down': warning(
     'A proxy is missing',
-    'Start it. If it is gone for good, run "holdfast members remove <server>".',
+    'Start it. If it is gone and will not be replaced, run "holdfast members remove <server>".',
   ),
   'proxy-unready': warning('A proxy is not ready', 'Its /readyz says why.'),
   fragile: warning(

@@ -91,7 +91,10 @@ export function isWeakened(needs: readonly Need[]): boolean {
 }
 
 export function lacksText(lacks: readonly Lack[]): string {
-  return lacks.map(lack => LACKS[lack]).join(' and ')
+  return lacks
+    .map(lack => LACKS[lack])
+    .join(', ')
+    .replace(/, (?=[^,]*$)/, ' and ')
 }
 
 /** The answer to the question, as a phrase. */

@@ -58,6 +58,8 @@ test('says in one sentence that all is well, and who is who', async () => {
   expect(await shown('.primary h3')).toBe(addressOf(servers[0]!))
   expect(await shown('.replicas h3')).toBe(addressOf(servers[1]!))
   await expect.poll(() => shown('.primary dl')).toMatch(/commands\/s\s+\d.*backup age\s+\d+ s/s)
+  expect(await shown('.machines h2')).toContain('everything runs on one')
+  expect(await page.locator('.machines li').count()).toBe(5)
   expect(await page.locator('.plot canvas').count()).toBe(2)
   expect(await page.locator('.plot > div').first().getAttribute('aria-label')).toMatch(/^Throughput, now: /)
 })

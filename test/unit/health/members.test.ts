@@ -137,7 +137,7 @@ test('a dead sentinel counts until it is removed, in the way that the deployment
   expect(said(given, 'fragile')).toBe(
     `${facts} If c is gone for good, run "holdfast members replace c <new>" or "holdfast members remove c".`,
   )
-  expect(said({ down: ['c:2'] }, 'fragile')).toContain('members remove c:2"')
+  expect(said({ down: ['c:2'] }, 'fragile')).toMatch(/members replace c:2 <new>"\.$/)
 })
 
 test.each([true, false])(
@@ -192,6 +192,7 @@ const BLANK = {
   deployment_state: 'unfounded',
   deployment_record: undefined,
   quorum_state: 'forming',
+  quorum_member_id: 'new',
   quorum_generation: '0',
 }
 
