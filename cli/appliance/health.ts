@@ -48,7 +48,7 @@ export class Probe<N extends Probed = Node> {
       ...(tls && { tls }),
       protocol: 2,
       disableClientInfo: true,
-      retryStrategy: () => reconnectMs,
+      retryStrategy: attempts => Math.min(reconnectMs, 10 + attempts),
       reconnectOnError: () => false,
       connectTimeout: answerWithinMs,
       commandTimeout: answerWithinMs,
@@ -263,7 +263,7 @@ export async function health<N extends Probed>(
       problems.push(`${name} knows ${view.otherSentinels} other sentinels`)
     }
   }
-  return { problems, primary, syncSet, infos: infos.flatMap(({ info }) => info ?? []) }
+  return { problems, primary, syncSet, infos: infos.flatMap(({ info }) => (info ? [info] : [])) }
 }
 
 function syncSetProblems({ state, trouble, members }: SyncSetSummary, servers: ServerInfo[]): string[] {

@@ -39,6 +39,8 @@ export interface Observer {
 /** The servers are asked one after the other, so a single look may be wrong about a halted sync set. */
 export const HALTED_LOOKS = 5
 export const POLL_MS = 100
+/** While the user waits for the start. */
+export const START_POLL_MS = 25
 
 /** The longest wait for a change of the mode, or after an accepted loss. */
 export const WAIT_SECONDS = 60

@@ -5,7 +5,7 @@ import { systemReason } from '../../shared/io/disk/config-files.ts'
 import { nodePid } from './directory.ts'
 import { controlOffset, host, type Layout, type Program, proxyIn } from './layout.ts'
 import { NodeProcess } from './node-process.ts'
-import { POLL_MS, type Tell } from './observer.ts'
+import { POLL_MS, START_POLL_MS, type Tell } from './observer.ts'
 
 const readyWithinMs = 30_000
 const restartDelayMs = 1000
@@ -41,7 +41,7 @@ export class ProxySupervisor {
     }
     process.start()
     const limit = performance.now() + readyWithinMs
-    for (; process.pid !== undefined && performance.now() < limit; await sleep(POLL_MS)) {
+    for (; process.pid !== undefined && performance.now() < limit; await sleep(START_POLL_MS)) {
       if (!(await this.isReady()) || process.pid === undefined) continue
       process.onDeath = why => this.died(why)
       return undefined

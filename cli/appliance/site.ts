@@ -9,6 +9,7 @@ import { host } from './layout.ts'
 
 /** The caller tries again, after it has looked whether its processes still run. */
 const WAIT_MS = 5000
+const PAUSE_MS_MAX = 50
 
 /** @param nodes the servers come first */
 export function membersFor(nodes: readonly Pick<DeploymentMember, 'kind' | 'port'>[]): DeploymentMember[] {
@@ -27,6 +28,6 @@ export function siteOf(
   signal?: AbortSignal,
 ): Site {
   const sleep = (ms: number): Promise<void> =>
-    signal?.aborted ? Promise.reject(new Mistake('Interrupted.')) : SYSTEM.sleep(ms)
+    signal?.aborted ? Promise.reject(new Mistake('Interrupted.')) : SYSTEM.sleep(Math.min(ms, PAUSE_MS_MAX))
   return { ports: { ...SYSTEM, sleep }, target, name, seeds, waitMs: WAIT_MS, tell: () => {} }
 }

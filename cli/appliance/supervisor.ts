@@ -20,7 +20,7 @@ import { askServer, Probe } from './health.ts'
 import { deploymentId, identifyProxy } from './identity.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import { NodeProcess } from './node-process.ts'
-import { HALTED_LOOKS, type Observer, POLL_MS } from './observer.ts'
+import { HALTED_LOOKS, type Observer, POLL_MS, START_POLL_MS } from './observer.ts'
 import { ProxySupervisor } from './proxy-supervisor.ts'
 import { SentinelObserver } from './sentinel-observer.ts'
 import { clientTls } from './tls.ts'
@@ -31,6 +31,8 @@ const afterLoadMs = 20_000
 const restartDelayMs = 5000
 /** A running process that has not replied for this long is reported. */
 const silenceMs = 1500
+/** A step of the start that takes longer is not hurried by asking often. */
+const eagerMs = 2000
 const historyWithinMs = 5000
 
 export class Supervisor {
@@ -176,8 +178,9 @@ export class Supervisor {
   }
 
   private async until(limit: number, look: () => Promise<string[]>): Promise<string | undefined> {
+    const eagerUntil = performance.now() + eagerMs
     for (let end = limit; ; ) {
-      await sleep(POLL_MS)
+      await sleep(this.haltedFor > 0 || performance.now() > eagerUntil ? POLL_MS : START_POLL_MS)
       const problems = await look()
       if (this.failedStart !== undefined || this.stopping || problems.length === 0) return this.failedStart
       this.locked = this.probes.find(({ isLockedOut }) => isLockedOut)?.node

@@ -52,14 +52,14 @@ export class SentinelAppliance implements api.Appliance {
       await this.#fleet.add('server', password, { ...config, replicaof: [host, primary.port] })
     const sentinel = this.#monitoring(primary, Math.floor(sentinels / 2) + 1)
     for (let i = 0; i < sentinels; i++) await this.#fleet.add('sentinel', sentinelPassword, { sentinel })
+    await this.#fleet.start()
     await this.#fleet.add('proxy', password, {
       sentinels: this.sentinels.map(({ port }) => `${host}:${port}`),
       'deployment-id': this.#fleet.deploymentId,
       'primary-name': this.name,
       'logins-from': join(this.sentinels[0]!.dir, 'sentinel.conf'),
     })
-    await this.#fleet.start()
-    await this.#fleet.found(this.name)
+    await Promise.all([this.#fleet.start(), this.#fleet.found(this.name)])
     await this.healthy()
   }
 

@@ -119,7 +119,7 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
     mistake('failover', at),
     mistake('quorum-writes', 'no'),
   ])
-  expect(refusals[0]).toContain('would have 2 nodes, but quorum writes need 3')
+  expect(refusals[0]).toContain('would have 2 voters, but quorum writes need 3')
   expect(refusals[1]).toContain('is a node of a cluster, not a sentinel')
   expect(refusals[2]).toContain('The appliance here is a cluster')
   expect(await holdfast('cluster', 'quorum-writes', 'no', at)).toMatchObject({

@@ -167,8 +167,13 @@ test('an appliance that cannot fail over says so, and comes back with its data',
 })
 
 test('with quorum writes a write outlasts its primary, and an appliance without a majority comes back', async () => {
-  await using appliance = await startAppliance({ quorumWrites: 'receipt', sentinels: 1 })
+  await using appliance = await startAppliance({
+    quorumWrites: 'receipt',
+    sentinels: 1,
+    config: { user: ['default', 'on', 'nopass', '~*', '&*', '+@all', '-deployment'] },
+  })
   const [first] = appliance.servers
+  expect(await ask(first.url, 'INFO', 'replication')).toContain('deployment_state:confirmed')
   expect(await ask(first.url, 'INFO', 'quorum')).toContain('quorum_members_online:3')
   const redis = new Redis(appliance.url, { retryStrategy: null })
   onTestFinished(() => redis.disconnect())
