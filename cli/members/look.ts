@@ -60,6 +60,12 @@ export async function lookAround(
   let ours = await explore(seeds)
   if (latestIn(ours) === null) ours = await explore(also)
   await askNew(also)
+  // A newcomer may know the primary by another address than the members do.
+  await askNew(
+    withoutStrangers(seen)
+      .filter(({ fields }) => fields!.master_link_status === 'up')
+      .map(primaryOf),
+  )
   const primary = primaryIn(ours)
   return {
     record: isConfirmed(primary) ? primary!.record : latestIn(ours),
