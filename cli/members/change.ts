@@ -151,10 +151,8 @@ async function proceed(errand: Errand, now: Look, wish: Wish): Promise<Deploymen
   const { act, member } = step
   const seen = seenIn(now, member)
   const joins = (act === 'add' || act === 'promote') && member.kind !== 'proxy'
-  // Whatever keeps the sync set from the voters must not keep us from removing a dead one, nor from
-  // replacing a learner that was promoted by hand.
-  const leaves =
-    ['hand-over', 'demote', 'remove'].includes(act) && situation.isUp(member) && isVoter(situation.primary)
+  // Whatever keeps the sync set from the voters must not keep us from removing a dead one.
+  const leaves = ['hand-over', 'demote', 'remove'].includes(act) && situation.isUp(member)
   const obstacle = joins ? await prepare(errand, now, seen) : leaves ? lackInServers(now) : null
   if (obstacle !== null) return obstacle
   if (act === 'hand-over') return handOver(errand, now, wanted)

@@ -46,6 +46,7 @@ export function lackInServers(now: Look): string | null {
     voter => !set.some(({ id, state }) => id === voter.id && state !== 'syncing'),
   )
   if (outside !== undefined) return `${nameOf(outside)} is not yet in the sync set`
-  const surplus = set.find(({ id }) => !voters.some(voter => voter.id === id))
+  // A learner that was promoted by hand is a member for as long as it leads.
+  const surplus = set.find(({ id }) => id !== primary.id && !voters.some(voter => voter.id === id))
   return surplus === undefined ? null : `${surplus.address} is still in the sync set`
 }

@@ -2,14 +2,11 @@
 import {
   type DeploymentMember,
   type DeploymentRecord,
-  membersOf,
   votersOf,
 } from '../../shared/replication/deployment.ts'
-import { nameOf } from '../peers/address.ts'
+import { type Address, nameOf } from '../peers/address.ts'
 import { MEMBERS_MAX, type Member, sameAddress } from '../quorum/sync-set.ts'
-
-/** The primary, and then the servers of its deployment that follow it. The primary's host may be ''. */
-export type Present = readonly [Member, ...Member[]]
+import type { Present } from './presence.ts'
 
 const ENTRIES_MAX = 128
 
@@ -25,15 +22,25 @@ function isAmong(
  * address takes that entry. Returns its argument if nothing has changed.
  */
 export function tracked(record: DeploymentRecord, present: Present): DeploymentRecord {
-  const newcomers = present.filter(server => !isAmong(membersOf(record, 'server'), server))
-  const members = record.members.map(entry => {
-    if (entry.kind !== 'server') return entry
-    const same = present.filter(({ id }) => id === entry.id)
-    if (same.some(({ host, port }) => sameAddress(entry, { host: host || entry.host, port }))) return entry
-    const at = newcomers.findLastIndex(server => sameAddress(server, entry))
-    const server = same[0] ?? (at < 0 ? undefined : newcomers.splice(at, 1)[0])
-    return server === undefined ? entry : { ...entry, ...server, host: server.host || entry.host }
-  })
+  const members = [...record.members]
+  const indexOf = (test: (entry: DeploymentMember) => boolean): number =>
+    members.findIndex(entry => entry.kind === 'server' && test(entry))
+  for (const server of present) {
+    const at = indexOf(({ id }) => id === server.id)
+    const entry = members[at]
+    const placeOf = ({ host, port }: Member): Address => ({ host: host || entry!.host, port })
+    if (!entry || present.some(each => each.id === entry.id && sameAddress(entry, placeOf(each)))) continue
+    // No address is listed twice: its former holder gets the one that is left, until it shows its own.
+    const former = indexOf(each => sameAddress(each, placeOf(server)))
+    if (former >= 0 && present.some(each => each.id === members[former]!.id && sameAddress(each, server)))
+      continue
+    if (former >= 0) members[former] = { ...members[former]!, host: entry.host, port: entry.port }
+    members[at] = { ...entry, ...placeOf(server) }
+  }
+  for (const server of present.filter(each => !isAmong(members, each))) {
+    const at = indexOf(entry => sameAddress(entry, server) && !isAmong(present, entry))
+    if (at >= 0) members[at] = { ...members[at]!, id: server.id }
+  }
   return members.every((each, i) => each === record.members[i]) ? record : { ...record, members }
 }
 
@@ -54,7 +61,7 @@ function absenceOf(voters: readonly DeploymentMember[], present: Present): strin
   return absent.length === 0 ? null : `not in sync with this primary: ${absent.join(', ')}`
 }
 
-function hasMajority(record: DeploymentRecord, present: Present): boolean {
+export function hasMajority(record: DeploymentRecord, present: Present): boolean {
   const voters = votersOf(record)
   return 2 * voters.filter(voter => isAmong(present, voter)).length > voters.length
 }

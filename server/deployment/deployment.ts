@@ -8,7 +8,6 @@ import {
   type DeploymentRecord,
   type DeploymentState,
   isLater,
-  membersOf,
   readRecord,
   votersOf,
 } from '../../shared/replication/deployment.ts'
@@ -20,23 +19,21 @@ import { nameOf } from '../peers/address.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import type { Roster } from '../quorum/roster.ts'
 import { type Member, sameAddress } from '../quorum/sync-set.ts'
-import type { Identity } from '../replication/handshake.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
-import { flawOf, obstacleToSet, type Present, refuseChange, refuseFounding, tracked } from './changes.ts'
+import { flawOf, hasMajority, obstacleToSet, refuseChange, refuseFounding, tracked } from './changes.ts'
+import { Introductions } from './introductions.ts'
+import { memberIdOf, type Present, presentAt } from './presence.ts'
 
 const DIRECTIVE = 'deployment-id'
 const NO_RECORD =
   'this server has no record of its deployment. "holdfast members found" founds a new deployment; to a ' +
   'running one, "holdfast members add" or "replace" adds this server'
-const UNSURE = 'the state file of this server was damaged, so it waits until most voters follow it'
-/** A replica that was refused asks again within this time, ms. */
-const ASKED_MS = 3000
-/** A replica behind a partition stays online until `repl-timeout`. */
-const LAG_MAX_SECONDS = 3
-/** The answer to REPLCONF DEPLOYMENT of a server that has nothing to serve. */
-const UNFOUNDED = 'UNFOUNDED'
+const UNSURE =
+  'the state file of this server was damaged, so it waits until most voters follow it. If they are gone for ' +
+  'good, remove the damaged file'
 
-export class Deployment implements Roster, Identity {
+export class Deployment implements Roster {
+  readonly introductions: Introductions
   id: string
   voters: readonly Member[] | null = null
   /** The record in the metadata. */
@@ -47,8 +44,6 @@ export class Deployment implements Roster, Identity {
   private hasEarlierData = false
   /** Whether only the damaged state file may have known of a sync set, whose members would not follow us. */
   private isUnsure = false
-  private isPrimaryServing = true
-  private askedAt = Number.NEGATIVE_INFINITY
   private told: { state: DeploymentState | null; record: DeploymentRecord | null } = {
     state: null,
     record: null,
@@ -63,7 +58,8 @@ export class Deployment implements Roster, Identity {
     this.server = server
     this.id = store.text(DIRECTIVE)
     quorum.founding.roster = this
-    replication.wiring.identity = this
+    this.introductions = new Introductions(quorum, this)
+    replication.wiring.identity = this.introductions
     replication.wiring.gates.admission.unfounded = () => this.refusal()
     metadata.listen('deployment', () => this.readLogged())
     store.onPrepare([DIRECTIVE], (): Prepared | Objection =>
@@ -99,8 +95,8 @@ export class Deployment implements Roster, Identity {
     this.loggedBy = null
   }
 
-  /** The data stays until the next shard's replaces it, but its record is no longer ours. */
-  leaveShard(): void {
+  /** The data stays until the next primary's replaces it, but its record is no longer ours. */
+  leave(): void {
     this.logged = null
     this.hasEarlierData = false
   }
@@ -120,7 +116,7 @@ export class Deployment implements Roster, Identity {
     if (this.id === '') return null
     if (this.record !== null) return this.isConfirmed ? 'confirmed' : 'recorded'
     if (quorum.governs) return 'unrecorded'
-    if (quorum.now() - this.askedAt < ASKED_MS && !quorum.replication.isReplica()) return 'outsider'
+    if (this.introductions.isFoundLacking && !quorum.replication.isReplica()) return 'outsider'
     return this.hasEarlierData || server.keyspace.keys() > 0 ? 'unrecorded' : 'unfounded'
   }
 
@@ -134,34 +130,24 @@ export class Deployment implements Roster, Identity {
     const { loggedBy, quorum } = this
     if (!this.isServing || this.record !== this.logged || loggedBy?.history !== quorum.replication.history.id)
       return false
-    return !quorum.enforced || this.server.confirmation.commit.offset >= loggedBy.offset
+    return quorum.enforced ? this.server.confirmation.commit.offset >= loggedBy.offset : this.kept !== null
   }
 
-  /** The error for a request that needs data, or null. In a cluster an empty node has no slots anyway. */
-  private refusal(): string | null {
+  /** In a cluster an empty node has no slots anyway. */
+  get mustJoin(): boolean {
     const { inCluster, loading } = this.server
-    if (this.isUnsure) return `MASTERDOWN ${UNSURE}`
-    if (this.id === '' || this.logged !== null || inCluster || loading) return null
-    return this.state === 'unfounded' || this.state === 'outsider' ? `MASTERDOWN ${NO_RECORD}` : null
+    if (this.id === '' || this.logged !== null || inCluster || loading) return false
+    return this.state === 'unfounded' || this.state === 'outsider'
+  }
+
+  /** The error for a request that needs data, or null. */
+  private refusal(): string | null {
+    if (this.mustJoin) return `MASTERDOWN ${NO_RECORD}`
+    return this.isUnsure ? `MASTERDOWN ${UNSURE}` : null
   }
 
   private get present(): Present {
-    const { replication, self } = this.quorum
-    const now = replication.wiring.now()
-    const peers = [...replication.primary.peers].filter(
-      peer =>
-        peer.deploymentId === this.id &&
-        peer.state === 'online' &&
-        peer.knowsQuorum &&
-        peer.lagSeconds(now) <= LAG_MAX_SECONDS,
-    )
-    // With a new ID and no announced host, we find our entry by the address that replicas reach us at.
-    const isListed = this.record?.members.some(({ id }) => id === self.id) ?? true
-    const reachedAt = isListed ? '' : (peers[0]?.client.laddr.replace(/^\[|\]?:\d+$/g, '') ?? '')
-    return [
-      { ...self, host: self.host || reachedAt },
-      ...peers.map(({ ip, memberId, port }) => ({ id: memberId, host: ip, port })),
-    ]
+    return presentAt(this.quorum, this)
   }
 
   // The record ----------------------------------------------------------------------------------------------
@@ -171,14 +157,19 @@ export class Deployment implements Roster, Identity {
     const { quorum, server } = this
     const { replication } = quorum
     if (this.id === '' || server.loading || server.busy !== null) return
-    this.hasEarlierData ||= this.state === 'unrecorded' || (replication.linkUp() && this.isPrimaryServing)
-    if (this.awaitsVoters()) return
+    this.hasEarlierData ||=
+      this.state === 'unrecorded' || (replication.linkUp() && this.introductions.isPrimaryServing)
     if (!replication.isReplica()) this.maintain()
-    // A replica may have kept a version that was undone, so there the log counts.
-    const current = replication.isReplica() ? replication.linkUp() && this.logged : this.record
-    if (current && current !== this.kept) quorum.handle({ type: 'deployment', record: current })
     if (this.loggedBy?.history !== replication.history.id)
       this.loggedBy = { history: replication.history.id, offset: server.replicationLog.end }
+    const awaits = this.awaitsVoters(this.loggedBy.offset)
+    // A replica may have kept a version that was undone, so there the log counts.
+    const current = replication.isReplica() ? replication.linkUp() && this.logged : this.record
+    if (current && current !== this.kept && !awaits) quorum.handle({ type: 'deployment', record: current })
+    if (this.isUnsure !== (awaits && quorum.file.obstacle() !== null)) {
+      this.isUnsure = !this.isUnsure
+      replication.wiring.gates.refresh()
+    }
     const { record, state, told } = this
     if (state === told.state && record === told.record) return
     this.told = { state, record }
@@ -188,13 +179,16 @@ export class Deployment implements Roster, Identity {
     server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
   }
 
-  private awaitsVoters(): boolean {
-    const { isUnsure, quorum, record } = this
-    const mayHaveHadSet =
-      quorum.file.obstacle() !== null && !quorum.enforced && !quorum.replication.isReplica()
-    this.isUnsure = mayHaveHadSet && record !== null && 2 * this.present.length <= votersOf(record).length
-    if (this.isUnsure !== isUnsure) quorum.replication.wiring.gates.refresh()
-    return this.isUnsure
+  /**
+   * Without quorum writes a primary may have been replaced unawares. If it alone had a record, it would take
+   * its role back by that. So its first record counts only when most voters have it.
+   */
+  private awaitsVoters(offset: number): boolean {
+    const { quorum, record } = this
+    if (this.kept !== null || quorum.enforced || quorum.replication.isReplica()) return false
+    if (record === null) return true
+    const present = presentAt(quorum, this, offset)
+    return votersOf(record).length > 1 && !hasMajority(tracked(record, present), present)
   }
 
   /** On a primary: logs a record that the data lacks, and keeps the servers' entries current. */
@@ -214,6 +208,7 @@ export class Deployment implements Roster, Identity {
       for (const [id] of metadata.entries('deployment')) if (id !== this.id) metadata.delete('deployment', id)
       metadata.set('deployment', this.id, JSON.stringify(record))
     })
+    if (this.kept === null) this.quorum.replication.primary.requestAcks()
     const voters = votersOf(record).map(nameOf).join(', ')
     logger.notice(`Deployment: version ${record.version} of the record, with the voters ${voters}.`)
   }
@@ -223,7 +218,8 @@ export class Deployment implements Roster, Identity {
     const { present, quorum, record: own } = this
     // Whoever skips a generation has seen a founding after ours: we run on a backup from before it.
     const last = own !== null && record.generation > own.generation + 1 && !quorum.governs ? null : own
-    if (last !== null && (this.isServing || quorum.governs)) return 'ERR the deployment is founded already'
+    if (last !== null && ((this.isServing && this.kept !== null) || quorum.governs))
+      return 'ERR the deployment is founded already'
     if (this.state === 'outsider' || quorum.state === 'outsider')
       return 'ERR the deployment is founded already: other servers have its data, which this one lacks'
     const error = this.take(record, refuseFounding(record, last, present))
@@ -276,37 +272,8 @@ export class Deployment implements Roster, Identity {
     return this.id !== '' && deploymentId !== '' && deploymentId !== this.id
   }
 
-  // REPLCONF DEPLOYMENT "<deployment ID> <member ID> <demand>" ----------------------------------------------
-
-  /**
-   * A member's address may pass to an empty server or to another deployment, whose data would replace ours.
-   * So we demand the record: of `any` primary at a listed address, and otherwise of one of our `own`
-   * deployment. A sync set and the cluster bus have their own checks.
-   */
-  introduction(): string | null {
-    const { quorum, record } = this
-    if (this.id === '') return null
-    const demands = record !== null && !quorum.governs && !this.server.inCluster
-    const isListed =
-      demands && membersOf(record, 'server').some(each => sameAddress(each, quorum.replication.link))
-    return `${this.id} ${quorum.memberId} ${isListed ? 'any' : demands ? 'own' : 'none'}`
-  }
-
-  answered(line: string): void {
-    this.isPrimaryServing = line !== `+${UNFOUNDED}`
-  }
-
-  /** Returns a status, or an error. */
-  introduce(peer: ReplicaPeer, text: string): { readonly status: string } | { readonly error: string } {
-    const [, id, memberId, demand] = /^([\w.-]{1,64}) ([0-9a-f]{40}) (\w+)/.exec(text) ?? []
-    if (id === undefined) return { error: 'ERR REPLCONF DEPLOYMENT: not an introduction of a replica' }
-    peer.deploymentId = id
-    peer.memberId = memberId!
-    if (demand === 'any' && this.isStranger(peer))
-      return { error: `NOMASTERLINK this server belongs to another deployment, ${this.id}` }
-    if (this.record !== null || demand === 'none' || (demand !== 'any' && id !== this.id))
-      return { status: this.refusal() === null ? 'OK' : UNFOUNDED }
-    if (!this.server.loading) this.askedAt = this.quorum.now()
-    return { error: "NOMASTERLINK this server lacks the deployment's record, and so its data" }
+  mayLead(peer: ReplicaPeer): boolean {
+    const memberId = memberIdOf(this.quorum, this, peer)
+    return this.voters?.some(({ id }) => id === memberId) ?? true
   }
 }

@@ -7,10 +7,11 @@ import type { Event } from './core/events.ts'
 import type { MemberLinks } from './member-links.ts'
 import { readReport } from './messages.ts'
 import type { Shard } from './shard.ts'
-import { governs, type Member } from './sync-set.ts'
+import { governs, type Member, type SyncSet } from './sync-set.ts'
 
 interface Founder {
   readonly links: MemberLinks
+  readonly set: SyncSet | null
   readonly shard: Shard | null
   readonly isFoundingDue: boolean
   handle(event: Event): void
@@ -30,14 +31,17 @@ export class Bootstrap {
     const { founder } = this
     const others = members.filter(({ id }) => id !== from.id)
     let areFree = true
+    // A member of a dissolved set may return, so the new one must come after all that any voter has had.
+    let last = founder.set
     const answered = (): void => {
       if (--this.unanswered === 0 && areFree && founder.isFoundingDue)
-        founder.handle({ type: 'found', members, shard: founder.shard?.describe() })
+        founder.handle({ type: 'found', last, members, shard: founder.shard?.describe() })
     }
     this.unanswered = others.length + 1
     for (const member of others) {
       founder.links.to(member).ask({ kind: 'probe', from, set: null }, text => {
         const report = readReport(text ?? '')
+        if (report?.set && report.set.generation > (last?.generation ?? 0)) last = report.set
         areFree &&= report !== null && !governs(report.set)
         answered()
       })

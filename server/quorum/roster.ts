@@ -13,6 +13,7 @@ export interface Roster {
   calledBy(leader: Member): void
   /** Why the voters cannot become a sync set now, or null. */
   obstacle(): string | null
+  mayLead(peer: ReplicaPeer): boolean
   isStranger(peer: ReplicaPeer): boolean
 }
 
@@ -22,5 +23,6 @@ export const NO_ROSTER: Roster = {
   hasFoundedData: false,
   calledBy() {},
   obstacle: () => null,
+  mayLead: () => true,
   isStranger: () => false,
 }

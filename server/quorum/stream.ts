@@ -94,7 +94,7 @@ export class QuorumStream implements Consensus {
   }
 
   maySucceed(peer: ReplicaPeer): boolean {
-    if (this.protocol.founding.roster.voters?.every(({ id }) => id !== peer.memberId)) return false
+    if (!this.protocol.founding.roster.mayLead(peer)) return false
     const contacts = this.core.leadership.leader?.contacts.values() ?? []
     return !this.governs || [...contacts].some(({ feed }) => feed === peer.client.id)
   }

@@ -53,14 +53,16 @@ const leave = command<NodeContext>({
   summary: 'Makes this replica forget its sync set, so that it can serve elsewhere.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'stale', 'no_multi'],
-  run({ node: { quorum, replication }, reply }) {
-    if (quorum.set === null) return reply.error('ERR this server has no sync set')
+  run({ node: { deployment, quorum, replication }, reply }) {
+    if (quorum.set === null && deployment.record === null)
+      return reply.error('ERR this server has no sync set')
     if (!replication.isReplica()) {
       return reply.error("ERR a primary can't leave its sync set: hand over first, or set quorum-writes no")
     }
     const failure = failureOf(() => quorum.leave(false))
-    if (failure === null) reply.ok()
-    else reply.error(`ERR can't remove the quorum state file: ${failure}`)
+    if (failure !== null) return reply.error(`ERR can't remove the quorum state file: ${failure}`)
+    deployment.leave()
+    reply.ok()
   },
 })
 

@@ -93,11 +93,11 @@ function answerMember(ctx: NodeContext, args: Args): void {
   )
 }
 
-/** `DEPLOYMENT introduction`: see server/deployment/deployment.ts. */
+/** `DEPLOYMENT introduction`: see server/deployment/introductions.ts. */
 function answerIntroduction({ client, node, reply, server }: NodeContext, args: Args): void {
   if (!maySpeakAsMember(server, client))
     return reply.error(`NOPERM ${notMember(server, client, 'REPLCONF DEPLOYMENT')}`)
-  const answer = node.deployment.introduce(ReplicaPeer.of(client), args.text(2, HOST_MAX))
+  const answer = node.deployment.introductions.answer(ReplicaPeer.of(client), args.text(2, HOST_MAX))
   if ('error' in answer) reply.error(answer.error)
   else reply.status(answer.status)
 }

@@ -242,7 +242,7 @@ export class ClusterMode implements BusPort {
       },
       nominate: () => shard.nominate(),
       leaveSyncSet: () => {
-        this.deployment.leaveShard()
+        this.deployment.leave()
         return shard.leave()
       },
       stepped() {

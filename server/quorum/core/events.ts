@@ -112,7 +112,7 @@ export type Event =
   | { type: 'directive'; mode: QuorumMode }
   | { type: 'deployment'; record: DeploymentRecord }
   /** Founds a sync set of these members; tells of one that may have been founded with us. */
-  | { type: 'found'; members: readonly Member[]; shard: ShardRecord | undefined }
+  | { type: 'found'; last: SyncSet | null; members: readonly Member[]; shard: ShardRecord | undefined }
   | { type: 'bind'; set: SyncSet; hasData: boolean }
   /** Goes on with our data; a set that disputes the deployment with ours ends too. */
   | { type: 'acceptLoss'; rival: SyncSet | null }

@@ -174,7 +174,7 @@ function dispatch(core: Core, event: Event): void {
     case 'bind':
       return follower.bind(event.set, event.hasData)
     case 'found':
-      return leadership.found(ctx.state.set, { members: event.members, shard: event.shard })
+      return leadership.found(event.last, { members: event.members, shard: event.shard })
     case 'acceptLoss':
       return leadership.acceptLoss(event.rival)
     case 'stand':

@@ -1,7 +1,12 @@
 /* The rules of docs/internals/members.md in their order, and further clauses. */
+import { rowsIn } from '../rows.ts'
 import type { Edit, Rule } from '../rules.ts'
 
 const DEPLOYMENT = 'server/deployment/deployment.ts'
+const INTRODUCTIONS = 'server/deployment/introductions.ts'
+const PRESENCE = 'server/deployment/presence.ts'
+
+const mend = rowsIn('simulation/quorum/record-mends.test.ts')
 
 function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
   return { name, off, fails, scenario: ['simulation/quorum/record.test.ts', test] }
@@ -18,7 +23,7 @@ export const rules: Rule[] = [
     'a replica takes no stream that lacks the record',
     'a wiped primary serves nothing, overwrites nobody, and joins again (no)',
     /the keys of the replica/,
-    [DEPLOYMENT, 'const demands =', 'const demands = false &&'],
+    [INTRODUCTIONS, 'governs || server.inCluster', 'true'],
   ),
   rule(
     'the first sync set has the member IDs of the record',
@@ -47,12 +52,48 @@ export const rules: Rule[] = [
     'a primary whose state file was damaged waits for most voters',
     'takes its entry under a new ID',
     /the write/,
-    [DEPLOYMENT, 'if (this.awaitsVoters()) return', ''],
+    [DEPLOYMENT, 'return this.isUnsure ?', 'return false ?'],
   ),
   rule(
     'a primary finds its entry by the address at which it is reached',
     'takes its entry under a new ID',
     /its entry/,
-    [DEPLOYMENT, 'self.host || reachedAt', 'self.host'],
+    [PRESENCE, 'self.host || reachedAt', 'self.host'],
   ),
+
+  mend('a member of a dissolved set binds no later voters', /the value/, [
+    'server/quorum/bootstrap.ts',
+    ') last = report.set',
+    ') {}',
+  ]),
+  mend('a record that only a replaced primary has does not bring it back', /the value/, [
+    DEPLOYMENT,
+    'votersOf(record).length > 1 &&',
+    'false &&',
+  ]),
+  mend('a learner does not vouch for a primary whose state file was damaged', /the write/, [
+    DEPLOYMENT,
+    '!hasMajority(tracked(record, present), present)',
+    'present.length < 2',
+  ]),
+  mend('replicas with keys do not copy an unfounded primary', /the keys/, [
+    INTRODUCTIONS,
+    "? 'data' :",
+    "? 'none' :",
+  ]),
+  mend('a voter without the directive votes and takes over', /no quorum_state:leader|not in the sync set/, [
+    PRESENCE,
+    "peer.deploymentId !== '' ||",
+    'true ||',
+  ]),
+  mend("a server that moves to a wiped one's address leaves it its own", /the record/, [
+    'server/deployment/changes.ts',
+    'if (former >= 0) members',
+    'if (false) members',
+  ]),
+  mend('a replica that has left can join another deployment', /belongs to the deployment/, [
+    'server/commands/replication/quorum.ts',
+    'deployment.leave()',
+    '',
+  ]),
 ]

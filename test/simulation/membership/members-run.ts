@@ -211,7 +211,13 @@ export class MembersRun {
     const wrong = (operator.work && `the tool: ${operator.work}`) ?? illness(deployment)
     if (wrong !== null) return wrong
     const { node } = deployment.primaries[0]
-    const idsOf = members => String(members?.map(({ id }) => id).sort())
+    const idsOf = members =>
+      String(
+        members
+          ?.map(({ id }) => id)
+          .filter(id => id !== node.quorum.memberId)
+          .sort(),
+      )
     if (node.deployment.state !== 'confirmed') return `the primary is ${node.deployment.state}`
     const absent = node.deployment.voters.find(
       ({ id }) => !deployment.servers.some(each => each.node.quorum.memberId === id),

@@ -277,7 +277,7 @@ export class Cores {
     for (const server of this.servers.slice(1)) server.replicaof = this.servers[0]
     for (const server of this.servers) server.process = new Process(server, this)
     const members = this.servers.map(({ address, state }) => ({ ...address, id: state.id }))
-    this.servers[0].process.handle({ type: 'found', members, shard: undefined })
+    this.servers[0].process.handle({ type: 'found', last: null, members, shard: undefined })
     this.run(1000)
   }
 

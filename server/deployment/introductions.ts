@@ -1,0 +1,78 @@
+/**
+ * `REPLCONF DEPLOYMENT "<deployment ID> <member ID> <demand>"`, in a replica's handshake. A member's address
+ * may pass to an empty server or to another deployment, whose data would replace ours. So a replica demands:
+ *
+ *   any    the record, of whoever is at this listed address
+ *   own    the record, if the primary is of our deployment
+ *   data   that the primary is not unfounded, because we have keys
+ *   none   nothing; a sync set and the cluster bus have their own checks
+ */
+import { type DeploymentRecord, membersOf } from '../../shared/replication/deployment.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import { sameAddress } from '../quorum/sync-set.ts'
+import type { Identity } from '../replication/handshake.ts'
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
+
+interface Own {
+  readonly id: string
+  readonly record: DeploymentRecord | null
+  /** It serves nothing for lack of a record. */
+  readonly mustJoin: boolean
+  isStranger(peer: ReplicaPeer): boolean
+}
+
+/** A replica that was refused asks again within this time, ms. */
+const ASKED_MS = 3000
+const UNFOUNDED = 'UNFOUNDED'
+
+export class Introductions implements Identity {
+  /** As our primary has said; Redis and earlier releases always serve. */
+  isPrimaryServing = true
+  private refusedAt = Number.NEGATIVE_INFINITY
+  private readonly quorum: Quorum
+  private readonly own: Own
+
+  constructor(quorum: Quorum, own: Own) {
+    this.quorum = quorum
+    this.own = own
+  }
+
+  /** Whether a replica keeps asking for what this server lacks. */
+  get isFoundLacking(): boolean {
+    return this.quorum.now() - this.refusedAt < ASKED_MS
+  }
+
+  introduction(): string | null {
+    return this.own.id === '' ? null : `${this.own.id} ${this.quorum.memberId} ${this.demand()}`
+  }
+
+  private demand(): string {
+    const { governs, memberState, replication, server } = this.quorum
+    if (governs || server.inCluster) return 'none'
+    if (memberState.deployment === undefined) return server.keyspace.keys() > 0 ? 'data' : 'none'
+    return membersOf(memberState.deployment, 'server').some(each => sameAddress(each, replication.link))
+      ? 'any'
+      : 'own'
+  }
+
+  answered(line: string): void {
+    this.isPrimaryServing = line !== `+${UNFOUNDED}`
+  }
+
+  answer(peer: ReplicaPeer, text: string): { readonly status: string } | { readonly error: string } {
+    const { own, quorum } = this
+    const [, id, memberId, demand] = /^([\w.-]{1,64}) ([0-9a-f]{40}) (\w+)/.exec(text) ?? []
+    if (id === undefined) return { error: 'ERR REPLCONF DEPLOYMENT: not an introduction of a replica' }
+    peer.deploymentId = id
+    peer.memberId = memberId!
+    if (demand === 'any' && own.isStranger(peer))
+      return { error: `NOMASTERLINK this server belongs to another deployment, ${own.id}` }
+    const wantsRecord = demand === 'any' || (demand === 'own' && id === own.id)
+    const lacks = wantsRecord
+      ? own.record === null
+      : demand === 'data' && own.mustJoin && quorum.server.keyspace.keys() === 0
+    if (!lacks) return { status: own.mustJoin ? UNFOUNDED : 'OK' }
+    if (!quorum.server.loading) this.refusedAt = quorum.now()
+    return { error: "NOMASTERLINK this server lacks the deployment's record, and so its data" }
+  }
+}

@@ -1,0 +1,44 @@
+/** Which servers of its deployment a primary has with it now. */
+import { type DeploymentRecord, membersOf } from '../../shared/replication/deployment.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import { type Member, sameAddress } from '../quorum/sync-set.ts'
+import type { ReplicaPeer } from '../replication/replica-peer.ts'
+
+/** The primary, and then those that follow it. The primary's host may be ''. */
+export type Present = readonly [Member, ...Member[]]
+
+interface Own {
+  readonly id: string
+  readonly record: DeploymentRecord | null
+}
+
+/** A replica behind a partition stays online until `repl-timeout`. */
+const LAG_MAX_SECONDS = 3
+
+/** '' for a stranger. One of 0.4, or without the directive, is known by its confirmations or its address. */
+export function memberIdOf({ leader }: Quorum, { id, record }: Own, peer: ReplicaPeer): string {
+  if (peer.deploymentId !== '' || record === null) return peer.deploymentId === id ? peer.memberId : ''
+  if (leader !== null)
+    return leader.contacts.entries().find(([, { feed }]) => feed === peer.client.id)?.[0] ?? ''
+  return (
+    membersOf(record, 'server').find(each => sameAddress(each, { host: peer.ip, port: peer.port }))?.id ?? ''
+  )
+}
+
+/** @param offset what the replicas must have acknowledged */
+export function presentAt(quorum: Quorum, own: Own, offset = 0): Present {
+  const { replication, self } = quorum
+  const now = replication.wiring.now()
+  const peers = [...replication.primary.peers].filter(
+    peer =>
+      peer.state === 'online' &&
+      peer.knowsQuorum &&
+      peer.ackOffset >= offset &&
+      peer.lagSeconds(now) <= LAG_MAX_SECONDS,
+  )
+  const replicas = peers.map(peer => ({ id: memberIdOf(quorum, own, peer), host: peer.ip, port: peer.port }))
+  // With a new ID and no announced host, we find our entry by the address that replicas reach us at.
+  const isListed = own.record?.members.some(({ id }) => id === self.id) ?? true
+  const reachedAt = isListed ? '' : (peers[0]?.client.laddr.replace(/^\[|\]?:\d+$/g, '') ?? '')
+  return [{ ...self, host: self.host || reachedAt }, ...replicas.filter(({ id }) => id !== '')]
+}
