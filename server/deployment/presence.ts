@@ -37,8 +37,10 @@ export function presentAt(quorum: Quorum, own: Own, offset = 0): Present {
       peer.lagSeconds(now) <= LAG_MAX_SECONDS,
   )
   const replicas = peers.map(peer => ({ id: memberIdOf(quorum, own, peer), host: peer.ip, port: peer.port }))
-  // With a new ID and no announced host, we find our entry by the address that replicas reach us at.
-  const isListed = own.record?.members.some(({ id }) => id === self.id) ?? true
+  // Without an announced host, ours is that of our entry. If we have none, or another server is there now, it
+  // is the one at which replicas reach us.
+  const entry = own.record?.members.find(({ id }) => id === self.id)
+  const isListed = own.record === null || (entry && !replicas.some(each => sameAddress(each, entry)))
   const reachedAt = isListed ? '' : (peers[0]?.client.laddr.replace(/^\[|\]?:\d+$/g, '') ?? '')
   return [{ ...self, host: self.host || reachedAt }, ...replicas.filter(({ id }) => id !== '')]
 }

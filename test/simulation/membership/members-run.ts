@@ -1,6 +1,7 @@
 /*
  * A deployment with a record, which an operator founds and changes through faults. No second sync set may
- * serve unless the operator has accepted a loss, and it must end whole, with the voters as its sync set.
+ * serve unless the operator has accepted a loss, and it must end whole, with the voters as its sync set. Without
+ * quorum writes it must only end whole.
  */
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
@@ -125,6 +126,7 @@ export class MembersRun {
     const loss = this.losses.loss(time.now)
     for (const client of clients) client.stop()
     await this.await(() => this.illness() ?? difference(deployment))
+    if (deployment.mode === 'no') return []
     count(this.tally, 'accepted loss', costOf(history.operations, loss))
     const lists = new Map(LISTS.map(list => [list, listAt(deployment.primaries[0].node, list)]))
     return [...checkLists(history.operations, lists, loss), ...checkWriters(history.operations)]
@@ -191,7 +193,8 @@ export class MembersRun {
     const { deployment, operator } = this
     const { servers } = deployment
     if (!servers.every(({ isReady }) => isReady)) return
-    if (!servers.some(({ node }) => node.quorum.governs)) {
+    const isAsync = deployment.mode === 'no'
+    if (!servers.some(({ node }) => (isAsync ? node.deployment.record : node.quorum.governs))) {
       count(this.tally, 'members found --accept-loss')
       this.accept()
       operator.hasLostAll = true
@@ -223,7 +226,7 @@ export class MembersRun {
       ({ id }) => !deployment.servers.some(each => each.node.quorum.memberId === id),
     )
     if (absent !== undefined) return `the record has a former ID of ${absent.host}`
-    return idsOf(node.quorum.set?.members) === idsOf(node.deployment.voters)
+    return deployment.mode === 'no' || idsOf(node.quorum.set?.members) === idsOf(node.deployment.voters)
       ? null
       : 'the sync set is not the voters'
   }

@@ -57,7 +57,13 @@ export function membersPlanOf(seed: number): MembersPlan {
   return {
     seed,
     setup: { ...setup, servers },
-    quorum: { ...quorum, late: false, ambush: undefined, priorities: [] },
+    quorum: {
+      ...quorum,
+      mode: seed % 7 === 0 ? 'no' : quorum.mode,
+      late: false,
+      ambush: undefined,
+      priorities: [],
+    },
     voters: random.pick([3, 5, 9]),
     isEarly: random.chance(0.3),
     faults,
