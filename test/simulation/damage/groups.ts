@@ -2,7 +2,7 @@
 import { illness } from '../checkers/health.ts'
 import type { Operation } from '../checkers/operation.ts'
 import { commandsWith } from '../cluster/commands.ts'
-import type { ClusterSetup } from '../cluster/shards.ts'
+import { type ClusterSetup, PORT, RECORDED } from '../cluster/shards.ts'
 import { QuorumShards } from '../cluster-quorum/quorum-shards.ts'
 import { Journal, largeListOf, SlotClient } from '../cluster-quorum/slot-client.ts'
 import { Deployment } from '../quorum/deployment.ts'
@@ -92,7 +92,10 @@ function firstShard(plan: DamagePlan, setup: ClusterSetup): Group {
     members: shards.nodesOf(0),
     lists: [list, largeListOf(list)],
     operations: journal.operations,
-    start: () => shards.form(),
+    start() {
+      shards.form()
+      if (directives.includes(RECORDED)) for (const shard of shards.keys.keys()) found(shards, shard)
+    },
     startClients: () => [
       new SlotClient(shards, 'a', list, { appends: 0.9, pauseMs: 80 }, journal),
       new SlotClient(shards, 'b', list, { appends: 0, pauseMs: 200, readsReplicas: true }, journal),
@@ -103,4 +106,22 @@ function firstShard(plan: DamagePlan, setup: ClusterSetup): Group {
     command: (server, line) => shards.command([server, line]),
     promote: server => shards.command([server, 'CLUSTER FAILOVER']),
   }
+}
+
+/** As the tool does, which these runs cannot await. */
+function found(shards: QuorumShards, shard: number): void {
+  const nodes = shards.nodesOf(shard)
+  const members = nodes.map(({ host, node }) => ({
+    kind: 'server',
+    host,
+    port: PORT,
+    role: 'voter',
+    id: node.quorum.memberId,
+  }))
+  const record = JSON.stringify({ id: 'd', generation: 1, version: 1, members })
+  const primary = nodes[0]!
+  shards.until(
+    () =>
+      primary.node.deployment.record !== null || shards.ask(primary, `DEPLOYMENT FOUND ${record}`) === '+OK',
+  )
 }

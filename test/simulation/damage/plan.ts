@@ -1,6 +1,6 @@
 /* What a seed stands for in the runs with damaged files, under sentinels or in one shard of a cluster. */
 import { FILE_HARMS, type Harm } from '../../support/harms.ts'
-import type { ClusterSetup } from '../cluster/shards.ts'
+import { type ClusterSetup, recordedIn } from '../cluster/shards.ts'
 import type { DocumentPlan } from '../documents/workload.ts'
 import type { Mode } from '../quorum/deployment.ts'
 import type { Fault, Setup } from '../scenarios/plan.ts'
@@ -59,7 +59,7 @@ export function damagePlanOf(seed: number, deployment: 'sentinels' | 'cluster'):
   const shards = mode === 'no' || random.chance(0.25) ? 3 : 2
   const setup =
     deployment === 'cluster'
-      ? { shards, servers: 3 * shards, nodeTimeoutMs: 1000, directives }
+      ? { shards, servers: 3 * shards, nodeTimeoutMs: 1000, directives: [...directives, ...recordedIn(seed)] }
       : {
           servers: 3,
           sentinels: 3,
