@@ -227,7 +227,7 @@ export class PartsLoad {
   /** Whether an error in unverified bytes counts as damage. A full sync does no harm if it is none. */
   private isSuspect({ isUnsupported, message }: AofError): boolean {
     if (/^unknown command '.*[^\w.|-].*'$/s.test(message)) return true
-    const isOurs = this.seal !== null && hasOtherCopies(this.context)
+    const isOurs = this.seal === null ? this.finder.namesHistory() : hasOtherCopies(this.context)
     return isOurs && !isUnsupported && !message.startsWith(DOES_NOT_FIT)
   }
 

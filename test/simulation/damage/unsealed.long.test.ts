@@ -29,6 +29,7 @@ const inCluster = {
   'a nodes.conf with a lost end and a wrong bit is no edit': 2100072,
   'nor is it if it ends within its last line': 2200416,
   'a primary that no replica can replace gets its nodes.conf from the others': 2000068,
+  'without a seal, an unknown command in a replicated log is damage': 2300077,
 }
 
 vi.stubEnv('DAMAGE', 'one')
