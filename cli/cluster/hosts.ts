@@ -1,4 +1,4 @@
-/** Changes the members of all shards at once, by their hosts. All is checked before anything changes. */
+/** Changes the members of all shards at once, by their hosts. The checks come before the first step. */
 
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { means, type Name, withDrained, without } from '../members/names.ts'
@@ -106,7 +106,7 @@ async function adding(cluster: LiveCluster, shard: Shard, place: Place, role: Ro
   }
 }
 
-/** A node joins a shard that uses its port, as the files of `init` have it; of those, the smallest. */
+/** A node joins a shard that lacks its host and uses its port, as with `init`; of those, the smallest. */
 async function planAdding(
   cluster: LiveCluster,
   view: ClusterView,
@@ -131,7 +131,9 @@ async function planAdding(
       if (answer instanceof Mistake)
         throw named > 0 ? answer : new Mistake(`${answer.message} Start it, or name each node as host:port.`)
       const site = { zone: answer.info.availability_zone ?? '', host }
-      const alike = choices.filter(each => each.ports.includes(port))
+      const alike = choices.filter(
+        each => each.ports.includes(port) && !each.sites.some(other => other.host === host),
+      )
       const choice =
         choices.find(({ shard }) => shard === shardOf(view, ownLine(answer)?.id ?? '')) ??
         placeReplica(site, alike.length > 0 ? alike : choices)

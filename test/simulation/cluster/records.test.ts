@@ -117,7 +117,7 @@ class Scene extends Shards {
   }
 }
 
-describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
+describe.each(['receipt', 'no'])('with quorum-writes %s', { tags: 'long' }, mode => {
   test('a primary, alive and then dead, is replaced under writes', async () => {
     const it = await new Scene(mode).create()
     for (const group of it.groups) it.expectVoters(group)
@@ -144,7 +144,7 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     it.expectVoters(voters, [learner])
     expect(it.ask(learner, 'CLUSTER FAILOVER FORCE')).toContain('is no voter')
     // The least ID would win a tie.
-    const [drained, ...others] = voters.toSorted((a, b) => (idOf(a) < idOf(b) ? -1 : 1))
+    const [drained, ...others] = voters.slice(1).toSorted((a, b) => (idOf(a) < idOf(b) ? -1 : 1))
     await it.members('drain', [drained!])
     it.world.run(3000)
     expect(others.includes(it.successor())).toBe(true)
@@ -232,4 +232,16 @@ test('a replica stays in the shard that lists it, and drops that record when it 
   await it.members('add', [moved!])
   it.expectVoters([b!, ...ofB, moved!])
   it.expectVoters(it.groups[0]!.filter(each => each !== moved))
+})
+
+test('nodes are listed by the names that they announce, and found by either address', async () => {
+  const it = new Scene('receipt', [RECORDED], 1)
+  const [a, , c] = it.servers as [Machine, Machine, Machine]
+  for (const [i, server] of it.servers.entries())
+    server.replaceDisk(
+      ['cluster-enabled yes', `replica-announce-ip node-${i + 1}`, ...it.setup.directives].join('\n'),
+    )
+  await it.create()
+  await it.members('replace', [a, it.start(it.addServer('replica-announce-ip node-4'))])
+  expect(c.node.deployment.record!.members.map(({ host }) => host)).toEqual(['node-2', 'node-3', 'node-4'])
 })
