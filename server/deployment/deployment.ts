@@ -29,8 +29,8 @@ const NO_RECORD =
   'this server has no record of its deployment. "holdfast members found" founds a new deployment; to a ' +
   'running one, "holdfast members add" or "replace" adds this server'
 const UNSURE =
-  'the state file of this server was damaged, so it waits until most voters follow it. If they are gone for ' +
-  'good, remove the damaged file'
+  'the state file of this server was damaged, so it waits until most voters follow it. If they are gone ' +
+  'for good, remove the damaged file'
 
 export class Deployment implements Roster {
   readonly introductions: Introductions
@@ -61,7 +61,10 @@ export class Deployment implements Roster {
     this.introductions = new Introductions(quorum, this)
     replication.wiring.identity = this.introductions
     replication.wiring.gates.admission.unfounded = () => this.refusal()
-    metadata.listen('deployment', () => this.readLogged())
+    metadata.listen('deployment', () => {
+      this.readLogged()
+      if (this.logged !== null && !server.loading) quorum.after(0, () => this.review())
+    })
     store.onPrepare([DIRECTIVE], (): Prepared | Objection =>
       this.record === null ? {} : { reason: `this server belongs to the deployment ${this.id}` },
     )
@@ -152,7 +155,7 @@ export class Deployment implements Roster {
 
   // The record ----------------------------------------------------------------------------------------------
 
-  /** About ten times a second, and after a command has changed the record. */
+  /** About ten times a second, and after a change of the record. */
   review(): void {
     const { quorum, server } = this
     const { replication } = quorum

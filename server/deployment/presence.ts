@@ -37,10 +37,13 @@ export function presentAt(quorum: Quorum, own: Own, offset = 0): Present {
       peer.lagSeconds(now) <= LAG_MAX_SECONDS,
   )
   const replicas = peers.map(peer => ({ id: memberIdOf(quorum, own, peer), host: peer.ip, port: peer.port }))
-  // Without an announced host, ours is that of our entry. If we have none, or another server is there now, it
-  // is the one at which replicas reach us.
-  const entry = own.record?.members.find(({ id }) => id === self.id)
-  const isListed = own.record === null || (entry && !replicas.some(each => sameAddress(each, entry)))
-  const reachedAt = isListed ? '' : (peers[0]?.client.laddr.replace(/^\[|\]?:\d+$/g, '') ?? '')
+  const isAmongServers = (replica: Member): boolean =>
+    own.record?.members.some(each => each.id === replica.id || sameAddress(each, replica)) === true
+  // Without an announced host, ours is that of our entry. If we have none, or no replica reaches us at its IP
+  // address, it is the one at which they do.
+  const listed = own.record?.members.find(({ id }) => id === self.id)?.host
+  const hosts = peers.map(({ client }) => client.laddr.replace(/^\[|\]?:\d+$/g, ''))
+  const isListed = listed !== undefined && (hosts.includes(listed) || !/^[\d.]+$|:/.test(listed))
+  const reachedAt = isListed ? '' : (hosts.find((_, i) => isAmongServers(replicas[i]!)) ?? '')
   return [{ ...self, host: self.host || reachedAt }, ...replicas.filter(({ id }) => id !== '')]
 }

@@ -37,6 +37,8 @@ export const STEPS = {
   'fix --accept-loss unassigned': '| Slots have no owner. |',
   'QUORUM ACCEPT-LOSS': '| Most members of the sync set are gone, or may have lost writes. |',
   'members found --accept-loss': '`holdfast members found --accept-loss`',
+  'members add': 'holdfast members add',
+  'failover --accept-loss, relocate': '| The primary is gone, and no replica is fit:',
   'replica-priority': 'its `replica-priority` is above 0',
   REPLICAOF: 'let the sentinels reconfigure it, or run `REPLICAOF` yourself',
 } as const

@@ -118,6 +118,9 @@ export class MembersRun {
         actedAt = time.now
         this.considerLoss()
       }
+      const confirmed = deployment.primaries.find(({ node }) => node.deployment.state === 'confirmed')
+      if (time.now - end > PATIENCE_MS && confirmed && operator.addMissing(confirmed.node.deployment.record))
+        count(this.tally, 'members add')
       return (
         this.illness() ?? ((history.latest?.invokedAt ?? 0) > actedAt ? null : 'no write is acknowledged')
       )
@@ -197,8 +200,17 @@ export class MembersRun {
     if (!servers.some(({ node }) => (isAsync ? node.deployment.record : node.quorum.governs))) {
       count(this.tally, 'members found --accept-loss')
       this.accept()
+      for (const server of this.everyServer) if (!servers.includes(server)) server.kill()
       operator.hasLostAll = true
       if (operator.work === null) operator.found()
+    } else if (isAsync) {
+      const holders = servers.filter(({ node }) => node.deployment.record !== null)
+      const votes = ({ node }: Machine): boolean =>
+        node.deployment.voters?.some(({ id }) => id === node.quorum.memberId)
+      const isKnown = deployment.sentinels.some(({ state }) => state.masters.get('m').record !== null)
+      if (isKnown && holders.some(votes)) return
+      count(this.tally, 'failover --accept-loss, relocate')
+      operator.appoint(holders.find(votes) ?? holders[0])
     } else if (this.damage.hasNoMajority()) {
       const infos = servers.map(server => {
         return { server, address: server.host, info: parseInfo(infoAt(server, 'replication', 'quorum')) }

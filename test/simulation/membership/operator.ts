@@ -4,7 +4,7 @@ import { found } from '../../../cli/members/found.ts'
 import type { Site } from '../../../cli/members/site.ts'
 import { Mistake } from '../../../cli/mistake.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
-import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
+import type { DeploymentMember, DeploymentRecord } from '../../../shared/replication/deployment.ts'
 import type { Done } from '../attempts.ts'
 import type { Deployment } from '../quorum/deployment.ts'
 import { SERVER_PORT } from '../scenarios/appliance.ts'
@@ -36,6 +36,23 @@ export class Operator {
 
   found(): void {
     this.repeat(site => found(site, { members: this.wanted }))
+  }
+
+  /** Returns whether a wanted host was missing: its entry has moved away with its disk. */
+  addMissing({ members }: DeploymentRecord): boolean {
+    const isMissing =
+      this.work === null && this.wanted.some(({ host }) => !members.some(each => each.host === host))
+    if (isMissing) this.repeat(site => changeMembers(site, this.wanted))
+    return isMissing
+  }
+
+  /** The commands of `failover --accept-loss` without a sync set, and of `relocate`. */
+  appoint(primary: Machine): void {
+    const { deployment } = this
+    const place = `${primary.host} ${SERVER_PORT}`
+    for (const server of deployment.servers)
+      deployment.command(server, `REPLICAOF ${server === primary ? 'NO ONE' : place}`)
+    for (const sentinel of deployment.sentinels) deployment.command(sentinel, `SENTINEL RELOCATE m ${place}`)
   }
 
   begin(errand: Errand, dice: SeededRandom): Done {
