@@ -20,6 +20,7 @@ import {
   after,
   describe,
   isVoter,
+  refuseStop,
   type Situation,
   type Step,
   stepsTo,
@@ -35,6 +36,12 @@ interface Wish {
   readonly dropped: Members
 }
 
+interface Options {
+  readonly dryRun?: boolean | undefined
+  /** Which drained members the caller will stop. That is checked even if they were drained before. */
+  readonly willStop?: ((member: DeploymentMember) => boolean) | undefined
+}
+
 /**
  * Tells the plan, and then each step. New servers and sentinels must run; it waits for them.
  * @throws Mistake if the change is refused, or makes no progress
@@ -42,7 +49,7 @@ interface Wish {
 export function changeMembers(
   site: Site,
   wanted: Members | ((present: Members) => Members),
-  { dryRun = false }: { readonly dryRun?: boolean | undefined } = {},
+  { dryRun = false, willStop }: Options = {},
 ): Promise<DeploymentRecord> {
   return Errand.run(site, async errand => {
     let { seeds } = site
@@ -58,7 +65,10 @@ export function changeMembers(
       })
     const first = await withPrimary(typeof wanted === 'function' ? [] : wanted, async now => now.record!)
     const wish = wishOf(first.members, typeof wanted === 'function' ? wanted(first.members) : wanted)
-    const plan = await withPrimary(wish.put, now => checkedPlan(errand, now, wish))
+    const plan = await withPrimary(wish.put, now => {
+      if (willStop !== undefined) refuseStop(wantedIn(now, wish), situationIn(now), willStop)
+      return checkedPlan(errand, now, wish)
+    })
     for (const line of plan) site.tell(line)
     return dryRun ? first : withPrimary(wish.put, now => proceed(errand, now, wish))
   })
@@ -76,11 +86,12 @@ function wishOf(present: Members, wanted: Members): Wish {
   }
 }
 
-/** The primary lists a server at the address that it announces, which may not be the one in the wish. */
+/** The primary lists a server that follows it at the address that it announces, whatever the wish says. */
 function wantedIn(now: Look, { put, dropped }: Wish): Members {
   const { members } = now.record!
   const placed = put.map(member => {
-    const { id } = seenIn(now, member)
+    const seen = seenIn(now, member)
+    const id = isFedBy(seen, now.primary!) ? seen.id : undefined
     const moved = members.find(each => each.kind === 'server' && id !== undefined && each.id === id)
     const { host, port } = entryOf(members, member) ?? moved ?? member
     return { ...member, host, port }

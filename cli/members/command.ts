@@ -117,13 +117,15 @@ async function change(site: Site, verb: Change, names: readonly Name[], flags: M
     before = present
     return edits[verb](present)
   }
-  const record = await changeMembers(site, wanted, flags)
+  const willStop = (member: DeploymentMember): boolean =>
+    (verb === 'drain' ? names : leaving).some(name => means(name, member))
+  const record = await changeMembers(site, wanted, { ...flags, ...(verb === 'drain' && { willStop }) })
   for (const name of leaving)
     if (!before.some(member => means(name, member))) warn(`${name.text} is no member, so it was not removed.`)
   warnIfFrail(flags.dryRun ? edits[verb](before) : record.members)
   if (flags.dryRun) return print(UNCHANGED)
   print(`${site.name} has ${tally(record.members)}.`)
-  const idle = before.filter(member => (verb === 'drain' ? names : leaving).some(name => means(name, member)))
+  const idle = before.filter(willStop)
   const where = idle.map(addressText).join(', ')
   if (verb === 'drain') print(`You may now stop ${where}.`)
   else if (idle.length > 0) print(`Point no application to ${where}; stop them, and keep them off.`)

@@ -39,6 +39,8 @@ export function refuseOtherData(server: Seen, primary: Seen): void {
   const isFormer =
     server.record !== null &&
     server.record.generation === primary.record?.generation &&
+    // Two foundings from the same files agree in ID and generation.
+    server.record.members.some(({ id }) => id && primary.record!.members.some(each => each.id === id)) &&
     Number(own.quorum_generation ?? 0) <= Number(its.quorum_generation ?? Number.POSITIVE_INFINITY)
   if (isFormer && !isConfirmed(server)) return
   throw new Refusal(

@@ -130,6 +130,21 @@ function refuseLoss(wanted: Members, { present, primary, hasSyncSet, isUp }: Sit
   if (!isLastResort && !successorsIn(wanted).some(isUp)) throw new Refusal('no voter could be the primary')
 }
 
+/** Others may have failed since these were drained, so it is judged as if they were drained now. */
+export function refuseStop(
+  wanted: Members,
+  situation: Situation,
+  stops: (member: DeploymentMember) => boolean,
+): void {
+  const resumed = (member: DeploymentMember): DeploymentMember =>
+    stops(member) ? { ...member, drained: false } : member
+  refuseLoss(wanted, {
+    ...situation,
+    present: situation.present.map(resumed),
+    primary: resumed(situation.primary),
+  })
+}
+
 export function describe({ act, member }: Step): string {
   const name = nameOf(member)
   return {

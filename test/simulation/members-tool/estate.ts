@@ -105,8 +105,8 @@ export class Estate {
     return this.finish(found(this.site, { members: hosts(1, 2, 3), ...more }))
   }
 
-  change(wanted: readonly DeploymentMember[], dryRun = false) {
-    return this.finish(changeMembers(this.site, wanted, { dryRun }))
+  change(wanted: readonly DeploymentMember[], options: Parameters<typeof changeMembers>[2] = {}) {
+    return this.finish(changeMembers(this.site, wanted, options))
   }
 
   private get site(): Site {

@@ -1,6 +1,7 @@
 /* The two operations of cli/members on real servers and sentinels. */
 import { describe, expect, test } from 'vitest'
 import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
+import { PROCESS } from '../world/host.ts'
 import { Estate, hosts, sentinel, server } from './estate.ts'
 
 const VALUE = '$1\r\nv'
@@ -46,6 +47,42 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     const left = [1, 2, 3, 4].filter(n => n !== old)
     expect(await byFits(it, () => it.change(hosts(...left)))).toBeGreaterThan(5)
     expectWhole(it, ...left)
+  })
+
+  test('a replacement that has the disk of the old server, and follows nobody, is brought in', async () => {
+    const it = await Estate.founded(mode)
+    it.kill(3)
+    it.start(4, 3)
+    const moved = it.servers.get(4)
+    const config = moved.disk.text(PROCESS.configFile.slice(1))
+    moved.kill()
+    moved.disk = it.servers.get(3).disk
+    moved.disk.install(PROCESS.configFile, config)
+    moved.boot()
+    it.world.run(1000)
+    expect(shapeOf((await it.change(hosts(1, 2, 4))).members)).toEqual(shapeOf(hosts(1, 2, 4)))
+    expectWhole(it, 1, 2, 4)
+  })
+
+  test('a repeated drain does not allow a stop that would cost the majority by now', async () => {
+    const it = await Estate.founded(mode)
+    const drain = () =>
+      it.change([...hosts(1, 2), ...drained(3)], { willStop: ({ drained }) => drained === true })
+    await drain()
+    await drain()
+    it.kill(2)
+    await expect(drain()).rejects.toThrow('which is no majority')
+  })
+
+  test('a replica of another founding with the same ID is left alone', async () => {
+    const it = await Estate.founded(mode)
+    // The operator now begins at the new hosts.
+    it.sentinels.clear()
+    for (const n of [4, 5, 6]) it.start(n, 4)
+    await it.found({ members: hosts(4, 5, 6) })
+    it.orders.length = 0
+    await expect(it.change([...hosts(4, 5, 6), server(2)])).rejects.toThrow('has other data (1 key)')
+    expect(it.orders).toEqual([])
   })
 
   test('a deployment without an ID is adopted by runs that are interrupted', async () => {
@@ -138,7 +175,7 @@ test('what would cost a majority is refused, and a dry run changes nothing', asy
   await expect(it.change([...hosts(1, 3), ...drained(2)])).rejects.toThrow('1 of 3 voters')
   await expect(it.change([1, 2].map(server))).rejects.toThrow('no sentinel would be left')
   await expect(it.change([1, 2].map(sentinel))).rejects.toThrow('no server would vote')
-  await it.change(hosts(1, 2), true)
+  await it.change(hosts(1, 2), { dryRun: true })
   expect(it.told.slice(-2)).toEqual([
     '  1. Remove the server 10.0.1.3:6379.',
     '  2. Remove the sentinel 10.0.2.3:26379.',
