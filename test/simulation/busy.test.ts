@@ -1,5 +1,5 @@
 /* A server that works on a long command is waited for; one that is frozen, cut off or busy for too long is not. */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { observe } from '../../sentinel/info/health.ts'
 import { clusterVerdict } from '../../server/control/cluster-verdict.ts'
 import { deploymentVerdict } from '../../shared/health/deployment.ts'
@@ -335,4 +335,22 @@ test.each([1, 4])('without the signal, a plan like that of seed %i breaks the ru
   const setup = { ...plan.setup, nodeTimeoutMs: 500, directives: [...plan.setup.directives, 'busy-limit 0'] }
   const faults = [{ atMs: 100, kind: 'long commands', ms: 1500, dice: 1 }]
   expect((await runPlan({ ...plan, setup, faults } as AnyPlan)).broken).toEqual(['calm'])
+})
+
+test('stalls that follow each other share one connection to a watcher, which ends after them', () => {
+  const stage = withSentinels('receipt')
+  const { primary, world } = stage
+  const dial = vi.spyOn(world.network, 'dial')
+  const sockets = () =>
+    [...world.network.sockets].filter(({ life }) => life.host === stage.sentinel.host).length
+  const before = sockets()
+  for (let i = 0; i < 4; i++) {
+    send(stage, primary, `LLEN ${longKey('a', 900)}`)
+    world.run(2000)
+  }
+  expect(
+    dial.mock.calls.filter(([{ host }, to]) => host === primary.host && to === stage.sentinel.host).length,
+  ).toBe(1)
+  world.run(15_000)
+  expect(sockets()).toBe(before)
 })

@@ -19,6 +19,11 @@ export const LATE_MS: number = 2 * PULSE_MS
 const LOOK_MAX_MS = 5 * PULSE_MS
 /** A proxy's request that has run so long, or half of `busy-limit`, is named, for as long again. */
 const STUCK_MS = 1000
+/**
+ * On a host that is short of CPU one stall follows another, and a TLS handshake for each would cause more. So
+ * a connection is kept for so many looks without a stall after its last answer: five to ten seconds.
+ */
+const KEPT_LOOKS = 50
 const LIMITS: ClientLimits = { replyBytes: 16 * 1024, requests: 1 }
 
 /** Processes that get the same signal. */
@@ -62,10 +67,11 @@ export interface ServingThread {
   warn(text: string): void
 }
 
-/** A connection to one watcher, for the time of one long command. */
+/** A connection to one watcher. */
 interface Call {
   readonly client: RespClient
   hasRefused: boolean
+  idleLooks: number
 }
 
 export class Watchdog {
@@ -99,7 +105,7 @@ export class Watchdog {
     this.timers.after(isLate ? PULSE_MS : LATE_MS - silentMs, this.look)
     const isWorking = isLate && this.serving.isWorking()
     const stuck = this.stuckRequest(isWorking)
-    if (stuck === null && (!isLate || silentMs > limitMs)) return this.hangUp()
+    if (stuck === null && (!isLate || silentMs > limitMs)) return this.dropIdle()
     const isBusy = isWorking && silentMs <= limitMs
     if (isBusy) this.serving.wasBusy(Math.min(addedMs, LOOK_MAX_MS))
     for (const group of watchers) {
@@ -119,9 +125,12 @@ export class Watchdog {
     return isFatal || (isWorking && overMs >= 0 && overMs < STUCK_MS) ? name : null
   }
 
-  private hangUp(): void {
-    for (const { client } of this.calls.values()) client.destroy()
-    this.calls.clear()
+  private dropIdle(): void {
+    for (const [name, call] of this.calls) {
+      if (!call.hasRefused && ++call.idleLooks < KEPT_LOOKS) continue
+      call.client.destroy()
+      this.calls.delete(name)
+    }
   }
 
   /** One signal at a time: a watcher that is busy itself must not find a heap of old ones. */
@@ -132,6 +141,7 @@ export class Watchdog {
     if (call.hasRefused || call.client.pending > 0) return
     const send = ([login, ...others]: readonly Words[], [who, ...rest]: readonly string[] = names): void =>
       call.client.ask(login ?? signal.with(-1, `${signal.at(-1)}${who}`), reply => {
+        call.idleLooks = 0
         if (login !== undefined) send(isError(reply) ? others : [])
         else if (isError(reply)) this.refused(name, call, reply.error)
         else if (rest.length > 0) send([], rest)
@@ -148,7 +158,7 @@ export class Watchdog {
       LIMITS,
       { closed: () => this.calls.delete(nameOf(address)) },
     )
-    return { client, hasRefused: false }
+    return { client, hasRefused: false, idleLooks: 0 }
   }
 
   private refused(name: string, call: Call, error: string): void {

@@ -196,6 +196,7 @@ export class MembersRun {
     const { deployment, operator } = this
     const { servers } = deployment
     if (!servers.every(({ isReady }) => isReady)) return
+    const isKnown = deployment.sentinels.some(({ state }) => state.masters.get('m').record !== null)
     const isAsync = deployment.mode === 'no'
     if (!servers.some(({ node }) => (isAsync ? node.deployment.record : node.quorum.governs))) {
       count(this.tally, 'members found --accept-loss')
@@ -207,7 +208,6 @@ export class MembersRun {
       const holders = servers.filter(({ node }) => node.deployment.record !== null)
       const votes = ({ node }: Machine): boolean =>
         node.deployment.voters?.some(({ id }) => id === node.quorum.memberId)
-      const isKnown = deployment.sentinels.some(({ state }) => state.masters.get('m').record !== null)
       if (isKnown && holders.some(votes)) return
       count(this.tally, 'failover --accept-loss, relocate')
       operator.appoint(holders.find(votes) ?? holders[0])
@@ -218,6 +218,9 @@ export class MembersRun {
       count(this.tally, 'QUORUM ACCEPT-LOSS')
       this.accept()
       deployment.command(byLatestData(infos)[0].server, 'QUORUM ACCEPT-LOSS')
+    } else if (!isKnown) {
+      count(this.tally, 'failover --accept-loss, relocate')
+      operator.appoint(servers.find(({ node }) => node.quorum.governs))
     }
   }
 
