@@ -126,6 +126,8 @@ function dispatch(core: Core, event: Event): void {
       ctx.link(event.address).failure ??= 'lost'
       return leader?.lost(ctx.link(event.address))
     case 'linkUnused':
+      // After a long stall even a member's link looks unused. A second one would pass for another server.
+      if (leader?.contacts.values().some(({ link }) => link === ctx.link(event.address))) return
       return void ctx.links.delete(nameOf(event.address))
     case 'disconnected':
       ctx.dropAnswers(event.connection)
