@@ -19,7 +19,7 @@ function idOf(node: Node): string {
   return new Access(node).value(node.kind === 'server' ? 'deployment-id' : 'sentinel deployment-id')
 }
 
-function configuredId({ nodes }: Layout): string | undefined {
+export function configuredId({ nodes }: Layout): string | undefined {
   return nodes.map(idOf).find(Boolean)
 }
 

@@ -17,7 +17,7 @@ import { attempt } from '../tools/failure.ts'
 import { accessOf } from './access.ts'
 import { ClusterObserver } from './cluster-observer.ts'
 import { askServer, Probe } from './health.ts'
-import { deploymentId, identifyProxy } from './identity.ts'
+import { configuredId, deploymentId, identifyProxy } from './identity.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import { NodeProcess } from './node-process.ts'
 import { HALTED_LOOKS, type Observer, POLL_MS, START_POLL_MS } from './observer.ts'
@@ -102,7 +102,9 @@ export class Supervisor {
 
   /** For a healthy appliance of an earlier release, which also serves if this fails; returns like `start`. */
   async adopt(): Promise<string | undefined> {
-    if (this.hasRecord || this.stopping) return undefined
+    // After a downgrade the servers still have the record in their state, but the sentinels lack the ID.
+    const isKnown = this.plan.shards > 0 || configuredId(this.plan) !== undefined
+    if ((this.hasRecord && isKnown) || this.stopping) return undefined
     const failure = await attempt(this.observer.adopt(deploymentId(this.plan), this.ending.signal))
     this.tell(
       failure instanceof Mistake
