@@ -20,7 +20,7 @@ export class ClusterAppliance implements api.ClusterAppliance {
 
   constructor(options: api.ClusterOptions) {
     this.#given = options
-    this.#fleet = new Fleet(options.timeoutMs)
+    this.#fleet = new Fleet(options)
     this.servers = this.#fleet.servers
   }
 

@@ -19,14 +19,6 @@ export function serverDirectives(options: api.ApplianceOptions, deploymentId: st
     masterauth: password,
     ...(hasQuorumWrites(options) ? quorum : {}),
     ...config,
-    user: withRightToFound(config?.user),
     'deployment-id': deploymentId,
   }
-}
-
-/** The appliance is founded as the default user, whom a test may have restricted. */
-function withRightToFound(users: api.Directives[string]): api.Directives[string] {
-  if (!Array.isArray(users)) return users
-  const lines: api.Argument[][] = users.every(Array.isArray) ? users : [users]
-  return lines.map(line => (line[0] === 'default' ? [...line, '+deployment|found'] : line))
 }

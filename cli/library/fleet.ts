@@ -21,7 +21,8 @@ const POLL_MS = 25
 type Look<T> = (probes: Probe<TestNode>[]) => Promise<T | string>
 
 export class Fleet {
-  readonly deploymentId = randomBytes(8).toString('hex')
+  /** None where a test defines its own users: the default user may lack the right to found. */
+  readonly deploymentId: string
   readonly servers: TestNode[] = []
   readonly sentinels: TestNode[] = []
   readonly proxies: TestNode[] = []
@@ -30,7 +31,8 @@ export class Fleet {
   readonly #reservations: Reservation[] = []
   #stopped: Promise<void> | undefined
 
-  constructor(timeoutMs = TIMEOUT_MS) {
+  constructor({ config, timeoutMs = TIMEOUT_MS }: api.ApplianceOptions) {
+    this.deploymentId = (config?.aclfile ?? config?.user) ? '' : randomBytes(8).toString('hex')
     this.#timeoutMs = timeoutMs
   }
 
@@ -66,6 +68,7 @@ export class Fleet {
 
   /** @param name among the sentinels; null for a shard */
   async found(name: string | null, nodes: readonly TestNode[] = this.#nodes()): Promise<void> {
+    if (this.deploymentId === '') return
     const members = membersFor(nodes)
     const loginAt = (address: Address): Login | undefined =>
       nodes.filter(({ port }) => 'port' in address && port === address.port).flatMap(loginsOf)[0]

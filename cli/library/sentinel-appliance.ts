@@ -1,6 +1,6 @@
 /* An appliance with sentinels. They decide everything; this only asks them, and waits. */
 import { join } from 'node:path'
-import { askSentinel, health } from '../appliance/health.ts'
+import { askSentinel, askServer, health } from '../appliance/health.ts'
 import { host, masterName } from '../appliance/layout.ts'
 import type * as api from './api.d.ts'
 import { DOWN_AFTER_MS, hasQuorumWrites, NODES_MAX, REPLICAS, serverDirectives } from './defaults.ts'
@@ -20,7 +20,7 @@ export class SentinelAppliance implements api.Appliance {
   constructor(options: api.ApplianceOptions) {
     this.name = options.name ?? masterName
     this.#given = options
-    this.#fleet = new Fleet(options.timeoutMs)
+    this.#fleet = new Fleet(options)
     this.servers = this.#fleet.servers
     this.sentinels = this.#fleet.sentinels
   }
@@ -50,6 +50,14 @@ export class SentinelAppliance implements api.Appliance {
     await primary.restart()
     for (let i = 0; i < replicas; i++)
       await this.#fleet.add('server', password, { ...config, replicaof: [host, primary.port] })
+    if (this.#fleet.deploymentId === '') {
+      await this.#fleet.start()
+      // Without a record, sentinels that start earlier learn of the replicas only with their second INFO.
+      await this.#fleet.until('The replicas did not connect', async ([probe]) => {
+        const connected = (probe && (await askServer(probe))?.connectedReplicas) ?? 0
+        return connected >= replicas || `the primary has ${connected}`
+      })
+    }
     const sentinel = this.#monitoring(primary, Math.floor(sentinels / 2) + 1)
     for (let i = 0; i < sentinels; i++) await this.#fleet.add('sentinel', sentinelPassword, { sentinel })
     await this.#fleet.start()

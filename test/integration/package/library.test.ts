@@ -173,7 +173,6 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
     config: { user: ['default', 'on', 'nopass', '~*', '&*', '+@all', '-deployment'] },
   })
   const [first] = appliance.servers
-  expect(await ask(first.url, 'INFO', 'replication')).toContain('deployment_state:confirmed')
   expect(await ask(first.url, 'INFO', 'quorum')).toContain('quorum_members_online:3')
   const redis = new Redis(appliance.url, { retryStrategy: null })
   onTestFinished(() => redis.disconnect())
