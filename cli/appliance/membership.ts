@@ -17,11 +17,12 @@ export async function keepRecord(
   site: Site,
   infos: readonly Fields[],
   acceptLoss: boolean,
+  formerProxyPort: number | undefined,
 ): Promise<boolean> {
   const record = readRecord(infos.find(info => info.deployment_state === 'confirmed')?.deployment_record)
   if (record !== null) {
     const { members } = record
-    const wanted = withOwn(members, site.seeds)
+    const wanted = withOwn(members, site.seeds, formerProxyPort)
     if (wanted.length === members.length && wanted.every(each => members.includes(each))) return false
     await changeMembers(site, wanted)
     return true
@@ -37,12 +38,14 @@ function awaitsFounding(infos: readonly Fields[]): boolean {
   return infos.some(info => info.quorum_state === 'forming') || !infos.some(info => info.deployment_record)
 }
 
-/** Those on new ports replace the local ones of their kind. What else the user has added stays. */
-function withOwn(present: Members, own: Members): Members {
+/** Nodes on new ports replace the local ones of their kind. What else the user has added stays. */
+function withOwn(present: Members, own: Members, formerProxyPort: number | undefined): Members {
   const missing = own.filter(each => !entryOf(present, each))
   const isFormer = (member: DeploymentMember): boolean =>
     member.host === host &&
     !entryOf(own, member) &&
-    (member.kind === 'proxy' || missing.some(({ kind }) => kind === member.kind))
+    (member.kind === 'proxy'
+      ? member.port === formerProxyPort
+      : missing.some(({ kind }) => kind === member.kind))
   return [...present.filter(member => !isFormer(member)), ...missing]
 }

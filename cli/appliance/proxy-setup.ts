@@ -12,6 +12,12 @@ import { controlOffset, host, type Layout, masterName, proxyIn, proxyOffset } fr
 import { authorityOf, tlsLines } from './tls.ts'
 import type { Words } from './wording.ts'
 
+/** That of this run, which is 0 without a proxy, and that of the last. */
+export interface ProxyPorts {
+  readonly now: number
+  readonly former: number | undefined
+}
+
 const HIGHEST_PORT = 65535 - controlOffset
 
 /** @throws Mistake unless the flag is absent, 0 or a port */
@@ -50,7 +56,7 @@ async function problemOf(port: number, { nodes }: Layout): Promise<string | unde
   return undefined
 }
 
-function keptProxyPort({ dataDirectory }: Layout): number | undefined {
+export function keptProxyPort({ dataDirectory }: Layout): number | undefined {
   return keptPort(proxyIn(dataDirectory).configPath, 'port')
 }
 

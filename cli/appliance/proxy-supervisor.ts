@@ -1,5 +1,6 @@
 /* Runs the proxy of `holdfast up`. It has no role that others must take over, so it is restarted soon. */
 import { get } from 'node:http'
+import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { systemReason } from '../../shared/io/disk/config-files.ts'
 import { nodePid } from './directory.ts'
@@ -16,6 +17,16 @@ export async function endLeftProxy({ dataDirectory }: Layout): Promise<void> {
   const pid = nodePid(proxy)
   if (pid !== undefined) process.kill(pid, 'SIGTERM')
   for (let ms = 0; ms < readyWithinMs && nodePid(proxy) !== undefined; ms += POLL_MS) await sleep(POLL_MS)
+}
+
+/** A drained proxy serves, and stays unready until it is resumed. */
+export function hasStarted(controlUrl: string): Promise<boolean> {
+  return new Promise<boolean>((resolve, reject) => {
+    const options = { agent: false, signal: AbortSignal.timeout(readyWithinMs) }
+    get(`${controlUrl}/readyz`, options, reply => {
+      text(reply).then(said => resolve(reply.statusCode === 200 || said === 'drained\n'), reject)
+    }).on('error', reject)
+  }).catch(() => false)
 }
 
 export class ProxySupervisor {
@@ -42,7 +53,7 @@ export class ProxySupervisor {
     process.start()
     const limit = performance.now() + readyWithinMs
     for (; process.pid !== undefined && performance.now() < limit; await sleep(START_POLL_MS)) {
-      if (!(await this.isReady()) || process.pid === undefined) continue
+      if (!(await hasStarted(this.controlUrl)) || process.pid === undefined) continue
       process.onDeath = why => this.died(why)
       return undefined
     }
@@ -61,16 +72,6 @@ export class ProxySupervisor {
   stop(): Promise<void> {
     clearTimeout(this.restart)
     return this.process.stop()
-  }
-
-  private isReady(): Promise<boolean> {
-    return new Promise(resolve => {
-      const options = { agent: false, signal: AbortSignal.timeout(readyWithinMs) }
-      const request = get(`${this.controlUrl}/readyz`, options, reply =>
-        resolve(reply.resume().statusCode === 200),
-      )
-      request.on('error', () => resolve(false))
-    })
   }
 
   private died(why: string): void {

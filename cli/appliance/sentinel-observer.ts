@@ -11,12 +11,14 @@ import { askSentinel, askServer, health, type Probe, type SentinelView } from '.
 import { host, masterName, type Node } from './layout.ts'
 import { keepRecord } from './membership.ts'
 import { afterDeath, type Condition, type Observer, type Tell, targetOf, WAIT_SECONDS } from './observer.ts'
+import type { ProxyPorts } from './proxy-setup.ts'
 import { membersFor, siteOf } from './site.ts'
 
 export class SentinelObserver implements Observer {
   private readonly probes: Probe[]
   private readonly sentinels: Node[]
   private readonly members: DeploymentMember[]
+  private readonly formerProxyPort: number | undefined
   private readonly tell: Tell
   private acceptsLoss = false
   private primary: Node | undefined
@@ -24,10 +26,10 @@ export class SentinelObserver implements Observer {
   /** The last state reported by each sentinel that replies. */
   private readonly views = new Map<Node, SentinelView>()
 
-  /** @param proxyPort 0 without a proxy */
-  constructor(probes: Probe[], tell: Tell, proxyPort: number) {
-    const proxies = proxyPort === 0 ? [] : [{ kind: 'proxy', port: proxyPort } as const]
+  constructor(probes: Probe[], tell: Tell, { now, former }: ProxyPorts) {
+    const proxies = now === 0 ? [] : [{ kind: 'proxy', port: now } as const]
     this.members = membersFor([...probes.map(({ node }) => node), ...proxies])
+    this.formerProxyPort = former
     this.probes = probes
     this.sentinels = probes.map(({ node }) => node).filter(({ kind }) => kind === 'sentinel')
     this.tell = tell
@@ -44,7 +46,9 @@ export class SentinelObserver implements Observer {
     this.primary = primary
     // Founding needs the sentinels, and so does accepting a loss.
     const allAnswer = !problems.some(text => text.endsWith('does not answer'))
-    const change = allAnswer && (await attempt(keepRecord(this.site(signal), infos, this.acceptsLoss)))
+    const change =
+      allAnswer &&
+      (await attempt(keepRecord(this.site(signal), infos, this.acceptsLoss, this.formerProxyPort)))
     if (change instanceof Mistake) problems.push(change.message.replace(/\.$/, ''))
     else if (change || infos[0]?.deployment_state === 'recorded') problems.push('the record is not confirmed')
     return {

@@ -21,6 +21,7 @@ import { configuredId, deploymentId, identifyProxy } from './identity.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import { NodeProcess } from './node-process.ts'
 import { HALTED_LOOKS, type Observer, POLL_MS, START_POLL_MS } from './observer.ts'
+import type { ProxyPorts } from './proxy-setup.ts'
 import { ProxySupervisor } from './proxy-supervisor.ts'
 import { SentinelObserver } from './sentinel-observer.ts'
 import { clientTls } from './tls.ts'
@@ -57,7 +58,7 @@ export class Supervisor {
   private readonly silent = new Set<Node>()
 
   /** @param given the user's logins; those in the nodes' files are tried after them */
-  constructor(plan: Layout, given: Readonly<Record<Node['kind'], readonly Login[]>>, proxyPort: number) {
+  constructor(plan: Layout, given: Readonly<Record<Node['kind'], readonly Login[]>>, proxy: ProxyPorts) {
     const { nodes } = plan
     this.plan = plan
     const tell = (what: string) => this.tell(what)
@@ -73,7 +74,7 @@ export class Supervisor {
     this.observer =
       plan.shards > 0
         ? new ClusterObserver(plan, tell, this.probes)
-        : new SentinelObserver(this.probes, tell, proxyPort)
+        : new SentinelObserver(this.probes, tell, proxy)
   }
 
   private get stopping(): boolean {

@@ -39,7 +39,7 @@ import {
   passwordStatement,
 } from './logins.ts'
 import { inheritAccess } from './passwords.ts'
-import { checkProxyFlag, chooseProxyPort, proxyUrl, writeProxyConfig } from './proxy-setup.ts'
+import { checkProxyFlag, chooseProxyPort, keptProxyPort, proxyUrl, writeProxyConfig } from './proxy-setup.ts'
 import { endLeftProxy } from './proxy-supervisor.ts'
 import { describeMode, startInMode } from './quorum-writes.ts'
 import { Supervisor } from './supervisor.ts'
@@ -76,12 +76,13 @@ export async function up(given: Given, words: Words): Promise<void> {
   if (problem !== undefined) throw new Mistake(problem)
   await endLeftProxy(plan)
   const proxyPort = await chooseProxyPort(given.proxyPort, plan, words)
+  const proxyPorts = { now: typeof proxyPort === 'number' ? proxyPort : 0, former: keptProxyPort(plan) }
 
   const logins = givenLogins(given)
   const last = await writeNodeFiles(plan, given, wishes, words)
   if (typeof proxyPort === 'number') writeProxyConfig(plan, proxyPort)
   becomeSupervisor(plan)
-  const supervisor = new Supervisor(plan, logins, typeof proxyPort === 'number' ? proxyPort : 0)
+  const supervisor = new Supervisor(plan, logins, proxyPorts)
   let stopped: Promise<void> | undefined
   const stop = (): Promise<void> => {
     stopped ??= supervisor.stop().then(() => removePid(plan.pidPath))

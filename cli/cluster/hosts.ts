@@ -230,7 +230,7 @@ async function planDraining(
     const named = namedIn(shard, view, names)
     if (named.length === 0) continue
     const edit: Edit = present => withDrained(present, named, drained)
-    await checkChange(cluster, shard, edit)
+    await checkChange(cluster, shard, edit, drained ? member => isMeant(named, member) : undefined)
     steps.push({
       what: `${drained ? 'Drain' : 'Resume'} ${named.map(({ text }) => text).join(', ')}.`,
       run: async () => changeShard(cluster, shardWith(await cluster.read(), shard.primary.id), edit),

@@ -140,8 +140,13 @@ function takesChanges(shard: Shard): boolean {
 }
 
 /** @throws Mistake if `changeShard` would refuse that */
-export async function checkChange(cluster: LiveCluster, shard: Shard, edit: Edit): Promise<void> {
-  await changeMembers({ ...(await siteOf(cluster, shard)), tell() {} }, edit, { dryRun: true })
+export async function checkChange(
+  cluster: LiveCluster,
+  shard: Shard,
+  edit: Edit,
+  willStop?: (member: DeploymentMember) => boolean,
+): Promise<void> {
+  await changeMembers({ ...(await siteOf(cluster, shard)), tell() {} }, edit, { dryRun: true, willStop })
 }
 
 /** It may move the primary, and then waits until the shard's nodes agree on the new one. */

@@ -22,7 +22,7 @@ export function init(flags: InitFlags): string[] {
   const output = new Output(flags.output, flags.force === true)
   const before = configurationIn(output, plan)
   const last = lastRunIn(output)
-  noteHosts(output, plan.hosts)
+  const origin = noteHosts(output, last, plan.hosts)
   const secrets = secretsIn(output, plan, flags.password, last.deploymentId)
   for (const service of plan.services) {
     output.put(`${service.host}/${service.configFile}`, configurationOf(plan, service, secrets, wishes))
@@ -49,6 +49,6 @@ export function init(flags: InitFlags): string[] {
       : []),
     ...(hasLimit ? [] : ["The servers' memory has no limit; --maxmemory sets one."]),
     '',
-    ...nextSteps(plan, last, output),
+    ...nextSteps(plan, origin, output),
   ]
 }

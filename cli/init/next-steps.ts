@@ -2,7 +2,7 @@
 import { programWords, shellWord } from '../hints.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { CA_FILE } from './certificates.ts'
-import type { LastRun } from './last-run.ts'
+import { FORMER_FILE, type LastRun } from './last-run.ts'
 import type { Output } from './output.ts'
 import { COPIES, type Plan, portsOf, type Service } from './plan.ts'
 import { SECRETS } from './secrets.ts'
@@ -55,12 +55,14 @@ function stepsOf(plan: Plan, last: LastRun, path: (file: string) => string): Ste
       ...run(found(last.hosts)),
     ]
     const staying = hosts.filter(host => last.hosts.includes(host))
-    const fresh = hosts.filter(host => !last.hosts.includes(host))
+    // A later run may be for other settings, which all hosts need.
+    const fresh = hosts.filter(host => last.isRepeated || !last.hosts.includes(host))
     return [
       ...(isOld ? [adoption] : []),
-      ...(fresh.length > 0 ? installation(plan, fresh, 'new host', path) : []),
+      ...(fresh.length > 0 ? installation(plan, fresh, last.isRepeated ? 'host' : 'new host', path) : []),
       [
-        'Change the members. (If nothing runs yet, repeat this init to see the first steps.)',
+        `Change the members${last.isRepeated ? ', unless that is done' : ''}.\n` +
+          `(If nothing was ever founded, delete ${path(FORMER_FILE)} and repeat this init.)`,
         ...run(
           ...changes.map(words => `members ${words} -u ${target(staying.length > 0 ? staying : last.hosts)}`),
         ),

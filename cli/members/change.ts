@@ -1,4 +1,5 @@
 /** Brings the record to a wanted list of members, one step at a time, while the deployment serves. */
+import { minReplicasOf } from '../../shared/health/process.ts'
 import type { DeploymentMember, DeploymentRecord } from '../../shared/replication/deployment.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
@@ -14,6 +15,7 @@ import {
 } from './enlist.ts'
 import { Errand } from './errand.ts'
 import { isConfirmed, isFedBy, type Look, lookAround, type Seen, seenIn } from './look.ts'
+import { lackOfRelief, leavesNoProxy } from './proxies.ts'
 import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
 import { entryOf, nameOf, Refusal, type Site } from './site.ts'
 import {
@@ -34,12 +36,15 @@ type Members = readonly DeploymentMember[]
 interface Wish {
   readonly put: Members
   readonly dropped: Members
+  readonly newProxies: Members
 }
 
 interface Options {
   readonly dryRun?: boolean | undefined
   /** Which drained members the caller will stop. That is checked even if they were drained before. */
   readonly willStop?: ((member: DeploymentMember) => boolean) | undefined
+  /** Which members replace others, even if an earlier run has listed them. */
+  readonly isNew?: ((member: DeploymentMember) => boolean) | undefined
 }
 
 /**
@@ -49,7 +54,7 @@ interface Options {
 export function changeMembers(
   site: Site,
   wanted: Members | ((present: Members) => Members),
-  { dryRun = false, willStop }: Options = {},
+  { dryRun = false, willStop, isNew }: Options = {},
 ): Promise<DeploymentRecord> {
   return Errand.run(site, async errand => {
     let { seeds } = site
@@ -64,7 +69,7 @@ export function changeMembers(
         return use(now)
       })
     const first = await withPrimary(typeof wanted === 'function' ? [] : wanted, async now => now.record!)
-    const wish = wishOf(first.members, typeof wanted === 'function' ? wanted(first.members) : wanted)
+    const wish = wishOf(first.members, typeof wanted === 'function' ? wanted(first.members) : wanted, isNew)
     const plan = await withPrimary(wish.put, now => {
       if (willStop !== undefined) refuseStop(wantedIn(now, wish), situationIn(now), willStop)
       return checkedPlan(errand, now, wish)
@@ -74,7 +79,7 @@ export function changeMembers(
   })
 }
 
-function wishOf(present: Members, wanted: Members): Wish {
+function wishOf(present: Members, wanted: Members, isNew: Options['isNew']): Wish {
   const isThere = (member: DeploymentMember, entry = entryOf(present, member)): boolean =>
     entry !== undefined &&
     isVoter(entry) === isVoter(member) &&
@@ -83,6 +88,7 @@ function wishOf(present: Members, wanted: Members): Wish {
   return {
     put: wanted.filter(member => !isThere(member)),
     dropped: present.filter(entry => !entryOf(wanted, entry)),
+    newProxies: wanted.filter(each => each.kind === 'proxy' && (!entryOf(present, each) || isNew?.(each))),
   }
 }
 
@@ -105,6 +111,7 @@ function situationIn(now: Look): Situation {
     present,
     primary: present.find(({ id }) => id === primary.id) ?? primary,
     hasSyncSet: primary.fields!.quorum_state === 'leader',
+    minReplicas: minReplicasOf(primary.fields),
     isUp(member) {
       if (member.kind === 'proxy' || !entryOf(present, member)) return true
       if (member.kind === 'sentinel') return entryOf(sentinelsIn(now), member) !== undefined
@@ -114,7 +121,7 @@ function situationIn(now: Look): Situation {
 }
 
 async function checkedPlan(errand: Errand, now: Look, wish: Wish): Promise<string[]> {
-  for (const member of wish.put) refuseAlias(now, seenIn(now, member))
+  for (const member of wish.put) refuseAlias(now, seenIn(now, member), wish)
   const wanted = wantedIn(now, wish)
   const steps = stepsTo(wanted, situationIn(now))
   const newcomers = steps
@@ -126,19 +133,25 @@ async function checkedPlan(errand: Errand, now: Look, wish: Wish): Promise<strin
   if (steps.some(({ act, member }) => act === 'remove' && member.kind === 'sentinel'))
     for (const sentinel of sentinelsIn(now)) if (entryOf(wanted, sentinel)) refuseOutdated(sentinel)
   if (steps.length === 0) return []
+  const isBare = wish.newProxies.length === 0 && (await leavesNoProxy(errand.site, now, steps, wanted))
   return [
     'The plan:',
     ...steps.map((step, at) => `  ${at + 1}. ${describe(step)}`),
     ...newcomers.filter(({ fields }) => fields === null).map(each => `So far ${silenceOf(each)}`),
+    ...(isBare ? ['After that, no listed proxy is ready for applications.'] : []),
   ]
 }
 
 /** A proxy answers as the primary, and a copy of a directory as its original. */
-function refuseAlias(now: Look, seen: Seen): void {
+function refuseAlias(now: Look, seen: Seen, { dropped }: Wish): void {
   const { members } = now.record!
   if (seen.id === undefined || entryOf(members, seen)) return
   const original = members.find(member => seenIn(now, member).id === seen.id)
-  if (original !== undefined)
+  if (original === undefined) return
+  // A server that was added by its name is listed by what it announces.
+  const isItself =
+    seen.kind === 'server' && seen.port === original.port && seen.ip === seenIn(now, original).ip
+  if (!isItself || entryOf(dropped, original))
     throw new Refusal(`${addressText(seen)} answers with the ID of ${nameOf(original)}, which is a member`)
 }
 
@@ -164,7 +177,9 @@ async function proceed(errand: Errand, now: Look, wish: Wish): Promise<Deploymen
   const joins = (act === 'add' || act === 'promote') && member.kind !== 'proxy'
   // Whatever keeps the sync set from the voters must not keep us from removing a dead one.
   const leaves = ['hand-over', 'demote', 'remove'].includes(act) && situation.isUp(member)
-  const obstacle = joins ? await prepare(errand, now, seen) : leaves ? lackInServers(now) : null
+  const obstacle =
+    (joins ? await prepare(errand, now, seen) : leaves ? lackInServers(now) : null) ??
+    (await lackOfRelief(errand.site, now, step, wish.newProxies))
   if (obstacle !== null) return obstacle
   if (act === 'hand-over') return handOver(errand, now, wanted)
   const members = (joins ? [{ act, member: { ...member, id: seen.id } }] : steps).reduce<Members>(

@@ -119,7 +119,8 @@ async function change(site: Site, verb: Change, names: readonly Name[], flags: M
   }
   const willStop = (member: DeploymentMember): boolean =>
     (verb === 'drain' ? names : leaving).some(name => means(name, member))
-  const record = await changeMembers(site, wanted, { ...flags, ...(verb === 'drain' && { willStop }) })
+  const isNew = (member: DeploymentMember): boolean => verb === 'replace' && means(names[1]!, member)
+  const record = await changeMembers(site, wanted, { ...flags, isNew, ...(verb === 'drain' && { willStop }) })
   for (const name of leaving)
     if (!before.some(member => means(name, member))) warn(`${name.text} is no member, so it was not removed.`)
   warnIfFrail(flags.dryRun ? edits[verb](before) : record.members)

@@ -28,13 +28,15 @@ import {
   seenIn,
 } from './look.ts'
 import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
-import { nameOf, Refusal, type Site } from './site.ts'
+import { isAt, nameOf, type Place, Refusal, type Site } from './site.ts'
 import { isVoter, refuseSize } from './steps.ts'
 
 interface Founding {
   /** By default the one that the members have. */
   readonly id?: string | undefined
   readonly members: readonly DeploymentMember[]
+  /** One of the voters; by default the one that acts as the primary. */
+  readonly primary?: Place | undefined
   /** Also if the sentinels remember a deployment of which no server is left. */
   readonly acceptLoss?: boolean | undefined
   /** Only checks, and returns the record that it would make. */
@@ -106,7 +108,7 @@ function isRestored({ servers, sentinels }: Look, record: DeploymentRecord): boo
 async function begin(
   errand: Errand,
   now: Look,
-  { members, acceptLoss, dryRun }: Founding,
+  { members, primary: wanted, acceptLoss, dryRun }: Founding,
   id: string | undefined,
 ): Promise<DeploymentRecord | string> {
   const seen = members.map(member => seenIn(now, member))
@@ -121,7 +123,7 @@ async function begin(
         'record; if their disks are lost for good, add --accept-loss',
     )
   }
-  const primary = choosePrimary(now, voters)
+  const primary = wanted ? voters.find(voter => isAt(voter, wanted)) : choosePrimary(now, voters)
   if (primary === undefined) return 'none of the voters is the primary'
   const servers = seen.filter(({ kind, fields }) => kind === 'server' && fields !== null)
   for (const server of servers) refuseOtherData(server, primary)

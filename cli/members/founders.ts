@@ -1,14 +1,15 @@
 /** The first members of a deployment: those that the operator names, or all that its sentinels know. */
 import { answerOf } from '../../shared/health/observation.ts'
-import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import { type DeploymentMember, membersOf } from '../../shared/replication/deployment.ts'
 import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
-import { parsePort } from '../tools/connect/address.ts'
+import { addressText, parsePort } from '../tools/connect/address.ts'
 import { addressIn } from '../tools/connect/fields.ts'
 import { surveyOne } from '../tools/quorum/deployment.ts'
 import { knownProxies } from './listing.ts'
-import { type Look, primaryOf } from './look.ts'
+import { type Look, primaryOf, seenIn } from './look.ts'
 import { type Name, processesOf } from './names.ts'
 import { entryOf, type Place, Refusal, type Site } from './site.ts'
+import { isVoter } from './steps.ts'
 
 /** Proxies beside applications come and go, so only those on the members' hosts belong. */
 export async function foundersOf(
@@ -54,4 +55,34 @@ async function allThatRun(site: Site): Promise<DeploymentMember[]> {
       return { kind: 'sentinel', ...(row === undefined ? (sentinel.address as Place) : addressIn(row)) }
     }),
   ]
+}
+
+/**
+ * Who founds a deployment again whose servers are empty or silent. Silent sentinels stay listed.
+ * @param wanted the primary, as host:port
+ */
+export function survivorsIn(
+  now: Look,
+  wanted: string | null,
+): { members: DeploymentMember[]; primary: Place | undefined } {
+  const isSilent = (member: DeploymentMember): boolean => seenIn(now, member).fields === null
+  const sentinels = membersOf(now.record!, 'sentinel')
+  const silent = sentinels.filter(isSilent).map(addressText)
+  if (2 * silent.length >= sentinels.length) {
+    throw new Refusal(
+      `no majority of the sentinels answers (${silent.join(', ')} down), and the rest could return as a ` +
+        'second deployment; if their hosts stay off for good, name the others in ' +
+        '"holdfast members found <hosts> --accept-loss"',
+    )
+  }
+  const members = now.record!.members.filter(each => each.kind !== 'server' || !isSilent(each))
+  const primary = members.find(
+    each =>
+      isVoter(each) &&
+      [each.host, seenIn(now, each).ip].some(
+        host => host && addressText({ host, port: each.port }) === wanted,
+      ),
+  )
+  if (wanted !== null && primary === undefined) throw new Refusal(`${wanted} is down or no voter`)
+  return { members, primary }
 }

@@ -17,6 +17,8 @@ export interface Seen extends DeploymentMember {
   readonly fields: Fields | null
   /** Why it does not. */
   readonly failure?: Mistake
+  /** Where a server has answered. */
+  readonly ip?: string | undefined
   /** It is Redis, Valkey or an earlier release, and can have no record. */
   readonly isOutdated?: boolean
   /** Its `deployment-id`. */
@@ -93,7 +95,8 @@ async function askServer(session: Questioner): Promise<Answer> {
   const record = readRecord(fields.deployment_record)
   const { deployment_id: deployment, deployment_member_id: id } = fields
   const setting = deployment ?? (await session.request(['CONFIG', 'GET', 'deployment-id']))
-  return { fields, record, id, deployment, isOutdated: Array.isArray(setting) && setting.length === 0 }
+  const isOutdated = Array.isArray(setting) && setting.length === 0
+  return { fields, record, id, deployment, isOutdated, ip: session.remoteIp }
 }
 
 async function askSentinel(session: Questioner, name: string): Promise<Answer> {

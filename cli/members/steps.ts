@@ -20,6 +20,8 @@ export interface Situation {
   readonly present: Members
   readonly primary: DeploymentMember
   readonly hasSyncSet: boolean
+  /** The primary's `min-replicas-to-write`. */
+  readonly minReplicas: number
   /** True of a newcomer, because its step waits for it. */
   isUp(member: DeploymentMember): boolean
 }
@@ -110,7 +112,7 @@ export function refuseSize(members: Members): void {
 }
 
 /** Where a majority is missing already, a change that does not make it worse may be the repair. */
-function refuseLoss(wanted: Members, { present, primary, hasSyncSet, isUp }: Situation): void {
+function refuseLoss(wanted: Members, { present, primary, hasSyncSet, minReplicas, isUp }: Situation): void {
   refuseSize(wanted)
   const groups = { voter: isVoter, sentinel: ({ kind }: DeploymentMember) => kind === 'sentinel' }
   for (const [noun, belongs] of Object.entries(groups)) {
@@ -128,6 +130,13 @@ function refuseLoss(wanted: Members, { present, primary, hasSyncSet, isUp }: Sit
   }
   const isLastResort = primary.drained && isVoter(entryOf(wanted, primary))
   if (!isLastResort && !successorsIn(wanted).some(isUp)) throw new Refusal('no voter could be the primary')
+  const replicasIn = (members: Members): number =>
+    Math.max(0, members.filter(each => each.kind === 'server' && isUp(each) && !each.drained).length - 1)
+  const replicas = replicasIn(wanted)
+  if (replicas < Math.min(minReplicas, replicasIn(present)))
+    throw new Refusal(
+      `it would leave ${count(replicas, 'replica')}, and min-replicas-to-write is ${minReplicas}`,
+    )
 }
 
 /** Others may have failed since these were drained, so it is judged as if they were drained now. */

@@ -6,7 +6,7 @@ import { lookup } from 'node:dns/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { answerOf, isSameServer, type View } from '../../shared/health/observation.ts'
 import { siteOf } from '../members/real-site.ts'
-import { makeWayFor } from '../members/successor.ts'
+import { withWayFor } from '../members/successor.ts'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs, parsePairs } from './connect/fields.ts'
@@ -70,18 +70,25 @@ export async function promote(target: Target, flags: FailoverFlags) {
   }
   if (plan.busy) throw new Mistake(REFUSALS.INPROG!)
   if (successor === before.primary) return tell(former, true, `${former} is the primary of ${name} already.`)
-  if (successor !== null && before.primary['deployment-id'])
-    await makeWayFor(await siteOf({ ...target, name }, flags.wait), addressIn(successor))
-  const coordinated = await withLeader(plan, leader => begin(leader, plan, successor, flags))
-  const deadline = performance.now() + flags.wait * 1000
-  const promoted = await withLeader(plan, leader => untilPromoted(leader, plan, deadline))
+  const run = () => carryOut(plan, successor, flags)
+  const { coordinated, promoted } =
+    successor !== null && before.primary['deployment-id']
+      ? await withWayFor(await siteOf({ ...target, name }, flags.wait), addressIn(successor), run)
+      : await run()
   const primary = whereIs(promoted)
-  await untilSettled(plan, promoted, deadline)
   if (successor !== null && !isSameServer(promoted, successor)) {
     throw new Mistake(`The primary of ${name} is now ${primary}, not ${whereIs(successor)}.`)
   }
   const loss = coordinated ? '; no write was lost' : ''
   return tell(primary, coordinated, `The primary of ${name} is now ${primary} (it was ${former})${loss}.`)
+}
+
+async function carryOut(plan: Plan, successor: Fields | null, flags: FailoverFlags) {
+  const coordinated = await withLeader(plan, leader => begin(leader, plan, successor, flags))
+  const deadline = performance.now() + flags.wait * 1000
+  const promoted = await withLeader(plan, leader => untilPromoted(leader, plan, deadline))
+  await untilSettled(plan, promoted, deadline)
+  return { coordinated, promoted }
 }
 
 function whereIs(row: Fields): string {

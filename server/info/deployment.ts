@@ -8,6 +8,9 @@ export const DEPLOYMENT: readonly InfoField<Subject>[] = [
   field('deployment_member_id', ({ context: { node } }) =>
     node.deployment.id ? node.quorum.memberId : null,
   ),
+  field('deployment_min_replicas', ({ context, server }) =>
+    context.node.deployment.id ? server.settings.minReplicasToWrite || null : null,
+  ),
   field('deployment_record', s => {
     const { record } = s.context.node.deployment
     return record && JSON.stringify(record)

@@ -131,6 +131,12 @@ export function lacksDirective(info: Fields): boolean {
   return info.health_status === undefined && info.min_slaves_good_slaves !== undefined
 }
 
+/** The value of that directive; 1 if a server tells only that it is set. */
+export function minReplicasOf(info: Fields | null): number {
+  if (info?.min_slaves_good_slaves === undefined) return 0
+  return Number(info.deployment_min_replicas ?? info[MIN_REPLICAS] ?? 1)
+}
+
 function* derivedFrom(info: Fields): Generator<Finding, void> {
   const fails = (field: string): boolean => info[field] !== undefined && info[field] !== 'ok'
   const wallMs = Number(info.server_time_usec) / 1000
@@ -159,7 +165,7 @@ function* derivedFrom(info: Fields): Generator<Finding, void> {
   const counted = Number(info.used_memory) - Number(info.mem_not_counted_for_evict ?? 0)
   if (limit > 0 && counted > limit && !mayEvict(info))
     yield { code: 'out-of-memory', detail: `it is above its maxmemory of ${size(limit)}` }
-  if (Number(info.min_slaves_good_slaves) < Number(info[MIN_REPLICAS] ?? 1))
+  if (Number(info.min_slaves_good_slaves) < minReplicasOf(info))
     yield { code: 'too-few-replicas', detail: `it refuses writes because of ${MIN_REPLICAS}` }
   yield* backupFindings(info, wallMs)
 }

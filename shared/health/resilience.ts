@@ -9,6 +9,7 @@ const LACKS = {
   sentinels: 'too few sentinels for a failover',
   primaries: 'too few primaries for a failover',
   server: 'no server that may be the primary',
+  replicas: 'too few replicas for min-replicas-to-write',
   proxy: 'no proxy',
 }
 

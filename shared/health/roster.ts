@@ -7,6 +7,7 @@ import { listedMembers, summarizeSyncSet } from '../replication/sync-set-summary
 import type { Fields } from './fields.ts'
 import { addressOf, entryOf, isBlank, isUnlisted, recordIn, serverEntry } from './listing.ts'
 import { answerOf, type Heard, infosOf, type Observation, whereIn } from './observation.ts'
+import { minReplicasOf } from './process.ts'
 import { isDown, isModeKnown, type ReplicaRow, type Report, type ServerRow } from './report.ts'
 import { majorityOf, type Need, type Resilience, resilienceOf } from './resilience.ts'
 
@@ -133,6 +134,9 @@ export function serverRoster(seen: SeenServers, record: DeploymentRecord | null 
     set?.state === 'forming' || (isBlank(info) && info!.cluster_enabled !== '1')
   const able = fit.filter(row => !isIdle(answerOf(servers[rows.indexOf(row)]!)))
   const needs = [needOf('server', 1, able, heirs)]
+  const least = Math.max(0, ...able.map(row => minReplicasOf(answerOf(servers[rows.indexOf(row)]!))))
+  const copies = members.filter(row => works(row) || able.includes(row))
+  if (least > 0) needs.push(needOf('replicas', least + 1, copies, members))
   if (set === null || set.members.length === 0) return { members, needs }
   const known = servers.flatMap(server => listedMembers(answerOf(server) ?? {}))
   const inSet = set.members.map(({ address }) => {

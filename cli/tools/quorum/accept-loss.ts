@@ -13,7 +13,8 @@ import {
   summarizeSyncSet,
 } from '../../../shared/replication/sync-set-summary.ts'
 import { found } from '../../members/found.ts'
-import { look, seenIn } from '../../members/look.ts'
+import { survivorsIn } from '../../members/founders.ts'
+import { look } from '../../members/look.ts'
 import { siteOf } from '../../members/real-site.ts'
 import { Mistake } from '../../mistake.ts'
 import { appointAmong, byMostData, refuseUnfitSentinels, tellSentinels } from '../appoint.ts'
@@ -117,7 +118,7 @@ export function electableIn(servers: readonly ServerInfo[]): string | undefined 
 export async function acceptLoss(target: Target, wanted: string | null, seconds: number): Promise<string> {
   const survey = await surveyOne(target)
   const hasSet = byLatestData(infosOf(survey)).length > 0
-  const founder = hasSet ? null : await foundAgain(survey, target, seconds)
+  const founder = hasSet ? null : await foundAgain(survey, target, wanted, seconds)
   if (founder !== null) return founder
   const { address, where } = await (hasSet ? continueSet : promoteLast)(survey, target, wanted)
   const generationOf = (server: Asked<Fields>): number => Number(answerOf(server)?.quorum_generation ?? 0)
@@ -144,7 +145,12 @@ export async function acceptLoss(target: Target, wanted: string | null, seconds:
 }
 
 /** Where no server that answers has anything, not even the record. Returns the primary; elsewhere null. */
-async function foundAgain(survey: Survey, target: Target, seconds: number): Promise<string | null> {
+async function foundAgain(
+  survey: Survey,
+  target: Target,
+  wanted: string | null,
+  seconds: number,
+): Promise<string | null> {
   const infos = survey.servers.map(answerOf).filter(info => info !== null)
   if (infos.length === 0 || infos.some(info => info.deployment_id === undefined || info.deployment_record))
     return null
@@ -156,11 +162,11 @@ async function foundAgain(survey: Survey, target: Target, seconds: number): Prom
   }
   const { primary, replicas } = reportOf(survey)
   refuseUnseen([primary, ...replicas])
-  const gone = now.record.members.filter(each => each.kind !== 'proxy' && seenIn(now, each).fields === null)
-  const members = now.record.members.filter(each => !gone.includes(each))
-  await found(site, { id: now.record.id, members, acceptLoss: true })
+  const survivors = survivorsIn(now, wanted)
+  const gone = now.record.members.filter(each => !survivors.members.includes(each)).map(addressText)
+  await found(site, { id: now.record.id, ...survivors, acceptLoss: true })
   warn(`${survey.name} is founded again, without the data that it had. "holdfast restore" loads a backup.`)
-  if (gone.length > 0) warn(`These are down, and no members any longer: ${gone.map(addressText).join(', ')}.`)
+  if (gone.length > 0) warn(`These are no members any longer, and must stay off: ${gone.join(', ')}.`)
   return (await surveyOne(target)).servers[0]!.where
 }
 

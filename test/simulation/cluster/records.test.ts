@@ -215,6 +215,15 @@ test('what would cost one shard its majority changes none', async () => {
   expect(a.node.deployment.record!.version).toBe(1)
 })
 
+test('a repeated drain is refused once another voter has died', async () => {
+  const it = await new Scene('receipt', [RECORDED], 1).create()
+  const [, b, c] = it.servers as [Machine, Machine, Machine]
+  await it.members('drain', [b])
+  await it.members('drain', [b])
+  c.kill()
+  await expect(it.members('drain', [b])).rejects.toThrow('no majority')
+})
+
 test('a replica stays in the shard that lists it, and drops that record when it is moved by hand', async () => {
   const it = await new Scene('no').create()
   const [[, moved], [b, ...ofB]] = it.groups as [Machine[], Machine[]]

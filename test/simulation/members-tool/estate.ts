@@ -105,14 +105,14 @@ export class Estate {
     return this.finish(found(this.site, { members: hosts(1, 2, 3), ...more }))
   }
 
-  change(wanted: readonly DeploymentMember[], options: Parameters<typeof changeMembers>[2] = {}) {
+  change(wanted: Parameters<typeof changeMembers>[1], options: Parameters<typeof changeMembers>[2] = {}) {
     return this.finish(changeMembers(this.site, wanted, options))
   }
 
-  private get site(): Site {
+  get site(): Site {
     const witness: Witness = (_, words) => {
       const line = words.join(' ')
-      if (/^(INFO|CONFIG GET|SENTINEL (MASTER|MYID|DEPLOYMENT))/.test(line)) return undefined
+      if (/^(INFO|CONFIG GET|SENTINEL (MASTER|MYID|DEPLOYMENT|PROXIES))/.test(line)) return undefined
       this.beforeOrder()
       this.orders.push(line)
     }
@@ -128,7 +128,7 @@ export class Estate {
     }
   }
 
-  private async finish<T>(work: Promise<T>): Promise<T> {
+  async finish<T>(work: Promise<T>): Promise<T> {
     let isOver = false
     void Promise.allSettled([work]).then(() => (isOver = true))
     while (!isOver) await this.world.pass(20)

@@ -1,6 +1,7 @@
 /* Which port the proxy of `holdfast up` gets. test/integration/deploy/up-proxy.long.test.ts runs it. */
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { Server } from 'node:http'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,6 +13,7 @@ import {
   proxyUrl,
   writeProxyConfig,
 } from '../../../cli/appliance/proxy-setup.ts'
+import { hasStarted } from '../../../cli/appliance/proxy-supervisor.ts'
 import { USUAL, holdfastWords as words } from '../../../cli/appliance/wording.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'holdfast-test-proxy-setup-'))
@@ -48,4 +50,14 @@ test('a cluster has none, and the flag takes only ports', async () => {
   expect(() => checkProxyFlag('7000', cluster, words)).toThrow('A cluster has no proxy')
   for (const given of ['', '-1', 'no', '65535'])
     expect(() => checkProxyFlag(given, planOf(), words)).toThrow('must be a number')
+})
+
+test.each([
+  [200, 'ready', true],
+  [503, 'drained', true],
+  [503, 'no sentinel has named a primary', false],
+])('a proxy that answers %i %s has started: %s', async (status, text, expected) => {
+  await using control = new Server((_, reply) => reply.writeHead(status).end(`${text}\n`))
+  await once(control.listen(0, '127.0.0.1'), 'listening')
+  expect(await hasStarted(`http://127.0.0.1:${control.address().port}`)).toBe(expected)
 })

@@ -199,6 +199,15 @@ test('each run prints the commands that lead from the hosts of the last one', ()
   ])
 })
 
+test('a repeated run prints the change again, and a founding only on request', () => {
+  run()
+  const again = () => commandsIn(run({ hosts: ['d,e,f'], force: true }))
+  const change = again()
+  expect([again(), again()]).toEqual([change, change])
+  rmSync(path('.former-hosts'))
+  expect(again()).toEqual([expect.stringContaining('members found d e f')])
+})
+
 test('the hosts of an output without a deployment-id are adopted before they change', () => {
   run()
   for (const name of ['.hosts', 'secrets/deployment-id']) rmSync(path(name))

@@ -40,6 +40,7 @@ test.each([
     present,
     primary: three[0],
     hasSyncSet: true,
+    minReplicas: 0,
     isUp: () => true,
   })) {
     if (step.act !== 'hand-over') present = after(present, step)

@@ -103,6 +103,9 @@ const codesOf = ({ problems }) => problems.map(({ code }) => code)
 const said = (given, wanted) => judge(given).problems.find(({ code }) => code === wanted)?.message
 
 const FIVE = { voters: 'abcde', sentinels: 'abcde', proxies: 'abcde' }
+const needing = (n: number) => ({
+  infos: { all: { min_slaves_good_slaves: '2', deployment_min_replicas: `${n}` } },
+})
 const ONE_MACHINE = { machines: { a: 'm', b: 'm', c: 'm' } }
 
 test.each([
@@ -118,6 +121,10 @@ test.each([
   [{ down: ['c:3'] }, 'any one host', false],
   [{ down: ['c:3'], drained: 'b' }, 'only b or c', true],
   [{ down: ['b:2', 'c:2'] }, 'nothing, with too few sentinels for a failover', false],
+  [needing(1), 'any one host', false],
+  [needing(2), 'no host', false],
+  [{ ...needing(2), learners: 'd' }, 'any one host', false],
+  [{ ...needing(1), down: ['c:1'], hasSet: false }, 'only c', true],
   [{ quorum: 3 }, 'no host', false],
   [{ proxies: 'a' }, 'only b or c', false],
   [{ proxies: 'a', down: ['c'] }, 'only c', true],
