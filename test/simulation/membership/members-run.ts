@@ -27,7 +27,8 @@ import { Operator } from './operator.ts'
 import { ERRANDS, type MembersFaultKind, type MembersPlan } from './plan.ts'
 
 const STEP_MS = 25
-const HEALING_MAX_MS = 40_000
+/** A replica whose primary loses its power in the handshake waits for `repl-timeout`. */
+const HEALING_MAX_MS = 90_000
 /** How long the operator watches a deployment that takes no write before each step. */
 const PATIENCE_MS = 1500
 
@@ -114,7 +115,8 @@ export class MembersRun {
     deployment.world.note('*', 'the faults have ended')
     let actedAt = end
     await this.await(() => {
-      if (time.now - Math.max(actedAt, history.latest?.completedAt ?? 0) > PATIENCE_MS) {
+      const servedAt = this.isKnown ? (history.latest?.completedAt ?? 0) : 0
+      if (time.now - Math.max(actedAt, servedAt) > PATIENCE_MS) {
         actedAt = time.now
         this.considerLoss()
       }
@@ -192,11 +194,14 @@ export class MembersRun {
     this.damage.accepted()
   }
 
+  private get isKnown(): boolean {
+    return this.deployment.sentinels.some(({ state }) => state.masters.get('m').record !== null)
+  }
+
   private considerLoss(): void {
-    const { deployment, operator } = this
+    const { deployment, isKnown, operator } = this
     const { servers } = deployment
     if (!servers.every(({ isReady }) => isReady)) return
-    const isKnown = deployment.sentinels.some(({ state }) => state.masters.get('m').record !== null)
     const isAsync = deployment.mode === 'no'
     if (!servers.some(({ node }) => (isAsync ? node.deployment.record : node.quorum.governs))) {
       count(this.tally, 'members found --accept-loss')
