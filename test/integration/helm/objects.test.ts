@@ -103,6 +103,10 @@ test('the notes warn of a maxmemory whose resident memory may exceed the limit',
     helm('install', 'holdfast', chartDirectory, '--dry-run=client', ...valueArgs(values)).text
   expect(notes({ 'server.maxmemory': '800mb' })).toContain('which is 1048Mi. With a memory limit of 1Gi')
   expect(notes({ 'server.maxmemory': '779MB' })).toMatch(/NOTES:(?!.*WARNING)/s)
+  expect(notes({ 'proxy.enabled': true })).toMatch(/NOTES:(?!.*WARNING)/s)
+  expect(notes({ 'proxy.enabled': true, 'server.resources.limits.memory': '512Mi' })).toContain(
+    'behind the proxy, which is 524Mi',
+  )
 })
 
 test('maxmemory follows from the limit', () => {
