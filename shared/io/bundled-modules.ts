@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import type { SourceMap, SourceOrigin } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Worker, WorkerOptions } from 'node:worker_threads'
 
 const maps = new Map<string, SourceMap | null>()
@@ -54,7 +54,11 @@ export function keepLazyParts(directory: string): void {
   process.getBuiltinModule('node:module').registerHooks({
     resolve(specifier, context, next) {
       if (!/^[./].*\.js$/.test(specifier)) return next(specifier, context)
-      const file = pathToFileURL(resolve(directory, specifier))
+      // The program of a pod runs in the same process, and has parts of its own.
+      const from = context.parentURL?.startsWith('file:')
+        ? dirname(fileURLToPath(context.parentURL))
+        : directory
+      const file = pathToFileURL(resolve(from, specifier))
       return existsSync(file) ? next(specifier, context) : { url: file.href, shortCircuit: true }
     },
     load(url, context, next) {
