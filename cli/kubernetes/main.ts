@@ -26,6 +26,7 @@ import { Endpoints } from './endpoints.ts'
 import { askMajority, confirmPrimary, findPrimary, type NamedPrimary, samePeer } from './find-primary.ts'
 import { firstPrimary } from './first-view.ts'
 import { primaryNotes, showingNote } from './last-primary.ts'
+import { keepRecord } from './members/keeper.ts'
 import { changePassword } from './password.ts'
 import { foundWithinMs, type Pod, readOwnPod, readPod, readSecret, readServers, required } from './pod.ts'
 import { resolvePodNames } from './pod-names.ts'
@@ -60,6 +61,7 @@ async function startServer(endpoints: Endpoints | null): Promise<void> {
     : null
   const config = renderServer(pod, source ?? (await primaryToFollow(pod)))
   if (process.env.HOLDFAST_ROLE_LABEL) followRole(process.env, pod, endpoints, log)
+  if (pod.deploymentId) keepRecord(process.env, log)
   const note = primaryNotes(pod, log)
   subscribe(ROLE_CHANNEL, news => note((news as RoleNews).follows ?? pod))
   subscribe(START_CHANNEL, news => {
@@ -114,7 +116,8 @@ async function startSentinel(): Promise<void> {
 
 function startProxy(): Promise<void> {
   process.env.HOLDFAST_PASSWORD = readSecret(process.env, 'HOLDFAST_PASSWORD_FILE')
-  return become('proxy', process.argv.slice(3))
+  const id = process.env.HOLDFAST_DEPLOYMENT_ID
+  return become('proxy', [...process.argv.slice(3), ...(id ? ['--deployment-id', id] : [])])
 }
 
 /** Null for a pod that has no access to the API. */

@@ -26,6 +26,8 @@ export interface OwnPod {
   /** The name by which all others reach the pod, whatever its address: below its headless service. */
   readonly host: string
   readonly port: number
+  /** '' or missing for none. */
+  readonly deploymentId?: string
   /** Addresses to listen on, in the format of `bind`. */
   readonly bind: string
   /** The mounted configuration, which is read-only for this program. */
@@ -70,6 +72,7 @@ export function readOwnPod(env: NodeJS.ProcessEnv): OwnPod {
     namespace: required(env, 'POD_NAMESPACE'),
     host: `${name}.${required(env, 'HOLDFAST_DOMAIN')}`,
     port: portOf(required(env, 'HOLDFAST_PORT'), 'HOLDFAST_PORT'),
+    deploymentId: env.HOLDFAST_DEPLOYMENT_ID ?? '',
     bind: required(env, 'HOLDFAST_BIND'),
     configPath: required(env, 'HOLDFAST_CONFIG'),
     dataDirectory: required(env, 'HOLDFAST_DATA'),

@@ -41,6 +41,7 @@ function writeServer(pod: OwnPod, last: readonly string[]): string {
     line('replica-announce-ip', pod.host),
     `replica-announce-port ${pod.port}`,
   ]
+  if (pod.deploymentId) lines.push(line('deployment-id', pod.deploymentId))
   if (pod.password !== '') {
     lines.push(line('requirepass', pod.password), line('masterauth', pod.password))
   }
@@ -62,6 +63,7 @@ export function renderSentinel(pod: Pod): string {
     line('sentinel', 'announce-ip', pod.host),
     `sentinel announce-port ${pod.port}`,
   ]
+  if (pod.deploymentId) lines.push(line('sentinel', 'deployment-id', pod.primaryName, pod.deploymentId))
   if (pod.password !== '') {
     lines.push(
       line('requirepass', pod.password),

@@ -36,6 +36,7 @@ async function obstacle(env: NodeJS.ProcessEnv, flags: TargetFlags): Promise<str
   const target = readTarget(undefined, flags, 'server')
   const info = await Session.with((await locate(target)).address, 'server', target, session => session.info())
   if (info.role !== 'master' || info.loading === '1') return 'there is no primary'
+  if ((info.deployment_state ?? 'confirmed') !== 'confirmed') return 'it is not founded'
   return (info.quorum_state ?? 'leader') === 'leader' ? null : 'there is no sync set'
 }
 

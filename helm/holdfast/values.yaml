@@ -17,6 +17,8 @@ clusterDomain: cluster.local
 listen: "* -::*"
 # -- Name under which the sentinels watch the primary, and by which clients ask for it.
 primaryName: mymaster
+# -- The `deployment-id`; empty: `<fullname>.<namespace>`. It cannot change, so set the former one when volumes move.
+deploymentId: ""
 
 image:
   # -- Where the image is. It is built from the Dockerfile of this project.
@@ -372,8 +374,8 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # -- Whether the chart makes the Roles: to read endpoints, and to patch the servers' own pods, or in cluster mode to
-  # keep and delete shards.
+  # -- Whether the chart makes the Roles: to read endpoints, to note the founding, and to patch the servers' own pods,
+  # or in cluster mode to keep and delete shards.
   create: true
 
 # -- Security context of the pods. On OpenShift, which gives each namespace IDs of its own, these three IDs are left out.

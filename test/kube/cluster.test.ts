@@ -84,3 +84,9 @@ test('a new installation goes on with the volumes', async () => {
   })
   await release.helm('test')
 })
+
+test('without any volume, the cluster begins empty only when the mark is removed', async () => {
+  await applications.stop()
+  await release.beginEmpty()
+  await release.helm('test')
+})

@@ -7,6 +7,7 @@ import type { ConnectionOptions } from 'node:tls'
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest'
 import { parseInfo } from '../../cli/tools/connect/fields.ts'
 import { Conversation } from '../../shared/io/net/conversation.ts'
+import { readRecord } from '../../shared/replication/deployment.ts'
 import { chartDirectory, type Values, valueArgs } from '../support/kubernetes/manifest.ts'
 import { directory, endpointsOf, get, type Pod, podsIn, run, until } from './kubernetes.ts'
 
@@ -104,6 +105,16 @@ export class Release {
     await this.kubectl(['delete', 'pod', '--grace-period=1', ...names])
   }
 
+  /** Empties all volumes, sees that the release waits, and lets it begin anew as its log says. */
+  async beginEmpty(): Promise<void> {
+    await this.kubectl('delete pvc --all --wait=false')
+    await this.kubectl('delete pod --all --grace-period=1 --wait=false')
+    const advice = async () =>
+      /kubectl (annotate .*-)$/m.exec([...(await this.logs(30)).values()].join('\n'))?.[1]
+    await this.kubectl((await until('a pod names the way out', advice))!)
+    await this.settled()
+  }
+
   /**
    * Waits until all workloads are up to date and ready, and all parts agree. Returns the primaries, by shard.
    */
@@ -146,9 +157,14 @@ export class Release {
     const servers = await this.pods('server')
     const infos = await Promise.all(servers.map(async pod => parseInfo(await this.ask(pod, 'INFO'))))
     const size = Number(this.values['server.replicas'] ?? 3)
+    const members = size + (await this.pods('sentinel')).length
+    const isRecorded = (info: Record<string, string>): boolean =>
+      info.deployment_state === 'confirmed' &&
+      readRecord(info.deployment_record)!.members.filter(({ role }) => role !== 'learner').length === members
     const isWell = (info: Record<string, string>): boolean =>
       info.role === 'master'
         ? Number(info.connected_slaves) === size - 1 &&
+          (this.version === 'released' || isRecorded(info)) &&
           (!this.hasQuorumWrites ||
             `${info.quorum_state} ${info.quorum_members} ${info.quorum_members_online}` ===
               `leader ${size} ${size}`)

@@ -36,7 +36,7 @@ test('helm test passes right after helm install, and no pod has complained', asy
   ).toEqual([])
 })
 
-test('a pod may read endpoints, a server may label servers, and nothing else is allowed', async () => {
+test('a pod may read endpoints, a server may label servers and mark the founding, and nothing else is allowed', async () => {
   const rightsOf = async (account: string) => {
     const table = await release.kubectl(
       `auth can-i --list --as=system:serviceaccount:${namespace}:${account}`,
@@ -46,7 +46,7 @@ test('a pod may read endpoints, a server may label servers, and nothing else is 
   }
   const reads = 'endpointslices.discovery.k8s.io [list watch]'
   expect(await rightsOf('holdfast-sentinel')).toEqual([reads])
-  expect(await rightsOf('holdfast')).toEqual([reads, 'pods [patch]'])
+  expect(await rightsOf('holdfast')).toEqual(['configmaps [list watch patch]', reads, 'pods [patch]'])
 })
 
 test('a planned failover', async () => {
@@ -174,6 +174,13 @@ test('more servers, then fewer: a primary that is removed hands over to pod 0', 
   expect((await primary()).name).toBe('holdfast-0')
 })
 
+test('more sentinels, then fewer', async () => {
+  for (const count of [5, 3]) {
+    const changed = { 'sentinel.replicas': count, 'sentinel.minReadySeconds': 5, 'server.minReadySeconds': 5 }
+    await applications.through(`${count} sentinels`, 'planned', () => release.upgrade(changed))
+  }
+})
+
 // kubectl's own wait can hang when a pod of the same name is already back.
 test('all pods are deleted', async () => {
   await applications.through('all pods deleted', 'nothing lost', () =>
@@ -194,5 +201,18 @@ test('a new installation goes on with the volumes and the password', async () =>
     await release.helm('uninstall', '--wait', '--cascade=foreground')
     await release.install()
   })
+  await release.helm('test')
+})
+
+test('the mark outlasts an upgrade and all volumes, and the release begins empty only without it', async () => {
+  await applications.stop()
+  const mark = () =>
+    release.kubectl(
+      'get configmap holdfast-members -o jsonpath={.metadata.annotations.holdfast\\.io/founded}',
+    )
+  const before = await until('the release is marked', mark)
+  await release.upgrade({ 'commonAnnotations.note': 'again' })
+  expect(await mark()).toBe(before)
+  await release.beginEmpty()
   await release.helm('test')
 })

@@ -21,4 +21,9 @@ describe.each([
     expect((await release.pods()).filter(({ uid }) => before.includes(uid))).toEqual([])
     await release.helm('test')
   })
+
+  test('it rolls back', async () => {
+    release.version = 'released'
+    await applications.through('rollback', 'planned', () => release.helm('rollback'))
+  })
 })

@@ -3,8 +3,8 @@ import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { LiveCluster } from '../../cluster/live-cluster.ts'
 import { clusterProblems } from '../../cluster/problems.ts'
 import { type ClusterView, heardFrom } from '../../cluster/view.ts'
+import { targetOf } from '../access.ts'
 import { peerOf, required, requiredNumber } from '../pod.ts'
-import { targetOf } from './access.ts'
 
 /** Returns null on success, else what is wrong. */
 type Judge = (view: ClusterView, cluster: LiveCluster) => Promise<string | null>

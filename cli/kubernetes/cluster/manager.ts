@@ -8,15 +8,19 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Peer } from '../../../shared/io/net/conversation.ts'
 import { addShard, copyFunctions, create } from '../../cluster/grow.ts'
 import { LiveCluster } from '../../cluster/live-cluster.ts'
+import { changeShard, recordShard } from '../../cluster/records.ts'
 import { rebalance } from '../../cluster/reshard.ts'
 import { removeNodes } from '../../cluster/shrink.ts'
+import { shardWith } from '../../cluster/view.ts'
 import { asMistake, Mistake } from '../../mistake.ts'
 import { attempt } from '../../tools/failure.ts'
+import { targetOf } from '../access.ts'
 import { Api } from '../api.ts'
+import { Roster } from '../members/roster.ts'
+import { wantedOf } from '../members/wanted.ts'
 import { readSecret, required, requiredNumber } from '../pod.ts'
-import { targetOf } from './access.ts'
 import { type Inventory, inventoryOf } from './inventory.ts'
-import { nextStep, type Step } from './next-step.ts'
+import { nextStep, type Step, withoutLoss } from './next-step.ts'
 import type { Repair } from './repairs.ts'
 import { type ShardSet, StatefulSets } from './stateful-sets.ts'
 
@@ -29,6 +33,11 @@ const RETRY_MS = { first: 1000, most: 60_000 }
 /** How long the cluster has to elect a primary by itself. */
 const PROMOTE_AFTER_MS = 3000
 
+const TASKS: Partial<Record<Step['kind'], string>> = {
+  create: 'The cluster is being formed.',
+  record: 'A shard is recording its members.',
+}
+
 type Log = (text: string) => void
 
 class Manager {
@@ -40,6 +49,7 @@ class Manager {
   private readonly domain: string
   private readonly port: number
   private readonly sets: StatefulSets
+  private readonly roster: Roster
   /** Its connections are kept while all is well. */
   private asking: LiveCluster | null = null
   /** Since when each promotion has been due without a break, by its sentence. */
@@ -57,6 +67,7 @@ class Manager {
     this.port = requiredNumber(env, 'HOLDFAST_PORT')
     const [namespace, fullname] = [required(env, 'POD_NAMESPACE'), required(env, 'HOLDFAST_FULLNAME')]
     this.sets = new StatefulSets(new Api(env), namespace, fullname)
+    this.roster = new Roster(env)
   }
 
   /** Returns the pause before the next one. */
@@ -72,10 +83,13 @@ class Manager {
     const sets = await this.currentSets()
     const inventory = await this.ask(sets)
     await this.spreadSecret(inventory)
-    const step = nextStep(inventory, sets, this.shards)
+    const { mark } = await this.roster.read()
+    const next = nextStep(inventory, sets, this.shards)
+    const step = mark === 'set' ? withoutLoss(next, this.roster.remedy) : next
     const repairs = this.dueRepairs(step.kind === 'repair' ? step.repairs : [])
     switch (step.kind) {
       case 'rest':
+        if (mark === 'unset') await this.roster.setMark()
         this.pending = null
         this.failure = null
         this.tell(`The cluster is whole: ${sets.length} shards, ${inventory.members.length} pods.`)
@@ -176,8 +190,7 @@ class Manager {
 
   private async operate(inventory: Inventory, step: Step): Promise<number> {
     if (this.failure !== null && performance.now() < this.failure.retryAt) return this.wait(this.failure.why)
-    const task = step.kind === 'create' ? 'The cluster is being formed' : 'Slots are being moved'
-    this.pending = `${task}.`
+    this.pending = TASKS[step.kind] ?? 'Slots are being moved.'
     const seeds = step.kind === 'create' ? this.podsOf(step.sets[0]!) : inventory.members
     const signal = AbortSignal.timeout(OPERATION_MS)
     const cluster = new LiveCluster(
@@ -207,7 +220,11 @@ class Manager {
     const addressesOf = (set: ShardSet): Peer[] => this.podsOf(set).map(({ address }) => address)
     if (step.kind === 'create') await create(cluster, step.sets.map(addressesOf))
     else if (step.kind === 'remove') await removeNodes(cluster, step.leaving)
-    else if (step.kind === 'balance') {
+    else if (step.kind === 'record') {
+      await recordShard(cluster, step.primary)
+      const shard = shardWith(await cluster.read(), step.primary)
+      await changeShard(cluster, shard, present => wantedOf(present, step.pods))
+    } else if (step.kind === 'balance') {
       const weights = new Map(step.leaving.map(id => [id, 0]))
       for (const set of step.sets) weights.set(await addShard(cluster, addressesOf(set)), 1)
       await rebalance(cluster, weights)

@@ -2,9 +2,11 @@
  * What the manager does next, as a function of the StatefulSets and of what their pods say. The order is what
  * keeps the slots safe: a shard is kept from deletion before it gets any, and deleted after it has none.
  */
+import { readRecord } from '../../../shared/replication/deployment.ts'
 import { openSlots } from '../../cluster/legacy-move.ts'
 import { planOf } from '../../cluster/reshard.ts'
 import { dissentersOnMembers, dissentersOnSlots, heardFrom } from '../../cluster/view.ts'
+import { isAsWanted, type Members, memberAt } from '../members/wanted.ts'
 import { heardOf, type Inventory, podOf } from './inventory.ts'
 import { findings, ownersIn, type Repair, silence } from './repairs.ts'
 import type { ShardSet } from './stateful-sets.ts'
@@ -17,6 +19,8 @@ export type Step =
   | { readonly kind: 'wait'; readonly why: string }
   | { readonly kind: 'repair'; readonly repairs: readonly Repair[]; readonly why: string }
   | { readonly kind: 'keep' | 'create' | 'delete'; readonly sets: readonly ShardSet[] }
+  /** Founds the shard of this primary, or brings its record to these pods. */
+  | { readonly kind: 'record'; readonly primary: string; readonly pods: Members }
   /** Adds these shards, and divides the slots evenly among all but the nodes that leave. */
   | { readonly kind: 'balance'; readonly sets: readonly ShardSet[]; readonly leaving: readonly string[] }
   | { readonly kind: 'remove'; readonly leaving: readonly string[] }
@@ -42,6 +46,8 @@ export function nextStep(inventory: Inventory, sets: readonly ShardSet[], shards
   const repairs = found.filter(each => typeof each !== 'string')
   const why = found.find(each => typeof each === 'string')
   if (repairs.length > 0) return { kind: 'repair', repairs, why: why ?? 'Pods are joining their shards.' }
+  const [recording] = wanted.flatMap(set => recordStep(inventory, set) ?? [])
+  if (recording !== undefined) return recording
   if (why !== undefined) return { kind: 'wait', why }
   const leaving = view.nodes
     .filter(node => podOf(inventory, node)!.shard.number >= shards)
@@ -58,4 +64,30 @@ export function nextStep(inventory: Inventory, sets: readonly ShardSet[], shards
   if (surplus.length > 0) return { kind: 'delete', sets: surplus }
   const isEven = openSlots(view).length === 0 && planOf(view, new Map()).length === 0
   return isEven ? { kind: 'rest' } : { kind: 'balance', sets: [], leaving }
+}
+
+/** Only when all pods of the shard follow one of them, and have an ID: so never during its upgrade. */
+function recordStep(inventory: Inventory, set: ShardSet): Step | null {
+  const able = inventory.members.filter(({ shard, answer }) => shard === set && answer.info.deployment_id)
+  const primary = able.find(({ line }) => line.primary === null)
+  if (primary === undefined || ownersIn(inventory, set).length !== 1) return null
+  const replicas = able.filter(
+    ({ line, answer }) => line.primary === primary.id && answer.info.master_link_status === 'up',
+  )
+  if (replicas.length < set.size - 1) return null
+  const pods = able.map(({ address }) => memberAt('server', address))
+  const { deployment_record, quorum_state } = primary.answer.info
+  const isDone = quorum_state !== 'forming' && isAsWanted(readRecord(deployment_record)?.members ?? [], pods)
+  return isDone ? null : { kind: 'record', primary: primary.id, pods }
+}
+
+/** What is left of a step in a release that is marked as founded. */
+export function withoutLoss(step: Step, remedy: string): Step {
+  if (step.kind === 'create')
+    return { kind: 'wait', why: `No pod has the cluster that was founded. ${remedy}` }
+  if (step.kind !== 'repair') return step
+  const lost = step.repairs.find(({ breaksPromise }) => breaksPromise)
+  if (lost === undefined) return step
+  const why = `All pods of ${lost.pod.shard.name} have lost their volumes. ${remedy}`
+  return { ...step, repairs: step.repairs.filter(({ breaksPromise }) => !breaksPromise), why }
 }

@@ -4,7 +4,7 @@
  * alone never leads to a command that could lose data.
  */
 import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
-import { lackOfLeader } from '../../cluster/sync-sets.ts'
+import { hasQuorumWrites, lackOfLeader } from '../../cluster/sync-sets.ts'
 import { has, heardFrom, type NodeView, rangesOf, type Shard, shardOf } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
 import { keyCount } from '../../tools/connect/fields.ts'
@@ -27,6 +27,8 @@ export interface Repair {
   readonly why: string
   /** It makes a primary. The cluster may be about to do that itself, so it gets a moment. */
   readonly isPromotion?: boolean
+  /** It gives up writes that a sync set has confirmed, which needs the operator's consent. */
+  readonly breaksPromise?: boolean
   /** The pod gets the function libraries of this one first. */
   readonly functionsFrom?: HeardPod | undefined
 }
@@ -184,7 +186,8 @@ function* beginEmpty(inventory: Inventory, { primary, slots }: Shard, pods: Hear
     ['ADDSLOTSRANGE', ...rangesOf(slots).flat()],
     ['BUMPEPOCH'],
   ]
-  yield { pod: first, commands, why: `${lost}: its slots begin empty.`, isPromotion: true, functionsFrom }
+  const why = `${lost}: its slots begin empty.`
+  yield { pod: first, commands, why, isPromotion: true, breaksPromise: hasQuorumWrites(first), functionsFrom }
 }
 
 function hasKeys({ answer }: HeardPod): boolean {

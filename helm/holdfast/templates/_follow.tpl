@@ -15,8 +15,6 @@
 {{- define "holdfast.followEnvironment" -}}
 - name: HOLDFAST_FOLLOW
   value: {{ include "holdfast.follows" . | quote }}
-- name: HOLDFAST_SERVERS_FILE
-  value: /etc/holdfast/set/servers
 {{- with .Values.follow }}
 {{- if .existingSecret }}
 - name: HOLDFAST_FOLLOW_USER
@@ -45,9 +43,6 @@
 
 {{- /* The Secrets are optional, because they may go with the old deployment. */ -}}
 {{- define "holdfast.followVolumes" -}}
-- name: set
-  configMap:
-    name: {{ include "holdfast.fullname" . }}-sentinel
 {{- range $name, $secret := dict "auth" .Values.follow.existingSecret "tls" (dig "tls" "existingSecret" "" .Values.follow) }}
 {{- if $secret }}
 - name: follow-{{ $name }}

@@ -72,6 +72,7 @@ priorityClassName: {{ . }}
   valueFrom:
     fieldRef:
       fieldPath: status.podIP
+{{ include "holdfast.idEnvironment" .root }}
 - name: HOLDFAST_BIND
   value: {{ .root.Values.listen | quote }}
 - name: HOLDFAST_DATA

@@ -51,6 +51,7 @@ spec:
               value: {{ .Values.server.controlPort | quote }}
             - name: HOLDFAST_CLUSTER_SECRET_FILE
               value: /etc/holdfast/bus/secret
+            {{- include "holdfast.rosterEnvironment" . | nindent 12 }}
             {{- include "holdfast.apiEnvironment" . | nindent 12 }}
           ports:
             - name: probes

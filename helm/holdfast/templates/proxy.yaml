@@ -57,6 +57,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            {{- include "holdfast.idEnvironment" . | nindent 12 }}
             {{- if .Values.auth.enabled }}
             - name: HOLDFAST_PASSWORD_FILE
               value: /etc/holdfast/auth/password

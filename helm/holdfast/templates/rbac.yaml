@@ -55,6 +55,12 @@ rules:
       - {{ include "holdfast.fullname" $ }}-{{ $i }}
       {{- end }}
   {{- end }}
+  # Who belongs to the deployment, and whether it has been founded.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [list, watch, patch]
+    resourceNames:
+      - {{ include "holdfast.roster" . }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -12,9 +12,7 @@ metadata:
 data:
   # A sentinel without state asks them who is the primary.
   servers: |
-    {{- range until (int .Values.server.replicas) }}
-    {{ include "holdfast.fullname" $ }}-{{ . }}.{{ include "holdfast.dataDomain" $ }}:{{ $.Values.server.port }}
-    {{- end }}
+    {{- include "holdfast.servers" . | trim | nindent 4 }}
   sentinel.conf: |
     {{- include "holdfast.ports" (dict "root" . "part" "sentinel" "port" .Values.sentinel.port "control" .Values.sentinel.controlPort) | nindent 4 }}
     control-port {{ .Values.sentinel.controlPort }}

@@ -91,6 +91,9 @@ spec:
               value: {{ $server.primaryPort | quote }}
             - name: HOLDFAST_PRIMARY_DOMAIN
               value: {{ include "holdfast.primaryDomain" . | quote }}
+            - name: HOLDFAST_SERVERS_FILE
+              value: /etc/holdfast/members/servers
+            {{- include "holdfast.rosterEnvironment" . | nindent 12 }}
             {{- end }}
             {{- if $hasToken }}
             {{- include "holdfast.apiEnvironment" . | nindent 12 }}
@@ -158,6 +161,10 @@ spec:
             {{- include "holdfast.usersMount" . | trim | nindent 12 | trimSuffix "\n            " }}
             {{- if $shard }}
             {{- include "holdfast.busMount" . | nindent 12 }}
+            {{- else }}
+            - name: holdfast-members
+              mountPath: /etc/holdfast/members
+              readOnly: true
             {{- end }}
             {{- if $hasToken }}
             {{- include "holdfast.tokenMount" . | nindent 12 }}
@@ -186,6 +193,10 @@ spec:
         {{- include "holdfast.usersVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
         {{- if $shard }}
         {{- include "holdfast.busVolume" . | nindent 8 }}
+        {{- else }}
+        - name: holdfast-members
+          configMap:
+            name: {{ include "holdfast.roster" . }}
         {{- end }}
         {{- if $hasToken }}
         {{- include "holdfast.tokenVolume" . | nindent 8 }}

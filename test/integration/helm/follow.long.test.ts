@@ -1,21 +1,16 @@
 /* The pods' program follows a real Redis and takes over: the chart's configuration, on loopback. */
-import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import http from 'node:http'
 import https from 'node:https'
-import { dirname, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { Journal } from '../../kube/journal.ts'
-import { asArguments, Certificates } from '../../support/certificates.ts'
+import { asArguments } from '../../support/certificates.ts'
 import { freePorts } from '../../support/free-port.ts'
-import { knownSecrets, render } from '../../support/kubernetes/manifest.ts'
-import { node, program } from '../../support/programs.ts'
+import { PASSWORD, Pods } from '../../support/kubernetes/pods.ts'
 import { type ServerProcess, startRedis } from '../../support/servers.ts'
 
-const MAIN = join(dirname(program('cli', 'bundle')), '../kubernetes/main.js')
-const PASSWORD = 'of-the-shop'
 const SERVERS = [0, 1, 2]
 const SENTINELS = [3, 4, 5]
 const ALL = [...SERVERS, ...SENTINELS]
@@ -24,16 +19,14 @@ describe.each([
   ['the defaults, and a takeover that was interrupted', false],
   ['TLS of two authorities, quorum writes and backups', true],
 ])('%s', (_, hasAll) => {
-  const files = new Certificates()
+  const pods = new Pods()
+  const { files, logs } = pods
   const secure = hasAll ? files.shown('client') : null
-  const pods = new Map<number, ChildProcess>()
-  const logs = ALL.map(() => '')
   let base: number
   let redis: ServerProcess
   let journal: Journal
 
-  const portOf = (pod: number): number => base + 3 * pod
-  const addresses = (some: number[]): string[] => some.map(pod => `127.0.0.1:${portOf(pod)}`)
+  const portOf = (pod: number): number => pods.portOf(pod)
   const open = (port: number) =>
     Conversation.open(
       { host: '127.0.0.1', port },
@@ -48,42 +41,8 @@ describe.each([
   const roles = () => Promise.all(SERVERS.map(pod => ask(portOf(pod), 'ROLE')))
   const follows = expect.stringMatching(/^slave,outside\/127.0.0.1,\d+,connected/)
 
-  function launch(pod: number, ...args: string[]): ChildProcess {
-    mkdirSync(files.path(`data-${pod}`), { recursive: true })
-    const env = {
-      ...{ POD_NAME: '127', HOLDFAST_DOMAIN: '0.0.1', POD_NAMESPACE: 'test', HOLDFAST_BIND: '127.0.0.1' },
-      HOLDFAST_PORT: String(portOf(pod)),
-      HOLDFAST_CONFIG: files.path(`${pod}.conf`),
-      HOLDFAST_DATA: files.path(`data-${pod}`),
-      HOLDFAST_PRIMARY_NAME: 'mymaster',
-      HOLDFAST_SENTINELS: addresses(SENTINELS).join(),
-      HOLDFAST_SERVERS_FILE: files.path('servers'),
-      HOLDFAST_PASSWORD_FILE: files.path('password'),
-      HOLDFAST_SERVER_USER: 'holdfast-node',
-      HOLDFAST_FOLLOW: `127.0.0.1:${hasAll ? portOf(6) : redis.port}`,
-      HOLDFAST_FOLLOW_USER: 'mover',
-      HOLDFAST_FOLLOW_PASSWORD_FILE: files.path('mover'),
-      ...(hasAll && {
-        HOLDFAST_TLS_FOLDER: files.path('own'),
-        HOLDFAST_FOLLOW_TLS_FOLDER: files.path('old'),
-        HOLDFAST_FOLLOW_TLS_NAME: 'stranger',
-      }),
-    }
-    const child = spawn(node, [MAIN, ...args], { env })
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => (logs[pod] += chunk))
-    return child
-  }
-
-  function start(...some: number[]): void {
-    for (const pod of some) pods.set(pod, launch(pod, SERVERS.includes(pod) ? 'server' : 'sentinel'))
-  }
-
-  async function kill(...some: number[]): Promise<void> {
-    await Promise.all(some.map(pod => pods.get(pod)?.kill('SIGKILL') && once(pods.get(pod)!, 'close')))
-  }
-
   async function takeOver(pod = 0): Promise<string> {
-    const child = launch(pod, 'take-over')
+    const child = pods.launch(pod, 'take-over')
     const [said, [code]] = await Promise.all([child.stdout!.toArray(), once(child, 'close')])
     return `${code} ${said.join('')}`
   }
@@ -110,10 +69,8 @@ describe.each([
   }
 
   function writeConfigs(): void {
-    const manifest = render({
-      ...knownSecrets,
-      'server.sharedConfig': 'yes',
-      'server.config': { 'warm-up': 'no' },
+    pods.list(SERVERS, SENTINELS)
+    pods.configure({
       ...(hasAll && {
         tls: { enabled: true, existingSecret: 'own', clientCertificates: true },
         'server.quorumWrites': 'receipt',
@@ -121,26 +78,11 @@ describe.each([
         'server.extraVolumeMounts': [{ name: 'backups', mountPath: files.path('backups') }],
       }),
     })
-    const texts = Object.assign(
-      {},
-      ...manifest.filter(({ kind }) => kind === 'ConfigMap').map(map => map.data),
-    )
-    for (const pod of ALL) {
-      const text: string = texts[SERVERS.includes(pod) ? 'server.conf' : 'sentinel.conf']
-      const own = text
-        .replace(/^((?:tls-)?port) [1-9]\d+/m, `$1 ${portOf(pod)}`)
-        .replace(/^(control-port) \d+/m, `$1 ${portOf(pod) + 1}`)
-        .replace(/^(primary-port) \d+/m, `$1 ${portOf(pod) + 2}`)
-        .replace(/holdfast-0\.[\w.-]+([ :])6379/, (_, between) => `127.0.0.1${between}${base}`)
-      files.write(`${pod}.conf`, own)
-    }
   }
 
   beforeAll(async () => {
-    base = await freePorts(19)
-    files.write('password', PASSWORD)
+    base = pods.base = await freePorts(19)
     writeFileSync(files.path('mover'), 'sésame')
-    files.write('servers', addresses(SERVERS).join('\n'))
     files.link('own', { 'ca.crt': 'ca.crt', 'tls.crt': 'server.crt', 'tls.key': 'server.key' })
     files.link('old', { 'ca.crt': 'other-ca.crt', 'tls.crt': 'stranger.crt', 'tls.key': 'stranger.key' })
     mkdirSync(files.path('backups'))
@@ -154,23 +96,32 @@ describe.each([
       'tls-ca-cert-file': files.path('other-ca.crt'),
     })
     redis = await startRedis({ args })
+    pods.env = {
+      HOLDFAST_FOLLOW: `127.0.0.1:${hasAll ? portOf(6) : redis.port}`,
+      HOLDFAST_FOLLOW_USER: 'mover',
+      HOLDFAST_FOLLOW_PASSWORD_FILE: files.path('mover'),
+      ...(hasAll && {
+        HOLDFAST_TLS_FOLDER: files.path('own'),
+        HOLDFAST_FOLLOW_TLS_FOLDER: files.path('old'),
+        HOLDFAST_FOLLOW_TLS_NAME: 'stranger',
+      }),
+    }
     await ask(redis.port, 'ACL SETUSER mover on >sésame +psync +replconf +ping +info +config')
     await ask(redis.port, 'DEBUG POPULATE 10000')
     journal = new Journal('relayed', connect)
   })
 
   afterEach(({ task }) => {
-    if (task.result?.state === 'fail') for (const pod of ALL) console.log(pod, logs[pod]!.slice(-3000))
+    if (task.result?.state === 'fail') pods.printLogs()
   })
 
   afterAll(async () => {
-    await kill(...ALL)
+    await pods.remove()
     await journal.stop()
-    files.remove()
   })
 
   test('all servers follow and relay, under no address that a sentinel could use', async () => {
-    start(...ALL)
+    pods.start(...ALL)
     await expect.poll(roles).toEqual([follows, follows, follows])
     await expectAllWrites()
     expect((await ask(redis.port, 'INFO replication')).match(/,port=0,/g)).toHaveLength(3)
@@ -194,10 +145,10 @@ describe.each([
     expect(await takeOver()).toMatch(/^1 .*has no link to the source/)
     expect(await ask(redis.port, 'SET unpaused 1')).toBe('OK')
     await ask(redis.port, 'ACL SETUSER mover +psync')
-    await kill(2)
+    await pods.stop('SIGKILL', 2)
     expect(await takeOver()).toMatch(/^1 .*ECONNREFUSED/)
     expect(await takeOver(1)).toMatch(/^1 .*run it in the pod of/)
-    start(2)
+    pods.start(2)
     await expect.poll(roles).toEqual([follows, follows, follows])
     await expectAllWrites()
   })
@@ -215,6 +166,7 @@ describe.each([
     expect(journal.take().errors).toEqual([])
     expect((await Promise.all(visits)).filter(reply => /READONLY|NOREPLICAS/.test(reply))).toEqual([])
     expect(await ask(redis.port, 'SET late 1')).toContain('NOREPLICAS')
+    await expect.poll(() => ask(base, 'INFO replication')).toContain('deployment_state:confirmed')
     if (!hasAll) return
     await expect.poll(() => ask(base, 'INFO quorum')).toContain('quorum_members_online:3')
     await expect
@@ -224,13 +176,12 @@ describe.each([
 
   test('no pod follows again, not even one that starts alone without its volume', async () => {
     await expect.poll(async () => String(await roles()).match(/connected/g)).toHaveLength(2)
-    await kill(...ALL)
+    await pods.stop('SIGKILL', ...ALL)
     await ask(redis.port, 'CONFIG RESETSTAT')
-    for (const pod of [2, ...SENTINELS]) rmSync(files.path(`data-${pod}`), { recursive: true })
-    logs[2] = ''
-    start(2, ...SENTINELS)
+    await pods.wipe(2, ...SENTINELS)
+    pods.start(2, ...SENTINELS)
     await expect.poll(() => logs[2]).toContain('Waiting to learn whether the release has taken over')
-    start(0, 1)
+    pods.start(0, 1)
     await expectAllWrites()
     await expect.poll(() => ask(portOf(2), 'GET key:9999')).toBe('value:9999')
     expect(await ask(redis.port, 'INFO stats')).toMatch(/sync_full:0\s+sync_partial_ok:0/)

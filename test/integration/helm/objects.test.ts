@@ -74,6 +74,18 @@ test('another version of the chart alone restarts no pod', () => {
   expect(templates(parseManifest(text))).toEqual(templates(byDefault))
 })
 
+test('all pods have one deployment-id, which follows from the names', () => {
+  const idsOf = (values: Values) => {
+    const text = JSON.stringify(render({ 'proxy.enabled': true, ...values }))
+    return text.match(/(?<="HOLDFAST_DEPLOYMENT_ID","value":")[^"]*/g)!
+  }
+  expect(idsOf({})).toEqual(Array(3).fill('holdfast.default'))
+  expect(idsOf({ deploymentId: 'former' })).toEqual(Array(3).fill('former'))
+  const [a, b] = ['a', 'b'].map(last => idsOf({ namespaceOverride: last.padStart(63, 'n') })[0])
+  expect(a).toHaveLength(64)
+  expect(a).not.toBe(b)
+})
+
 test('a password is in Secrets only', () => {
   const others = byDefault.filter(({ kind }) => kind !== 'Secret')
   expect(JSON.stringify(others)).not.toContain('of-the-test')

@@ -1,7 +1,7 @@
 /* What the manager of a cluster does, and above all does not do, in states that processes seldom reach. */
 import { expect, test } from 'vitest'
 import { type AskedPod, inventoryOf } from '../../../cli/kubernetes/cluster/inventory.ts'
-import { nextStep } from '../../../cli/kubernetes/cluster/next-step.ts'
+import { nextStep, withoutLoss } from '../../../cli/kubernetes/cluster/next-step.ts'
 import { Mistake } from '../../../cli/mistake.ts'
 import { parseNodesFile } from '../../../server/cluster/nodes-file.ts'
 
@@ -27,6 +27,7 @@ interface Scene {
   /** The sizes of the StatefulSets. */
   sizes?: number[]
   isKept?: boolean
+  isMarked?: boolean
 }
 
 const idOf = ({ pod, volume = 'a' }: Node) => `${pod.replace('-', '')}${volume}`.padEnd(40, '0')
@@ -39,7 +40,14 @@ function lineOf(node: Node, asked: Node): string {
 }
 
 /** The step in a few words; its commands as `pod SUBCOMMAND`. */
-function stepIn({ known, others = [], shards = 3, sizes = [1, 1, 1], isKept = true }: Scene): string {
+function stepIn({
+  known,
+  others = [],
+  shards = 3,
+  sizes = [1, 1, 1],
+  isKept = true,
+  isMarked,
+}: Scene): string {
   const sets = sizes.map((size, number) => ({ name: `s${number}`, number, size, isKept }))
   const answerOf = (pod: string): AskedPod['answer'] => {
     const node = [...others, ...known].find(each => each.pod === pod && !each.isDown)
@@ -54,7 +62,8 @@ function stepIn({ known, others = [], shards = 3, sizes = [1, 1, 1], isKept = tr
       return { name: `s${pod}`, shard, address: { host: `s${pod}.data`, port: 6379 }, answer: answerOf(pod) }
     }),
   )
-  const step = nextStep(inventoryOf(pods), sets, shards)
+  const next = nextStep(inventoryOf(pods), sets, shards)
+  const step = isMarked ? withoutLoss(next, 'Accept it.') : next
   if (step.kind === 'wait') return `wait: ${step.why}`
   if (step.kind !== 'repair')
     return `${step.kind} ${'sets' in step ? step.sets.map(({ name }) => name) : ''}`.trim()
@@ -62,7 +71,7 @@ function stepIn({ known, others = [], shards = 3, sizes = [1, 1, 1], isKept = tr
   const told = step.repairs.map(({ pod, commands, functionsFrom: from }) => {
     return `${pod.name} ${commands.map(shown).join('+')}${from ? ` with the functions of ${from.name}` : ''}`
   })
-  return told.join(', ')
+  return told.join(', ') || `wait: ${step.why}`
 }
 
 const a: Node = { pod: '0-0', slots: '0-5460' }
@@ -172,4 +181,31 @@ test('a pod joins the shard of its StatefulSet, and what it was is forgotten', (
   const removed: Node = { pod: '0-1', follows: a, isDown: true }
   expect(stepIn({ known: [a, b, c, removed] })).toBe('s0-0 FORGET, s1-0 FORGET, s2-0 FORGET')
   expect(stepIn({ ...scene, known: [a, b, c, removed] })).toBe('wait: 0-1 is silent.')
+})
+
+test('once the release is founded, neither it nor a shard with quorum writes begins empty by itself', () => {
+  const others = ['0-0', '1-0', '2-0'].map(blank)
+  expect(stepIn({ known: [], others, isMarked: true })).toMatch(/^wait: .*Accept it/)
+  const stepWith = (quorum_mode: string, isMarked: boolean) =>
+    stepIn({
+      known: [{ ...a, isDown: true }, { pod: '0-0', volume: 'b', info: { quorum_mode } }, b, c],
+      isMarked,
+    })
+  expect(stepWith('receipt', true)).toMatch(/^wait: All pods of s0 .*Accept it/)
+  expect(stepWith('receipt', false)).toContain('ADDSLOTSRANGE')
+  expect(stepWith('no', true)).toContain('ADDSLOTSRANGE')
+})
+
+test('a record follows the pods of its shard, once all of them are upgraded and linked', () => {
+  const id = { deployment_id: 'shop' }
+  const stepWith = (listed: number[] | null, info: Record<string, string> = id) => {
+    const members = listed?.map(n => ({ kind: 'server', host: `s0-${n}.data`, port: 6379, role: 'voter' }))
+    const deployment_record = JSON.stringify(members && { id: 'shop', generation: 1, version: 1, members })
+    const primary = { ...a, info: { ...id, deployment_record } }
+    return stepIn({ known: [primary, { pod: '0-1', follows: a, info }, b, c], sizes: [2, 1, 1] })
+  }
+  for (const listed of [null, [0], [0, 1, 2]]) expect(stepWith(listed)).toBe('record')
+  expect(stepWith([0, 1])).toBe('rest')
+  expect(stepWith(null, {})).toBe('rest')
+  expect(stepWith([0], { ...id, master_link_status: 'down' })).toMatch(/^wait/)
 })

@@ -252,6 +252,26 @@
 - apiVersion: v1
   kind: ConfigMap
   metadata:
+    name: holdfast-members
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.5.0
+  data:
+    servers: |
+      holdfast-0.holdfast-data.default.svc.cluster.local:6379
+      holdfast-1.holdfast-data.default.svc.cluster.local:6379
+      holdfast-2.holdfast-data.default.svc.cluster.local:6379
+    sentinels: |
+      holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379
+      holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379
+      holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
+- apiVersion: v1
+  kind: ConfigMap
+  metadata:
     name: holdfast-revision
     namespace: default
     labels:
@@ -262,7 +282,7 @@
       helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: 73b9bda8e053672aa32b8b9e12e036eb57d3672957a99116d303ac6a96a18706
+    servers: 223f3c51887f9f18e401764872252d5ebbfded44cad6a5deaf67feb44822cf3e
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -356,6 +376,16 @@
         - holdfast-4
         - holdfast-5
         - holdfast-6
+    - apiGroups:
+        - ""
+      resources:
+        - configmaps
+      verbs:
+        - list
+        - watch
+        - patch
+      resourceNames:
+        - holdfast-members
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: Role
   metadata:
@@ -628,6 +658,8 @@
                 valueFrom:
                   fieldRef:
                     fieldPath: status.podIP
+              - name: HOLDFAST_DEPLOYMENT_ID
+                value: holdfast.default
               - name: HOLDFAST_BIND
                 value: "* -::*"
               - name: HOLDFAST_DATA
@@ -838,6 +870,8 @@
                 valueFrom:
                   fieldRef:
                     fieldPath: status.podIP
+              - name: HOLDFAST_DEPLOYMENT_ID
+                value: holdfast.default
               - name: HOLDFAST_BIND
                 value: "* -::*"
               - name: HOLDFAST_DATA
@@ -866,6 +900,10 @@
                 value: "6378"
               - name: HOLDFAST_PRIMARY_DOMAIN
                 value: holdfast-primary.default.svc.cluster.local
+              - name: HOLDFAST_SERVERS_FILE
+                value: /etc/holdfast/members/servers
+              - name: HOLDFAST_ROSTER
+                value: holdfast-members
               - name: HOLDFAST_SERVICE_ACCOUNT
                 value: /var/run/secrets/kubernetes.io/serviceaccount
               - name: HOLDFAST_SERVICES
@@ -923,6 +961,9 @@
               - name: auth
                 mountPath: /etc/holdfast/auth
                 readOnly: true
+              - name: holdfast-members
+                mountPath: /etc/holdfast/members
+                readOnly: true
               - name: token
                 mountPath: /var/run/secrets/kubernetes.io/serviceaccount
                 readOnly: true
@@ -939,6 +980,9 @@
                   path: password
                 - key: control-token
                   path: control-token
+          - name: holdfast-members
+            configMap:
+              name: holdfast-members
           - name: token
             projected:
               defaultMode: 440
@@ -1024,7 +1068,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: 73b9bda8e053672aa32b8b9e12e036eb57d3672957a99116d303ac6a96a18706
+            value: 223f3c51887f9f18e401764872252d5ebbfded44cad6a5deaf67feb44822cf3e
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:

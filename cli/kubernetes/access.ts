@@ -1,7 +1,7 @@
-/** How the chart's pods talk to the nodes of a cluster. */
-import type { Peer } from '../../../shared/io/net/conversation.ts'
-import { bareTarget, type Target } from '../../tools/connect/target.ts'
-import { readSecret, readSecure } from '../pod.ts'
+/** How the chart's pods log in when they use the operations of the tools. */
+import type { Peer } from '../../shared/io/net/conversation.ts'
+import { bareTarget, type Target } from '../tools/connect/target.ts'
+import { readSecret, readSecure } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 5000
 
@@ -13,7 +13,7 @@ export function targetOf(env: NodeJS.ProcessEnv, addresses: readonly Peer[]): Ta
     logins: {
       url: undefined,
       server: password === '' ? undefined : { user: env.HOLDFAST_SERVER_USER ?? '', password },
-      sentinel: undefined,
+      sentinel: password === '' ? undefined : { user: '', password },
     },
     tls: readSecure(env),
     timeoutMs: ANSWER_WITHIN_MS,

@@ -1,0 +1,33 @@
+{{- /* The ID of the deployment. It follows from the names that the volumes have too, so every rendering has the same. */ -}}
+{{- define "holdfast.deploymentId" -}}
+{{- $id := printf "%s.%s" (include "holdfast.fullname" .) (include "holdfast.namespaceName" .) -}}
+{{- if gt (len $id) 64 }}{{ $id = printf "%s-%s" (trunc 55 $id) (sha256sum $id | trunc 8) }}{{ end -}}
+{{- default $id .Values.deploymentId -}}
+{{- end -}}
+
+{{- /* Not a line of the ConfigMaps: a container of an earlier image may restart with those during an upgrade. */ -}}
+{{- define "holdfast.idEnvironment" -}}
+- name: HOLDFAST_DEPLOYMENT_ID
+  value: {{ include "holdfast.deploymentId" . | quote }}
+{{- end -}}
+
+{{- define "holdfast.roster" -}}
+{{ include "holdfast.fullname" . }}-members
+{{- end -}}
+
+{{- /* For the pods that found the deployment: the servers, or the manager of a cluster. */ -}}
+{{- define "holdfast.rosterEnvironment" -}}
+- name: HOLDFAST_ROSTER
+  value: {{ include "holdfast.roster" . }}
+{{- if not .Values.server.persistence.enabled }}
+- name: HOLDFAST_EPHEMERAL
+  value: "yes"
+{{- end }}
+{{- end -}}
+
+{{- /* All servers by name, host:port, one on a line. */ -}}
+{{- define "holdfast.servers" -}}
+{{- range until (int .Values.server.replicas) }}
+{{ include "holdfast.fullname" $ }}-{{ . }}.{{ include "holdfast.dataDomain" $ }}:{{ $.Values.server.port }}
+{{- end }}
+{{- end -}}

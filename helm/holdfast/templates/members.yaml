@@ -1,0 +1,16 @@
+# A pod adds the annotation holdfast.io/founded. It is in no manifest, so upgrades and Argo CD leave it alone.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "holdfast.roster" . }}
+  namespace: {{ include "holdfast.namespace" . }}
+  labels:
+    {{- include "holdfast.labels" . | nindent 4 }}
+  {{- include "holdfast.annotations" (dict "root" .) }}
+{{- if not (include "holdfast.isCluster" .) }}
+data:
+  servers: |
+    {{- include "holdfast.servers" . | trim | nindent 4 }}
+  sentinels: |
+    {{- include "holdfast.sentinels" . | replace "," "\n" | nindent 4 }}
+{{- end }}
