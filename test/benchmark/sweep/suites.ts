@@ -26,7 +26,7 @@ export const unmeasured: Record<string, string> = {
   'always fails': 'module|load module|loadex module|unload',
   'each server tests something else': 'pfselftest',
   'needs a proxy; see the part proxy': 'proxy',
-  'needs other servers': 'failover migrate quorum|accept-loss quorum|leave',
+  'needs other servers': 'deployment|found deployment|set failover migrate quorum|accept-loss quorum|leave',
   'needs other nodes': 'cluster|failover cluster|forget cluster|meet cluster|replicate',
   'needs slots that move': 'cluster|migrateslots cluster|cancelslotmigrations cluster|syncslots',
   'is for a node that is being set up': 'cluster|flushslots cluster|reset cluster|set-config-epoch',
