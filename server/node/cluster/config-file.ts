@@ -45,11 +45,13 @@ export class ClusterConfigFile {
 
   /**
    * Whether that text of `read` may be what damage has left, although it may be an operator's too: it stops
-   * within a line and has no twin, or only the state of a member is left.
+   * within a line and has no twin, lacks its last line beside a twin, or only the state of a member is left.
    */
   isDoubtful(text: string): boolean {
     const { files, path } = this
-    if (text.endsWith('\n') || files.existsNow(path + TWIN)) return false
+    // A twin from an earlier save cannot show that the end is lost.
+    if (files.existsNow(path + TWIN)) return text !== '' && !/^vars .*lastVoteEpoch \d/m.test(text)
+    if (text.endsWith('\n')) return false
     if (text !== '') return this.file.hasData()
     return files.existsNow(this.server.store.path('quorum-state-file'))
   }

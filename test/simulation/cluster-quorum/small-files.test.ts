@@ -106,3 +106,17 @@ test('a node whose nodes.conf is removed with its data begins anew, as in Redis'
   server.boot()
   expect([server.exitCode, idOf(server) === id, damage()]).toEqual([null, false, [0, 0]])
 })
+
+test('a nodes.conf that has lost its end beside a twin of an earlier save comes from the other nodes', () => {
+  const { it, server, disk, put } = scene()
+  const [id, older] = [idOf(server), disk.text('nodes.conf')]
+  it.elect(it.a[1], '')
+  it.world.run(1000)
+  server.kill()
+  const text = disk.text('nodes.conf')
+  put('nodes.conf', text.slice(0, text.lastIndexOf('@')))
+  put('nodes.conf.twin', older)
+  server.boot()
+  it.world.run(5000)
+  expect([server.exitCode, idOf(server)]).toEqual([null, id])
+})
