@@ -1,7 +1,7 @@
 /** Changes the members of all shards at once, by their hosts. The checks come before the first step. */
 
 import { lowerCase } from '../../shared/bytes/ascii.ts'
-import { means, type Name, withDrained, without } from '../members/names.ts'
+import { means, type Name, nothingToRemove, withDrained, without } from '../members/names.ts'
 import type { Place } from '../members/site.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
@@ -160,7 +160,7 @@ async function planRemoval(
     )
   }
   for (const name of names.filter(each => !isMember(view, each) && nodesNamed(view, [each]).length === 0))
-    cluster.ports.warn(`${name.text} is no member, so it was not removed.`)
+    cluster.ports.warn(nothingToRemove(name))
   if (nodes.length > 0) await checkRemoval(cluster, view, node => nodes.includes(node))
   for (const shard of recordedShards(view).filter(({ slots }) => slots.length > 0))
     await checkChange(cluster, shard, present => without(present, namedIn(shard, view, names)))

@@ -17,7 +17,16 @@ import { found } from './found.ts'
 import { foundersOf } from './founders.ts'
 import { listingOf, memberLines, tally } from './listing.ts'
 import { latestIn, look, seenIn } from './look.ts'
-import { means, type Name, readNames, withAdded, withDrained, without, withReplaced } from './names.ts'
+import {
+  means,
+  type Name,
+  nothingToRemove,
+  readNames,
+  withAdded,
+  withDrained,
+  without,
+  withReplaced,
+} from './names.ts'
 import { siteOf } from './real-site.ts'
 import { entryOf, nameOf, type Site } from './site.ts'
 import { isVoter } from './steps.ts'
@@ -121,8 +130,7 @@ async function change(site: Site, verb: Change, names: readonly Name[], flags: M
     (verb === 'drain' ? names : leaving).some(name => means(name, member))
   const isNew = (member: DeploymentMember): boolean => verb === 'replace' && means(names[1]!, member)
   const record = await changeMembers(site, wanted, { ...flags, isNew, ...(verb === 'drain' && { willStop }) })
-  for (const name of leaving)
-    if (!before.some(member => means(name, member))) warn(`${name.text} is no member, so it was not removed.`)
+  for (const name of leaving) if (!before.some(member => means(name, member))) warn(nothingToRemove(name))
   warnIfFrail(flags.dryRun ? edits[verb](before) : record.members)
   if (flags.dryRun) return print(UNCHANGED)
   print(`${site.name} has ${tally(record.members)}.`)

@@ -112,6 +112,11 @@ export function withDrained(present: Members, names: readonly Name[], drained: b
   return present.map(member => (names.some(name => means(name, member)) ? { ...member, drained } : member))
 }
 
+/** For a name that was to leave and is not listed: the command was repeated, or the name is misspelled. */
+export function nothingToRemove({ text }: Name): string {
+  return `Nothing is left to do for ${text}: it has left already, or was never a member.`
+}
+
 function noMember({ text }: Name): Mistake {
   return new Mistake(`${text} is no member; "holdfast members" lists them.`)
 }

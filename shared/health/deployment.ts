@@ -2,6 +2,7 @@
 
 import { IF_GONE, RELOCATE, relocateTo } from '../replication/remedies.ts'
 import { BY_REPAIR } from '../replication/verification.ts'
+import { withoutBystanders } from './bystanders.ts'
 import { type Fields, hasFlag, isOurs } from './fields.ts'
 import { isBlank, isUnlisted, recordIn } from './listing.ts'
 import { ofFounding, ofProxies, ofResilience, ofStrangers, ofUnlisted } from './membership.ts'
@@ -31,7 +32,8 @@ const HIDES = new Map([
   ['not-founded', 'not-admitted'],
 ])
 
-export function deploymentVerdict(seen: Observation, limits: LagLimits = LAG_LIMITS): Verdict & Outlook {
+export function deploymentVerdict(all: Observation, limits: LagLimits = LAG_LIMITS): Verdict & Outlook {
+  const seen = withoutBystanders(all)
   const report = reportOf(seen)
   const record = recordIn(seen)
   const roster = deploymentRoster(seen, report)

@@ -6,12 +6,19 @@ import { type DeploymentRecord, votersOf } from '../replication/deployment.ts'
 import type { Fields } from './fields.ts'
 import { isBlank, serverEntry } from './listing.ts'
 import { answerOf, type Heard, type Observation } from './observation.ts'
-import { isWeakened, lossesIn, resilienceOf, whatCanFail } from './resilience.ts'
+import { isHostDown, isWeakened, lossesIn, resilienceOf, whatCanFail } from './resilience.ts'
 import { addressesIn, hostIn, type MemberRow, type Roster } from './roster.ts'
 import { type Problems, problem } from './verdict.ts'
 import { count } from './words.ts'
 
 const command = (...words: string[]): string => `"holdfast members ${words.join(' ')}"`
+
+/** The record does not tell of a change that is half done, and any other command would not finish it. */
+const REPEAT = 'If a "holdfast members" command was interrupted, repeat that instead.'
+
+function onHostOf<T extends { readonly address: string }>(address: string, all: readonly T[]): T[] {
+  return all.filter(each => hostIn(each.address) === hostIn(address))
+}
 
 /** @param servers the primary is the first */
 export function* ofFounding(servers: readonly Heard<Fields>[], record: DeploymentRecord | null): Problems {
@@ -56,7 +63,7 @@ export function* ofStrangers(seen: Observation): Problems {
 /** Proxies may come and go without an entry, and so may replicas that do not claim to belong. */
 export function* ofUnlisted(
   { members }: Roster,
-  { servers, newest }: Pick<Observation, 'servers'> & Partial<Observation>,
+  { servers, newest, newcomers = [] }: Pick<Observation, 'servers'> & Partial<Observation>,
   record: DeploymentRecord | null,
 ): Problems {
   if (record === null) return
@@ -64,12 +71,25 @@ export function* ofUnlisted(
     kind === 'sentinel'
       ? state === 'up' && Boolean(newest?.record)
       : servers.some(each => each.where === address && answerOf(each)?.deployment_id === record.id)
-  for (const { kind, address } of members.filter(row => !row.listed && claims(row)))
-    yield problem(
-      'not-a-member',
-      address,
-      `The ${kind} ${address} has this deployment's ID, but is not in its record.`,
+  const unlisted = [...newcomers, ...members.filter(row => !row.listed && claims(row))]
+  // To the commands, a host is one process of each kind.
+  const nameOf = (address: string): string => {
+    const near = onHostOf(address, [...members, ...newcomers])
+    const isHost = ['server', 'sentinel'].every(
+      kind => new Set(near.filter(each => each.kind === kind).map(each => each.address)).size === 1,
     )
+    return isHost ? hostIn(address) : address
+  }
+  for (const name of new Set(unlisted.map(({ address }) => nameOf(address)))) {
+    const its = unlisted.filter(({ address }) => nameOf(address) === name)
+    const who = [...new Set(its.map(({ kind, address }) => `${kind} ${address}`))]
+    const [has, is, it] = who.length === 1 ? ['has', 'is', 'it'] : ['have', 'are', 'them']
+    const facts = `The ${who.join(' and the ')} ${has} this deployment's ID, but ${is} not in its record.`
+    const remedy =
+      `If ${name} is new, run ${command('replace', '<old>', name)} or ${command('add', name)}; ` +
+      `if it was removed, stop ${it}. ${REPEAT}`
+    yield problem('not-a-member', its[0]!.address, facts, { remedy })
+  }
 }
 
 /** @param takesWrites without a primary no proxy is ready, which is no fault of theirs */
@@ -81,8 +101,10 @@ export function* ofProxies({ members }: Roster, takesWrites: boolean): Problems 
     const remedy = drained && `${command('resume', drained.address)} brings a drained one back.`
     yield problem('no-proxy', null, 'No proxy is ready for applications.', { remedy })
   }
-  for (const { address, listed, state } of failed) {
-    const remedy = listed ? undefined : 'Start it. If it is gone for good, the sentinels will forget it.'
+  for (const row of failed) {
+    const { address, listed, state } = row
+    const otherwise = listed ? ifGone(row, members) : 'If it is gone for good, the sentinels will forget it.'
+    const remedy = `Start it. ${otherwise}`
     yield state === 'down'
       ? problem('proxy-down', address, `The proxy ${address} is down or hangs.`, { remedy })
       : problem('proxy-unready', address, `The proxy ${address} is not ready.`)
@@ -96,7 +118,7 @@ export function* ofResilience({ members, needs }: Roster, forget: string): Probl
   const facts =
     lossesIn(resilience).join(' ') ||
     `It was made to survive the loss of ${count(resilience.planned, 'host')}, ` +
-      `but now only of ${whatCanFail(resilience)}.`
+      `but now only of ${whatCanFail(resilience, members)}.`
   yield problem('fragile', null, facts, { remedy: mending(members, forget) })
 }
 
@@ -111,10 +133,20 @@ function mending(members: readonly MemberRow[], forget: string): string {
   const start = `Start ${down.map(({ address }) => address).join(', ')}.`
   const gone = down.find(({ listed }) => listed)
   if (gone === undefined) return [start, forget].filter(Boolean).join(' ')
-  const host = hostIn(gone.address)
-  const old = members.some(row => hostIn(row.address) === host && row.state !== 'down') ? gone.address : host
+  return `${start} ${ifGone(gone, members)}`
+}
+
+/** The advice is the same for all processes of a host that is down. */
+function ifGone(gone: MemberRow, members: readonly MemberRow[]): string {
+  const near = onHostOf(gone.address, members)
+  const [old, leaving] = isHostDown(near) ? [hostIn(gone.address), near] : [gone.address, [gone]]
   // With fewer than three, a removal would end the warning but not the danger.
-  const isSpare = members.filter(row => row.kind === gone.kind && row.role === gone.role).length > 3
+  const isSpare = leaving.every(
+    ({ kind, role }) =>
+      kind === 'proxy' ||
+      role === 'learner' ||
+      members.filter(row => row.listed && row.kind === kind && row.role === role).length > 3,
+  )
   const commands = command('replace', old, '<new>') + (isSpare ? ` or ${command('remove', old)}` : '')
-  return `${start} If ${old} is gone for good, run ${commands}.`
+  return `If ${old} is gone for good, run ${commands}. ${REPEAT}`
 }

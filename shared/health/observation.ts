@@ -34,6 +34,10 @@ export interface Observation {
   readonly newest: View
   /** Their INFO; the primary of the newest view is the first. */
   readonly servers: readonly Heard<Fields>[]
+  /** Those that `withoutBystanders` has taken out of the lists above, and that run. */
+  readonly newcomers?: readonly { readonly kind: string; readonly address: string }[]
+  /** The addresses of proxies that have accepted the observer's connection, and not answered. */
+  readonly hungProxies?: readonly string[]
 }
 
 /** How far a replica may be behind without being a problem. */

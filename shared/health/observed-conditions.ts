@@ -45,7 +45,7 @@ export const OF_A_DEPLOYMENT = {
   'sentinel-cut-off': warning('A sentinel does not reach the others', NETWORK),
   'proxy-down': warning(
     'A proxy is missing',
-    'Start it. If it is gone and will not be replaced, run "holdfast members remove <server>".',
+    'Start it. If it is gone for good, run "holdfast members replace <old> <new>".',
   ),
   'proxy-unready': warning('A proxy is not ready', 'Its /readyz says why.'),
   fragile: warning(
@@ -59,7 +59,7 @@ export const OF_A_DEPLOYMENT = {
   'not-recorded': warning('The members are not recorded', '"holdfast members found" records those that run.'),
   'not-a-member': warning(
     'A process is not in the record',
-    'If it was removed, stop it; otherwise run "holdfast members add <server>".',
+    'If it was removed, stop it; otherwise run "holdfast members add" or "holdfast members replace".',
   ),
   stranger: warning(
     'A process of another deployment is in the way',

@@ -98,13 +98,30 @@ export function lacksText(lacks: readonly Lack[]): string {
     .replace(/, (?=[^,]*$)/, ' and ')
 }
 
+interface Process {
+  readonly kind: string
+  readonly machine: string
+  readonly state: string
+}
+
+/** Whether the host of these is down. Its proxy is missed some seconds after its server and sentinel. */
+export function isHostDown(processes: readonly Process[]): boolean {
+  const hasBoth = ['server', 'sentinel'].every(kind => processes.some(each => each.kind === kind))
+  return (
+    processes.length > 0 &&
+    processes.every(({ kind, state }) => state === 'down' || (kind === 'proxy' && hasBoth))
+  )
+}
+
 /** The answer to the question, as a phrase. */
-export function whatCanFail({ tolerated, lacks, machines }: Resilience): string {
+export function whatCanFail({ tolerated, lacks, machines }: Resilience, members: readonly Process[]): string {
   if (lacks.length > 0) return `nothing, with ${lacksText(lacks)}`
   if (machines.length === 1) return 'no host, because everything runs on one'
   if (tolerated > 0) return tolerated === 1 ? 'any one host' : `any ${count(tolerated, 'host')}`
   const spare = machines.filter(each => each.lacks.length === 0).map(({ name }) => name)
-  return spare.length === 0 ? 'no host' : `only ${spare.join(' or ')}`
+  const living = spare.filter(name => !isHostDown(members.filter(({ machine }) => machine === name)))
+  if (living.length > 0) return `only ${living.join(' or ')}`
+  return spare.length === 0 ? 'no host' : `no other host, with ${spare.join(' and ')} down`
 }
 
 /** What that phrase leaves out, in sentences. */

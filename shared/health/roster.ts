@@ -197,7 +197,7 @@ const PROXY_STATES = [
   ['down', 'down'],
 ] as const
 
-function proxyRoster({ sentinels }: Observation, record: DeploymentRecord | null): Roster {
+function proxyRoster({ sentinels, hungProxies = [] }: Observation, record: DeploymentRecord | null): Roster {
   const lists = sentinels
     .filter(each => sentinels.every(isUnlisted) || !isUnlisted(each))
     .map(each => answerOf(each)?.proxies)
@@ -205,7 +205,8 @@ function proxyRoster({ sentinels }: Observation, record: DeploymentRecord | null
   const rows = PROXY_STATES.flatMap(([said, state]) =>
     heard.filter(row => row.state === said).map(row => rowOf(record, 'proxy', whereIn(row), state)),
   )
-  const members = completed(rows, record, 'proxy', lists.some(Boolean) ? 'down' : 'unknown')
+  const hung = hungProxies.map(where => rowOf(record, 'proxy', where, 'down'))
+  const members = completed([...hung, ...rows], record, 'proxy', lists.some(Boolean) ? 'down' : 'unknown')
   const ready = members.filter(row => works(row) && !row.drained)
   return {
     members: members.sort((a, b) => (a.address < b.address ? -1 : 1)),

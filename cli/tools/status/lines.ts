@@ -1,6 +1,7 @@
 /** The parts of the text of `status` that deployments with sentinels and clusters have in common. */
 
 import type { ReplicaRow, ServerRow } from '../../../shared/health/report.ts'
+import type { MemberRow } from '../../../shared/health/roster.ts'
 import type { Problem } from '../../../shared/health/verdict.ts'
 import type { SyncSetSummary } from '../../../shared/replication/sync-set-summary.ts'
 import { spelled } from '../../hints.ts'
@@ -16,6 +17,10 @@ export function describeProblems(problems: readonly Problem[]): string[] {
 
 export function serverCells(role: string, { address, state, version, keys }: ServerRow): string[] {
   return [role, address, state, version ?? '', keys === null ? '' : count(keys, 'key')]
+}
+
+export function proxyCells({ address, state, drained }: MemberRow): string[] {
+  return ['proxy', address, drained && state === 'up' ? 'drained' : state]
 }
 
 export function describeMode(set: SyncSetSummary | null, isKnown = true): string[] {

@@ -12,7 +12,7 @@ export function describeOutlook({ members, resilience }: Outlook, problems: read
   return [
     ...line('learners', learners),
     ...line('drained', drained),
-    `what can fail now: ${resilience === null ? 'unknown' : whatCanFail(resilience)}`,
+    `what can fail now: ${resilience === null ? 'unknown' : whatCanFail(resilience, members)}`,
     ...losses
       .filter(loss => !problems.some(({ message }) => message.includes(loss)))
       .map(loss => `  ${loss}`),

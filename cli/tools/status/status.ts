@@ -1,6 +1,7 @@
 /** `holdfast status`: prints a deployment or a cluster and its problems, once or again and again. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
+import { withoutBystanders } from '../../../shared/health/bystanders.ts'
 import { clusterRoster } from '../../../shared/health/cluster.ts'
 import { deploymentVerdict } from '../../../shared/health/deployment.ts'
 import type { LagLimits } from '../../../shared/health/observation.ts'
@@ -21,8 +22,9 @@ import { count, print, printJson, table } from '../output.ts'
 import { driftProblems } from '../settings/holdings.ts'
 import { serversOf } from '../settings/members.ts'
 import { describeBackup } from './backups.ts'
-import { describeMode, describeProblems, headline, replication, serverCells } from './lines.ts'
+import { describeMode, describeProblems, headline, proxyCells, replication, serverCells } from './lines.ts'
 import { describeOutlook } from './outlook.ts'
+import { withProxiesTried } from './proxies.ts'
 import { type Survey, surveyAll } from './survey.ts'
 
 interface StatusFlags extends TargetFlags, LagLimits {
@@ -112,8 +114,9 @@ async function judgeCluster(view: ClusterView | Mistake, target: Target, limits:
 async function judge(surveys: Survey[] | Mistake, target: Target, limits: LagLimits): Promise<Status> {
   const time = new Date().toISOString()
   if (surveys instanceof Mistake) return { ok: false, time, error: surveys.message, deployments: [] }
-  const drifts = await Promise.all(surveys.map(({ servers }) => driftProblems(servers, target)))
-  const deployments = surveys.map((survey, at) => {
+  const seen = await Promise.all(surveys.map(each => withProxiesTried(withoutBystanders(each), target)))
+  const drifts = await Promise.all(seen.map(({ servers }) => driftProblems(servers, target)))
+  const deployments = seen.map((survey, at) => {
     const report = reportOf(survey)
     const { members, resilience, problems } = deploymentVerdict(survey, limits)
     return {
@@ -166,7 +169,7 @@ function describe(judged: Judged): string[] {
     serverCells('primary', primary),
     ...replicas.map(row => [...serverCells(row.role ?? 'replica', row), replication(row)]),
     ...sentinels.map(row => ['sentinel', row.address, row.state, row.version ?? '']),
-    ...judged.members.filter(({ kind }) => kind === 'proxy').map(row => ['proxy', row.address, row.state]),
+    ...judged.members.filter(({ kind }) => kind === 'proxy').map(proxyCells),
   ]
   return [
     headline(name, problems),

@@ -18,7 +18,7 @@ export function Machines({ verdict: { members = [], resilience } }: { verdict: V
   return (
     <section class="panel machines">
       <h2>
-        What can fail now? <span>{resilience ? whatCanFail(resilience) : 'unknown'}</span>
+        What can fail now? <span>{resilience ? whatCanFail(resilience, members) : 'unknown'}</span>
       </h2>
       <div>
         {names.map(name => {

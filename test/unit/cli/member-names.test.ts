@@ -1,6 +1,13 @@
 /** What the names of `holdfast members` mean. */
 import { expect, test } from 'vitest'
-import { readNames, withAdded, withDrained, without, withReplaced } from '../../../cli/members/names.ts'
+import {
+  nothingToRemove,
+  readNames,
+  withAdded,
+  withDrained,
+  without,
+  withReplaced,
+} from '../../../cli/members/names.ts'
 import { after, stepsTo } from '../../../cli/members/steps.ts'
 import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
 
@@ -57,3 +64,9 @@ test.each([
   ['replace a d:1', 'has several processes'],
   ['drain x', 'x is no member'],
 ])('%s is a mistake', (line, why) => expect(() => edit(line)).toThrow(why))
+
+test('a finished replacement that is repeated has nothing left to do', () => {
+  const names = readNames(['x', 'c'])
+  expect(withReplaced(three, names)).toEqual(three)
+  expect(nothingToRemove(names[0])).toMatch(/^Nothing is left to do for x: it has left already/)
+})

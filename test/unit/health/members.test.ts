@@ -1,6 +1,11 @@
 /* What can fail now, and the conditions of members, from what an observer has heard. */
-import { expect, test } from 'vitest'
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import { expect, onTestFinished, test } from 'vitest'
+import { proxyCells } from '../../../cli/tools/status/lines.ts'
 import { describeOutlook } from '../../../cli/tools/status/outlook.ts'
+import { withProxiesTried } from '../../../cli/tools/status/proxies.ts'
+import { withoutBystanders } from '../../../shared/health/bystanders.ts'
 import { clusterRoster, ofCluster } from '../../../shared/health/cluster.ts'
 import { deploymentVerdict } from '../../../shared/health/deployment.ts'
 import { LAG_LIMITS } from '../../../shared/health/observation.ts'
@@ -102,6 +107,7 @@ const judge = given => deploymentVerdict(observed(given))
 const codesOf = ({ problems }) => problems.map(({ code }) => code)
 const said = (given, wanted) => judge(given).problems.find(({ code }) => code === wanted)?.message
 
+const REPEAT = 'If a "holdfast members" command was interrupted, repeat that instead.'
 const FIVE = { voters: 'abcde', sentinels: 'abcde', proxies: 'abcde' }
 const needing = (n: number) => ({
   infos: { all: { min_slaves_good_slaves: '2', deployment_min_replicas: `${n}` } },
@@ -127,13 +133,17 @@ test.each([
   [{ ...needing(1), down: ['c:1'], hasSet: false }, 'only c', true],
   [{ quorum: 3 }, 'no host', false],
   [{ proxies: 'a' }, 'only b or c', false],
-  [{ proxies: 'a', down: ['c'] }, 'only c', true],
+  [{ proxies: 'a', down: ['c'] }, 'no other host, with c down', true],
+  [{ down: ['c:1', 'c:2'] }, 'no other host, with c down', true],
   [{ machines: { a: 'm', b: 'm' } }, 'only c', false],
   [ONE_MACHINE, 'no host, because everything runs on one', false],
   [{ ...ONE_MACHINE, down: ['c'] }, 'no host, because everything runs on one', false],
 ])('%j: %s can fail; less than planned: %s', (given, answer, isFragile) => {
   const verdict = judge(given)
-  expect([whatCanFail(verdict.resilience), codesOf(verdict).includes('fragile')]).toEqual([answer, isFragile])
+  expect([whatCanFail(verdict.resilience, verdict.members), codesOf(verdict).includes('fragile')]).toEqual([
+    answer,
+    isFragile,
+  ])
   expect(verdict.status === 'healthy').toBe(!('down' in given))
 })
 
@@ -142,9 +152,9 @@ test('a dead sentinel counts until it is removed, in the way that the deployment
   const facts = 'The loss of a or b or d would leave too few sentinels for a failover. Start c:2.'
   expect(said({ ...given, hasRecord: false }, 'fragile')).toMatch(new RegExp(`^${facts}.*SENTINEL RESET`))
   expect(said(given, 'fragile')).toBe(
-    `${facts} If c is gone for good, run "holdfast members replace c <new>" or "holdfast members remove c".`,
+    `${facts} If c is gone for good, run "holdfast members replace c <new>" or "holdfast members remove c". ${REPEAT}`,
   )
-  expect(said({ down: ['c:2'] }, 'fragile')).toMatch(/members replace c:2 <new>"\.$/)
+  expect(said({ down: ['c:2'] }, 'fragile')).toMatch(/members replace c:2 <new>"\. If a/)
 })
 
 test.each([true, false])(
@@ -179,6 +189,7 @@ test.each([
   [{ proxies: 'c', drained: 'c', proxyState: 'drained' }, ['no-proxy']],
   [{ proxyState: 'unready', down: ['a:1'], hasSet: false }, ['primary-down']],
   [{ voters: 'a', learners: 'bc', hasSet: false }, ['nobody-promotable']],
+  [{ unlisted: 'd', down: ['d'] }, []],
   [{ unlisted: 'd' }, ['not-a-member']],
   [{ unlisted: 'd', infos: { d: { deployment_id: undefined } } }, []],
   [{ master: { 'unlisted-sentinels': 'x:2' } }, ['not-a-member']],
@@ -223,8 +234,8 @@ test.each([
   ['abc acb cab', {}, 'any one host', []],
   ['abc bca cab', { hasSet: false }, 'any one host', []],
   ['abc acb cab', { hasSet: false }, 'only b or c', ['primaries-gathered']],
-  ['abc def', { down: ['f'] }, 'only a or b or c or f', ['replica-down', 'fragile']],
-  ['abc def', { down: ['f'], hasRecord: false }, 'only a or b or c or f', ['replica-down', 'fragile']],
+  ['abc def', { down: ['f'] }, 'only a or b or c', ['replica-down', 'fragile']],
+  ['abc def', { down: ['f'], hasRecord: false }, 'only a or b or c', ['replica-down', 'fragile']],
   ['abc bca cab', { ...ONE_MACHINE, hasSet: false }, 'no host, because everything runs on one', []],
 ])('the shards %s, %j: %s can fail', (layout, given, answer, codes) => {
   const seen = ({ answer }) => ({ isDown: answer === SILENT, isLinked: null })
@@ -234,6 +245,68 @@ test.each([
     const replicas = others.map(each => replicaRow(each, first, seen(each), null))
     return { slotCount: 8192, servers, primary: serverRow(first, seen(first)), replicas }
   })
-  expect(whatCanFail(outlookOf(clusterRoster(shards)).resilience)).toBe(answer)
+  const { resilience, members } = outlookOf(clusterRoster(shards))
+  expect(whatCanFail(resilience, members)).toBe(answer)
   expect(codesOf({ problems: [...ofCluster({ shards, down: [] }, '', LAG_LIMITS)] })).toEqual(codes)
+})
+
+test('a new first host is one warning, but an unlisted primary with data is a second primary', () => {
+  const master = { 'deployment-id': 'shop' }
+  const seen = observed({ master })
+  const fresh = observed({ master, voters: 'd', sentinels: 'd', hasRecord: false, infos: { d: BLANK } })
+  seen.servers.push(...fresh.servers)
+  seen.sentinels.push(...fresh.sentinels)
+  const shown = withoutBystanders(seen)
+  expect(shown.servers.map(({ where }) => where)).toEqual(['a:1', 'b:1', 'c:1'])
+  expect(deploymentVerdict(shown).problems).toMatchObject([
+    { severity: 'warning', message: expect.stringMatching(/d:1 and .* d:2 .*replace <old> d" or .*add d"/) },
+  ])
+  fresh.servers[0].answer.deployment_state = 'unrecorded'
+  expect(codesOf(deploymentVerdict(seen))).toContain('two-primaries')
+})
+
+test('a silent server is missed if it may be a member under another name', () => {
+  const seen = observed({ down: ['c:1'], hasSet: false })
+  seen.servers[2].where = 'alias:1'
+  expect(codesOf(deploymentVerdict(seen))).toEqual(['replica-down'])
+})
+
+test('the advice during a replacement names hosts, and the interrupted command', () => {
+  const given = { down: ['c'], unlisted: 'd', master: { 'unlisted-sentinels': 'd:2' } }
+  const advice = `run "holdfast members replace c <new>". ${REPEAT}`
+  expect(said(given, 'proxy-down')).toContain(advice)
+  expect(said(given, 'fragile')).toContain(advice)
+  expect(said(given, 'not-a-member')).toMatch(/replace <old> d".*interrupted/)
+  expect(said({ down: ['c:1', 'c:2'] }, 'fragile')).toContain(advice)
+})
+
+test('the row of a drained proxy says so, unless it is down', () => {
+  const proxies = judge({ drained: 'bc', down: ['c:3'] }).members.filter(({ kind }) => kind === 'proxy')
+  expect(proxies.map(row => proxyCells(row)[2])).toEqual(['up', 'drained', 'down'])
+})
+
+test.each([
+  ['hangs', null, [], ['no-proxy', 'proxy-down']],
+  ['hangs', {}, [], ['no-proxy', 'proxy-down']],
+  ['hangs', null, ['a:1'], ['primary-down']],
+  ['answers', null, [], []],
+  ['answers', {}, [], []],
+  ['closes', null, [], []],
+  ['refuses', null, [], []],
+])('status tries a proxy that %s (TLS: %j, down: %j)', async (act, tls, down, codes) => {
+  const listener = createServer(socket => {
+    socket.on('error', () => {}).resume()
+    if (act === 'answers') socket.write('+OK\r\n')
+    if (act === 'closes') socket.destroy()
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void listener.close())
+  await once(listener, 'listening')
+  const { address: host, port } = listener.address()
+  if (act === 'refuses') listener.close()
+  const seen = observed({ proxies: '', hasSet: false, down })
+  seen.newest.record.version++
+  seen.newest.record.members.push({ kind: 'proxy', host, port })
+  seen.newest.proxies.push({ ip: host, port: `${port}`, state: 'ok' })
+  const tried = await withProxiesTried(seen, { tls, timeoutMs: act === 'hangs' ? 200 : 60_000 })
+  expect(codesOf(deploymentVerdict(tried))).toEqual(codes)
 })
