@@ -167,7 +167,8 @@ function choosePrimary({ primary, servers }: Look, voters: readonly Seen[]): See
     throw new Refusal(`the primary ${addressText(primary)} is not among the voters`)
   const ranked = [...named, ...acting]
   if (servers.some(hasData)) return ranked.find(hasData) ?? ranked[0]
-  return ranked[0] ?? voters[0]
+  // One that has the record of an unfinished founding follows nobody who lacks it.
+  return [...ranked, ...voters].find(({ record }) => record !== null) ?? ranked[0] ?? voters[0]
 }
 
 async function finish(errand: Errand, now: Look): Promise<DeploymentRecord | string> {
