@@ -53,6 +53,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
     'released/files',
   ],
   ['server/quorum/', 'simulation/{quorum,cluster-quorum,seeds}', 'integration/*/quorum'],
+  ['{server/deployment,cli/members}/', 'simulation/{members,sites,*/record,seeds}'],
   ['server/rdb/', '**/rdb', 'differential/{dialects,dump-restore,hostile}', 'released/files'],
   [
     '{server,server/commands,shared}/{log,peers,replication}/',
