@@ -215,6 +215,11 @@ export class Election {
       if (leader !== null) this.ctx.emit({ type: 'follow', address: leader })
       return false
     }
+    // A former primary that was removed while it was down learns that from these answers.
+    if (!this.ordered && this.ctx.setting.voters !== null && !isMember(this.set, id)) {
+      this.obstacle = 'it is not in the sync set'
+      return false
+    }
     if (this.ctx.setting.waitsForDisk) {
       this.obstacle = 'its disk does not accept writes'
       return false

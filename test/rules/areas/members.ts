@@ -96,4 +96,9 @@ export const rules: Rule[] = [
     'deployment.leave()',
     '',
   ]),
+  mend('a removed primary that returns between two leaders does not elect itself', /its state/, [
+    'server/quorum/core/election.ts',
+    '&& !isMember(this.set, id)',
+    '&& false',
+  ]),
 ]

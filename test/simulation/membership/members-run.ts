@@ -207,6 +207,10 @@ export class MembersRun {
       count(this.tally, 'members found --accept-loss')
       this.accept()
       for (const server of this.everyServer) if (!servers.includes(server)) server.kill()
+      // It has refused, because a server has the record but no sync set.
+      const holder = operator.hasLostAll && servers.find(({ node }) => node.deployment.record !== null)
+      if (holder) operator.appoint(holder)
+      if (holder) deployment.world.time.after(100, () => deployment.command(holder, 'QUORUM ACCEPT-LOSS'))
       operator.hasLostAll = true
       if (operator.work === null) operator.found()
     } else if (isAsync) {

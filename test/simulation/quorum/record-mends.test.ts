@@ -124,3 +124,23 @@ test('a replica that has left can join another deployment', () => {
   it.demand(it.servers[2], 'CONFIG SET deployment-id two')
   expect(it.ask(it.servers[2], 'INFO replication')).not.toContain('deployment_record')
 })
+
+test('a removed primary that returns between two leaders does not elect itself', () => {
+  const it = Recorded.founded('receipt', 4)
+  const [a, b, c, d] = it.servers
+  a.kill()
+  it.elect(b)
+  it.world.run(2000)
+  expect(
+    it.change(
+      b,
+      [b, c, d].map(each => entryOf(each)),
+    ),
+  ).toBe('+OK')
+  it.world.run(1000)
+  b.kill()
+  it.world.run(2000)
+  it.restart(a)
+  it.world.run(5000)
+  expect(it.info(a, 'state'), 'its state').toBe('candidate')
+})
