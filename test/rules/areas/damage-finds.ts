@@ -11,8 +11,8 @@ export const rules: Rule[] = [
     /the exit code: expected 1/,
     [
       'server/node/startup/damaged-start.ts',
-      "typeof context.persistence.aof.files.seal.found === 'string'",
-      'false',
+      "mayHaveCopies || hasOtherCopies(context) || typeof context.persistence.aof.files.seal.found === 'string'",
+      'hasOtherCopies(context)',
     ],
   ),
   ofSet(
