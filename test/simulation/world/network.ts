@@ -288,6 +288,11 @@ class Socket extends HoldingConnection implements Accepted {
 
   private readonly wantsToSend = (): boolean => !this.vanished && !(this.isClosed && this.peer!.isClosed)
 
+  /** Bytes wait in the receiver's kernel, so a row of long commands cannot keep overtaking them. */
+  private metWork = false
+  private readonly arriveAtOnce = (): void =>
+    this.carrying || this.underWay === '' ? this.transmit() : this.arrive()
+
   private readonly arrive = (): void => {
     const peer = this.peer!
     if (this.life.blockedMs > 0)
@@ -298,7 +303,9 @@ class Socket extends HoldingConnection implements Accepted {
       this.network.carry(this.remoteHost, this.life.host, () => this.fail(RESET), this.wantsToSend)
     }
     if (peer.isClosed || peer.paused || peer.events === null) return
-    if (peer.life.isPaused) return peer.life.now(this.transmit)
+    const isPassedOver = this.metWork && peer.life.isWorking
+    this.metWork = peer.life.isWorking
+    if (peer.life.isPaused) return peer.life.now(isPassedOver ? this.arriveAtOnce : this.transmit)
     if (this.underWay.length === 0) return this.unsent !== '' && this.life.alive ? undefined : peer.destroy()
     const { random, splitsPackets } = this.network
     const most = Math.min(this.underWay.length, WINDOW)
