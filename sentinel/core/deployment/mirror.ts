@@ -5,6 +5,7 @@ import { greetAtOnce } from '../failover/switch.ts'
 import type { Hello } from '../hellos/hello.ts'
 import { hasCurrentInfo, listed, majorityOf, sameAddress, serversOf } from '../state.ts'
 import type { Instance, Master } from '../types.ts'
+import { markListedProxies } from './proxies.ts'
 import { applyRecord } from './roster.ts'
 import { confirms, entryFor, isReplicaOf, laterRecord, omitsUs } from './standing.ts'
 
@@ -51,6 +52,7 @@ function take(step: Step, master: Master, record: DeploymentRecord): void {
   if (JSON.stringify(record) === JSON.stringify(master.record)) return
   master.quorum = quorumAmong(master, membersOf(record, 'sentinel').length)
   master.record = record
+  markListedProxies(step.state, master)
   step.persist()
   step.event(
     'notice',

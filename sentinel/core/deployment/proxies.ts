@@ -34,6 +34,15 @@ export function noteProxy(
   if (proxies.size > PROXIES_MAX) proxies.delete(proxies.keys().next().value!)
 }
 
+/** We have a new record. A proxy in it may have made its last report already. */
+export function markListedProxies(state: SentinelState, master: Master): void {
+  const entries = listed(master, 'proxy')
+  for (const [key, proxy] of master.proxies) {
+    if (entries.some(each => samePlace(state, each, proxy)))
+      master.proxies.set(key, { ...proxy, wasListed: true })
+  }
+}
+
 /** The listed ones first. */
 export function proxiesOf(state: SentinelState, master: Master, now: number): ProxyRow[] {
   const heard = [...master.proxies.values()].filter(
