@@ -188,14 +188,19 @@ async function standing(server: ServerProcess): Promise<Standing> {
  * when there are no more writes. A key that expires between two digests makes them differ, so they are then
  * read again. A digest blocks its server, for seconds on a busy machine; so they are read one after the
  * other.
+ * @param primary without it, whichever the sentinels name at each look: a failover may still be under way
  */
-export async function expectEqual({ servers }: Appliance, primary: ServerProcess): Promise<void> {
+export async function expectEqual(appliance: Appliance, primary?: ServerProcess): Promise<void> {
+  const { servers } = appliance
   await until(
     'all follow the primary',
-    () => Promise.all(servers.map(standing)),
-    all =>
+    async () => ({
+      named: (primary ?? (await agreedPrimary(appliance))).port,
+      all: await Promise.all(servers.map(standing)),
+    }),
+    ({ named, all }) =>
       all.every(({ port, role, offset }) => {
-        const wanted = port === primary.port ? 'master' : `slave ${primary.port} up`
+        const wanted = port === named ? 'master' : `slave ${named} up`
         return role === wanted && offset === all[0]!.offset
       }),
   )

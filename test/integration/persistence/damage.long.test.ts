@@ -58,7 +58,7 @@ function damage(server: ServerProcess, change: (bytes: Buffer) => void): void {
 const raiseBalance = (bytes: Buffer) => bytes.write('EUR-9000', bytes.indexOf('EUR-1000'))
 
 async function expectMended(appliance: Appliance, server: ServerProcess): Promise<void> {
-  await expectEqual(appliance, await agreedPrimary(appliance))
+  await expectEqual(appliance)
   expect(server.output).toContain(ALARM)
   await untilField(server, 'damage_unrepaired', '0')
   expect(Number(await field(server, 'damage_found'))).toBeGreaterThan(0)
@@ -119,7 +119,7 @@ test.each([
   await a.start()
   const write = async () => ask(await agreedPrimary(appliance), 'SET key:0 2', 'DBSIZE').catch(() => null)
   expect(await until('a write is confirmed', write, Boolean)).toBe(1000)
-  await expectEqual(appliance, await agreedPrimary(appliance))
+  await expectEqual(appliance)
   expect(a.output).not.toContain('known to be committed')
 })
 
