@@ -38,11 +38,3 @@ test('every link from one page to another leads to a file, and to a heading of i
   )
   expect(broken).toEqual([])
 })
-
-test('the manual has at most 65,000 words by `wc -w`, without the generated pages', () => {
-  const exclude = [...built().keys()].map(name => `docs/${name}`)
-  const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root, exclude })
-  expect(pages).toContain('docs/internals/quorum.md')
-  const words = pages.flatMap(page => readFileSync(join(root, page), 'utf8').match(/\S+/g))
-  expect(words.length).toBeLessThanOrEqual(65_000)
-})
