@@ -1,6 +1,6 @@
-// The generated pages are up to date, all links lead to something that exists, and the manual stays short.
+// The generated pages are up to date, and all links lead to something that exists.
 import { execFileSync } from 'node:child_process'
-import { existsSync, globSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { built } from '../../docs/build.ts'
