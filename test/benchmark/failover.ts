@@ -5,13 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
-import {
-  type Maker,
-  type ServerProcess,
-  startHoldfast,
-  startRedis,
-  startSentinel,
-} from '../support/server-process.ts'
+import { type Maker, type ServerProcess, startSentinel, startServer } from '../support/server-process.ts'
 import type { Options } from './options.ts'
 import { median, type Row } from './table.ts'
 
@@ -54,11 +48,12 @@ async function knowsAll(sentinel: ServerProcess): Promise<boolean> {
   return known.get('num-slaves') === '2' && known.get('num-other-sentinels') === '2'
 }
 
-export async function build(maker: Maker): Promise<Appliance> {
-  const start = maker === 'redis' ? startRedis : startHoldfast
-  const primary = await start({ args: ['--repl-diskless-sync-delay', '0'] })
+/** @param directives for each server */
+export async function build(maker: Maker, directives: readonly string[] = []): Promise<Appliance> {
+  const start = (args: string[]) => startServer(maker, { args: [...directives, ...args] })
+  const primary = await start(['--repl-diskless-sync-delay', '0'])
   const follow = ['--replicaof', `127.0.0.1 ${primary.port}`]
-  const replicas = [await start({ args: follow }), await start({ args: follow })]
+  const replicas = [await start(follow), await start(follow)]
   for (const replica of replicas) await until('replica in sync', () => linked(replica))
   const config = [
     `sentinel monitor mymaster 127.0.0.1 ${primary.port} 2`,

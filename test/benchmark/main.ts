@@ -1,7 +1,7 @@
 /*
  * `make bench`: compares Holdfast with its peers, and prints Markdown. Verdicts do not change the exit code:
- * it is 1 if a row of the comparison or the sweep could not be measured, and 2 for a wrong command line, or
- * if `--write` lacks a row.
+ * it is 1 if a row of the comparison, the sweep or the URL could not be measured, and 2 for a wrong command
+ * line, or if `--write` lacks a row.
  *
  * Servers and load share the cores of this machine, without pinning. So on two cores, the requests per second
  * are those of a server with one core and a client with the other; the CPU time per request varies less.
@@ -34,6 +34,7 @@ import { sweepReport } from './sweep/report.ts'
 import { type Sweep, sweep } from './sweep/sweep.ts'
 import { markdown, type Row } from './table.ts'
 import { throughput } from './throughput.ts'
+import { atUrl, type UrlOptions } from './url/url.ts'
 import { valueSizes } from './value-sizes.ts'
 import { vectorSets } from './vector-sets.ts'
 
@@ -83,6 +84,13 @@ async function runSweep(options: Sweep): Promise<void> {
   if (results.some(({ failure }) => failure !== undefined)) process.exitCode = 1
 }
 
+async function runUrl(options: UrlOptions): Promise<void> {
+  const { report, failures } = await atUrl(options)
+  const machine = `${availableParallelism()} cores of ${cpus()[0]?.model}`
+  console.log(`At the URL, ${options.rounds} rounds, ${machine}\n\n${report}\n\n${failures.join('\n')}`)
+  if (failures.length > 0) process.exitCode = 1
+}
+
 async function runParts(options: Options): Promise<void> {
   const rows: Row[] = []
   for (const part of options.only) {
@@ -112,6 +120,7 @@ try {
   const options = readOptions(process.argv.slice(2))
   if (options.comparison.rows.length > 0) await compare(options.comparison)
   if (options.sweep.suites.length > 0) await runSweep(options.sweep)
+  if (options.url.rows.length > 0) await runUrl(options.url)
   if (options.only.length > 0) await runParts(options)
 } catch (error) {
   console.error((error as Error).message)

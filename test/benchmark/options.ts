@@ -6,6 +6,7 @@ import type { Workload } from './row.ts'
 import { type SizeName, sizes } from './sweep/case.ts'
 import { selectSuites, suites } from './sweep/suites.ts'
 import type { Sweep } from './sweep/sweep.ts'
+import { isUrlRowCalled, type UrlOptions, urlRows } from './url/url.ts'
 import { idOf, isCalled, workloads } from './workloads.ts'
 
 /** The parts that are selections of the comparison's rows, by setup. */
@@ -60,9 +61,10 @@ export interface Options {
   rounds: number
   comparison: Comparison
   sweep: Sweep
+  url: UrlOptions
 }
 
-const partNames = [...Object.keys(selections), 'sweep', ...parts]
+const partNames = [...Object.keys(selections), 'sweep', 'url', ...parts]
 const groups = Map.groupBy(workloads, ({ group }) => group)
 
 const usage = `usage: make bench ARGS="..."
@@ -74,6 +76,9 @@ For every command (part sweep), which also takes --against:
                     ${[...new Set(suites.map(({ group }) => `@${group}`))].join(' ')}
   --sizes SIZES     some of ${Object.keys(sizes).join(',')}; small,large by default
   --profile         lists the functions in which our server spends each case
+For holdfast up beside Valkey behind HAProxy (part url), which also takes --against and --scale:
+  --url-rows NAMES  all, rows, or words of them: set,p16,rest
+                    ${urlRows.join(' ')}
 For the comparison (part throughput):
   --rows NAMES      all, groups, rows, or their first words: standard,tls,get-p16; also --commands
   --setup SETUPS    ${setups.join(',')}
@@ -109,7 +114,7 @@ export function readOptions(argv: readonly string[]): Options {
       ...{ help: flag, quick: flag, write: flag },
       ...{ only: text, rounds: text, rows: text, commands: text, setup: text },
       ...{ against: text, keys: text, scale: text, modules: text },
-      ...{ cases: text, sizes: text, profile: flag },
+      ...{ cases: text, sizes: text, profile: flag, 'url-rows': text },
     },
   })
   const { quick, write, against, profile } = values
@@ -121,7 +126,13 @@ export function readOptions(argv: readonly string[]): Options {
     | SizeName[]
     | undefined
   const asksSweep = cases !== undefined || chosenSizes !== undefined || profile
-  const only = named?.includes('all') ? partNames : (named ?? [asksSweep ? 'sweep' : 'throughput'])
+  const urlWords = names('url-rows', values['url-rows'], word =>
+    urlRows.some(row => isUrlRowCalled(row, word)),
+  )
+  const implied = asksSweep ? 'sweep' : urlWords ? 'url' : 'throughput'
+  const only = named?.includes('all') ? partNames : (named ?? [implied])
+  const hasUrl = only.includes('url')
+  if (urlWords && !hasUrl) throw new Error('--url-rows needs the part url')
   const sweeps = only.includes('sweep')
   if (asksSweep && !sweeps) throw new Error('--cases, --sizes and --profile need the part sweep')
   const words = names('rows', values.rows ?? values.commands, word => workloads.some(w => isCalled(w, word)))
@@ -146,7 +157,7 @@ export function readOptions(argv: readonly string[]): Options {
       .filter(w => wanted.some(word => isCalled(w, word)))
       .map(workload => ({ workload, setup }))
   })
-  if (rows.length === 0 && (write || (against !== undefined && !sweeps)))
+  if (rows.length === 0 && (write || (against !== undefined && !sweeps && !hasUrl)))
     throw new Error('--write and --against need the part throughput')
   if (write && against !== undefined)
     throw new Error('--write is for the comparison with the peers, not --against')
@@ -162,6 +173,12 @@ export function readOptions(argv: readonly string[]): Options {
       quick,
       against,
       profile,
+    },
+    url: {
+      rows: urlRows.filter(row => hasUrl && (urlWords ?? ['all']).some(word => isUrlRowCalled(row, word))),
+      rounds: rounds ?? (quick ? 2 : 5),
+      seconds: 2.5 * scale,
+      against,
     },
   }
 }

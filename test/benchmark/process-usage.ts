@@ -6,11 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 /** The kernel's unit for CPU time. */
 const tickUs = 10_000
 
+/** The name of the process, in parentheses, may contain spaces; the fields after it do not. */
+const fieldsOf = (stat: string): string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+
 /** User and system time of all its threads so far, in microseconds, but in steps of 10 ms. */
 function sampledUs(pid: number): [number, number] {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1')
-  // The name of the process, in parentheses, may contain spaces; the fields after it do not.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  const fields = fieldsOf(readFileSync(`/proc/${pid}/stat`, 'latin1'))
   return [Number(fields[11]) * tickUs, Number(fields[12]) * tickUs]
 }
 
@@ -34,6 +35,17 @@ export function cpuTimes(pid: number): CpuTimes {
   const allUs = readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + ranUs(thread), 0)
   const [userUs, systemUs] = sampledUs(pid)
   return { allUs, mainThreadUs: ranUs(pid), userUs, systemUs }
+}
+
+/** With its threads that have ended, and with its forks. */
+export function familyCpuUs(pid: number): number {
+  const stat = (of: number | string) => fieldsOf(ofThread(`/proc/${of}/stat`)).map(Number)
+  const own = stat(pid)
+  const all = readdirSync('/proc').filter(name => /^\d+$/.test(name))
+  // The nodes of a supervisor lead groups of their own.
+  const forks = all.map(stat).filter(([, parent, group]) => parent === pid && group === own[2])
+  const ticks = forks.reduce((sum, fork) => sum + fork[11]! + fork[12]!, own[13]! + own[14]!)
+  return Math.max(cpuTimes(pid).allUs, cpuUs(pid)) + ticks * tickUs
 }
 
 /** `allUs` once all threads sleep, or after a second: the kernel's figure for a running thread lags. */
@@ -86,11 +98,14 @@ export const ownThreadTimes = (): ThreadTimes => threadTimes('/proc/thread-self/
 /** Resident set size in bytes. */
 export const rssBytes = (pid: number): number => statusBytes(pid, 'VmRSS')
 
-/** The largest that it has been. */
+/** A page that several processes share is divided among them. */
+export const pssBytes = (pid: number): number => statusBytes(pid, 'Pss', 'smaps_rollup')
+
+/** The largest resident size that it has had. */
 export const peakRssBytes = (pid: number): number => statusBytes(pid, 'VmHWM')
 
-function statusBytes(pid: number, field: string): number {
-  const status = readFileSync(`/proc/${pid}/status`, 'latin1')
+function statusBytes(pid: number, field: string, file = 'status'): number {
+  const status = readFileSync(`/proc/${pid}/${file}`, 'latin1')
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(status)?.[1]) * 1024
 }
 

@@ -1,0 +1,96 @@
+// Whole deployments behind one address: `holdfast up`, and Valkey with its sentinels behind HAProxy.
+import { spawn } from 'node:child_process'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { freePort, freePorts } from '../../support/free-port.ts'
+import { startHaproxy } from '../../support/haproxy.ts'
+import { node } from '../../support/programs.ts'
+import { build, until } from '../failover.ts'
+
+export const kinds = ['proxy', 'primary', 'replicas', 'the rest'] as const
+type Kind = (typeof kinds)[number]
+
+export interface Deployment extends AsyncDisposable {
+  port: number
+  primaryPort: number
+  pids: Record<Kind, number[]>
+  /** A reply says that a replica has the write, without WAIT. */
+  confirmsWrites: boolean
+}
+
+function kill(pidFile: string): void {
+  try {
+    process.kill(Number(readFileSync(pidFile, 'latin1')), 'SIGKILL')
+  } catch {
+    // It has ended.
+  }
+}
+
+/** @param cli the file of the `holdfast` command */
+export async function startUp(cli: string, ...flags: string[]): Promise<Deployment> {
+  const data = mkdtempSync(join(tmpdir(), 'holdfast-bench-up-'))
+  const first = await freePorts(7)
+  const ports = ['--port', first, '--sentinel-port', first + 3, '--proxy-port', first + 6].map(String)
+  const child = spawn(node, [cli, 'up', '--data', data, ...ports, ...flags])
+  let said = ''
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => (said += chunk))
+  const destroy = () => {
+    process.off('exit', destroy)
+    child.kill('SIGKILL')
+    for (const name of readdirSync(data)) kill(join(data, name, 'pid'))
+    rmSync(data, { recursive: true, force: true, maxRetries: 5 })
+  }
+  process.on('exit', destroy)
+  try {
+    await until('holdfast up', async () => said.includes('stops everything') || child.exitCode !== null)
+    if (!said.includes('Applications connect')) throw new Error(`holdfast up has no URL:\n${said}`)
+  } catch (error) {
+    destroy()
+    throw error
+  }
+  const listed = (role: string) => [...said.matchAll(new RegExp(`^${role} +\\S+:(\\d+) +(\\d+)`, 'gm'))]
+  const pids = (role: string) => listed(role).map(row => Number(row[2]))
+  return {
+    port: first + 6,
+    primaryPort: Number(listed('primary')[0]![1]),
+    pids: {
+      proxy: pids('proxy'),
+      primary: pids('primary'),
+      replicas: pids('replica'),
+      'the rest': [...pids('sentinel'), child.pid!],
+    },
+    confirmsWrites: true,
+    [Symbol.asyncDispose]: async () => destroy(),
+  }
+}
+
+export async function startValkey(): Promise<Deployment> {
+  const { primary, replicas, sentinels } = await build('valkey-9.1', ['--appendonly', 'yes'])
+  const port = await freePort()
+  const config = [
+    'listen bench',
+    `bind 127.0.0.1:${port}`,
+    'option tcp-check',
+    'tcp-check send "INFO replication\\r\\n"',
+    'tcp-check expect string role:master',
+    `server primary 127.0.0.1:${primary.port} check inter 1s`,
+    ...replicas.map((replica, at) => `server replica-${at} 127.0.0.1:${replica.port} check inter 1s backup`),
+  ]
+  const haproxy = await startHaproxy(port, config.join('\n  '))
+  return {
+    port,
+    primaryPort: primary.port,
+    pids: {
+      proxy: [haproxy.pid],
+      primary: [primary.pid],
+      replicas: replicas.map(({ pid }) => pid),
+      'the rest': sentinels.map(({ pid }) => pid),
+    },
+    confirmsWrites: false,
+    async [Symbol.asyncDispose]() {
+      haproxy[Symbol.dispose]()
+      await Promise.all([...sentinels, ...replicas, primary].map(each => each.stop()))
+    },
+  }
+}
