@@ -62,6 +62,7 @@ export class Settings {
   replicaReadOnly = false
   replicaIgnoreMaxmemory = false
   replicaPriority = 0
+  /** 0 also with `min-replicas-max-lag 0`, which switches the check off. */
   minReplicasToWrite = 0
   minReplicasMaxLagSeconds = 0
   replTimeoutSeconds = 0
@@ -175,8 +176,8 @@ export class Settings {
     this.replicaReadOnly = store.bool('replica-read-only')
     this.replicaIgnoreMaxmemory = store.bool('replica-ignore-maxmemory')
     this.replicaPriority = store.number('replica-priority')
-    this.minReplicasToWrite = store.number('min-replicas-to-write')
     this.minReplicasMaxLagSeconds = store.number('min-replicas-max-lag')
+    this.minReplicasToWrite = this.minReplicasMaxLagSeconds === 0 ? 0 : store.number('min-replicas-to-write')
     this.replTimeoutSeconds = store.number('repl-timeout')
     this.replicaLineageGuardSeconds = store.number('replica-lineage-guard-seconds')
     this.replPingReplicaPeriodSeconds = store.number('repl-ping-replica-period')

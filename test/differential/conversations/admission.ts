@@ -164,7 +164,11 @@ export function admission(subject: Subject): void {
       -NOREPLICAS Not enough good replicas to write.
       a> EXEC
       ${PREVIOUS}
-      b> CONFIG SET min-replicas-to-write 0
+      b> CONFIG SET min-replicas-max-lag 0
+      +OK
+      a> DEL absent
+      :0
+      b> CONFIG SET min-replicas-to-write 0 min-replicas-max-lag 10
       +OK
       a> MULTI
       +OK

@@ -33,6 +33,12 @@ test.each([
   ],
   ['', 'timeout 1', 'timeout 60', 'idle'],
   ['', 'min-slaves-to-write 3', 'min-replicas-to-write 2', 'refuse all writes'],
+  [
+    'min-replicas-to-write 3; min-replicas-max-lag 0',
+    'min-replicas-max-lag 1',
+    'min-replicas-to-write 4',
+    'refuse all writes',
+  ],
   ['', 'repl-timeout 10', 'repl-timeout 5; repl-ping-replica-period 1', 'cut off'],
   ['', 'cluster-node-timeout 0', 'cluster-node-timeout 1000', 'milliseconds'],
   ['', 'replica-priority 0', 'replica-priority 1', 'promoted'],
