@@ -214,6 +214,7 @@ function createMaster(
     deploymentId: '',
     record: null,
     recordAppliedAt: 0,
+    recordOfferedAt: 0,
     isUnlisted: false,
     strangers: new Map(),
     proxies: new Map(),

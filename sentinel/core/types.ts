@@ -244,6 +244,8 @@ export interface Master {
   deploymentId: string
   record: DeploymentRecord | null
   recordAppliedAt: number
+  /** Since when a peer shows a record that we and our primary lack; 0: none does. */
+  recordOfferedAt: number
   /** The record lists sentinels, and not us: we watch and answer, but neither greet nor command. */
   isUnlisted: boolean
   /** By run ID, and by address; the one last heard is last. */

@@ -7,16 +7,16 @@ import { hasCurrentInfo, listed, majorityOf, sameAddress, serversOf } from '../s
 import type { Instance, Master } from '../types.ts'
 import { markListedProxies } from './proxies.ts'
 import { applyRecord } from './roster.ts'
-import { confirms, entryFor, isReplicaOf, laterRecord, omitsUs } from './standing.ts'
+import { confirms, entryFor, isReplicaOf, isUnfounded, laterRecord, omitsUs } from './standing.ts'
 
 /** A server's INFO has arrived. */
 export function mirrorServer(step: Step, master: Master, server: Instance): void {
-  if (!server.deployment?.listsItself) return
-  const record = server.deployment.record!
+  if (!server.deployment?.record) return
+  const { record, listsItself } = server.deployment
   const ours = master.record
-  if (server === master.primary && confirms(server)) {
+  if (server === master.primary && confirms(step.state, master, server)) {
     if (ours === null || !isLater(ours, record) || wasUndone(step, master, record)) take(step, master, record)
-  } else if (laterRecord(master, server) !== null && record.generation === ours?.generation) {
+  } else if (listsItself && laterRecord(master, server) !== null && record.generation === ours?.generation) {
     // We were removed while we were away, so no peer will tell us, and our primary may be as stale as we are.
     if (omitsUs(step.state, master, record)) take(step, master, record)
   }
@@ -45,13 +45,26 @@ export function mirrorPeer(step: Step, master: Master, hello: Hello, record: Dep
   if (ours !== null && omitsUs(step.state, master, record)) return
   const agrees = sameAddress(step.state, primary.host, primary.port, hello.masterHost, hello.masterPort)
   const isOutdated = record.generation === ours?.generation && hello.configEpoch < master.configEpoch
-  if (!isOutdated && (primary.sdown || !agrees)) take(step, master, record)
+  if (!isOutdated && (primary.sdown || !agrees || staysUnfounded(step, master))) take(step, master, record)
+}
+
+/**
+ * We and our primary have both lost our disks. It looks the same if the founding is later than its last INFO,
+ * and with the record we would then hold it for down. So only an INFO counts that we have asked for since.
+ */
+function staysUnfounded({ now }: Step, master: Master): boolean {
+  const { primary } = master
+  if (!hasCurrentInfo(primary) || !isUnfounded(primary)) return false
+  master.recordOfferedAt ||= now
+  primary.changedAt ||= now
+  return primary.lastInfoSent > master.recordOfferedAt && !primary.infoPending
 }
 
 function take(step: Step, master: Master, record: DeploymentRecord): void {
   if (JSON.stringify(record) === JSON.stringify(master.record)) return
   master.quorum = quorumAmong(master, membersOf(record, 'sentinel').length)
   master.record = record
+  master.recordOfferedAt = 0
   markListedProxies(step.state, master)
   step.persist()
   step.event(

@@ -84,10 +84,21 @@ function entryOf(state: SentinelState, master: Master, server: Instance): Deploy
   return entryFor(state, membersOf(record, 'server'), server.deployment?.memberId, server)
 }
 
-/** Whether it is a primary now, and its record is confirmed. */
-export function confirms(server: Instance): boolean {
+/**
+ * Whether it is a primary now, and its record is confirmed. A server may be promoted just as it is removed.
+ * Unlike a mere copy, it then feeds members.
+ */
+export function confirms(state: SentinelState, master: Master, server: Instance): boolean {
   const { deployment } = server
-  return hasCurrentInfo(server) && deployment?.state === 'confirmed' && deployment.listsItself
+  if (!hasCurrentInfo(server) || deployment?.state !== 'confirmed' || deployment.record === null) return false
+  return deployment.listsItself || followersOf(state, master, server).some(each => each.masterLinkUp)
+}
+
+/** The members that have it as their primary. */
+function followersOf(state: SentinelState, master: Master, server: Instance): Instance[] {
+  return serversOf(master).filter(
+    each => hasCurrentInfo(each) && each.deployment?.listsItself && isReplicaOf(state, each, server),
+  )
 }
 
 export function isUnfounded({ deployment }: Instance): boolean {
@@ -168,10 +179,5 @@ export function willing(state: SentinelState, master: Master, fit: Instance[]): 
 
 /** How far the servers with a record bear out that this one is the primary: 0 to 2. */
 export function backing(state: SentinelState, master: Master, server: Instance): number {
-  if (confirms(server)) return 2
-  return Number(
-    serversOf(master).some(
-      each => hasCurrentInfo(each) && each.deployment?.listsItself && isReplicaOf(state, each, server),
-    ),
-  )
+  return confirms(state, master, server) ? 2 : Number(followersOf(state, master, server).length > 0)
 }
