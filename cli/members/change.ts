@@ -68,15 +68,28 @@ export function changeMembers(
         seeds = [now.primary!, ...now.record!.members]
         return use(now)
       })
-    const first = await withPrimary(typeof wanted === 'function' ? [] : wanted, async now => now.record!)
-    const wish = wishOf(first.members, typeof wanted === 'function' ? wanted(first.members) : wanted, isNew)
-    const plan = await withPrimary(wish.put, now => {
-      if (willStop !== undefined) refuseStop(wantedIn(now, wish), situationIn(now), willStop)
-      return checkedPlan(errand, now, wish)
-    })
-    for (const line of plan) site.tell(line)
-    return dryRun ? first : withPrimary(wish.put, now => proceed(errand, now, wish))
+    let first = await withPrimary(typeof wanted === 'function' ? [] : wanted, async now => now.record!)
+    for (;;) {
+      const members = typeof wanted === 'function' ? wanted(first.members) : wanted
+      const wish = wishOf(first.members, members, isNew)
+      const plan = await withPrimary(wish.put, now => {
+        if (willStop !== undefined) refuseStop(wantedIn(now, wish), situationIn(now), willStop)
+        return checkedPlan(errand, now, wish)
+      })
+      for (const line of plan) site.tell(line)
+      if (dryRun) return first
+      const last = await withPrimary(wish.put, now => proceed(errand, now, wish))
+      // The operator names addresses, and may be about to stop one to which a member has moved meanwhile.
+      if (movedSince(first, last).every(member => entryOf(members, member))) return last
+      first = last
+    }
   })
+}
+
+function movedSince(first: DeploymentRecord, last: DeploymentRecord): Members {
+  return last.members.filter(
+    member => !entryOf(first.members, member) && first.members.some(({ id }) => id && id === member.id),
+  )
 }
 
 function wishOf(present: Members, wanted: Members, isNew: Options['isNew']): Wish {

@@ -123,7 +123,7 @@ async function change(site: Site, verb: Change, names: readonly Name[], flags: M
   const leaving = verb === 'remove' ? names : verb === 'replace' ? names.slice(0, 1) : []
   let before: Members = []
   const wanted = (present: Members): Members => {
-    before = present
+    before = [...before.filter(member => !entryOf(present, member)), ...present]
     return edits[verb](present)
   }
   const willStop = (member: DeploymentMember): boolean =>
