@@ -10,10 +10,9 @@ import type { Present } from './presence.ts'
 
 const ENTRIES_MAX = 128
 
-function isAmong(
-  servers: readonly { readonly id?: string | undefined }[],
-  { id }: DeploymentMember | Member,
-): boolean {
+type Identified = Pick<DeploymentMember, 'id'>
+
+export function isAmong(servers: readonly Identified[], { id }: Identified): boolean {
   return id !== undefined && servers.some(each => each.id === id)
 }
 

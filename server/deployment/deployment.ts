@@ -23,6 +23,7 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { flawOf, hasMajority, obstacleToSet, refuseChange, refuseFounding, tracked } from './changes.ts'
 import { Introductions } from './introductions.ts'
 import { memberIdOf, type Present, presentAt } from './presence.ts'
+import { Removal } from './removal.ts'
 
 const DIRECTIVE = 'deployment-id'
 const NO_RECORD =
@@ -31,10 +32,16 @@ const NO_RECORD =
 const UNSURE =
   'the state file of this server was damaged, so it waits until most voters follow it. If they are gone ' +
   'for good, remove the damaged file'
+const REMOVED =
+  'this server was removed from its deployment, which has another primary. Stop it, or bring it back with ' +
+  '"holdfast members add"'
 
 export class Deployment implements Roster {
   readonly introductions: Introductions
+  readonly removal: Removal
   id: string
+  /** Whether this primary has learned that it was removed while it was away. */
+  isRemoved = false
   voters: readonly Member[] | null = null
   /** The record in the metadata. */
   private logged: DeploymentRecord | null = null
@@ -59,6 +66,7 @@ export class Deployment implements Roster {
     this.id = store.text(DIRECTIVE)
     quorum.founding.roster = this
     this.introductions = new Introductions(quorum, this)
+    this.removal = new Removal(quorum, this)
     replication.wiring.identity = this.introductions
     replication.wiring.gates.admission.unfounded = () => this.refusal()
     metadata.listen('deployment', () => {
@@ -131,6 +139,7 @@ export class Deployment implements Roster {
 
   private get isConfirmed(): boolean {
     const { loggedBy, quorum } = this
+    if (this.isRemoved) return false
     if (!this.isServing || this.record !== this.logged || loggedBy?.history !== quorum.replication.history.id)
       return false
     return quorum.enforced ? this.server.confirmation.commit.offset >= loggedBy.offset : this.kept !== null
@@ -146,6 +155,7 @@ export class Deployment implements Roster {
   /** The error for a request that needs data, or null. */
   private refusal(): string | null {
     if (this.mustJoin) return `MASTERDOWN ${NO_RECORD}`
+    if (this.isRemoved) return `MASTERDOWN ${REMOVED}`
     return this.isUnsure ? `MASTERDOWN ${UNSURE}` : null
   }
 
@@ -162,6 +172,11 @@ export class Deployment implements Roster {
     if (this.id === '' || server.loading || server.busy !== null) return
     this.hasEarlierData ||=
       this.state === 'unrecorded' || (replication.linkUp() && this.introductions.isPrimaryServing)
+    if (this.isRemoved !== this.removal.review()) {
+      this.isRemoved = !this.isRemoved
+      if (this.isRemoved) server.logger.warning(`Deployment: ${REMOVED}.`)
+      replication.wiring.gates.refresh()
+    }
     if (!replication.isReplica()) this.maintain()
     if (this.loggedBy?.history !== replication.history.id)
       this.loggedBy = { history: replication.history.id, offset: server.replicationLog.end }

@@ -7,7 +7,7 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 /** The primary, and then those that follow it. The primary's host may be ''. */
 export type Present = readonly [Member, ...Member[]]
 
-interface Own {
+export interface Own {
   readonly id: string
   readonly record: DeploymentRecord | null
 }

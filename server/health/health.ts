@@ -198,7 +198,9 @@ export class Health {
   private *ofDeployment(): Findings {
     const { cluster, deployment, gates, replication, server } = this.parts
     if (cluster !== null || server.loading || replication.isReplica()) return
-    const { id, state } = deployment
+    const { id, isRemoved, state } = deployment
+    if (isRemoved)
+      yield { code: 'removed', detail: `the record of ${id} omits it`, refusal: gates.writesRefused() }
     if (state !== 'unfounded' && state !== 'outsider') return
     const code = state === 'outsider' ? state : 'not-founded'
     yield { code, detail: `it has no record of ${id}`, refusal: gates.writesRefused() }

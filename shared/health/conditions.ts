@@ -195,6 +195,15 @@ const OF_A_PROCESS = {
     sheds: 'always',
     alert: 'HoldfastWritesRefused',
   },
+  removed: {
+    severity: 'critical',
+    cause: 'A primary was removed from its deployment while it was away',
+    remedy: 'Stop it, or run "holdfast members add". If all members are gone for good, restart it.',
+    writes: 'refused',
+    unready: true,
+    sheds: 'always',
+    alert: 'HoldfastWritesRefused',
+  },
   'rival-sync-sets': {
     severity: 'critical',
     cause: 'Two sync sets have confirmed writes',

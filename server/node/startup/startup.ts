@@ -20,6 +20,7 @@ import { tellOfUnloaded } from './unloaded-data.ts'
 
 /** How long the first connections wait for the data before they get LOADING errors. */
 const FIRST_CLIENTS_WAIT_MS = 250
+const VOTERS_WAIT_MS = 1000
 
 export interface StartHooks {
   /** The sockets are open. Loading begins when this calls `proceed` with null; a text ends the process. */
@@ -49,6 +50,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
     const patience = ports.timers.after(FIRST_CLIENTS_WAIT_MS, () => sessions.welcome())
     tellOfUnloaded(server, parts.persistence.aof.files, ports.files)
     if (hooks.beforeLoad !== undefined) check(yield* waitFor(hooks.beforeLoad))
+    yield* askVoters(parts, ports)
     parts.graphFile.load()
     yield* load(context)
     patience.cancel()
@@ -94,6 +96,15 @@ function* listen(parts: Parts, ports: NodePorts): Task {
   shutdown.pidfile = ports.process.writePidFile()
   ports.process.onSignal(signal => shutdown.signalled(signal))
   server.logger.notice('Server initialized')
+}
+
+/** A primary that was removed while it was down should know before its first client. */
+function* askVoters({ deployment: { removal } }: Parts, { timers }: NodePorts): Task {
+  if (!removal.mayBeUnaware) return
+  yield* waitFor(resume => {
+    timers.after(VOTERS_WAIT_MS, resume)
+    removal.ask(() => timers.after(0, resume))
+  })
 }
 
 /** Loads the data set from the append only file if it is on, else from the RDB file. */
