@@ -5,8 +5,11 @@ import type { Edit, Rule } from '../rules.ts'
 const DEPLOYMENT = 'server/deployment/deployment.ts'
 const INTRODUCTIONS = 'server/deployment/introductions.ts'
 const PRESENCE = 'server/deployment/presence.ts'
+const REMOVAL = 'server/deployment/removal.ts'
+const MIRROR = 'sentinel/core/deployment/mirror.ts'
 
 const mend = rowsIn('simulation/quorum/record-mends.test.ts')
+const stray = rowsIn('simulation/members-tool/strays.test.ts')
 
 function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
   return { name, off, fails, scenario: ['simulation/quorum/record.test.ts', test] }
@@ -100,5 +103,43 @@ export const rules: Rule[] = [
     'server/quorum/core/election.ts',
     '&& !isMember(this.set, id)',
     '&& false',
+  ]),
+
+  ...['receipt', 'no'].map(mode =>
+    stray(`a server that is promoted as it is removed hands over (${mode})`, /lacks the record/, [
+      'sentinel/core/deployment/standing.ts',
+      '.some(each => each.masterLinkUp)',
+      '.some(() => false)',
+    ]),
+  ),
+  stray('wiped sentinels of a wiped primary get the record from a peer', /the read/, [
+    MIRROR,
+    '|| staysUnfounded(step, master)',
+    '',
+  ]),
+  stray('a sentinel that hears of the founding from a peer first does not doubt its primary', /the doubts/, [
+    MIRROR,
+    'primary.lastInfoSent > master.recordOfferedAt && !primary.infoPending',
+    'true',
+  ]),
+  stray('an address is removed although a member moves there meanwhile', /the voters/, [
+    'cli/members/change.ts',
+    'movedSince(first, last)',
+    '[]',
+  ]),
+  stray('a removed primary that boots again takes no write, and can be added', /the write/, [
+    'server/node/startup/startup.ts',
+    'yield* askVoters(parts, ports)',
+    '',
+  ]),
+  stray('a removed primary serves only until it reaches a voter', /the write/, [
+    REMOVAL,
+    'this.ask(() => {})',
+    '{}',
+  ]),
+  stray('a removal that a failover has undone stops no primary', /the write/, [
+    REMOVAL,
+    '!votersOf(shown).some(voter => isAmong(present, voter))',
+    'true',
   ]),
 ]

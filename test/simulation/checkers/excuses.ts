@@ -38,6 +38,7 @@ export const STEPS = {
   'QUORUM ACCEPT-LOSS': '| Most members of the sync set are gone, or may have lost writes. |',
   'members found --accept-loss': '`holdfast members found --accept-loss`',
   'members add': 'holdfast members add',
+  'empty directory': 'start it with an empty directory, and repeat the command',
   'failover --accept-loss, relocate': '| The primary is gone, and no replica is fit:',
   'replica-priority': 'its `replica-priority` is above 0',
   REPLICAOF: 'let the sentinels reconfigure it, or run `REPLICAOF` yourself',

@@ -123,6 +123,8 @@ export class MembersRun {
       const confirmed = deployment.primaries.find(({ node }) => node.deployment.state === 'confirmed')
       if (time.now - end > PATIENCE_MS && confirmed && operator.addMissing(confirmed.node.deployment.record))
         count(this.tally, 'members add')
+      if (confirmed && operator.emptyRefused(confirmed.node.deployment.record))
+        count(this.tally, 'empty directory')
       return (
         this.illness() ?? ((history.latest?.invokedAt ?? 0) > actedAt ? null : 'no write is acknowledged')
       )

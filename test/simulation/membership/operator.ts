@@ -46,6 +46,21 @@ export class Operator {
     return isMissing
   }
 
+  /** Returns whether the tool has refused a server that is no member, and has taken writes by itself. */
+  emptyRefused({ members }: DeploymentRecord): boolean {
+    const { deployment } = this
+    const refused = deployment.primaries.find(
+      ({ host }) =>
+        this.work?.includes(`${host}:${SERVER_PORT} has other data`) &&
+        !members.some(each => each.host === host),
+    )
+    if (refused?.node.deployment.state !== 'confirmed') return false
+    refused.kill()
+    deployment.wipe(refused)
+    refused.boot()
+    return true
+  }
+
   /** The commands of `failover --accept-loss` without a sync set, and of `relocate`. */
   appoint(primary: Machine): void {
     const { deployment } = this
