@@ -1,6 +1,6 @@
 /* Each strain reaches the servers, so that a run with it shows something. */
 import { expect, onTestFinished, test } from 'vitest'
-import { HoldingConnection } from '../../shared/io/net/holding-connection.ts'
+import { HoldingConnection } from '../../shared/net/holding-connection.ts'
 import { quorumPlanOf } from './quorum/plan.ts'
 import { infoAt } from './quorum/status.ts'
 import { breaks, runPlan } from './scenarios/run-plan.ts'

@@ -5,6 +5,7 @@
 
 import { ListeningSockets } from '../../../shared/io/net/listening-sockets.ts'
 import { descriptorOf } from '../../../shared/io/net/socket-handle.ts'
+import { IoUring } from '../../../shared/io/net/uring/io-uring.ts'
 import { Handshakes } from '../../../shared/io/tls/handshakes.ts'
 import type { Tls } from '../../../shared/io/tls/tls.ts'
 import type { ThreadFigures } from '../../engine/stats.ts'
@@ -13,7 +14,6 @@ import type { Sessions } from '../../node/sessions.ts'
 import type { Replication } from '../../replication/replication.ts'
 import { PrimaryPort } from './primary-port.ts'
 import type { IoThreads } from './threads/io-threads.ts'
-import { IoUring } from './uring/io-uring.ts'
 
 export class SystemListeners implements Listeners {
   /** Null until `io-threads` first asks for some. */
@@ -36,7 +36,14 @@ export class SystemListeners implements Listeners {
     this.primaryPort = primaryPort
     const handshakes = new Handshakes(store, logger, tls, policy.limit)
     this.parts = { server: replication.server, sessions, handshakes, tls }
-    const uring = new IoUring(replication.server, sessions, isTight)
+    const uring = new IoUring({
+      store,
+      log: logger,
+      batch: replication.server.outbox.batch,
+      isTight,
+      accept: connection => sessions.accept(connection, null),
+      inOneTurn: deliver => sessions.inOneTurn(deliver),
+    })
     this.uring = uring
     this.sockets = new ListeningSockets({
       store,

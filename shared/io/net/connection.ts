@@ -1,12 +1,12 @@
 /** One accepted socket as a Transport. All sockets read into one static buffer. */
 import type { Socket } from 'node:net'
 import { viewedBuffer } from '../../bytes/view.ts'
+import { HoldingConnection } from '../../net/holding-connection.ts'
 import type { Accepted, ConnectionEvents } from '../../ports/network.ts'
 import { userNamesOf } from '../tls/certificate-names.ts'
 import { formatAddress } from './bind-address.ts'
 import { closeAfterPeer, closeAfterSending } from './closing.ts'
 import { Greeting } from './greeting.ts'
-import { HoldingConnection } from './holding-connection.ts'
 import { readInto } from './read-into.ts'
 import { descriptorOf } from './socket-handle.ts'
 import { writeCopy } from './write-copy.ts'

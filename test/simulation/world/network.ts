@@ -4,7 +4,7 @@
  * A lost packet is sent again, so it only delays what follows it.
  */
 import { latin1 } from '../../../shared/bytes/text.ts'
-import { HoldingConnection } from '../../../shared/io/net/holding-connection.ts'
+import { HoldingConnection } from '../../../shared/net/holding-connection.ts'
 import { type DialEvents, REFUSED } from '../../../shared/ports/dial.ts'
 import type { Accepted, ConnectionEvents } from '../../../shared/ports/network.ts'
 import type { Random } from '../../../shared/ports/random.ts'

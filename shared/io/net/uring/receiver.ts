@@ -5,8 +5,8 @@
  * Older kernels (6.12.43, but not 6.12.122) never report a reset that arrives together with the last bytes. A
  * reply would fail and so reveal it; a recipient that sends none must leave the ring.
  */
-import { copyBytes } from '../../../../shared/bytes/copy.ts'
-import { viewedBuffer, withView } from '../../../../shared/bytes/view.ts'
+import { copyBytes } from '../../../bytes/copy.ts'
+import { viewedBuffer, withView } from '../../../bytes/view.ts'
 import { Ring } from './ring.ts'
 import type { SystemCalls } from './system-calls.ts'
 

@@ -2,7 +2,7 @@
  * The part of an accepted connection that stores what is sent while its barrier holds it back, and keeps
  * everything that follows in order. Sockets, I/O threads and the simulation supply the rest.
  */
-import type { Keeper, ReplyBarrier } from '../../ports/transport.ts'
+import type { Keeper, ReplyBarrier } from '../ports/transport.ts'
 
 export abstract class HoldingConnection implements Keeper {
   /** May delay what is sent; null: nothing does. */

@@ -5,9 +5,9 @@
  * completion, so the bytes stay in order.
  */
 import type { Socket } from 'node:net'
-import { Connection } from '../../../../shared/io/net/connection.ts'
-import { writeCopy } from '../../../../shared/io/net/write-copy.ts'
-import type { SendBatch } from '../../../../shared/net/send-batch.ts'
+import type { SendBatch } from '../../../net/send-batch.ts'
+import { Connection } from '../connection.ts'
+import { writeCopy } from '../write-copy.ts'
 import { BUFFER_BYTES, type Receiver, type Recipient } from './receiver.ts'
 import { type Origin, SEND_MAX, type Sender } from './sender.ts'
 

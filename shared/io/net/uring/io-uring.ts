@@ -4,10 +4,11 @@
  */
 import { readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
-import { USE_ONREAD } from '../../../../shared/io/net/read-into.ts'
-import { descriptorOf } from '../../../../shared/io/net/socket-handle.ts'
-import type { Server } from '../../../engine/server.ts'
-import type { Sessions } from '../../../node/sessions.ts'
+import type { ConfigStore } from '../../../config/store.ts'
+import type { SendBatch } from '../../../net/send-batch.ts'
+import type { Log } from '../../../ports/log.ts'
+import { USE_ONREAD } from '../read-into.ts'
+import { descriptorOf } from '../socket-handle.ts'
 import { Receiver } from './receiver.ts'
 import { Sender } from './sender.ts'
 import { SystemCalls } from './system-calls.ts'
@@ -15,19 +16,25 @@ import { type Rings, UringConnection } from './uring-connection.ts'
 
 const IS_POSSIBLE = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch) && USE_ONREAD
 
-export class IoUring {
-  private readonly server: Server
-  private readonly sessions: Sessions
+interface Parts {
+  readonly store: ConfigStore
+  readonly log: Log
+  readonly batch: SendBatch
   /** Whether descriptors are few. */
-  private readonly isTight: boolean
+  readonly isTight: boolean
+  accept(connection: UringConnection): void
+  /** See `Receiver`. */
+  inOneTurn(deliver: () => void): void
+}
+
+export class IoUring {
+  private readonly parts: Parts
   private rings: Rings | null = null
   /** The values of the directive with which the rings could not be made; each is tried once. */
   private readonly failed = new Set<string>()
 
-  constructor(server: Server, sessions: Sessions, isTight: boolean) {
-    this.isTight = isTight
-    this.server = server
-    this.sessions = sessions
+  constructor(parts: Parts) {
+    this.parts = parts
   }
 
   get isUsed(): boolean {
@@ -35,7 +42,7 @@ export class IoUring {
   }
 
   private get mode(): string {
-    return this.server.store.text('io-uring')
+    return this.parts.store.text('io-uring')
   }
 
   /** Takes a plain TCP socket that was just accepted; false if Node alone must serve it. */
@@ -44,26 +51,25 @@ export class IoUring {
     if (mode === 'no' || descriptorOf(socket) < 0) return false
     if (this.rings === null && !this.failed.has(mode)) this.start(mode)
     if (this.rings === null) return false
-    this.sessions.accept(new UringConnection(socket, this.rings), null)
+    this.parts.accept(new UringConnection(socket, this.rings))
     return true
   }
 
   private start(mode: string): void {
-    const { logger } = this.server
-    const { batch } = this.server.outbox
+    const { batch, inOneTurn, log } = this.parts
     try {
       if (!IS_POSSIBLE) throw new Error('this system does not have it')
       const doubt = mode === 'auto' ? this.doubt() : null
       if (doubt !== null) throw new Error(`${doubt}; 'io-uring yes' tries it anyway`)
       const system = new SystemCalls()
       const sender = new Sender(system)
-      const receiver = new Receiver(system, deliver => this.sessions.inOneTurn(deliver))
+      const receiver = new Receiver(system, inOneTurn)
       this.rings = { receiver, sender, batch }
       batch.submit = sender.submit
     } catch (error) {
       this.failed.add(mode)
       const level = mode === 'yes' ? 'warning' : 'notice'
-      if (IS_POSSIBLE || mode === 'yes') logger[level](`io_uring is not used (${(error as Error).message})`)
+      if (IS_POSSIBLE || mode === 'yes') log[level](`io_uring is not used (${(error as Error).message})`)
     }
   }
 
@@ -72,7 +78,7 @@ export class IoUring {
     const read = (path: string): string => readFileSync(path, 'latin1')
     // A filter may end the process instead of refusing a call, and there is no way to ask it.
     if (/^Seccomp:\t[1-9]/m.test(read('/proc/self/status'))) return 'the process has a seccomp filter'
-    if (this.isTight) return 'the limit on open files is low'
+    if (this.parts.isTight) return 'the limit on open files is low'
     const [major = 0, minor = 0] = read('/proc/sys/kernel/osrelease').split(/\D/).map(Number)
     return major > 6 || (major === 6 && minor >= 12) ? null : 'it is untested before Linux 6.12'
   }

@@ -2,8 +2,8 @@
  * Sends short replies to many sockets with one system call. No send waits in the kernel: when `submit`
  * returns, each has been accepted, or its rest is back with its connection.
  */
-import { copyBytes } from '../../../../shared/bytes/copy.ts'
-import { withView } from '../../../../shared/bytes/view.ts'
+import { copyBytes } from '../../../bytes/copy.ts'
+import { withView } from '../../../bytes/view.ts'
 import { Ring } from './ring.ts'
 import type { SystemCalls } from './system-calls.ts'
 

@@ -1,6 +1,6 @@
 /** What io_uring needs of the kernel, the C library and libuv. The numbers are those of x86-64 and ARM64. */
 import { getSystemErrorName } from 'node:util'
-import { loadFfi } from '../../../../shared/io/ffi.ts'
+import { loadFfi } from '../../ffi.ts'
 
 const SYS_SETUP = 425
 const SYS_ENTER = 426
