@@ -10,8 +10,10 @@ import type { ConfigStore } from '../shared/config/store.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { configFiles, readStdin } from '../shared/io/disk/config-files.ts'
 import { logOptions, openLog, type ProcessLog } from '../shared/io/log/log.ts'
+import type { Connection } from '../shared/io/net/connection.ts'
 import { Descriptors } from '../shared/io/net/descriptors.ts'
 import { ListeningSockets } from '../shared/io/net/listening-sockets.ts'
+import { IoUring } from '../shared/io/net/uring/io-uring.ts'
 import { Daemon } from '../shared/io/process/daemon.ts'
 import { writePidFile } from '../shared/io/process/process-marks.ts'
 import { Supervision } from '../shared/io/process/supervision.ts'
@@ -20,6 +22,7 @@ import { SystemTimers } from '../shared/io/timers.ts'
 import { Handshakes } from '../shared/io/tls/handshakes.ts'
 import { Tls } from '../shared/io/tls/tls.ts'
 import { ClientLimit } from '../shared/net/client-limit.ts'
+import { SendBatch } from '../shared/net/send-batch.ts'
 import { createStore } from './config/directives.ts'
 import type { Logins } from './config/sentinel-file.ts'
 import { ProxyNode } from './core/proxy.ts'
@@ -29,6 +32,8 @@ import { watchLogins } from './io/logins.ts'
 const READY = 'Ready to accept connections'
 /** Descriptors are set aside for this many besides the configured ones. */
 const LEARNED_SENTINELS = 9
+/** The descriptors of io_uring. */
+const RINGS = 2
 const FULL = Buffer.from('-ERR max number of clients reached\r\n')
 const USAGE = `Usage: holdfast proxy [file] [--directive value ...] [-]
 
@@ -88,6 +93,7 @@ async function run({ store, log, logins }: Loaded): Promise<void> {
     random: systemRandom,
     log,
     logins,
+    batch: new SendBatch(),
     dial: dialler(tls),
     exit: code => process.exit(code),
   })
@@ -115,8 +121,8 @@ async function run({ store, log, logins }: Loaded): Promise<void> {
 
 function socketsOf(proxy: ProxyNode, store: ConfigStore, tls: Tls, log: ProcessLog): ListeningSockets {
   const planned = 2 * (store.list('sentinels').length + LEARNED_SENTINELS + store.list('bind').length)
-  const descriptors = new Descriptors(planned, store.number('control-port') > 0)
-  // Each client takes two.
+  const descriptors = new Descriptors(planned, store.number('control-port') > 0, RINGS)
+  // Before a server without trunks, each client takes two.
   const wanted = 2 * store.number('maxclients')
   const room = Math.floor(
     descriptors.fit(wanted, { debug() {}, verbose() {}, notice() {}, warning() {} }) / 2,
@@ -130,16 +136,30 @@ function socketsOf(proxy: ProxyNode, store: ConfigStore, tls: Tls, log: ProcessL
     descriptors,
     () => proxy.stats.closed.refused++,
   )
+  const accept = (connection: Connection, unixPath: string | null = null): void => {
+    if (!limit.reached(connection.fd))
+      return proxy.accept(connection, unixPath, (connection.socket as TLSSocket).authorized === true)
+    limit.onRejected()
+    connection.refuse(FULL)
+  }
+  const inOneTurn = (deliver: () => void): void => {
+    deliver()
+    proxy.flush()
+  }
+  const uring = new IoUring({
+    store,
+    log,
+    batch: proxy.ports.batch,
+    isTight: descriptors.tight,
+    accept,
+    inOneTurn,
+  })
   return new ListeningSockets({
     store,
     log,
     handshakes: new Handshakes(store, log, tls, limit),
-    accept(connection, unixPath) {
-      if (!limit.reached(connection.fd))
-        return proxy.accept(connection, unixPath, (connection.socket as TLSSocket).authorized === true)
-      limit.onRejected()
-      connection.refuse(FULL)
-    },
+    divert: (socket, unixPath, secure) => !secure && unixPath === null && uring.take(socket),
+    accept,
   })
 }
 

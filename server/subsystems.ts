@@ -2,6 +2,7 @@
  * The parts of a node that are built on top of the engine. Commands that need one take a `NodeContext`, and
  * find it in `ctx.node`.
  */
+import type { Client } from '../shared/client/client.ts'
 import type { Args } from '../shared/resp/args.ts'
 import type { BackupStatus } from './backup/status.ts'
 import type { Cluster } from './cluster/cluster.ts'
@@ -75,6 +76,8 @@ export interface Subsystems {
   readonly slotMigrations: SlotMigrations | null
   readonly cluster: Cluster | null
   readonly serving: Serving
+  /** Turns the client's connection into a proxy's trunk, and tells the proxy so; false if it cannot be one. */
+  makeTrunk(client: Client): boolean
   readonly lazyCode: LazyCode
   readonly configFile: ConfigRewriter
   readonly shutdown: ShutdownControl

@@ -1,4 +1,5 @@
 /** Everything that a proxy gets from the outside. */
+import type { SendBatch } from '../../shared/net/send-batch.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { DialEvents } from '../../shared/ports/dial.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -13,6 +14,7 @@ export interface ProxyPorts {
   readonly timers: Timers
   readonly random: Random
   readonly log: Log
+  readonly batch: SendBatch
   /**
    * Like `Network.dial`, but the transport never keeps the caller's buffer.
    * @param isAnonymous with TLS, the proxy shows no certificate

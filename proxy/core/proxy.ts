@@ -7,6 +7,7 @@ import { Reach } from './reach.ts'
 import { Sentinels } from './sentinels.ts'
 import { type Hub, Session } from './session.ts'
 import { Stats } from './stats.ts'
+import { Trunks } from './trunks.ts'
 
 const TICK_MS = 100
 const RETRY_MS = 10
@@ -19,6 +20,7 @@ export class ProxyNode implements Hub {
   readonly stats: Stats = new Stats()
   readonly sentinels: Sentinels
   readonly reach: Reach
+  readonly trunks: Trunks
   readonly buffered: Hub['buffered'] = { bytes: 0 }
   readonly usesTls: boolean
   readonly sessions: Set<Session> = new Set()
@@ -48,6 +50,7 @@ export class ProxyNode implements Hub {
     this.store = store
     this.ports = ports
     this.reach = new Reach(ports)
+    this.trunks = new Trunks(ports)
     this.usesTls = store.bool('tls-replication')
     this.upAt = this.now()
     this.sentinels = new Sentinels(store, ports, {
@@ -118,9 +121,11 @@ export class ProxyNode implements Hub {
     if (this.toFlush.push(session) === 1) this.ports.timers.soon(this.flush)
   }
 
-  private readonly flush = (): void => {
+  readonly flush = (): void => {
+    this.ports.batch.open()
     for (const session of this.toFlush) session.flush()
     this.toFlush.length = 0
+    this.ports.batch.close()
   }
 
   changed(session: Session): void {
@@ -179,6 +184,7 @@ export class ProxyNode implements Hub {
         this.sessions.values().some(({ needsPrimary }) => needsPrimary)
       const isLost = this.reach.isLost(isNeeded ? this.primary : null, now, holdMs)
       this.isCutOff = isLost
+      this.trunks.tick()
       for (const session of this.sessions) session.tick(now, holdMs, isLost || now - this.upAt >= holdMs)
     } else for (const session of this.waiting) session.tick(now, holdMs, false)
     if (this.isDraining && this.open === 0) this.ports.exit(0)

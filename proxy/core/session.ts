@@ -21,6 +21,7 @@ import { Requests } from './requests.ts'
 import { Restoration } from './restoration.ts'
 import type { CloseReason, Stats } from './stats.ts'
 import { Suspects } from './suspects.ts'
+import type { Trunks } from './trunks.ts'
 import { Upstream, type UpstreamEvents, type Welcome } from './upstream.ts'
 
 const CONNECT_MS = 3000
@@ -47,6 +48,7 @@ const NEXT: Readonly<Record<Phase, readonly Phase[]>> = {
 /** What a session needs of its proxy. */
 export interface Hub {
   readonly ports: ProxyPorts
+  readonly trunks: Trunks
   readonly stats: Stats
   readonly deploymentId: string
   readonly primary: Address | null
@@ -197,7 +199,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       user,
       password,
     }
-    this.upstream = new Upstream(hub.ports, hub.primary, wish, this)
+    this.upstream = new Upstream(hub, hub.primary, wish, this)
     this.enter('attaching')
   }
 

@@ -3,6 +3,7 @@ import { copyBytes } from '../../shared/bytes/copy.ts'
 import { digits, writeInteger } from '../../shared/bytes/integer.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
+import type { DialEvents } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { type Attachment, PROXY_VERSION, recoveredBytesMax } from '../../shared/resp/proxy-protocol.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
@@ -10,6 +11,7 @@ import { ReplyParser, ReplyProtocolError } from '../../shared/resp/reply-parser.
 import { encodeRequest, type Words } from '../../shared/resp/request.ts'
 import type { Address } from '../config/directives.ts'
 import type { ProxyPorts } from './ports.ts'
+import { NO_TRUNK, type Trunks } from './trunks.ts'
 
 const SCRATCH = viewedBuffer(128 * 1024)
 const ACK_BYTES = SCRATCH.write('*2\r\n$5\r\nPROXY\r\n$')
@@ -59,46 +61,47 @@ export class Upstream {
   private isLoopback = false
   /** Null once it is attached. */
   private parser: ReplyParser | null = null
-  private readonly ports: ProxyPorts
+  private readonly hub: { readonly ports: ProxyPorts; readonly trunks: Trunks }
   private readonly wish: Attachment
   private readonly events: UpstreamEvents
 
-  constructor(ports: ProxyPorts, address: Address, wish: Attachment, events: UpstreamEvents) {
+  constructor(hub: Upstream['hub'], address: Address, wish: Attachment, events: UpstreamEvents) {
     this.address = address
     this.runId = `${address.host}:${address.port}`
-    this.ports = ports
+    this.hub = hub
     this.wish = wish
     this.events = events
-    this.transport = this.dial()
+    this.transport = this.dial(true)
   }
 
-  private dial(): Transport {
+  private dial(mayShare: boolean): Transport {
     const isCurrent = (): boolean => !this.isClosed && transport === this.transport
     this.parser = new ReplyParser(
       { replyBytes: 2 * recoveredBytesMax(PROXY_VERSION) },
       reply => isCurrent() && this.parser !== null && this.answered(reply),
     )
-    const transport: Transport = this.ports.dial(
-      this.address,
-      {
-        opened: (_transport, _addr, laddr) => {
-          this.isOpen = true
-          this.isLoopback = LOOPBACK.test(laddr)
-          this.ask([['PROXY', 'ATTACH', JSON.stringify(this.wish)]])
-        },
-        data: (chunk, n) => {
-          if (!isCurrent()) return
-          if (this.parser === null) this.events.received(chunk, n)
-          else this.parse(chunk, n)
-        },
-        closed: reason => {
-          if (!isCurrent()) return
-          this.isBroken = true
-          this.events.lost(reason)
-        },
+    const events: DialEvents = {
+      opened: (_transport, _addr, laddr) => {
+        this.isOpen = true
+        this.isLoopback = LOOPBACK.test(laddr)
+        this.ask([['PROXY', 'ATTACH', JSON.stringify(this.wish)]])
       },
-      this.isAnonymous,
-    )
+      data: (chunk, n) => {
+        if (!isCurrent()) return
+        if (this.parser === null) this.events.received(chunk, n)
+        else this.parse(chunk, n)
+      },
+      closed: reason => {
+        if (!isCurrent()) return
+        this.isBroken = reason !== NO_TRUNK
+        if (this.isBroken) this.events.lost(reason)
+        else this.transport = this.dial(false)
+      },
+    }
+    const { ports, trunks } = this.hub
+    const transport = mayShare
+      ? trunks.dial(this.address, events)
+      : ports.dial(this.address, events, this.isAnonymous)
     return transport
   }
 
@@ -119,6 +122,7 @@ export class Upstream {
         reply
       this.runId = String(runId)
       this.version = Number(version)
+      if (this.version > 1) this.hub.trunks.areKnown()
       return events.attached({
         ticket: String(ticket),
         isBelieved: isBelieved === 1,
@@ -140,7 +144,7 @@ export class Upstream {
       // Only its handshake can say whether this server would take the client.
       this.isAnonymous = true
       this.transport.destroy()
-      this.transport = this.dial()
+      this.transport = this.dial(false)
       return
     }
     this.knowsProxies = false

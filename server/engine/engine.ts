@@ -212,7 +212,7 @@ export class Engine<Parts extends object = object> {
       if (this.keyWaits.ready) this.keyWaits.serve()
       if ((client.state & STOP) !== 0) break
     }
-    client.link?.seal()
+    client.link?.seal(true)
     reply.finish()
     clients.current = null
     if ((client.state & (closeAfterReply | closed)) === closeAfterReply) {

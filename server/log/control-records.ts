@@ -17,7 +17,7 @@ export const PREFIXES = {
   backup: 'holdfast-backup ',
   /** The replies that a proxy may lack (session-table.ts). */
   proxy: 'holdfast-proxy ',
-  /** The large ones among them (reply-parts.ts). */
+  /** The large ones among them: a session's ID, and parts (reply-parts.ts). */
   reply: 'holdfast-reply ',
   /** An order to compare the data (verify/messages.ts). Only a replica's link obeys it. */
   verify: 'holdfast-verify ',

@@ -133,11 +133,6 @@ export class SessionTable {
     this.staged.append(record, 0, record.length)
   }
 
-  /** The session of that transaction; '' if it has none. */
-  get stagedId(): string {
-    return this.staged.end < ITEM_BYTES ? '' : latin1(this.staged.buf, 0, ID_BYTES)
-  }
-
   commit(): void {
     const { staged } = this
     if (staged.end === 0) return

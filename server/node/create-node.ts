@@ -263,6 +263,7 @@ export function createNode(
     cluster,
     slotMigrations: clusterMode?.migrations ?? null,
     serving: listeners,
+    makeTrunk: client => sessions.makeTrunk(client),
     lazyCode: ports.lazyCode,
     configFile,
     shutdown,

@@ -8,6 +8,7 @@ import type { Engine } from '../engine/engine.ts'
 import { AbsentReplicas } from '../replication/absent-replicas.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Turns } from '../scheduler/turns.ts'
+import { type Exchange, ServedCircuit, ServedTrunk } from './served-trunk.ts'
 
 const DENIED = Buffer.from(
   '-DENIED Redis is running in protected mode because protected mode is enabled and no password is ' +
@@ -23,6 +24,7 @@ const DENIED = Buffer.from(
     'You only need to do one of the above things in order for the server to start accepting ' +
     'connections from the outside.\r\n',
 )
+const GRANTED = Buffer.from('+OK\r\n')
 
 interface Early {
   readonly connection: Accepted
@@ -31,12 +33,15 @@ interface Early {
   readonly release: () => void
 }
 
-export class Sessions {
+export class Sessions implements Exchange {
   readonly policy: AcceptPolicy
   /** Called before the engine forgets a closed connection. */
   onClosed: (client: Client) => void = () => {}
-  private readonly engine: Engine
-  private readonly turns: Turns
+  readonly engine: Engine
+  readonly turns: Turns
+  readonly ports: Exchange['ports'] = { taken: new Set(), last: 0 }
+  /** The clients whose connections have become trunks. */
+  private readonly trunks = new Set<Client>()
   private readonly replication: Replication
   private readonly absent: AbsentReplicas
   /** The connections that were accepted while the server starts; null after `welcome`. */
@@ -104,24 +109,40 @@ export class Sessions {
     this.turns.onSent = flush
   }
 
+  /** See `Subsystems`. Only its circuits' replies ever wait, so the connection loses its barrier. */
+  makeTrunk(client: Client): boolean {
+    const connection = client.transport as Accepted
+    if (connection instanceof ServedCircuit || !connection.barrier || connection.keeps || client.unixSocket)
+      return false
+    connection.barrier = null
+    client.trunk = new ServedTrunk(this, client)
+    this.trunks.add(client)
+    this.engine.disconnected(client)
+    connection.send(GRANTED, 0, GRANTED.length)
+    return true
+  }
+
   /** Closes all connections at once. */
   close(): void {
     for (const { connection } of this.early?.splice(0) ?? []) connection.destroy()
     const { server } = this.engine
-    for (const client of server.clients.byId.values()) server.close(client, true)
+    for (const client of [...server.clients.byId.values(), ...this.trunks]) server.close(client, true)
   }
 
-  private begin(connection: Accepted, unixPath: string | null): Session {
+  begin(connection: Accepted, unixPath: string | null): Session {
     const { engine, turns } = this
     const client = this.policy.addClient(connection, unixPath, turns.clock.wallMs())
     connection.barrier = engine.server.confirmation.barrier(client)
     const events: ConnectionEvents = {
-      data: (chunk, n) => turns.receive(client, chunk, n),
+      data: (chunk, n) =>
+        client.trunk === null ? turns.receive(client, chunk, n) : client.trunk.data(chunk, n),
       stalled: () => {
+        if (client.trunk !== null) return
         turns.begin()
         engine.closing.checkOutput(client)
       },
       closed: () => {
+        if (this.trunks.delete(client)) return client.trunk!.closed()
         this.replication.disconnected(client)
         this.absent.closed(client)
         this.onClosed(client)

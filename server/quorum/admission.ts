@@ -97,8 +97,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   isLogged(): boolean {
-    const { busy, clients } = this.server
-    return clients.current === null && busy === null
+    const { busy, clients, replicationLog } = this.server
+    return clients.current === null && busy === null && replicationLog.openAt < 0
   }
 
   applies(client: Client): boolean {
@@ -214,7 +214,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   private awaitedBy(client: Client, entry: CommandEntry, args: Args, flags: number): number {
     const { changes, offset } = this.commit
     if (changes === null || isLoggedForSure(flags)) return EVERYTHING
-    changes.seal(this.server.replicationLog.end)
+    // A file that ends inside a transaction has none of it, so an offset there would promise too much.
+    if (this.server.replicationLog.openAt < 0) changes.seal(this.server.replicationLog.end)
     if (entry.name !== 'exec' || client.queue === null)
       return changes.latest <= offset ? changes.latest : changes.shownBy(entry, args)
     // A transaction that is aborted shows that a watched key has changed.

@@ -7,6 +7,7 @@
 
 import type { Client } from '../../shared/client/client.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
+import type { ConnectionEvents } from '../../shared/ports/network.ts'
 import type { Timer, Timers } from '../../shared/ports/timers.ts'
 import type { Engine } from '../engine/engine.ts'
 import { type Task, waitFor } from './task.ts'
@@ -52,9 +53,18 @@ export class Turns {
 
   /** Passes on `chunk[0, n)` from a client. */
   receive(client: Client, chunk: Uint8Array, n: number): void {
-    if (this.open) this.engine.receive(client, chunk, n)
-    else this.receiveFirst(client, chunk, n)
+    const isAlone = !this.open && this.startAlone()
+    this.engine.receive(client, chunk, n)
+    if (isAlone) this.end()
     if (n >= BULK_READ) this.limitBulk(client)
+  }
+
+  /** The same for a connection that carries many clients, to whom `deliver` passes their bytes. */
+  receiveShared(origin: Client, chunk: Uint8Array, n: number, deliver: ConnectionEvents['data']): void {
+    const isAlone = !this.open && this.startAlone()
+    deliver(chunk, n)
+    if (isAlone) this.end()
+    if (n >= BULK_READ) this.limitBulk(origin)
   }
 
   /** Runs `work` in the open turn, or else in one that ends with it. */
@@ -65,13 +75,12 @@ export class Turns {
     this.end()
   }
 
-  private receiveFirst(client: Client, chunk: Uint8Array, n: number): void {
-    const { engine } = this
+  /** Begins the turn of a read; true if the caller has to end it. */
+  private startAlone(): boolean {
     this.start()
-    const alone = engine.timer.silence > SILENCE_US
-    if (!alone) this.timers.soon(this.end)
-    engine.receive(client, chunk, n)
-    if (alone) this.end()
+    const isAlone = this.engine.timer.silence > SILENCE_US
+    if (!isAlone) this.timers.soon(this.end)
+    return isAlone
   }
 
   /**

@@ -3,6 +3,7 @@
  * output. It does not know about sockets; a Transport sends its bytes.
  */
 import type { CommandEntry } from '../command/entry.ts'
+import type { ConnectionEvents } from '../ports/network.ts'
 import type { Transport } from '../ports/transport.ts'
 import type { Args } from '../resp/args.ts'
 import { RequestParser } from '../resp/request-parser.ts'
@@ -103,6 +104,8 @@ export interface ProxiedClient {
   readonly feed: MessageFeed | null
   /** Whether the running request's reply may not be made in pieces. */
   readonly needsWholeReply: boolean
+  /** Whether its requests may run in a transaction of the log that other sessions have begun. */
+  readonly sharesBatch: boolean
   /** A request begins. True if it was the proxy's own, or is held for later. */
   takes(args: Args, entry: CommandEntry | null): boolean
   /** A held request that may run now. They come before those in the parser. */
@@ -124,8 +127,8 @@ export interface ProxiedClient {
   readsAfter(ids: string): void
   /** Its wait has ended with this reply. */
   answered(reply: Uint8Array): void
-  /** The server turns to something else. */
-  seal(): void
+  /** The server turns to something else; with `mayShare`, to the next connection's requests. */
+  seal(mayShare?: boolean): void
   /** It will be closed for a change of role; and its last reply has been sent. */
   moves(): void
   sayFarewell(): void
@@ -169,6 +172,8 @@ export class Client {
   /** Used by replication for its state of this connection. */
   replication: unknown
   link: ProxiedClient | null
+  /** Takes the connection's events when that has become a proxy's trunk, and is no client any more. */
+  trunk: ConnectionEvents | null
   /** Bytes queued by commands of other connections, sent at the end of the turn. */
   out: Uint8Array
   outLength: number
@@ -223,6 +228,7 @@ export class Client {
     this.tracking = null
     this.replication = null
     this.link = null
+    this.trunk = null
     this.out = EMPTY
     this.outLength = 0
     this.softLimitSince = 0

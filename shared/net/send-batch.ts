@@ -7,6 +7,8 @@ export class SendBatch {
   isOpen = false
   /** Hands on what was collected. Set by the network. */
   submit: () => void = () => {}
+  /** Each is called once, before that: the trunks that have collected something. */
+  readonly atClose: (() => void)[] = []
 
   open(): void {
     this.isOpen = true
@@ -15,6 +17,7 @@ export class SendBatch {
   /** Batches do not nest: after an inner one, the rest of the outer one is sent singly. */
   close(): void {
     this.isOpen = false
+    while (this.atClose.length > 0) this.atClose.pop()!()
     this.submit()
   }
 }

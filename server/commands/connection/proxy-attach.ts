@@ -35,6 +35,11 @@ export function runProxy(ctx: NodeContext, args: Args): void {
       node.scripting.load(args.buf, args.off[2]!, args.len[2]!, false)
     return reply.ok()
   }
+  if (args.argc === 2 && args.is(1, 'TRUNK')) {
+    if (client.commandsRun > 0 || !node.makeTrunk(client))
+      reply.error('ERR PROXY TRUNK must be the first request of a TCP connection')
+    return
+  }
   const wish = args.argc === 3 && args.is(1, 'ATTACH') ? readAttachment(args.text(2, ATTACHMENT_MAX)) : null
   if (wish === null) return reply.error(errors.syntax)
   const error = refusal(ctx, wish) ?? attach(ctx, wish)

@@ -88,6 +88,11 @@ export class ProxyLink implements ProxiedClient {
     return this.recorder?.mayWrite === true
   }
 
+  /** A reply that does not wait for a quorum could leave while the batch is open. */
+  get sharesBatch(): boolean {
+    return this.recorder !== null && this.server.confirmation.commit.rule?.applies(this.client) === true
+  }
+
   takes(args: Args, entry: CommandEntry | null): boolean {
     const { held, recorder } = this
     recorder?.settle()
@@ -203,8 +208,8 @@ export class ProxyLink implements ProxiedClient {
     this.recorder?.answered(reply)
   }
 
-  seal(): void {
-    this.recorder?.seal()
+  seal(mayShare = false): void {
+    this.recorder?.seal(mayShare && this.links.batch.isShared && this.sharesBatch)
     if (this.isStarted && !this.isRaw) this.lastWrite?.tell()
   }
 

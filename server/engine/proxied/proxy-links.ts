@@ -1,23 +1,16 @@
 /** The connections of proxies on this server, and the records that they add to the log. */
 
-import { assert } from '../../../shared/bytes/assert.ts'
-import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
-import { digits, writeInteger } from '../../../shared/bytes/integer.ts'
-import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import { withView } from '../../../shared/bytes/view.ts'
 import type { ProxiedClient } from '../../../shared/client/client.ts'
-import { PREFIXES } from '../../log/control-records.ts'
-import { addItem, ITEM_BYTES, NO_SESSION, Replies } from '../../log/session-table.ts'
+import { NO_SESSION, Replies } from '../../log/session-table.ts'
 import { logsMessages, mayAppend } from '../admission/may-append.ts'
 import type { ServerContext } from '../context.ts'
 import type { Propagation } from '../propagation.ts'
 import type { Server } from '../server.ts'
 import type { Waiting } from '../waiting/waiting.ts'
+import { Batch } from './batch.ts'
 import { Feeds } from './messages/feeds.ts'
 import { RunningRequest } from './running-request.ts'
 
-const BEFORE_LENGTH = withView(latin1Bytes('*2\r\n$4\r\nPING\r\n$'))
-const AFTER_LENGTH = withView(latin1Bytes(`\r\n${PREFIXES.proxy}`))
 const KILLED_MAX = 65_536
 const TIDY_MS = 1000
 
@@ -49,11 +42,11 @@ export class ProxyLinks {
   readonly propagation: Propagation
   readonly waiting: Waiting
   readonly feeds: Feeds
+  readonly batch: Batch
   /** By the IDs of their sessions. */
   readonly open: Map<string, Link> = new Map()
   /** The sessions that this server has last closed on purpose. */
   readonly killed: Set<string> = new Set()
-  private readonly record = new ByteQueue()
   private announcedIn = ''
   private checkedIn = ''
   /** When `cron` last let the links tidy up, and the end of the log then. */
@@ -65,6 +58,7 @@ export class ProxyLinks {
     this.server = ctx.server
     this.propagation = propagation
     this.waiting = waiting
+    this.batch = new Batch(ctx.server, propagation)
     this.feeds = new Feeds(ctx.server, waiting)
   }
 
@@ -125,28 +119,10 @@ export class ProxyLinks {
     const { server, propagation } = this
     if (!mayAppend(server) || !server.replicationLog.active || propagation.inTransaction) return false
     const { end } = server.replicationLog
-    this.log(id, id === NO_SESSION ? this.lastMessage() : (replies?.last ?? 0), replies, 0)
+    this.batch.add(id, id === NO_SESSION ? this.lastMessage() : (replies?.last ?? 0), replies, 0)
+    this.batch.logRecord()
     server.replicationLog.pass(end)
     propagation.wake()
     return true
-  }
-
-  /** Logs the first `size` bytes of the replies, and enters them into our own table. */
-  log(id: string, acked: number, replies: Replies | null, size: number): void {
-    const { record } = this
-    const { replicationLog, sessionTable } = this.server
-    assert(size === 0 || this.propagation.inTransaction, 'replies are one transaction with their writes')
-    const length = PREFIXES.proxy.length + ITEM_BYTES + size
-    record.append(BEFORE_LENGTH, 0, BEFORE_LENGTH.length)
-    const lengthAt = record.extend(digits(length))
-    writeInteger(record.buf, lengthAt, length)
-    record.append(AFTER_LENGTH, 0, AFTER_LENGTH.length)
-    const itemAt = record.end
-    addItem(record, id, replicationLog.end, acked, replies?.first ?? 0, size)
-    if (replies !== null) record.append(replies.bytes.buf, replies.bytes.start, replies.bytes.start + size)
-    sessionTable.apply(record.buf, itemAt, record.end, id)
-    record.append(AFTER_LENGTH, 0, 2)
-    replicationLog.append(record.buf, 0, record.end)
-    record.drop(record.end)
   }
 }

@@ -11,6 +11,7 @@ import { RECORDED_REPLY_MAX } from '../../../shared/resp/proxy-protocol.ts'
 import type { ReplyTap } from '../../../shared/resp/reply-writer.ts'
 import { MISSING, Replies, SMALL_REPLIES_MAX } from '../../log/session-table.ts'
 import type { Server } from '../server.ts'
+import { BATCH_BYTES } from './batch.ts'
 import type { ProxyLinks } from './proxy-links.ts'
 import { SOURCES } from './sources.ts'
 import { Spool } from './spool.ts'
@@ -21,8 +22,6 @@ const { admin, no_mandatory_keys: isScript, noscript, readonly } = flagBit
 
 /** The flags of commands that may add to the log; those that run scripts have the last one. */
 export const MAY_LOG: number = flagBit.write | flagBit.may_replicate | flagBit.no_mandatory_keys
-/** A replica applies a transaction in one step, so a batch ends at this size. */
-const BATCH_BYTES = 64 * 1024
 /** From this size a reply goes to the spool, instead of into the record. */
 const LARGE = 256
 const LARGE_FOR_OLDER = 64_001
@@ -121,15 +120,14 @@ export class Recorder implements ReplyTap {
   }
 
   runs(entry: CommandEntry): void {
-    const { propagation } = this.links
-    const { end } = this.server.replicationLog
+    const { batch } = this.links
     if (isExec(entry) ? this.client.queue?.some(each => isPrivate(each.entry)) : isPrivate(entry)) this.omit()
-    // A command without keys may look at the log, save, or change the role.
-    if (!entry.keys.any || end - this.batchAt > BATCH_BYTES) this.seal()
+    // A command without keys may look at the log, save, or change the role. A script may be suspended.
+    const isApart = (entry.flags & isScript) !== 0 && (batch.hasWriters || this.batchAt < 0)
+    if (!entry.keys.any || isApart || batch.isFull) this.seal()
     this.mayWrite = (entry.flags & MAY_LOG) !== 0 || isExec(entry)
     if (this.mayWrite) this.tried = this.replies.last + 1
-    if (propagation.inTransaction || !this.mayWrite) return
-    propagation.beginBatch()
+    if (!this.mayWrite || !batch.enter()) return
     this.batchAt = this.wroteTo = this.server.replicationLog.end
   }
 
@@ -235,22 +233,26 @@ export class Recorder implements ReplyTap {
     if (bytes.length > BATCH_BYTES || !this.client.lastCommand?.keys.any) this.seal()
   }
 
-  seal(): void {
+  /** @param isShared the batch stays open for the next session */
+  seal(isShared = false): void {
+    if (this.batchAt >= 0 && this.server.clients.suspended !== this.client) this.leaveBatch()
+    if (!isShared) this.links.batch.close()
+  }
+
+  private leaveBatch(): void {
     const { client, links, replies, sizeToLog } = this
-    const { clients, replicationLog } = this.server
-    if (this.batchAt < 0 || clients.suspended === client) return
+    const { replicationLog } = this.server
     if (sizeToLog > 0) {
       assert(
         replies.first <= this.lastWrite && sizeToLog <= replies.bytes.length,
         'a batch keeps its replies',
       )
       this.spool.flush()
-      if (replicationLog.active) links.log(this.id, this.acked, replies, sizeToLog)
+      if (replicationLog.active) links.batch.add(this.id, this.acked, replies, sizeToLog)
       replies.bytes.drop(sizeToLog)
       replies.first = this.lastWrite + 1
     }
-    links.propagation.commit()
-    if (replicationLog.end !== this.batchAt) client.logged = replicationLog.end
+    links.batch.leave(replicationLog.end === this.batchAt ? null : client)
     this.batchAt = -1
     this.sizeToLog = 0
   }

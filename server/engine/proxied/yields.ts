@@ -3,6 +3,7 @@
  * transaction: it runs each source between the transaction's commands, and keeps what that yields.
  */
 import type { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
 import type { Viewed } from '../../../shared/bytes/view.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
@@ -10,6 +11,7 @@ import { RECORDED_REPLY_MAX } from '../../../shared/resp/proxy-protocol.ts'
 import { type ReplySink, replyBuffer } from '../../../shared/resp/reply-writer.ts'
 import { controlBody, controlKind, unpackWords } from '../../log/control-records.ts'
 import { PART, partsIn, SOURCE_HEAD_BYTES } from '../../log/reply-parts.ts'
+import { ID_BYTES } from '../../log/session-table.ts'
 import { isLackOfRoom } from '../../memory/reserve.ts'
 import type { ServerContext } from '../context.ts'
 
@@ -32,12 +34,14 @@ export class Yields implements ReplySink {
 
   take(args: Args, run: () => void): void {
     const { next } = this
-    const { parts, stagedId: id } = this.ctx.server.sessionTable
+    const { parts } = this.ctx.server.sessionTable
     this.next = null
     if (controlKind(args) !== 'reply')
-      return next?.id === id ? this.keep(id, next.number, next.isResp3, run) : run()
-    if (id === '') return
-    for (const { kind, number, body } of partsIn(controlBody(args, 'reply'))) {
+      return next === null ? run() : this.keep(next.id, next.number, next.isResp3, run)
+    const record = controlBody(args, 'reply')
+    if (record.length < ID_BYTES) return
+    const id = latin1(record, 0, ID_BYTES)
+    for (const { kind, number, body } of partsIn(record.subarray(ID_BYTES))) {
       if (kind === PART.recipe) parts.add(id, kind, number, to => to.append(body, 0, body.length))
       if (kind !== PART.source) continue
       const isResp3 = body[0] === 1

@@ -2,6 +2,7 @@
 import { createStore } from '../../../proxy/config/directives.ts'
 import { readSentinelFile } from '../../../proxy/config/sentinel-file.ts'
 import { ProxyNode } from '../../../proxy/core/proxy.ts'
+import { SendBatch } from '../../../shared/net/send-batch.ts'
 import { Host, type Surroundings } from './host.ts'
 import type { SentinelMachine } from './sentinel-machine.ts'
 
@@ -30,6 +31,7 @@ export class ProxyMachine extends Host {
     }
     this.node = new ProxyNode(store, {
       ...ports,
+      batch: new SendBatch(),
       log: { ...ports.log, verbose },
       dial: ({ host, port }, events) => network.dial(life, host, port, events),
       logins: () =>

@@ -1,0 +1,157 @@
+/**
+ * A proxy's trunk at the server. Each of its circuits is accepted like a further connection from the same
+ * peer, and becomes an ordinary client. The trunk itself is no client and has no rights.
+ */
+import type { Client } from '../../shared/client/client.ts'
+import type { AcceptPolicy } from '../../shared/net/accept-policy.ts'
+import type { Session } from '../../shared/net/reserve.ts'
+import { Circuit } from '../../shared/net/trunk/circuit.ts'
+import { Trunk } from '../../shared/net/trunk/trunk.ts'
+import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
+import type { Timer } from '../../shared/ports/timers.ts'
+import type { Engine } from '../engine/engine.ts'
+import type { Turns } from '../scheduler/turns.ts'
+
+/** A trunk without circuits is closed after so many seconds. A proxy does that sooner. */
+const IDLE_MAX_S = 60
+/** Systems take the ports of outgoing connections from above this. */
+const PORTS = 32_767
+/** Replies also wait for their turn on the trunk, however fast their client reads. */
+const IN_TRANSIT_BYTES = 32 * 1024
+
+/** What the trunks of a server have in common. */
+export interface Exchange {
+  readonly engine: Engine
+  readonly turns: Turns
+  readonly policy: AcceptPolicy
+  /**
+   * CLIENT KILL needs an address for each client, also where the proxy is not believed about the real one. So
+   * a circuit has the proxy's host and a made-up port. These are the ports in use, and the last one given.
+   */
+  readonly ports: { readonly taken: Set<number>; last: number }
+  begin(connection: Accepted, unixPath: null): Session
+}
+
+export class ServedTrunk implements ConnectionEvents {
+  readonly connection: Accepted
+  readonly trunk: Trunk
+  /** The client that the connection has been. */
+  readonly origin: Client
+  readonly remoteHost: string | undefined
+  readonly certificateNames: Map<string, string[]> = new Map()
+  private readonly exchange: Exchange
+  private readonly timer: Timer
+  /** Frees the place among `maxclients` that it takes while no circuit does. */
+  private release: () => void
+  private idleS = 0
+
+  constructor(exchange: Exchange, origin: Client) {
+    const { logger, outbox } = exchange.engine.server
+    const { timers } = exchange.turns
+    this.exchange = exchange
+    this.origin = origin
+    this.connection = origin.transport as Accepted
+    this.remoteHost = this.connection.remoteHost
+    this.trunk = new Trunk(this.connection, {
+      timers,
+      batch: outbox.batch,
+      opened: id => this.accept(id),
+      broken: fault => logger.warning(`Closing the trunk of the proxy at ${origin.addr}: ${fault}`),
+    })
+    this.release = exchange.policy.limit.reserve()
+    this.timer = timers.every(1000, () => this.tick())
+  }
+
+  data(chunk: Uint8Array, n: number): void {
+    this.exchange.turns.receiveShared(this.origin, chunk, n, this.deliver)
+  }
+
+  private readonly deliver = (chunk: Uint8Array, n: number): void => {
+    const { batch } = this.exchange.engine.proxyLinks
+    batch.isShared = true
+    this.trunk.received(chunk, n)
+    batch.isShared = false
+    batch.close()
+  }
+
+  private accept(id: number): void {
+    const { engine, policy, ports } = this.exchange
+    const { batch } = engine.proxyLinks
+    do ports.last = (ports.last % Math.max(PORTS, 2 * ports.taken.size)) + 1
+    while (ports.taken.has(ports.last))
+    const port = ports.last
+    const circuit = new ServedCircuit(this, id, port)
+    ports.taken.add(port)
+    this.trunk.circuits.set(id, circuit)
+    this.release()
+    this.idleS = 0
+    circuit.onClose(() => {
+      ports.taken.delete(port)
+      if (this.trunk.circuits.size === 0) this.release = policy.limit.reserve()
+    })
+    if (!policy.admit(circuit, null)) return
+    const { client, events } = this.exchange.begin(circuit, null)
+    circuit.open({
+      data(chunk, n) {
+        if (!client.link?.sharesBatch) batch.close()
+        engine.receive(client, chunk, n)
+      },
+      closed() {
+        batch.close()
+        events.closed()
+        // Its last replies may wait for as long as the peer likes.
+        if (!circuit.isClosed) circuit.onClose(policy.limit.reserve())
+      },
+    })
+  }
+
+  private tick(): void {
+    this.trunk.tidy()
+    if (this.trunk.circuits.size === 0 && ++this.idleS >= IDLE_MAX_S) this.connection.destroy()
+  }
+
+  closed(): void {
+    this.timer.cancel()
+    this.trunk.closed(null)
+    this.release()
+  }
+}
+
+export class ServedCircuit extends Circuit implements Accepted {
+  readonly fd: number
+  readonly remoteHost: string | undefined
+  readonly addr: string
+  readonly laddr: string
+  /** No thread may write to the descriptor. */
+  readonly isPlain = false
+  private readonly served: ServedTrunk
+
+  constructor(served: ServedTrunk, id: number, port: number) {
+    super(served.trunk, id)
+    const { addr, fd, laddr } = served.origin
+    this.served = served
+    this.fd = fd
+    this.remoteHost = served.remoteHost
+    this.addr = `${addr.slice(0, addr.lastIndexOf(':'))}:${port}`
+    this.laddr = laddr
+  }
+
+  write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean {
+    this.sendNow(buf, start, end)
+    const waits = this.pending() > this.keptBytes
+    if (waits && taken !== undefined) this.whenSent(taken)
+    return !waits
+  }
+
+  unread(): number {
+    return Math.max(0, this.pending() - IN_TRANSIT_BYTES)
+  }
+
+  /** The trunk's connection has it. */
+  keepAlive(): void {}
+
+  certificateNames(field: string): string[] {
+    const { certificateNames, connection } = this.served
+    return certificateNames.getOrInsertComputed(field, () => connection.certificateNames(field))
+  }
+}
