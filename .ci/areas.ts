@@ -66,7 +66,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['server/warm-up/', '**/warm-up'],
   ['sentinel/', '*/sentinel'],
   ['sentinel/core/', 'simulation/seeds'],
-  ['{proxy,server/engine/proxied}/', '*/proxy/'],
+  ['{proxy,server/engine/proxied,shared/net/trunk}/', '*/proxy/'],
   ['shared/acl/', 'unit/acl/', 'differential/{conversations,peers/}', 'integration/security/commands'],
   ['shared/bytes/', '*/bytes/'],
   ['shared/resp/', 'unit/resp/', 'differential/protocol'],

@@ -52,5 +52,10 @@ export const rules: Rule[] = [
     '&& ticketSet === setId',
     '',
   ]),
+  rowsIn('simulation/proxy/trunk.test.ts')(
+    'a read waits for the whole transaction of the write that it shows',
+    /to deeply equal/,
+    ['server/quorum/admission.ts', 'if (this.server.replicationLog.openAt < 0) changes', 'changes'],
+  ),
   rule('a missing reply means unknown', TWICE, [ATTACH, 'settled >= (entry?.last ?? 0) &&', '']),
 ]
