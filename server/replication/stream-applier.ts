@@ -8,6 +8,7 @@
 import { copyOf, latin1 } from '../../shared/bytes/text.ts'
 import { withView } from '../../shared/bytes/view.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
+import { flagBit } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
 import { type Change, MALFORMED, readRequest } from '../engine/metadata/format.ts'
@@ -15,9 +16,11 @@ import { type Note, readNote } from '../log/backup-notes.ts'
 import { controlBody, controlKind } from '../log/control-records.ts'
 import { unwrapOptional } from '../log/optional-commands.ts'
 import { shown } from './handshake.ts'
+import { StreamQueue } from './stream-queue.ts'
 import type { Wiring } from './wiring.ts'
 
 const ENDED = clientState.closed | clientState.closeAfterReply
+const IN_TRANSACTION = clientState.master | clientState.multi
 
 export class StreamApplier {
   /** Bytes that have arrived during a pause and wait for its end. */
@@ -33,6 +36,7 @@ export class StreamApplier {
   private readonly changes: Change[]
   /** The notes for backups that are not in the log yet, with their ends. */
   private readonly notes: [Note | null, number][] = []
+  private readonly queue = new StreamQueue()
 
   constructor(wiring: Wiring, client: Client) {
     this.deferredBytes = 0
@@ -140,12 +144,12 @@ export class StreamApplier {
       entry !== null &&
       entry.run !== null &&
       entry.subcommands === null &&
-      client.state === clientState.master &&
-      !isChecked
-    if (!plain || (entry.arity > 0 ? args.argc !== entry.arity : args.argc < -entry.arity)) {
-      engine.execute(client, args)
-      return
-    }
+      !isChecked &&
+      entry.takes(args.argc)
+    const queues = plain && client.state === IN_TRANSACTION && (entry.flags & flagBit.write) !== 0
+    if (queues && this.queue.add(client.queue!, entry, args)) return
+    if (!plain || client.state !== clientState.master) return engine.execute(client, args)
+    this.queue.clear()
     const before = reply.errors
     reply.mute()
     engine.call(client, entry, args)

@@ -154,17 +154,17 @@ export class Args {
   }
 
   /** Makes `copy` the same request, with its original bytes; these must exist, and fit into `copy.buf`. */
-  copyTo(copy: Args): Args {
+  copyTo(copy: Args, at = 0): Args {
     const { argc, start, end, off, len } = this
     copy.reserve(argc)
-    copyBytes(this.buf, start, copy.buf, 0, end - start)
+    copyBytes(this.buf, start, copy.buf, at, end - start)
     for (let i = 0; i < argc; i++) {
-      copy.off[i] = off[i]! - start
+      copy.off[i] = at + off[i]! - start
       copy.len[i] = len[i]!
     }
     copy.argc = argc
-    copy.start = 0
-    copy.end = end - start
+    copy.start = at
+    copy.end = at + end - start
     return copy
   }
 
