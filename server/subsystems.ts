@@ -76,7 +76,7 @@ export interface Subsystems {
   readonly slotMigrations: SlotMigrations | null
   readonly cluster: Cluster | null
   readonly serving: Serving
-  /** Turns the client's connection into a proxy's trunk, and tells the proxy so; false if it cannot be one. */
+  /** Turns the client's connection into a proxy's trunk, and tells the proxy so; false if it cannot. */
   makeTrunk(client: Client): boolean
   readonly lazyCode: LazyCode
   readonly configFile: ConfigRewriter

@@ -149,7 +149,7 @@ class DialledTrunk {
   tick(): boolean {
     const { trunk } = this
     if (this.state === 'refused') return false
-    trunk.tidy()
+    trunk.tick()
     if (this.unheard.length > 0 && ++this.silenceS >= SILENCE_MAX_S) {
       this.retire()
       for (const circuit of this.unheard.splice(0)) circuit.destroy('Connection timed out')

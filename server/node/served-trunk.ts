@@ -99,14 +99,14 @@ export class ServedTrunk implements ConnectionEvents {
       closed() {
         batch.close()
         events.closed()
-        // Its last replies may wait for as long as the peer likes.
+        // Its last replies still take memory.
         if (!circuit.isClosed) circuit.onClose(policy.limit.reserve())
       },
     })
   }
 
   private tick(): void {
-    this.trunk.tidy()
+    this.trunk.tick()
     if (this.trunk.circuits.size === 0 && ++this.idleS >= IDLE_MAX_S) this.connection.destroy()
   }
 

@@ -46,7 +46,7 @@ export class Batch {
     return end - committed + this.items.end > BATCH_BYTES
   }
 
-  /** A session is about to write. False if a transaction is in use: its own, or that of a suspended script. */
+  /** A session is about to write. False if a transaction is in use: its own, or a suspended script's. */
   enter(): boolean {
     const { propagation, server } = this
     if (!this.isVacant) {

@@ -8,6 +8,9 @@ import type { Transport } from '../../ports/transport.ts'
 import { HoldingConnection } from '../holding-connection.ts'
 import { CIRCUIT_WINDOW, Frame, PIECE_BYTES } from './frames.ts'
 
+/** One that waits to close is given up when none of its bytes has left for so many seconds. */
+const STALLED_MAX_S = 30
+
 /** What a circuit needs of its trunk. */
 export interface Carrier {
   /** Whether so many bytes of a circuit without a backlog may go before those that wait. */
@@ -20,7 +23,7 @@ export interface Carrier {
   soon(run: () => void): void
 }
 
-export interface CircuitEvents {
+interface CircuitEvents {
   data(chunk: Uint8Array, n: number): void
   /** Called once, and never from within a call of its user. The reason is as in `DialEvents`. */
   closed(reason: string | null): void
@@ -41,6 +44,7 @@ export class Circuit extends HoldingConnection implements Transport {
   /** In several parts, so that a huge reply is never moved. Only the last one can be empty. */
   private readonly backlog: ByteQueue[] = []
   private backlogBytes = 0
+  private stalledS = 0
   private readonly afterDrain: (() => void)[] = []
   private readonly afterClose: (() => void)[] = []
 
@@ -120,6 +124,7 @@ export class Circuit extends HoldingConnection implements Transport {
     const n = Math.min(part.length, this.credit, PIECE_BYTES)
     assert(n > 0, 'only a circuit that can send waits for its turn')
     this.backlogBytes -= n
+    this.stalledS = 0
     this.trunk.carry(this.id, part.buf, part.start, n)
     part.drop(n)
     if (part.length === 0 && this.backlog.length > 1) this.backlog.shift()
@@ -136,9 +141,11 @@ export class Circuit extends HoldingConnection implements Transport {
     else if (!this.isClosed) callback()
   }
 
-  /** Gives back the memory of a burst. */
-  tidy(): void {
-    if (this.backlogBytes === 0 && this.backlog.length > 0) this.backlog.length = 0
+  /** Every second. Also gives back the memory of a burst. */
+  tick(): void {
+    if (this.backlog.length === 0) return
+    if (this.backlogBytes === 0) this.backlog.length = 0
+    else if (!this.isReading && ++this.stalledS >= STALLED_MAX_S) this.destroy()
   }
 
   // The end -------------------------------------------------------------------------------------------------

@@ -3,7 +3,7 @@
  * `SendBatch` is one write.
  *
  * Bulk data takes turns in pieces, and only `TRUNK_WINDOW` of it is under way. Short data does not wait for a
- * turn, so no more than that is ever ahead of it.
+ * turn, unless there is so much of it that the turns would never come.
  */
 import { ByteQueue } from '../../bytes/byte-queue.ts'
 import { copyBytes } from '../../bytes/copy.ts'
@@ -15,6 +15,8 @@ import type { Carrier, Circuit } from './circuit.ts'
 import { Frame, HEAD_BYTES, PIECE_BYTES, TRUNK_WINDOW, WHOLE_TRUNK } from './frames.ts'
 
 const SHORT_BYTES = 4096
+/** So much short data may overtake one piece. */
+const OVERTAKING_MAX = 128 * 1024
 /** A write is made early at this size. */
 const WRITE_BYTES = 128 * 1024
 /** With so many bytes that the system has not accepted, bulk data waits; all data does; the trunk ends. */
@@ -24,7 +26,7 @@ const UNSENT_MAX = 2 << 20
 /** Readers take a chunk from its start. */
 const CHUNK = viewedBuffer(PIECE_BYTES)
 
-export interface TrunkParts {
+interface TrunkParts {
   readonly timers: Timers
   readonly batch: SendBatch
   /** The peer opens a circuit, which has to be put into `circuits`. Null at the end that has dialled. */
@@ -43,6 +45,7 @@ export class Trunk implements Carrier {
   private readonly out = new ByteQueue()
   /** The circuits with a backlog and credit, in the order of their turns. */
   private readonly waiting = new Set<Circuit>()
+  private overtaking = 0
   private credit = TRUNK_WINDOW
   /** `transport.pending()` after the last write. */
   private unsent = 0
@@ -112,7 +115,10 @@ export class Trunk implements Carrier {
   // Writing -------------------------------------------------------------------------------------------------
 
   admits(bytes: number): boolean {
-    return bytes <= SHORT_BYTES ? this.unsent < UNSENT_DATA : this.waiting.size === 0 && this.hasRoom
+    if (this.waiting.size === 0) return bytes <= SHORT_BYTES ? this.unsent < UNSENT_DATA : this.hasRoom
+    if (bytes > SHORT_BYTES) return false
+    this.overtaking += bytes
+    return this.overtaking <= OVERTAKING_MAX && this.unsent < UNSENT_DATA
   }
 
   private get hasRoom(): boolean {
@@ -167,6 +173,7 @@ export class Trunk implements Carrier {
     for (const circuit of this.waiting) {
       if (!this.hasRoom) break
       this.waiting.delete(circuit)
+      this.overtaking = 0
       circuit.sendPiece()
     }
     this.isFlushSoon = false
@@ -199,10 +206,10 @@ export class Trunk implements Carrier {
     this.parts.timers.soon(run)
   }
 
-  /** Gives back the memory of a burst. */
-  tidy(): void {
+  /** Every second. */
+  tick(): void {
     this.out.shrink()
-    for (const circuit of this.circuits.values()) circuit.tidy()
+    for (const circuit of this.circuits.values()) circuit.tick()
   }
 
   // The end -------------------------------------------------------------------------------------------------

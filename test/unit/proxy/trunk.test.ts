@@ -86,6 +86,33 @@ test('short data overtakes the bulk of others', () => {
   expect(bulk.reduce((sum, [, end]) => sum + end.got.length, 0)).toBeLessThan(TRUNK_WINDOW)
 })
 
+test('a flood of short data leaves turns for the rest', () => {
+  const { world, open } = connect()
+  const [[writer, reader], ...flood] = Array.from({ length: 61 }, open)
+  for (let step = 0; step < 500; step++) {
+    for (const [near, far] of flood) if (far.got.length === near.sent.length) near.send('x'.repeat(4000))
+    if (step === 10) writer.send('y'.repeat(5000))
+    world.run(0.2)
+  }
+  expect(reader.got).toHaveLength(5000)
+})
+
+test('a circuit that waits to close is given up if its peer does not read', () => {
+  const { world, near, open } = connect()
+  const [writer, reader] = open()
+  reader.circuit.pause(true)
+  writer.send('x'.repeat(2 * CIRCUIT_WINDOW))
+  world.run(100)
+  const closingsAfter = (seconds: number) => {
+    for (let n = 0; n < seconds; n++) near.tick()
+    world.run(5)
+    return writer.closings + reader.closings
+  }
+  expect(closingsAfter(100)).toBe(0)
+  writer.circuit.end()
+  expect([closingsAfter(29), closingsAfter(1)]).toEqual([0, 2])
+})
+
 test.each([
   ['an unexpected frame of kind 9', near => near.signal(1, 9, 0)],
   ['an unexpected frame of kind 1', near => near.signal(1, Frame.open, 0)],
