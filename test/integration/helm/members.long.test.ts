@@ -30,7 +30,9 @@ afterEach(async ({ task }) => {
 
 async function startApi(status = 200) {
   const watches: ServerResponse[] = []
+  let version = 0
   const changed = (): void => {
+    version++
     for (const watch of watches.splice(0)) watch.end('{}\n')
   }
   const api = { status, metadata: {}, changed }
@@ -40,10 +42,17 @@ async function startApi(status = 200) {
   )
   const server = createServer({ cert, key }, async (request, reply) => {
     reply.writeHead(api.status).flushHeaders()
-    if (request.url!.includes('watch=true')) return void watches.push(reply)
+    const query = new URLSearchParams(request.url!.split('?')[1])
+    if (query.has('watch'))
+      return void (query.get('resourceVersion') === `${version}` ? watches.push(reply) : reply.end('{}\n'))
     if (request.method === 'PATCH') Object.assign(api, await json(request))
     const data = { servers: read('servers'), sentinels: read('sentinels') }
-    reply.end(JSON.stringify({ metadata: {}, items: [{ metadata: api.metadata, data }] }))
+    reply.end(
+      JSON.stringify({
+        metadata: { resourceVersion: `${version}` },
+        items: [{ metadata: api.metadata, data }],
+      }),
+    )
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
