@@ -6,10 +6,11 @@
 import { join } from 'node:path'
 import { stampSaved } from '../../sentinel/config/saved-state.ts'
 import { hashOf } from '../../shared/acl/user.ts'
-import { splitArgs } from '../../shared/config/split-args.ts'
+import { quoteArg, splitArgs } from '../../shared/config/split-args.ts'
 import { existsChecked, readChecked } from '../../shared/io/disk/checked-files.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Peer } from '../../shared/io/net/conversation.ts'
+import { readRecord } from '../../shared/replication/deployment.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
 import { writeWithTwin } from './volume.ts'
@@ -46,7 +47,24 @@ export function forgetRemovedSentinels(pod: Pod): void {
     const [host, port] = valuesOf(pod, 'known-sentinel', line)
     return host === undefined || pod.sentinels.some(peer => samePeer(peer, { host, port: Number(port) }))
   })
-  if (kept.length < lines.length) writeState(pod, kept)
+  const changed = kept.map(line => withPresentSentinels(pod, line))
+  if (changed.join('\n') !== lines.join('\n')) writeState(pod, changed)
+}
+
+/**
+ * For the line with the record. Only a primary changes the record itself, and if most of the listed sentinels
+ * are gone, the rest could elect none. A record without this pod has the names from before a move, and stays.
+ */
+function withPresentSentinels(pod: Pod, line: string): string {
+  const at = line.indexOf('sentinel known-deployment ')
+  const record = at < 0 ? null : readRecord(valuesOf(pod, 'known-deployment', line.slice(at))[0])
+  if (!record?.members.some(member => samePeer(member, pod))) return line
+  const members = record.members.filter(
+    member => member.kind !== 'sentinel' || pod.sentinels.some(peer => samePeer(peer, member)),
+  )
+  if (members.length === record.members.length) return line
+  const text = quoteArg(JSON.stringify({ ...record, members }))
+  return `${line.slice(0, at)}sentinel known-deployment ${pod.primaryName} ${text}`
 }
 
 /**

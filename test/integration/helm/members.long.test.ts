@@ -122,6 +122,26 @@ test('a release is founded once, scales, and begins empty again only without its
   await expectWrite('second')
 })
 
+test('a sentinel that is left alone by a scale-down replaces a primary that is down', async () => {
+  // No failover is under way when the sentinels end.
+  pods.configure({ 'sentinel.downAfterMilliseconds': 600_000 })
+  pods.list([0, 1], [5, 6, 7])
+  pods.start(0, 1, 5, 6, 7)
+  await expectRecord(1)
+  await expectWrite('first')
+  await expect.poll(() => askServers('GET first')).toEqual(['1', '1'])
+  await pods.stop('SIGTERM', 5, 6, 7)
+  const primary = (await askServers('ROLE')).findIndex(role => role.startsWith('master'))
+  await pods.stop('SIGKILL', primary)
+  pods.configure({ 'sentinel.replicas': 1 })
+  pods.list([0, 1], [5])
+  pods.start(5)
+  await expectWrite('second')
+  expect(await askServers('GET first')).toContain('1')
+  await expectLog('The record lists the 3 pods')
+  await expectRecord(1)
+})
+
 test('without the right to read the mark, the sentinels remember the founding', async () => {
   const api = await startApi(403)
   pods.configure({ 'sentinel.replicas': 1 })

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, beforeEach, expect, test } from 'vitest'
 import type { Pod } from '../../../cli/kubernetes/pod.ts'
 import {
   forgetFormerPasswords,
@@ -18,6 +18,7 @@ const configPath = join(dataDirectory, 'sentinel.conf')
 const sentinels: Pod['sentinels'] = [{ host: 's-1', port: 26379 }]
 const pod = { dataDirectory, configPath, primaryName: 'm', sentinels } as Pod
 
+beforeEach(() => rmSync(`${configPath}.state.twin`, { force: true }))
 afterAll(() => rmSync(dataDirectory, { recursive: true }))
 
 function merged(): string[] {
@@ -37,6 +38,28 @@ test('with fewer sentinels, the removed ones are forgotten, and the new quorum k
   writeFileSync(configPath, 'sentinel monitor m d-0 6379 2\n')
   forgetRemovedSentinels(pod)
   expect(merged()).toEqual(['sentinel monitor m d-1 6379 2', ...kept])
+})
+
+test.each([
+  [['s-1', 's-2', 's-3'], ['s-1']],
+  [
+    ['moved-1', 'moved-2'],
+    ['moved-1', 'moved-2'],
+  ],
+])('of the sentinels %j, the saved record keeps %j', (before, after) => {
+  const recordOf = (hosts: string[]) => {
+    const listed = hosts.map(host => ({ kind: 'sentinel', host, port: 26379 }))
+    const members = [{ kind: 'server', host: 'd-0', port: 6379 }, ...listed]
+    return JSON.stringify({ id: 'shop', generation: 1, version: 4, members })
+  }
+  const monitor = 'sentinel monitor m d-0 6379 1'
+  const state = `${monitor}\nsentinel known-deployment m '${recordOf(before)}'`
+  writeFileSync(`${configPath}.state`, formatSaved(configPath, 1, [monitor], state))
+  writeFileSync(configPath, monitor)
+  forgetRemovedSentinels({ ...pod, ...sentinels[0] })
+  expect(merged()).toEqual([monitor, `sentinel known-deployment m ${recordOf(after)}`])
+  // An earlier release would refuse that line after a rollback.
+  expect(readFileSync(`${configPath}.state`, 'latin1')).not.toMatch(/^sentinel known-deployment/m)
 })
 
 test.each([
