@@ -7,6 +7,8 @@
 # Applications join the network `holdfast` and ask the sentinels (sentinel-1.holdfast:26379 ...) for the primary of
 # `mymaster`: names of containers mean something only there. Any container may be stopped, updated or lost: one that
 # starts asks the sentinels who is the primary, and a primary that is told to stop hands over first.
+#
+# If the volumes of all servers are lost, they refuse clients. To begin empty, remove the sentinels' volumes too.
 name: holdfast
 
 x-container: &container
@@ -20,6 +22,11 @@ x-container: &container
 
 x-environment: &environment
   POD_NAMESPACE: compose
+  # The deployment-id. Give each deployment its own before the first start; it cannot change afterwards.
+  HOLDFAST_DEPLOYMENT_ID: holdfast.compose
+  # The primary records these servers, and the sentinels in the file beside it, as the members. A sentinel without
+  # state asks these servers who is the primary.
+  HOLDFAST_SERVERS_FILE: /etc/holdfast/servers
   HOLDFAST_DOMAIN: holdfast
   HOLDFAST_BIND: "*"
   HOLDFAST_DATA: /data
@@ -31,7 +38,10 @@ x-environment: &environment
 x-server: &server
   <<: *container
   command: [/app/kubernetes/main.js, server]
-  configs: [{source: server, target: /etc/holdfast/server.conf}]
+  configs:
+    - {source: server, target: /etc/holdfast/server.conf}
+    - {source: servers, target: /etc/holdfast/servers}
+    - {source: sentinels, target: /etc/holdfast/sentinels}
 
 x-server-environment: &server-environment
   <<: *environment
@@ -49,8 +59,6 @@ x-sentinel-environment: &sentinel-environment
   <<: *environment
   HOLDFAST_PORT: "26379"
   HOLDFAST_CONFIG: /etc/holdfast/sentinel.conf
-  # A sentinel without state asks these servers who is the primary.
-  HOLDFAST_SERVERS_FILE: /etc/holdfast/servers
 
 services:
   server-1:
@@ -91,6 +99,7 @@ configs:
   server: {file: ./compose-server.conf}
   sentinel: {file: ./compose-sentinel.conf}
   servers: {file: ./compose-servers.txt}
+  sentinels: {file: ./compose-sentinels.txt}
 
 secrets:
   password: {file: ../../password.txt}

@@ -5,7 +5,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
@@ -75,7 +75,8 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
     for (const { source, target } of wanted) {
       // For a read-only container, Compose refuses every other source.
       expect(Object.keys(configs[source]!)).toEqual(['file'])
-      here[target] = join(offered, configs[source]!.file)
+      here[target] = join(own, target)
+      cpSync(join(offered, configs[source]!.file), here[target])
     }
     const env = Object.entries(environment).map(([key, value]) => [key, here[value] ?? value])
     return start(
@@ -103,6 +104,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   for (const name of ['sentinel-1', 'sentinel-2', 'sentinel-3']) {
     await until(() => ask(name, 'SENTINEL', 'CKQUORUM', 'mymaster'), /^OK 3/)
     await until(() => ask(name, 'SENTINEL', 'MASTER', 'mymaster'), /num-slaves,2/)
+    await until(() => ask(name, 'SENTINEL', 'DEPLOYMENT', 'mymaster'), /"holdfast.compose"(.*?"host"){6}/)
   }
   expect(await ask('server-1', 'SET', 'k', 'v')).toBe('OK')
   const first = processes.get('server-1')!
