@@ -1,6 +1,6 @@
 /**
- * `helm test`: does what an application does, from a separate pod. Writes through the primary's Service,
- * reads there and through the replicas' Service, queries the sentinels, and reads metrics like Prometheus.
+ * `helm test`: does what an application does, from a separate pod. Writes through the primary's and the proxies'
+ * Services, reads through that of the replicas, queries the sentinels, and reads metrics like Prometheus.
  * A cluster has other steps (cluster/check-steps.ts). Prints one line per step; exit code 1 if one fails.
  */
 import { once } from 'node:events'
@@ -70,6 +70,12 @@ function sentinelSteps(env: NodeJS.ProcessEnv): Step[] {
       return info.quorum_trouble || expected(`${info.quorum_mode} ${info.quorum_state}`, `${mode} leader`)
     })
     steps.push([`the primary leads a sync set in the mode ${mode}`, work])
+  }
+  if (env.HOLDFAST_PROXY_SERVICE) {
+    const work = asking(peer('HOLDFAST_PROXY_SERVICE'), async c =>
+      expected(await c.ask('SET', key, value, 'EX', '60'), 'OK'),
+    )
+    steps.push(['the proxy Service takes writes', work])
   }
   if (env.HOLDFAST_REPLICA_SERVICE) {
     const work = asking(peer('HOLDFAST_REPLICA_SERVICE'), async c => {

@@ -94,7 +94,8 @@ server:
   replicas: 3
   # -- `receipt`: a write is acknowledged when a majority of the servers has it, so no failover loses it; `fsync`: when
   # it is on their disks; `optional`: for connections that ask; `no`: asynchronous. Needs three servers.
-  quorumWrites: "no"
+  # `auto`: `receipt` for [a new release](#what-a-release-gets); an upgrade keeps what it has.
+  quorumWrites: auto
   # -- Whether ACL changes, loaded scripts and `CONFIG SET` reach all servers: `yes`, `no`, or `prepare` on the way
   # between them. `auto`: `yes` for a release that helm installs; an upgrade keeps what it has.
   sharedConfig: auto
@@ -128,7 +129,8 @@ server:
   resources:
     requests:
       cpu: 250m
-      memory: 512Mi
+      # -- `auto`: [what a full server uses](#memory), within the limit.
+      memory: auto
     limits:
       memory: 1Gi
   persistence:
@@ -261,7 +263,8 @@ sentinel:
 
 proxy:
   # -- Whether proxies keep the connections of applications open through failovers. Not in cluster mode.
-  enabled: false
+  # `auto`: true for [a new release](#what-a-release-gets); an upgrade keeps what it has.
+  enabled: auto
   # -- Number of proxies.
   replicas: 2
   # -- Port that clients use.

@@ -2,7 +2,7 @@
 server:
   replicas: 2
   resources:
-    requests: {cpu: 100m, memory: 256Mi}
+    requests: {cpu: 100m, memory: auto}
     limits: {memory: 512Mi}
   persistence:
     size: 2Gi

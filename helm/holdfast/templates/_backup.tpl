@@ -1,6 +1,6 @@
 {{- /* The servers' directives for backups. The pod adds those that name its Secrets. */ -}}
 {{- define "holdfast.backupDirectives" -}}
-{{- $maxmemory := include "holdfast.bytes" (include "holdfast.maxmemory" . | lower) | int64 -}}
+{{- $maxmemory := include "holdfast.maxmemoryBytes" . | int64 -}}
 {{- with .Values.backup -}}
 {{- if hasPrefix "/" .to -}}
 {{- $isMounted := false -}}

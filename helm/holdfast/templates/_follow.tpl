@@ -4,7 +4,6 @@
 {{- if $follow.host -}}
 {{- if include "holdfast.isCluster" . }}{{ include "holdfast.refuse" "follow.host: a cluster cannot follow a server; see docs/cluster-migration.md" }}{{ end -}}
 {{- if dig "restore" "from" "" (default dict .Values.backup) }}{{ include "holdfast.refuse" "follow.host: a release gets its data either from there or from backup.restore.from" }}{{ end -}}
-{{- if (.Values.proxy).enabled }}{{ include "holdfast.refuse" "follow.host does not go with proxy.enabled: proxies need the sentinels, which start at the takeover. Afterwards, empty follow.host and enable them" }}{{ end -}}
 {{- if and $follow.user (not $follow.existingSecret) }}{{ include "holdfast.refuse" "follow.user needs follow.existingSecret, with that user's password" }}{{ end -}}
 {{- if and .Values.auth.enabled (not $follow.existingSecret) }}{{ include "holdfast.refuse" "follow.existingSecret is empty, but until the takeover it is the followed server that checks passwords. Name the Secret with its password, or set auth.enabled to false if it has none" }}{{ end -}}
 {{- if and (dig "tls" "existingSecret" "" $follow) (not $follow.tls.enabled) }}{{ include "holdfast.refuse" "follow.tls.existingSecret needs follow.tls.enabled" }}{{ end -}}

@@ -266,43 +266,6 @@ port {{ .port }}
 {{- end }}
 {{- end -}}
 
-{{- /* Bytes of a quantity of Kubernetes (1.5Gi, 2G, 4294967296) or of Redis (2gb), whose units are lower-case. */ -}}
-{{- define "holdfast.bytes" -}}
-{{- $text := kindIs "string" . | ternary . (printf "%.0f" (float64 .)) -}}
-{{- $units := dict "" 1 "b" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18 "m" 1e6 "g" 1e9 -}}
-{{- $units = merge $units (dict "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 "Ei" 0x1p60) -}}
-{{- $units = merge $units (dict "kb" 0x1p10 "mb" 0x1p20 "gb" 0x1p30) -}}
-{{- $unit := regexFind "[A-Za-z]*$" $text -}}
-{{- mulf (trimSuffix $unit $text | float64) (get $units $unit | float64) | int64 -}}
-{{- end -}}
-
-{{- /*
-For maxmemory: what is given, or three quarters of what the memory limit leaves; 0 without a limit. The computed
-value ends at 30 GiB: above 32 GiB small values take more memory (docs/memory.md), so that must be asked for.
-*/ -}}
-{{- define "holdfast.maxmemory" -}}
-{{- $limit := dig "limits" "memory" "" (default dict .Values.server.resources) | default "" -}}
-{{- $left := 0 -}}
-{{- if $limit -}}
-{{- $left = sub (include "holdfast.bytes" $limit | int64) 134217728 -}}
-{{- if le $left 0 -}}
-{{- include "holdfast.refuse" (printf "server.resources.limits.memory: %v leaves nothing for data beside 128Mi of runtime" $limit) -}}
-{{- end -}}
-{{- end -}}
-{{- if .Values.server.maxmemory -}}
-{{- $given := include "holdfast.bytes" (kindIs "string" .Values.server.maxmemory | ternary (toString .Values.server.maxmemory | lower) .Values.server.maxmemory) | int64 -}}
-{{- if gt $given (include "holdfast.bytes" "200Gi" | int64) -}}
-{{- include "holdfast.refuse" (printf "server.maxmemory: %v is more than the 200 GiB that a server holds" .Values.server.maxmemory) -}}
-{{- end -}}
-{{- if and $limit (gt $given $left) -}}
-{{- include "holdfast.refuse" (printf "server.maxmemory: %v does not fit into server.resources.limits.memory, %v, beside 128Mi of runtime" .Values.server.maxmemory $limit) -}}
-{{- end -}}
-{{- kindIs "string" .Values.server.maxmemory | ternary .Values.server.maxmemory (include "holdfast.bytes" .Values.server.maxmemory) -}}
-{{- else -}}
-{{- mulf $left 0.75 | int64 | min (include "holdfast.bytes" "30Gi") -}}
-{{- end -}}
-{{- end -}}
-
 {{- /* With sentinels, a former primary relays for up to 30 s, until its successor is in the Service. */ -}}
 {{- define "holdfast.grace" -}}
 {{- add (int .Values.server.handoverSeconds) (include "holdfast.isCluster" . | empty | ternary 30 0) (int .Values.server.saveSeconds) 10 -}}

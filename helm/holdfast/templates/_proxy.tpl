@@ -1,17 +1,61 @@
 {{- /* "true" with proxies. The values of an earlier release, which --reuse-values keeps, have no such group. */ -}}
 {{- define "holdfast.hasProxy" -}}
-{{- if (.Values.proxy).enabled -}}
-{{- if include "holdfast.isCluster" . -}}
-{{- include "holdfast.refuse" "proxy.enabled: the proxy follows one primary through its sentinels, so it does not go with cluster.enabled" -}}
+{{- $isOn := (.Values.proxy).enabled -}}
+{{- $advice := "" -}}
+{{- if eq (toString $isOn) "auto" -}}
+{{- $earlier := include "holdfast.earlier" . | fromJson -}}
+{{- $isOn = or $earlier.proxy (and $earlier.isNew (not (include "holdfast.againstProxy" .))) -}}
+{{- $advice = ". The release keeps its proxies until you set proxy.enabled=false" -}}
 {{- end -}}
-{{- if not (and .Values.proxy.port .Values.services.proxy) -}}
-{{- include "holdfast.refuse" "proxy.enabled: the proxy's other values are missing; upgrade with --reset-then-reuse-values instead of --reuse-values" -}}
-{{- end -}}
-{{- if eq (int .Values.proxy.port) (int .Values.proxy.controlPort) -}}
-{{- include "holdfast.refuse" (printf "proxy.controlPort: %d is the port of clients, too" (int .Values.proxy.port)) -}}
-{{- end -}}
+{{- if $isOn -}}
+{{- with include "holdfast.proxyConflict" . }}{{ include "holdfast.refuse" (print . $advice) }}{{ end -}}
 true
 {{- end -}}
+{{- end -}}
+
+{{- /* Why proxies cannot work, or nothing. */ -}}
+{{- define "holdfast.proxyConflict" -}}
+{{- if include "holdfast.isCluster" . -}}
+proxy.enabled: the proxy follows one primary through its sentinels, so it does not go with cluster.enabled
+{{- else if (.Values.follow).host -}}
+follow.host does not go with proxy.enabled: proxies need the sentinels, which start at the takeover. Afterwards, empty follow.host and enable them
+{{- else if not (and (.Values.proxy).port .Values.services.proxy) -}}
+proxy.enabled: the proxy's other values are missing; upgrade with --reset-then-reuse-values instead of --reuse-values
+{{- else if eq (int .Values.proxy.port) (int .Values.proxy.controlPort) -}}
+proxy.controlPort: {{ int .Values.proxy.port }} is the port of clients, too
+{{- end -}}
+{{- end -}}
+
+{{- /* Why a new release gets no proxies unasked, or nothing. */ -}}
+{{- define "holdfast.againstProxy" -}}
+{{- $conflict := include "holdfast.proxyConflict" . -}}
+{{- $known := "auth|hello|reset|select|client|proxy|info|role|ping|command|multi|exec|discard|(un)?watch|[ps]?(un)?subscribe|script" -}}
+{{- $renamed := get (default dict .Values.server.config) "rename-command" | toJson | regexFind (printf "(?i)\" *(%s)\\b" $known) -}}
+{{- $hasOwn := false -}}
+{{- range .Values.extraObjects -}}
+{{- $text := kindIs "string" . | ternary . (toYaml .) -}}
+{{- if and (regexMatch "(?m)^kind: \"?(Service|Deployment)\\b" $text) (regexMatch "name: .*-prox(y|ies)\\b" $text) }}{{ $hasOwn = true }}{{ end -}}
+{{- end -}}
+{{- if $conflict -}}
+{{- $conflict -}}
+{{- else if $renamed -}}
+server.config.rename-command: the proxy needs {{ trimAll "\" " $renamed }} under that name
+{{- else if $hasOwn -}}
+extraObjects: they have a proxy of their own, whose names the chart's might take
+{{- else if and .Values.tls.enabled .Values.tls.existingSecret (not (include "holdfast.certifiesProxy" .)) -}}
+tls.existingSecret: its certificate is not known to cover {{ include "holdfast.proxyHost" . }}; if it does, set proxy.enabled=true
+{{- end -}}
+{{- end -}}
+
+{{- /*
+"true" if the user's certificate has the name of the proxies' Service, or else extraObjects ask for one that has.
+Templates cannot parse a certificate, but its names are plain text in DER.
+*/ -}}
+{{- define "holdfast.certifiesProxy" -}}
+{{- $pem := get (include "holdfast.tlsData" . | fromJson) "tls.crt" | b64dec | nospace -}}
+{{- $names := regexFind "BEGINCERTIFICATE-----[^-]+" $pem | trimPrefix "BEGINCERTIFICATE-----" | b64dec | default (toJson .Values.extraObjects) -}}
+{{- $host := include "holdfast.proxyHost" . -}}
+{{- if or (contains $host $names) (contains (regexReplaceAll "^[^.]+" $host "*") $names) }}true{{ end -}}
 {{- end -}}
 
 {{- define "holdfast.proxyHost" -}}

@@ -1,26 +1,46 @@
 {{- /* The mode of quorum writes; empty if they are off. In YAML, no without quotes is false. */ -}}
 {{- define "holdfast.quorumWrites" -}}
-{{- $server := .Values.server -}}
-{{- $mode := $server.quorumWrites | default "no" -}}
+{{- $mode := .Values.server.quorumWrites | default "no" -}}
+{{- $advice := "" -}}
+{{- if eq $mode "auto" -}}
+{{- $earlier := include "holdfast.earlier" . | fromJson -}}
+{{- $mode = $earlier.quorumWrites | default "no" -}}
+{{- if and $earlier.isNew (not (include "holdfast.againstQuorum" .)) }}{{ $mode = "receipt" }}{{ end -}}
+{{- $advice = ". The release keeps its quorum writes until you set server.quorumWrites=no, in a step of its own" -}}
+{{- end -}}
 {{- if ne $mode "no" -}}
-{{- if lt (int $server.replicas) 3 -}}
-{{- include "holdfast.refuse" (printf "server.quorumWrites: %s needs 3 servers or more, and server.replicas is %d: with fewer, every restart would stop the writes" $mode (int $server.replicas)) -}}
+{{- with include "holdfast.quorumConflict" (dict "server" .Values.server "mode" $mode) }}{{ include "holdfast.refuse" (print . $advice) }}{{ end -}}
+{{- $mode -}}
 {{- end -}}
-{{- if and (eq $mode "fsync") (not (and $server.persistence.enabled $server.persistence.appendonly)) -}}
-{{- include "holdfast.refuse" "server.quorumWrites: fsync needs server.persistence.enabled and server.persistence.appendonly" -}}
 {{- end -}}
+
+{{- /* Why a mode cannot work, or nothing; takes the servers' values and the mode. */ -}}
+{{- define "holdfast.quorumConflict" -}}
+{{- $server := .server -}}
+{{- $count := int $server.replicas -}}
 {{- $least := get (default dict $server.config) "quorum-min-servers" | int -}}
-{{- if gt $least (int $server.replicas) -}}
-{{- include "holdfast.refuse" (printf "server.config.quorum-min-servers: a sync set cannot have %d servers when there are %d" $least (int $server.replicas)) -}}
-{{- end -}}
 {{- $away := $server.podDisruptionBudget.maxUnavailable -}}
 {{- if kindIs "string" $away -}}
-{{- $away = div (add 99 (mul (trimSuffix "%" $away | atoi) (int $server.replicas))) 100 -}}
+{{- $away = div (add 99 (mul (trimSuffix "%" $away | atoi) $count)) 100 -}}
 {{- end -}}
-{{- if and $server.podDisruptionBudget.enabled (ge (mul 2 (int $away)) (int $server.replicas)) -}}
-{{- include "holdfast.refuse" (printf "server.podDisruptionBudget.maxUnavailable: without %d of %d servers, quorum writes would stop" (int $away) (int $server.replicas)) -}}
+{{- if lt $count 3 -}}
+server.quorumWrites: {{ .mode }} needs 3 servers or more, and server.replicas is {{ $count }}: with fewer, every restart would stop the writes
+{{- else if and (eq .mode "fsync") (not (and $server.persistence.enabled $server.persistence.appendonly)) -}}
+server.quorumWrites: fsync needs server.persistence.enabled and server.persistence.appendonly
+{{- else if gt $least $count -}}
+server.config.quorum-min-servers: a sync set cannot have {{ $least }} servers when there are {{ $count }}
+{{- else if and $server.podDisruptionBudget.enabled (ge (mul 2 (int $away)) $count) -}}
+server.podDisruptionBudget.maxUnavailable: without {{ int $away }} of {{ $count }} servers, quorum writes would stop
 {{- end -}}
-{{- $mode -}}
+{{- end -}}
+
+{{- /* Why a new release gets no quorum writes unasked, or nothing. */ -}}
+{{- define "holdfast.againstQuorum" -}}
+{{- $conflict := include "holdfast.quorumConflict" (dict "server" .Values.server "mode" "receipt") -}}
+{{- if $conflict -}}
+{{- $conflict -}}
+{{- else if not (and .Values.server.persistence.enabled .Values.server.persistence.appendonly) -}}
+server.persistence: without an append only file on a volume, the loss of most pods would stop quorum writes until you accept it
 {{- end -}}
 {{- end -}}
 
@@ -31,11 +51,8 @@ install and upgrade can look into the cluster for this.
 */ -}}
 {{- define "holdfast.guardMajority" -}}
 {{- $root := .root -}}
-{{- $name := include "holdfast.serverSet" (dict "root" $root "shard" (include "holdfast.shards" $root | fromJsonArray | first)) -}}
-{{- $namespace := include "holdfast.namespaceName" $root -}}
-{{- $config := lookup "v1" "ConfigMap" $namespace (include "holdfast.serverConfigMap" $root) | default dict | dig "data" "server.conf" "" -}}
-{{- if regexMatch "(?m)^quorum-writes " $config -}}
-{{- $running := lookup "apps/v1" "StatefulSet" $namespace $name | default dict -}}
+{{- if regexMatch "(?m)^quorum-writes " (include "holdfast.runningConfig" $root) -}}
+{{- $running := lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" $root) (include "holdfast.firstServerSet" $root) | default dict -}}
 {{- $before := dig "spec" "replicas" 0 $running | int -}}
 {{- $after := int $root.Values.server.replicas -}}
 {{- $needed := add (div $before 2) 1 -}}

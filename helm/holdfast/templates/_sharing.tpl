@@ -6,7 +6,7 @@ install and upgrade can tell a new release from one that runs.
 {{- define "holdfast.sharedConfig" -}}
 {{- $wish := .Values.server.sharedConfig -}}
 {{- if kindIs "bool" $wish }}{{ $wish = ternary "yes" "no" $wish }}{{ end -}}
-{{- $config := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" .) (include "holdfast.serverConfigMap" .) | default dict | dig "data" "server.conf" "" -}}
+{{- $config := include "holdfast.runningConfig" . -}}
 {{- $running := "no" -}}
 {{- if regexMatch "(?m)^shared-config yes" $config -}}
 {{- $running = regexMatch "(?m)^user holdfast-node " $config | ternary "prepare" "yes" -}}

@@ -27,7 +27,7 @@ spec:
     - name: restore
       command: [node, /app/kubernetes/main.js, restore]
       {{- /* It holds one shard at a time. */}}
-      {{- include "holdfast.taskContainer" (set (omit . "resources") "resources" .Values.server.resources) | nindent 6 }}
+      {{- include "holdfast.taskContainer" (set (omit . "resources") "resources" (include "holdfast.serverResources" . | fromYaml)) | nindent 6 }}
         {{- if include "holdfast.isCluster" . }}
         - name: HOLDFAST_CLUSTER_SERVICE
           value: {{ include "holdfast.entryHost" . }}:{{ include "holdfast.entryPort" . }}

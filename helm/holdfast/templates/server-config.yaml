@@ -6,7 +6,7 @@
 {{- end }}
 {{- end }}
 {{- /* A running release keeps its save points. Only helm install and upgrade can see that it has some. */}}
-{{- $running := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" .) (include "holdfast.serverConfigMap" .) | default dict | dig "data" "server.conf" "" }}
+{{- $running := include "holdfast.runningConfig" . }}
 {{- $unsaved := contains "\nappendonly yes\nsave \"\"\n" $running }}
 {{- $persistence := .Values.server.persistence }}
 {{- if and $unsaved $persistence.enabled (not $persistence.appendonly) }}

@@ -1,6 +1,7 @@
 {{- $server := .Values.server }}
 {{- $checksum := (include (print $.Template.BasePath "/server-config.yaml") . | fromYaml).data | toJson | sha256sum }}
 {{- include "holdfast.guardMajority" (dict "root" . "checksum" $checksum) }}
+{{- $resources := include "holdfast.serverResources" . }}
 {{- range $shard := include "holdfast.shards" . | fromJsonArray }}
 {{- with $ }}
 {{- $part := dict "root" . "part" $server "component" "server" "shard" $shard }}
@@ -148,7 +149,7 @@ spec:
             timeoutSeconds: 6
             failureThreshold: {{ $server.probes.readinessFailureThreshold }}
           resources:
-            {{- toYaml $server.resources | nindent 12 }}
+            {{- $resources | nindent 12 }}
           securityContext:
             {{- toYaml .Values.securityContext | nindent 12 }}
           volumeMounts:

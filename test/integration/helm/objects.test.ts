@@ -312,7 +312,7 @@ test('the notes name what there is', () => {
   const service = /port-forward.* (service\/\S+) /.exec(notes)?.[1]
   expect(names).toContain(service)
   const secrets = [...notes.matchAll(/get secret --namespace default (\S+) .*\.data\.([^}]+)\}/g)]
-  expect(secrets.map(([, , key]) => key)).toEqual(['password', 'control-token'])
+  expect(secrets.map(([, , key]) => key)).toEqual(['uri', 'password', 'control-token'])
   for (const [, secret, key] of secrets) {
     expect(find(byDefault, 'Secret', secret!).data).toHaveProperty(key!)
   }

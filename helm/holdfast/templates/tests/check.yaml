@@ -33,12 +33,16 @@ spec:
           value: {{ $name }}-replica.{{ $domain }}:{{ .Values.services.replica.port }}
         {{- end }}
         {{- end }}
+        {{- if include "holdfast.hasProxy" . }}
+        - name: HOLDFAST_PROXY_SERVICE
+          value: {{ include "holdfast.proxyHost" . }}:{{ .Values.services.proxy.port }}
+        {{- end }}
         {{- with include "holdfast.quorumWrites" . }}
         - name: HOLDFAST_QUORUM_WRITES
           value: {{ . }}
         {{- end }}
         - name: HOLDFAST_CONTROL
-          value: {{ include "holdfast.serverSet" (dict "root" . "shard" (include "holdfast.shards" . | fromJsonArray | first)) }}-0.{{ include "holdfast.dataDomain" . }}:{{ .Values.server.controlPort }}
+          value: {{ include "holdfast.firstServerSet" . }}-0.{{ include "holdfast.dataDomain" . }}:{{ .Values.server.controlPort }}
         {{- if .Values.auth.enabled }}
         - name: HOLDFAST_CONTROL_TOKEN_FILE
           value: /etc/holdfast/auth/control-token

@@ -282,7 +282,7 @@
       helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: 223f3c51887f9f18e401764872252d5ebbfded44cad6a5deaf67feb44822cf3e
+    servers: 3320af136d68040743f7c51a0e2131fd11f45318eaeaf045571533531749d73f
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -944,7 +944,7 @@
                 memory: 1Gi
               requests:
                 cpu: 250m
-                memory: 512Mi
+                memory: 965Mi
             securityContext:
               allowPrivilegeEscalation: false
               capabilities:
@@ -1068,7 +1068,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: 223f3c51887f9f18e401764872252d5ebbfded44cad6a5deaf67feb44822cf3e
+            value: 3320af136d68040743f7c51a0e2131fd11f45318eaeaf045571533531749d73f
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:

@@ -1,0 +1,242 @@
+/* What a new release gets, and that it keeps what it has through all that helm does to it. */
+import { execFileSync } from 'node:child_process'
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
+import { Certificates } from '../../support/certificates.ts'
+import {
+  binding,
+  chartDirectory,
+  find,
+  knownSecrets,
+  type Manifest,
+  parseManifest,
+  render,
+  type Values,
+  valueArgs,
+} from '../../support/kubernetes/manifest.ts'
+import { ApiServer } from './api-server.ts'
+
+const build = join(import.meta.dirname, '../../released/build-last.sh')
+const released = execFileSync(build, ['44e9611d'], { encoding: 'utf8' }).trim()
+const scratch = mkdtempSync(join(tmpdir(), 'holdfast-charts-'))
+afterAll(() => rmSync(scratch, { recursive: true }))
+
+/** Helm packs the whole chart into each revision, and most of its bytes are dashboards. */
+function slimCopy(chart: string, name: string): string {
+  cpSync(chart, join(scratch, name), { recursive: true, filter: path => !/\/(files|README.md)$/.test(path) })
+  return join(scratch, name)
+}
+
+const OLD = slimCopy(join(released, 'helm/holdfast'), 'old')
+const NEW = slimCopy(chartDirectory, 'new')
+const BOTH = { 'server.quorumWrites': 'receipt', 'proxy.enabled': true }
+const NEITHER = { 'server.quorumWrites': 'no', 'proxy.enabled': false }
+
+let api: ApiServer
+let changes = 0
+beforeEach(() => {
+  api = new ApiServer()
+})
+
+const helm = (verb: string, ...args: string[]) => api.helm(verb, 'holdfast', '--no-hooks', ...args)
+const apply = (verb: string, chart: string, values: Values, ...flags: string[]) =>
+  helm(verb, chart, '--disable-openapi-validation', ...valueArgs(values), ...flags)
+const install = (values: Values = {}, chart = NEW) => apply('install', chart, values)
+/** Without any value, helm would reuse the last ones. */
+const upgrade = (values: Values = {}, ...flags: string[]) =>
+  apply('upgrade', NEW, { 'commonAnnotations.change': `${changes++}`, ...values }, ...flags)
+
+function modes(objects: Manifest = api.objects): string {
+  const mode = /\\nquorum-writes (\w+)/.exec(JSON.stringify(objects))?.[1] ?? 'no'
+  const hasProxy = objects.some(
+    ({ kind, metadata }) => kind === 'Deployment' && metadata.name === 'holdfast-proxy',
+  )
+  expect(binding(objects).host!.startsWith('holdfast-proxy.')).toBe(hasProxy)
+  return hasProxy ? `${mode} proxy` : mode
+}
+
+const serverPod = (objects = api.objects) => find(objects, 'StatefulSet', 'holdfast').spec.template
+const request = (objects = api.objects) => serverPod(objects).spec.containers[0].resources.requests?.memory
+
+/** As the StatefulSet's controller makes it. */
+function claim(pod: string, more: object = {}): void {
+  const metadata = { name: `data-${pod}`, labels: { 'app.kubernetes.io/component': 'server' }, ...more }
+  api.put({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata })
+}
+
+describe('a new release', () => {
+  test('gets both, and its notes begin with the URL and say how to get undo', async () => {
+    const notes = await install()
+    expect(modes()).toBe('receipt proxy')
+    expect(notes).toContain('NOTES:\nURL: redis://holdfast-proxy.default.svc.cluster.local:6379\n')
+    expect(notes).not.toContain('WARNING')
+    expect(notes).not.toContain(binding(api.objects).password)
+    const flags = /helm upgrade .* (--reset.*)/.exec(notes)![1]!.replaceAll(/[<>]/g, '').split(' ')
+    expect(await upgrade({}, ...flags)).toContain('Undo is on, from s3://bucket/holdfast')
+  })
+
+  const own = { apiVersion: 'v1', kind: 'Service', metadata: { name: '{{ .Release.Name }}-proxy' } }
+  const sets: [Values, string, string][] = [
+    [{ 'server.replicas': 1, 'sentinel.replicas': 1 }, 'no proxy', 'needs 3 servers'],
+    [{ 'server.replicas': 2, 'server.resources.limits.memory': '512Mi' }, 'no proxy', 'needs 3 servers'],
+    [{ 'server.podDisruptionBudget.maxUnavailable': '50%' }, 'no proxy', 'without 2 of 3'],
+    [{ 'server.config.quorum-min-servers': 5 }, 'no proxy', 'cannot have 5'],
+    [{ 'server.persistence.enabled': false }, 'no proxy', 'on a volume'],
+    [{ 'server.persistence.appendonly': false }, 'no proxy', 'on a volume'],
+    [{ 'cluster.enabled': true }, 'receipt', 'URL: redis://holdfast-cluster.'],
+    [{ 'follow.host': 'redis', 'auth.enabled': false }, 'receipt', 'URL: redis://holdfast-primary.'],
+    [{ 'proxy.port': 9379 }, 'receipt', 'the port of clients'],
+    [{ proxy: null, 'services.proxy': null, 'server.resources': null }, 'receipt', 'are missing'],
+    [{ 'server.config.rename-command': ['KEYS ""', 'multi m'] }, 'receipt', 'needs multi'],
+    [{ 'server.config.rename-command': 'KEYS ""', 'tls.enabled': true }, 'receipt proxy', 'URL: rediss:'],
+    [{ extraObjects: [own] }, 'receipt', 'a proxy of their own'],
+    [{ tls: { enabled: true, existingSecret: 'later' } }, 'receipt', 'not known to cover'],
+    [{ ...NEITHER, 'server.quorumWrites': false }, 'no', 'receipt switches them on'],
+  ]
+
+  test.each(sets)(
+    'with %j gets: %s; one of 0.4.0 upgrades and gets nothing',
+    async (values, wanted, note) => {
+      expect(await install(values)).toContain(note)
+      expect(modes()).toBe(wanted)
+      api = new ApiServer()
+      await install(values, OLD)
+      await upgrade(values)
+      expect(modes()).toBe('no')
+    },
+  )
+
+  test.each([
+    ['*', 'receipt proxy'],
+    ['holdfast-proxy', 'receipt proxy'],
+    ['holdfast-primary', 'receipt'],
+  ])('with a certificate for %s gets: %s', async (name, wanted) => {
+    const files = new Certificates()
+    onTestFinished(() => files.remove())
+    files.make('tls', 'ca', { more: ['-addext', `subjectAltName=DNS:${name}.default.svc.cluster.local`] })
+    const data = Object.fromEntries(
+      ['tls.crt', 'tls.key', 'ca.crt'].map(file => [file, btoa(files.read(file))]),
+    )
+    api.put({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'mine' }, data })
+    await install({ tls: { enabled: true, existingSecret: 'mine' } })
+    expect(modes()).toBe(wanted)
+  })
+
+  test('runs its proxies where its sentinels may run', async () => {
+    const sentinel = { nodeSelector: { pool: 'data' }, tolerations: [{ key: 'data', operator: 'Exists' }] }
+    await install({ sentinel })
+    expect(find(api.objects, 'Deployment', 'holdfast-proxy').spec).toMatchObject({
+      template: { spec: sentinel },
+    })
+  })
+
+  test('is what helm template renders with the file for Argo CD, and only with it', async () => {
+    expect(modes(render())).toBe('no')
+    await install(knownSecrets, chartDirectory)
+    const installed = parseManifest(await api.helm('get', 'manifest', 'holdfast'))
+    expect(render(knownSecrets, '--no-hooks', '-f', join(NEW, 'values-argocd.yaml'))).toEqual(
+      installed.filter(({ metadata }) => metadata.name !== 'holdfast-server-modes'),
+    )
+  })
+})
+
+describe.each<[string, Values, string, string]>([
+  ['0.4.0', {}, 'no', OLD],
+  ['0.4.0', { ...BOTH, 'server.quorumWrites': 'fsync' }, 'fsync proxy', OLD],
+  ['this chart', {}, 'receipt proxy', NEW],
+  ['this chart', NEITHER, 'no', NEW],
+])('a release of %s with %j keeps: %s', (_, values, wanted, chart) => {
+  test.each(['--reset-values', '--reuse-values'])('with %s', async flag => {
+    await install(values, chart)
+    const before = request()
+    await upgrade({}, flag)
+    expect([modes(), request()]).toEqual([wanted, before])
+    const pod = serverPod()
+    await upgrade({}, flag)
+    expect([modes(), serverPod()]).toEqual([wanted, pod])
+  })
+
+  test('after a rollback, and then over its volumes', async () => {
+    await install(values, chart)
+    await upgrade(wanted === 'no' ? BOTH : NEITHER)
+    expect(modes()).not.toBe(wanted)
+    await helm('rollback')
+    expect(modes()).toBe(wanted)
+    await upgrade()
+    expect(modes()).toBe(wanted)
+    claim('holdfast-1')
+    await helm('uninstall')
+    await install()
+    expect(modes()).toBe(wanted)
+  })
+})
+
+test.each<[string, string, object]>([
+  ['kept', 'no', {}],
+  ['made by hand', 'receipt proxy', { labels: {} }],
+])('over a volume that is %s, with no record of modes, a release gets: %s', async (_, wanted, more) => {
+  claim('holdfast-0', more)
+  await install()
+  expect(modes()).toBe(wanted)
+})
+
+test('once the volumes are deleted, a release is new again', async () => {
+  await install(NEITHER)
+  await helm('uninstall')
+  claim('holdfast-0', { deletionTimestamp: '2026-01-01T00:00:00Z' })
+  await install()
+  expect(modes()).toBe('receipt proxy')
+})
+
+test("a release of another name takes over a cluster's volumes and mode", async () => {
+  const values = {
+    fullnameOverride: 'holdfast',
+    'auth.enabled': false,
+    cluster: { enabled: true, existingSecret: 'bus' },
+  }
+  await install({ ...values, 'server.quorumWrites': 'fsync' })
+  claim('holdfast-shard-0-0')
+  await helm('uninstall')
+  await api.helm('install', 'other', NEW, '--disable-openapi-validation', ...valueArgs(values))
+  expect(modes()).toBe('fsync')
+})
+
+test('no other value switches a mode on or off', async () => {
+  await install()
+  await expect(upgrade({ 'server.replicas': 2 })).rejects.toThrow('until you set server.quorumWrites=no')
+  await expect(upgrade({ 'proxy.port': 9379 })).rejects.toThrow('until you set proxy.enabled=false')
+  await upgrade({ 'server.quorumWrites': 'no' })
+  await upgrade({ 'server.replicas': 2 })
+  await upgrade({ 'server.replicas': 3 })
+  expect(modes()).toBe('no proxy')
+})
+
+describe('the memory request', () => {
+  test.each<[Values, string]>([
+    [{}, '965Mi'],
+    [{ 'server.resources.limits.memory': '8Gi' }, '7148Mi'],
+    [{ 'server.resources.limits.memory': 500_000_000 }, '476Mi'],
+    [{ 'server.maxmemory': '896MB' }, '1024Mi'],
+    [{ 'server.maxmemory': '2gb', 'server.resources.limits': null }, '2548Mi'],
+    [{ 'server.resources.limits': null }, '512Mi'],
+    [{ 'server.resources.requests.memory': '200Mi' }, '200Mi'],
+  ])('with %j is %s, also for a restore', (values, wanted) => {
+    const objects = render({ ...values, 'backup.restore.from': 's3://bucket/shop' })
+    expect(request(objects)).toBe(wanted)
+    expect(find(objects, 'Pod', 'holdfast-restore').spec.containers[0].resources.requests.memory).toBe(wanted)
+  })
+
+  test.each(['small', 'medium', 'large'])('covers maxmemory in the size %s', async size => {
+    const notes = await apply('install', NEW, {}, '-f', join(NEW, `sizes/${size}.yaml`))
+    expect(notes).not.toContain('less than its maxmemory')
+  })
+
+  test('of 0.4.0 stays, with a warning, until maxmemory changes', async () => {
+    await install({}, OLD)
+    expect(await upgrade()).toContain('requests 512Mi of memory, which is less than its maxmemory')
+    expect(await upgrade({ 'server.maxmemory': '600mb' })).not.toContain('WARNING')
+    expect(request()).toBe('882Mi')
+  })
+})
