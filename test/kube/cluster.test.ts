@@ -4,12 +4,13 @@ import { Applications } from './applications.ts'
 import { whileCutOff, whileDrained } from './kubernetes.ts'
 import { useRelease } from './release.ts'
 
-const release = useRelease('cluster', { 'cluster.enabled': true, 'server.quorumWrites': 'receipt' })
+const release = useRelease('cluster', { 'cluster.enabled': true })
 const applications = new Applications(release)
 const primary = async () => (await release.settled())[0]!
 
 test('helm test passes right after helm install; only the manager may delete a shard', async () => {
   await applications.install()
+  expect(await release.modes()).toEqual({ quorumWrites: 'receipt', proxies: 0 })
   const may = (account: string) =>
     release
       .kubectl(

@@ -11,7 +11,6 @@ const release = useRelease('follow', {
   'auth.existingSecret': 'shop',
   'follow.host': OWN_ADDRESS,
   'follow.existingSecret': 'old',
-  'server.quorumWrites': 'receipt',
 })
 let redis: ServerProcess
 let journal: Journal
@@ -59,7 +58,7 @@ test('the Service leads to the old server, also while a pod is replaced', async 
 test('the takeover loses no write, and can be typed twice', async () => {
   const command = 'exec holdfast-0 -c server -- node /app/kubernetes/main.js take-over'
   for (const _ of [1, 2]) expect(await release.kubectl(command)).toContain('has taken over')
-  await release.settled()
+  expect(await release.modes()).toEqual({ quorumWrites: 'receipt', proxies: 0 })
   expect((await expectAllWrites('takeover')).errors).toEqual([])
   await release.helm('test')
 })

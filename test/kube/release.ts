@@ -19,6 +19,8 @@ export class Release {
   values: Values
   version: keyof typeof CHARTS = 'current'
   password = ''
+  /** With the password, from the binding Secret. */
+  url = ''
   tls: ConnectionOptions | null = null
 
   constructor(name: string, values: Values) {
@@ -28,10 +30,6 @@ export class Release {
 
   get isCluster(): boolean {
     return this.values['cluster.enabled'] === true
-  }
-
-  get hasQuorumWrites(): boolean {
-    return (this.values['server.quorumWrites'] ?? 'no') !== 'no'
   }
 
   service(name: string): string {
@@ -55,30 +53,32 @@ export class Release {
 
   /**
    * Does not wait for the pods, like the README's command. Password and CA are read where applications find
-   * them.
+   * them. Returns what helm prints.
    */
-  async install(): Promise<void> {
-    await this.apply('install')
+  async install(): Promise<string> {
+    const notes = await this.apply('install')
     const { data } = await get(`/api/v1/namespaces/${this.namespace}/secrets/holdfast-binding`)
     this.password = atob(data.password)
-    if (!data.caData) return
+    this.url = atob(data.uri)
+    if (!data.caData) return notes
     const name = this.values['tls.existingSecret']
     const own = name && (await get(`/api/v1/namespaces/${this.namespace}/secrets/${name}`)).data
     this.tls = {
       ca: atob(data.caData),
       ...(own && { cert: atob(own['tls.crt']), key: atob(own['tls.key']) }),
     }
+    return notes
   }
 
-  async upgrade(changed: Values = {}): Promise<void> {
+  async upgrade(changed: Values = {}, ...flags: string[]): Promise<void> {
     this.values = { ...this.values, ...changed }
-    await this.apply('upgrade')
+    await this.apply('upgrade', ...flags)
     await this.settled()
   }
 
-  private apply(verb: string): Promise<string> {
+  private apply(verb: string, ...flags: string[]): Promise<string> {
     const values = valueArgs({ ...this.values, 'image.tag': this.version })
-    return this.helm(verb, CHARTS[this.version], ...values, '--timeout=10m')
+    return this.helm(verb, CHARTS[this.version], ...values, ...flags, '--timeout=10m')
   }
 
   async pods(component?: string): Promise<Pod[]> {
@@ -97,6 +97,13 @@ export class Release {
     return Conversation.open({ host: ip, port }, 3000, login, tls)
       .then(talk => talk.ask(...line.split(' ')).finally(() => talk.close()))
       .then(String, String)
+  }
+
+  /** What runs, once the release has settled. */
+  async modes(): Promise<{ quorumWrites: string | undefined; proxies: number }> {
+    const [primary] = await this.settled()
+    const [, quorumWrites] = (await this.ask(primary!, 'CONFIG GET quorum-writes')).split(',')
+    return { quorumWrites, proxies: (await this.pods('proxy')).length }
   }
 
   /** The volumes are new when the pods return. */
@@ -158,6 +165,9 @@ export class Release {
     const infos = await Promise.all(servers.map(async pod => parseInfo(await this.ask(pod, 'INFO'))))
     const size = Number(this.values['server.replicas'] ?? 3)
     const members = size + (await this.pods('sentinel')).length
+    const name = this.isCluster ? 'holdfast-node' : 'holdfast-server'
+    const { data } = await get(`/api/v1/namespaces/${this.namespace}/configmaps/${name}`)
+    const hasQuorumWrites = /^quorum-writes /m.test(data['server.conf'])
     const isRecorded = (info: Record<string, string>): boolean =>
       info.deployment_state === 'confirmed' &&
       readRecord(info.deployment_record)!.members.filter(({ role }) => role !== 'learner').length === members
@@ -165,7 +175,7 @@ export class Release {
       info.role === 'master'
         ? Number(info.connected_slaves) === size - 1 &&
           (this.version === 'released' || isRecorded(info)) &&
-          (!this.hasQuorumWrites ||
+          (!hasQuorumWrites ||
             `${info.quorum_state} ${info.quorum_members} ${info.quorum_members_online}` ===
               `leader ${size} ${size}`)
         : info.master_link_status === 'up'

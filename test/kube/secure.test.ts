@@ -64,10 +64,9 @@ describe.each([
     'a cluster, with a certificate of ours, which clients need too',
     { 'cluster.enabled': true, 'tls.existingSecret': 'certificate', 'tls.clientCertificates': true },
   ],
-  [2, 'one server', { 'server.replicas': 1, 'server.quorumWrites': 'no' }],
+  [2, 'one server', { 'server.replicas': 1 }],
 ])('%i: %s', (number, _, values) => {
   const release = useRelease(`secure-${number}`, {
-    'server.quorumWrites': 'receipt',
     auth: { existingSecret: 'ours', secretKey: 'pass', controlTokenKey: 'token' },
     'tls.enabled': true,
     podSecurityContext: { runAsUser: USER_ID, runAsGroup: 0, fsGroup: USER_ID },

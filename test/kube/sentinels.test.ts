@@ -1,4 +1,4 @@
-/* A primary with sentinels and quorum writes, as the README installs it, through all that happens to pods. */
+/* A primary with sentinels and quorum writes, and without proxies, through all that happens to pods. */
 import { lookup } from 'node:dns/promises'
 import { expect, test } from 'vitest'
 import { Conversation } from '../../shared/io/net/conversation.ts'
@@ -14,7 +14,7 @@ import {
 } from './kubernetes.ts'
 import { ROLE_LABEL, useRelease } from './release.ts'
 
-const release = useRelease('sentinels', { 'server.quorumWrites': 'receipt' })
+const release = useRelease('sentinels', { 'proxy.enabled': false })
 const applications = new Applications(release)
 const { namespace } = release
 

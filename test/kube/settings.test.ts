@@ -9,6 +9,8 @@ import { useRelease } from './release.ts'
 
 const release = useRelease('settings', {
   'auth.usersSecret': 'users',
+  'server.quorumWrites': 'no',
+  'proxy.enabled': false,
   'server.sharedConfig': 'no',
   'server.minReadySeconds': 0,
   'sentinel.minReadySeconds': 0,

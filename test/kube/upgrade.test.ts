@@ -1,29 +1,49 @@
 /* From the chart and the image of the last release to these, while applications write. */
 import { describe, expect, test } from 'vitest'
 import { Applications } from './applications.ts'
+import { countDuring } from './counter.ts'
 import { useRelease } from './release.ts'
 
+const receipt = { 'server.quorumWrites': 'receipt' }
+
+// The upgrade does not repeat the values in the third column.
 describe.each([
-  ['sentinels', {}],
-  ['cluster', { 'cluster.enabled': true }],
-])('%s', (mode, values) => {
-  const release = useRelease(`upgrade-${mode}`, { ...values, 'server.quorumWrites': 'receipt' })
+  ['defaults', {}, {}, { quorumWrites: 'no', proxies: 0 }],
+  ['sentinels', {}, { ...receipt, 'proxy.enabled': true }, { quorumWrites: 'receipt', proxies: 2 }],
+  ['cluster', { 'cluster.enabled': true }, receipt, { quorumWrites: 'receipt', proxies: 0 }],
+])('%s', (name, values, once, modes) => {
+  const release = useRelease(`upgrade-${name}`, { ...values, ...once })
   const applications = new Applications(release)
+  const pods = async () => (await release.pods()).map(({ uid }) => uid)
+
+  async function through(what: string, change: () => Promise<unknown>): Promise<void> {
+    const scenario = () => applications.through(what, 'planned', change)
+    if (modes.proxies === 0) await scenario()
+    else expect((await countDuring(release, what, scenario)).wrong).toEqual([])
+    expect(await release.modes()).toEqual(modes)
+  }
 
   test('every pod is replaced, and no write is lost', async () => {
     release.version = 'released'
     await release.install()
     await release.settled()
     await applications.start()
-    const before = (await release.pods()).map(({ uid }) => uid)
+    const before = await pods()
     release.version = 'current'
-    await applications.through('upgrade', 'planned', () => release.upgrade())
-    expect((await release.pods()).filter(({ uid }) => before.includes(uid))).toEqual([])
+    release.values = values
+    await through('upgrade', () => release.upgrade())
+    expect((await pods()).filter(uid => before.includes(uid))).toEqual([])
     await release.helm('test')
+  })
+
+  test('a second upgrade replaces no pod', async () => {
+    const before = await pods()
+    await release.upgrade()
+    expect(await pods()).toEqual(before)
   })
 
   test('it rolls back', async () => {
     release.version = 'released'
-    await applications.through('rollback', 'planned', () => release.helm('rollback'))
+    await through('rollback', () => release.helm('rollback', '1'))
   })
 })
