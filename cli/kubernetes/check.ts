@@ -1,6 +1,6 @@
 /**
- * `helm test`: does what an application does, from a separate pod. Writes through the primary's and the proxies'
- * Services, reads through that of the replicas, queries the sentinels, and reads metrics like Prometheus.
+ * `helm test`: does what an application does, from a separate pod. Writes through the Services of the primary
+ * and the proxies, reads through the replicas', queries the sentinels, and reads metrics like Prometheus.
  * A cluster has other steps (cluster/check-steps.ts). Prints one line per step; exit code 1 if one fails.
  */
 import { once } from 'node:events'
