@@ -105,6 +105,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
     await until(() => ask(name, 'SENTINEL', 'CKQUORUM', 'mymaster'), /^OK 3/)
     await until(() => ask(name, 'SENTINEL', 'MASTER', 'mymaster'), /num-slaves,2/)
     await until(() => ask(name, 'SENTINEL', 'DEPLOYMENT', 'mymaster'), /"holdfast.compose"(.*?"host"){6}/)
+    await until(() => ask(name, 'INFO', 'sentinel'), /sentinel_tilt:0/)
   }
   expect(await ask('server-1', 'SET', 'k', 'v')).toBe('OK')
   const first = processes.get('server-1')!
