@@ -1,14 +1,10 @@
 // Three servers whose files can be damaged: those of a deployment of the lab, or of a plain `holdfast up`.
 
-import { execFile, execFileSync, spawn } from 'node:child_process'
-import { existsSync, openSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { host, layout, type Node } from '../../../cli/appliance/layout.ts'
+import { host, type Node } from '../../../cli/appliance/layout.ts'
 import type { Medium } from '../../support/harms.ts'
 import { Appliance } from '../appliance/appliance.ts'
 import { Connection } from '../appliance/connection.ts'
-import { until } from '../clock.ts'
+import { kill, objectionOf, pidOf, startUp } from '../appliance/up.ts'
 import { LabCluster } from '../cluster.ts'
 import type { DeploymentName, Settings } from '../deployment.ts'
 import type { Network } from '../network.ts'
@@ -34,19 +30,6 @@ export interface Site {
   promote(member: Member): Promise<unknown>
   /** Runs a tool of `holdfast` on it. @returns its output if it fails */
   objection(tool: string): Promise<string | undefined>
-}
-
-const cli = join(import.meta.dirname, '../../../dist/cli/main.js')
-
-/** A gigabyte under writes outgrows the default backup-max-size, with or without damage. */
-const onlyShortBackups = /^mymaster: 1 problem$.*^warning: Backups do not go back far enough/ms
-
-function objectionOf(...args: string[]): Promise<string | undefined> {
-  return new Promise(resolve =>
-    execFile(process.execPath, [cli, ...args], (error, out, err) =>
-      resolve(error === null ? undefined : `holdfast ${args[0]} exits with ${error.code}:\n${out}${err}`),
-    ),
-  )
 }
 
 function failOver(sentinel: Connection, { host, port }: Member): Promise<unknown> {
@@ -75,22 +58,9 @@ export async function startLabSite(network: Network, name: DeploymentName, given
   }
 }
 
-/** Only in a sandbox, where its default ports are free, and whose end is also that of its processes. */
 export async function startUpSite(directory: string): Promise<Site> {
-  const data = join(directory, 'data')
-  const { nodes } = layout({ port: 6379, sentinelPort: 26379, shards: 0, busPort: 0 }, data)
-  const log = openSync(join(directory, 'up.log'), 'a')
-  execFileSync('ip', ['link', 'set', 'lo', 'up'])
-  spawn(process.execPath, [cli, 'up', '--data', data], { stdio: ['ignore', log, log] })
+  const { nodes, objection } = await startUp(directory)
   const sentinel = new Connection(host, nodes.at(-1)!.port)
-  const objection = async (tool: string) => {
-    const text = await objectionOf(tool, '--data', data)
-    if (text === undefined || onlyShortBackups.test(text)) return undefined
-    // Each start of the tool takes the processor from the servers.
-    await sleep(1500)
-    return text
-  }
-  await until(() => objection('status'))
   return {
     members: nodes.filter(({ kind }) => kind === 'server').map(supervised),
     defect: () => objection('status'),
@@ -99,20 +69,16 @@ export async function startUpSite(directory: string): Promise<Site> {
   }
 }
 
-function supervised({ directory, logPath, pidPath, port }: Node): Member {
-  const pid = () => Number.parseInt(readFileSync(pidPath, 'latin1'), 10)
+function supervised(node: Node): Member {
+  const { directory, logPath, port } = node
   return {
     host: { address: host },
     port,
     connection: new Connection(host, port),
     medium: new RealMedium(directory),
     logPath,
-    signal: signal => process.kill(pid(), signal),
-    kill() {
-      const killed = pid()
-      process.kill(killed, 'SIGKILL')
-      return until(() => (existsSync(`/proc/${killed}`) ? 'a killed server is still there' : undefined))
-    },
+    signal: signal => process.kill(pidOf(node), signal),
+    kill: () => kill(node),
     // The supervisor does that.
     start() {},
   }
