@@ -10,6 +10,7 @@
 import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from 'node:crypto'
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { StoreError } from '../../backup/store.ts'
+import { discard } from '../process/discard.ts'
 
 const MAGIC = 'HFBK'
 const VERSION = 1
@@ -55,11 +56,23 @@ function decrypt(name: string, body: Buffer, key: string): Buffer | null {
   }
 }
 
+/**
+ * Frees bytes that have their buffer to themselves, unless they may be a part of Node's pool. The store's
+ * thread makes so few objects that V8 would let some 100 MB of buffers gather between its collections.
+ */
+export function release({ buffer }: Uint8Array): void {
+  if (buffer.byteLength > 2 * Buffer.poolSize) discard(buffer as ArrayBuffer)
+}
+
 export function seal(name: string, content: Uint8Array, key: string | undefined): Buffer {
-  const frame = zstdCompressSync(content, { params: FASTEST, chunkSize: chunkSizeFor(content) })
+  // Room for the whole frame: of several chunks, only their copy could be released.
+  const chunkSize = 1024 + Math.ceil(1.01 * content.length)
+  const frame = zstdCompressSync(content, { params: FASTEST, chunkSize })
   const head = Buffer.from([...Buffer.from(MAGIC), VERSION, key === undefined ? 0 : 1])
   const pieces = [head, ...(key === undefined ? [frame] : encrypt(name, frame, key))]
-  return Buffer.concat([...pieces, checksum(name, pieces)])
+  const sealed = Buffer.concat([...pieces, checksum(name, pieces)])
+  for (const piece of new Set([frame, ...pieces])) release(piece)
+  return sealed
 }
 
 /**

@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Verb } from '../../backup/store.ts'
 import { DirectoryStore } from './directory-store.ts'
-import { seal, unseal } from './envelope.ts'
+import { release, seal, unseal } from './envelope.ts'
 import { type ObjectStore, type StoreOptions, TransientError } from './object-store.ts'
 import { S3Store } from './s3/s3-store.ts'
 
@@ -52,9 +52,11 @@ export function openStore(
   }
 
   return {
-    put(name, bytes) {
+    async put(name, bytes) {
       const sealed = seal(name, bytes, keys[0])
-      return retrying('put', () => plain.put(name, sealed))
+      await retrying('put', () => plain.put(name, sealed))
+      // A socket may still be sending it, for an attempt that was given up.
+      if (plain instanceof DirectoryStore) release(sealed)
     },
     get: async name =>
       unseal(location.replace(/\/$/, ''), name, await retrying('get', () => plain.get(name)), keys),

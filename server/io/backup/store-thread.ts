@@ -1,6 +1,7 @@
 /** The program of the thread that `threaded-store.ts` starts. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { StoreError, type Verb } from '../../backup/store.ts'
+import { release } from './envelope.ts'
 import { type Failure, openStore } from './open-store.ts'
 
 export interface StoreRequest {
@@ -33,6 +34,8 @@ async function answer({ id, verb, name, bytes }: StoreRequest): Promise<StoreAns
       failure: (error as Error).message,
       isUnreadable: error instanceof StoreError && error.isUnreadable,
     }
+  } finally {
+    if (bytes !== null) release(bytes)
   }
 }
 

@@ -1,6 +1,6 @@
 /* A directory that is nearly full, has leftovers, or hangs. */
 import { execFileSync } from 'node:child_process'
-import { randomUUID } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { Verb } from '../../../server/backup/store.ts'
 import { DirectoryStore } from '../../../server/io/backup/directory-store.ts'
+import { openStore } from '../../../server/io/backup/open-store.ts'
 import { ThreadedStore } from '../../../server/io/backup/threaded-store.ts'
 import { usualOptions } from './mock-http.ts'
 
@@ -49,6 +50,18 @@ test('temporary files are not listed, and go when they are old', async () => {
   expect(fs.readdirSync(root)).toEqual([fresh, 'a', 'other.tmp'])
   expect(await store.list('')).toMatchObject([{ name: 'a' }, { name: 'other.tmp' }])
 })
+
+test.each([[[]], [['k'.repeat(32)]]])(
+  'an upload leaves no copy to the garbage collector (keys: %j)',
+  async keys => {
+    using store = openStore({ ...usualOptions, location: root, endpoint: '' }, keys)
+    const content = randomBytes(3 << 20)
+    const before = process.memoryUsage().arrayBuffers
+    await store.put('a', content)
+    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(content.length / 2)
+    expect(content.equals(await store.get('a'))).toBe(true)
+  },
+)
 
 test('a call that hangs holds up no other, and fails', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
