@@ -51,11 +51,13 @@ sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=
 	@$(BIN)/node --external-memory-accounted-in-global-limit --initial-old-space-size=512 --single-threaded-gc \
 	  --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)" "$(MODE)"
 
-lab: dist ## real faults, beside Valkey: make lab [SYSTEMS="quorum:200 async valkey"] [DEPLOYMENT=cluster] [PART=recovery|damage]; see docs/contributing.md
+lab: MINUTES = 60
+lab: dist ## real faults, beside Valkey: make lab [SYSTEMS="quorum:200 async valkey"] [DEPLOYMENT=cluster] [PART=recovery|damage|soak]; see docs/contributing.md
 	@exec $(BIN)/node --import ./shared/io/typescript-modules.ts test/lab/main.ts \
 	  --systems="$(SYSTEMS)" --faults="$(FAULTS)" --kinds="$(KINDS)" \
 	  --part="$(PART)" --megabytes="$(MEGABYTES)" --vectors="$(VECTORS)" \
 	  --deployment="$(DEPLOYMENT)" --command-ms="$(COMMAND_MS)" --appendfsync="$(APPENDFSYNC)" --libraries="$(LIBRARIES)" \
+	  --minutes="$(MINUTES)" --fault-seconds="$(FAULT_SECONDS)" --rate="$(RATE)" --cpu-percent="$(CPU_PERCENT)" \
 	  --down-after="$(DOWN_AFTER)" --jobs="$(JOBS)" --rounds="$(ROUNDS)" --kills="$(KILLS)" --logs="$(LOGS)"
 
 soak-snapshot: $(INSTALLED) ## save again and again while everything changes: make soak-snapshot [MINUTES=5]

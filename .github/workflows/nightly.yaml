@@ -1,4 +1,5 @@
-# Fresh seeds for every mode of the simulator. `make sim MODE=<mode> SEEDS=<seed>` repeats one that fails.
+# Fresh seeds for every mode of the simulator, and the lab's soak.
+# `make sim MODE=<mode> SEEDS=<seed>` repeats a seed that fails.
 name: nightly
 
 on:
@@ -49,3 +50,35 @@ jobs:
           seeds=$first-$((first + COUNT - 1))
           echo "make sim MODE=$MODE SEEDS=$seeds" | tee -a "$GITHUB_STEP_SUMMARY"
           make sim MODE="$MODE" SEEDS="$seeds"
+
+  soak:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        cpu-percent: [0, 50]
+    env:
+      CPU_PERCENT: ${{ matrix.cpu-percent }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: make dist
+      # At this rate the backups outgrow their limit, and old ones must be deleted.
+      # Namespaces and the CPU limit need root. A named shell has pipefail.
+      - name: Soak
+        shell: bash
+        run: |
+          sudo env "PATH=$PATH" make lab PART=soak RATE=100 CPU_PERCENT="$CPU_PERCENT" LOGS="$RUNNER_TEMP/soak" |
+            tee -a "$GITHUB_STEP_SUMMARY"
+      - if: always()
+        run: sudo chown -R "$USER" "$RUNNER_TEMP/soak"
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: soak-${{ matrix.cpu-percent }}
+          path: |
+            ${{ runner.temp }}/soak/*/samples.jsonl
+            ${{ runner.temp }}/soak/*/up.log
+            ${{ runner.temp }}/soak/*/data/*/log

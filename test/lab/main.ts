@@ -30,6 +30,7 @@ import {
   totals,
 } from './report.ts'
 import { obstacle } from './sandbox.ts'
+import { runSoak } from './soak/part.ts'
 import { systems } from './systems.ts'
 import { compareThroughput, contestants } from './throughput.ts'
 
@@ -38,6 +39,7 @@ const needs = ({ kinds, counts }: Options, what: 'needsSlowDisk' | 'needsTls') =
 
 function missingProgram(options: Options): string | undefined {
   const { counts } = options
+  if (options.part === 'soak') return undefined
   if (
     (options.part === 'damage' || needs(options, 'needsSlowDisk')) &&
     spawnSync('cc', ['--version']).error
@@ -91,7 +93,7 @@ const directory = mkdtempSync(join(resolve(options.logs ?? tmpdir()), 'holdfast-
 const results: Result[] = []
 const machine = () => `${availableParallelism()} processors, load average ${loadavg()[0]!.toFixed(1)}`
 
-let keep = options.logs !== undefined
+let keep = options.logs !== undefined || options.part === 'soak'
 process.on('uncaughtExceptionMonitor', () => {
   keep = true
 })
@@ -164,7 +166,14 @@ if (options.part === 'faults') {
   process.exitCode = passed(results) ? 0 : 1
 } else {
   const proxy = () => withProgress('faults', total, step => runProxy(options, directory, step))
-  const parts = { recovery: runRecovery, search: runSearch, proxy, damage: runDamage, 'damage-up': runDamage }
+  const parts = {
+    recovery: runRecovery,
+    search: runSearch,
+    proxy,
+    damage: runDamage,
+    'damage-up': runDamage,
+    soak: runSoak,
+  }
   const wrong = await parts[options.part](options, directory)
   console.log(['', machine(), ...wrong].join('\n'))
   keep ||= wrong.length > 0

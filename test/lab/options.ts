@@ -8,7 +8,7 @@ import { type FaultName, faultNames, faults } from './faults.ts'
 import { defaultCommandMs } from './long-commands.ts'
 import { type SystemName, systems } from './systems.ts'
 
-const parts = ['faults', 'recovery', 'search', 'proxy', 'damage', 'damage-up'] as const
+const parts = ['faults', 'recovery', 'search', 'proxy', 'damage', 'damage-up', 'soak'] as const
 
 export interface Options extends Omit<Plan, 'directory'> {
   part: (typeof parts)[number]
@@ -22,6 +22,14 @@ export interface Options extends Omit<Plan, 'directory'> {
   rounds: number
   /** Kills of a cluster's primary, for each system. */
   kills: number
+  /** The length of the soak. */
+  minutes: number
+  /** From one of its faults to the next; 0 for none. */
+  faultSeconds: number
+  /** The steps a second of its applications. */
+  rate: number
+  /** How much of one processor its appliance may use; 0 for no limit. */
+  cpuPercent: number
   /** Where logs and journals are kept; without it they are kept only after a complaint. */
   logs: string | undefined
 }
@@ -33,7 +41,9 @@ function integer(variable: string, text: string, least: number, most: number): n
 
 function oneOf<Name extends string>(variable: string, word: string, names: readonly Name[]): Name {
   if (names.includes(word as Name)) return word as Name
-  throw new Error(`${variable} has no '${word}'. Choose from: ${names.join(' ')}.`)
+  throw new Error(
+    `${variable} has no '${word}'. ${names.length > 0 ? `Choose from: ${names.join(' ')}` : 'This part takes none'}.`,
+  )
 }
 
 /** All names, if the text has none. */
@@ -46,7 +56,7 @@ const systemNames = Object.keys(systems) as SystemName[]
 /** What a part takes, and its kinds of faults by default. */
 function choicesOf(part: Options['part']) {
   if (part === 'damage') return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
-  if (part === 'damage-up')
+  if (part === 'damage-up' || part === 'soak')
     return { systems: ['quorum'], deployments: ['sentinels'], kinds: [], usualKinds: [] } as const
   if (part !== 'proxy')
     return { systems: systemNames, deployments, kinds: faultNames, usualKinds: faultNames }
@@ -87,6 +97,10 @@ export function parseOptions(args: string[]): Options {
     'jobs',
     'rounds',
     'kills',
+    'minutes',
+    'fault-seconds',
+    'rate',
+    'cpu-percent',
     'logs',
   ]
   const options = Object.fromEntries(names.map(name => [name, { type: 'string' as const }]))
@@ -123,6 +137,10 @@ export function parseOptions(args: string[]): Options {
     jobs: integer('JOBS', given.jobs || '2', 1, 64),
     rounds: integer('ROUNDS', given.rounds || damage?.rounds || '5', 0, 1000),
     kills: integer('KILLS', given.kills || '9', 0, 1000),
+    minutes: integer('MINUTES', given.minutes || '60', 1, 2880),
+    faultSeconds: integer('FAULT_SECONDS', given['fault-seconds'] || '60', 0, 3600),
+    rate: integer('RATE', given.rate || '50', 10, 10_000),
+    cpuPercent: integer('CPU_PERCENT', given['cpu-percent'] || '0', 0, 6400),
     logs: given.logs || undefined,
   }
 }

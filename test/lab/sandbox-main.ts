@@ -11,6 +11,7 @@ import { Network } from './network.ts'
 import { ProxyExperiment } from './proxy/experiment.ts'
 import { Crashes, type CrashName } from './recovery/crashes.ts'
 import { VectorSearch } from './recovery/vector-search.ts'
+import { Soak } from './soak/soak.ts'
 import { type SystemName, systems } from './systems.ts'
 
 const network = new Network()
@@ -21,6 +22,7 @@ let crashes: Crashes
 let rounds: Rounds
 let proxy: ProxyExperiment
 let search: VectorSearch
+let soak: Soak
 
 const calls = {
   async startExperiment(system: SystemName, settings: ExperimentSettings) {
@@ -59,6 +61,12 @@ const calls = {
     search = await VectorSearch.start(network, directory, vectors)
   },
   restartSearch: (afterRewrite: boolean) => search.restart(afterRewrite),
+  async startSoak(...settings: Parameters<typeof Soak.start>) {
+    soak = await Soak.start(...settings)
+  },
+  sampleSoak: () => soak.sample(),
+  strikeSoak: (...fault: Parameters<Soak['strike']>) => soak.strike(...fault),
+  finishSoak: () => soak.finish(),
 }
 
 export type Calls = typeof calls
