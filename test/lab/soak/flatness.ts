@@ -11,7 +11,7 @@ export interface Tolerance {
   share: number
 }
 
-/** A rise that has ended, or has only begun, may be so many times larger: heaps and tables grow in steps. */
+/** One step may be so many times larger: a heap grows, or a thread starts when it is first needed. */
 const stepFactor = 4
 
 export function floorsOf(samples: readonly number[]): number[] {
@@ -29,6 +29,6 @@ export function isFlat(samples: readonly number[], { amount, share }: Tolerance)
   if (samples.length < 4 || !samples.every(Number.isFinite)) return false
   const [second, third, last] = floorsOf(samples)
   const allowed = amount + share * second
-  const isSteady = Math.min(third - second, last - third) > allowed / stepFactor
-  return last - second <= (isSteady ? allowed : stepFactor * allowed)
+  const isSteady = Math.min(third - second, last - third) > allowed / 2
+  return !isSteady && last - second <= stepFactor * allowed
 }

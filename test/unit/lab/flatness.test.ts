@@ -17,6 +17,7 @@ const flat: Curves = {
   'a sawtooth': minute => 100 + 30 * (minute % 7),
   'a sawtooth nearly as long as a quarter': minute => 100 + 30 * (minute % 14),
   'one step': minute => (minute < 40 ? 100 : 132),
+  'one step in a rise within the tolerance': minute => (minute < 25 ? 100 : 120) + 0.3 * minute,
   'a busy end': minute => (minute < 50 ? 100 : 900),
   'a rise within the tolerance': minute => 100 + 0.3 * minute,
 }
