@@ -159,6 +159,8 @@ export class Server {
   skippedKeys = 0
   /** Whether the data was first loaded from a file of Valkey 9, in this run or an earlier one. */
   startedOnValkeyFiles = false
+  /** The same for a peer with wide edges (`values/packed/edges.ts`). */
+  startedOnWideFiles = false
   /** Called by CONFIG RESETSTAT, to reset counters that are kept elsewhere. */
   readonly onResetStats: (() => void)[] = []
   /** See `outsideScript`. */

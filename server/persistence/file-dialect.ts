@@ -1,4 +1,5 @@
 /** Chooses the dialect of files and payloads from the directive `rdb-dialect` and the features in use. */
+import { COMMON_VERSION } from '../../shared/command/version.ts'
 import type { Server } from '../engine/server.ts'
 import { anyFieldExpires } from '../keyspace/expiry/any-field-expires.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
@@ -6,26 +7,41 @@ import {
   type Dialect,
   dialectFor,
   type Features,
+  isWideRelease,
   lacking,
   TARGETS,
   type Target,
   type TargetName,
+  wide,
 } from '../rdb/dialect.ts'
 
 /** The features that any key uses, without a walk over the keys. */
 export function featuresInUse(keyspace: Keyspace): Features {
-  const { ledgers, released } = keyspace.values.streams.registry
+  const { edges, ledgers, released } = keyspace.values.streams.registry
   const arrays = keyspace.databases.some(db => (db.typeIndexes?.arrays ?? 0) > 0)
-  return { fieldExpiry: anyFieldExpires(keyspace), idempotency: ledgers > 0, nack: released > 0, arrays }
+  return {
+    fieldExpiry: anyFieldExpires(keyspace),
+    idempotency: ledgers > 0,
+    nack: released > 0,
+    arrays,
+    edges: edges > 0,
+  }
 }
 
 /** The auxiliary field by which our files remember that `auto` stands for Valkey. */
 export const KEPT_DIALECT = { name: 'holdfast-dialect', value: 'valkey-9' } as const
 
+/** The one by which they remember that it stands for a peer with wide edges. */
+export const KEPT_EDGES = { name: 'holdfast-edges', value: 'wide' } as const
+
+export const ABOUT_EDGES =
+  'a stream has a field or value of a length that Redis stores in another form from 8.8 on, and Valkey ' +
+  'from 9.1 on. A server crashes when it reads the form of the others'
+
 export function fileTarget(server: Server): Target {
-  return TARGETS[
-    keepsValkeyDialect(server) ? KEPT_DIALECT.value : (server.store.text('rdb-dialect') as TargetName)
-  ]
+  const name = server.store.text('rdb-dialect') as TargetName
+  const target = TARGETS[keepsValkeyDialect(server) ? KEPT_DIALECT.value : name]
+  return name === 'auto' && server.startedOnWideFiles ? wide(target) : target
 }
 
 export function triesLaterVersions({ store }: Server): boolean {
@@ -43,11 +59,18 @@ export function keepsValkeyDialect({ store, startedOnValkeyFiles }: Server): boo
  */
 export function noteWriter(server: Server, auxiliary: ReadonlyMap<string, string>): void {
   server.startedOnValkeyFiles = isForValkey(auxiliary)
+  server.startedOnWideFiles = isForWidePeer(auxiliary)
   if (!keepsValkeyDialect(server)) return
   server.logger.notice(
     'The data comes from Valkey, so files and DUMP payloads are written for Valkey 9. ' +
       'Set rdb-dialect to write them for Redis.',
   )
+}
+
+function isForWidePeer(auxiliary: ReadonlyMap<string, string>): boolean {
+  const [redis, valkey] = [auxiliary.get('redis-ver'), auxiliary.get('valkey-ver')]
+  const isOurs = redis === COMMON_VERSION && valkey === undefined
+  return isOurs ? auxiliary.get(KEPT_EDGES.name) === KEPT_EDGES.value : isWideRelease(redis, valkey)
 }
 
 function isForValkey(auxiliary: ReadonlyMap<string, string>): boolean {
@@ -65,7 +88,8 @@ export function isOurDialect(
   server: Server,
   { version, auxiliary }: { readonly version: number; readonly auxiliary: ReadonlyMap<string, string> },
 ): boolean {
-  if (isForValkey(auxiliary) !== keepsValkeyDialect(server)) return false
+  if (isForValkey(auxiliary) !== keepsValkeyDialect(server) || featuresInUse(server.keyspace).edges)
+    return false
   return version <= fileTarget(server).oldest || version === fileDialect(server).version
 }
 
@@ -78,6 +102,10 @@ export function fileDialect(server: Server): Dialect {
 export function warnOfLacking(server: Server): void {
   const target = fileTarget(server)
   const used = featuresInUse(server.keyspace)
+  if (used.edges && server.store.text('rdb-dialect') === 'auto') {
+    const readers = dialectFor(target, used).isNarrow ? 'later' : 'earlier'
+    server.logger.notice(`rdb-dialect: ${ABOUT_EDGES}. The file is written for the ${readers} ones.`)
+  }
   for (const feature of lacking(target, used)) {
     const result = feature.isEssential
       ? `The file is written for Redis ${used.arrays ? '8.8' : '7.4'}, so that nothing is lost`

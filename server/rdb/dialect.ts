@@ -28,6 +28,8 @@ export interface Dialect {
    * which no field expires.
    */
   readonly fieldTimes: 'redis' | 'valkey' | 'none'
+  /** The form of the edges in streams (`packed/edges.ts`); false for data without any. */
+  readonly isNarrow: boolean
 }
 
 /** Which of the features that came after Redis 7.0 some data uses. */
@@ -39,9 +41,17 @@ export interface Features {
   /** Pending entries that XNACK has released. */
   readonly nack: boolean
   readonly arrays: boolean
+  /** Streams with a field or value that is an edge (`packed/edges.ts`). */
+  readonly edges?: boolean
 }
 
-export const NO_FEATURES: Features = { fieldExpiry: false, idempotency: false, nack: false, arrays: false }
+export const NO_FEATURES: Features = {
+  fieldExpiry: false,
+  idempotency: false,
+  nack: false,
+  arrays: false,
+  edges: false,
+}
 
 /** The versions to write for a reader. */
 export interface Target {
@@ -51,21 +61,51 @@ export interface Target {
   readonly oldest: number
   /** The newest version that it reads. */
   readonly newest: number
+  /**
+   * If it reads narrow edges: the version for data that has any. It is the latest that all such readers take,
+   * so that as many others as possible refuse the data instead of crashing at it.
+   */
+  readonly narrowIn?: number
 }
 
 /** By the values of the directives `rdb-dialect` and `repl-dialect`. */
 export const TARGETS = {
-  auto: { name: 'Redis', oldest: VERSION_WRITTEN, newest: VERSION_NACK },
+  auto: { name: 'Redis', oldest: VERSION_WRITTEN, newest: VERSION_NACK, narrowIn: VERSION_ACTIVE_TIME },
   'redis-7.0': { name: 'Redis 7.0', oldest: VERSION_WRITTEN, newest: VERSION_WRITTEN },
   'redis-7.2': { name: 'Redis 7.2', oldest: VERSION_ACTIVE_TIME, newest: VERSION_ACTIVE_TIME },
   'redis-7.4': { name: 'Redis 7.4 to 8.4', oldest: VERSION_ACTIVE_TIME, newest: VERSION_FIELD_EXPIRY },
   'redis-8.6': { name: 'Redis 8.6', oldest: VERSION_ACTIVE_TIME, newest: VERSION_IDEMPOTENCY },
-  'redis-8.8': { name: 'Redis 8.8', oldest: VERSION_ACTIVE_TIME, newest: VERSION_NACK },
+  'redis-8.8': {
+    name: 'Redis 8.8',
+    oldest: VERSION_ACTIVE_TIME,
+    newest: VERSION_NACK,
+    narrowIn: VERSION_NACK,
+  },
   'valkey-8': { name: 'Valkey 8', oldest: VERSION_ACTIVE_TIME, newest: VERSION_ACTIVE_TIME },
-  'valkey-9': { name: 'Valkey 9', oldest: VERSION_ACTIVE_TIME, newest: VERSION_VALKEY },
+  'valkey-9': {
+    name: 'Valkey 9',
+    oldest: VERSION_ACTIVE_TIME,
+    newest: VERSION_VALKEY,
+    narrowIn: VERSION_VALKEY,
+  },
+  'valkey-9.0': { name: 'Valkey 9', oldest: VERSION_ACTIVE_TIME, newest: VERSION_VALKEY },
 } as const satisfies Record<string, Target>
 
 export type TargetName = keyof typeof TARGETS
+
+/** Any release of ours. */
+export const HOLDFAST: Target = { name: 'Holdfast', oldest: VERSION_WRITTEN, newest: VERSION_NACK }
+
+/** Whether a peer has wide edges, by its versions as in INFO; Redis has no second one. */
+export function isWideRelease(redisVersion: string | undefined, valkeyVersion?: string): boolean {
+  const [major, minor] = (valkeyVersion ?? redisVersion ?? '').split('.').map(Number)
+  return 1000 * major! + minor! < (valkeyVersion === undefined ? 8008 : 9001)
+}
+
+/** The same reader, in a release with wide edges. */
+export function wide({ name, oldest, newest }: Target): Target {
+  return { name, oldest, newest }
+}
 
 interface Feature {
   readonly name: keyof Features
@@ -106,14 +146,22 @@ export function lacking(target: Target, used: Features): Feature[] {
 export function dialectFor(target: Target, used: Features): Dialect {
   const version = versionFor(target, used)
   const { streamType, fieldTimes } = dialectOf(version)
-  return { version, streamType, fieldTimes: version < VERSION_FIELD_EXPIRY ? 'none' : fieldTimes }
+  // No peer that reads version 14 has wide edges.
+  const readsNarrow = target.narrowIn !== undefined || (version === VERSION_NACK && target !== HOLDFAST)
+  const isNarrow = used.edges === true && readsNarrow
+  return { version, streamType, fieldTimes: version < VERSION_FIELD_EXPIRY ? 'none' : fieldTimes, isNarrow }
+}
+
+/** For two results of `dialectFor`. */
+export function isSameDialect(a: Dialect, b: Dialect): boolean {
+  return a.version === b.version && a.isNarrow === b.isNarrow
 }
 
 function versionFor(target: Target, used: Features): number {
-  if (target.newest === VERSION_VALKEY && !used.arrays)
-    return used.fieldExpiry ? VERSION_VALKEY : target.oldest
-  let version = target.oldest
-  if (used === NO_FEATURES) return version
+  if (used === NO_FEATURES) return target.oldest
+  if (used.arrays) return VERSION_NACK
+  let version = used.edges ? (target.narrowIn ?? target.oldest) : target.oldest
+  if (target.newest === VERSION_VALKEY) return used.fieldExpiry ? VERSION_VALKEY : version
   for (const feature of FEATURES) {
     if (used[feature.name] && (feature.isEssential || holds(target, feature)))
       version = Math.max(version, feature.since)
@@ -126,6 +174,7 @@ export function dialectOf(version: number): Dialect {
     version,
     streamType: streamTypeOf(version),
     fieldTimes: version === VERSION_VALKEY ? 'valkey' : 'redis',
+    isNarrow: false,
   }
 }
 

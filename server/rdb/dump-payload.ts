@@ -12,7 +12,7 @@ import type { Blocks } from '../values/paged/blocks.ts'
 import { typeOfBlocks } from '../values/paged/paged-types.ts'
 import type { ValueOwner } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
-import { type Dialect, dialectFor, dialectOf, TARGETS, type Target } from './dialect.ts'
+import { type Dialect, dialectFor, dialectOf, isSameDialect, TARGETS, type Target } from './dialect.ts'
 import { featuresOfValue } from './features.ts'
 import { moduleName, typeOfModule } from './paged/module-id.ts'
 import { writeBlocks } from './paged/write-paged.ts'
@@ -102,10 +102,7 @@ export function dumpValue(
   const { meta } = owner.records
   const dialect = dialectFor(target, featuresOfValue(values, owner))
   let writers = idle.get(values)
-  if (
-    writers?.payloads.compression !== compression ||
-    writers.out.writer.dialect.version !== dialect.version
-  ) {
+  if (writers?.payloads.compression !== compression || !isSameDialect(writers.out.writer.dialect, dialect)) {
     const payloads = new Payloads(dialect, compression)
     writers = { payloads, out: new ValueWriter(values, payloads.writer) }
   }

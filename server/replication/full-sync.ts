@@ -8,6 +8,7 @@
  * starts at once, because it needs no fork; only a long walk waits a moment for a second replica. One that
  * does not understand `$EOF:` needs the length first: its payload is collected in memory.
  */
+
 import { assert } from '../../shared/bytes/assert.ts'
 import { copyOf, latin1Bytes } from '../../shared/bytes/text.ts'
 import { SLICE_US } from '../engine/slices.ts'
@@ -18,7 +19,7 @@ import type { WorkerStream } from '../persistence/image-worker.ts'
 import { orderOf } from '../persistence/open-image.ts'
 import { beginSnapshot, openRdb, rdbOptions, walkSlice } from '../persistence/rdb-start.ts'
 import { Rank, type Walker } from '../persistence/snapshot-queue.ts'
-import { type Dialect, dialectFor } from '../rdb/dialect.ts'
+import { type Dialect, dialectFor, isSameDialect } from '../rdb/dialect.ts'
 import { rdbForm } from '../rdb/write/rdb-image.ts'
 import { BUFFER_SIZE, type RdbSink, type RdbWriter } from '../rdb/write/rdb-writer.ts'
 import { syncRefusal, targetOf, warnOfReplica } from './replica-dialect.ts'
@@ -127,9 +128,9 @@ export class FullSync implements Walker {
     const { server } = this.wiring
     if (server.keyspace.state.isReplica || waiting.length === 0) return false
     const used = featuresInUse(server.keyspace)
-    const { version } = fileDialect(server)
+    const ofFiles = fileDialect(server)
     return waiting.every(
-      peer => !peer.rdbOnly && dialectFor(targetOf(server, peer), used).version === version,
+      peer => !peer.rdbOnly && isSameDialect(dialectFor(targetOf(server, peer), used), ofFiles),
     )
   }
 
@@ -222,7 +223,7 @@ export class FullSync implements Walker {
       }
       const own = dialectFor(targetOf(server, peer), used)
       dialect ??= own
-      if (own.version === dialect.version) waiting.push(peer)
+      if (isSameDialect(own, dialect)) waiting.push(peer)
     }
     return dialect === null ? null : { waiting, dialect }
   }

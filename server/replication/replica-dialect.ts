@@ -3,9 +3,10 @@
  * what it cannot hold. Valkey names its version. Redis does not, but from 8.0 on it offers options that 7
  * lacks.
  */
+
 import type { Server } from '../engine/server.ts'
-import { featuresInUse, fileTarget } from '../persistence/file-dialect.ts'
-import { lacking, TARGETS, type Target, type TargetName } from '../rdb/dialect.ts'
+import { ABOUT_EDGES, featuresInUse, fileTarget } from '../persistence/file-dialect.ts'
+import { HOLDFAST, isWideRelease, lacking, TARGETS, type Target, type TargetName } from '../rdb/dialect.ts'
 import { VERSION_FIELD_EXPIRY, VERSION_WRITTEN } from '../rdb/rdb-format.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
 
@@ -14,9 +15,10 @@ const REDIS_7: Target = { name: 'Redis 7', oldest: VERSION_WRITTEN, newest: VERS
 
 export function targetOf(server: Server, peer: ReplicaPeer): Target {
   if (peer.rdbOnly) return fileTarget(server)
-  if (peer.isHoldfast) return TARGETS.auto
-  if (peer.majorVersion >= 9) return TARGETS['valkey-9']
-  if (peer.majorVersion === 8) return TARGETS['valkey-8']
+  if (peer.isHoldfast) return HOLDFAST
+  const major = Number.parseInt(peer.version, 10)
+  if (major >= 9) return TARGETS[isWideRelease(undefined, peer.version) ? 'valkey-9.0' : 'valkey-9']
+  if (major === 8) return TARGETS['valkey-8']
   const assumed = server.store.text('repl-dialect') as TargetName
   if (assumed !== 'auto') return TARGETS[assumed]
   return peer.isRedis8 ? TARGETS['redis-8.8'] : REDIS_7
@@ -41,6 +43,9 @@ export function warnOfReplica(server: Server, peer: ReplicaPeer): void {
   }
   for (const { name, words } of lacking(target, used)) {
     warn(name, `is taken for ${target.name}, which has no ${words}: its data differs from ours in that`)
+  }
+  if (used.edges && !peer.isHoldfast && peer.version === '' && !peer.rdbOnly) {
+    warn('edges', `is taken for ${target.name}. If that is wrong, set repl-dialect: ${ABOUT_EDGES}`)
   }
   if (target === REDIS_7 && used.fieldExpiry) {
     warn(

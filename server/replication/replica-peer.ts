@@ -44,10 +44,10 @@ export class ReplicaPeer implements LogReader {
   port: number
   eof: boolean
   psync2: boolean
-  /** What tells its kind (`replica-dialect.ts`); the version is 0 when it was not announced. */
+  /** What tells its kind (`replica-dialect.ts`); the version is empty when it was not announced. */
   isHoldfast: boolean
   isRedis8: boolean
-  majorVersion: number
+  version: string
   /** It has announced `capa chunks` (`chunk-refusal.ts`). */
   knowsChunks: boolean
   /** It has announced `capa parts` (`log/reply-parts.ts`). */
@@ -117,7 +117,7 @@ export class ReplicaPeer implements LogReader {
     this.psync2 = false
     this.isHoldfast = false
     this.isRedis8 = false
-    this.majorVersion = 0
+    this.version = ''
     this.knowsChunks = false
     this.knocks = false
     this.metadataDigest = null

@@ -81,7 +81,8 @@ export const restore = command<NodeContext>({
     const isPortable =
       dumpVersion(args.buf, args.off[3]!, args.len[3]!) <=
       (is === type.array ? VERSION_NACK : VERSION_WRITTEN)
-    if (!isPortable) logRestored(ctx, args, expires ? at : -1)
+    const isDisputed = value === COLLECTION && server.keyspace.payloads.builder.isDisputed
+    if (!isPortable || isDisputed) logRestored(ctx, args, expires ? at : -1)
     else if (expires && !options.absolute) logAbsolute(ctx, args, at)
     reply.ok()
   },

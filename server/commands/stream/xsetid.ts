@@ -53,7 +53,7 @@ export const xsetid = command<ServerContext>({
       }
     }
     streams.setLast(id)
-    if (added >= 0n) streams.added = added
+    if (added >= 0n) streams.resetAdded(added)
     if (!maxDeleted.isZero) streams.setMaxDeleted(maxDeleted)
     reply.ok()
     ctx.dirty++

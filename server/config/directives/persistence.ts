@@ -14,6 +14,7 @@ const dialect = oneOf([
   'redis-8.8',
   'valkey-8',
   'valkey-9',
+  'valkey-9.0',
 ])
 
 export const persistence = [

@@ -31,6 +31,8 @@ export class ValueBuilder {
   readonly bench: Workbench
   readonly values: Values
   readonly limits: Limits
+  /** Whether the last value came in a form that some peer refuses or crashes at, whatever its version. */
+  isDisputed = false
   /** The methods of the value under construction; null for none. */
   private collection: Collection | null = null
 
@@ -53,6 +55,7 @@ export class ValueBuilder {
     assert(this.collection === null, 'one value at a time is built')
     this.values.blocks.arena.demand()
     this.collection = type.collection!
+    this.isDisputed = false
     const { bench, values, limits } = this
     bench.begin(type.number, buf, off, len, expireAt, LP_EMPTY)
     lpInit(bench.records.valueBytes, bench.records.valueAt)

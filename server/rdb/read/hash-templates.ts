@@ -83,7 +83,7 @@ class TemplatedRun implements RdbValueRun {
     const { check, element } = this.reading
     const at = cursor.offset()
     cursor.string(element)
-    const count = check.listpack(element.bytes, element.off, element.len, 0)
+    const count = check.listpack(element, 0)
     return count > 0 ? count : cursor.fail('corrupt or empty listpack of a hash with a template', at)
   }
 

@@ -3,15 +3,18 @@
  * here everything is checked, because the code for values trusts its input: the structure, canonical entries,
  * no duplicate keys, scores that are numbers and in order.
  */
+
 import { sameBytes } from '../../../shared/bytes/copy.ts'
 import { parseDouble } from '../../../shared/bytes/double.ts'
 import { hashBytes } from '../../../shared/bytes/hash.ts'
 import { isInt64Text } from '../../../shared/bytes/integer.ts'
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
+import { widened } from '../../values/packed/edges.ts'
 import {
   LP_END,
   LP_OVERHEAD,
   lpEncode,
+  lpEncodedSize,
   lpEncodeInteger,
   lpEntrySize,
   lpFirst,
@@ -22,7 +25,9 @@ import {
   lpRead,
   lpValidate,
 } from '../../values/packed/listpack.ts'
+import { isEdge } from '../../values/packed/listpack-entry.ts'
 import { Slice } from '../../values/slice.ts'
+import type { ByteSlice } from './rdb-cursor.ts'
 
 /** Results of `listpack` besides a count. */
 const DAMAGED = -1
@@ -45,16 +50,21 @@ export class PackedCheck {
   /** Positions of many keys by hash; open addressing, -1 for none. */
   private places = new Int32Array(0)
 
-  constructor() {
+  private readonly builder: { isDisputed: boolean }
+
+  constructor(builder: { isDisputed: boolean }) {
+    this.builder = builder
     this.encoded = viewedBuffer(INTEGER_TEXT_MAX + LP_OVERHEAD)
   }
 
   /**
-   * Validates the listpack `bytes[off, off + len)`, in which every `step`-th entry is a key (0: none is).
+   * Widens and validates the listpack, in which every `step`-th entry is a key (0: none is).
    * Returns the number of entries, DAMAGED or DUPLICATE, and sets `canonical`. If the entries are not
    * canonical, duplicates may go unnoticed here.
    */
-  listpack(bytes: Uint8Array, off: number, len: number, step: number): number {
+  listpack(string: ByteSlice, step: number): number {
+    widen(string)
+    const { bytes, off, len } = string
     this.canonical = true
     if (!lpValidate(bytes, off, len, true)) return DAMAGED
     let count = 0
@@ -84,7 +94,13 @@ export class PackedCheck {
     const n = lpInteger(bytes, p)
     if (!Number.isNaN(n)) return lpEncodeInteger(this.encoded, 0, n) === lpEntrySize(bytes, p)
     lpRead(bytes, p, slice)
-    if (!integer && slice.len > INTEGER_TEXT_MAX) return lpEntrySize(bytes, p) === sizeOfText(slice.len)
+    // Each type has its own way to keep an edge out of the listpacks that it writes.
+    if (isEdge(slice.len)) {
+      this.builder.isDisputed = true
+      return false
+    }
+    if (!integer && slice.len > INTEGER_TEXT_MAX)
+      return lpEntrySize(bytes, p) === lpEncodedSize(bytes, slice.off, slice.len)
     if (!integer && bytes[p]! < 0xc0) return !isInt64Text(slice.bytes, slice.off, slice.len)
     const size = lpEncode(this.encoded, 0, slice.bytes, slice.off, slice.len)
     return size === lpEntrySize(bytes, p) && lpMatch(bytes, p, this.encoded, 0, size)
@@ -147,13 +163,13 @@ export class PackedCheck {
   }
 }
 
-/** Size in bytes of an entry with a text of this length, above 20. */
-function sizeOfText(len: number): number {
-  const body = len + (len < 64 ? 1 : len < 4096 ? 2 : 5)
-  if (body <= 127) return body + 1
-  if (body < 16383) return body + 2
-  if (body < 2097151) return body + 3
-  return body + (body < 268435455 ? 4 : 5)
+/** Makes the string, which may be any listpack of a peer, one with wide edges (`packed/edges.ts`). */
+export function widen(string: ByteSlice): void {
+  const copy = widened(string.bytes, string.off, string.len)
+  if (copy === null) return
+  string.bytes = copy
+  string.off = 0
+  string.len = copy.length
 }
 
 function skip(bytes: Uint8Array, p: number, step: number): number {

@@ -96,7 +96,7 @@ function addZiplist(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: 
 
 /** Validates the listpack; returns the number of its entries, `step` per field. */
 function checked(cursor: RdbCursor, reading: Reading, string: ByteSlice, step: number, at: number): number {
-  const count = reading.check.listpack(string.bytes, string.off, string.len, step)
+  const count = reading.check.listpack(string, step)
   if (count === DUPLICATE) twice(cursor, at)
   if (count < 0) cursor.fail('corrupt listpack', at, 'Hash listpack integrity check failed.')
   return count
@@ -104,8 +104,8 @@ function checked(cursor: RdbCursor, reading: Reading, string: ByteSlice, step: n
 
 function addListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: number): void {
   const { builder, check } = reading
-  const { bytes, off, len } = string
   const count = checked(cursor, reading, string, 2, at)
+  const { bytes, off, len } = string
   if (check.canonical && count / 2 <= builder.limits.hashMaxListpackEntries) {
     builder.adopt(bytes, off, len, 0)
     return
@@ -120,8 +120,8 @@ function addListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice, at:
 }
 
 function addTimedListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: number): void {
-  const { bytes, off } = string
   checked(cursor, reading, string, 3, at)
+  const { bytes, off } = string
   reading.builder.values.hashes.makeTimed()
   for (let p = lpFirst(off); bytes[p] !== LP_END; ) {
     const second = lpNext(bytes, p)

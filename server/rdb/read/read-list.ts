@@ -51,13 +51,13 @@ function readNode(cursor: RdbCursor, reading: Reading): void {
     cursor.fail(`unknown container ${container} of a list's node`, at, 'Quicklist integrity check failed.')
   }
   cursor.string(element)
-  const { bytes, off, len } = element
   if (container === NODE_PLAIN) {
-    if (len === 0) cursor.fail('empty node of a list', at)
-    lists.append(bytes, off, len)
+    if (element.len === 0) cursor.fail('empty node of a list', at)
+    lists.append(element.bytes, element.off, element.len)
     return
   }
-  const count = check.listpack(bytes, off, len, 0)
+  const count = check.listpack(element, 0)
+  const { bytes, off, len } = element
   if (count < 0) cursor.fail('corrupt listpack', at, 'Listpack integrity check failed.')
   if (!check.canonical) addEntries(reading)
   else if (isWholeList(reading, count)) builder.adopt(bytes, off, len, 0)

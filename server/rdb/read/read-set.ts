@@ -37,8 +37,8 @@ function addIntset(cursor: RdbCursor, { builder }: Reading, string: ByteSlice, a
 
 function addListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: number): void {
   const { builder, check } = reading
+  const count = check.listpack(string, 1)
   const { bytes, off, len } = string
-  const count = check.listpack(bytes, off, len, 1)
   if (count === DUPLICATE) twice(cursor, at)
   if (count < 0) cursor.fail('corrupt listpack', at, 'Set listpack integrity check failed.')
   if (check.canonical && count <= builder.limits.setMaxListpackEntries) {

@@ -61,8 +61,8 @@ function addZiplist(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: 
 
 function addListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice, at: number): void {
   const { builder, check } = reading
+  const count = check.listpack(string, 2)
   const { bytes, off, len } = string
-  const count = check.listpack(bytes, off, len, 2)
   if (count === DUPLICATE) twice(cursor, at)
   if (count < 0) cursor.fail('corrupt listpack', at, 'Zset listpack integrity check failed.')
   const { numbers, ordered } = check.scored(bytes, off)

@@ -19,7 +19,7 @@ const ELEMENT_BYTES = 3
 
 export class Reading {
   readonly builder: ValueBuilder
-  readonly check = new PackedCheck()
+  readonly check: PackedCheck
   readonly ziplist = new Ziplist()
   readonly zipmap = new Zipmap()
   readonly element = new ByteSlice()
@@ -34,6 +34,7 @@ export class Reading {
 
   constructor(builder: ValueBuilder, onEmpty: ((entry: RdbEntry) => void) | null) {
     this.builder = builder
+    this.check = new PackedCheck(builder)
     this.onEmpty = onEmpty
   }
 

@@ -5,6 +5,7 @@
  * a valid value.
  */
 
+import { edgesOf } from '../../values/packed/edges.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { UNKNOWN_READ } from '../../values/stream/stream-groups.ts'
 import { ID_BYTES, StreamId } from '../../values/stream/stream-id.ts'
@@ -15,6 +16,7 @@ import {
   TYPE_STREAM_LISTPACKS_4,
   TYPE_STREAM_LISTPACKS_5,
 } from '../rdb-format.ts'
+import { widen } from '../read/packed-check.ts'
 import type { RdbEntry, RdbValueRun } from '../read/rdb-codec.ts'
 import type { ByteSlice, RdbCursor } from '../read/rdb-cursor.ts'
 import type { Reading } from '../read/value-reading.ts'
@@ -158,13 +160,15 @@ export class StreamRun implements RdbValueRun {
     }
     this.id.decode(element.bytes, element.off)
     cursor.string(other)
+    widen(other)
     const { bytes, off, len } = other
     const state = checkStreamNode(this.id, bytes, off, len)
     if (state === 'damaged') {
       cursor.fail('corrupt node of a stream', at, 'Stream listpack integrity check failed.')
     }
     if (state === 'empty') cursor.fail('empty node of a stream', at, 'Empty listpack inside stream')
-    if (!streams.adoptNode(this.id, bytes, off, len)) {
+    if (state === 'spent' || edgesOf(bytes, off).length > 0) this.reading.builder.isDisputed = true
+    if (state === 'whole' && !streams.adoptNode(this.id, bytes, off, len)) {
       cursor.fail('a node is twice in a stream', at, 'Listpack re-added with existing key')
     }
     return --this.nodes === 0 ? 'state' : 'nodes'
@@ -210,6 +214,8 @@ export class StreamRun implements RdbValueRun {
     else {
       const told = cursor.length64()
       read = told > INT64_MAX ? UNKNOWN_READ : told
+      // Some versions of XSETID leave that, and Redis 8.10 refuses it. The group gets the lower number.
+      if (read > streams.added) this.reading.builder.isDisputed = true
     }
     this.pending = cursor.length()
     this.groups--

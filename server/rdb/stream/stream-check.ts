@@ -16,15 +16,16 @@ import { addDifference } from '../../values/stream/entry-cursor.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import { DELETED, SAME_FIELDS } from '../../values/stream/stream-node.ts'
 
-/** The result for a node: valid, without entries, or damaged. */
-type NodeState = 'whole' | 'empty' | 'damaged'
+/** `spent`: valid, but all its entries are deleted. Some versions of XTRIM leave that; Redis 8.8 refuses it. */
+type NodeState = 'whole' | 'spent' | 'empty' | 'damaged'
 
 /** Validates the node with this ID. */
 export function checkStreamNode(id: StreamId, bytes: Uint8Array, off: number, len: number): NodeState {
   if (!lpValidate(bytes, off, len, true)) return 'damaged'
   if (bytes[lpFirst(off)] === LP_END) return 'empty'
   const reading = new NodeReading(id, bytes, lpFirst(off))
-  return reading.master() && reading.entries() ? 'whole' : 'damaged'
+  if (!reading.master() || !reading.entries()) return 'damaged'
+  return lpInteger(bytes, lpFirst(off)) === 0 ? 'spent' : 'whole'
 }
 
 class NodeReading {

@@ -4,6 +4,7 @@
  */
 
 import { viewedBuffer } from '../../../shared/bytes/view.ts'
+import { narrowed } from '../../values/packed/edges.ts'
 import type { PendingEntry } from '../../values/stream/pending-entry.ts'
 import type { Producer } from '../../values/stream/producers.ts'
 import { NO_NAME } from '../../values/stream/stream-groups.ts'
@@ -42,7 +43,9 @@ export class StreamWriter implements StreamSink {
     this.id.load(words, w)
     this.id.encode(this.bytes, 0)
     this.writer.string(this.bytes, 0, ID_BYTES)
-    this.writer.string(bytes, at, total)
+    const narrow = this.writer.dialect.isNarrow ? narrowed(bytes, at) : null
+    if (narrow === null) this.writer.string(bytes, at, total)
+    else this.writer.string(narrow, 0, narrow.length)
   }
 
   state(state: StreamState): void {

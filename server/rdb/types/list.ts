@@ -1,23 +1,18 @@
 /** How lists are stored: in RDB node by node, a small list as one node; as RPUSH. */
+
 import { listType } from '../../values/list/list-type.ts'
 import { NodeWalk } from '../../values/list/node-walk.ts'
-import type { QuicklistNode } from '../../values/list/quicklist-node.ts'
 import { lpNext, lpRead } from '../../values/packed/listpack.ts'
 import type { Slice } from '../../values/slice.ts'
 import { LARGE } from '../../values/value-owner.ts'
 import { NO_FEATURES } from '../dialect.ts'
-import {
-  NODE_PACKED,
-  TYPE_LIST,
-  TYPE_LIST_QUICKLIST,
-  TYPE_LIST_QUICKLIST_2,
-  TYPE_LIST_ZIPLIST,
-} from '../rdb-format.ts'
+import { TYPE_LIST, TYPE_LIST_QUICKLIST, TYPE_LIST_QUICKLIST_2, TYPE_LIST_ZIPLIST } from '../rdb-format.ts'
 import { plainList, quicklist, quicklist2, ziplistList } from '../read/read-list.ts'
 import { formCodecs } from '../read/value-reading.ts'
 import { ElementWalk } from '../write/element-walk.ts'
 import { UNTIMED } from '../write/image.ts'
-import type { CommandOutput, RdbOutput } from '../write/outputs.ts'
+import { countNodes, countPieces, writeNode, writePackedList } from '../write/list-nodes.ts'
+import type { CommandOutput } from '../write/outputs.ts'
 import type { OnMainThread, StoredType } from './stored-type.ts'
 
 export const storedList: StoredType = {
@@ -28,15 +23,13 @@ export const storedList: StoredType = {
     const { writer } = out
     const { meta, valueBytes, valueAt, valueLength } = owner.records
     if ((meta & LARGE) === 0) {
-      writer.length(1)
-      writer.length(NODE_PACKED)
-      writer.string(valueBytes, valueAt, valueLength)
+      writePackedList(out, valueBytes, valueAt, valueLength)
       return false
     }
     const { lists } = out.values
     lists.open(owner)
-    const { node, nodes, head } = lists.quicklist
-    writer.length(nodes)
+    const { node, head } = lists.quicklist
+    writer.length(countNodes(lists.quicklist))
     for (let ref = head; ref !== 0; ref = node.next) writeNode(out, node, ref)
     return false
   },
@@ -65,11 +58,12 @@ export const storedList: StoredType = {
     shapeOf({ lists }, head, refs) {
       const { node } = lists.quicklist
       let elements = 0
+      let parts = 0
       for (const ref of refs) {
-        node.skim(ref)
+        parts += countPieces(node, ref)
         elements += node.count
       }
-      return { head, parts: refs.length, elements, earliest: UNTIMED }
+      return { head, parts, elements, earliest: UNTIMED }
     },
   },
 }
@@ -85,26 +79,9 @@ export const listOnMainThread: OnMainThread = {
   walk(tools, owner, head) {
     const { lists } = tools.values
     lists.open(owner)
-    const shape = { head, parts: lists.quicklist.nodes, elements: lists.length(), earliest: UNTIMED }
+    const shape = { head, parts: countNodes(lists.quicklist), elements: lists.length(), earliest: UNTIMED }
     return new ElementWalk(tools, owner, shape, () => new NodeWalk(lists.quicklist))
   },
-}
-
-/** Writes a node as the listpack it represents; a compressed node is copied as it is. */
-function writeNode(out: RdbOutput, node: QuicklistNode, ref: number): void {
-  const { writer } = out
-  node.skim(ref)
-  const { size, packedLength } = node
-  writer.length(NODE_PACKED)
-  if (packedLength > 0) {
-    node.exposeBody()
-    writer.packedString(node.bytes, node.base, packedLength, size)
-    return
-  }
-  node.load(ref)
-  const listpack = out.scratch(size)
-  node.writeListpack(listpack, 0)
-  writer.string(listpack, 0, size)
 }
 
 function push({ elements, writer }: CommandOutput, { bytes, off, len }: Slice): void {

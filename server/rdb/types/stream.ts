@@ -20,7 +20,12 @@ export const storedStream: StoredType = {
   value: streamType,
   features({ streams }, owner) {
     streams.open(owner)
-    return { ...NO_FEATURES, idempotency: streams.ledger !== 0, nack: streams.hasReleased() }
+    return {
+      ...NO_FEATURES,
+      idempotency: streams.ledger !== 0,
+      nack: streams.hasReleased(),
+      edges: streams.hasEdge(),
+    }
   },
   rdbType: (_meta, dialect) => dialect.streamType,
   writeRdb(out, owner) {

@@ -28,7 +28,7 @@ export interface EntryHead {
 /** Describes a large collection at the time when its walk began. */
 export interface Shape {
   readonly head: EntryHead
-  /** Number of parts that the walk visits: elements, or for a list its nodes. */
+  /** Number of parts in RDB: elements, or for a list its nodes. */
   readonly parts: number
   readonly elements: number
   /** When the first field of a hash expires, or `UNTIMED` when none does. */

@@ -7,12 +7,14 @@
  * A field may have an expiry, ms since 1970. Callers that know the time decide what it means; here an expired
  * field is a field like any other.
  */
+
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Arena } from '../../memory/arena.ts'
 import type { Limits } from '../limits.ts'
 import { NO_OWNER } from '../no-owner.ts'
 import { lpInit } from '../packed/listpack.ts'
+import { EDGE_MIN, isEdge } from '../packed/listpack-entry.ts'
 import { Slice } from '../slice.ts'
 import { LARGE, VARIANT, type ValueOwner, writeRoot } from '../value-owner.ts'
 import { LargeHash } from './hash-large.ts'
@@ -167,7 +169,7 @@ export class Hashes {
   gather(args: Args, i: number, end: number, longest: number, bytes: number): number {
     const { hashMaxListpackEntries, hashMaxListpackValue } = this.limits
     const pairs = (end - i) >>> 1
-    if (longest > hashMaxListpackValue || pairs > hashMaxListpackEntries) return 0
+    if (longest > hashMaxListpackValue || longest >= EDGE_MIN || pairs > hashMaxListpackEntries) return 0
     return this.packed.gather(args, i, end, bytes)
   }
 
@@ -191,10 +193,7 @@ export class Hashes {
     len: number,
     keepExpiry: boolean,
   ): boolean {
-    if (!this.isLarge) {
-      const most = this.limits.hashMaxListpackValue
-      if (fieldLen > most || len > most) this.convert(0)
-    }
+    if (!this.isLarge && !this.mayPack(fieldLen, len)) this.convert(0)
     if (!this.isLarge) return this.setPacked(field, fieldOff, fieldLen, value, off, len, keepExpiry)
     const { large } = this
     if (!large.find(field, fieldOff, fieldLen, this.value)) {
@@ -204,6 +203,11 @@ export class Hashes {
     if (!keepExpiry && large.expiry !== 0) large.setExpiry(0)
     large.update(value, off, len)
     return false
+  }
+
+  /** A listpack is saved as it is, and no form of an edge suits every peer (`packed/edges.ts`). */
+  private mayPack(fieldLen: number, len: number): boolean {
+    return Math.max(fieldLen, len) <= this.limits.hashMaxListpackValue && !isEdge(fieldLen) && !isEdge(len)
   }
 
   private setPacked(
@@ -239,8 +243,10 @@ export class Hashes {
   ): boolean {
     if (expiry !== 0) this.makeTimed()
     if (this.find(field, fieldOff, fieldLen)) return false
-    const { hashMaxListpackEntries: entries, hashMaxListpackValue: longest } = this.limits
-    if (!this.isLarge && (Math.max(fieldLen, len) > longest || this.length() >= entries)) {
+    if (
+      !this.isLarge &&
+      (!this.mayPack(fieldLen, len) || this.length() >= this.limits.hashMaxListpackEntries)
+    ) {
       this.convert(0)
       this.find(field, fieldOff, fieldLen)
     }

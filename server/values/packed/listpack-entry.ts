@@ -57,7 +57,21 @@ export function bodySize(bytes: Uint8Array, p: number, c: number): number {
   }
 }
 
-/** Size of the backlen of an entry of `body` bytes. Redis's limits are one less than what would fit. */
+/** The length of the shortest text that is an edge (`edges.ts`). */
+export const EDGE_MIN = 16378
+
+export function isEdge(len: number): boolean {
+  return len === EDGE_MIN || len === 2097146 || len === 268435450
+}
+
+let edgeWasEncoded = false
+
+/** Until this thread has encoded an edge, none of its lists needs to be searched for one. */
+export function hasEncodedEdge(): boolean {
+  return edgeWasEncoded
+}
+
+/** Size of the backlen of an entry of `body` bytes. That of an edge is wide: one byte more than it needs. */
 export function backlenSize(body: number): number {
   if (body <= 127) return 1
   if (body < 16383) return 2
@@ -220,6 +234,7 @@ function encodeLong(target: Uint8Array, at: number, buf: Uint8Array, off: number
     target[p++] = 0xe0 | (len >>> 8)
     target[p++] = len
   } else {
+    edgeWasEncoded ||= isEdge(len)
     target[p++] = 0xf0
     target[p++] = len
     target[p++] = len >>> 8

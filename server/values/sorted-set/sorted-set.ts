@@ -6,11 +6,13 @@
  * Ranges of every kind (by rank, score, member) are converted to ranges of ranks, and are walked from a rank
  * on.
  */
+
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { Arena } from '../../memory/arena.ts'
 import { byteIndex, doubleIndex, segmentIndex } from '../../memory/reference.ts'
 import type { Limits } from '../limits.ts'
 import { LP_EMPTY, lpInit } from '../packed/listpack.ts'
+import { EDGE_MIN, isEdge } from '../packed/listpack-entry.ts'
 import { Slice } from '../slice.ts'
 import { contentAt, readLength } from '../table/member-entry.ts'
 import { ROOT_BYTES } from '../table/member-segments.ts'
@@ -85,7 +87,7 @@ export class SortedSets {
     lpInit(owner.records.valueBytes, owner.records.valueAt)
     owner.setEncoding(0)
     this.open(owner)
-    if (members > this.limits.zsetMaxListpackEntries || length > this.limits.zsetMaxListpackValue) {
+    if (members > this.limits.zsetMaxListpackEntries || !this.mayPack(length)) {
       this.convert(members)
     }
   }
@@ -145,18 +147,23 @@ export class SortedSets {
     const { zsetMaxListpackEntries: entries, zsetMaxListpackValue: longest } = this.limits
     if (this.large || count > entries || count * longest > PACKED_MAX / 2) return false
     source.at(rank)
-    for (let i = 0; i < count; i++, source.forward()) if (source.element.len > longest) return false
+    for (let i = 0; i < count; i++, source.forward()) if (!this.mayPack(source.element.len)) return false
     this.arena.demand()
     source.at(rank)
     this.packed.append(source, count)
     return true
   }
 
+  /** A listpack is saved as it is, and no form of an edge suits every peer (`packed/edges.ts`). */
+  private mayPack(len: number): boolean {
+    return len <= this.limits.zsetMaxListpackValue && !isEdge(len)
+  }
+
   private fits(len: number): boolean {
     const { limits, packed } = this
     return (
       packed.length() < limits.zsetMaxListpackEntries &&
-      len <= limits.zsetMaxListpackValue &&
+      this.mayPack(len) &&
       packed.size() + len <= PACKED_MAX
     )
   }
@@ -423,7 +430,7 @@ export class SortedSets {
   pack(longest: number): void {
     const { limits, owner, table, packed } = this
     if (!this.large || table.count > limits.zsetMaxListpackEntries) return
-    if (longest > limits.zsetMaxListpackValue) return
+    if (longest > limits.zsetMaxListpackValue || longest >= EDGE_MIN) return
     const { root } = table
     owner.resizeValue(LP_EMPTY)
     lpInit(owner.records.valueBytes, owner.records.valueAt)

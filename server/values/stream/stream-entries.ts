@@ -3,11 +3,13 @@
  * full node is followed by a new one, and what remains of a node when some of its entries are removed, is as
  * in Redis, byte for byte.
  */
+
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { equalBytes } from '../../../shared/bytes/text.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Arena } from '../../memory/arena.ts'
 import type { Limits } from '../limits.ts'
+import { edgesAmong, edgesOf } from '../packed/edges.ts'
 import {
   LP_EMPTY,
   LP_HEADER,
@@ -72,6 +74,7 @@ export class StreamEntries extends StreamRoot {
     const { bytes, end } = node
     const size = this.encode(bytes, end, id, args, from, same)
     const pairs = (argc - from) >>> 1
+    this.registry.edges += edgesAmong(bytes, end, end + size).length
     node.extend(size, same ? pairs + 4 : 2 * pairs + 5)
     node.setCounts(node.live + 1, node.deleted)
     this.addBytes(0)
@@ -149,6 +152,7 @@ export class StreamEntries extends StreamRoot {
     for (let i = from; i < argc; i += 2) p += lpEncode(bytes, p, buf, off[i]!, len[i]!)
     p += lpEncodeInteger(bytes, p, 0)
     node.extend(p - node.at - LP_HEADER, ((argc - from) >>> 1) + 4)
+    this.registry.edges += edgesOf(bytes, node.at).length
     node.readMaster()
     nodes.find(id)
     nodes.insert(ref)
@@ -203,6 +207,7 @@ export class StreamEntries extends StreamRoot {
     const ref = node.create(len)
     id.store(node.words, node.w)
     copyBytes(bytes, off, node.bytes, node.at, len)
+    this.registry.edges += edgesOf(bytes, off).length
     nodes.insert(ref)
     this.addBytes(node.capacity)
     return true
@@ -250,11 +255,18 @@ export class StreamEntries extends StreamRoot {
     node.setCounts(live, deleted)
   }
 
+  /** Must be called when the loaded node leaves its stream. */
+  protected forgetEdges(): void {
+    const { node, registry } = this
+    if (registry.edges > 0) registry.edges -= edgesOf(node.bytes, node.at).length
+  }
+
   /** Frees the loaded node, at the position of `nodes`. */
   private removeNode(): void {
     const { node, nodes, arena } = this
     const { capacity } = node
     nodes.remove()
+    this.forgetEdges()
     if (arena.walks.size === 0 || !arena.walks.keeps(this.root, node.ref)) node.free()
     this.addBytes(-capacity)
   }
@@ -333,7 +345,7 @@ export class StreamEntries extends StreamRoot {
     return !cursor.stepBack() || cursor.id.compare(id) < 0
   }
 
-  /** Marks the first entries of the loaded node as deleted; returns how many. */
+  /** Deletes the first entries of the loaded node, and the node with its last; returns how many. */
   private trimNode(maxLength: number, minId: StreamId | null): number {
     const { cursor, node } = this
     const { live, deleted } = node
@@ -347,7 +359,8 @@ export class StreamEntries extends StreamRoot {
       this.length--
       gone++
     }
-    this.changeCounts(live - gone, deleted + gone)
+    if (gone === live) this.removeNode()
+    else this.changeCounts(live - gone, deleted + gone)
     return gone
   }
 

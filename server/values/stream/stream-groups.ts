@@ -126,10 +126,11 @@ export class StreamGroups extends StreamEntries {
     return readInt64(this.wordsOf(this.group), wordIndex(this.group) + G_READ)
   }
 
-  /** Adds one to the number of entries read, which must be known. */
+  /** Adds one to the number of entries read, which must be known, unless that is all ever added. */
   countRead(): void {
     const words = this.wordsOf(this.group)
     const at = wordIndex(this.group) + G_READ
+    if (this.hasAdded(words[at]!, words[at + 1]!)) return
     words[at] = (words[at]! + 1) | 0
     if (words[at] === 0) words[at + 1] = (words[at + 1]! + 1) | 0
   }
@@ -141,7 +142,9 @@ export class StreamGroups extends StreamEntries {
     return (words[at]! & words[at + 1]!) !== -1
   }
 
+  /** A group cannot have read more entries than were ever added. */
   setRead(read: bigint): void {
+    if (read > this.added) read = this.added
     writeInt64(this.wordsOf(this.group), wordIndex(this.group) + G_READ, read)
   }
 

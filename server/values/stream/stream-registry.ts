@@ -28,6 +28,8 @@ export interface StreamRegistry {
   /** Number of streams with a ledger of producers, and of released pending entries. */
   ledgers: number
   released: number
+  /** Number of edges in all nodes (`packed/edges.ts`). */
+  edges: number
 }
 
 const registries = new WeakMap<Arena, StreamRegistry>()
@@ -35,7 +37,7 @@ const registries = new WeakMap<Arena, StreamRegistry>()
 export function streamRegistry(arena: Arena): StreamRegistry {
   let registry = registries.get(arena)
   if (registry === undefined) {
-    registry = { due: new DueProducers(arena), ledgers: 0, released: 0 }
+    registry = { due: new DueProducers(arena), ledgers: 0, released: 0, edges: 0 }
     registries.set(arena, registry)
   }
   return registry

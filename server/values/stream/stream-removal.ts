@@ -122,6 +122,7 @@ export class StreamRemoval extends StreamPending {
     if (left < 0) return false
     for (let ref = nodes.takeLast(); ref !== 0; ref = nodes.takeLast()) {
       node.load(ref)
+      this.forgetEdges()
       node.free()
       if (--left < 0) return false
     }

@@ -169,6 +169,11 @@ export class StreamRoot {
     return (BigInt(high) << 32n) | BigInt(this.words[this.w + ADDED]! >>> 0)
   }
 
+  /** Whether `added` consists of these two words. */
+  protected hasAdded(low: number, high: number): boolean {
+    return this.words[this.w + ADDED] === low && this.words[this.w + ADDED + 1] === high
+  }
+
   set added(n: bigint) {
     this.words[this.w + ADDED] = Number(BigInt.asIntN(32, n))
     this.words[this.w + ADDED + 1] = Number(BigInt.asIntN(32, n >> 32n))

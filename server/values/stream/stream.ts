@@ -4,6 +4,7 @@
  * file has what concerns the whole stream.
  */
 
+import { edgesOf } from '../packed/edges.ts'
 import { Slice } from '../slice.ts'
 import type { ValueOwner } from '../value-owner.ts'
 import { UNKNOWN_READ } from './stream-groups.ts'
@@ -56,6 +57,18 @@ export class Streams extends StreamRemoval {
     }
   }
 
+  /** Sets the number of entries ever added, and lowers to it what groups have read. */
+  resetAdded(added: bigint): void {
+    const { groups } = this
+    this.added = added
+    for (let ref = groups.first(); ref !== 0; ref = groups.next()) {
+      this.openGroup(ref)
+      if (this.read <= added) continue
+      this.changing()
+      this.setRead(added)
+    }
+  }
+
   /** Whether any group has a released entry. May open another group. */
   hasReleased(): boolean {
     const { groups } = this
@@ -63,6 +76,17 @@ export class Streams extends StreamRemoval {
     for (let ref = groups.first(); ref !== 0; ref = groups.next()) {
       this.openGroup(ref)
       if (this.released.size > 0) return true
+    }
+    return false
+  }
+
+  /** Whether any node has an edge (`packed/edges.ts`). */
+  hasEdge(): boolean {
+    const { node, nodes } = this
+    if (this.registry.edges === 0) return false
+    for (let ref = nodes.first(); ref !== 0; ref = nodes.next()) {
+      node.load(ref)
+      if (edgesOf(node.bytes, node.at).length > 0) return true
     }
     return false
   }

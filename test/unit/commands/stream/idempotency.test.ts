@@ -131,6 +131,7 @@ test('other settings leave many producers to slices; a removed stream takes its 
     idempotency: true,
     nack: true,
     arrays: false,
+    edges: false,
   })
   expect(leaked(keyspace)).toBe(0)
   expect(featuresInUse(keyspace)).toEqual(NO_FEATURES)
