@@ -5,7 +5,10 @@
 
 import type { Crc64 } from '../../shared/bytes/crc64.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
+import type { Client } from '../../shared/client/client.ts'
+import { Args } from '../../shared/resp/args.ts'
 import type { FunctionLibraries } from '../engine/above.ts'
+import type { Engine } from '../engine/engine.ts'
 import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../engine/metadata/format.ts'
 import { searchEntries } from '../engine/metadata/redis-indexes.ts'
 import type { Server } from '../engine/server.ts'
@@ -14,6 +17,7 @@ import type { DetachedRecord } from '../keyspace/detached-record.ts'
 import { CLOCK_MASK } from '../keyspace/records.ts'
 import { DOES_NOT_FIT, isLackOfRoom } from '../memory/reserve.ts'
 import { RdbError, tooManyDatabases } from '../rdb/rdb-error.ts'
+import { VERSION_COMMANDS } from '../rdb/rdb-format.ts'
 import { ValueBuilder } from '../rdb/read/build-value.ts'
 import type { RdbEntry } from '../rdb/read/rdb-codec.ts'
 import type { ByteSlice } from '../rdb/read/rdb-cursor.ts'
@@ -22,6 +26,7 @@ import { valueCodecs } from '../rdb/read/value-codecs.ts'
 import { GRAPH_FIELD } from '../rdb/search/graph-field.ts'
 import { hasPassed } from '../values/has-passed.ts'
 import { triesLaterVersions } from './file-dialect.ts'
+import { clientOfFile, runInline } from './inline-commands.ts'
 import type { StreamPlace } from './rdb-start.ts'
 import { SkippedKeys } from './skipped-keys.ts'
 
@@ -32,6 +37,8 @@ export interface RdbLoaderOptions {
    * continue from there and must receive the deletion.
    */
   readonly dropExpired: boolean
+  /** Runs the commands between the keys, if the databases are the server's own; otherwise they are refused. */
+  readonly engine?: Engine | undefined
   /** Called when the signature and version at the beginning of the stream are valid. */
   readonly onHeader?: () => void
   /** Called at the end of the data, with the auxiliary fields. */
@@ -74,11 +81,17 @@ export class RdbLoader implements RdbHandler {
   private db: Database
   /** Whether to omit expired keys. */
   private drops: boolean
+  /** Runs the commands between the keys, and is created with the first. */
+  private client: Client | null = null
 
   /** Loads a file into the existing databases, or into others. */
-  static ofFile(server: Server, databases: readonly Database[] = server.keyspace.databases): RdbLoader {
+  static ofFile(
+    server: Server,
+    databases: readonly Database[] = server.keyspace.databases,
+    engine?: Engine,
+  ): RdbLoader {
     const { state } = server.keyspace
-    return new RdbLoader(server, databases, { dropExpired: !state.isReplica })
+    return new RdbLoader(server, databases, { dropExpired: !state.isReplica, engine })
   }
 
   /** Loads into `databases`, which must be empty. */
@@ -102,6 +115,8 @@ export class RdbLoader implements RdbHandler {
       onUnsupported: server.store.bool('skip-unsupported-keys')
         ? found => this.skipped.add(found, this.db.index)
         : undefined,
+      commandsFollow: !options.dropExpired,
+      onCommand: options.engine && (words => this.command(options.engine!, Args.ofList(words))),
       onIgnored: what => this.ignore(what),
       ...searchEntries(entry => this.metadata.push(entry)),
       codecs: valueCodecs(
@@ -193,7 +208,9 @@ export class RdbLoader implements RdbHandler {
 
   // RdbHandler ----------------------------------------------------------------------------------------------
 
-  header(): void {
+  header(version: number): void {
+    // A command further on may give a key more time.
+    if (version >= VERSION_COMMANDS) this.drops = false
     this.options.onHeader?.()
   }
 
@@ -201,7 +218,7 @@ export class RdbLoader implements RdbHandler {
     if (name === METADATA_FIELD) return this.entry(value)
     if (name === GRAPH_FIELD) return void this.graphs.push(Buffer.from(value, 'latin1'))
     this.auxiliary.set(name, value)
-    this.drops = this.options.dropExpired && this.place() === null
+    this.drops &&= this.place() === null
     const maker = MAKERS[name]
     if (maker !== undefined) this.server.logger.notice(`Loading RDB produced by ${maker}version ${value}`)
   }
@@ -259,6 +276,20 @@ export class RdbLoader implements RdbHandler {
     if (idleSeconds >= 0 || freq >= 0) this.setClock(idleSeconds, freq)
   }
 
+  private command(engine: Engine, args: Args): void {
+    const { server } = this
+    // The libraries precede all keys, and commands may change them.
+    if (this.client === null) server.scripts.functions().adopt(this.libraries)
+    const client = (this.client ??= clientOfFile(server))
+    client.db = this.db.index
+    const failure = runInline(engine, client, args)
+    if (failure !== null) {
+      const what = `the command '${args.text(0, 64)}' between the keys has failed (${failure})`
+      throw new RdbError(what, this.offset, 'later')
+    }
+    this.selectDb(client.db)
+  }
+
   /** Like Redis, logs the first ten and their total. */
   private passOver({ key }: RdbEntry): void {
     this.empty++
@@ -300,7 +331,7 @@ export class RdbLoader implements RdbHandler {
 
   /** After a complete stream: replaces the server's functions by its own, and hands over its graphs. */
   takeLibraries(): void {
-    this.server.scripts.functions().adopt(this.libraries)
+    if (this.client === null) this.server.scripts.functions().adopt(this.libraries)
     this.server.parts.graphs.offer(this.graphs.splice(0))
   }
 

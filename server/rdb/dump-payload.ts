@@ -20,13 +20,13 @@ import { RdbError } from './rdb-error.ts'
 import {
   isKnownForm,
   isKnownVersion,
-  lackedType,
   OPCODE_KEY_META,
   TYPE_MODULE_2,
   VERSION_TEMPLATES,
   VERSION_VALKEY,
   VERSION_WRITTEN,
 } from './rdb-format.ts'
+import { lackedType } from './read/lacked-types.ts'
 import { ByteSlice, RdbCursor, SHORT } from './read/rdb-cursor.ts'
 import { KeyMetaRun } from './read/skip-values.ts'
 import { isSuggestions } from './search/read-suggestions.ts'
@@ -191,7 +191,8 @@ export function unsupportedType(bytes: Uint8Array, off: number, len: number): st
     const [size] = dumpMetadata(bytes, off, len)
     const type = dumpType(bytes, off + size, len - size)
     if (len - size <= FOOTER) return null
-    if (type !== TYPE_MODULE_2) return lackedType(bytes[off + size]!, dumpVersion(bytes, off, len))
+    if (type !== TYPE_MODULE_2)
+      return lackedType(bytes[off + size]!, dumpVersion(bytes, off, len))?.name ?? null
     const id = readDumpPayload(bytes, off + size, len - size, cursor => cursor.length64())
     return typeOfModule(id) === undefined && !isSuggestions(id) ? moduleName(id) : null
   } catch (error) {

@@ -1,5 +1,5 @@
 /**
- * The constants of the RDB format, versions 1 to 15, with Redis's names. A file consists of `REDIS` and four
+ * The constants of the RDB format, versions 1 to 17, with Redis's names. A file consists of `REDIS` and four
  * digits of version, then opcodes and entries (type byte, key, value), the EOF opcode and, since version 5, a
  * CRC64. Valkey's own versions begin at 80, with `VALKEY` and three digits.
  */
@@ -21,15 +21,21 @@ export const VERSION_IDEMPOTENCY = 13
 export const VERSION_NACK = 14
 /** Redis 8.10: hash templates. It is only read. */
 export const VERSION_TEMPLATES = 15
+/** Redis 8.12: compressed bitmaps, and members of sets that expire. It is only read. */
+const VERSION_MEMBER_EXPIRY = 17
 /** The version of Valkey 9. */
 export const VERSION_VALKEY = 80
-/** Valkey 9.2: path hashes. It is only read. */
-const VERSION_PATH_HASH = 81
+/** Valkey 9.2: path hashes, and commands between the keys. It is only read. */
+export const VERSION_COMMANDS = 81
 /** From this version on, a file ends with a checksum. */
 export const CHECKSUM_SINCE = 5
 
+/** Redis Enterprise: a key's place among those in RAM, and its slot. Each is followed by a number. */
+export const OPCODE_RAM_LRU = 107
+export const OPCODE_SLOT_NUM = 121
 /** After version 15: the next key must not be evicted. */
 export const OPCODE_KEY_NOEVICT = 241
+/** The same number is a command in Valkey. */
 export const OPCODE_HASH_TEMPLATE = 242
 /** The same number is the metadata of a key in Redis, and a running import of slots in Valkey. */
 export const OPCODE_KEY_META = 243
@@ -109,8 +115,6 @@ export const TYPE_HASH_TMPL_LP = 29
 export const TYPE_HASH_TMPL_LP_REF = 30
 export const TYPE_HASH_TMPL_ARRAY = 31
 export const TYPE_HASH_TMPL_ARRAY_REF = 32
-/** What TYPE calls Valkey's type 23. */
-export const PATH_HASH = 'pathhash'
 /** Kinds of nodes in TYPE_LIST_QUICKLIST_2. */
 export const NODE_PLAIN = 1
 export const NODE_PACKED = 2
@@ -148,23 +152,9 @@ const TYPE_NAMES: readonly string[] = [
   'array',
 ]
 
-const EXPIRING_SET = 'set with members that expire'
-
 /** Whether we know all that this version, or one of its line before it, may contain. */
 export function isKnownVersion(version: number): boolean {
-  return version <= (version >= VERSION_VALKEY ? VERSION_PATH_HASH : VERSION_TEMPLATES)
-}
-
-/** The name of a type that this version has or may have, and we lack; otherwise null. */
-export function lackedType(type: number, version: number): string | null {
-  const isValkey = version >= VERSION_VALKEY
-  const beyond = type - 1 - (isValkey ? TYPE_HASH_2 : TYPE_HASH_TMPL_ARRAY_REF)
-  if (beyond < 0) return null
-  if (version === VERSION_PATH_HASH && beyond === 0) return PATH_HASH
-  if (version === VERSION_TEMPLATES && beyond === 0) return 'gcra'
-  if (isKnownVersion(version)) return null
-  const names = isValkey ? [PATH_HASH, EXPIRING_SET] : ['bitmap', EXPIRING_SET, EXPIRING_SET, 'gcra']
-  return names[beyond] ?? `${type} of RDB version ${version}`
+  return version <= (version >= VERSION_VALKEY ? VERSION_COMMANDS : VERSION_MEMBER_EXPIRY)
 }
 
 /** Whether the version uses this type byte for the form that we know. */

@@ -60,11 +60,11 @@ function importViolations(source: Source): Violation[] {
   return found
 }
 
-/** Buffers and digests only compute; any other package may have side effects. */
+/** Buffers, digests and decompression only compute; any other package may have side effects. */
 function allowedPackage(specifier: string, names: string[]): boolean {
   if (specifier === 'node:buffer') return true
-  const digest = { 'node:crypto': 'createHash', 'node:zlib': 'crc32' }[specifier]
-  return names.length > 0 && names.every(name => name === digest)
+  const pure = { 'node:crypto': ['createHash'], 'node:zlib': ['crc32', 'createZstdDecompress'] }[specifier]
+  return names.length > 0 && names.every(name => pure?.includes(name))
 }
 
 function bannedSyntax(node: Node): string | undefined {

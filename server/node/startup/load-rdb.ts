@@ -17,6 +17,7 @@ import { RdbLoader } from '../../persistence/rdb-loader.ts'
 import type { StreamPlace } from '../../persistence/rdb-start.ts'
 import { emptyData } from '../../persistence/replace-data.ts'
 import { isDamage, RdbError } from '../../rdb/rdb-error.ts'
+import { MAGIC_COMPRESSED } from '../../rdb/rdb-format.ts'
 import type { Task } from '../../scheduler/task.ts'
 import { Damaged, linesOf, reportDamage } from './damaged-start.ts'
 import { type FileTaker, feedFile, openToRead } from './feed-file.ts'
@@ -39,7 +40,7 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
     const load = { startedAt: turns.clock.wallMs(), totalBytes: file.infoNow().size, loadedBytes: 0 }
     persistence.load = load
     turns.begin()
-    const loader = RdbLoader.ofFile(server)
+    const loader = RdbLoader.ofFile(server, server.keyspace.databases, context.engine)
     const sums = new RunningSum()
     const taker: FileTaker = {
       get taken() {
@@ -97,6 +98,8 @@ function* failsChecksum(context: LoadContext, name: string): Task<boolean> {
   if (file instanceof FileError) return false
   const stated = Buffer.alloc(8)
   const crc = new Crc64()
+  file.readNow(stated, 0)
+  const hasCrc = !stated.toString('latin1').startsWith(MAGIC_COMPRESSED)
   file.readNow(stated, Math.max(0, file.infoNow().size - stated.length))
   const progress = { startedAt: 0, totalBytes: 0, loadedBytes: 0 }
   yield* feedFile(
@@ -105,7 +108,7 @@ function* failsChecksum(context: LoadContext, name: string): Task<boolean> {
     { taken: 0, push: (bytes, off, len) => crc.update(bytes, off, len) },
     progress,
   )
-  return stated.some(byte => byte !== 0) && crc.value() !== 0n
+  return hasCrc && stated.some(byte => byte !== 0) && crc.value() !== 0n
 }
 
 function withhold({ files, persistence, server, turns }: LoadContext, path: string): void {

@@ -8,9 +8,8 @@
 import type { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
-import { Client, clientState, type Queued } from '../../../shared/client/client.ts'
+import type { Client, Queued } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
-import type { Transport } from '../../../shared/ports/transport.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { type Change, MALFORMED, readRequest } from '../../engine/metadata/format.ts'
@@ -23,6 +22,7 @@ import { SESSIONS_FIELD } from '../../log/session-table.ts'
 import { DOES_NOT_FIT, isLackOfRoom, ROOM_ADVICE } from '../../memory/reserve.ts'
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
 import { noteWriter } from '../file-dialect.ts'
+import { clientOfFile } from '../inline-commands.ts'
 import { RdbLoader } from '../rdb-loader.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 import { writtenAt } from './annotations.ts'
@@ -56,15 +56,6 @@ export interface AofEnd {
 /** The possible beginnings: an RDB image (the second form is Valkey 9's), an annotation, a command. */
 export const MAGICS: readonly string[] = ['REDIS', 'VALKE', 'VCS\x01\x01', 'VCS\x01\x02']
 const MAGIC_BYTES = 5
-
-const nowhere: Transport = {
-  send: () => true,
-  pending: () => 0,
-  drained() {},
-  end() {},
-  destroy() {},
-  pause() {},
-}
 
 export class AofLoader implements EntryTaker {
   /** True when the rest was written after `until`, or is to be cut (`LoadedLog.cutAt`). */
@@ -117,8 +108,7 @@ export class AofLoader implements EntryTaker {
     this.skippedCommands = 0
     this.engine = engine
     server.sessionTable.discard()
-    this.client = new Client(0, nowhere, '', '', false, server.keyspace.state.now)
-    this.client.set(clientState.master)
+    this.client = clientOfFile(server)
     this.head = ''
     this.reader = new AofReader(this)
     this.valid = 0
@@ -223,6 +213,7 @@ export class AofLoader implements EntryTaker {
       // The commands that follow may give a key more time, or read it.
       this.image = new RdbLoader(server, server.keyspace.databases, {
         dropExpired: false,
+        engine: this.engine,
         onEnd: auxiliary => noteWriter(server, auxiliary),
       })
       this.load(this.image, bytes, 0, bytes.length)

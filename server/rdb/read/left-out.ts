@@ -2,9 +2,10 @@
  * Decides about contents of an RDB stream that this server cannot store or has no use for: each is refused,
  * or skipped and reported.
  */
+
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { moduleName, moduleVersion } from '../paged/module-id.ts'
-import { PATH_HASH, TYPE_MODULE, TYPE_MODULE_2, typeName } from '../rdb-format.ts'
+import { TYPE_MODULE, TYPE_MODULE_2, typeName } from '../rdb-format.ts'
 import {
   DICTIONARY_TYPE,
   INDEX_TYPE,
@@ -13,15 +14,16 @@ import {
   readDictionaries,
   readIndexes,
 } from '../search/index-definitions.ts'
+import { type LackedType, sharesCommands } from './lacked-types.ts'
 import type { RdbValueRun } from './rdb-codec.ts'
 import type { ByteSlice, RdbCursor } from './rdb-cursor.ts'
-import { KeptModuleRun, type KeyMetaRun, type ModuleItem, ModuleRun, PathHashRun } from './skip-values.ts'
+import { KeptModuleRun, type KeyMetaRun, type ModuleItem, ModuleRun } from './skip-values.ts'
 
 /** A key that this server cannot store as it is. */
 export interface Unsupported {
   /** The beginning of its name, safe to print. */
   readonly key: string
-  /** `pathhash`, the name of a module's type, or `metadata` and the name of its class. */
+  /** The name of a later type or of a module's, or `metadata` and the name of its class. */
   readonly type: string
   /** Only a module's metadata is unsupported: the key itself is loaded. */
   readonly isMetadata: boolean
@@ -30,6 +32,8 @@ export interface Unsupported {
 export interface LeftOutOptions {
   /** Takes the keys that cannot be stored, which are skipped; without it, the first one is an error. */
   readonly onUnsupported?: ((found: Unsupported) => void) | undefined
+  /** Whether a primary's stream or an append only file goes on from this data. */
+  readonly commandsFollow?: boolean
   /** Takes a description of other contents that are skipped. */
   readonly onIgnored?: (what: string) => void
   /** Takes the search indexes that Redis has saved; without it they are skipped. */
@@ -70,16 +74,12 @@ export class LeftOut {
   }
 
   /** The same for a type of a later Redis or Valkey. */
-  laterValue(name: string, at: number): RdbValueRun {
-    if (name !== PATH_HASH)
-      this.cursor.fail(
-        `the key '${this.shownKey()}' has the unsupported type ${name}`,
-        at,
-        undefined,
-        'later',
-      )
+  laterValue({ name, skip }: LackedType, at: number): RdbValueRun {
+    const cursor: RdbCursor = this.cursor
+    if (skip === undefined || (this.options.commandsFollow && sharesCommands(name)))
+      cursor.fail(`the key '${this.shownKey()}' has the unsupported type ${name}`, at, undefined, 'later')
     this.unsupported(name, false, at)
-    return new PathHashRun()
+    return skip()
   }
 
   /** Drops the metadata of the current key, if that is allowed. */

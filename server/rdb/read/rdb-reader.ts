@@ -1,7 +1,7 @@
 /**
  * Parses an RDB stream that arrives in pieces of any size (a file, a full sync) and calls a handler for its
  * contents. Memory use is bounded by the largest string, or by the largest element for types whose codec
- * reads element by element. Supports versions 1 to 15, and Valkey's 80 and 81; `left-out.ts` deals with
+ * reads element by element. Supports versions 1 to 17, and Valkey's 80 and 81; `left-out.ts` deals with
  * what cannot be stored or is of no use here.
  *
  * The handler is called only for complete entries, so never for a corrupt one. Errors are `RdbError` with a
@@ -10,10 +10,11 @@
  */
 
 import type { Crc64 } from '../../../shared/bytes/crc64.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
 import {
   CHECKSUM_SINCE,
   isKnownForm,
-  lackedType,
+  MAGIC_COMPRESSED,
   OPCODE_AUX,
   OPCODE_EOF,
   OPCODE_EXPIRETIME,
@@ -26,15 +27,21 @@ import {
   OPCODE_KEY_META,
   OPCODE_KEY_NOEVICT,
   OPCODE_MODULE_AUX,
+  OPCODE_RAM_LRU,
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
   OPCODE_SLOT_INFO,
+  OPCODE_SLOT_NUM,
   TYPE_STRING,
   typeName,
+  VERSION_COMMANDS,
   VERSION_TEMPLATES,
   VERSION_VALKEY,
 } from '../rdb-format.ts'
+import { CommandRun } from './command-run.ts'
+import { Compressed } from './compressed.ts'
 import { FieldNames } from './field-names.ts'
+import { lackedType } from './lacked-types.ts'
 import { LeftOut, type LeftOutOptions } from './left-out.ts'
 import type { RdbTypeCodec, RdbValueRun } from './rdb-codec.ts'
 import { ByteSlice, RdbCursor, SHORT } from './rdb-cursor.ts'
@@ -68,7 +75,12 @@ export interface RdbReaderOptions extends LeftOutOptions {
   readonly checksum?: boolean
   /** Whether to try a later version than we know: `rdb-version-check relaxed`. */
   readonly isRelaxed?: boolean
+  /** Runs a command between the keys, in the selected database. Without it, the first one is an error. */
+  readonly onCommand?: ((words: Uint8Array[]) => void) | undefined
 }
+
+const HAS_COMMANDS =
+  "only a server's start, or a restore under a name that ends in .aof, runs the command that Valkey put"
 
 /** The most bytes that are copied into the window at a time. */
 const PIECE = 64 * 1024
@@ -81,7 +93,11 @@ export class RdbReader {
   done = false
   /** The stream's version, 0 before its header has been read. */
   version = 0
+  /** Whether the end of the RDB data has been read, after which a compressed stream has a few more bytes. */
+  private ended = false
   private failed = false
+  private compressed: Compressed | null = null
+  private readonly onCommand: RdbReaderOptions['onCommand']
   private readonly handler: RdbHandler
   private readonly codecs: ReadonlyMap<number, RdbTypeCodec>
   private readonly cursor: RdbCursor = new RdbCursor()
@@ -100,6 +116,7 @@ export class RdbReader {
 
   constructor(handler: RdbHandler, options: RdbReaderOptions = {}) {
     this.handler = handler
+    this.onCommand = options.onCommand
     this.codecs = options.codecs ?? NO_CODECS
     this.checksum = new StreamChecksum(this.cursor, options.checksum ?? true)
     this.isRelaxed = options.isRelaxed ?? false
@@ -118,15 +135,42 @@ export class RdbReader {
    * @throws RdbError
    */
   push(bytes: Uint8Array, off = 0, len = bytes.length - off, sum?: Crc64): number {
+    if (this.done || len === 0) return 0
+    if (this.failed) this.cursor.fail('the RDB stream was already refused', this.offset)
+    this.failed = true
+    if (this.version === 0) this.compressed ??= this.compressionOf(bytes, off, len)
+    const taken = this.compressed?.push(bytes.subarray(off, off + len)) ?? this.parse(bytes, off, len, sum)
+    if (this.compressed?.done ?? this.ended) {
+      this.done = this.ended
+      this.finish()
+      this.handler.end()
+    }
+    this.failed = false
+    return taken
+  }
+
+  /** Looks at the stream's first bytes, of which some may be in the window already. */
+  private compressionOf(bytes: Uint8Array, off: number, len: number): Compressed | null {
+    const { cursor } = this
+    const head =
+      latin1(cursor.buf, 0, cursor.end) + latin1(bytes, off, Math.min(len, MAGIC_COMPRESSED.length))
+    if (!head.startsWith(MAGIC_COMPRESSED)) return null
+    const compressed = new Compressed(contents => this.parse(contents, 0, contents.length))
+    compressed.push(cursor.buf.subarray(0, cursor.end))
+    cursor.end = 0
+    this.checksum.restart()
+    return compressed
+  }
+
+  private parse(bytes: Uint8Array, off: number, len: number, sum?: Crc64): number {
     let taken = 0
-    while (taken < len && !this.done) {
-      if (this.failed) this.cursor.fail('the RDB stream was already refused', this.offset)
+    while (taken < len && !this.ended) {
       const piece = Math.min(PIECE, len - taken)
       const ready = this.cursor.append(bytes, off + taken, piece)
       taken += piece
       const known = taken === len ? sum : undefined
       if (ready) this.advance(known !== undefined)
-      if (this.done) taken -= this.cursor.end - this.cursor.pos
+      if (this.ended) taken -= this.cursor.end - this.cursor.pos
       else if (known !== undefined) this.checksum.adopt(known)
     }
     return taken
@@ -139,22 +183,24 @@ export class RdbReader {
   finish(): void {
     if (this.done) return
     const { cursor } = this
-    cursor.fail('the RDB stream is cut short: unexpected end', cursor.base + cursor.end, '', 'short')
+    cursor.fail(
+      'the RDB stream is cut short: unexpected end',
+      this.compressed?.offset ?? cursor.base + cursor.end,
+      '',
+      'short',
+    )
   }
 
   /** `known`: the checksum is known, unless the stream ends in these bytes. */
   private advance(known: boolean): void {
     const { cursor } = this
     try {
-      while (!this.done) {
+      while (!this.ended) {
         this.step()
-        if (!this.done) cursor.commit()
+        if (!this.ended) cursor.commit()
       }
     } catch (error) {
-      if (error !== SHORT) {
-        this.failed = true
-        throw error
-      }
+      if (error !== SHORT) throw error
       cursor.rewind()
       if (!known) this.checksum.addUpTo(cursor.mark)
     }
@@ -172,6 +218,8 @@ export class RdbReader {
       const at = cursor.offset()
       const opcode = cursor.byte()
       if (opcode === TYPE_STRING) this.readString(at)
+      else if (opcode === OPCODE_RAM_LRU || opcode === OPCODE_SLOT_NUM) cursor.length()
+      else if (opcode === OPCODE_HASH_TEMPLATE && this.version >= VERSION_COMMANDS) this.openCommand(at)
       else if (opcode < OPCODE_KEY_NOEVICT) this.openEntry(opcode, at)
       else this.readOpcode(opcode, at)
     }
@@ -215,6 +263,12 @@ export class RdbReader {
       templates: this.templates,
     })
     this.forgetAttributes()
+  }
+
+  private openCommand(at: number): void {
+    const cursor: RdbCursor = this.cursor
+    if (this.onCommand === undefined) cursor.fail(HAS_COMMANDS, at, undefined, 'later')
+    this.run = new CommandRun(cursor, this.onCommand)
   }
 
   /** No version has such a type. */
@@ -310,7 +364,6 @@ export class RdbReader {
     if (this.version >= CHECKSUM_SINCE) this.checksum.compare()
     cursor.commit()
     this.templates.clear()
-    this.done = true
-    this.handler.end()
+    this.ended = true
   }
 }

@@ -1,25 +1,15 @@
 /** Reads the header of an RDB stream: its signature and version. */
 import { latin1 } from '../../../shared/bytes/text.ts'
-import {
-  isKnownVersion,
-  MAGIC,
-  MAGIC_COMPRESSED,
-  MAGIC_VALKEY,
-  VERSION_MIN,
-  VERSION_VALKEY,
-} from '../rdb-format.ts'
+import { isKnownVersion, MAGIC, MAGIC_VALKEY, VERSION_MIN, VERSION_VALKEY } from '../rdb-format.ts'
 import type { RdbCursor } from './rdb-cursor.ts'
 
 const HEADER_LENGTH = MAGIC.length + 4
 const WRONG_SIGNATURE = 'Wrong signature trying to load DB from file'
-const COMPRESSED = "Valkey's compression of a whole file (save it there with 'rdbcompression yes')"
 
 /** @throws RdbError unless it is one of the versions that we know, or a later one and `isRelaxed` */
 export function readVersion(cursor: RdbCursor, isRelaxed: boolean): number {
   cursor.require(HEADER_LENGTH)
   const text = latin1(cursor.buf, cursor.pos, HEADER_LENGTH)
-  if (text.startsWith(MAGIC_COMPRESSED))
-    cursor.fail(`can't handle ${COMPRESSED}`, 0, WRONG_SIGNATURE, 'version')
   const isValkey = text.startsWith(MAGIC_VALKEY)
   if (!isValkey && !text.startsWith(MAGIC))
     cursor.fail('wrong signature of an RDB stream', 0, WRONG_SIGNATURE, 'signature')

@@ -1,7 +1,6 @@
 /**
- * Reads past what this server cannot store: Valkey's path hashes, and what other modules wrote (values,
- * auxiliary data, metadata of keys). Each is read element by element, so memory use does not depend on its
- * size.
+ * Reads past what other modules wrote: values, auxiliary data, metadata of keys. Each is read element by
+ * element, so memory use does not depend on its size.
  */
 
 import { LETTERS } from '../paged/module-id.ts'
@@ -27,26 +26,6 @@ function metaName(spec: number): string {
   let name = ''
   for (let shift = 26; shift >= 8; shift -= 6) name += `${LETTERS}_-`[(spec >>> shift) & 63]!
   return name
-}
-
-/** A count of paths; for each its name, a count of fields, and their names and values. */
-export class PathHashRun {
-  /** Numbers still to come; -1 before the count. */
-  private paths = -1
-  private strings = 0
-
-  advance(cursor: RdbCursor): boolean {
-    if (this.paths < 0) this.paths = cursor.length()
-    for (cursor.commit(); this.paths + this.strings > 0; cursor.commit()) {
-      cursor.string(skipped)
-      if (this.strings > 0) this.strings--
-      else {
-        this.strings = 2 * cursor.length()
-        this.paths--
-      }
-    }
-    return true
-  }
 }
 
 /** What a module wrote, after its ID. */

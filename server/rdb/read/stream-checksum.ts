@@ -28,6 +28,12 @@ export class StreamChecksum {
     this.summed = cursor.base + to
   }
 
+  /** The bytes so far were not those of the stream. */
+  restart(): void {
+    this.crc.set(0, 0)
+    this.summed = 0
+  }
+
   /** Takes the known checksum of everything that has arrived. */
   adopt({ low, high }: Crc64): void {
     if (this.ending) return

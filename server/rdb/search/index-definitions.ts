@@ -32,8 +32,10 @@ const since = {
   indexAll: 24,
   epsilon: 25,
   rerank: 27,
+  quantization: 28,
 } as const
-const VERSION_MAX = 27
+/** The last one adds only to indexes on disk. */
+const VERSION_MAX = 29
 
 const indexBit = {
   offsets: 1,
@@ -255,6 +257,7 @@ function readVector(items: Items): string[] {
   if (algorithm === 'HNSW') {
     for (const option of ['M', 'EF_CONSTRUCTION', 'EF_RUNTIME']) words.push(option, String(items.number()))
     if (version >= since.epsilon) words.push('EPSILON', String(items.number()))
+    if (version >= since.quantization) items.skip(2)
     if (version >= since.rerank) items.skip(1)
   }
   return counted(algorithm, words)

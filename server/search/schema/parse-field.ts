@@ -104,8 +104,10 @@ function readVector(outer: Words): VectorField {
     else if (asked === 'HNSW' && words.take('M')) graph.links = words.count(2, LINKS_MAX)
     // The lowest layer of HNSW has twice its links.
     else if (isVamana && words.take('GRAPH_MAX_DEGREE')) graph.links = words.count(4, 2 * LINKS_MAX) >>> 1
-    else if (isVamana && words.take('COMPRESSION')) compression = words.oneOf(COMPRESSIONS)
-    else if (isVamana && (words.take('TRAINING_THRESHOLD') || words.take('REDUCE'))) words.count()
+    else if (isGraph && words.take('COMPRESSION'))
+      compression = words.oneOf(isVamana ? COMPRESSIONS : ['SQ8'])
+    else if ((isGraph && words.take('TRAINING_THRESHOLD')) || (isVamana && words.take('REDUCE')))
+      words.count()
     else if (isGraph && words.take(isVamana ? 'CONSTRUCTION_WINDOW_SIZE' : 'EF_CONSTRUCTION'))
       graph.efConstruction = words.count(1, EF_MAX)
     else if (isGraph && words.take(isVamana ? 'SEARCH_WINDOW_SIZE' : 'EF_RUNTIME'))

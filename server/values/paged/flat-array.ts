@@ -11,7 +11,7 @@ import type { ItemWriter, Source } from './paged-type.ts'
 export const ARRAY_BYTES_MAX: number = 2 ** 32 - 1
 
 const PAGE_SHIFT = 14
-const PAGE_BYTES = 1 << PAGE_SHIFT
+export const PAGE_BYTES: number = 1 << PAGE_SHIFT
 const PAGE_MASK = PAGE_BYTES - 1
 const WORD_SHIFT = PAGE_SHIFT - 2
 export const PAGE_WORDS: number = 1 << WORD_SHIFT

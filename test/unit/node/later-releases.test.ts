@@ -1,9 +1,12 @@
-/* The files, payloads and streams of Redis 8.10 and Valkey 9.2, and of what comes after them. */
+/* The files, payloads and streams of Redis 8.10, 8.12 and Valkey 9.2, and of what comes after them. */
+
+import { zstdCompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { RdbLoader } from '../../../server/persistence/rdb-loader.ts'
 import { RdbError } from '../../../server/rdb/rdb-error.ts'
 import { request } from '../../simulation/world/client.ts'
 import { listpack, string } from '../rdb/old-forms.ts'
+import { rdbWithModule } from '../rdb/redis-indexes.ts'
 import { payload, ValueRoom } from '../rdb/value-room.ts'
 import { NodeGroup } from './group.ts'
 
@@ -71,10 +74,11 @@ test.each<[string, string]>([
   ['a field is twice', file('REDIS0015', 242, 0, 2, 'f', 'f', 32, 'k', 0, 'v', 'w')],
   ['a second hash template 0', file('REDIS0015', 242, 0, 1, 'f', 242, 0, 1, 'g')],
   ['without fields', file('REDIS0015', 242, 0, 0)],
-  ['unknown RDB opcode or type 242', file('VALKEY081', 242, 0, 1, 'f')],
+  ['unknown RDB opcode or type 242', file('VALKEY080', 242, 0, 1, 'f')],
   ["the key 'tree' has the unsupported type pathhash", file('VALKEY081', ...PATHS)],
-  ["'0016' without 'rdb-version-check relaxed'", file('REDIS0016')],
-  ["save it there with 'rdbcompression yes'", 'VCS\x01\x01\x00\x01\x04\x22\x4d\x18'],
+  ["'0018' without 'rdb-version-check relaxed'", file('REDIS0018')],
+  ["only a server's start", file('VALKEY081', 242)],
+  ["can't handle Valkey's compression", 'VCS\x01\x03\x00\x01\x04\x22\x4d\x18'],
 ])('refused: %s', (words, text) => {
   expect(() => loaded(text)).toThrow(words)
 })
@@ -138,7 +142,7 @@ test('path hashes and their commands can be skipped', () => {
 
 test('rdb-version-check relaxed reads on until it meets a type that it does not know', () => {
   const relaxed = 'rdb-version-check relaxed\nskip-unsupported-keys yes'
-  for (const text of [file('REDIS0016', 241, 0, 'k', 'v'), file('VALKEY099', 0, 'k', 'v')])
+  for (const text of [file('REDIS0018', 241, 0, 'k', 'v'), file('VALKEY099', 0, 'k', 'v')])
     expect(loaded(text, relaxed)('GET k')).toBe('$1\r\nv')
   expect(() => loaded(file('VALKEY082', 24, 's', 0), relaxed)).toThrow(
     "'s' has the unsupported type set with",
@@ -147,7 +151,7 @@ test('rdb-version-check relaxed reads on until it meets a type that it does not 
   expect(() => loaded(file('REDIS0080'), relaxed)).toThrow(RdbError)
   const group = new NodeGroup()
   const strict = group.replica('b')
-  const restore = () => group.ask(group.a, 'RESTORE', 'k', '0', payload(bytes(0, 'v'), 16).latin1Slice())
+  const restore = () => group.ask(group.a, 'RESTORE', 'k', '0', payload(bytes(0, 'v'), 18).latin1Slice())
   expect(restore()).toContain('version or checksum')
   group.ask(group.a, 'CONFIG', 'SET', 'rdb-version-check', 'relaxed')
   expect(restore()).toBe('+OK')
@@ -180,4 +184,102 @@ test.each([
   ask('SAVE')
   group.restart(group.a)
   expect(group.a.log).toContain('Loading RDB produced by version 7.2.4')
+})
+
+function startedFromRdb(text: string, config = '') {
+  const group = new NodeGroup(config)
+  group.a.kill()
+  group.a.disk.install('/dump.rdb', text)
+  group.a.boot()
+  return group
+}
+
+const answers = (group: NodeGroup, ...lines: string[]) =>
+  lines.map(line => group.ask(group.a, ...line.split(' ')))
+/** The opcode of an expiry, and a time in 1970 or in 2109. */
+const EXPIRED = [252, 1, 0, 0, 0, 0, 0, 0, 0]
+const EXPIRING = [252, 0, 0, 0, 0, 0, 4, 0, 0]
+
+test.each([
+  ['Redis 8.12', file('REDIS0017', ...EXPIRING, 241, 0, 'k', 'v')],
+  ['Redis Enterprise', file('REDIS0012', 121, 0x7f, 0xff, ...EXPIRING, 107, 0x80, 0, 1, 2, 3, 0, 'k', 'v')],
+])('the marks that %s puts before a key leave it its expiry', (_, text) => {
+  expect(['GET k', 'PEXPIRETIME k'].map(loaded(text))).toEqual(['$1\r\nv', `:${2 ** 42}`])
+})
+
+test.each<[string, number, Part[]]>([
+  ['bitmap', 33, [9, 'containers']],
+  ['set with members that expire', 34, [...EXPIRING.slice(1), listpack('m', 0)]],
+  ['set with members that expire', 35, [...EXPIRING.slice(1), 2, 1, 'm', 0, 'n']],
+  ['gcra', 36, [0x40, 200]],
+])(
+  'the type %s (%i) is refused by name, and skipped where no command can write to it',
+  (name, type, value) => {
+    const [text, skips] = [
+      file('REDIS0017', type, 'later', ...value, 0, 'k', 'v'),
+      'skip-unsupported-keys yes',
+    ]
+    expect(() => loaded(text, name === 'gcra' ? '' : skips)).toThrow(
+      `'later' has the unsupported type ${name}`,
+    )
+    const group = startedFromRdb(text, skips)
+    expect(answers(group, 'KEYS *')).toEqual(['*1\r\n$1\r\nk'])
+    expect(group.ask(group.a, 'RESTORE', 'r', '0', unsummed(17, type, ...value))).toContain(
+      `type ${name} is not`,
+    )
+  },
+)
+
+test.each([1, 2, 4, 8])('a count-min sketch with counters of %i bytes', cell => {
+  const sketch = (counter: string) =>
+    rdbWithModule(
+      'CMSk-TYPE',
+      1,
+      [3000, 2, 200, cell, counter.padEnd(cell, '\0').repeat(6000)],
+      'k',
+    ).latin1Slice()
+  expect(loaded(sketch('\xc8'))('CMS.INCRBY k a 100 b 1')).toBe('*2\r\n:300\r\n:201')
+  expect(() => loaded(sketch('12345'))).toThrow(cell === 8 ? 'more than 32 bits' : 'wrong number')
+})
+
+const inline = (...lines: string[]): number[] =>
+  lines.flatMap(line => [242, ...Buffer.from(request(line.split(' ')))])
+
+test.each([startedFromRdb, startedFrom])("Valkey's commands between the keys are run in order", start => {
+  const library = (name: string) =>
+    `#!lua\tname=${name}\nredis.register_function('${name}',function()return(1)end)`
+  const text = file(
+    'VALKEY081',
+    ...[245, library('first'), ...EXPIRED, 0, 'kept', 'a', ...EXPIRED, 0, 'gone', 'a', 0, 'n', '1'],
+    ...inline('MULTI', 'PERSIST kept', 'APPEND kept b', 'EXEC', 'PING', `FUNCTION LOAD ${library('second')}`),
+    ...[254, 1, 0, 'n', '5', ...inline('INCR n', 'SWAPDB 0 1', 'INCR n'), 0, 'last', 'z'],
+  )
+  const lines = [
+    'INCR n',
+    'SWAPDB 0 1',
+    'INCR n',
+    'STRLEN kept',
+    'EXISTS gone',
+    'EXISTS last',
+    'FCALL first 0',
+  ]
+  expect(answers(start(text), ...lines, 'FCALL second 0').join(' ')).toBe(':7 +OK :3 :2 :0 :1 :1 :1')
+})
+
+test.each([
+  ["'INCR' between the keys has failed (ERR value", inline('INCR k')],
+  ['(unknown command)', inline('PHSET t a FIELDS 1 f v')],
+  ['(wrong number of arguments)', inline('SET k')],
+  ['a malformed command', [242, ...Buffer.from('*1\r\n$2\r\nPING\r\n')]],
+])('a bad command between the keys ends the load: %s', (words, parts) => {
+  const { engine, server } = new NodeGroup().a.node
+  const loader = RdbLoader.ofFile(server, server.keyspace.databases, engine)
+  const text = Buffer.from(file('VALKEY081', 0, 'k', 'v', ...parts), 'latin1')
+  expect(() => text.map(byte => loader.push(Buffer.of(byte), 0, 1))).toThrow(words)
+})
+
+test('a compressed file is loaded at the start, also as the beginning of an append only file', () => {
+  const text = `VCS\x01\x02\x00\x01${zstdCompressSync(Buffer.from(file('VALKEY081', 0, 'k', LONG), 'latin1')).latin1Slice()}`
+  expect(answers(startedFromRdb(text), 'STRLEN k')).toEqual([':300'])
+  expect(answers(startedFrom(text + request(['APPEND', 'k', 'y'])), 'STRLEN k')).toEqual([':301'])
 })

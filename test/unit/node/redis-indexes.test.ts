@@ -15,7 +15,7 @@ function contentsOf(bytes: Buffer) {
   return { indexes: indexes.map(index => ({ ...index, words: index.words.join(' ') })), ignored }
 }
 
-test.each([19, 20, 21, 22, 23, 24, 25, 26, 27])('version %i', version => {
+test.each([19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29])('version %i', version => {
   const vector = 'TYPE FLOAT32 DIM 2 DISTANCE_METRIC COSINE'
   const graph = `${vector} M 12 EF_CONSTRUCTION 100 EF_RUNTIME 20`
   const words =
@@ -32,7 +32,7 @@ test.each([19, 20, 21, 22, 23, 24, 25, 26, 27])('version %i', version => {
 test('a version or layout that is not known is skipped with a warning', () => {
   const whole = productsIndex(26)
   const cases = [
-    rdbWithIndexes(28, whole),
+    rdbWithIndexes(30, productsIndex(30)),
     rdbWithIndexes(26, [...whole, 0]),
     rdbWithIndexes(26, whole.with(2, 2 ** 40)),
     ...whole.map((_, end) => rdbWithIndexes(26, whole.slice(0, end))),

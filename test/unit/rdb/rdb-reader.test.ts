@@ -125,8 +125,8 @@ describe('damaged streams', () => {
   it.each([
     ['wrong signature of an RDB stream at byte offset 0', Buffer.from('RADIS0010\xff')],
     [
-      "can't handle RDB format version '0016' without 'rdb-version-check relaxed' at byte offset 5",
-      raw('\xff', '0016'),
+      "can't handle RDB format version '0018' without 'rdb-version-check relaxed' at byte offset 5",
+      raw('\xff', '0018'),
     ],
     ["can't handle RDB format version '0000' at byte offset 5", raw('\xff', '0000')],
     ["can't handle RDB format version '-001' at byte offset 5", raw('\xff', '-001')],

@@ -33,7 +33,7 @@ export function productsIndex(version: number): Item[] {
     ...[...field('kind', 8, 512), 1, ';', ...field('price', 2, 0), ...field('shop', 4, 4)],
     ...[...field('flat', 16, 0), ...vector([0]), ...before(25, 1024)],
     ...[...field('graph', 16, 0), ...vector(version >= 22 ? [2, 1, 1024] : [1]), 12, 100, 20],
-    ...[...from(25, { double: 0.01 }), ...from(27, 0)],
+    ...[...from(25, { double: 0.01 }), ...from(28, 1), ...from(28, 10_240), ...from(27, 0)],
     ...['HASH\0', 1, 'p:\0', 0, 0, 0, 0, { double: 0.5 }, 9, ...from(24, 0)],
     ...[1, 'und', 1, 'tee\0', 1, 'drinks\0', 0, 1, 'shop\0'],
   ]
