@@ -155,7 +155,7 @@ export class Engine<Parts extends object = object> {
     this.largeReplies.work()
     if (!this.waiting.idle) this.endWaits()
     this.timer.settle()
-    this.server.tracking.broadcast()
+    this.server.tracking.broadcast(this.server.host.users)
     this.send()
     this.propagation.flush()
     const { stats } = this.server

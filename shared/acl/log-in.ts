@@ -10,6 +10,15 @@ const CERTIFICATE = 'certificate'
 /** What each connection has logged in with: the hash of a password, or `CERTIFICATE`. */
 const proofs = new WeakMap<Client, string>()
 
+/** The users as whom a connection was subscribed before it logged in as another. */
+const formerSubscribers = new WeakMap<Client, Set<string>>()
+
+/** The users on whose rights the connection rests: its own, and those that may have made its subscriptions. */
+export function usersBehind(client: Client): string[] {
+  if (!client.has(clientState.subscribed)) formerSubscribers.delete(client)
+  return [client.user, ...(formerSubscribers.get(client) ?? [])]
+}
+
 /** Whether what the connection has shown would let it in as that user. */
 export function couldLogInAgain(client: Client, user: User, shared?: SharedUsers | null): boolean {
   const proof = proofs.get(client) ?? ''
@@ -56,6 +65,8 @@ export function logInByCertificate(
 
 /** Sets the connection's user. */
 export function logIn(client: Client, user: User): void {
+  if (client.has(clientState.subscribed)) formerSubscribers.set(client, new Set(usersBehind(client)))
+  else formerSubscribers.delete(client)
   client.user = user.name
   client.clear(clientState.unauthenticated)
   client.parser.authenticated = true

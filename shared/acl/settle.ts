@@ -5,7 +5,7 @@
  */
 import { type Client, clientState } from '../client/client.ts'
 import type { CommandContext } from '../command/context.ts'
-import { limit, logIn } from './log-in.ts'
+import { limit, logIn, usersBehind } from './log-in.ts'
 import { allowsChannel } from './selector.ts'
 import type { User } from './user.ts'
 
@@ -17,9 +17,12 @@ export function settleUsers(
   const { users } = host
   for (const client of [...clients.byId.values()]) {
     if (client.has(clientState.master)) continue
-    const old = before.get(client.user)
     const user = users.get(client.user)
-    if (user === undefined || (user !== old && old !== undefined && lostChannel(client, old, user))) {
+    const hasLost = (name: string): boolean => {
+      const [old, now] = [before.get(name), users.get(name)]
+      return now === undefined || (now !== old && old !== undefined && lostChannel(client, old, now))
+    }
+    if (user === undefined || usersBehind(client).some(hasLost)) {
       host.close(client, client !== asking)
     } else if (client.has(clientState.unauthenticated) && !users.passwordNeeded) logIn(client, users.default)
     else limit(client, user)

@@ -44,8 +44,8 @@ export function parseMemory(text: string): bigint | null {
   const parts = /^(\d{0,127})([a-z]*)$/i.exec(text)
   const unit = parts === null ? undefined : UNITS.get(lowerCase(parts[2]!))
   if (parts === null || unit === undefined) return null
-  const size = BigInt(parts[1]!)
-  return BigInt.asUintN(64, (size > UINT64_MAX ? UINT64_MAX : size) * unit)
+  const size = BigInt(parts[1]!) * unit
+  return size > UINT64_MAX ? UINT64_MAX : size
 }
 
 /** Formats a memory size with the largest unit that divides it: `100mb`, `1gb`, `1000`. */

@@ -7,6 +7,7 @@
  * collected until the end of the turn. Departs from Redis, where SWAPDB leaves clients with stale values:
  * here it counts as a flush.
  */
+import type { Users } from '../acl/users.ts'
 import { latin1Bytes } from '../bytes/text.ts'
 import { type Client, clientState } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
@@ -190,8 +191,11 @@ export class Tracking {
     for (const client of this.tracked) this.send(client, NO_KEYS[client.resp3 ? 3 : 2])
   }
 
-  /** Ends a turn: informs clients of changes by prefix, one message for each, in the order of the bytes. */
-  broadcast(): void {
+  /**
+   * Ends a turn: informs clients of changes by prefix, one message for each, in the order of the bytes. Each
+   * hears only of keys that its user may read.
+   */
+  broadcast(users: Users): void {
     this.limit(FORGOTTEN_PER_TURN)
     if (this.changes.size === 0) return
     const { changes } = this
@@ -201,7 +205,11 @@ export class Tracking {
       const keys = [...writers.keys()].sort()
       const all = listOf(keys)
       for (const client of this.prefixes.get(prefix) ?? []) {
-        const told = client.tracking!.noLoop ? keys.filter(key => writers.get(key) !== client) : keys
+        let told = client.tracking!.noLoop ? keys.filter(key => writers.get(key) !== client) : keys
+        if (client.has(clientState.limited)) {
+          const selectors = users.get(client.user)?.selectors ?? []
+          told = told.filter(key => selectors.some(each => each.allowsKeyTo(latin1Bytes(key), 'read')))
+        }
         if (told.length > 0) this.send(client, told.length === keys.length ? all : listOf(told))
       }
     }

@@ -106,7 +106,8 @@ async function byFile(from: ServerProcess, to: ServerProcess): Promise<void> {
 
 async function bySync(from: ServerProcess, to: ServerProcess): Promise<void> {
   await send(to, `REPLICAOF 127.0.0.1 ${from.port}`)
-  await expect.poll(() => info(to, 'master_link_status')).toBe('up')
+  // The thread that writes the payload has a low priority.
+  await expect.poll(() => info(to, 'master_link_status'), { timeout: 600_000 }).toBe('up')
 }
 
 async function expectToTravel(from: ServerProcess, to: ServerProcess): Promise<void> {

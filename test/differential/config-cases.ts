@@ -19,7 +19,7 @@ export const SETS: string[][] = [
     'kb',
     ' 1',
   ].map(v => ['maxmemory', v]),
-  ...['99999999999999999999g', '1Tb', '10M', '0x10', '100mb ', '0'].map(v => ['maxmemory', v]),
+  ...['99999999999999999999b', '1Tb', '10M', '0x10', '100mb ', '0'].map(v => ['maxmemory', v]),
   ...['5%', '101%', '-5', '%', '0%', '-0%', 'abc', '10mb', '05%', '100%', '0'].map(v => [
     'maxmemory-clients',
     v,

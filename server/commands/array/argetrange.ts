@@ -1,9 +1,7 @@
 import { oneKey } from '../../../shared/command/command.ts'
 import { Position } from '../../values/array/position.ts'
 import { arrayCommand, readArray, readIndex } from './open-array.ts'
-import { AllPositions, replyList } from './range-replies.ts'
-
-const POSITIONS_MAX = 1_000_000
+import { AllPositions, POSITIONS_MAX, replyList, TOO_MANY_POSITIONS } from './range-replies.ts'
 
 export const argetrange = arrayCommand({
   name: 'ARGETRANGE',
@@ -22,7 +20,7 @@ export const argetrange = arrayCommand({
     const { reply } = ctx
     const distance = to.minus(from)
     const count = Math.abs(distance) + 1
-    if (count > POSITIONS_MAX) return reply.error(`ERR range exceeds maximum of ${POSITIONS_MAX} items`)
+    if (count > POSITIONS_MAX) return reply.error(TOO_MANY_POSITIONS)
     if (arrays === null) {
       reply.array(count)
       for (let i = 0; i < count; i++) reply.null()

@@ -1,9 +1,10 @@
 import { oneKey } from '../../../shared/command/command.ts'
 import { errors, wrongArity } from '../../../shared/resp/errors.ts'
+import { Position } from '../../values/array/position.ts'
 import { newestSpans } from '../../values/array/ring.ts'
 import { readLong } from '../long-argument.ts'
 import { arrayCommand, readArray } from './open-array.ts'
-import { AllPositions, replyList } from './range-replies.ts'
+import { AllPositions, POSITIONS_MAX, replyList, TOO_MANY_POSITIONS } from './range-replies.ts'
 
 export const arlastitems = arrayCommand({
   name: 'ARLASTITEMS',
@@ -24,7 +25,8 @@ export const arlastitems = arrayCommand({
     const arrays = readArray(ctx, args)
     if (arrays === undefined) return
     if (arrays === null) return reply.array(0)
-    const count = Math.min(wanted, arrays.count)
+    const count = Math.min(wanted, arrays.readLength(new Position()).minus(new Position()))
+    if (count > Math.max(POSITIONS_MAX, arrays.count)) return reply.error(TOO_MANY_POSITIONS)
     replyList(ctx, count, new AllPositions(newestSpans(arrays, count), isReversed ? -1 : 1))
   },
 })

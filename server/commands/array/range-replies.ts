@@ -8,6 +8,10 @@ import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import { replyElement, replyPosition } from './open-array.ts'
 
+/** Limits replies that may consist of nulls. */
+export const POSITIONS_MAX = 1_000_000
+export const TOO_MANY_POSITIONS: string = `ERR range exceeds maximum of ${POSITIONS_MAX} items`
+
 /** Replies with a list of `count` items, which the producer makes from the open array. */
 export function replyList(ctx: ServerContext, count: number, producer: Producer): void {
   const { values, db, reply } = ctx

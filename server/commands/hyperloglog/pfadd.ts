@@ -47,7 +47,14 @@ function addToOld(ctx: ServerContext, args: Args): number | null {
     const raised = isDense
       ? denseRaise(records.valueBytes, records.valueAt, index, rank)
       : raiseSparse(ctx, index, rank)
-    if (raised === null) return null
+    if (raised === null) {
+      if (updated === 0) return null
+      // The earlier elements stay, so the replicas need them too.
+      forgetCardinality(records.valueBytes, records.valueAt)
+      ctx.changed(args, 1, '$', 'pfadd')
+      ctx.logAs('PFADD')?.args(args, 1, i)
+      return null
+    }
     if (raised) updated++
   }
   if (updated > 0) forgetCardinality(records.valueBytes, records.valueAt)

@@ -58,7 +58,9 @@ export const restore = command<NodeContext>({
     if (ttl === null) return reply.error(errors.notInteger)
     if (ttl < 0n) return reply.error('ERR Invalid TTL value, must be >= 0')
     const expires = ttl > 0n
-    const at = expiryTime(ttl, options.absolute ? 0 : ctx.now)
+    const from = options.absolute ? 0 : ctx.now
+    if (ttl + BigInt(from) >= 2n ** 63n) return reply.error("ERR invalid expire time in 'restore' command")
+    const at = Math.min(Number(ttl) + from, LATEST)
     const value = readValue(ctx, args, old, expires ? at : -1)
     if (value === null) return
     const { detached } = server.keyspace
@@ -87,11 +89,6 @@ export const restore = command<NodeContext>({
     reply.ok()
   },
 })
-
-/** In Redis a sum beyond 64 bits wraps around and becomes a time long past. */
-function expiryTime(ttl: bigint, from: number): number {
-  return ttl + BigInt(from) >= 2n ** 63n ? 0 : Math.min(Number(ttl) + from, LATEST)
-}
 
 type Options = {
   replace: boolean

@@ -7,7 +7,8 @@ import { find } from './series-command.ts'
 
 const SELECTED_MAX = 50
 /** These end the names after SELECTED_LABELS. */
-const OPTION = /^(WITHLABELS|AGGREGATION|LIMIT|GROUPBY|REDUCE|FILTER|FILTER_BY_VALUE|FILTER_BY_TS|COUNT)$/
+const OPTION =
+  /^(WITHLABELS|AGGREGATION|LIMIT|GROUPBY|REDUCE|FILTER|FILTER_BY_VALUE|FILTER_BY_TS|COUNT|EXCLUDEEMPTY)$/
 
 /** The matchers in the arguments from `from` to before `to`. */
 export function readMatchers(args: Args, from: number, to: number): Matcher[] {

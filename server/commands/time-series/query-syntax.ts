@@ -13,6 +13,6 @@ export const RANGE_COMPLEXITY = 'O(log(C)+S) for C chunks, and S samples in thos
 
 const GROUPING_SYNTAX = '[grouping=(GROUPBY group REDUCE reducer)]'
 
-export const RANGES_SYNTAX = `from to ${QUERY_SYNTAX} ${SHOWN_SYNTAX} FILTER matcher... ${GROUPING_SYNTAX}`
+export const RANGES_SYNTAX = `from to ${QUERY_SYNTAX} ${SHOWN_SYNTAX} [EXCLUDEEMPTY] FILTER matcher... ${GROUPING_SYNTAX}`
 
 export const RANGES_COMPLEXITY = `${MATCHING_COMPLEXITY}, and that of TS.RANGE for each that passes all.`

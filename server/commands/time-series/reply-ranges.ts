@@ -38,7 +38,11 @@ export function readRanges(args: Args, isReversed: boolean): LabelQuery {
   const shown = readShown(args, 3)
   const groupBy = find(args, 'GROUPBY', 3)
   if (groupBy >= 0 && groupBy < filter) throw refusal('GROUPBY should always come after filter')
-  const end = groupBy < 0 ? args.argc : groupBy
+  const last = (groupBy < 0 ? args.argc : groupBy) - 1
+  const exclusion = find(args, 'EXCLUDEEMPTY', 3)
+  const excludesEmpty = exclusion >= 0 && exclusion !== groupBy + 1
+  if (excludesEmpty && groupBy >= 0) throw refusal('EXCLUDEEMPTY is not allowed with GROUPBY')
+  const end = exclusion === last ? last : last + 1
   if (end === filter + 1) throw refusal('missing labels for filter argument')
   const matchers = readMatchers(args, filter + 1, end)
   const grouping = groupBy < 0 ? null : readGrouping(args, groupBy, query)
@@ -53,7 +57,7 @@ export function readRanges(args: Args, isReversed: boolean): LabelQuery {
   function sectionsOf(found: Found, resp3: boolean): Section[] {
     const request = { query, shown, found }
     result.clear()
-    return grouping === null ? eachSeries(request) : eachGroup(request, grouping, resp3)
+    return grouping === null ? eachSeries(request, excludesEmpty) : eachGroup(request, grouping, resp3)
   }
   return {
     matchers,
@@ -92,11 +96,12 @@ function readGrouping(args: Args, at: number, query: Query): Grouping {
   return { label: args.text(at + 1), reducer }
 }
 
-function eachSeries({ query, shown, found }: Request): Section[] {
+function eachSeries({ query, shown, found }: Request, excludesEmpty: boolean): Section[] {
   const lists = { aggregators: query.aggregation?.aggregates ?? [] }
-  return found.keys.map((key, index) => {
+  return found.keys.flatMap((key, index) => {
+    const before = result.length
     const labels = shownLabels(shown, found.collect(index, result))
-    return section(key, labels, lists)
+    return excludesEmpty && result.length === before ? [] : section(key, labels, lists)
   })
 }
 

@@ -74,10 +74,7 @@ export function readTags(scanner: Scanner): TagPattern[] {
   return patterns
 }
 
-/**
- * Departs from Redis: punctuation without a backslash is part of the tag, unless it has a meaning here. And a
- * parameter keeps its backslashes, so that one user's name cannot stand for that of another.
- */
+/** Departs from Redis: punctuation without a backslash is part of the tag, unless it has a meaning here. */
 function readTag(scanner: Scanner): TagPattern {
   const hasStart = scanner.take('*')
   const pieces: string[] = []
@@ -89,7 +86,7 @@ function readTag(scanner: Scanner): TagPattern {
       : isAtQuote
         ? [scanner.inQuotes()]
         : plainWords(scanner)) {
-      pieces.push(next === '$' ? piece : piece.replace(ESCAPE, '$1'))
+      pieces.push(piece.replace(ESCAPE, '$1'))
       written.push(piece)
     }
   } while (scanner.match(BEFORE_PIECE) !== null)

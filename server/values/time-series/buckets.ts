@@ -1,9 +1,9 @@
 /**
- * Aggregates the samples of a query into rows. With EMPTY, the buckets between those with samples are
- * reported too. `twa` looks beyond the samples that it is given: it draws a line to their neighbours in the
- * series, and its empty buckets are all those of the range that lie between two samples.
+ * Aggregates the samples of a query into rows, which are the same in both directions. With EMPTY, all buckets
+ * of the range that lie between two samples of the series are reported. `twa` draws a line to the neighbours of
+ * its samples, and `last` repeats the one before an empty bucket. What a filter removes is no neighbour.
  */
-import { Aggregator, bucketStart, interpolate } from './aggregator.ts'
+import { type Aggregate, Aggregator, bucketStart, interpolate } from './aggregator.ts'
 import { Neighbours } from './neighbours.ts'
 import type { Aggregation, Query } from './query.ts'
 import { sampleBefore, sampleFrom } from './reader.ts'
@@ -14,6 +14,9 @@ import type { Series } from './series.ts'
 const pool: Aggregator[] = []
 /** The times around which an estimate looks: the edges of its bucket, and the outermost sample. */
 const [LOW, HIGH, OUTERMOST] = [0, 1, 2]
+
+/** An aggregator goes by the order in which it gets the samples. */
+const REVERSED: Partial<Record<Aggregate, Aggregate>> = { first: 'last', last: 'first' }
 
 export class Buckets {
   private readonly series: Series
@@ -36,7 +39,9 @@ export class Buckets {
     this.query = query
     this.aggregation = aggregation
     this.rows = rows
-    this.aggregators = aggregates.map((aggregate, i) => (pool[i] ??= new Aggregator()).reset(aggregate))
+    this.aggregators = aggregates.map((aggregate, i) =>
+      (pool[i] ??= new Aggregator()).reset((query.isReversed && REVERSED[aggregate]) || aggregate),
+    )
     this.hasTwa = aggregates.includes('twa')
     this.step = query.isReversed ? -duration : duration
     this.wanted = query.count
@@ -67,12 +72,12 @@ export class Buckets {
       const beyond = this.hasTwa ? this.neighbour(!query.isReversed) : null
       this.close(beyond?.time ?? 0, beyond?.value ?? Number.NaN)
     }
-    if (!this.hasTwa) return
+    if (!this.aggregation.hasEmpty) return
     for (const aggregator of this.aggregators) aggregator.restart(0, 0)
     const first = Number.isNaN(start)
       ? this.bucketOf(query.isReversed ? query.to : query.from)
       : start + this.step
-    this.fill(first, this.bucketOf(query.isReversed ? query.from : query.to))
+    this.fill(first, this.bucketOf(query.isReversed ? query.from : query.to), true)
   }
 
   /** Opens the bucket of a sample. */
@@ -89,9 +94,8 @@ export class Buckets {
       if (query.isReversed) aggregator.restart(high, low)
       else aggregator.restart(low, high)
     }
-    if (!isFirst) this.fill(next, start - step)
-    else if (this.hasTwa) {
-      this.fill(this.bucketOf(query.isReversed ? query.to : query.from), start - step)
+    this.fill(isFirst ? this.bucketOf(query.isReversed ? query.to : query.from) : next, start - step, isFirst)
+    if (isFirst && this.hasTwa) {
       const prior = this.neighbour(query.isReversed)
       if (prior !== null)
         for (const aggregator of this.aggregators) aggregator.precede(prior.time, prior.value)
@@ -109,12 +113,13 @@ export class Buckets {
   }
 
   /** With EMPTY, reports the buckets from one start to another. No aggregator may hold samples. */
-  private fill(first: number, last: number): void {
+  private fill(first: number, last: number, isOuter: boolean): void {
     if (!this.aggregation.hasEmpty) return
     const count = Math.min(Math.round((last - first) / this.step) + 1, this.wanted)
     if (count <= 0) return
-    const line = this.hasTwa ? this.lineThrough(this.lowEdge(first), this.lowEdge(first)) : null
-    if (this.hasTwa && line === null) return
+    const needsLine = isOuter || this.hasTwa
+    const line = needsLine ? this.lineThrough(this.lowEdge(first), this.lowEdge(first)) : null
+    if (needsLine && line === null) return
     this.rows.allowEmpty(count * (1 + this.aggregators.length))
     for (let n = 0; n < count; n++) this.report(first + n * this.step, line)
   }
@@ -125,11 +130,19 @@ export class Buckets {
     let at = rows.extend(1 + aggregators.length)
     const { numbers } = rows
     numbers[at] = Math.max(start, 0) + this.aggregation.shift
-    for (const aggregator of aggregators) {
-      const isEstimate = aggregator.aggregate === 'twa' && !aggregator.hasSamples
-      numbers[++at] = isEstimate ? this.estimate(start, line) : aggregator.result
-    }
+    for (let i = 0; i < aggregators.length; i++)
+      numbers[++at] = aggregators[i]!.hasSamples ? aggregators[i]!.result : this.ofEmpty(i, start, line)
     this.wanted--
+  }
+
+  /** What aggregate i gives for a bucket without samples. */
+  private ofEmpty(i: number, start: number, line: Line | null): number {
+    const aggregate = this.aggregation.aggregates[i]
+    if (aggregate === 'twa') return this.estimate(start, line)
+    if (aggregate === 'first') return Number.NaN
+    const { result } = this.aggregators[i]!
+    if (aggregate !== 'last' || !Number.isNaN(result)) return result
+    return this.around(LOW, this.lowEdge(start)).before?.value ?? Number.NaN
   }
 
   /** The `twa` of a bucket without samples. Beyond the series, a sample lasts for half an interval. */
@@ -156,13 +169,17 @@ export class Buckets {
   }
 
   private around(which: number, time: number): Neighbours {
-    return (this.neighbours[which] ??= new Neighbours(this.series)).around(time)
+    return (this.neighbours[which] ??= new Neighbours(this.series, this.query)).around(time)
   }
 
   /** The nearest sample of the series outside the part of the open bucket that is in the range. */
   private neighbour(isLater: boolean): Sample | null {
-    if (!isLater) return sampleBefore(this.series, this.lowEdge(this.start))
-    return sampleFrom(this.series, Math.min(this.start + this.aggregation.duration, this.query.to + 1))
+    if (!isLater) return sampleBefore(this.series, this.lowEdge(this.start), this.query)
+    return sampleFrom(
+      this.series,
+      Math.min(this.start + this.aggregation.duration, this.query.to + 1),
+      this.query,
+    )
   }
 
   private bucketOf(time: number): number {

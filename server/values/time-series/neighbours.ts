@@ -2,7 +2,9 @@
  * Finds the samples on both sides of a time that are not NaN, for many times in a row. It keeps the last
  * answer and the last chunk, so a query decodes a chunk once and not for each bucket.
  */
+
 import { TIME_MAX } from './limits.ts'
+import { type Filter, passes } from './query.ts'
 import { sampleBefore, sampleFrom } from './reader.ts'
 import { type Sample, Samples } from './samples.ts'
 import type { Series } from './series.ts'
@@ -13,11 +15,13 @@ export class Neighbours {
   before: Sample | null = null
   from: Sample | null = null
   private readonly series: Series
+  private readonly filter: Filter
   /** Those of the chunk with this index. */
   private readonly numbers = new Samples()
   private index = -1
 
-  constructor(series: Series) {
+  constructor(series: Series, filter: Filter) {
+    this.filter = filter
     this.series = series
   }
 
@@ -32,8 +36,8 @@ export class Neighbours {
       if (numbers.times[middle]! < time) place = middle + 1
       else end = middle
     }
-    this.before = place > 0 ? this.sample(place - 1) : sampleBefore(series, time)
-    this.from = place < numbers.count ? this.sample(place) : sampleFrom(series, time)
+    this.before = place > 0 ? this.sample(place - 1) : sampleBefore(series, time, this.filter)
+    this.from = place < numbers.count ? this.sample(place) : sampleFrom(series, time, this.filter)
     return this
   }
 
@@ -50,7 +54,7 @@ export class Neighbours {
     const { times, values, count } = numbers
     numbers.count = 0
     for (let i = 0; i < count; i++) {
-      if (Number.isNaN(values[i])) continue
+      if (Number.isNaN(values[i]) || !passes(this.filter, times[i]!, values[i]!)) continue
       times[numbers.count] = times[i]!
       values[numbers.count++] = values[i]!
     }

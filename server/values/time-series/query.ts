@@ -30,3 +30,11 @@ export interface Query {
 export function widthOf({ aggregation }: Query): number {
   return 1 + (aggregation?.aggregates.length ?? 1)
 }
+
+export type Filter = Pick<Query, 'times' | 'values'>
+
+export function passes({ times, values }: Filter, time: number, value: number): boolean {
+  return (
+    (values === null || (value >= values.min && value <= values.max)) && (times === null || times.has(time))
+  )
+}

@@ -1,6 +1,6 @@
 /** Runs a query on one series. */
 import { Buckets } from './buckets.ts'
-import type { Query } from './query.ts'
+import { passes, type Query } from './query.ts'
 import { Reader } from './reader.ts'
 import type { Rows } from './rows.ts'
 import { type Sample, Samples } from './samples.ts'
@@ -34,8 +34,7 @@ function filter(samples: Samples, query: Query): void {
   let kept = 0
   for (let i = 0; i < count; i++) {
     const value = values[i]!
-    if (query.values !== null && !(value >= query.values.min && value <= query.values.max)) continue
-    if (query.times !== null && !query.times.has(times[i]!)) continue
+    if (!passes(query, times[i]!, value)) continue
     times[kept] = times[i]!
     values[kept++] = value
   }

@@ -1,5 +1,7 @@
 /** Reads the samples of a series between two times, a chunk at a time. It skips what retention hides. */
+
 import { TIME_MAX } from './limits.ts'
+import { type Filter, passes } from './query.ts'
 import { type Sample, Samples } from './samples.ts'
 import type { Series } from './series.ts'
 
@@ -42,22 +44,24 @@ export class Reader {
 }
 
 const around = new Reader()
+const ANY: Filter = { times: null, values: null }
 
-/** The nearest sample before a time that is not NaN. */
-export function sampleBefore(series: Series, time: number): Sample | null {
-  return firstNumber(around.open(series, 0, time - 1, true))
+/** The nearest sample before a time that is not NaN and passes the filter. */
+export function sampleBefore(series: Series, time: number, filter: Filter = ANY): Sample | null {
+  return firstNumber(around.open(series, 0, time - 1, true), filter)
 }
 
-/** The nearest sample at or after a time that is not NaN. */
-export function sampleFrom(series: Series, time: number): Sample | null {
-  return firstNumber(around.open(series, time, TIME_MAX, false))
+/** The nearest sample at or after a time that is not NaN and passes the filter. */
+export function sampleFrom(series: Series, time: number, filter: Filter = ANY): Sample | null {
+  return firstNumber(around.open(series, time, TIME_MAX, false), filter)
 }
 
-function firstNumber(reader: Reader): Sample | null {
+function firstNumber(reader: Reader, filter: Filter): Sample | null {
   while (reader.next()) {
     const { times, values, count } = reader.samples
     for (let i = 0; i < count; i++)
-      if (!Number.isNaN(values[i])) return { time: times[i]!, value: values[i]! }
+      if (!Number.isNaN(values[i]) && passes(filter, times[i]!, values[i]!))
+        return { time: times[i]!, value: values[i]! }
   }
   return null
 }

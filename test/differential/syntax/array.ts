@@ -69,7 +69,8 @@ export const arraySyntaxes = syntaxes(`
   ARMGET <array> <at>...
   ARGETRANGE <array> <at> <at>
   2 ARSCAN <array> <at> <at> [LIMIT <size>]
-  2 ARLASTITEMS (<array>|<ring>) <size> [REV]
+  ARLASTITEMS (<array>|<ring>) (0|1) [REV]
+  ! ARRING gapless <size> <element>... ; ARLASTITEMS gapless <size> [REV]
   (ARLEN|ARCOUNT|ARNEXT) (<array>|<ring>)
   5 AROP <array> (<at> <at>|<near> <near>) (SUM|MIN|MAX|AND|OR|XOR|USED|MATCH <element>)
   2 ARGREP <array> (-|+|<at>) (-|+|<at>) (EXACT <needle>|MATCH <needle>|GLOB <glob>)... [AND|OR] [NOCASE] [WITHVALUES] [LIMIT <size>]

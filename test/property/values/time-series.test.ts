@@ -237,3 +237,38 @@ it('a damaged rule or plain chunk is refused, or can be used', () => {
   }
   expect(leaked(room.server.keyspace)).toBe(0)
 })
+
+it('buckets are the same in both directions, and as if the series lacked what a filter removes', () => {
+  const room = new Room()
+  const near = (rows: Row[]): string =>
+    String(rows.map(([time, value]) => [time, Math.round(value * 9973 + 0.1234)]))
+  for (let round = 0; round < 60; round++) {
+    const kept: Row[] = []
+    room.run('DEL', 'all', 'kept')
+    for (const key of ['all', 'kept']) room.run('TS.CREATE', key, 'CHUNK_SIZE', 48, 'UNCOMPRESSED')
+    for (let time = random.below(60); time < 200; time += random.pick([1, 3, 8, 40])) {
+      const value = random.below(100)
+      room.run('TS.ADD', 'all', time, value)
+      if (value <= 60 && kept.push([time, value])) room.run('TS.ADD', 'kept', time, value)
+    }
+    const from = 10 * random.below(20)
+    const to = from + 10 * random.below(12) + 9
+    for (const name of ['first', 'last', 'sum', 'twa']) {
+      const query = [from, to, 'AGGREGATION', name, 10, 'EMPTY']
+      const rows = room.rows('TS.RANGE', 'kept', ...query)
+      const filtered = (command: string): Row[] =>
+        room.rows(command, 'all', ...query, 'FILTER_BY_VALUE', 0, 60)
+      expectSame(near(filtered('TS.RANGE')), near(rows))
+      expectSame(near(filtered('TS.REVRANGE').reverse()), near(rows))
+      if (name === 'twa') continue
+      const full = new Map(aggregated(kept, name, 10, 0))
+      const expected: Row[] = []
+      for (let start = from; start < to; start += 10) {
+        const before = kept.findLast(([time]) => time < start + 10)
+        if (before && kept.at(-1)[0] >= start)
+          expected.push([start, full.get(start) ?? { first: Number.NaN, last: before[1], sum: 0 }[name]])
+      }
+      expectSame(near(rows), near(expected))
+    }
+  }
+})

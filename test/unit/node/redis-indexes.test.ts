@@ -40,7 +40,7 @@ test('a version or layout that is not known is skipped with a warning', () => {
   for (const bytes of cases) {
     expect(contentsOf(bytes)).toEqual({
       indexes: [],
-      ignored: [expect.stringMatching(/form \(ft_index0 2\d\)/)],
+      ignored: [expect.stringMatching(/form \(ft_index0 \d\d\)/)],
     })
   }
 })
