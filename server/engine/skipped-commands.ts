@@ -9,7 +9,7 @@ import { errors } from '../../shared/resp/errors.ts'
 import { sharesCommands } from '../rdb/read/lacked-types.ts'
 
 const NAME_MAX = 64
-const OF_PATH_HASH = /^ph(m?set|del(prefix)?)$/i
+const OF_PATH_HASH = /^ph(m?set|del(prefix)?|pathdel)$/i
 
 /** Whether an unknown command belongs to a type that we lack. The commands of modules have a dot. */
 export function isOfModule(args: Args): boolean {

@@ -193,8 +193,13 @@ export class KeyEvents {
 
   /** A key that held nothing now holds a value. */
   created(db: number, typeNumber: TypeNumber, buf: Uint8Array, off: number, len: number): void {
+    if ((this.wanted & NEW) !== 0) this.publish('new', db, buf, off, len)
+    this.arrived(db, typeNumber, buf, off, len)
+  }
+
+  /** A key has got a value of this type, perhaps in place of another. */
+  arrived(db: number, typeNumber: TypeNumber, buf: Uint8Array, off: number, len: number): void {
     const { wanted } = this
-    if ((wanted & NEW) !== 0) this.publish('new', db, buf, off, len)
     if ((wanted & (1 << (SHIFTS.created + typeNumber))) !== 0) this.waiters!.signalReady(db, buf, off, len)
   }
 

@@ -36,7 +36,7 @@ export const KEPT_EDGES = { name: 'holdfast-edges', value: 'wide' } as const
 
 export const ABOUT_EDGES =
   'a stream has a field or value of a length that Redis stores in another form from 8.8 on, and Valkey ' +
-  'from 9.1 on. A server crashes when it reads the form of the others'
+  'in 9.1.0 to 9.1.2. A server crashes when it reads the form of the others'
 
 export function fileTarget(server: Server): Target {
   const name = server.store.text('rdb-dialect') as TargetName
@@ -103,8 +103,8 @@ export function warnOfLacking(server: Server): void {
   const target = fileTarget(server)
   const used = featuresInUse(server.keyspace)
   if (used.edges && server.store.text('rdb-dialect') === 'auto') {
-    const readers = dialectFor(target, used).isNarrow ? 'later' : 'earlier'
-    server.logger.notice(`rdb-dialect: ${ABOUT_EDGES}. The file is written for the ${readers} ones.`)
+    const readers = dialectFor(target, used).isNarrow ? 'those releases' : 'the others'
+    server.logger.notice(`rdb-dialect: ${ABOUT_EDGES}. The file is written for ${readers}.`)
   }
   for (const feature of lacking(target, used)) {
     const result = feature.isEssential

@@ -96,10 +96,12 @@ export type TargetName = keyof typeof TARGETS
 /** Any release of ours. */
 export const HOLDFAST: Target = { name: 'Holdfast', oldest: VERSION_WRITTEN, newest: VERSION_NACK }
 
-/** Whether a peer has wide edges, by its versions as in INFO; Redis has no second one. */
+/** Whether a peer reads wide edges, by its versions as in INFO; Redis has no second one. */
 export function isWideRelease(redisVersion: string | undefined, valkeyVersion?: string): boolean {
-  const [major, minor] = (valkeyVersion ?? redisVersion ?? '').split('.').map(Number)
-  return 1000 * major! + minor! < (valkeyVersion === undefined ? 8008 : 9001)
+  // From 9.1.3 on, Valkey reads the data of 9.0 again.
+  if (valkeyVersion !== undefined) return !/^9\.1\.[0-2]$/.test(valkeyVersion)
+  const [major, minor] = (redisVersion ?? '').split('.').map(Number)
+  return 1000 * major! + minor! < 8008
 }
 
 /** The same reader, in a release with wide edges. */

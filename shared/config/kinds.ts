@@ -20,13 +20,14 @@ function notNumeric(): number {
   return Number.NaN
 }
 
-/** `yes` or `no`; 1 or 0 as a number. */
-export function bool(): Kind {
+/** `yes` or `no`; 1 or 0 as a number. `alsoYes` are further words for `yes`. */
+export function bool(alsoYes: readonly string[] = []): Kind {
   return {
     word: 'bool',
     many: false,
     parse(argv) {
       const text = lowerCase(argv[0]!)
+      if (alsoYes.includes(text)) return ['yes']
       return text === 'yes' || text === 'no' ? [text] : new Refusal("argument must be 'yes' or 'no'")
     },
     number: value => (value[0] === 'yes' ? 1 : 0),

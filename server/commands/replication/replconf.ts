@@ -189,7 +189,7 @@ function announce(ctx: NodeContext, args: Args, i: number): string | null {
     // Hints that would save the primary work: the replica reads the payload either way.
     peer.isRedis8 = true
   } else if (args.is(i, 'VERSION')) {
-    peer.version = /^\d{1,3}\.\d{0,3}/.exec(args.text(i + 1, 7))?.[0] ?? ''
+    peer.version = /^\d{1,3}\.[\d.]*/.exec(args.text(i + 1, 11))?.[0] ?? ''
   } else if (args.is(i, 'RDB-ONLY')) {
     const only = args.integer(i + 1)
     if (Number.isNaN(only)) return errors.notInteger

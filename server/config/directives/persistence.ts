@@ -26,7 +26,8 @@ export const persistence = [
     flags: ['protected'],
   }),
   directive({ name: 'save', kind: savePoints, default: '3600 1 300 100 60 10000' }),
-  directive({ name: 'rdbcompression', kind: bool(), default: 'yes' }),
+  // Valkey 9.2 names a codec.
+  directive({ name: 'rdbcompression', kind: bool(['lzf', 'lz4', 'zstd']), default: 'yes' }),
   directive({ name: 'rdbchecksum', kind: bool(), default: 'yes', flags: ['immutable'] }),
   directive({
     name: 'rdb-dialect',

@@ -1,8 +1,8 @@
 /**
  * An edge is an entry of a listpack whose size is the largest that two, three or four bytes of backlen hold.
- * Up to Redis 8.6, Valkey 9.0 and Holdfast 0.4.0 its backlen is *wide*, with a byte more; from Redis 8.8 and
- * Valkey 9.1 on it is *narrow*. No version of RDB tells them apart, and each peer loads the other form and
- * crashes when it reads it. In memory every edge is wide.
+ * Up to Redis 8.6, Valkey 9.0 and Holdfast 0.4.0 its backlen is *wide*, with a byte more; from Redis 8.8 on
+ * and in Valkey 9.1.0 to 9.1.2 it is *narrow*. No version of RDB tells them apart, and a peer loads the other
+ * form and crashes when it reads it. In memory every edge is wide.
  *
  *   wide    00 ff ff
  *   narrow     7f ff

@@ -41,4 +41,5 @@ const UNDONE =
   clientState.noTouch |
   clientState.debugging |
   clientState.noEvict |
+  clientState.importSource |
   clientState.readsReplica

@@ -1,5 +1,7 @@
 /* Wrong results of Redis 8.8 or Valkey 9.1 that their later releases have mended, so that no oracle has them right. */
+
 import { beforeEach, expect, test } from 'vitest'
+import { fileDialect } from '../../../server/persistence/file-dialect.ts'
 import { VirtualClient } from '../../simulation/world/client.ts'
 import { NodeGroup } from './group.ts'
 
@@ -91,6 +93,29 @@ test('a subscription ends with the right to it, also after a login as another us
   expect(heard('HELLO 3; SUBSCRIBE c; AUTH other x', 'ACL DELUSER u; PUBLISH c news')).not.toMatch('news')
 })
 
+test('RESET ends the state of an import source', () => {
+  say('CONFIG SET import-mode yes')
+  expect(heard('CLIENT IMPORT-SOURCE ON', 'PING', 'CLIENT INFO')).toMatch('flags=I')
+  expect(heard('CLIENT IMPORT-SOURCE ON; RESET', 'PING', 'CLIENT INFO')).toMatch('flags=N')
+})
+
 test('SORT wakes a client when it replaces another type by a list', () => {
   expect(heard('BLPOP own 0', 'SET own text; RPUSH l 7; SORT l STORE own')).toBe('own 7 +PONG ')
+})
+
+test('a stream needs a later version of RDB only while it has an edge', () => {
+  const edge = 'e'.repeat(16_378)
+  const versionAfter = (lines: string): number => {
+    say(lines)
+    group.world.run(1000)
+    return fileDialect(group.a.node.server).version
+  }
+  const steps = [
+    `RPUSH l ${edge}`,
+    `XADD k 1 ${edge} ${edge}`,
+    'COPY k c; XDEL k 1',
+    'DEBUG RELOAD',
+    'UNLINK c',
+  ]
+  expect(steps.map(versionAfter)).toEqual([10, 11, 11, 11, 10])
 })

@@ -135,7 +135,7 @@ test('an append only file of Redis 8.10', () => {
 test('path hashes and their commands can be skipped', () => {
   const [text, skips] = [file('VALKEY081', ...PATHS), 'skip-unsupported-keys yes']
   expect(loaded(text, skips)('KEYS *')).toBe('*1\r\n$1\r\nk')
-  const commands = ['PHSET tree a FIELDS 1 f v', 'phdelprefix tree a', 'APPEND k w']
+  const commands = ['PHSET tree a FIELDS 1 f v', 'phdelprefix tree a', 'PHPATHDEL tree a', 'APPEND k w']
   const group = startedFrom(text + commands.map(line => request(line.split(' '))).join(''), skips)
   expect(group.ask(group.a, 'GET', 'k')).toBe('$2\r\nvw')
 })
@@ -280,6 +280,6 @@ test.each([
 
 test('a compressed file is loaded at the start, also as the beginning of an append only file', () => {
   const text = `VCS\x01\x02\x00\x01${zstdCompressSync(Buffer.from(file('VALKEY081', 0, 'k', LONG), 'latin1')).latin1Slice()}`
-  expect(answers(startedFromRdb(text), 'STRLEN k')).toEqual([':300'])
+  expect(answers(startedFromRdb(text, 'rdbcompression zstd'), 'STRLEN k')).toEqual([':300'])
   expect(answers(startedFrom(text + request(['APPEND', 'k', 'y'])), 'STRLEN k')).toEqual([':301'])
 })
