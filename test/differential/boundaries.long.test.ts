@@ -106,8 +106,7 @@ async function byFile(from: ServerProcess, to: ServerProcess): Promise<void> {
 
 async function bySync(from: ServerProcess, to: ServerProcess): Promise<void> {
   await send(to, `REPLICAOF 127.0.0.1 ${from.port}`)
-  // The thread that writes the payload has a low priority.
-  await expect.poll(() => info(to, 'master_link_status'), { timeout: 600_000 }).toBe('up')
+  await expect.poll(() => info(to, 'master_link_status'), { timeout: 60_000 }).toBe('up')
 }
 
 async function expectToTravel(from: ServerProcess, to: ServerProcess): Promise<void> {

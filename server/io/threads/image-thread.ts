@@ -47,6 +47,8 @@ export abstract class ImageThread implements ImageWorker, WorkerUser {
   private readonly spare: ArrayBuffer[]
   /** Number of buffers of copies that were sent. */
   private pieces: number
+  /** Those that do not count as `waiting`: only more bytes from this thread let the worker write them. */
+  private parked = 0
   /** See `Counter.lent`. */
   private batches: number
   /** How many bytes of the image are complete entries, and the database selected there. */
@@ -175,7 +177,11 @@ export abstract class ImageThread implements ImageWorker, WorkerUser {
       case 'written':
         if (this.spare.length < PIECES_MAX) this.spare.push(message.memory)
         else discard(message.memory)
-        this.seen(PIECE)
+        if (this.parked > 0) this.parked--
+        else this.seen(PIECE)
+        break
+      case 'parked':
+        for (; this.parked < message.pieces; this.parked++) this.seen(PIECE)
         break
       case 'walked':
         this.walking = false

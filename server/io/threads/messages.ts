@@ -60,6 +60,8 @@ export type FromWorker =
   | { kind: 'started' }
   | { kind: 'taken'; bytes: number }
   | { kind: 'written'; memory: ArrayBuffer }
+  /** This many of the oldest unwritten buffers of copies wait for the end of the main thread's entry. */
+  | { kind: 'parked'; pieces: number }
   | { kind: 'piece'; bytes: Uint8Array }
   /** All sockets have accepted this many more bytes. */
   | { kind: 'sent'; bytes: number }

@@ -104,6 +104,7 @@ export class SnapshotJob {
       case 'abandon':
         this.fail('abandoned')
     }
+    if (!image.isFree && this.copies.length > 0) this.say({ kind: 'parked', pieces: this.copies.length })
     this.schedule()
   }
 

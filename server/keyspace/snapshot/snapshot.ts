@@ -382,6 +382,8 @@ export class Snapshot {
     if (walked !== null) {
       if (walked.value.step()) return
       this.walked = null
+      // It is a long entry even if the worker wrote most of it.
+      this.wholeAt = -LONG_ENTRY
       this.close(walked)
     } else if (this.unfinished !== 0) {
       owner.records.load(this.unfinished)
