@@ -17,6 +17,8 @@ import { send } from './peer-data.ts'
 const SEED = Number(process.env.DIFFERENTIAL_SEED ?? 1)
 const DIALECTS = { redis: 'redis-7.0', 'redis-8.8': 'auto', 'valkey-9.1': 'valkey-9' }
 const args = ['--repl-diskless-sync-delay', '0', '--repl-timeout', '600', '--lua-time-limit', '600000']
+/** Requests that share one timeout. */
+const BATCH = 100
 const EDGE = 'e'.repeat(16_378)
 
 /** The data is written under both, so that long elements are also in listpacks, and beside others. */
@@ -30,7 +32,11 @@ const bytes = (text: unknown): Buffer => Buffer.from(String(text), 'latin1')
 
 async function ask(server: ServerProcess, requests: unknown[][]) {
   const client = await server.connect()
-  const replies = (await client.pipeline(requests.map(words => words.map(bytes)))).map(plain)
+  const replies: ReturnType<typeof plain>[] = []
+  for (let at = 0; at < requests.length; at += BATCH) {
+    const batch = requests.slice(at, at + BATCH).map(words => words.map(bytes))
+    replies.push(...(await client.pipeline(batch)).map(plain))
+  }
   client.close()
   expect(
     replies.filter(reply => reply instanceof Error),

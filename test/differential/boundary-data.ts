@@ -78,7 +78,7 @@ export function boundaryData(maker: Maker, seed: number, onlyTexts: boolean): Re
       ...ofEachType(maker, `length:${length}`, [...some('before'), text(length), ...some('after')]),
     ]),
     ...around(11, 63, 255, 16_383).map(length => ['SET', 'k'.repeat(length), length, 'PXAT', FAR]),
-    ...ofEachType(maker, 'lengths', [...LENGTHS, 16_378, 16_378, 5, 65_535].map(text)),
+    ...ofEachType(maker, 'lengths', [125, 126, 16_377, 16_378, 16_378, 5, 65_535].map(text)),
     ...range(0, 30).flatMap(i => wornStream(`worn:${i}`, random, () => text(random.pick([1, 1, 1, 16_378])))),
   ]
   if (onlyTexts) return texts
