@@ -37,7 +37,9 @@ export interface RdbLoaderOptions {
    * continue from there and must receive the deletion.
    */
   readonly dropExpired: boolean
-  /** Runs the commands between the keys, if the databases are the server's own; otherwise they are refused. */
+  /**
+   * Runs the commands between the keys, if the databases are the server's own; otherwise they are refused.
+   */
   readonly engine?: Engine | undefined
   /** Called when the signature and version at the beginning of the stream are valid. */
   readonly onHeader?: () => void

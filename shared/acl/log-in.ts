@@ -13,7 +13,9 @@ const proofs = new WeakMap<Client, string>()
 /** The users as whom a connection was subscribed before it logged in as another. */
 const formerSubscribers = new WeakMap<Client, Set<string>>()
 
-/** The users on whose rights the connection rests: its own, and those that may have made its subscriptions. */
+/**
+ * The users on whose rights the connection rests: its own, and those that may have made its subscriptions.
+ */
 export function usersBehind(client: Client): string[] {
   if (!client.has(clientState.subscribed)) formerSubscribers.delete(client)
   return [client.user, ...(formerSubscribers.get(client) ?? [])]

@@ -1,4 +1,6 @@
-/** Reads a command in RESP, which Valkey 9.2 puts between the keys when it makes a full sync without a fork. */
+/**
+ * Reads a command in RESP, which Valkey 9.2 puts between the keys when it makes a full sync without a fork.
+ */
 import { copyOf } from '../../../shared/bytes/text.ts'
 import type { RdbValueRun } from './rdb-codec.ts'
 import type { RdbCursor } from './rdb-cursor.ts'

@@ -1,4 +1,6 @@
-/** The types that later releases of Redis and Valkey have and we lack: their names, and how to read past them. */
+/**
+ * The types that later releases of Redis and Valkey have and we lack: their names, and how to read past them.
+ */
 import {
   isKnownVersion,
   TYPE_HASH_2,
@@ -65,7 +67,10 @@ export function sharesCommands(name: string): boolean {
 /** Reads item by item, so memory use does not depend on their number. */
 class LayoutRun implements RdbValueRun {
   private readonly skipped = new ByteSlice()
-  /** The lists that have begun, the innermost last, with the numbers of items that were read and that they have. */
+  /**
+   * The lists that have begun, the innermost last, with the numbers of items that were read and that they
+   * have.
+   */
   private readonly open: { items: readonly Item[]; read: number; all: number }[]
 
   constructor(items: readonly Item[]) {

@@ -16,7 +16,9 @@ import { addDifference } from '../../values/stream/entry-cursor.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import { DELETED, SAME_FIELDS } from '../../values/stream/stream-node.ts'
 
-/** `spent`: valid, but all its entries are deleted. Some versions of XTRIM leave that; Redis 8.8 refuses it. */
+/**
+ * `spent`: valid, but all its entries are deleted. Some versions of XTRIM leave that; Redis 8.8 refuses it.
+ */
 type NodeState = 'whole' | 'spent' | 'empty' | 'damaged'
 
 /** Validates the node with this ID. */

@@ -1,7 +1,7 @@
 /**
  * Aggregates the samples of a query into rows, which are the same in both directions. With EMPTY, all buckets
- * of the range that lie between two samples of the series are reported. `twa` draws a line to the neighbours of
- * its samples, and `last` repeats the one before an empty bucket. What a filter removes is no neighbour.
+ * of the range that lie between two samples of the series are reported. `twa` draws a line to the neighbours
+ * of its samples, and `last` repeats the one before an empty bucket. What a filter removes is no neighbour.
  */
 import { type Aggregate, Aggregator, bucketStart, interpolate } from './aggregator.ts'
 import { Neighbours } from './neighbours.ts'

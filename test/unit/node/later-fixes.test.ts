@@ -1,4 +1,7 @@
-/* Wrong results of Redis 8.8 or Valkey 9.1 that their later releases have mended, so that no oracle has them right. */
+/*
+ * Wrong results of Redis 8.8 or Valkey 9.1 that their later releases have mended, so that no oracle has them
+ * right.
+ */
 
 import { beforeEach, expect, test } from 'vitest'
 import { fileDialect } from '../../../server/persistence/file-dialect.ts'
