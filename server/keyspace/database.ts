@@ -359,7 +359,7 @@ export class Database implements ValueOwner {
 
   /**
    * Puts a detached record under the key looked up last, which must hold nothing. `overwrote`: the key held a
-   * value until now; then it is not reported as new, but it still wakes waiting clients.
+   * value until now; then it is not reported as new, and only a list wakes waiting clients, as in Valkey.
    */
   adoptDetached(detached: DetachedRecord, overwrote = false): void {
     const { records } = this
@@ -368,7 +368,8 @@ export class Database implements ValueOwner {
     this.ref = ref
     this.enter(ref)
     if (!overwrote) this.tellNew()
-    else this.state.events.arrived(this.index, this.typeHere(), this.keyBuf, this.keyOff, this.keyLen)
+    else if (this.typeHere() === type.list)
+      this.state.events.arrived(this.index, type.list, this.keyBuf, this.keyOff, this.keyLen)
   }
 
   /** To be called before this collection changes in place: completes the replies made from it. */

@@ -292,16 +292,13 @@ export function severalClients(subject: Subject): void {
     `))
 
   test.each([
-    ['SORT src STORE k', 'BLPOP', ':2'],
     ['ZRANGESTORE k ranks 0 -1', 'BZPOPMIN', ':1'],
     ['ZUNIONSTORE k 1 ranks', 'BZPOPMIN', ':1'],
     ['ZDIFFSTORE k 1 ranks', 'BZPOPMIN', ':1'],
   ])('%s onto another value wakes no %s, as it does where nothing was', (store, wait, reply) =>
     subject.converse(`
-      > DEL k src ranks
+      > DEL k ranks
       /:\\d/
-      > RPUSH src 2 1
-      :2
       > ZADD ranks 1 a
       :1
       a> ${wait} k 0
