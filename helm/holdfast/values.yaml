@@ -107,6 +107,7 @@ server:
   controlPort: 9379
   # -- maxmemory, such as `2gb`. Empty: three quarters of what the memory limit leaves beside 128 MiB of runtime,
   # 30 GiB at most. The limit must hold 1.15 times maxmemory, the runtime, and with the proxy 64 MiB of messages.
+  # Below a limit of 600Mi, a new release [leaves room for those](#the-proxy).
   maxmemory: ""
   # -- What happens when maxmemory is reached.
   maxmemoryPolicy: noeviction

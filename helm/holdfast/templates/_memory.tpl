@@ -31,8 +31,27 @@ value ends at 30 GiB: above 32 GiB small values take more memory (docs/memory.md
 {{- end -}}
 {{- kindIs "string" .Values.server.maxmemory | ternary .Values.server.maxmemory (include "holdfast.bytes" .Values.server.maxmemory) -}}
 {{- else -}}
-{{- mulf $left 0.75 | int64 | min (include "holdfast.bytes" "30Gi") -}}
+{{- $usual := mulf $left 0.75 | int64 | min (include "holdfast.bytes" "30Gi") -}}
+{{- include "holdfast.besideProxy" (dict "root" . "left" $left "usual" $usual) -}}
 {{- end -}}
+{{- end -}}
+
+{{- /*
+Below a limit of 600Mi, the usual maxmemory leaves no room for the 64 MiB of messages behind a proxy. A release that
+gets proxies unasked gives up as much as half of it for them. Either amount stays, so that no upgrade evicts keys.
+*/ -}}
+{{- define "holdfast.besideProxy" -}}
+{{- $root := .root -}}
+{{- $amount := .usual -}}
+{{- $less := div (sub (div .left 1048576) 64 | mul 100) 115 | mul 1048576 -}}
+{{- if and (lt $less .usual) (ge (mul 2 $less) .usual) -}}
+{{- $before := include "holdfast.runningConfig" $root | regexFind "(?m)^maxmemory \\w+" | trimPrefix "maxmemory " -}}
+{{- $isUnasked := and (eq (toString ($root.Values.proxy).enabled) "auto") (include "holdfast.hasProxy" $root) -}}
+{{- if $isUnasked }}{{ $before = $before | default (get (include "holdfast.earlier" $root | fromJson) "maxmemory") }}{{ end -}}
+{{- $before = include "holdfast.bytes" (lower $before) | int64 -}}
+{{- if or (eq $before $less) (and $isUnasked (or (lt $before $less) (gt $before .usual))) }}{{ $amount = $less }}{{ end -}}
+{{- end -}}
+{{- $amount -}}
 {{- end -}}
 
 {{- define "holdfast.maxmemoryBytes" -}}

@@ -15,7 +15,8 @@ the cluster cannot tell a new release from one that runs, and so turns nothing o
 {{- end -}}
 {{- else -}}
 {{- if and .Release.IsInstall (include "holdfast.seesCluster" .) (not (include "holdfast.hasKeptVolumes" .)) -}}
-{{- $earlier = dict "isNew" true -}}
+{{- $other := lookup "v1" "Service" $namespace (printf "%s-proxy" (include "holdfast.fullname" .)) -}}
+{{- $earlier = dict "isNew" true "isNameTaken" (not (empty $other)) -}}
 {{- else -}}
 {{- $earlier = lookup "v1" "ConfigMap" $namespace (include "holdfast.modesConfigMap" .) | default dict | dig "data" dict -}}
 {{- end -}}
@@ -39,12 +40,25 @@ the cluster cannot tell a new release from one that runs, and so turns nothing o
 
 {{- /* Not empty if a server would get a volume of an earlier release. A claim that was made by hand lacks the label. */ -}}
 {{- define "holdfast.hasKeptVolumes" -}}
-{{- if .Values.server.persistence.enabled -}}
+{{- if and .Values.server.persistence.enabled (include "holdfast.hasLeftovers" .) -}}
 {{- range until (int .Values.server.replicas) -}}
 {{- $name := printf "data-%s-%d" (include "holdfast.firstServerSet" $) . -}}
 {{- $claim := lookup "v1" "PersistentVolumeClaim" (include "holdfast.namespaceName" $) $name | default dict | dig "metadata" dict -}}
 {{- if and (dig "labels" "app.kubernetes.io/component" "" $claim) (not $claim.deletionTimestamp) }}true{{ end -}}
 {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /*
+Not empty if an earlier release has left its record or a generated Secret. Only then are claims looked up, because a
+lookup that is forbidden ends the rendering, and nothing else in the chart needs that right.
+*/ -}}
+{{- define "holdfast.hasLeftovers" -}}
+{{- $namespace := include "holdfast.namespaceName" . -}}
+{{- if lookup "v1" "ConfigMap" $namespace (include "holdfast.modesConfigMap" .) }}true{{ end -}}
+{{- range list (include "holdfast.authSecret" .) (include "holdfast.tlsSecret" .) -}}
+{{- $labels := lookup "v1" "Secret" $namespace . | default dict | dig "metadata" "labels" dict -}}
+{{- if get $labels "helm.sh/chart" | hasPrefix (print $.Chart.Name "-") }}true{{ end -}}
 {{- end -}}
 {{- end -}}
 

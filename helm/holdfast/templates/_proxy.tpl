@@ -5,6 +5,8 @@
 {{- if eq (toString $isOn) "auto" -}}
 {{- $earlier := include "holdfast.earlier" . | fromJson -}}
 {{- $isOn = or $earlier.proxy (and $earlier.isNew (not (include "holdfast.againstProxy" .))) -}}
+{{- /* Kept volumes have no clients that would lose their URL. */ -}}
+{{- if and (not (include "holdfast.runningConfig" .)) (include "holdfast.proxyConflict" .) }}{{ $isOn = false }}{{ end -}}
 {{- $advice = ". The release keeps its proxies until you set proxy.enabled=false" -}}
 {{- end -}}
 {{- if $isOn -}}
@@ -42,6 +44,8 @@ proxy.controlPort: {{ int .Values.proxy.port }} is the port of clients, too
 server.config.rename-command: the proxy needs {{ trimAll "\" " $renamed }} under that name
 {{- else if $hasOwn -}}
 extraObjects: they have a proxy of their own, whose names the chart's might take
+{{- else if .Values.server.earlier | default dict | dig "isNameTaken" false -}}
+another Service has the name {{ include "holdfast.fullname" . }}-proxy
 {{- else if and .Values.tls.enabled .Values.tls.existingSecret (not (include "holdfast.certifiesProxy" .)) -}}
 tls.existingSecret: its certificate is not known to cover {{ include "holdfast.proxyHost" . }}; if it does, set proxy.enabled=true
 {{- end -}}

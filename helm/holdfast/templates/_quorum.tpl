@@ -7,6 +7,9 @@
 {{- $mode = $earlier.quorumWrites | default "no" -}}
 {{- if and $earlier.isNew (not (include "holdfast.againstQuorum" .)) }}{{ $mode = "receipt" }}{{ end -}}
 {{- $advice = ". The release keeps its quorum writes until you set server.quorumWrites=no, in a step of its own" -}}
+{{- if .Release.IsInstall -}}
+{{- $advice = ". The volumes of an earlier release have quorum writes. Delete them to begin empty, or install with that release's values and then set server.quorumWrites=no" -}}
+{{- end -}}
 {{- end -}}
 {{- if ne $mode "no" -}}
 {{- with include "holdfast.quorumConflict" (dict "server" .Values.server "mode" $mode) }}{{ include "holdfast.refuse" (print . $advice) }}{{ end -}}

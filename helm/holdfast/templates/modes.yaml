@@ -14,6 +14,7 @@ metadata:
   {{- include "holdfast.annotations" (dict "root" . "own" (dict "helm.sh/resource-policy" "keep")) }}
 data:
   quorumWrites: {{ include "holdfast.quorumWrites" . | quote }}
+  maxmemory: {{ include "holdfast.maxmemory" . | quote }}
   proxy: {{ include "holdfast.hasProxy" . | quote }}
 {{- end }}
 {{- end }}

@@ -66,7 +66,11 @@ function secretIn(body: Buffer): KubernetesObject {
 /** It has one namespace, and ends with the test. */
 export class ApiServer {
   objects: KubernetesObject[] = []
+  /** The kinds on which the user has no rights. */
+  forbidden: string[] = []
   private readonly server = createServer(async (request, response) => {
+    if (this.forbidden.some(kind => request.url!.includes(`/${pluralOf(kind)}`)))
+      return void response.writeHead(403).end()
     const answer = await this.answer(request).catch(console.error)
     const missing = { kind: 'Status', apiVersion: 'v1', status: 'Failure', reason: 'NotFound', code: 404 }
     response.writeHead(answer ? 200 : 404, { 'content-type': 'application/json' })

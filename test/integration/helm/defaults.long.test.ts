@@ -124,6 +124,26 @@ describe('a new release', () => {
     expect(modes()).toBe(wanted)
   })
 
+  test('needs no right on claims, nor does its upgrade', async () => {
+    api.forbidden = ['PersistentVolumeClaim']
+    await install()
+    await upgrade()
+    expect(modes()).toBe('receipt proxy')
+  })
+
+  test('leaves the name of the proxies to a Service that has it', async () => {
+    api.put({ ...own, metadata: { name: 'holdfast-proxy' } })
+    expect(await install()).toContain('another Service has the name')
+    expect(modes()).toBe('receipt')
+  })
+
+  test('is shown by a dry run on the server, to which one on the client points', async () => {
+    expect(await apply('install', NEW, {}, '--dry-run=client')).toContain('--dry-run=server shows')
+    const shown = await apply('install', NEW, {}, '--dry-run=server')
+    expect(shown).toContain('The proxy is on')
+    expect(shown).not.toContain('This dry run')
+  })
+
   test('runs its proxies where its sentinels may run', async () => {
     const sentinel = { nodeSelector: { pool: 'data' }, tolerations: [{ key: 'data', operator: 'Exists' }] }
     await install({ sentinel })
@@ -177,9 +197,20 @@ test.each<[string, string, object]>([
   ['kept', 'no', {}],
   ['made by hand', 'receipt proxy', { labels: {} }],
 ])('over a volume that is %s, with no record of modes, a release gets: %s', async (_, wanted, more) => {
+  await install({}, OLD)
+  await helm('uninstall')
   claim('holdfast-0', more)
   await install()
   expect(modes()).toBe(wanted)
+})
+
+test('over kept volumes, the proxy yields to other values, and quorum writes name the ways out', async () => {
+  await install()
+  await helm('uninstall')
+  claim('holdfast-0')
+  await expect(install({ 'server.replicas': 2 })).rejects.toThrow('Delete them to begin empty')
+  await install({ 'follow.host': 'redis', 'auth.enabled': false })
+  expect(modes()).toBe('receipt')
 })
 
 test('once the volumes are deleted, a release is new again', async () => {
@@ -213,6 +244,23 @@ test('no other value switches a mode on or off', async () => {
   expect(modes()).toBe('no proxy')
 })
 
+test.each<[string, number, Values, string]>([
+  ['this chart', 278, {}, NEW],
+  ['0.4.0', 288, { 'proxy.enabled': true }, OLD],
+])('a small release of %s keeps a maxmemory of %i MiB', async (_, mebibytes, values, chart) => {
+  const small = { 'server.resources.limits.memory': '512Mi' }
+  const maxmemory = () => Number(/\\nmaxmemory (\d+)/.exec(JSON.stringify(api.objects))![1]) / 2 ** 20
+  await install({ ...small, ...values }, chart)
+  await upgrade(small)
+  expect(maxmemory()).toBe(mebibytes)
+  claim('holdfast-0')
+  await helm('uninstall')
+  await install(small)
+  expect(maxmemory()).toBe(mebibytes)
+  await upgrade({ ...small, 'proxy.enabled': false })
+  expect(maxmemory()).toBe(mebibytes)
+})
+
 describe('the memory request', () => {
   test.each<[Values, string]>([
     [{}, '965Mi'],
@@ -228,9 +276,9 @@ describe('the memory request', () => {
     expect(find(objects, 'Pod', 'holdfast-restore').spec.containers[0].resources.requests.memory).toBe(wanted)
   })
 
-  test.each(['small', 'medium', 'large'])('covers maxmemory in the size %s', async size => {
+  test.each(['small', 'medium', 'large'])('draws no warning in the size %s', async size => {
     const notes = await apply('install', NEW, {}, '-f', join(NEW, `sizes/${size}.yaml`))
-    expect(notes).not.toContain('less than its maxmemory')
+    expect(notes).not.toContain('WARNING')
   })
 
   test('of 0.4.0 stays, with a warning, until maxmemory changes', async () => {
