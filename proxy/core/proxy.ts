@@ -2,6 +2,7 @@
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { Address } from '../config/directives.ts'
+import { Departed } from './departed.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Reach } from './reach.ts'
 import { Sentinels } from './sentinels.ts'
@@ -21,6 +22,7 @@ export class ProxyNode implements Hub {
   readonly sentinels: Sentinels
   readonly reach: Reach
   readonly trunks: Trunks
+  readonly departed: Departed = new Departed()
   readonly buffered: Hub['buffered'] = { bytes: 0 }
   readonly usesTls: boolean
   readonly sessions: Set<Session> = new Set()
@@ -185,6 +187,7 @@ export class ProxyNode implements Hub {
       const isLost = this.reach.isLost(isNeeded ? this.primary : null, now, holdMs)
       this.isCutOff = isLost
       this.trunks.tick()
+      if (this.primary !== null) this.departed.report(this.trunks, this.primary)
       for (const session of this.sessions) session.tick(now, holdMs, isLost || now - this.upAt >= holdMs)
     } else for (const session of this.waiting) session.tick(now, holdMs, false)
     if (this.isDraining && this.open === 0) this.ports.exit(0)

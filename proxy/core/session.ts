@@ -9,7 +9,7 @@
 import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
-import { type Attachment, PROXY_VERSION } from '../../shared/resp/proxy-protocol.ts'
+import { type Attachment, PROXY_VERSION, SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
 import { invalidation, NO_KEYS } from '../../shared/tracking/messages.ts'
 import type { Address } from '../config/directives.ts'
 import { ClientState } from './client-state.ts'
@@ -49,6 +49,7 @@ const NEXT: Readonly<Record<Phase, readonly Phase[]>> = {
 export interface Hub {
   readonly ports: ProxyPorts
   readonly trunks: Trunks
+  readonly departed: { add(secret: string): void }
   readonly stats: Stats
   readonly deploymentId: string
   readonly primary: Address | null
@@ -91,13 +92,16 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   /** Set when no more requests are taken; and whether the server has been told. */
   private ending: CloseReason | null = null
   private isHalfClosed = false
+  private hasQuit = false
+  /** Servers may have an entry for it that no PROXY END has removed. */
+  private mayHaveEntry = false
   private isFlushDue = false
 
   constructor(hub: Hub, client: Accepted, identity: Identity) {
     this.hub = hub
     this.client = client
     this.identity = identity
-    this.secret = hub.ports.random.hex(32)
+    this.secret = hub.ports.random.hex(SECRET_CHARS)
     this.suspects = new Suspects(this.requests, 1 + Number.parseInt(hub.ports.random.hex(12), 16))
     this.restoration = new Restoration(this.requests, this.replies, this.state, hub)
     this.flow = new Flow(client, this.requests, this.replies, hub.buffered)
@@ -117,6 +121,11 @@ export class Session implements ConnectionEvents, UpstreamEvents {
 
   get awaitsReply(): boolean {
     return this.requests.count > this.requests.answered
+  }
+
+  get willAnswer(): boolean {
+    const { count, next, opaqueFrom } = this.requests
+    return this.phase === 'live' && this.awaitsReply && next?.kind !== 'blocking' && count < opaqueFrom
   }
 
   get needsPrimary(): boolean {
@@ -139,7 +148,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const stop = replies.add(chunk, n, this.flow.room)
     this.hub.reach.isHeard = true
     this.flow.unackedBytes += n
-    if (stop === 'quit') return this.close('client')
+    this.hasQuit = stop === 'quit'
+    if (this.hasQuit) return this.close('client')
     if (stop === 'gap') return this.closeForGap()
     if (stop !== null) {
       if (stop === 'farewell' || (stop === 'refusal' && requests.sent === requests.answered + 1))
@@ -318,6 +328,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.restoration.start(this.upstream!, hasWaited)
     if (this.wasLive) this.hub.stats.resumptions++
     this.wasLive = true
+    this.mayHaveEntry ||= this.outcomes.ticket !== ''
     this.answeredBefore = this.requests.answered
     this.enter('live')
     this.flow.pauseClient(false)
@@ -372,7 +383,10 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   }
 
   private endRecords(): void {
-    if (this.outcomes.ticket !== '' && this.requests.isSentWhole) this.upstream?.ask([['PROXY', 'END']])
+    if (this.outcomes.ticket !== '' && this.requests.isSentWhole) {
+      this.upstream?.ask([['PROXY', 'END']])
+      this.mayHaveEntry = this.upstream === null || this.hasQuit || this.awaitsReply
+    }
     this.outcomes.ticket = ''
   }
 
@@ -409,6 +423,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (this.phase === 'live') this.endRecords()
     this.upstream?.close(this.phase !== 'live')
     this.upstream = null
+    if (this.mayHaveEntry) hub.departed.add(this.secret)
     hub.stats.closed[reason]++
     hub.ports.log.verbose(`Closed ${this.identity.addr}: ${reason}`)
     if (!/client|server|drain/.test(reason))

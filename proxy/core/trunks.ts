@@ -41,6 +41,10 @@ export class Trunks {
     return this.latest.state === 'refused' ? this.ports.dial(to, events) : this.latest.open(events)
   }
 
+  isOpenTo(address: Address): boolean {
+    return this.latest?.address === address && this.latest.state === 'open'
+  }
+
   /** The primary knows trunks, although it may have refused one: it was full, or has been upgraded since. */
   areKnown(): void {
     if (this.latest?.state === 'refused') this.latest = null

@@ -10,6 +10,9 @@ export function recoveredBytesMax(version: number): number {
   return version === 1 ? 1_000_000 : 2 * RECORDED_REPLY_MAX
 }
 
+/** The length of a session's secret. */
+export const SECRET_CHARS = 32
+
 /** The argument of PROXY ATTACH, as JSON. Texts hold bytes, as Latin-1. */
 export interface Attachment {
   readonly version: number

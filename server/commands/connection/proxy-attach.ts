@@ -12,6 +12,7 @@ import {
   type Attachment,
   PROXY_VERSION,
   recoveredBytesMax,
+  SECRET_CHARS,
 } from '../../../shared/resp/proxy-protocol.ts'
 import { ProxyLink } from '../../engine/proxied/proxy-link.ts'
 import { MAY_LOG } from '../../engine/proxied/recorder.ts'
@@ -40,11 +41,23 @@ export function runProxy(ctx: NodeContext, args: Args): void {
       reply.error('ERR PROXY TRUNK must be the first request of a TCP connection')
     return
   }
+  if (args.argc === 3 && args.is(1, 'FORGET')) return forget(ctx, args.text(2, ATTACHMENT_MAX))
   const wish = args.argc === 3 && args.is(1, 'ATTACH') ? readAttachment(args.text(2, ATTACHMENT_MAX)) : null
   if (wish === null) return reply.error(errors.syntax)
   const error = refusal(ctx, wish) ?? attach(ctx, wish)
   // It tells the proxy that this process has not ended.
   if (error !== null) reply.error(error.startsWith('TRYAGAIN') ? `${error} (run ${server.runId})` : error)
+}
+
+function idOf(secret: string): string {
+  return Buffer.from(hashOf(latin1Bytes(secret)), 'hex').toString('latin1', 0, ID_BYTES)
+}
+
+/** The sessions with these secrets have ended. */
+function forget({ node, reply }: NodeContext, secrets: string): void {
+  for (let at = 0; at < secrets.length; at += SECRET_CHARS)
+    node.replication.wiring.engine.proxyLinks.end(idOf(secrets.slice(at, at + SECRET_CHARS)))
+  reply.ok()
 }
 
 function readAttachment(text: string): Attachment | null {
@@ -92,7 +105,7 @@ function hasDoubts({ doubts }: Attachment): boolean {
 function attach(ctx: NodeContext, wish: Attachment): string | null {
   const { client, node, reply, server } = ctx
   const links = node.replication.wiring.engine.proxyLinks
-  const id = Buffer.from(hashOf(latin1Bytes(wish.secret)), 'hex').toString('latin1', 0, ID_BYTES)
+  const id = idOf(wish.secret)
   const old = links.open.get(id)
   if (old !== undefined && old.attempt >= wish.attempt) return 'TRYAGAIN The session has a newer connection'
   old?.fence()

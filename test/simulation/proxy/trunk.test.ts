@@ -156,3 +156,18 @@ test('only the first request of a socket makes a trunk', () => {
   for (const client of [direct, new VirtualClient(it.world, it.proxy.host)])
     expect(client.ask('PROXY TRUNK')).toMatch('must be the first request')
 })
+
+test.each(['PING', 'QUIT', 'BLPOP list 0'])(
+  'a session that ends after %s leaves no entry on any server',
+  line => {
+    const it = start()
+    const entries = () => it.servers.map(({ node }) => node.server.sessionTable.entries.size)
+    const client = it.connect('INCR n', 'WAIT 2 0')
+    expect(entries()).toEqual([1, 1, 1])
+    client.send(line)
+    it.world.run(10)
+    client.close()
+    it.world.run(1200)
+    expect(entries()).toEqual([0, 0, 0])
+  },
+)

@@ -60,7 +60,7 @@ export class UringConnection extends Connection implements Recipient, Origin {
   }
 
   get isSilent(): boolean {
-    return !this.hasAnswered && !this.keeps
+    return !this.hasAnswered && !this.keeps && !this.events?.willAnswer
   }
 
   cancel(): void {
