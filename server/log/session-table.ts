@@ -10,6 +10,7 @@
 
 import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
+import { copyBytes } from '../../shared/bytes/copy.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { viewOf } from '../../shared/bytes/view.ts'
 import type { MessageLog } from './message-log.ts'
@@ -39,6 +40,15 @@ export class Replies {
   last = 0
   /** In the table: the log offset of the last record. */
   offset = 0
+
+  /** @param size may be `MISSING` */
+  add(buf: Uint8Array, from: number, size: number): void {
+    const { bytes } = this
+    const at = bytes.extend(size === MISSING ? 2 : 2 + size)
+    bytes.buf.view.setUint16(at, size)
+    if (size !== MISSING) copyBytes(buf, from, bytes.buf, at + 2, size)
+    this.last++
+  }
 
   /** Drops those up to a number, and the oldest ones beyond the limit. */
   trim(upTo: number): void {
@@ -74,6 +84,17 @@ export class Replies {
 function sizeAt(buf: Uint8Array, at: number): number {
   const length = (buf[at]! << 8) | buf[at + 1]!
   return length === MISSING ? 2 : 2 + length
+}
+
+/** To make a string and its hash costs a replica more than the write that the item is about. */
+const recentIds: string[] = new Array(1024).fill(NO_SESSION)
+
+function idAt(buf: Uint8Array, at: number): string {
+  const place = ((buf[at]! << 8) | buf[at + 1]!) & (recentIds.length - 1)
+  const recent = recentIds[place]!
+  for (let i = 0; i < ID_BYTES; i++)
+    if (recent.charCodeAt(i) !== buf[at + i]) return (recentIds[place] = latin1(buf, at, ID_BYTES))
+  return recent
 }
 
 /** Adds the head of an item; `size` bytes of replies must follow. */
@@ -151,7 +172,7 @@ export class SessionTable {
       const start = at + ITEM_BYTES
       const end = start > to ? start : start + view.getUint32(start - 4)
       if (end > to) return this.replace()
-      const id = knownId ?? latin1(buf, at, ID_BYTES)
+      const id = knownId ?? idAt(buf, at)
       const offset = view.getFloat64(at + ID_BYTES)
       const first = view.getFloat64(at + ID_BYTES + 16)
       const acked = view.getFloat64(at + ID_BYTES + 8)

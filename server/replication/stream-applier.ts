@@ -5,6 +5,7 @@
  * stream continues from a consistent point. It never advances over a command at which the replica diverges
  * (server/engine/divergence.ts).
  */
+import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { copyOf, latin1 } from '../../shared/bytes/text.ts'
 import { withView } from '../../shared/bytes/view.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
@@ -19,6 +20,7 @@ import { shown } from './handshake.ts'
 import { StreamQueue } from './stream-queue.ts'
 import type { Wiring } from './wiring.ts'
 
+const TAIL_BYTES = 256 * 1024
 const ENDED = clientState.closed | clientState.closeAfterReply
 const IN_TRANSACTION = clientState.master | clientState.multi
 
@@ -31,7 +33,9 @@ export class StreamApplier {
   private readonly wiring: Wiring
   private readonly client: Client
   /** Bytes after the log's end that have arrived: an incomplete command, or an open transaction. */
-  private tail: Uint8Array[]
+  private readonly tail = new ByteQueue()
+  /** Those beyond `TAIL_BYTES`, which are not worth moving. */
+  private readonly longTail: Uint8Array[] = []
   /** The changes of the metadata that wait for the end of their transaction. */
   private readonly changes: Change[]
   /** The notes for backups that are not in the log yet, with their ends. */
@@ -44,7 +48,6 @@ export class StreamApplier {
     this.fed = wiring.server.replicationLog.end
     this.wiring = wiring
     this.client = client
-    this.tail = []
     this.changes = []
     wiring.server.sessionTable.discard()
   }
@@ -160,14 +163,19 @@ export class StreamApplier {
   /** Appends what was applied to the log: the tail, and part of the chunk; keeps the rest. */
   private log(bytes: Uint8Array, n: number, applied: number): void {
     const { replicationLog } = this.wiring.server
+    const { longTail, tail } = this
     let from = 0
     if (applied > replicationLog.end) {
-      for (const piece of this.tail) replicationLog.append(piece, 0, piece.length)
-      this.tail = []
+      if (tail.end > 0) replicationLog.append(tail.buf, 0, tail.end)
+      tail.drop(tail.end)
+      if (longTail.length > 0)
+        for (const piece of longTail.splice(0)) replicationLog.append(piece, 0, piece.length)
       from = n - (this.fed - applied)
       replicationLog.append(bytes, 0, from)
       this.wiring.wake()
     }
-    if (from < n) this.tail.push(Buffer.from(bytes.subarray(from, n)))
+    if (from === n) return
+    if (longTail.length === 0 && tail.end + n - from <= TAIL_BYTES) tail.append(bytes, from, n)
+    else longTail.push(Buffer.from(bytes.subarray(from, n)))
   }
 }

@@ -2,6 +2,7 @@
  * The part of an accepted connection that stores what is sent while its barrier holds it back, and keeps
  * everything that follows in order. Sockets, I/O threads and the simulation supply the rest.
  */
+import { copyBytes } from '../bytes/copy.ts'
 import type { Keeper, ReplyBarrier } from '../ports/transport.ts'
 
 export abstract class HoldingConnection implements Keeper {
@@ -52,7 +53,7 @@ export abstract class HoldingConnection implements Keeper {
   /** Stores a copy, which waits. */
   private keep(buf: Uint8Array, start: number, end: number): void {
     const copy = Buffer.allocUnsafe(end - start)
-    copy.set(buf.subarray(start, end))
+    copyBytes(buf, start, copy, 0, copy.length)
     this.kept.push(copy)
     this.keptBytes += copy.length
     this.barrier!.keep(this)
@@ -63,7 +64,7 @@ export abstract class HoldingConnection implements Keeper {
     if (bytes === undefined) return
     this.keptBytes -= bytes.length
     this.pass(bytes)
-    if (this.keeps) return
+    if (this.keeps || this.afterKept.length === 0) return
     const { afterKept } = this
     this.afterKept = []
     for (const act of afterKept) act()

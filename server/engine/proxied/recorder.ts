@@ -169,13 +169,19 @@ export class Recorder implements ReplyTap {
   endPart(): void {
     if (this.size === BETWEEN) return
     const { client } = this
-    const { clients, replicationLog, reply } = this.server
+    const { clients, reply } = this.server
+    const size = reply.pos - this.from
+    const isAtHand = this.size === 0 && reply.tap === this && !client.has(blocked | postponed | replying)
+    if (isAtHand && size > 0 && size < this.large) {
+      reply.tap = null
+      this.replies.add(reply.buf, this.from, size)
+      return this.count(0)
+    }
     this.collect()
     reply.tap = null
     if (!client.has(blocked | postponed)) return this.complete(true)
-    const hasWritten = this.batchAt >= 0 && replicationLog.end !== this.wroteTo
     // It has had its effect, and its reply will come too late for the record.
-    if (hasWritten && isAtWork(client) && clients.suspended !== client) this.complete(false)
+    if (this.hasWritten && isAtWork(client) && clients.suspended !== client) this.complete(false)
   }
 
   answered(reply: Uint8Array): void {
@@ -204,23 +210,30 @@ export class Recorder implements ReplyTap {
     this.size = OMITTED
   }
 
+  /** Whether the running request has. */
+  private get hasWritten(): boolean {
+    return this.batchAt >= 0 && this.server.replicationLog.end !== this.wroteTo
+  }
+
+  /** For a reply that has gone through the spool. */
   private complete(isWhole: boolean): void {
-    const { replies, spool } = this
+    const { bytes } = this.spool
+    if (!isWhole || this.size === 0 || (this.size >= this.large && !this.keeps(this.size, this.hasWritten)))
+      this.omit()
+    const { replies, size } = this
+    const isSmall = size > 0 && size < this.large
+    replies.add(bytes.buf, bytes.end - size, isSmall ? size : MISSING)
+    if (isSmall) bytes.dropLast(size)
+    if (size === OMITTED) this.omitted = replies.last
+    this.count(size < this.large ? 0 : size)
+  }
+
+  /** The request has its place in `replies`, and so many bytes of its reply stay in the spool. */
+  private count(spooled: number): void {
+    const { hasWritten, replies, spool } = this
     const { bytes } = replies
     const { replicationLog } = this.server
-    const hasWritten = this.batchAt >= 0 && replicationLog.end !== this.wroteTo
-    if (!isWhole || this.size === 0 || (this.size >= this.large && !this.keeps(this.size, hasWritten)))
-      this.omit()
-    const { size } = this
-    const isSmall = size > 0 && size < this.large
-    const at = bytes.extend(2)
-    bytes.buf.view.setUint16(at, isSmall ? size : MISSING)
-    if (isSmall) {
-      bytes.append(spool.bytes.buf, spool.bytes.end - size, spool.bytes.end)
-      spool.bytes.dropLast(size)
-    }
-    spool.complete(++replies.last, size < this.large ? 0 : size, hasWritten)
-    if (size === OMITTED) this.omitted = replies.last
+    spool.complete(replies.last, spooled, hasWritten)
     if (this.mayWrite) this.didWrite = hasWritten
     this.size = BETWEEN
     this.mayWrite = false
