@@ -7,10 +7,11 @@
  * native histogram, which cannot be exported as buckets without walking it for milliseconds at every scrape.
  */
 import { totalmem } from 'node:os'
-import { constants, type PerformanceEntry, PerformanceObserver, performance } from 'node:perf_hooks'
+import { constants, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks'
 import { Gauge, Histogram, type Registry } from 'prom-client'
+import { beat } from '../io/beat.ts'
 
-const LAG_SAMPLE_MS = 20
+const LAG_SAMPLE_MS = 100
 const LAG_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5]
 const GC_BUCKETS = [0.0001, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1]
 
@@ -43,17 +44,11 @@ export function collectProcess(registry: Registry): () => void {
 function sampleEventLoopLag(registry: Registry): () => void {
   const lag = new Histogram({
     name: 'holdfast_event_loop_lag_seconds',
-    help: 'How late the event loop ran a timer, sampled every 20 ms, seconds.',
+    help: 'How late the event loop ran a timer, sampled every 100 ms, seconds.',
     buckets: LAG_BUCKETS,
     registers: [registry],
   })
-  let due = performance.now() + LAG_SAMPLE_MS
-  const timer = setInterval(() => {
-    const now = performance.now()
-    lag.observe(Math.max(0, now - due) / 1000)
-    due = now + LAG_SAMPLE_MS
-  }, LAG_SAMPLE_MS).unref()
-  return () => clearInterval(timer)
+  return beat.every(LAG_SAMPLE_MS, lateMs => lag.observe(lateMs / 1000)).cancel
 }
 
 function observeGc(registry: Registry): () => void {

@@ -3,6 +3,7 @@
  * topology pages. While a page is open, a connection to each server provides a point every second.
  */
 import { lacksDirective, MIN_REPLICAS } from '../health/process.ts'
+import { beat } from '../io/beat.ts'
 import type { Conversation } from '../io/net/conversation.ts'
 
 const PERIOD_MS = 1000
@@ -64,7 +65,7 @@ interface Watched {
 export class Sampler {
   private readonly sources: () => Source[]
   private readonly watched = new Map<string, Watched>()
-  private readonly timer = setInterval(() => this.tick(), PERIOD_MS).unref()
+  private readonly timer = beat.every(PERIOD_MS, () => this.tick())
   private askedAt = 0
   private ticks = 0
   /** The questions with which an interest has begun. */
@@ -117,7 +118,7 @@ export class Sampler {
   }
 
   close(): void {
-    clearInterval(this.timer)
+    this.timer.cancel()
     for (const watched of this.watched.values()) hangUp(watched)
   }
 

@@ -1,24 +1,26 @@
 /** Node's timers. */
 import type { Timer, Timers } from '../ports/timers.ts'
+import { beat } from './beat.ts'
 
 /** The longest delay of a timer, ms. */
 export const TIMER_MAX = 0x7fffffff
 
 export class SystemTimers implements Timers {
-  private readonly pending = new Set<NodeJS.Timeout>()
+  private readonly pending = new Set<Timer>()
   private closed = false
 
   after(ms: number, run: () => void): Timer {
     const ring = (): void => {
-      this.pending.delete(timeout)
+      this.pending.delete(timer)
       run()
     }
     const timeout = setTimeout(ring, Math.min(Math.max(1, ms), TIMER_MAX)).unref()
-    return this.track(timeout)
+    const timer = this.track(() => clearTimeout(timeout))
+    return timer
   }
 
   every(ms: number, run: () => void): Timer {
-    return this.track(setInterval(run, ms))
+    return this.track(beat.every(ms, run, { keepsAlive: true }).cancel)
   }
 
   soon(run: () => void): void {
@@ -31,18 +33,18 @@ export class SystemTimers implements Timers {
 
   close(): void {
     this.closed = true
-    for (const timeout of this.pending) clearTimeout(timeout)
-    this.pending.clear()
+    for (const timer of this.pending) timer.cancel()
   }
 
-  private track(timeout: NodeJS.Timeout): Timer {
-    if (this.closed) clearTimeout(timeout)
-    else this.pending.add(timeout)
-    return {
-      cancel: () => {
-        this.pending.delete(timeout)
-        clearTimeout(timeout)
+  private track(stop: () => void): Timer {
+    const timer = {
+      cancel: (): void => {
+        this.pending.delete(timer)
+        stop()
       },
     }
+    if (this.closed) stop()
+    else this.pending.add(timer)
+    return timer
   }
 }

@@ -2,7 +2,7 @@
 export interface Timers {
   /** Calls `run` once in `ms`, at least 1. Such a timer does not keep the process alive. */
   after(ms: number, run: () => void): Timer
-  /** Calls `run` every `ms`. */
+  /** Calls `run` every `ms`. The first call may come early, and so may the one after a late one. */
   every(ms: number, run: () => void): Timer
   /** Calls `run` when the events that have already arrived are handled. */
   soon(run: () => void): void

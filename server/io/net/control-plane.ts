@@ -3,6 +3,7 @@ import { accessBy } from '../../../shared/control/access.ts'
 import { EventLog } from '../../../shared/control/event-log.ts'
 import { internalClientOf } from '../../../shared/control/internal-client.ts'
 import { roomBy } from '../../../shared/control/room.ts'
+import { beat } from '../../../shared/io/beat.ts'
 import { systemReason } from '../../../shared/io/disk/config-files.ts'
 import type { ProcessLog } from '../../../shared/io/log/log.ts'
 import { readBindAddress } from '../../../shared/io/net/bind-address.ts'
@@ -35,7 +36,7 @@ export async function openControlPlane(parts: Parts): Promise<string | null> {
   const port = store.number('control-port')
   const { cluster } = engine.ctx.node
   const clusterEvents = cluster && new ClusterEvents(cluster)
-  if (clusterEvents !== null) setInterval(() => clusterEvents.look(), CLUSTER_LOOK_MS).unref()
+  if (clusterEvents !== null) beat.every(CLUSTER_LOOK_MS, () => clusterEvents.look())
   const options = {
     log,
     metrics,
@@ -56,7 +57,7 @@ export async function openControlPlane(parts: Parts): Promise<string | null> {
     room: roomBy(store, descriptors),
     secure: tls.control,
   }
-  setInterval(() => metrics.sampleLag(options.look()), LAG_SAMPLE_MS).unref()
+  beat.every(LAG_SAMPLE_MS, () => metrics.sampleLag(options.look()))
   for (const { text, host, optional } of store.list('control-bind').map(readBindAddress)) {
     try {
       const control = createServerControl(options)
