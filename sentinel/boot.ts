@@ -110,6 +110,7 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
     {
       clock: systemClock,
       timers,
+      rests: true,
       random: systemRandom,
       log,
       network: new SystemNetwork(tls, descriptors),

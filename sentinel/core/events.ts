@@ -55,7 +55,8 @@ export type Answer =
 export type Event =
   /** Once, after the configuration is loaded and our port listens. */
   | { readonly type: 'started' }
-  | { readonly type: 'tick' }
+  /** skippedMs: by how much a sentinel at rest has made this period longer (pace.ts). */
+  | { readonly type: 'tick'; readonly skippedMs?: number }
   /**
    * Connected, authenticated and named (pubsub: also subscribed). localAddress: our end of the socket, for
    * hellos.

@@ -50,7 +50,7 @@ function dispatch(step: Step, event: Event): void {
       start(step)
       break
     case 'tick':
-      tick(step)
+      tick(step, event.skippedMs ?? 0)
       break
     case 'linkUp':
       becameConnected(step, event.link, event.localAddress)
@@ -134,13 +134,13 @@ function reconsider(step: Step, master: Master): void {
   judge(step, master)
 }
 
-function tick(step: Step): void {
+function tick(step: Step, skippedMs: number): void {
   const { state } = step
-  checkTime(step)
+  checkTime(step, skippedMs)
   for (const master of state.masters.values()) {
     resetAfterFailover(step, master)
     reviewRoster(step, master)
-    watch(step, master)
+    watch(step, master, skippedMs)
     if (!state.tilt) act(step, master)
   }
   runScripts(step)

@@ -11,6 +11,8 @@ import type { ProcessInfo } from '../engine/sentinel.ts'
 export interface SentinelPorts {
   readonly clock: Clock
   readonly timers: Timers
+  /** Whether it ticks less often while nothing happens (`core/pace.ts`). */
+  readonly rests?: boolean
   readonly random: Random
   readonly log: Log
   readonly network: Network

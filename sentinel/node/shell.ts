@@ -5,9 +5,11 @@
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { utf8 } from '../../shared/config/split-args.ts'
 import type { LogLevel } from '../../shared/ports/log.ts'
+import type { Timer } from '../../shared/ports/timers.ts'
 import { rewriteState } from '../config/rewrite.ts'
 import { configLines } from '../core/admin/config-lines.ts'
-import { type Action, type Event, type OpenLink, type PublishEvent, TICK_PERIOD_MS } from '../core/events.ts'
+import type { Action, Event, OpenLink, PublishEvent } from '../core/events.ts'
+import { Pace } from '../core/pace.ts'
 import { step } from '../core/step.ts'
 import type { SentinelState } from '../core/types.ts'
 import type { SentinelEngine } from '../engine/engine.ts'
@@ -30,6 +32,8 @@ export class Shell {
   private readonly links: Map<number, Link>
   private readonly queue: Event[]
   private readonly complaints: Map<string, number>
+  private readonly pace: Pace
+  private ticks: Timer | null
   /** Null before the start: events wait for it. */
   private watch: StepWatch | null
   private stepping: boolean
@@ -47,6 +51,8 @@ export class Shell {
     this.links = new Map()
     this.queue = []
     this.complaints = new Map()
+    this.pace = new Pace()
+    this.ticks = null
     this.watch = null
     this.stepping = false
     this.stopped = false
@@ -61,7 +67,12 @@ export class Shell {
     this.watch = watch
     this.queue.unshift({ type: 'started' })
     this.work(watch)
-    this.ports.timers.every(TICK_PERIOD_MS, () => this.deliver({ type: 'tick' }))
+    this.keepPace()
+  }
+
+  private keepPace(): void {
+    this.ticks?.cancel()
+    this.ticks = this.ports.timers.every(this.pace.periodMs, () => this.deliver(this.pace.tick()))
   }
 
   /** Ends the links; no further events are delivered. */
@@ -86,6 +97,7 @@ export class Shell {
         if (this.stopped) break
       }
       watch.stepped(this.sentinel.state, actions, now)
+      if (this.ports.rests && this.pace.stepped(this.sentinel.state, next, actions, now)) this.keepPace()
     }
     this.stepping = false
     this.engine.endTurn()

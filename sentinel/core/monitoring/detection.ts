@@ -29,7 +29,7 @@ const DOWN_REPLY_VALID_PERIODS = 5
 /** The longest that a server can ask us to wait for it, ms. */
 const SLOW_WORK_MAX_MS = 30_000
 
-export function pingPeriod(step: Step, master: Master): number {
+export function pingPeriod(step: Pick<Step, 'state'>, master: Master): number {
   return Math.min(step.state.periods.ping, Math.max(PING_MIN_MS, Math.floor(master.downAfter / 10)))
 }
 

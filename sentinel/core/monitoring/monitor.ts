@@ -23,22 +23,23 @@ const INFO_FAILOVER_MS = 200
  */
 const NEW_PRIMARY_MS = 15_000
 
-export function watch(step: Step, master: Master): void {
+/** @param aheadMs a PING that is due so soon is sent now, because the ticks until then may be left out */
+export function watch(step: Step, master: Master, aheadMs = 0): void {
   for (const inst of allInstances(master)) {
     checkSilence(step, master, inst)
     openLinks(step, master, inst)
-    if (inst.command.connected) converse(step, master, inst)
+    if (inst.command.connected) converse(step, master, inst, aheadMs)
   }
 }
 
 /** Sends everything that is due; also called when the link has just come up. */
-export function converse(step: Step, master: Master, inst: Instance): void {
+export function converse(step: Step, master: Master, inst: Instance, aheadMs = 0): void {
   const { now, state } = step
   if (inst.kind !== 'sentinel' && now - inst.lastInfoSent >= infoPeriod(step, master, inst)) {
     requestInfo(step, master, inst)
   }
   const starting = inst.crash !== null && inst.actPingTime === 0
-  if (starting || now - inst.lastPingTime >= pingPeriod(step, master)) sendPing(step, master, inst)
+  if (starting || now + aheadMs - inst.lastPingTime >= pingPeriod(step, master)) sendPing(step, master, inst)
   const greets = inst.lastHelloSent === 0 || now - inst.lastHelloSent >= state.periods.publish
   if (greets && !holdsWrites(master, inst)) sendHello(step, master, inst)
 }

@@ -16,11 +16,11 @@ const STALL_MS = 100
 const HELLO_SLACK_MS = 500
 
 /** Must be called first in every tick. */
-export function checkTime(step: Step): void {
+export function checkTime(step: Step, skippedMs: number): void {
   const { state, now } = step
   const delta = now - state.lastTick
   state.lastTick = now
-  const late = delta - TICK_PERIOD_MS
+  const late = delta - TICK_PERIOD_MS - skippedMs
   if (late > STALL_MS) forgiveStall(step, late)
   if (delta < 0 || delta > state.periods.tiltTrigger) {
     if (!state.tilt) state.tiltTotal++

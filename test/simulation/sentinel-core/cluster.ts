@@ -19,6 +19,8 @@ export interface ClusterOptions {
   /** Further directives for master `m`, without `sentinel`: "parallel-syncs m 2". */
   directives?: string[]
   downAfter?: number
+  /** The sentinels tick less often while nothing happens. */
+  rests?: boolean
   /** The core to test; tests of the checkers pass defective ones. */
   step?: StepFunction
 }
@@ -59,6 +61,7 @@ export class Cluster {
     ]
     const stepFunction = options.step ?? realStep
     for (let i = 0; i < count; i++) this.addSentinel(`10.0.2.${i + 1}`, file, stepFunction)
+    for (const node of this.sentinels) node.rests = options.rests === true
   }
 
   private addSentinel(host: string, file: string[], stepFunction: StepFunction): void {

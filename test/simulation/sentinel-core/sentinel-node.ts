@@ -6,6 +6,7 @@
 import { configLines } from '../../../sentinel/core/admin/config-lines.ts'
 import { loadDirectives } from '../../../sentinel/core/admin/config-load.ts'
 import type { Action, CoreCommand, Event } from '../../../sentinel/core/events.ts'
+import { Pace } from '../../../sentinel/core/pace.ts'
 import { createState } from '../../../sentinel/core/state.ts'
 import type { SentinelState } from '../../../sentinel/core/types.ts'
 import { sign } from '../../../sentinel/io/signatures.ts'
@@ -33,6 +34,10 @@ export class SentinelNode implements Process {
   diskLatencyMax = 6
   /** Slower than a process's, which makes long runs cheaper. */
   tickMs = 50
+  /** From its next start it ticks as a process does, in place of `tickMs`. */
+  rests = false
+  pace: Pace | null = null
+  private timers = 0
   diskBroken = false
   /** The number of writes before the disk fails. */
   diskWritesLeft = Number.POSITIVE_INFINITY
@@ -121,6 +126,7 @@ export class SentinelNode implements Process {
     this.refuseOnce = this.forgetful
     this.forgetful = false
     this.state = this.loaded()
+    this.pace = this.rests ? new Pace() : null
     this.observer.restarted(this)
     this.deliver({ type: 'started' })
     this.tick(this.life)
@@ -177,10 +183,15 @@ export class SentinelNode implements Process {
       this.tickQueued = true
       this.whenAwake(() => {
         this.tickQueued = false
-        this.deliver({ type: 'tick' })
+        this.deliver(this.pace?.tick() ?? { type: 'tick' })
       })
     }
-    this.clock.after(this.tickMs, () => this.tick(life))
+    this.setTimer(life)
+  }
+
+  private setTimer(life: number): void {
+    const timer = ++this.timers
+    this.clock.after(this.pace?.periodMs ?? this.tickMs, () => timer === this.timers && this.tick(life))
   }
 
   deliver(event: Event): void {
@@ -196,6 +207,7 @@ export class SentinelNode implements Process {
         if (!this.alive) break
       }
       this.observer.stepped(this, next, actions)
+      if (this.pace?.stepped(this.state, next, actions, this.now)) this.setTimer(this.life)
     }
     this.stepping = false
   }
