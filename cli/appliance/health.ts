@@ -176,38 +176,53 @@ export async function askServer(probe: Probe<Probed>): Promise<ServerView | unde
   }
 }
 
-export interface SentinelView {
+export interface NamedPrimary {
   /** The primary whose address it gives to clients. */
   primaryPort: number | undefined
   /** The epoch of the failover that promoted this primary: a higher epoch is newer. */
   configEpoch: number
   flags: string
-  /** Those that it could promote. */
-  replicas: number
   otherSentinels: number
 }
 
+interface SentinelView extends NamedPrimary {
+  /** Those that it could promote. */
+  replicas: number
+}
+
+const field = (pairs: string[], key: string): string => pairs[pairs.indexOf(key) + 1] ?? ''
+
 /** @returns undefined when the sentinel does not reply (yet) */
+export async function askForPrimary(
+  probe: Probe<Probed>,
+  name = masterName,
+): Promise<NamedPrimary | undefined> {
+  const [address, fields] = await Promise.all([
+    probe.ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name),
+    probe.ask('SENTINEL', 'MASTER', name),
+  ])
+  if (!Array.isArray(fields)) return undefined
+  return {
+    primaryPort: Array.isArray(address) ? Number(address[1]) : undefined,
+    configEpoch: Number(field(fields, 'config-epoch')),
+    flags: field(fields, 'flags'),
+    otherSentinels: Number(field(fields, 'num-other-sentinels')),
+  }
+}
+
+/** The same with the replicas. */
 export async function askSentinel(
   probe: Probe<Probed>,
   name = masterName,
 ): Promise<SentinelView | undefined> {
-  const [address, fields, replicas] = await Promise.all([
-    probe.ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name),
-    probe.ask('SENTINEL', 'MASTER', name),
+  const [named, replicas] = await Promise.all([
+    askForPrimary(probe, name),
     probe.ask('SENTINEL', 'REPLICAS', name),
   ])
-  if (!Array.isArray(fields) || !Array.isArray(replicas)) return undefined
-  const field = (key: string, pairs: string[] = fields) => pairs[pairs.indexOf(key) + 1] ?? ''
+  if (named === undefined || !Array.isArray(replicas)) return undefined
   const isWell = (replica: string[]) =>
-    field('flags', replica) === 'slave' && field('master-link-status', replica) === 'ok'
-  return {
-    primaryPort: Array.isArray(address) ? Number(address[1]) : undefined,
-    configEpoch: Number(field('config-epoch')),
-    flags: field('flags'),
-    replicas: replicas.filter(isWell).length,
-    otherSentinels: Number(field('num-other-sentinels')),
-  }
+    field(replica, 'flags') === 'slave' && field(replica, 'master-link-status') === 'ok'
+  return { ...named, replicas: replicas.filter(isWell).length }
 }
 
 interface Health<N> {

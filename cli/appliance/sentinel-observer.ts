@@ -7,7 +7,7 @@ import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 import { acceptLoss } from '../tools/quorum/accept-loss.ts'
 import { switchMode } from '../tools/quorum/switch-mode.ts'
-import { askSentinel, askServer, health, type Probe, type SentinelView } from './health.ts'
+import { askForPrimary, askServer, health, type NamedPrimary, type Probe } from './health.ts'
 import { host, masterName, type Node } from './layout.ts'
 import { keepRecord } from './membership.ts'
 import { afterDeath, type Condition, type Observer, type Tell, targetOf, WAIT_SECONDS } from './observer.ts'
@@ -24,7 +24,7 @@ export class SentinelObserver implements Observer {
   private primary: Node | undefined
   private primaryDiedAtMs: number | undefined
   /** The last state reported by each sentinel that replies. */
-  private readonly views = new Map<Node, SentinelView>()
+  private readonly views = new Map<Node, NamedPrimary>()
 
   constructor(probes: Probe[], tell: Tell, { now, former }: ProxyPorts) {
     const proxies = now === 0 ? [] : [{ kind: 'proxy', port: now } as const]
@@ -66,7 +66,7 @@ export class SentinelObserver implements Observer {
   async look(probe: Probe): Promise<boolean> {
     const { node } = probe
     if (node.kind === 'sentinel') {
-      const view = await askSentinel(probe)
+      const view = await askForPrimary(probe)
       if (view === undefined) this.views.delete(node)
       else this.views.set(node, view)
       this.sawPrimary()

@@ -15,6 +15,7 @@ import type { Login } from '../tools/connect/address.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { accessOf } from './access.ts'
+import { Attention } from './attention.ts'
 import { ClusterObserver } from './cluster-observer.ts'
 import { askServer, Probe } from './health.ts'
 import { configuredId, deploymentId, identifyProxy } from './identity.ts'
@@ -54,7 +55,8 @@ export class Supervisor {
   private readonly returning = new Set<Node>()
   private readonly ending = new AbortController()
   private failedStart: string | undefined
-  private readonly answeredAtMs = new Map<Node, number>()
+  /** Since when a node owes an answer. */
+  private readonly askedAtMs = new Map<Node, number>()
   private readonly silent = new Set<Node>()
 
   /** @param given the user's logins; those in the nodes' files are tried after them */
@@ -235,20 +237,24 @@ export class Supervisor {
 
   /** Reports failovers, and nodes that stop and resume replying, until stop() is called. */
   async watch(): Promise<void> {
+    if (this.stopping) return
+    const logPaths = this.plan.nodes.map(({ logPath }) => logPath)
+    const attention = new Attention(logPaths, this.ending.signal)
     // Queries them independently: one that does not reply must not delay the others.
-    await Promise.all(this.probes.map(probe => this.follow(probe)))
+    await Promise.all(this.probes.map(probe => this.follow(probe, attention)))
   }
 
-  private async follow(probe: Probe): Promise<void> {
+  private async follow(probe: Probe, attention: Attention): Promise<void> {
     const { node } = probe
-    this.answeredAtMs.set(node, performance.now())
     for (let wasLockedOut = false; !this.stopping; wasLockedOut = probe.isLockedOut) {
+      if (!this.askedAtMs.has(node)) this.askedAtMs.set(node, performance.now())
       this.heard(node, await this.observer.look(probe, this.returning.has(node)))
+      if (this.askedAtMs.has(node) || this.returning.has(node)) attention.rouse()
       await this.greetReturning(probe)
       if (probe.isLockedOut && !wasLockedOut) {
         this.tell(`${node.name} demands a login that no file holds; it runs, but its role is not known here`)
       }
-      await sleep(POLL_MS)
+      await attention.pause()
     }
   }
 
@@ -257,12 +263,12 @@ export class Supervisor {
     const now = performance.now()
     const process = this.processes.find(each => each.node === node)
     if (answered) {
-      this.answeredAtMs.set(node, now)
+      this.askedAtMs.delete(node)
       if (this.silent.delete(node)) this.tell(`${node.name} answers again`)
     } else if (process?.pid === undefined || this.returning.has(node)) {
-      this.answeredAtMs.set(node, now)
+      this.askedAtMs.delete(node)
       this.silent.delete(node)
-    } else if (now - (this.answeredAtMs.get(node) ?? now) > silenceMs && !this.silent.has(node)) {
+    } else if (now - (this.askedAtMs.get(node) ?? now) > silenceMs && !this.silent.has(node)) {
       this.silent.add(node)
       this.tell(`${this.titleOf(node)} does not answer, though its process ${process.pid} is there`)
     }

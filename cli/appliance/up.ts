@@ -215,6 +215,7 @@ async function obstacle(plan: Layout, settings: Settings, words: Words): Promise
 function stopWithStarter(stop: () => Promise<void>, fromMake: boolean): void {
   const parent = fromMake ? process.ppid : undefined
   const terminals = [0, 1, 2].filter(isatty)
+  if (parent === undefined && terminals.length === 0) return
   const look = setInterval(() => {
     if ((parent === undefined || process.ppid === parent) && terminals.every(isatty)) return
     clearInterval(look)
