@@ -18,6 +18,7 @@ import { announceMode, announceStart, type Build } from '../shared/io/log/startu
 import { syslogOptions } from '../shared/io/log/syslog.ts'
 import type { Descriptors } from '../shared/io/net/descriptors.ts'
 import { Daemon, mustDaemonize, startDaemon } from '../shared/io/process/daemon.ts'
+import { trimWhenIdle } from '../shared/io/process/idle-trim.ts'
 import { showTitle } from '../shared/io/process/process-marks.ts'
 import { Supervision, supervisor } from '../shared/io/process/supervision.ts'
 import { systemClock, systemRandom } from '../shared/io/system.ts'
@@ -209,6 +210,7 @@ function attachProcess(node: Node, descriptors: Descriptors, configFile: string)
   workers.warmsUp = store.bool('warm-up')
   workers.warn = text => log.warning(text)
   attachMemory(node)
+  trimWhenIdle(node.turns.timers)
   cron.listeners.push(limitYoungHeap())
   showTitle(store, { program: 'redis-server', mode: node.cluster === null ? '' : '[cluster]', configFile })
   const oomScore = new OomScore(store, log, () => replication.isReplica())

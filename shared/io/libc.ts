@@ -118,17 +118,15 @@ function unixAddress(path: string): Uint8Array {
   return address
 }
 
+let trim: ((pad: bigint) => number) | null | undefined
+
 /**
  * Returns the memory that the C library keeps for later allocations to the system, in all its arenas: V8's
  * compiler leaves some MB there. Only glibc has this function.
  */
 export function returnFreedMemory(): void {
-  try {
-    const { functions } = loadFfi().dlopen(null, { malloc_trim: { return: 'i32', arguments: ['u64'] } })
-    functions.malloc_trim(0n)
-  } catch {
-    // Another C library, or a Node that cannot call it: the memory will be reused anyway.
-  }
+  if (trim === undefined) trim = findInLinux('malloc_trim', ['u64'])
+  trim?.(0n)
 }
 
 /**
