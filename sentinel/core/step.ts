@@ -31,7 +31,7 @@ import { receiveInfo, receiveRole, roleChanged } from './monitoring/info.ts'
 import { linkDown, linkUp } from './monitoring/links.ts'
 import { converse, watch } from './monitoring/monitor.ts'
 import { checkReboot } from './monitoring/reboot.ts'
-import { checkTime } from './monitoring/tilt.ts'
+import { checkTime, startTime } from './monitoring/tilt.ts'
 import { askAgain, saved, saveFailed } from './saving.ts'
 import { runScripts, scriptExited, scriptStarted } from './scripts.ts'
 import { allInstances } from './state.ts'
@@ -86,7 +86,7 @@ function dispatch(step: Step, event: Event): void {
 }
 
 function start(step: Step): void {
-  step.state.lastTick = step.now
+  startTime(step)
   step.state.saving.startedAt = step.now
   step.log('notice', `Sentinel ID is ${step.state.myid}`)
   step.persist()

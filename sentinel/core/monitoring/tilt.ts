@@ -33,8 +33,18 @@ export function checkTime(step: Step, skippedMs: number): void {
   }
 }
 
+/** Nobody was asked anything between the reading of the configuration and the start. */
+export function startTime(step: Step): void {
+  forgive(step, step.now - step.state.lastTick)
+  step.state.lastTick = step.now
+}
+
 function forgiveStall(step: Step, late: number): void {
   step.state.cautiousUntil = step.now + step.state.periods.publish + HELLO_SLACK_MS
+  forgive(step, late)
+}
+
+function forgive(step: Step, late: number): void {
   for (const master of step.state.masters.values()) {
     for (const inst of allInstances(master)) {
       if (inst.actPingTime !== 0) inst.actPingTime = Math.min(step.now, inst.actPingTime + late)

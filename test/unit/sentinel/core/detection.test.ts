@@ -24,6 +24,15 @@ function pass(core: Core, ms: number, each: () => void = () => undefined): strin
 const SDOWN = '+sdown master m 10.0.0.1 6379'
 
 describe('SDOWN', () => {
+  test('the time from reading the configuration to the start is no silence', () => {
+    const core = new Core()
+    core.state.lastTick = core.master.primary.lastAvailTime
+    core.event({ type: 'started' })
+    core.write()
+    expect(pass(core, 1000)).not.toContain(SDOWN)
+    expect(pass(core, 25)).toContain(SDOWN)
+  })
+
   test.each(['PONG', { error: 'LOADING Redis is loading' }, { error: 'MASTERDOWN Link down' }])(
     '%j is life',
     life => {

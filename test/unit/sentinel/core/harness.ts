@@ -50,6 +50,8 @@ export class Core {
     )
     if (error !== null) throw new Error(error.reason)
     this.state = state
+    // Its peers have been silent for a second.
+    state.lastTick = this.now
     this.event({ type: 'started' })
     this.write()
   }
