@@ -3,9 +3,11 @@ import type { Entry } from '../../../server/engine/metadata/format.ts'
 import { SearchError } from '../../../server/search/error.ts'
 import { partsOf, pathOf, type SearchKind } from '../../../server/search/stored.ts'
 import { readable } from '../../../shared/bytes/text.ts'
-import type { Wire } from '../connect/wire.ts'
+import { textOf, type Wire } from '../connect/wire.ts'
 import { sentence } from '../failure.ts'
 import { warn } from '../output.ts'
+import type { RestoreFlags } from './flags.ts'
+import type { Scope } from './key-filter.ts'
 
 export interface StoredIndex {
   readonly name: string
@@ -56,6 +58,25 @@ export function indexesIn(metadata: readonly Entry[]): StoredIndex[] {
     ...indexes,
     ...Array.from(additions(metadata, 'dictionary-word'), ([name, requests]) => ({ name, requests })),
   ]
+}
+
+/** Indexes come with the whole of database 0. With a part of it, those that the target lacks are named. */
+export async function chooseIndexes(
+  metadata: readonly Entry[],
+  { dbs }: Scope,
+  wire: Wire,
+  { match, onlyDb = 0 }: RestoreFlags,
+): Promise<StoredIndex[]> {
+  const indexes = onlyDb !== 0 || dbs?.includes(0) === false ? [] : indexesIn(metadata)
+  if (match === undefined || indexes.length === 0) return indexes
+  const listed = await wire.ask('FT._LIST')
+  const present = 'items' in listed ? listed.items.map(textOf) : []
+  const lacked = indexes.filter(
+    ({ name, requests }) => requests[0]![0] === 'FT.CREATE' && !present.includes(name),
+  )
+  const names = lacked.map(({ name }) => readable(name)).join(', ')
+  if (lacked.length > 0) warn(`--match restores no search indexes, and the target lacks these: ${names}.`)
+  return []
 }
 
 /**

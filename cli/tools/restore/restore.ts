@@ -26,7 +26,7 @@ import { Belongings } from './belongings.ts'
 import { Destination, isPaged, type Needs } from './destination.ts'
 import { Destinations } from './destinations.ts'
 import { isSelection, overwrites, type RestoreFlags } from './flags.ts'
-import { indexesIn, restoreIndexes, type StoredIndex } from './indexes.ts'
+import { chooseIndexes, restoreIndexes, type StoredIndex } from './indexes.ts'
 import { EVERYTHING, keyFilter } from './key-filter.ts'
 import { type Opened, type Origin, originOf } from './origin.ts'
 import { Requests } from './requests.ts'
@@ -76,7 +76,7 @@ export async function restore(
   if (isSelection(flags) && contents.keys === 0)
     throw new Mistake(`No key of ${file.path} is selected, so nothing was changed.`)
   const metadata = [...contents.metadata, ...(opened.metadata ?? [])]
-  const indexes = isSelection(flags) || scope.dbs?.includes(0) === false ? [] : indexesIn(metadata)
+  const indexes = await chooseIndexes(metadata, scope, all[0]!.wire, flags)
   const libraries = keepsFunctions(opened, all, flags) ? null : contents.libraries
   if (opened.isEmpty && (flags.replace || flags.withUsers || indexes.length + contents.libraries.length > 0))
     warn('There were no keys at that moment; "holdfast backups" lists the flushes and the other times.')

@@ -60,6 +60,16 @@ test('a flush is undone, and the same backup goes to a file and to a cluster', a
   expect(await keys()).toHaveLength(7)
 })
 
+test('database 0 comes back with its indexes, and a part of it names them', async () => {
+  const server = await startHoldfast({ args: ['--backup-to', join(directory, 'indexed')] })
+  await expect.poll(() => ask(server, 'INFO')).toMatch(/backup_last_snapshot_time:1/)
+  await ask(server, 'FT.CREATE texts SCHEMA t TEXT', 'HSET doc t word', 'FLUSHDB')
+  const undo = ['restore', at(server), '--before-flush']
+  expect((await holdfast(...undo, '--match', 'd*', '--dry-run')).err).toContain('lacks these: texts.')
+  expect((await holdfast(...undo, '--only-db', 0)).out).toMatch(/^Restored 1 key and 1 index /)
+  await expect.poll(() => ask(server, 'FT.SEARCH texts word NOCONTENT')).toEqual([1, 'doc'])
+})
+
 test('an announced restore is an object in the store, and its flush is none', async () => {
   const store = join(directory, 'announced')
   const server = await startHoldfast({ args: ['--backup-to', store] })
