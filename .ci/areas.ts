@@ -77,6 +77,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ],
   ['cli/{*.ts,init,tools}', '*/cli/', 'simulation/restore/', 'released/surface'],
   ['{cli/appliance/,examples/deploy/,Makefile}', 'unit/appliance/', 'integration/deploy/'],
+  ['cli/import/', '*/cli/import'],
   ['cli/cluster/', '*/cluster/{plan,tool}'],
   ['{cli/kubernetes/,helm/,Dockerfile}', 'unit/kubernetes/', 'integration/helm/'],
   ['{bundle/,cli/launch/,cli/library/,install.sh,package}', 'unit/bundle/', 'integration/package/'],

@@ -4,6 +4,7 @@ import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { addMatchFlag, addMomentFlags } from '../backups/flags.ts'
 import { addBackups } from '../backups/index.ts'
+import { addImport } from '../import/index.ts'
 import { addTargetFlags, seconds, unixSeconds, wholeNumber } from './flags.ts'
 import { addSettings } from './settings/commands.ts'
 import { addStatusFlags, run, tool } from './subcommand.ts'
@@ -20,6 +21,7 @@ export function addTools(program: Command): void {
     addBackup,
     addBackups,
     addRestore,
+    addImport,
     addCli,
     addCheck,
     addFileChecks,

@@ -18,10 +18,10 @@ export class KeysByType {
   }
 
   /** For each type: `2 keys of type graphdata ("a", "b")`. */
-  describe(): string[] {
+  describe(preposition = 'of type '): string[] {
     return [...this.byType].map(([type, { keys, names }]) => {
       const more = keys > names.length ? ', ...' : ''
-      return `${count(keys, 'key')} of type ${type} (${names.join(', ')}${more})`
+      return `${count(keys, 'key')} ${preposition}${type} (${names.join(', ')}${more})`
     })
   }
 }

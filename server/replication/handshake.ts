@@ -244,8 +244,11 @@ export class Handshake {
       const failure: Failed = { is: 'failed', reason, soon: true }
       return text.startsWith('-LOADING') ? { ...failure, loading: true } : failure
     }
+    const hint = /^-(ERR unknown command|NOPERM)/.test(text)
+      ? '. "holdfast import" copies data without it'
+      : ''
     if (text[0] === '-')
-      return failed(`Master does not support PSYNC or is in error state (reply: ${shown(text)})`)
+      return failed(`Master does not support PSYNC or is in error state (reply: ${shown(text)})${hint}`)
     return failed(`Unexpected reply to PSYNC from master: ${shown(text)}`)
   }
 }

@@ -15,6 +15,7 @@ import { type Result, runCampaign } from './campaign.ts'
 import { python } from './clients/client.ts'
 import { compareClusterFailover } from './cluster-failover.ts'
 import { runDamage } from './damage/part.ts'
+import { runImport } from './import/part.ts'
 import { incidents, isIncident, tlsPort } from './incidents.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
 import { type Options, parseOptions } from './options.ts'
@@ -169,6 +170,7 @@ if (options.part === 'faults') {
   const parts = {
     recovery: runRecovery,
     search: runSearch,
+    import: runImport,
     proxy,
     damage: runDamage,
     'damage-up': runDamage,

@@ -8,7 +8,7 @@ import { type FaultName, faultNames, faults } from './faults.ts'
 import { defaultCommandMs } from './long-commands.ts'
 import { type SystemName, systems } from './systems.ts'
 
-const parts = ['faults', 'recovery', 'search', 'proxy', 'damage', 'damage-up', 'soak'] as const
+const parts = ['faults', 'recovery', 'search', 'import', 'proxy', 'damage', 'damage-up', 'soak'] as const
 
 export interface Options extends Omit<Plan, 'directory'> {
   part: (typeof parts)[number]
@@ -117,7 +117,12 @@ export function parseOptions(args: string[]): Options {
   })
   return {
     part,
-    megabytes: integer('MEGABYTES', given.megabytes || damage?.megabytes || '2000', 2, 200_000),
+    megabytes: integer(
+      'MEGABYTES',
+      given.megabytes || damage?.megabytes || (part === 'import' ? '200' : '2000'),
+      2,
+      200_000,
+    ),
     vectors: integer('VECTORS', given.vectors || '30000', 10, 10_000_000),
     counts: new Map(counts),
     harms: damage ? kinds.map(word => oneOf('KINDS', word, [...damage.harms, 'none'])) : [],

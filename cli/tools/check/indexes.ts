@@ -15,20 +15,22 @@ const OPTIONS = {
   payload_field: 'PAYLOAD_FIELD',
 }
 
-/** `stored` is as in the metadata. */
-export function checkIndex(name: string, stored: string, place: string, findings: Findings): void {
+/** A sentence, or null if Holdfast can build it. `stored` is as in the metadata. */
+export function whyNotIndex(name: string, stored: string): string | null {
   try {
     parseDefinition(partsOf(stored))
+    return null
   } catch (error) {
     if (!(error instanceof SearchError)) throw error
-    const why = error.message.replace(/^ERR /, '')
-    findings.add(
-      'blocker',
-      'module',
-      place,
-      readable(sentence(`Holdfast cannot build the index ${name}: ${why}`)),
+    return readable(
+      sentence(`Holdfast cannot build the index ${name}: ${error.message.replace(/^ERR /, '')}`),
     )
   }
+}
+
+export function checkIndex(name: string, stored: string, place: string, findings: Findings): void {
+  const why = whyNotIndex(name, stored)
+  if (why !== null) findings.add('blocker', 'module', place, why)
 }
 
 /** The value after a name in a flat list. */

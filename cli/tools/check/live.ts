@@ -25,6 +25,7 @@ import { attempt, sentence } from '../failure.ts'
 import { KeysByType } from '../keys-by-type.ts'
 import { count, size } from '../output.ts'
 import { keyText } from '../rdb-file.ts'
+import { whyNoReplication } from '../snapshot.ts'
 import { surveyAll } from '../status/survey.ts'
 import { checkSettings, checkUsers, commandsOf } from './configuration.ts'
 import type { Findings } from './findings.ts'
@@ -124,6 +125,11 @@ async function checkProcess(session: Session, withKeys: boolean, findings: Findi
   )
   const scanned = withKeys ? await attempt(scanTypes(session, info, findings)) : null
   if (scanned instanceof Mistake) findings.add('unchecked', 'access', where, scanned.message)
+  const refusal = await whyNoReplication(session, major)
+  if (refusal !== null && !/^(NOMASTERLINK|LOADING)/.test(refusal)) {
+    const message = `It refuses replication (${refusal}); "holdfast import" copies the data without it.`
+    findings.add('note', 'access', where, message)
+  }
 }
 
 /** Counts reach back to the server's start, or to CONFIG RESETSTAT. */

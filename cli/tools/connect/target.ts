@@ -146,7 +146,7 @@ function aimHints({ addresses, appliance, name, logins, tls }: Target, flags: Ta
   })
 }
 
-function login(user = '', password = ''): Login | undefined {
+export function login(user = '', password = ''): Login | undefined {
   return user === '' && password === '' ? undefined : { user, password }
 }
 
@@ -183,7 +183,7 @@ function refuseUsualPort(host: string, port: number, { data = USUAL.data }: Targ
  * With a CA of its own a deployment is checked as its servers check each other: by the signature, because
  * sentinels announce addresses that certificates seldom name. `--sni` adds a check of that name.
  */
-function readTls(flags: TargetFlags, byScheme: boolean): ConnectionOptions | null {
+export function readTls(flags: TargetFlags, byScheme: boolean): ConnectionOptions | null {
   const { tls, cacert, cert, key, sni, insecure } = flags
   if (!(byScheme || tls || cacert || cert || key || sni || insecure)) return null
   if (key !== undefined && cert === undefined) throw new Mistake('--key needs --cert.')

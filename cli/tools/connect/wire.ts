@@ -1,13 +1,14 @@
 /**
  * A connection without a client library, for what a library hides: the type of each reply (`cli`), the
- * payload after SYNC (`backup`), and requests that are encoded already (`restore`). It reads only when asked,
- * so a slow consumer slows the server down instead of filling memory.
+ * payload after SYNC (`backup`), and requests that are encoded already (`restore`, `import`). It reads only
+ * when asked, so a slow consumer slows the server down instead of filling memory.
  */
 import type { Socket } from 'node:net'
 import type { Mistake } from '../../mistake.ts'
 import { type Address, addressText } from './address.ts'
 import { deadline, lost, notResp, openSocket, silent } from './socket.ts'
 import type { Target } from './target.ts'
+import { type Pipeline, type Value, ValueParser } from './values.ts'
 
 const SCALARS = {
   '+': 'status',
@@ -41,11 +42,13 @@ export class Wire {
   readonly where: string
   /** How long to wait for the next bytes; Infinity for no limit. */
   patienceMs: number
+  receivedBytes = 0
   private readonly socket: Socket
   private unread = NOTHING
   private answered = false
   private failure: Mistake | null = null
   private wake = () => {}
+  private lastExchange: Promise<unknown> = Promise.resolve()
 
   private constructor(where: string, socket: Socket, patienceMs: number) {
     this.where = where
@@ -124,6 +127,37 @@ export class Wire {
     return kind === 'attribute' ? this.reply(depth + 1) : { kind, items }
   }
 
+  /**
+   * Sends encoded requests at once, and returns their replies. Exchanges may overlap with each other, but not
+   * with the other ways to read.
+   */
+  exchange({ bytes, count }: Pipeline, room = Infinity): Promise<Value[]> {
+    this.socket.write(bytes)
+    const values = this.lastExchange.then(() => this.values(count, room))
+    this.lastExchange = values
+    return values
+  }
+
+  /** So many replies; without a count those that have arrived, and at least one. */
+  async values(count?: number, room = Infinity): Promise<Value[]> {
+    const parser = new ValueParser(count ?? Infinity, room)
+    for (;;) {
+      const used = parser.feed(this.unread.latin1Slice())
+      if (used < 0) this.garbled()
+      this.unread = this.unread.subarray(used)
+      if (parser.values.length >= (count ?? 1) && !parser.isWithinValue) return parser.values
+      // A steady stream may never pause between two values.
+      if (count === undefined) parser.most = parser.values.length + 1
+      const more = await this.receive()
+      this.unread = this.unread.length === 0 ? more : Buffer.concat([this.unread, more])
+    }
+  }
+
+  /** Makes the last bytes that were read the next ones. */
+  putBack(bytes: Buffer): void {
+    this.unread = Buffer.concat([bytes, this.unread])
+  }
+
   /** The next line, without its end. */
   async line(): Promise<Buffer> {
     let end = this.unread.indexOf(10)
@@ -157,6 +191,7 @@ export class Wire {
   private async receive(): Promise<Buffer> {
     for (;;) {
       const bytes: Buffer | null = this.socket.read()
+      this.receivedBytes += bytes?.length ?? 0
       if (bytes !== null) return bytes
       if (this.failure !== null) throw this.failure
       const cancel = deadline(this.patienceMs, () => this.fail(silent(this.where, this.patienceMs)))

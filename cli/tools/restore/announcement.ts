@@ -30,7 +30,7 @@ export class Announcement {
   private readonly request: string
   private readonly flags: RestoreFlags
 
-  constructor({ path }: Origin, flags: RestoreFlags) {
+  constructor({ path }: Pick<Origin, 'path'>, flags: RestoreFlags) {
     const { at, beforeFlush, from, history, timeline, match, onlyDb } = flags
     this.flags = flags
     this.request = hash(
@@ -61,7 +61,7 @@ export class Announcement {
   }
 
   /** Returns the time that undoes the restore; 0 if the target has not named one. */
-  async begin(destinations: readonly Destination[], { sourceMs = 0, pin }: Opened): Promise<number> {
+  async begin(destinations: readonly Destination[], { sourceMs = 0, pin }: Partial<Opened>): Promise<number> {
     const mode = overwrites(this.flags) ? 'overwrite' : 'fill'
     const plan = [
       this.request,
@@ -77,7 +77,7 @@ export class Announcement {
     return times.includes(0) ? 0 : times[0]!
   }
 
-  async end(destinations: readonly Destination[], { sourceMs = 0 }: Opened): Promise<void> {
+  async end(destinations: readonly Destination[], { sourceMs = 0 }: Partial<Opened>): Promise<void> {
     for (const each of destinations) await tell(each, 'RESTORE-END', [this.id, sourceMs])
   }
 }

@@ -96,6 +96,7 @@ describe('a handshake', () => {
     [['-LOADING Redis is loading'], 'Error reply to PING'],
     [['+PONG', '!'], 'Unexpected reply to listening-port from master: !'],
     [[...AGREED, '-NOMASTERLINK no'], 'Master is currently unable to PSYNC but should be in the future'],
+    [[...AGREED, "-ERR unknown command 'PSYNC'"], '"holdfast import" copies'],
     [[...AGREED, '-ERR unknown command'], 'Master does not support PSYNC or is in error state'],
     [[...AGREED, `+FULLRESYNC ${ID}`], 'Unexpected reply to PSYNC'],
     [[...AGREED, `+FULLRESYNC ${ID} -1`], 'Unexpected reply to PSYNC'],

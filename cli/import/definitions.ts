@@ -1,0 +1,150 @@
+/** What a server holds beside its keys: libraries of functions, and search indexes. */
+import { readable } from '../../shared/bytes/text.ts'
+import { errorIn, listIn, pairsIn, type Value } from '../tools/connect/values.ts'
+import { sentence } from '../tools/failure.ts'
+import type { StoredIndex } from '../tools/restore/indexes.ts'
+import { wordsOfIndex } from './described-index.ts'
+import type { Route } from './route.ts'
+import { brief, type Side } from './side.ts'
+
+/** The requests that make each, by its name. */
+type Recipes = Map<string, StoredIndex['requests']>
+
+export const UNTOLD =
+  'FT.INFO does not tell aliases, dictionaries, PHONETIC, TEMPORARY, EPSILON and often EF_RUNTIME. They ' +
+  'come only in a snapshot of replication and are not compared, so check them if the indexes use them.'
+
+/** Or the error with which the server refuses to tell. */
+async function librariesOf(side: Side, shard: number): Promise<Recipes | string> {
+  const reply = await side.ask(shard, 0, 'FUNCTION', 'LIST', 'WITHCODE')
+  const error = errorIn(reply)
+  if (error !== null) {
+    const number = (await side.infos('memory'))[shard]!.number_of_libraries
+    if (number === undefined ? error.startsWith('NOPERM') : number !== '0') return brief(error)
+  }
+  const libraries = listIn<Value>(reply).map(pairsIn)
+  return new Map(
+    libraries.map(each => [
+      String(each.library_name),
+      [['FUNCTION', 'LOAD', 'REPLACE', String(each.library_code)]],
+    ]),
+  )
+}
+
+export async function indexesOf(side: Side): Promise<Recipes | string> {
+  const names = await side.ask(0, 0, 'FT._LIST')
+  if (errorIn(names)?.startsWith('NOPERM')) return errorIn(names)!
+  const indexes: Recipes = new Map()
+  for (const name of listIn(names)) {
+    const info = await side.ask(0, 0, 'FT.INFO', name)
+    const synonyms = await side.ask(0, 0, 'FT.SYNDUMP', name)
+    if (errorIn(info) !== null) return brief(errorIn(info)!)
+    if (errorIn(synonyms)?.startsWith('NOPERM')) return errorIn(synonyms)!
+    const updates = Object.entries(pairsIn(synonyms)).flatMap(([word, groups]) =>
+      listIn(groups).map(group => ['FT.SYNUPDATE', name, group, word]),
+    )
+    indexes.set(name, [['FT.CREATE', name, ...wordsOfIndex(info)], ...updates.sort()])
+  }
+  return indexes
+}
+
+export class Definitions {
+  libraries: Recipes = new Map()
+  indexes: Recipes = new Map()
+  /** What could not be read or made at the last try, in sentences. */
+  faults: string[] = []
+  private readonly unread = new Set<'functions' | 'indexes'>()
+  /** How both sides described an index when it was made: servers differ in the defaults that they show. */
+  private readonly made = new Set<string>()
+  /** From a snapshot, until the next `carry`. */
+  private stored: readonly StoredIndex[] = []
+
+  async read({ source, origin }: Route): Promise<void> {
+    this.faults = []
+    this.unread.clear()
+    const known = (what: 'functions' | 'indexes', found: Recipes | string): Recipes => {
+      if (typeof found !== 'string') return found
+      if (!this.unread.has(what))
+        this.faults.push(sentence(`The ${what} of the source could not be read: ${found}`))
+      this.unread.add(what)
+      return new Map()
+    }
+    const ofShards = await Promise.all(source.wires.map((_, shard) => librariesOf(source, shard)))
+    this.libraries = new Map(ofShards.flatMap(found => [...known('functions', found)]))
+    // Indexes are about database 0.
+    if (origin.db) this.unread.add('indexes')
+    else this.indexes = known('indexes', await indexesOf(source))
+  }
+
+  prefer(stored: readonly StoredIndex[]): void {
+    this.stored = stored
+  }
+
+  /** Makes those of the target equal to those of the source. */
+  async carry(route: Route): Promise<void> {
+    const { target, flags, origin } = route
+    await this.read(route)
+    const prunes = !flags.merge && origin.db === null && !this.unread.has('functions')
+    for (const shard of target.wires.keys()) {
+      const present = recipesIn(await librariesOf(target, shard))
+      for (const name of prunes ? present.keys() : [])
+        if (!this.libraries.has(name)) await this.send(target, shard, name, [['FUNCTION', 'DELETE', name]])
+      for (const [name, requests] of this.libraries)
+        if (String(present.get(name)) !== String(requests)) await this.send(target, shard, name, requests)
+    }
+    if (!this.unread.has('indexes')) await this.carryIndexes(route)
+  }
+
+  private async carryIndexes({ target, flags }: Route): Promise<void> {
+    const present = recipesIn(await indexesOf(target))
+    const both = (name: string, copies: Recipes): string =>
+      JSON.stringify([this.indexes.get(name), copies.get(name)])
+    const { 'FT.CREATE': stored = [], 'FT.DICTADD': dictionaries = [] } = Object.groupBy(
+      this.stored,
+      ({ requests }) => requests[0]![0]!,
+    )
+    for (const name of flags.merge ? [] : present.keys())
+      if (!this.indexes.has(name)) await this.send(target, 0, name, [['FT.DROPINDEX', name]])
+    for (const [name, described] of this.indexes) {
+      const exact = stored.find(each => each.name === name)?.requests.map(scanning)
+      const isSame = JSON.stringify(present.get(name)) === JSON.stringify(described)
+      if (!exact && (isSame || this.made.has(both(name, present)))) continue
+      const requests = [...(present.has(name) ? [['FT.DROPINDEX', name]] : []), ...(exact ?? described)]
+      // The source may have altered an index since its snapshot, so that one is compared the next time.
+      if (!(await this.send(target, 0, name, requests))) continue
+      const copies = recipesIn(await indexesOf(target))
+      if (!exact || shapeOf(copies.get(name)) === shapeOf(described)) this.made.add(both(name, copies))
+    }
+    for (const { name, requests } of dictionaries) await this.send(target, 0, name, requests)
+    this.stored = []
+  }
+
+  private async send(
+    target: Side,
+    shard: number,
+    name: string,
+    requests: StoredIndex['requests'],
+  ): Promise<boolean> {
+    for (const words of requests) {
+      const error = errorIn(await target.ask(shard, 0, ...words))
+      if (error === null) continue
+      this.faults.push(readable(sentence(`The target refused ${words[0]} for ${name}: ${brief(error)}`)))
+      return false
+    }
+    return true
+  }
+}
+
+export function recipesIn(found: Recipes | string): Recipes {
+  return typeof found === 'string' ? new Map() : found
+}
+
+/** The names of an index's fields, and the number of its synonyms. */
+function shapeOf(requests: StoredIndex['requests'] = []): string {
+  return `${requests[0]?.filter((_, at, words) => words[at - 1] === 'AS')} ${requests.length}`
+}
+
+/** The keys of a snapshot have arrived before its indexes. */
+function scanning(words: readonly string[]): readonly string[] {
+  return words.filter((word, at) => at < 2 || !/^SKIPINITIALSCAN$/i.test(word))
+}

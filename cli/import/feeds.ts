@@ -1,0 +1,93 @@
+/**
+ * Learns which keys change at the source. Even the replication log only supplies names: its commands would
+ * have other results on a target that expires keys itself or has other shards, and cannot be sent twice.
+ */
+import { upperCase } from '../../shared/bytes/ascii.ts'
+import { FoundKeys } from '../../shared/command/found-keys.ts'
+import type { CommandTable } from '../../shared/command/table.ts'
+import { Args } from '../../shared/resp/args.ts'
+import { listIn, type Value } from '../tools/connect/values.ts'
+import type { Wire } from '../tools/connect/wire.ts'
+import { setting } from '../tools/restore/destination.ts'
+import { ANY_DB, type Changes } from './changes.ts'
+
+const BEAT_MS = 1000
+
+/** Reads in the background until the connection ends. */
+function listen(wire: Wire, changes: Changes, beat: string[], hear: (message: Value[]) => void): void {
+  const timer = setInterval(() => wire.send(beat), BEAT_MS)
+  const read = async (): Promise<never> => {
+    for (;;) for (const message of await wire.values()) hear(listIn<Value>(message))
+  }
+  wire.send(beat)
+  read().catch(error => {
+    clearInterval(timer)
+    changes.failure ??= error
+  })
+}
+
+/** Returns what it follows by, in words. It changes no setting of the source. */
+export async function followNotifications(wire: Wire, changes: Changes): Promise<string> {
+  const id = await wire.textOf('CLIENT', 'ID')
+  const events = await setting(wire, 'notify-keyspace-events')
+  const tracks =
+    (await wire.errorOf('CLIENT', 'TRACKING', 'ON', 'REDIRECT', id, 'BCAST')) === null &&
+    (await wire.errorOf('SUBSCRIBE', '__redis__:invalidate')) === null
+  const isSubscribed = tracks || (await wire.errorOf('PSUBSCRIBE', '__key*@*__:*')) === null
+  listen(wire, changes, ['PING'], ([kind, , subject, detail]) => {
+    if (kind === 'message') {
+      if (subject === null) changes.needsSweep = true
+      for (const key of listIn(subject)) changes.add(ANY_DB, key)
+    } else if (kind === 'pmessage') {
+      const [, form, db, rest] = /^__key(space|event)@(\d+)__:(.*)$/s.exec(String(subject)) ?? []
+      if (form !== undefined) changes.add(Number(db), form === 'space' ? rest! : String(detail))
+    }
+  })
+  if (tracks) return 'the notifications of CLIENT TRACKING'
+  if (!isSubscribed) return 'comparisons alone, because the source refuses notifications'
+  const areOn = /A/.test(events ?? '') && /[KE]/.test(events ?? '')
+  if (areOn) return 'keyspace notifications'
+  return 'keyspace notifications, which come only if you set notify-keyspace-events to EA at the source'
+}
+
+/** After the snapshot. It confirms no offset, so that no WAIT at the source takes the tool for a copy. */
+export async function followLog(wire: Wire, changes: Changes): Promise<void> {
+  const commands = (await import('../tools/check/configuration.ts')).commandsOf('server')
+  // A replica passes its primary's log on, which need not begin with SELECT.
+  let db = ANY_DB
+  wire.patienceMs = Infinity
+  listen(wire, changes, ['REPLCONF', 'ACK', '0'], message => {
+    const words = message as string[]
+    const name = upperCase(words[0] ?? 'PING')
+    if (name === 'SELECT') db = Number(words[1])
+    else if (/^(FLUSHALL|FLUSHDB|SWAPDB)$/.test(name)) changes.needsSweep = true
+    else if (/^(FUNCTION$|_?FT\.(?!SUG))/.test(name)) changes.needsDefinitions = true
+    else if (name !== 'SPUBLISH' && words.length > 1) {
+      const keys = keysOf(commands, words)
+      for (const key of keys) changes.add(db, key)
+      const option =
+        name === 'COPY' ? words.findLastIndex((word, at) => at > 2 && upperCase(word) === 'DB') : -1
+      if (option > 0) changes.add(Number(words[option + 1]), words[2]!)
+      if (name === 'MOVE') changes.add(Number(words[2]), words[1]!)
+    }
+  })
+}
+
+const args = new Args()
+const found = new FoundKeys()
+
+/** Most commands that Holdfast lacks have their key first. */
+function keysOf(commands: CommandTable, words: readonly string[]): string[] {
+  args.reserve(words.length)
+  args.buf = Buffer.from(words.join(''), 'latin1')
+  args.argc = words.length
+  for (let i = 0, at = 0; i < words.length; at += words[i++]!.length) {
+    args.off[i] = at
+    args.len[i] = words[i]!.length
+  }
+  const entry = commands.find(args)?.resolve(args)
+  if (!entry?.takes(args.argc)) return [words[1]!]
+  found.clear()
+  if (entry.keys.any) entry.keys.find(args, found)
+  return Array.from(found.at.subarray(0, found.count), at => words[at]!)
+}

@@ -1,0 +1,230 @@
+/**
+ * `holdfast import`: copies a running source to the target, and compares both (docs/internals/import.md).
+ *
+ * It keeps no position. Whatever has happened, be it an interruption, a failover or a lost notification, the
+ * way on is to compare both sides and copy what differs. The verdict rests only on that comparison.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { setFlagsFromString } from 'node:v8'
+import { Mistake } from '../mistake.ts'
+import { readCertainTarget } from '../tools/connect/target.ts'
+import { attempt, exitCodes } from '../tools/failure.ts'
+import { count, print, warn } from '../tools/output.ts'
+import { Announcement, tellUndo } from '../tools/restore/announcement.ts'
+import { Changes } from './changes.ts'
+import { Definitions, indexesOf, recipesIn, UNTOLD } from './definitions.ts'
+import { followLog, followNotifications } from './feeds.ts'
+import { Follower } from './follower.ts'
+import type { ImportFlags } from './index.ts'
+import { catchUp, copyAll, type Outcome, reconcile } from './passes.ts'
+import { contentsText, dryRun, expectFit, holdingsOf, mayReplicate, methodText } from './preflight.ts'
+import { download, load, NoSnapshot } from './replication.ts'
+import { Route } from './route.ts'
+import { ShardFinder } from './shards.ts'
+import { Disturbed } from './side.ts'
+import { Source } from './source.ts'
+
+const RETRY_MS = { first: 250, most: 10_000 }
+/** Disturbances in a row; following for CALM_MS ends a row. */
+const DISTURBANCES_MAX = 20
+const CALM_MS = 60_000
+const COMPARISONS_MAX = 3
+/** A program such as npx passes on a Ctrl-C that this process has got too. */
+const ECHO_MS = 1000
+const SIGNALS = ['SIGINT', 'SIGTERM'] as const
+
+export async function importData(from: string, to: string | undefined, flags: ImportFlags): Promise<number> {
+  const target = readCertainTarget(to, flags, 'server')
+  if (target.db !== 0)
+    throw new Mistake('An import puts each key into its own database; name none for the target.')
+  // Nearly all that reaches the old heap is garbage, which V8 would let grow to four times the rest.
+  setFlagsFromString('--heap-growing-percent=30')
+  return new Import(new Source(from, flags, target), new ShardFinder(target), flags).run()
+}
+
+class Import {
+  private readonly source: Source
+  private readonly finder: ShardFinder
+  private readonly flags: ImportFlags
+  private readonly announcement: Announcement
+  private readonly definitions = new Definitions()
+  private readonly cutOver = new AbortController()
+  private cutOverAt = -Infinity
+  private replicates = false
+  /** Whether keys can be copied without a look at the target. */
+  private isFresh = true
+  private hasFollowed = false
+  private disturbances = 0
+  private deleted = 0
+  /** How the user goes on after a stop. */
+  private again = 'run the same command again'
+
+  constructor(source: Source, finder: ShardFinder, flags: ImportFlags) {
+    this.source = source
+    this.finder = finder
+    this.flags = flags
+    this.announcement = new Announcement({ path: source.identity }, { ...flags, quiet: true })
+  }
+
+  async run(): Promise<number> {
+    let route = new Route(this.source, this.finder, this.flags)
+    try {
+      await route.open()
+      await this.admit(route)
+      if (this.flags.dryRun) return await dryRun(route, this.replicates)
+      for (const signal of SIGNALS) process.on(signal, () => this.interrupt(signal))
+      for (;;) {
+        const result = await attempt(this.work(route))
+        if (!(result instanceof Mistake)) return result
+        const mayPass = result instanceof Disturbed || result instanceof NoSnapshot || route.isBroken
+        if (!mayPass || ++this.disturbances > DISTURBANCES_MAX) throw this.incomplete(result)
+        route[Symbol.dispose]()
+        if (result instanceof NoSnapshot) this.replicates = false
+        const next = result instanceof NoSnapshot ? 'Going on without replication' : 'Connecting again'
+        warn(`${result.message} ${next}.`)
+        route = await this.reconnect()
+      }
+    } finally {
+      route[Symbol.dispose]()
+    }
+  }
+
+  private async admit(route: Route): Promise<void> {
+    const { announcement, flags } = this
+    const isTold = flags.replace || flags.merge
+    announcement.resume(route.destinations)
+    const holdings = await holdingsOf(route)
+    if (holdings !== null && !isTold) {
+      if (!announcement.isAdmitted)
+        throw new Mistake(`${holdings}; --replace deletes what the source lacks, and --merge keeps it.`)
+      await this.expectSourceData(route)
+      this.tell('Resuming the unfinished import: only what differs is copied.')
+    }
+    if (!isTold && route.destinations[0]!.pending === null) this.again = 'run it again with --replace'
+    this.isFresh = holdings === null
+    await expectFit(route)
+    this.replicates = await mayReplicate(route)
+  }
+
+  /** A source that has restarted without its data must not take the only copy with it. */
+  private async expectSourceData({ source, target }: Route): Promise<void> {
+    if (!this.flags.merge && (await source.databases()).length === 0 && (await target.keyCount()) > 0)
+      throw new Mistake(
+        'The source is empty now. The target keeps its keys; a run with --replace deletes them.',
+      )
+  }
+
+  private async reconnect(): Promise<Route> {
+    await sleep(Math.min(RETRY_MS.most, RETRY_MS.first * 1.5 ** this.disturbances))
+    for (const end = performance.now() + this.finder.target.patienceMs; ; await sleep(RETRY_MS.first)) {
+      const route = new Route(this.source, this.finder, this.flags)
+      const failure = await attempt(route.open())
+      if (!(failure instanceof Mistake)) return route
+      route[Symbol.dispose]()
+      if (performance.now() > end) throw this.incomplete(failure)
+    }
+  }
+
+  private async work(route: Route): Promise<number> {
+    const { flags } = this
+    const { destinations } = route
+    if (this.disturbances > 0) await this.expectSourceData(route)
+    const undoMs = await this.announcement.begin(destinations, {})
+    if (!this.isFresh && this.disturbances === 0) await tellUndo(destinations, undoMs, flags)
+    for (const destination of destinations) await destination.askForChunks()
+    if (flags.follow && !this.cutOver.signal.aborted) await this.follow(route)
+    else if (!flags.follow) await this.copy(route, null)
+    for (let round = 1; ; round++) {
+      const outcome = await reconcile(route, this.definitions, round === 1 ? 'Comparing' : 'Comparing again')
+      this.deleted += outcome.deleted
+      const isSettled = !(outcome.wasWritten ?? outcome.mended + outcome.deleted > 0)
+      if (isSettled || round === COMPARISONS_MAX) return this.conclude(route, outcome, isSettled)
+    }
+  }
+
+  /** Fills an empty target. With replication, `changes` gets all that follows the snapshots. */
+  private async copy(route: Route, changes: Changes | null): Promise<void> {
+    const { source, target } = route
+    const { isFresh } = this
+    // Only a snapshot tells all about an index.
+    const lacksIndexes = recipesIn(await indexesOf(source)).size > recipesIn(await indexesOf(target)).size
+    const replicates = this.replicates && (isFresh || changes !== null || lacksIndexes)
+    this.tell(`Importing from ${source.where} to ${target.where} by ${methodText(route, replicates)}.`)
+    for (const shard of replicates ? source.wires.keys() : []) {
+      const wire = await route.connect(shard)
+      using file = await download(route, wire)
+      if (changes === null) route.hangUp(wire)
+      else await followLog(wire, changes)
+      this.isFresh = false
+      if (isFresh || lacksIndexes) this.definitions.prefer(await load(route, file, isFresh))
+    }
+    this.isFresh = false
+    await this.definitions.carry(route)
+    if (isFresh && !replicates) await copyAll(route)
+  }
+
+  private async follow(route: Route): Promise<void> {
+    const { isFresh, replicates } = this
+    const changes = new Changes()
+    let feed = 'the replication log'
+    for (const shard of replicates ? [] : route.source.wires.keys())
+      feed = await followNotifications(await route.connect(shard), changes)
+    await this.copy(route, changes)
+    if (!isFresh) this.deleted += await catchUp(route)
+    warn(`Following by ${feed}.`)
+    if (!this.hasFollowed) explainFollowing(replicates)
+    this.hasFollowed = true
+    const start = performance.now()
+    await new Follower(route, changes, this.definitions, this.cutOver.signal).run().finally(() => {
+      if (performance.now() - start > CALM_MS) this.disturbances = 0
+    })
+  }
+
+  private async conclude(route: Route, { keys, kept, faults }: Outcome, isSettled: boolean): Promise<number> {
+    const { definitions, flags } = this
+    const { destinations, source, target } = route
+    for (const destination of destinations) await destination.secure()
+    // From here on the target may be in use, and a repetition must not delete what its clients write.
+    if (isSettled) await this.announcement.end(destinations, {})
+    if (definitions.indexes.size > 0) warn(UNTOLD)
+    if (this.deleted > 0) this.tell(`Deleted ${count(this.deleted, 'key')} that only the target had.`)
+    if (kept > 0)
+      warn(`Kept ${count(kept, 'key')} that only the target has; the source may have deleted some of them.`)
+    const lines = [...faults.lines, ...definitions.faults]
+    if (!isSettled) lines.push(`The source is still being written to; stop its writers, and ${this.again}.`)
+    const sides = `${source.where} and ${target.where}`
+    if (lines.length > 0)
+      print(...lines, `Not equal: compared ${contentsText(keys, definitions)} on ${sides}.`)
+    else if (!flags.quiet) print(`Equal: ${contentsText(keys, definitions)} on ${sides}.`)
+    return lines.length > 0 ? exitCodes.problems : exitCodes.ok
+  }
+
+  private interrupt(signal: NodeJS.Signals): void {
+    if (this.hasFollowed && !this.cutOver.signal.aborted) {
+      this.cutOverAt = performance.now()
+      this.tell('Cutting over. Another Ctrl-C stops without a result.')
+      return this.cutOver.abort()
+    }
+    if (performance.now() - this.cutOverAt < ECHO_MS) return
+    warn(`The import is incomplete; ${this.again}.`)
+    process.removeAllListeners(signal).kill(process.pid, signal)
+  }
+
+  private incomplete({ message }: Mistake): Mistake {
+    return new Mistake(`${message} The import is incomplete; ${this.again}.`)
+  }
+
+  private tell(line: string): void {
+    if (!this.flags.quiet) warn(line)
+  }
+}
+
+function explainFollowing(replicates: boolean): void {
+  if (!replicates)
+    warn(
+      'Notifications can be lost, and none tells of SWAPDB or of reads and acknowledgements in stream ' +
+        'groups. Such changes arrive only with the next comparison of all keys.',
+    )
+  warn('Keys do not arrive in the order or the transactions of the source, so do not use the target yet.')
+  warn('To cut over, stop the writers, press Ctrl-C or send SIGTERM, and wait for the comparison.')
+}

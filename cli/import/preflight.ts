@@ -1,0 +1,103 @@
+/** What is found out before the first write, and the dry run, which ends there. */
+import { storedForm } from '../../server/search/stored.ts'
+import { Mistake } from '../mistake.ts'
+import { errorIn } from '../tools/connect/values.ts'
+import { exitCodes, sentence } from '../tools/failure.ts'
+import { count, print, size, warn } from '../tools/output.ts'
+import { whyNoReplication } from '../tools/snapshot.ts'
+import { SKEW_MS } from './comparison.ts'
+import { Definitions, indexesOf, recipesIn, UNTOLD } from './definitions.ts'
+import { Faults, findStrays, walk } from './passes.ts'
+import { whyNotType } from './readers/run.ts'
+import type { Route } from './route.ts'
+import { brief } from './side.ts'
+
+/** What the target holds, in words; null for nothing. */
+export async function holdingsOf({ destinations, target, origin }: Route): Promise<string | null> {
+  for (const destination of destinations) {
+    const holdings = await destination.holdings()
+    if (holdings !== null) return `${destination.wire.where} holds ${holdings}`
+  }
+  return !origin.db && recipesIn(await indexesOf(target)).size > 0 ? 'The target holds search indexes' : null
+}
+
+/** Refuses what cannot work, and warns of what may not. */
+export async function expectFit(route: Route): Promise<void> {
+  const { source, target, origin, destinations, sourceInfos } = route
+  const refusal = errorIn(await source.ask(0, origin.db ?? 0, 'SCAN', '0', 'COUNT', '1'))
+  if (refusal !== null) throw new Mistake(sentence(`The source refused SCAN: ${brief(refusal)}`))
+  for (const db of await route.databases(source))
+    for (const side of [source, target]) await side.expectDatabase(db)
+  const others = origin.db === null ? [] : (await source.databases()).filter(db => db !== origin.db)
+  if (others.length > 0)
+    warn(`The URL names database ${origin.db}, so these are left out: ${others.join(', ')}.`)
+  if (
+    origin.db === null &&
+    sourceInfos[0]!.role === undefined &&
+    (await source.whyNotDatabase(1))?.startsWith('NOPERM')
+  )
+    throw new Mistake('The source refuses INFO and SELECT, so its databases are unknown; end its URL in /0.')
+  const aheadMs = target.aheadMs - source.aheadMs
+  if (Math.abs(aheadMs) > SKEW_MS) {
+    const [how, when] = aheadMs > 0 ? ['ahead of', 'earlier'] : ['behind', 'later']
+    const seconds = Math.round(Math.abs(aheadMs) / 1000)
+    warn(
+      `The target's clock is ${seconds} s ${how} the source's, so keys and fields expire that much ${when}.`,
+    )
+  }
+  const needed = sourceInfos.reduce((sum, info) => sum + Number(info.used_memory_dataset), 0)
+  const room = destinations.reduce((sum, { before }) => sum + (Number(before.maxmemory) || Infinity), 0)
+  if (needed > room && others.length === 0)
+    warn(`The data takes ${size(needed)} at the source, and the target's maxmemory is ${size(room)}.`)
+}
+
+export async function mayReplicate(route: Route): Promise<boolean> {
+  const { flags, source } = route
+  if ((flags.method ?? 'replication') !== 'replication') return false
+  const wire = await route.connect(0)
+  const refusal = await whyNoReplication(wire, source.major)
+  route.hangUp(wire)
+  if (refusal !== null && !flags.quiet) warn(sentence(`The source refuses replication: ${refusal}`))
+  return refusal === null
+}
+
+export function methodText({ dumps }: Route, replicates: boolean): string {
+  return replicates ? 'replication' : dumps ? 'SCAN and DUMP' : 'SCAN and the read commands of each type'
+}
+
+export function contentsText(keys: number, { libraries, indexes }: Definitions): string {
+  return [
+    count(keys, 'key'),
+    ...(libraries.size > 0 ? [`${count(libraries.size, 'library', 'libraries')} of functions`] : []),
+    ...(indexes.size > 0 ? [count(indexes.size, 'index', 'indexes')] : []),
+  ].join(', ')
+}
+
+export async function dryRun(route: Route, replicates: boolean): Promise<number> {
+  const { source, target, flags } = route
+  const [definitions, faults] = [new Definitions(), new Faults()]
+  let [keys, strays] = [0, 0]
+  await definitions.read(route)
+  await walk(route, source, { label: 'Checking' }, async (db, some) => {
+    for (const [at, type] of (await source.askEach(db, ['TYPE'], some)).entries()) {
+      if (type === 'none') continue
+      const why = errorIn(type) ?? whyNotType(String(type), replicates || route.dumps)
+      if (why === null) keys++
+      else faults.add(db, some[at]!, `would be left out: ${brief(why)}`)
+    }
+  })
+  await findStrays(route, {}, async (_, some) => (strays += some.length))
+  const lines = [...faults.lines, ...definitions.faults]
+  const { whyNotIndex } = await import('../tools/check/indexes.ts')
+  for (const [name, [create]] of definitions.indexes) {
+    const why = whyNotIndex(name, storedForm([create!.slice(2)]))
+    if (why !== null) lines.push(why)
+  }
+  if (definitions.indexes.size > 0 && !replicates) warn(UNTOLD)
+  const way = `from ${source.where} to ${target.where} by ${methodText(route, replicates)}`
+  if (!flags.quiet) print(`Would copy ${contentsText(keys, definitions)} ${way}.`)
+  if (!flags.quiet && strays > 0)
+    print(`Would ${flags.merge ? 'keep' : 'delete'} ${count(strays, 'key')} that only the target has.`)
+  print(...lines)
+  return lines.length > 0 ? exitCodes.problems : exitCodes.ok
+}

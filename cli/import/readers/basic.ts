@@ -1,0 +1,68 @@
+/** The readers of strings, lists, sets, sorted sets and hashes. */
+import { ask, type Context, doubleText, PIECE_BYTES, pages, type Reading, Unreadable } from './reader.ts'
+
+export function* readString({ key, out }: Context): Reading {
+  for (let at = 0; ; at += PIECE_BYTES) {
+    const piece = yield* ask('GETRANGE', key, String(at), String(at + PIECE_BYTES - 1))
+    out.bytes(piece)
+    if (piece.length < PIECE_BYTES) return
+  }
+}
+
+export function readList({ key, out, portion }: Context): Reading {
+  let at = 0
+  return pages<string>(
+    portion,
+    () => ['LRANGE', key, String(at), String(at + portion.count - 1)],
+    items => {
+      at += items.length
+      out.elements('RPUSH', items)
+    },
+  )
+}
+
+export function readSet(context: Context): Reading {
+  const { key, out, hasTimedMembers } = context
+  return scan('SSCAN', context, function* (items): Reading {
+    const [times = []] = hasTimedMembers
+      ? yield [['SPEXPIRETIME', key, 'MEMBERS', String(items.length), ...items]]
+      : []
+    if ((times as string[]).some(time => Number(time) >= 0))
+      throw new Unreadable('Holdfast lacks sets with members that expire')
+    out.members('SADD', items, 1)
+  })
+}
+
+export function readSortedSet(context: Context): Reading {
+  return scan('ZSCAN', context, items => {
+    const scoresFirst = items.map((_, at) => (at % 2 === 0 ? doubleText(items[at + 1]!) : items[at - 1]!))
+    context.out.members('ZADD', scoresFirst, 2)
+  })
+}
+
+export function readHash(context: Context): Reading {
+  const { key, out, hasTimedFields } = context
+  if (!hasTimedFields) return scan('HSCAN', context, items => void out.members('HSET', items, 2))
+  return scan('HSCAN', context, function* (items) {
+    const fields = items.filter((_, at) => at % 2 === 0)
+    const [times] = yield [['HPEXPIRETIME', key, 'FIELDS', String(fields.length), ...fields]]
+    // A field that has gone since gets a time long past.
+    const expiries = (times as string[]).map(time => (time === '-2' ? '1' : time))
+    out.members('HSET', items, 2, expiries)
+  })
+}
+
+function* scan(
+  command: string,
+  { key, portion }: Context,
+  take: (items: string[]) => Reading | undefined,
+): Reading {
+  for (let cursor = '0'; ; ) {
+    const [next, items] = yield* ask<[string, string[]]>(command, key, cursor, 'COUNT', String(portion.count))
+    const more = items.length > 0 ? take(items) : undefined
+    if (more !== undefined) yield* more
+    if (next === '0') return
+    cursor = next
+    portion.adapt(items)
+  }
+}

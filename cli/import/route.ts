@@ -1,0 +1,173 @@
+/** Both sides of an import, connected, and the means that they allow. A disturbance ends it. */
+import { randomUUID } from 'node:crypto'
+import { Mistake } from '../mistake.ts'
+import { type Fields, listedReplicas } from '../tools/connect/fields.ts'
+import { errorIn, type Value } from '../tools/connect/values.ts'
+import type { Wire } from '../tools/connect/wire.ts'
+import { attempt, sentence } from '../tools/failure.ts'
+import { count } from '../tools/output.ts'
+import { Destination } from '../tools/restore/destination.ts'
+import type { ImportFlags } from './index.ts'
+import { Pace } from './pace.ts'
+import { layoutOf, type ShardFinder } from './shards.ts'
+import { type Batch, brief, Disturbed, Side } from './side.ts'
+import type { Source } from './source.ts'
+
+/** How far the target's replicas may fall behind. */
+const AHEAD_BYTES = 16 * 1024 * 1024
+/** Errors of the target that are not about one key. */
+const FATAL = /^(OOM|NOPERM|NOAUTH|MISCONF) /
+
+export class Route implements Disposable {
+  readonly origin: Source
+  readonly flags: ImportFlags
+  readonly rate: Pace
+  readonly bandwidth: Pace
+  readonly destinations: Destination[] = []
+  /** These are known after `open`. */
+  source!: Side
+  target!: Side
+  sourceInfos: Fields[] = []
+  /** Whether values travel as payloads of DUMP. */
+  dumps = false
+  countsEntries = false
+  private readonly finder: ShardFinder
+  private readonly wires = new Set<Wire>()
+  private unconfirmedBytes = 0
+
+  constructor(origin: Source, finder: ShardFinder, flags: ImportFlags) {
+    this.origin = origin
+    this.finder = finder
+    this.flags = flags
+    this.rate = new Pace(flags.rate)
+    this.bandwidth = new Pace(flags.bandwidth)
+  }
+
+  async open(): Promise<void> {
+    const { origin, finder, destinations } = this
+    const from = await origin.find()
+    for (const { address } of from) this.wires.add(await origin.connect(address))
+    this.source = new Side(from, [...this.wires], this.bandwidth)
+    const to = await finder.find()
+    for (const { address, slots } of to) {
+      const destination = await Destination.open(address, finder.target, slots)
+      this.wires.add(destination.wire)
+      destinations.push(destination)
+      destination.dbs = origin.db === null ? null : [origin.db]
+    }
+    this.target = new Side(
+      to,
+      destinations.map(({ wire }) => wire),
+      new Pace(),
+    )
+    // Otherwise every key would count as just used when the source evicts.
+    await this.source.askAll('CLIENT', 'NO-TOUCH', 'ON')
+    this.sourceInfos = await this.currentInfos()
+    await this.expectTwoSides()
+    await Promise.all([this.source.examine(), this.target.examine()])
+    this.dumps = this.source.can.dump && this.flags.method !== 'commands'
+    this.countsEntries = this.source.major >= 7 && this.target.major >= 7
+  }
+
+  get isBroken(): boolean {
+    return this.wires.values().some(wire => !wire.isOpen)
+  }
+
+  /** A cluster takes several keys in a request only if they share a slot. */
+  get usesMget(): boolean {
+    return !this.source.isCluster && !this.target.isCluster
+  }
+
+  /** Another connection to a shard of the source, which ends with the route. */
+  async connect(shard: number): Promise<Wire> {
+    const wire = await this.origin.connect(this.source.shards[shard]!.address)
+    this.wires.add(wire)
+    return wire
+  }
+
+  hangUp(wire: Wire): void {
+    this.wires.delete(wire)
+    wire.close()
+  }
+
+  /** Those of a side that the import is about. */
+  async databases(side: Side): Promise<number[]> {
+    return this.origin.db === null ? side.databases() : [this.origin.db]
+  }
+
+  /** Sends writes to the target, and returns the first error for each key that has one. */
+  async write(batch: Batch): Promise<Map<string, string>> {
+    const refused = new Map<string, string>()
+    for (const [at, reply] of (await batch.send()).entries()) {
+      const error = errorIn(Array.isArray(reply) ? reply.find((each: Value) => errorIn(each)) : reply)
+      if (error === null) continue
+      if (FATAL.test(error)) throw new Mistake(sentence(`The target refused a write: ${error}`))
+      refused.getOrInsert(batch.keys[at]!, brief(error))
+    }
+    this.unconfirmedBytes += batch.bytes
+    if (this.unconfirmedBytes > AHEAD_BYTES) {
+      this.unconfirmedBytes = 0
+      for (const [shard, info] of (await this.expectNoEvictions()).entries()) {
+        const replicas = listedReplicas(info).filter(
+          ({ state, lag }) => state === 'online' && Number(lag) < 5,
+        )
+        const waitMs = Math.ceil(this.finder.target.patienceMs / 2)
+        if (replicas.length > 0) await this.target.ask(shard, 0, 'WAIT', `${replicas.length}`, `${waitMs}`)
+      }
+    }
+    return refused
+  }
+
+  /** A scan misses the keys of a slot that moves, and a former primary goes on answering. */
+  async expectSteady(): Promise<void> {
+    await this.currentInfos()
+    await this.expectNoEvictions()
+    for (const [side, finder] of [
+      [this.source, this.origin],
+      [this.target, this.finder],
+    ] as const) {
+      const shards = await attempt(finder.find())
+      if (shards instanceof Mistake) throw new Disturbed(shards.message)
+      if (layoutOf(shards) !== layoutOf(side.shards))
+        throw new Disturbed(`The keys of ${side.where} have moved to another server.`)
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const wire of this.wires) wire.close()
+  }
+
+  private async expectNoEvictions(): Promise<Fields[]> {
+    const infos = await this.target.infos()
+    for (const [shard, { before, wire }] of this.destinations.entries()) {
+      const { run_id, role, evicted_keys } = infos[shard]!
+      if (run_id !== before.run_id || role !== 'master')
+        throw new Disturbed(`The target at ${wire.where} has another primary.`)
+      const evicted = Number(evicted_keys) - Number(before.evicted_keys)
+      if (evicted > 0)
+        throw new Mistake(`${wire.where} has evicted ${count(evicted, 'key')}; raise its maxmemory.`)
+    }
+    return infos
+  }
+
+  private async currentInfos(): Promise<Fields[]> {
+    // Keys that have reached a node without slots would be in no scan.
+    if (this.source.isCluster && String(await this.source.askAll('CLUSTER', 'NODES')).includes('->-'))
+      throw new Disturbed('A slot of the source is being moved; that has to end first.')
+    const infos = await this.source.infos()
+    if (infos.every(info => info.master_link_status !== 'down')) return infos
+    throw new Disturbed('The source is a replica without a link to its primary, so its data may be old.')
+  }
+
+  /** Addresses do not tell: a proxy, a sentinel and a replica all lead to the same data. */
+  private async expectTwoSides(): Promise<void> {
+    const name = `holdfast-import-${randomUUID()}`
+    await this.source.askAll('CLIENT', 'SETNAME', name)
+    const ids = new Set(this.sourceInfos.flatMap(info => [info.run_id, info.master_replid]).filter(Boolean))
+    const isSame =
+      this.destinations.some(({ before }) => ids.has(before.run_id) || ids.has(before.master_replid)) ||
+      this.source.where === this.target.where ||
+      (ids.size === 0 && String(await this.target.askAll('CLIENT', 'LIST')).includes(name))
+    if (isSame) throw new Mistake('The source is the target itself, or one of its replicas.')
+  }
+}

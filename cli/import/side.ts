@@ -1,0 +1,235 @@
+/** The source or the target as one keyspace: a request goes to the shard and the database of its key. */
+import { randomUUID } from 'node:crypto'
+import { keySlot, SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { Mistake } from '../mistake.ts'
+import { type Fields, keyCount, linesOf, parseInfo } from '../tools/connect/fields.ts'
+import { errorIn, listIn, Pipeline, pairsIn, type Value } from '../tools/connect/values.ts'
+import type { Wire } from '../tools/connect/wire.ts'
+import { sentence } from '../tools/failure.ts'
+import type { Pace } from './pace.ts'
+import type { Shard } from './shards.ts'
+
+/** A failover, a move of slots or a lost connection: the import finds its servers again, and goes on. */
+export class Disturbed extends Mistake {}
+
+const PASSING = /^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|MASTERDOWN|READONLY|BUSY|NOREPLICAS|UNBLOCKED) /
+/** How many databases are tried on a server that does not list them. */
+const DATABASES_MAX = 1024
+
+/** An error without the arguments that it repeats. */
+export function brief(error: string): string {
+  return error.split(', with args')[0]!
+}
+
+export function slotOf(key: string): number {
+  return keySlot(Buffer.from(key, 'latin1'), 0, key.length)
+}
+
+export class Side {
+  readonly shards: readonly Shard[]
+  readonly wires: readonly Wire[]
+  readonly where: string
+  readonly isCluster: boolean
+  /** What it allows; known after `examine`. */
+  readonly can = {
+    dump: false,
+    measure: false,
+    tellExpiryTime: false,
+    expireFields: false,
+    expireMembers: false,
+  }
+  /** The version of Redis that it claims; NaN if it does not tell. */
+  major = Number.NaN
+  /** How far its clock is ahead of ours. */
+  aheadMs = 0
+  private readonly bandwidth: Pace
+  private readonly owners = new Uint16Array(SLOT_COUNT)
+  private readonly selected: number[]
+  private readonly usable = new Set([0])
+  private paidBytes = 0
+
+  constructor(shards: readonly Shard[], wires: readonly Wire[], bandwidth: Pace) {
+    this.shards = shards
+    this.wires = wires
+    this.bandwidth = bandwidth
+    this.isCluster = shards[0]!.slots !== null
+    this.where = `${this.isCluster ? 'the cluster of ' : ''}${wires[0]!.where}`
+    this.selected = wires.map(() => 0)
+    for (const [at, { slots }] of shards.entries()) for (const slot of slots ?? []) this.owners[slot] = at
+  }
+
+  get now(): number {
+    return Date.now() + this.aheadMs
+  }
+
+  async examine(): Promise<void> {
+    const key = randomUUID()
+    const refusal = async (...words: string[]) =>
+      errorIn(await this.ask(this.shardOf(key), 0, ...words)) ?? ''
+    const allows = async (...words: string[]) => /^$|^NOPERM.* access /.test(await refusal(...words))
+    this.can.dump = await allows('DUMP', key)
+    this.can.measure = await allows('MEMORY', 'USAGE', key)
+    this.can.tellExpiryTime = await allows('PEXPIRETIME', key)
+    this.can.expireFields = /^$|^NOPERM/.test(await refusal('HPEXPIRETIME', key, 'FIELDS', '1', ''))
+    this.can.expireMembers = /^$|^NOPERM/.test(await refusal('SPEXPIRETIME', key, 'MEMBERS', '1', ''))
+    const version =
+      (await this.infos('server'))[0]!.redis_version ?? pairsIn(await this.ask(0, 0, 'HELLO')).version
+    this.major = Number.parseInt(String(version), 10)
+    const before = Date.now()
+    const [seconds, micros] = listIn(await this.ask(0, 0, 'TIME'))
+    const time = seconds
+      ? 1e6 * Number(seconds) + Number(micros)
+      : (await this.infos('server'))[0]!.server_time_usec
+    const ms = Math.floor(Number(time) / 1000)
+    // The least difference that explains the answer, however late that came.
+    this.aheadMs = ms - Math.min(Math.max(ms, before), Date.now()) || 0
+  }
+
+  shardOf(key: string): number {
+    return this.wires.length === 1 ? 0 : this.owners[slotOf(key)]!
+  }
+
+  async exchange(shard: number, db: number, requests: Pipeline, room?: number): Promise<Value[]> {
+    // Requests behind a SELECT that fails would run in another database.
+    if (!this.usable.has(db)) await this.expectDatabase(db)
+    const wire = this.wires[shard]!
+    const selecting =
+      this.selected[shard] === db ? ['OK'] : wire.exchange(new Pipeline().add(['SELECT', `${db}`]))
+    this.selected[shard] = db
+    const [[selected], replies] = await Promise.all([selecting, wire.exchange(requests, room)])
+    for (const reply of replies) this.expectCalm(wire, errorIn(reply))
+    if (selected !== 'OK') throw new Disturbed(`${wire.where} refused database ${db}.`)
+    const unpaid = this.wires.reduce((sum, each) => sum + each.receivedBytes, -this.paidBytes)
+    this.paidBytes += unpaid
+    await this.bandwidth.spend(unpaid)
+    return replies
+  }
+
+  async ask(shard: number, db: number, ...words: string[]): Promise<Value> {
+    return (await this.exchange(shard, db, new Pipeline().add(words)))[0]!
+  }
+
+  askAll(...words: string[]): Promise<Value[]> {
+    return Promise.all(this.wires.map((_, shard) => this.ask(shard, 0, ...words)))
+  }
+
+  /** The reply to a command for each key. */
+  askEach(db: number, command: readonly string[], keys: readonly string[], room?: number): Promise<Value[]> {
+    const words = [...command, '']
+    const batch = new Batch(this, db)
+    for (const key of keys) {
+      words[command.length] = key
+      batch.add(key, words)
+    }
+    return batch.send(room)
+  }
+
+  /** Of each shard; empty where INFO is refused. */
+  async infos(...section: string[]): Promise<Fields[]> {
+    return (await this.askAll('INFO', ...section)).map(text =>
+      parseInfo(typeof text === 'string' ? text : ''),
+    )
+  }
+
+  async keyCount(): Promise<number> {
+    return (await this.infos('keyspace')).reduce((sum, info) => sum + keyCount(info), 0)
+  }
+
+  /** Those that may have keys. */
+  async databases(): Promise<number[]> {
+    const infos = await this.infos('keyspace')
+    const found = new Set(infos.flatMap(info => linesOf(info, /^db(\d+)$/).map(([db]) => Number(db))))
+    if (found.size > 0) return [...found].sort((a, b) => a - b)
+    for (let db = 0; db < DATABASES_MAX && (await this.whyNotDatabase(db)) === null; db++)
+      for (const shard of this.wires.keys()) if ((await this.ask(shard, db, 'DBSIZE')) !== '0') found.add(db)
+    return [...found]
+  }
+
+  async expectDatabase(db: number): Promise<void> {
+    const error = await this.whyNotDatabase(db)
+    if (error === null) return
+    const remedy = 'a source URL that ends in /0 copies only database 0'
+    throw new Mistake(`Database ${db} is refused by ${this.where} (${brief(error)}); ${remedy}.`)
+  }
+
+  async whyNotDatabase(db: number): Promise<string | null> {
+    if (this.usable.has(db)) return null
+    for (const shard of this.wires.keys()) {
+      const there = new Pipeline().add(['SELECT', String(db)]).add(['SELECT', '0'])
+      const error = errorIn((await this.exchange(shard, 0, there))[0])
+      if (error !== null) return error
+    }
+    this.usable.add(db)
+    return null
+  }
+
+  /** Whether a hash may have fields that expire. */
+  async hasTimedFields(db: number): Promise<boolean> {
+    if (!this.can.expireFields) return false
+    const none = /(subexpiry|keys_with_volatile_items)=0/
+    return (await this.infos('keyspace')).some(info => !none.test(info[`db${db}`] ?? ''))
+  }
+
+  get expiryCommand(): string {
+    return this.can.tellExpiryTime ? 'PEXPIRETIME' : 'PTTL'
+  }
+
+  /** The reply to `expiryCommand` as that of PEXPIRETIME. */
+  expiryIn(reply: string): string {
+    return this.can.tellExpiryTime || reply[0] === '-' ? reply : String(BigInt(reply) + BigInt(this.now))
+  }
+
+  async *scan(dbs: readonly number[], count: number): AsyncGenerator<[db: number, keys: string[]]> {
+    for (const db of dbs)
+      for (const [shard, { where }] of this.wires.entries()) {
+        let cursor = '0'
+        do {
+          const reply = await this.ask(shard, db, 'SCAN', cursor, 'COUNT', String(count))
+          if (!Array.isArray(reply))
+            throw new Mistake(sentence(`${where} refused SCAN: ${brief(errorIn(reply) ?? '')}`))
+          cursor = reply[0] as string
+          if (listIn(reply[1]).length > 0) yield [db, listIn(reply[1])]
+        } while (cursor !== '0')
+      }
+  }
+
+  private expectCalm({ where }: Wire, error: string | null): void {
+    if (error !== null && PASSING.test(error)) throw new Disturbed(sentence(`${where} answered ${error}`))
+  }
+}
+
+/** Requests for keys of one database. Their replies come in the order in which they were added. */
+export class Batch {
+  /** The key of each request. */
+  readonly keys: string[] = []
+  private readonly side: Side
+  private readonly db: number
+  private readonly parts: { readonly requests: Pipeline; readonly places: number[] }[]
+
+  constructor(side: Side, db: number) {
+    this.side = side
+    this.db = db
+    this.parts = side.wires.map(() => ({ requests: new Pipeline(), places: [] }))
+  }
+
+  get bytes(): number {
+    return this.parts.reduce((sum, { requests }) => sum + requests.length, 0)
+  }
+
+  add(key: string, words: readonly string[]): void {
+    const { requests, places } = this.parts[this.side.shardOf(key)]!
+    requests.add(words)
+    places.push(this.keys.push(key) - 1)
+  }
+
+  async send(room?: number): Promise<Value[]> {
+    const all = new Array<Value>(this.keys.length)
+    const sending = this.parts.map(async ({ requests, places }, shard) => {
+      if (places.length === 0) return
+      const replies = await this.side.exchange(shard, this.db, requests, room)
+      for (let at = 0; at < places.length; at++) all[places[at]!] = replies[at]!
+    })
+    await Promise.all(sending)
+    return all
+  }
+}
