@@ -19,6 +19,7 @@ export const ANY_FEATURES: Dialect = dialectFor(TARGETS.auto, {
   idempotency: true,
   nack: true,
   arrays: true,
+  edges: true,
 })
 
 /** No key expires in it: the log has the deletions. */

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { chunkListOf, WHOLE_PAYLOAD_MAX } from '../../../server/persistence/commands/chunk-commands.ts'
-import { type Features, lacking, TARGETS } from '../../../server/rdb/dialect.ts'
+import { type Features, isWideRelease, lacking, TARGETS, wide } from '../../../server/rdb/dialect.ts'
 import { dumpValue } from '../../../server/rdb/dump-payload.ts'
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { dumpLibraries } from '../../../server/rdb/function-payload.ts'
@@ -49,6 +49,8 @@ export class Destination {
   dbs: Scope['dbs'] = null
   /** Null outside a cluster. */
   private readonly slots: Slots
+  /** Whether it reads wide edges (docs/internals/rdb.md). */
+  private readonly isWide: boolean
   /** The replicas that have kept up so far. */
   private replicas: number
   private evictedBefore: number
@@ -59,6 +61,7 @@ export class Destination {
     this.wire = wire
     this.slots = slots
     this.before = before
+    this.isWide = isWideRelease(before.redis_version, before.valkey_version)
     this.evictedBefore = Number(before.evicted_keys)
     this.maxBulkBytes = maxBulkBytes
     this.replicas = listedReplicas(before).filter(({ state }) => state === 'online').length
@@ -164,7 +167,8 @@ export class Destination {
   /** A value as RESTORE takes it here. Valkey has a form of its own for hash fields that expire. */
   payloadOf(values: Values, home: ValueOwner): Uint8Array {
     const isValkeys = this.before.valkey_version !== undefined && featuresOfValue(values, home).fieldExpiry
-    return dumpValue(values, home, true, isValkeys ? TARGETS['valkey-9'] : TARGETS.auto)
+    const target = isValkeys ? TARGETS['valkey-9'] : TARGETS.auto
+    return dumpValue(values, home, true, this.isWide ? wide(target) : target)
   }
 
   /** By the server's clock, when the restore began. */
