@@ -11,8 +11,8 @@ export const MATCHING_COMPLEXITY = 'O(N*log(N)) for N series that pass the narro
 
 export const RANGE_COMPLEXITY = 'O(log(C)+S) for C chunks, and S samples in those that the range touches.'
 
-const GROUPING_SYNTAX = '[grouping=(GROUPBY group REDUCE reducer)]'
+const SELECTION_SYNTAX = '[EXCLUDEEMPTY] FILTER matcher... [grouping=(GROUPBY group REDUCE reducer)]'
 
-export const RANGES_SYNTAX = `from to ${QUERY_SYNTAX} ${SHOWN_SYNTAX} [EXCLUDEEMPTY] FILTER matcher... ${GROUPING_SYNTAX}`
+export const RANGES_SYNTAX = `from to ${QUERY_SYNTAX} ${SHOWN_SYNTAX} ${SELECTION_SYNTAX}`
 
 export const RANGES_COMPLEXITY = `${MATCHING_COMPLEXITY}, and that of TS.RANGE for each that passes all.`
