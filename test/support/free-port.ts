@@ -1,14 +1,14 @@
 /*
  * Free ports for test servers, found by binding them. They are below the range that the kernel uses for
  * outgoing connections, and each of vitest's two workers has its own range, so a port remains free until its
- * server binds it, and while that server is restarted. The 3,000 ports above each range are left for the
- * control planes of `make up`.
+ * server binds it, and while that server is restarted. The same holds for the ports that `up` and `init`
+ * derive from one: 3,000, 10,000 and 13,000 above it.
  */
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 
-const lowest = process.env.VITEST_POOL_ID === '2' ? 14_000 : 20_000
-const highest = lowest + 2999
+const lowest = process.env.VITEST_POOL_ID === '2' ? 15_500 : 14_000
+const highest = lowest + 1499
 const handedOut = new Set<number>()
 
 async function canBind(port: number): Promise<boolean> {
