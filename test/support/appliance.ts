@@ -1,13 +1,15 @@
 /*
  * A whole appliance as child processes on free ports: one primary, two replicas and three sentinels, each
  * with its own configuration file. It is ready when every sentinel knows all others and both replicas are in
- * sync.
+ * sync, with quorum writes as members of the sync set.
  *
  * A busy machine must not cause a failover that the test did not ask for. So silence alone makes no server
  * count as down, unless the test says so (`replaceSilent`); a killed one is known by its refused connections.
+ * For the same reason requests wait long for a quorum.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from 'vitest'
+import { type Fields, parseInfo } from '../../shared/health/fields.ts'
 import type { RawClient } from './raw-client.ts'
 import { plain } from './reply.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from './server-process.ts'
@@ -52,6 +54,11 @@ async function ask(server: ServerProcess, ...request: string[]): Promise<unknown
   }
 }
 
+/** The fields of INFO. There are none without a reply, as when a sentinel has the server close its clients. */
+async function infoOf(server: ServerProcess, section: string): Promise<Fields> {
+  return parseInfo(String((await ask(server, 'INFO', section)) ?? ''))
+}
+
 function fields(reply: unknown): Map<string, string> {
   if (!Array.isArray(reply)) return new Map()
   return new Map(reply.flatMap((name, at) => (at % 2 === 0 ? [[String(name), String(reply[at + 1])]] : [])))
@@ -65,8 +72,9 @@ export async function startAppliance(
   directives: string | readonly string[] = '',
   programs?: { server: string; sentinel: string },
 ): Promise<Appliance> {
-  const conf = (at: number) =>
-    `repl-diskless-sync-delay 0\n${typeof directives === 'string' ? directives : directives[at]}\n`
+  const hasQuorum = String(directives).includes('quorum-writes')
+  const common = `repl-diskless-sync-delay 0\n${hasQuorum ? `quorum-timeout ${patienceMs}\n` : ''}`
+  const conf = (at: number) => `${common}${typeof directives === 'string' ? directives : directives[at]}\n`
   const primary = await startHoldfast({ config: conf(0), program: programs?.server })
   const follow = (at: number) =>
     startHoldfast({ config: `${conf(at)}replicaof ${host} ${primary.port}\n`, program: programs?.server })
@@ -85,7 +93,7 @@ export async function startAppliance(
   ].join('\n')
   const watch = () => startSentinel({ config, program: programs?.sentinel })
   const appliance = { servers, sentinels: await Promise.all([watch(), watch(), watch()]) }
-  await untilSettled(appliance)
+  await (hasQuorum ? untilWhole : untilSettled)(appliance)
   return appliance
 }
 
@@ -107,6 +115,24 @@ export async function untilSettled({ servers, sentinels }: Appliance): Promise<v
   }
   const views = () => Promise.all(sentinels.map(view))
   await until('the sentinels know everybody', views, all => all.every(text => text === wanted))
+}
+
+/** With quorum writes: waits until any one server may fail, and returns the primary of that moment. */
+export async function untilWhole(appliance: Appliance): Promise<ServerProcess> {
+  const { servers } = appliance
+  const look = async () => {
+    await untilSettled(appliance)
+    const named = servers.indexOf(await agreedPrimary(appliance))
+    return { named, infos: await Promise.all(servers.map(server => infoOf(server, 'quorum'))) }
+  }
+  const whole = await until(
+    'the sync set is whole',
+    look,
+    ({ named, infos }) =>
+      infos[named]!.quorum_members_online === String(servers.length) &&
+      infos.every(info => info.quorum_intact === '1'),
+  )
+  return servers[whole.named]!
 }
 
 /** The addresses of the sentinels, for clients. */
@@ -177,10 +203,9 @@ interface Standing {
 }
 
 async function standing(server: ServerProcess): Promise<Standing> {
-  const info = String(await ask(server, 'INFO', 'replication'))
-  const field = (name: string) => new RegExp(`^${name}:(.*)\r$`, 'm').exec(info)?.[1] ?? ''
-  const role = `${field('role')} ${field('master_port')} ${field('master_link_status')}`.trim()
-  return { port: server.port, role, offset: field('master_repl_offset') }
+  const info = await infoOf(server, 'replication')
+  const role = [info.role, info.master_port, info.master_link_status].join(' ').trim()
+  return { port: server.port, role, offset: info.master_repl_offset ?? '' }
 }
 
 /**

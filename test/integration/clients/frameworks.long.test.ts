@@ -7,7 +7,13 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { type Appliance, agreedPrimary, expectEqual, startAppliance } from '../../support/appliance.ts'
+import {
+  type Appliance,
+  agreedPrimary,
+  expectEqual,
+  startAppliance,
+  untilWhole,
+} from '../../support/appliance.ts'
 import { oraclesDirectory } from '../../support/oracles.ts'
 import { node } from '../../support/programs.ts'
 import type { ServerProcess } from '../../support/server-process.ts'
@@ -37,8 +43,9 @@ describe.each(['before', 'after'])('%s a failover', phase => {
     if (phase === 'before') return
     const killed = primary
     await killed.kill9()
-    primary = await agreedPrimary(appliance, killed)
+    await agreedPrimary(appliance, killed)
     await killed.start()
+    primary = await untilWhole(appliance)
   })
 
   test.for(Object.entries(APPLICATIONS))('%s', async ([, [program, ...args]], { skip }) => {

@@ -8,7 +8,7 @@ import {
   handOver,
   replaceSilent,
   startAppliance,
-  untilSettled,
+  untilWhole,
 } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
 import { startHaproxy } from '../../support/haproxy.ts'
@@ -68,12 +68,12 @@ test('writers follow handovers, a freeze and a kill, and never meet a replica', 
     await handOver(appliance)
     await writeMore()
   }
-  const frozen = await agreedPrimary(appliance)
+  const frozen = await untilWhole(appliance)
   frozen.pause()
   await replaceSilent(appliance, frozen)
   await writeMore()
   frozen.resume()
-  await untilSettled(appliance)
+  await untilWhole(appliance)
   await writeMore()
   const killed = await agreedPrimary(appliance)
   await killed.kill9()

@@ -19,8 +19,10 @@ beforeEach(stopAll)
 
 const sets = (count: number) => Array.from({ length: count }, (_, at) => `SET key:${at} ${'v'.repeat(1000)}`)
 
+/** Asks until it has a reply: a change of roles closes the server's clients. */
 async function field(server: ServerProcess, name: string): Promise<string | undefined> {
-  return new RegExp(`^${name}:(.*)\r$`, 'm').exec(String(await ask(server, 'INFO')))?.[1]
+  const info = await until('INFO', () => ask(server, 'INFO').catch(() => null), Boolean)
+  return new RegExp(`^${name}:(.*)\r$`, 'm').exec(String(info))?.[1]
 }
 
 function untilField(server: ServerProcess, name: string, wanted: string): Promise<unknown> {
@@ -32,12 +34,8 @@ function untilField(server: ServerProcess, name: string, wanted: string): Promis
 }
 
 async function startTrio(mode: string) {
-  const appliance = await startAppliance(
-    `appendonly yes\nquorum-writes ${mode}\nquorum-timeout 60000\nrepl-backlog-size 16kb`,
-  )
+  const appliance = await startAppliance(`appendonly yes\nquorum-writes ${mode}\nrepl-backlog-size 16kb`)
   const [a, b, c] = appliance.servers as [ServerProcess, ServerProcess, ServerProcess]
-  await untilField(a, 'quorum_members_online', '3')
-  for (const server of [b, c]) await untilField(server, 'quorum_intact', '1')
   return { appliance, a, b, c }
 }
 
@@ -59,7 +57,7 @@ const raiseBalance = (bytes: Buffer) => bytes.write('EUR-9000', bytes.indexOf('E
 
 async function expectMended(appliance: Appliance, server: ServerProcess): Promise<void> {
   await expectEqual(appliance)
-  expect(server.output).toContain(ALARM)
+  await expect.poll(() => server.output).toContain(ALARM)
   await untilField(server, 'damage_unrepaired', '0')
   expect(Number(await field(server, 'damage_found'))).toBeGreaterThan(0)
   expect(readdirSync(server.directory, { recursive: true }).join()).toContain(EVIDENCE)
@@ -81,7 +79,7 @@ test('a flipped bit in the file of a replica is not served after its promotion',
   expect(await balanceAt(b)).toBe('EUR-1000')
   const promote = async () => {
     await ask(appliance.sentinels[0]!, `SENTINEL FAILOVER ${masterName} TO 127.0.0.1 ${b.port}`).catch(String)
-    return field(b, 'quorum_state').catch(String)
+    return field(b, 'quorum_state')
   }
   await until('it is promoted', promote, state => state === 'leader')
   await agreedPrimary(appliance, a)
@@ -114,7 +112,7 @@ test.each([
   await Promise.all([b.start(), c.start()])
   const isDecided = async () =>
     (await field(b, 'quorum_intact')) === '0' ||
-    (await Promise.all([b, c].map(server => field(server, 'quorum_state').catch(String)))).includes('leader')
+    (await Promise.all([b, c].map(server => field(server, 'quorum_state')))).includes('leader')
   await until('the two elect, or know that they must not', isDecided, Boolean)
   await a.start()
   const write = async () => ask(await agreedPrimary(appliance), 'SET key:0 2', 'DBSIZE').catch(() => null)

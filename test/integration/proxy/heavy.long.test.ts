@@ -1,12 +1,12 @@
 /* Requests and replies that are hard on a failover, with processes and a client library's defaults. */
+import { once } from 'node:events'
 import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
-import { agreedPrimary, replaceSilent, startAppliance, untilSettled } from '../../support/appliance.ts'
+import { agreedPrimary, replaceSilent, startAppliance } from '../../support/appliance.ts'
 import { startProxy } from '../../support/servers.ts'
 
 async function start(config = '') {
   const appliance = await startAppliance(`quorum-writes receipt\nappendonly yes\n${config}`)
-  await untilSettled(appliance)
   const primary = await agreedPrimary(appliance)
   const ports = appliance.sentinels.map(({ port }) => port)
   const proxy = await startProxy(ports, { args: ['--hold-timeout', '300000'] })
@@ -22,10 +22,7 @@ async function start(config = '') {
     await Promise.all([proxy, ...appliance.servers, ...appliance.sentinels].map(each => each.kill9()))
   })
   const direct = connect(primary)
-  await expect.poll(() => direct.info('quorum')).toContain('quorum_members_online:3')
-  const stuck = (): Promise<unknown> =>
-    new Promise(resolve => connect(appliance.sentinels[0]).on('message', resolve).subscribe('+stuck-request'))
-  return { appliance, primary, proxy, direct, connect, stuck, closed: () => closed }
+  return { appliance, primary, proxy, direct, connect, closed: () => closed }
 }
 
 test('a job of 16 MiB whose pop is committed reaches its worker after kill -9', async () => {
@@ -60,7 +57,11 @@ test('handlers that read a large value and then count are exact through kill -9'
 
 test.each([100, 0])('a script without end costs one server (busy-reply-threshold %i)', async threshold => {
   const it = await start(`busy-limit 3000\nbusy-reply-threshold ${threshold}`)
-  const [client, named] = [it.connect(), it.stuck()]
+  // The request is named only for a second, which one sentinel may miss.
+  const listeners = it.appliance.sentinels.map(sentinel => it.connect(sentinel))
+  await Promise.all(listeners.map(each => each.subscribe('+stuck-request')))
+  const named = Promise.any(listeners.map(each => once(each, 'message')))
+  const client = it.connect()
   const refused = client.eval("redis.call('INCR',KEYS[1]) while true do end", 1, 'n').catch(String)
   await named
   await replaceSilent(it.appliance, it.primary)

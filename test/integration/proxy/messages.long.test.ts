@@ -1,33 +1,19 @@
 /* Subscribers behind proxies that are processes. test/simulation/proxy/messages.test.ts has the single cases. */
 import { execFileSync } from 'node:child_process'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import {
-  agreedPrimary,
-  handOver,
-  replaceSilent,
-  startAppliance,
-  untilSettled,
-} from '../../support/appliance.ts'
+import { handOver, replaceSilent, startAppliance, untilWhole } from '../../support/appliance.ts'
 import { fixedSentinel } from '../../support/fixed-sentinel.ts'
 import type { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
-import { type ServerProcess, startProxy, startServer } from '../../support/servers.ts'
+import { startProxy, startServer } from '../../support/servers.ts'
 
 const PATIENT = { patienceMs: 300_000 }
+/** Messages that a subscriber may lack. They take 4 MB, so however long it is away, the servers keep them. */
+const LEAD_MAX = 20_000
 
 test('each message arrives once through a handover, a frozen primary and a killed one', async () => {
   const appliance = await startAppliance('quorum-writes receipt\nappendonly yes')
-  const whole = async (): Promise<ServerProcess> => {
-    await untilSettled(appliance)
-    const primary = await agreedPrimary(appliance)
-    const client = await primary.connect()
-    await expect
-      .poll(async () => plain(await client.send('INFO', 'quorum')))
-      .toContain('quorum_members_online:3')
-    client.close()
-    return primary
-  }
-  await whole()
   const ports = appliance.sentinels.map(({ port }) => port)
   const proxies = await Promise.all(
     [1, 2].map(() => startProxy(ports, { args: ['--hold-timeout', '300000'] })),
@@ -40,26 +26,35 @@ test('each message arrives once through a handover, a frozen primary and a kille
   ])
   const textOf = (n: number): string => `${n}`.padEnd(n % 500 === 0 ? 100_000 : 10)
   let [published, isOver] = [0, false]
+  const heard = new Map([byName, byPattern].map(client => [client, 0]))
+  const heardByAll = (): number => Math.min(...heard.values())
   const publish = async (): Promise<void> => {
-    while (!isOver) await publisher.pipeline([1, 2, 3, 4].map(() => ['PUBLISH', 'news', textOf(published++)]))
+    while (!isOver) {
+      if (published - heardByAll() > LEAD_MAX) await sleep(10)
+      else await publisher.pipeline([1, 2, 3, 4].map(() => ['PUBLISH', 'news', textOf(published++)]))
+    }
     await publisher.send('PUBLISH', 'news', 'end')
   }
   const listen = async (client: RawClient): Promise<void> => {
     for (let n = 0; ; n++) {
       const text = (plain(await client.next()) as string[]).at(-1)
       if (text !== textOf(n)) return expect([text?.trim(), n]).toEqual(['end', published])
+      heard.set(client, n + 1)
     }
   }
   const strike = async (): Promise<void> => {
     // The second proxy comes late to the new primary.
     proxies[1].pause()
     await handOver(appliance)
-    const frozen = await whole()
+    const frozen = await untilWhole(appliance)
     proxies[1].resume()
     frozen.pause()
     await replaceSilent(appliance, frozen)
     frozen.resume()
-    await (await whole()).kill9()
+    // It may have needed a full sync, and as the next primary could not replay what came before that.
+    await untilWhole(appliance)
+    await expect.poll(heardByAll).toBeGreaterThan(published)
+    await (await untilWhole(appliance)).kill9()
   }
   await Promise.all([publish(), listen(byName), listen(byPattern), strike().finally(() => (isOver = true))])
   await Promise.all([...proxies, ...appliance.servers, ...appliance.sentinels].map(each => each.kill9()))

@@ -5,13 +5,7 @@ import { connect, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { connect as connectTls } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import {
-  agreedPrimary,
-  handOver,
-  replaceSilent,
-  startAppliance,
-  untilSettled,
-} from '../../support/appliance.ts'
+import { handOver, replaceSilent, startAppliance, untilWhole } from '../../support/appliance.ts'
 import { asArguments, Certificates } from '../../support/certificates.ts'
 import { fixedSentinel } from '../../support/fixed-sentinel.ts'
 import { freePort } from '../../support/free-port.ts'
@@ -41,13 +35,6 @@ const remote = ({ port }: ServerProcess): Socket => connect({ host, port, localA
 
 test('each write counts once through a handover, a frozen primary and a killed one', async () => {
   const appliance = await startAppliance('quorum-writes receipt\nappendonly yes\nbusy-reply-threshold 1')
-  const whole = async (): Promise<ServerProcess> => {
-    await untilSettled(appliance)
-    const primary = await agreedPrimary(appliance)
-    await expect.poll(() => ask(primary, 'INFO', 'quorum')).toContain('quorum_members_online:3')
-    return primary
-  }
-  await whole()
   const proxy = await startProxy(
     appliance.sentinels.map(({ port }) => port),
     { args: ['--hold-timeout', '300000'] },
@@ -66,12 +53,12 @@ test('each write counts once through a handover, a frozen primary and a killed o
   }
   const strike = async (): Promise<void> => {
     await handOver(appliance)
-    const frozen = await whole()
+    const frozen = await untilWhole(appliance)
     frozen.pause()
     await replaceSilent(appliance, frozen)
     expect(await ask(proxy, 'INCR', 'm')).toBe('5')
     frozen.resume()
-    await (await whole()).kill9()
+    await (await untilWhole(appliance)).kill9()
     expect(await ask(proxy, 'RPUSH', 'queue', 'job')).toBe('1')
   }
   await Promise.all([write(), strike().finally(() => (isOver = true))])

@@ -9,13 +9,12 @@ import { Cluster, Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { here, programOf } from '../../released/tree.ts'
 import {
-  agreedPrimary,
   expectEqual,
   handOver,
   masterName,
   sentinelAddresses,
   startAppliance,
-  untilSettled,
+  untilWhole,
 } from '../../support/appliance.ts'
 import { ClusterServer, formCluster, untilAgreed } from '../../support/cluster.ts'
 import { stopAll } from '../../support/server-process.ts'
@@ -49,7 +48,7 @@ async function succeed(...args: string[]): Promise<void> {
 
 async function expectRelease(node: ServerProcess, root: string): Promise<void> {
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-  expect(await ask(node, 'INFO server')).toContain(`holdfast_version:${version}\r`)
+  await expect.poll(() => ask(node, 'INFO server')).toContain(`holdfast_version:${version}\r`)
 }
 
 async function upgrade(node: ServerProcess, released: string, writer: Writer): Promise<void> {
@@ -104,9 +103,8 @@ test.each(RELEASES)('sentinels with quorum writes, from %s', async (_, released)
   const appliance = await startAppliance([...directives(store), 'quorum-writes receipt'].join('\n'), old)
   const { servers, sentinels } = appliance
   const settle = async () => {
-    await untilSettled(appliance)
     await untilHealthy(at(sentinels[0]))
-    return agreedPrimary(appliance)
+    return untilWhole(appliance)
   }
   const first = await settle()
   await untilInfo(first, /quorum_mode:receipt/)
