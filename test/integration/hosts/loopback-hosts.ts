@@ -1,17 +1,20 @@
 /* Hosts at 127.0.0.n that run the files of `holdfast init`, and an operator who pastes what it prints. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { until } from '../../lab/clock.ts'
+import { endTogether } from '../../support/end-together.ts'
 import { freePorts } from '../../support/free-port.ts'
+import { printLogs } from '../../support/print-logs.ts'
 import { node, program } from '../../support/programs.ts'
 
 const FILES = { sentinel: 'sentinel.conf', server: 'redis.conf', proxy: 'proxy.conf' }
 type Kind = keyof typeof FILES
 const KINDS = Object.keys(FILES) as Kind[]
+/** A stall of two seconds puts sentinels into TILT for thirty, and requests must outlast both. */
+const PATIENCE = { sentinel: '', server: 'quorum-timeout 20000\n', proxy: 'hold-timeout 300000\n' }
 
 export const PASSWORD = 'sesame'
 export const address = (n: number) => `127.0.0.${n}`
@@ -32,8 +35,8 @@ export class LoopbackHosts {
     it.port = await freePorts(3)
     it.flags = flags
     onTestFinished(async ({ task }) => {
-      await Promise.all([...it.running.keys()].map(name => it.end(name, 'SIGKILL')))
-      if (task.result.state === 'fail') console.log(`The logs are in ${it.directory}.`)
+      await endTogether([...it.running.values()], 'SIGKILL')
+      if (task.result.state === 'fail') printLogs(it.directory)
       else rmSync(it.directory, { recursive: true })
     })
     return it
@@ -58,10 +61,10 @@ export class LoopbackHosts {
     cpSync(this.path(`out/${address(from)}`), home, { recursive: true })
     const ofCluster = join(home, `redis-${this.port}.conf`)
     if (existsSync(ofCluster)) cpSync(ofCluster, join(home, FILES.server))
-    for (const file of Object.values(FILES)
-      .map(name => join(home, name))
-      .filter(existsSync)) {
-      const text = readFileSync(file, 'utf8').replaceAll('/etc/holdfast', home)
+    for (const kind of KINDS) {
+      const file = join(home, FILES[kind])
+      if (!existsSync(file)) continue
+      const text = readFileSync(file, 'utf8').replaceAll('/etc/holdfast', home) + PATIENCE[kind]
       writeFileSync(file, text.replace(/(bind|announce-ip) 127.*/g, `$1 ${address(n)}`))
     }
   }
@@ -85,7 +88,8 @@ export class LoopbackHosts {
   }
 
   async stop(hosts: readonly number[], kinds = KINDS, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
-    await Promise.all(hosts.flatMap(n => kinds.map(kind => this.end(`${n} ${kind}`, signal))))
+    const children = hosts.flatMap(n => kinds.flatMap(kind => this.running.get(`${n} ${kind}`) ?? []))
+    await endTogether(children, signal)
   }
 
   /** A subcommand with the sentinels as its target. */
@@ -106,8 +110,13 @@ export class LoopbackHosts {
   }
 
   async primary(): Promise<number> {
-    const { members } = JSON.parse(await this.holdfast('members --json'))
-    return Number(members.find(({ state }) => state === 'primary').host.split('.')[3])
+    let host: string | undefined
+    await until(async () => {
+      const { members } = JSON.parse(await this.holdfast('members --json'))
+      host = members.find(({ state }) => state === 'primary')?.host
+      return host === undefined ? 'there is no primary' : undefined
+    })
+    return Number(host.split('.')[3])
   }
 
   shell(script: string): Promise<string> {
@@ -124,10 +133,5 @@ export class LoopbackHosts {
 
   path(name: string): string {
     return join(this.directory, name)
-  }
-
-  private async end(name: string, signal: NodeJS.Signals): Promise<void> {
-    const child = this.running.get(name)
-    if (child?.kill(signal)) await once(child, 'exit')
   }
 }

@@ -20,6 +20,8 @@ async function founded(flags = ''): Promise<LoopbackHosts> {
   await it.insist('cli', 'set k v')
   // On a busy machine, another may have taken over.
   await it.insist(`failover --to ${address(1)}:${it.port}`)
+  // The founding waits only for most sentinels, and a failover not for the former primary.
+  await it.insist('status')
   return it
 }
 
@@ -97,9 +99,9 @@ test('a dead host that is replaced counts no longer, and a new first host is no 
   expect(await cli(5, it.port + 2, 'get k')).toBe('vw')
   const primary = await it.primary()
   await it.holdfast(`members drain ${address(primary)}`)
-  expect(await it.holdfast('members')).toMatch(
-    new RegExp(`${address(primary)}:${it.port} +voter +up +drained`),
-  )
+  await expect
+    .poll(() => it.holdfast('members'))
+    .toMatch(new RegExp(`${address(primary)}:${it.port} +voter +up +drained`))
   await it.holdfast(`members resume ${address(primary)}`)
   await it.insist('status')
 })
@@ -113,6 +115,7 @@ test.each(['receipt', 'no'])('the tools for disasters keep the record, with quor
     `for file in 1/redis.conf 1/sentinel.conf saved.rdb; do node '${program('cli')}' check $file; done`,
   )
 
+  await it.insist('status')
   await it.stop([1, 2])
   await it.insist('failover --accept-loss')
   expect(await it.holdfast('cli', 'append k w')).toBe('2')
@@ -133,7 +136,7 @@ test.each(['receipt', 'no'])('the tools for disasters keep the record, with quor
   await restartServers(`sed -i -E "s/(bind|announce-ip) .*/\\1 127.0.0.1$n/" $n/redis.conf`)
   await it.insist(`relocate --servers ${[13, 14, 15].map(n => `${address(n)}:${it.port}`)}`)
   await it.insist('status')
-  expect(await it.holdfast('members')).toMatch(/(server +127\.0\.0\.1[345]:.*\s+){3}sentinel/)
+  await expect.poll(() => it.holdfast('members')).toMatch(/(server +127\.0\.0\.1[345]:.*\s+){3}sentinel/)
   expect(await it.holdfast('cli', 'get k')).toBe('v')
 })
 

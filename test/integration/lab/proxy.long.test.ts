@@ -5,10 +5,14 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { complaintsOf } from '../../lab/proxy/part.ts'
 import { obstacle, Sandbox } from '../../lab/sandbox.ts'
+import { printLogs } from '../../support/print-logs.ts'
 
 test.skipIf(obstacle() !== undefined)('applications with only a URL notice no fault', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-test-lab-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  onTestFinished(({ task }) => {
+    if (task.result?.state === 'fail') printLogs(directory)
+    else rmSync(directory, { recursive: true })
+  })
   await using sandbox = new Sandbox()
   await sandbox.call('startProxy', {
     directory,

@@ -1,9 +1,9 @@
 /* The pods' program as processes on loopback, with the chart's configuration. Each pod is a number. */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Certificates } from '../certificates.ts'
+import { endTogether } from '../end-together.ts'
 import { node, program } from '../programs.ts'
 import { knownSecrets, render, type Values } from './manifest.ts'
 
@@ -80,8 +80,8 @@ export class Pods {
   }
 
   async stop(signal: NodeJS.Signals, ...some: number[]): Promise<void> {
-    const children = some.map(pod => this.running.get(pod))
-    await Promise.all(children.map(child => child?.kill(signal) && once(child, 'close')))
+    const children = some.flatMap(pod => this.running.get(pod) ?? [])
+    await endTogether(children, signal)
   }
 
   /** Kills them, and empties their volumes and logs. */
