@@ -36,6 +36,7 @@ test('names a key as text, repairs a primary through the proxy, and never counts
 
   const redis = await startRedis({ args: ['--replicaof', ...groups[0].members[0].address.split(':')] })
   await vi.waitFor(async () => expect(await ask(redis, 'INFO')).toContain('link_status:up'), 60_000)
+  await expect.poll(() => ask(sentinels[0], 'INFO')).toContain('slaves=3')
   const { code, out } = await holdfast('verify', target)
   expect([code, out]).toEqual([
     1,

@@ -10,6 +10,7 @@ const CONFIG = `cluster-enabled yes
 deployment-id shop
 quorum-writes receipt
 quorum-lease 10000
+quorum-timeout 60000
 appendonly yes
 requirepass secret
 masterauth secret
@@ -42,9 +43,10 @@ test('a host is drained, dies and is replaced, and a node gets its nodes.conf ba
   await holdfast(`cluster create ${nodes.map(node => addresses.get(node)).join(' ')} --replicas 2`)
   for (const key of 'ab') await holdfast(`cli -c ${target} set ${key} 1`)
   await holdfast(`members drain 127.0.0.2 ${target}`)
-  expect(await listed()).toEqual(
-    Array(2).fill(['127.0.0.2 drained up', '127.0.0.3 voter', '127.0.0.4 voter']),
-  )
+  // A former primary is unlinked for a moment.
+  await expect
+    .poll(listed)
+    .toEqual(Array(2).fill(['127.0.0.2 drained up', '127.0.0.3 voter', '127.0.0.4 voter']))
 
   for (const node of nodes.slice(0, 2)) await node.kill9()
   await Promise.all(nodes.slice(0, 2).map(({ port }) => start('127.0.0.5', port)))

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
 import { node } from '../../support/programs.ts'
 import { directory, holdfast, launch } from '../cli/tool.ts'
@@ -19,8 +20,11 @@ const PORTS = ['--port', port, '--sentinel-port', sentinelPort, '--proxy-port', 
 const three = (first: number) => [first, first + 1, first + 2]
 const ALL = [...three(port), ...three(sentinelPort), proxyPort]
 
-const cli = async (data: string, ...words: string[]) =>
-  (await holdfast('cli', '--data', data, ...words)).out.trim()
+/** Repeats a request that fails, since `up` replaces a primary after a second of silence. */
+async function cli(data: string, ...words: string[]): Promise<string> {
+  const request = () => holdfast('cli', '--data', data, ...words)
+  return (await until(words.join(' '), request, ({ code }) => code === 0)).out.trim()
+}
 
 async function status(data: string) {
   const { code, out } = await holdfast('status', '--data', data, '--json')
@@ -101,8 +105,9 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
 
 test('status fails while the proxy hangs', async () => {
   await up('frozen', PORTS)
-  const { out } = await holdfast('status', '--data', 'frozen')
-  expect(out).toMatch(new RegExp(`proxy +127.0.0.1:${proxyPort} +up\n.*what can fail now: no host`, 's'))
+  await expect
+    .poll(async () => (await holdfast('status', '--data', 'frozen')).out)
+    .toMatch(new RegExp(`proxy +127.0.0.1:${proxyPort} +up\n.*what can fail now: no host`, 's'))
   const pid = Number(readFileSync(join(directory, 'frozen/proxy/pid'), 'utf8'))
   process.kill(pid, 'SIGSTOP')
   try {

@@ -64,7 +64,11 @@ test(
 
     process.kill(Number(/^primary +\S+ +(\d+)/m.exec(up.said.stdout)[1]), 'SIGKILL')
     await up.says(/the sentinels made server-[23] /)
-    const [, promoted] = await ask(sentinelPort, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster')
+    // That takes only two of the sentinels.
+    const [, promoted] = /the sentinels made server-[23] \(127.0.0.1:(\d+)\)/.exec(up.said.stdout)
+    await expect
+      .poll(() => ask(sentinelPort, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster'))
+      .toContain(promoted)
     expect(await ask(Number(promoted), 'APPEND', 'greeting', '!')).toBe(6)
     expect(await outputOf(holdfast, ['down', '--data', join(cwd, 'data')], { cwd: '/' })).toBe('Stopped.')
     expect(await up.ended).toMatchObject({ code: 0 })

@@ -6,6 +6,10 @@ import { agreedPrimary, masterName, startAppliance, until, untilSettled } from '
 import { plain } from '../../support/reply.ts'
 import { type ServerProcess, startProxy, startSentinel } from '../../support/servers.ts'
 
+/** By default a split vote would be repeated only after six minutes. */
+const monitor = ({ port }: ServerProcess): string =>
+  `sentinel monitor ${masterName} 127.0.0.1 ${port} 2\nsentinel failover-timeout ${masterName} 10000`
+
 async function ask(to: ServerProcess, ...words: string[]) {
   const client = await to.connect()
   const reply = await client.send(...words)
@@ -50,13 +54,13 @@ test('all sentinels are replaced, and a proxy that knew one of them follows the 
 
   // Its file names a replica as the primary.
   const ours = await startSentinel({
-    config: `sentinel resolve-hostnames yes\nsentinel monitor ${masterName} 127.0.0.1 ${servers[1].port} 2\nsentinel deployment-id ${masterName} one`,
+    config: `sentinel resolve-hostnames yes\n${monitor(servers[1])}\nsentinel deployment-id ${masterName} one`,
   })
   await write('SET', 2, [...old, ours])
   await untilSays(ours, ['SENTINEL', 'PROXIES', masterName], new RegExp(`${proxy.port},state,ok,listed,0`))
   await untilSays(ours, ['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName], new RegExp(`${primary.port}`))
   for (const each of old) await each.kill9()
-  const config = `sentinel monitor ${masterName} 127.0.0.1 ${primary.port} 2`
+  const config = monitor(primary)
   const released = String(execFileSync(join(import.meta.dirname, '../../released/build-last.sh'))).trim()
   const sentinels = [
     ours,

@@ -90,6 +90,9 @@ test('a cluster misses nothing in an import, a move of slots and a failover', { 
     return clients[call < 10 ? 0 : 1]
   })
   await holds(clients[2], 'DBSIZE').toBe(names.length + 3)
+  // With the slots and the epoch of before the move, it would get no vote.
+  const claim = async (by: ClusterServer) => (await by.lineOf(second)).split(' ').slice(6).join()
+  await expect.poll(() => claim(replica)).toBe(await claim(second))
   await iterate('SCAN', async call => {
     if (call === 10) {
       await replica.demand('CLUSTER', 'FAILOVER')
