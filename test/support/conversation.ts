@@ -23,8 +23,8 @@
  * A line with `>` sends a request, its words quoted as in redis-cli; a name before it makes another client,
  * and `name>` without a request goes on reading at that client. The lines below are the replies in the form
  * of show(). A line `/regex/` stands for one whole reply of any length. A line `...` says that no reply
- * comes: the client waits in a blocking command, and the next line is said when it does; `gone` ends the
- * connection. Indentation and empty lines mean nothing, a line that begins with `//` is a comment.
+ * comes: the client waits in a blocking command, and the next line is said when it does.
+ * Indentation and empty lines mean nothing, a line that begins with `//` is a comment.
  */
 import { expect } from 'vitest'
 import { encodeRequest, RawClient } from './raw-client.ts'
@@ -130,27 +130,14 @@ async function lineOf(client: RawClient, observer: RawClient): Promise<string> {
   return list.split('\n').find(line => line.includes(mark)) ?? ''
 }
 
-/** Reads the server's description of a client, on a separate connection, until it is as expected. */
-async function watch(
-  client: RawClient,
-  server: { port: number },
-  wanted: (line: string) => boolean,
-): Promise<void> {
+/** Waits until the server says, on a separate connection, that the client is blocked. */
+async function blocked(client: RawClient, server: { port: number }): Promise<void> {
   const observer = await RawClient.connect({ port: server.port })
   const end = Date.now() + 60_000
-  while (!wanted(await lineOf(client, observer))) {
+  while (!/flags=\w*b/.test(await lineOf(client, observer))) {
     if (Date.now() > end) throw new Error('after a minute a client is still not what the conversation says')
   }
   observer.close()
-}
-
-async function blocked(client: RawClient, server: { port: number }): Promise<void> {
-  await watch(client, server, line => /flags=\w*b/.test(line))
-}
-
-async function leave(client: RawClient, server: { port: number }): Promise<void> {
-  client.close()
-  await watch(client, server, line => line === '')
 }
 
 async function hear(
@@ -163,9 +150,10 @@ async function hear(
   expected.push(turn.line)
   actual.push(turn.line)
   for (const pattern of turn.replies) {
-    if (pattern[0] === '...') await blocked(client, server)
-    if (pattern[0] === 'gone') await leave(client, server)
-    if (pattern[0] === '...' || pattern[0] === 'gone') continue
+    if (pattern[0] === '...') {
+      await blocked(client, server)
+      continue
+    }
     const said = await client.next().then(show, (error: Error) => `(${error.message})`)
     const wanted = pattern.join('\n')
     expected.push(wanted)
