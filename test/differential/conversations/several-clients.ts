@@ -233,13 +233,19 @@ export function severalClients(subject: Subject): void {
     subject.converse(`
       > FLUSHALL
       +OK
-      > SET soon 1 PX 60
-      +OK
       > SET later 1 EX 100
       +OK
       > SET kept 1
       +OK
+      > MULTI
+      +OK
+      > SET soon 1 PX 60
+      +QUEUED
       > DBSIZE
+      +QUEUED
+      > EXEC
+      *2
+      +OK
       :3
       > DEBUG SLEEP 0.1
       +OK

@@ -21,8 +21,12 @@ async function busy(other: RawClient): Promise<Reply> {
 }
 
 const spin = (code: string): Arg[] => ['EVAL', code, 0]
-/** Takes some tenths of a second. */
-const long = 'local n = 0 for i = 1, 2e7 do n = n + i end'
+/** Makes that write, and runs until a SCRIPT KILL has been refused because of it. */
+const long = (write: string): string => `
+  local function refusals() return redis.call('info', 'errorstats'):match('UNKILLABLE:count=%d+') end
+  local before = refusals()
+  redis.call(${write})
+  while refusals() == before do for i = 1, 1e5 do end end`
 
 /** Loops that only a forced stop can end. */
 export const endless: Record<string, string> = {
@@ -65,7 +69,7 @@ export const slowScenes: Record<string, (stage: Stage) => Promise<void>> = {
     tell(await other.send('SCRIPT', 'KILL'))
   },
   'a script that ends by itself': async ({ script, other, tell }) => {
-    const done = script.send(...spin(`redis.call('set', 'w', 1) ${long} return redis.call('incr', 'w')`))
+    const done = script.send(...spin(`${long("'set', 'w', 1")} return redis.call('incr', 'w')`))
     tell(await busy(other))
     tell(await other.send('SCRIPT', 'KILL'))
     tell(await done)
@@ -76,12 +80,11 @@ export const slowScenes: Record<string, (stage: Stage) => Promise<void>> = {
     const element = waiting.send('BLPOP', 'q', 0)
     while (!show(await other.send('INFO', 'clients')).includes('blocked_clients:1')) await sleep(5)
     const done = script.send(
-      ...spin(
-        `redis.call('rpush', 'q', 1) ${long} redis.call('rpush', 'q', 2) return redis.call('llen', 'q')`,
-      ),
+      ...spin(`${long("'rpush', 'q', 1")} redis.call('rpush', 'q', 2) return redis.call('llen', 'q')`),
     )
     tell(await busy(other))
     tell(String(waiting.unread))
+    tell(await other.send('SCRIPT', 'KILL'))
     tell(await done)
     tell(await element)
     tell(await other.send('LRANGE', 'q', 0, -1))
