@@ -193,7 +193,7 @@ describe('values of every type and encoding', () => {
     expect(restore(11, 16, 'no listpack')).toBe(refused)
     // A hash with expiring fields in a form that no release of Redis writes.
     expect(restore(12, 22, 'x')).toBe(refused)
-    expect(restore(16, 0, 'x')).toBe('-ERR DUMP payload version or checksum are wrong\r\n')
+    expect(restore(18, 0, 'x')).toBe('-ERR DUMP payload version or checksum are wrong\r\n')
     const said = lines.map(line => line.replace(/.* -> /, ''))
     expect(said).toEqual([
       'Hash ziplist integrity check failed.',
