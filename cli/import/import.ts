@@ -5,7 +5,6 @@
  * way on is to compare both sides and copy what differs. The verdict rests only on that comparison.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { setFlagsFromString } from 'node:v8'
 import { Mistake } from '../mistake.ts'
 import { readCertainTarget } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
@@ -15,6 +14,7 @@ import { Changes } from './changes.ts'
 import { Definitions, indexesOf, recipesIn, UNTOLD } from './definitions.ts'
 import { followLog, followNotifications } from './feeds.ts'
 import { Follower } from './follower.ts'
+import { limitGarbage } from './garbage.ts'
 import type { ImportFlags } from './index.ts'
 import { catchUp, copyAll, type Outcome, reconcile } from './passes.ts'
 import { contentsText, dryRun, expectFit, holdingsOf, mayReplicate, methodText } from './preflight.ts'
@@ -37,8 +37,7 @@ export async function importData(from: string, to: string | undefined, flags: Im
   const target = readCertainTarget(to, flags, 'server')
   if (target.db !== 0)
     throw new Mistake('An import puts each key into its own database; name none for the target.')
-  // Nearly all that reaches the old heap is garbage, which V8 would let grow to four times the rest.
-  setFlagsFromString('--heap-growing-percent=30')
+  limitGarbage()
   return new Import(new Source(from, flags, target), new ShardFinder(target), flags).run()
 }
 
