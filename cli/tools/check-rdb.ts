@@ -17,7 +17,8 @@ export async function checkRdb(given: string): Promise<number> {
   if (contents.length < file.size) {
     print(`${size(file.size - contents.length)} follow the RDB data; check-aof checks an append only file.`)
   }
-  print(`${path} is valid; ${contents.hasChecksum ? 'its checksum is right' : 'it has no checksum'}.`)
+  const sum = contents.hasChecksum ? 'its checksum is right' : 'it has no checksum'
+  print(`${path} is valid; ${contents.isCompressed ? 'it is compressed, and any checksums are right' : sum}.`)
   return exitCodes.ok
 }
 

@@ -8,6 +8,7 @@ import { type Entry, MALFORMED, METADATA_FIELD, readField } from '../../server/e
 import { searchEntries } from '../../server/engine/metadata/redis-indexes.ts'
 import { Keyspace } from '../../server/keyspace/keyspace.ts'
 import { isBeyondUs, RdbError } from '../../server/rdb/rdb-error.ts'
+import { MAGIC_COMPRESSED } from '../../server/rdb/rdb-format.ts'
 import { ValueBuilder } from '../../server/rdb/read/build-value.ts'
 import type { RdbEntry } from '../../server/rdb/read/rdb-codec.ts'
 import { ByteSlice } from '../../server/rdb/read/rdb-cursor.ts'
@@ -67,6 +68,7 @@ export class Contents {
   /** Where the RDB data ends. */
   length = 0
   hasChecksum = false
+  isCompressed = false
   damage: RdbError | null = null
   private readonly lastName = viewedBuffer(KEY_SHOWN_MAX + 1)
   private lastLength = -1
@@ -135,6 +137,9 @@ export class OpenFile implements Disposable {
   }
 }
 
+/** Four bytes of Zstandard can stand for 128 KiB, so a piece ends by what it has expanded to. */
+const COMPRESSED_STEP = 256
+
 /**
  * Reads up to the end of the RDB data, or up to damage, which is part of the result.
  * @param afterPiece gets the number of bytes read; the next piece waits for it
@@ -147,14 +152,21 @@ export async function readRdb(
 ): Promise<Contents> {
   const contents = new Contents()
   const reader = readerFor(contents, visit, selection, file.isRelaxed)
+  contents.isCompressed = file.read(0, MAGIC_COMPRESSED.length).toString('latin1') === MAGIC_COMPRESSED
+  const step = contents.isCompressed ? COMPRESSED_STEP : PIECE_BYTES
   try {
     while (!reader.done) {
       const piece = file.read(contents.length)
       if (piece.length === 0) reader.finish()
-      contents.length += reader.push(piece)
+      const enough = reader.offset + PIECE_BYTES
+      for (let at = 0; at < piece.length && reader.offset < enough && !reader.done; at += step)
+        contents.length += reader.push(piece.subarray(at, at + step))
       await afterPiece(contents.length)
     }
-    contents.hasChecksum = contents.version >= 5 && file.read(contents.length - 8, 8).some(byte => byte !== 0)
+    contents.hasChecksum =
+      !contents.isCompressed &&
+      contents.version >= 5 &&
+      file.read(contents.length - 8, 8).some(byte => byte !== 0)
   } catch (error) {
     if (!(error instanceof RdbError)) throw error
     contents.damage = error

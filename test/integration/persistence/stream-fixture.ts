@@ -41,7 +41,7 @@ const filled: Arg[][] = [
   ['XTRIM', 'stream of nodes', 'MAXLEN', '~', 500],
   ...numbers(20).map(n => ['XADD', 'stream with groups', `${n + 1}-0`, 'f', n]),
   ...groups('stream with groups'),
-  ['XGROUP', 'CREATE', 'stream made for a group', 'g', '5-5', 'MKSTREAM', 'ENTRIESREAD', 3],
+  ['XGROUP', 'CREATE', 'stream made for a group', 'g', '5-5', 'MKSTREAM', 'ENTRIESREAD', 0],
   ...numbers(9).map(n => ['XADD', 'stream that ran dry', `${n + 1}-0`, 'f', n]),
   ...groups('stream that ran dry'),
   ['XTRIM', 'stream that ran dry', 'MAXLEN', 0],

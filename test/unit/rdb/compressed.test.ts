@@ -1,6 +1,10 @@
 /* Files that Valkey 9.2 has compressed as a whole. */
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { constants, zstdCompressSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
+import { OpenFile, readRdb } from '../../../cli/tools/rdb-file.ts'
 import { RdbError } from '../../../server/rdb/rdb-error.ts'
 import { RdbReader } from '../../../server/rdb/read/rdb-reader.ts'
 
@@ -72,4 +76,20 @@ describe.each([
 
 test('a whole frame with a part of the data is refused', () => {
   expect(read(fileOf(2, zstd(PLAIN.subarray(0, -1))))).toBe('refused')
+})
+
+test('a tool can wait for its target within a small file that expands a lot', async () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'holdfast-compressed-'))
+  const path = join(directory.path, 'dump.rdb')
+  const keys = Array(200).fill(PLAIN.subarray(9, -9))
+  writeFileSync(path, fileOf(2, zstd(Buffer.concat([PLAIN.subarray(0, 9), ...keys, PLAIN.subarray(-9)]))))
+  using file = new OpenFile(path)
+  const keysByPiece = [0]
+  const contents = await readRdb(
+    file,
+    () => void keysByPiece.unshift(0),
+    () => keysByPiece[0]++,
+  )
+  expect([contents.keys, contents.hasChecksum]).toEqual([200, false])
+  expect(Math.max(...keysByPiece)).toBeLessThan(50)
 })
