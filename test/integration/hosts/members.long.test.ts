@@ -185,7 +185,7 @@ test('the hosts and the output of 0.4.0 are upgraded, adopted and changed', asyn
   it.main = program('cli')
   for (const n of [3, 2, 1]) {
     for (const kind of ['server', 'sentinel'] as const) await it.stop([n], [kind], 'SIGTERM')
-    it.start(n)
+    it.start(n, ['sentinel', 'server'])
     await it.insist('status')
   }
   expect(await it.holdfast('members found --dry-run')).toMatch(
