@@ -56,6 +56,8 @@ export class Definitions {
   private readonly unread = new Set<'functions' | 'indexes'>()
   /** How both sides described an index when it was made: servers differ in the defaults that they show. */
   private readonly made = new Set<string>()
+  /** The libraries that the target has lacked, or has had as the source does. */
+  private readonly copied = new Set<string>()
   /** From a snapshot, until the next `carry`. */
   private stored: readonly StoredIndex[] = []
 
@@ -80,19 +82,51 @@ export class Definitions {
     this.stored = stored
   }
 
+  /** What `carry` would take from the target, as in "delete the index a". */
+  async losses(route: Route): Promise<string[]> {
+    const { target, flags } = route
+    await this.read(route)
+    const lost = (kind: string, present: Recipes, wanted: Recipes, prunes: boolean): string[] =>
+      [...present]
+        .filter(([name, old]) => (wanted.has(name) ? String(wanted.get(name)) !== String(old) : prunes))
+        .map(([name]) => readable(`${wanted.has(name) ? 'overwrite' : 'delete'} the ${kind} ${name}`))
+    const libraries = recipesIn(await librariesOf(target, 0))
+    for (const [name, old] of libraries) if (this.spares(route, name, old)) libraries.delete(name)
+    const indexes = this.unread.has('indexes') ? new Map() : recipesIn(await indexesOf(target))
+    return [
+      ...lost('library', libraries, this.libraries, this.prunesLibraries(route)),
+      ...lost('index', indexes, this.indexes, !flags.merge),
+    ]
+  }
+
   /** Makes those of the target equal to those of the source. */
   async carry(route: Route): Promise<void> {
-    const { target, flags, origin } = route
+    const { target } = route
     await this.read(route)
-    const prunes = !flags.merge && origin.db === null && !this.unread.has('functions')
+    const prunes = this.prunesLibraries(route)
     for (const shard of target.wires.keys()) {
       const present = recipesIn(await librariesOf(target, shard))
       for (const name of prunes ? present.keys() : [])
         if (!this.libraries.has(name)) await this.send(target, shard, name, [['FUNCTION', 'DELETE', name]])
-      for (const [name, requests] of this.libraries)
+      for (const [name, requests] of this.libraries) {
+        if (this.spares(route, name, present.get(name))) continue
+        this.copied.add(name)
         if (String(present.get(name)) !== String(requests)) await this.send(target, shard, name, requests)
+      }
     }
     if (!this.unread.has('indexes')) await this.carryIndexes(route)
+  }
+
+  private prunesLibraries({ flags, origin }: Route): boolean {
+    return !flags.merge && origin.db === null && !this.unread.has('functions')
+  }
+
+  /** Libraries belong to no database, so an empty database is no leave to overwrite one. Notes the fault. */
+  private spares({ flags, origin }: Route, name: string, old: StoredIndex['requests'] | undefined): boolean {
+    if (origin.db === null || flags.replace || flags.merge || this.copied.has(name)) return false
+    if (old === undefined || String(old) === String(this.libraries.get(name) ?? old)) return false
+    this.faults.push(readable(`The target keeps its own library ${name}; --merge overwrites it.`))
+    return true
   }
 
   private async carryIndexes({ target, flags }: Route): Promise<void> {

@@ -91,8 +91,8 @@ export class Follower {
     else dbs.add(named)
     await route.rate.spend(keys.length)
     for (const db of named === ANY_DB ? dbs : [named]) {
-      // The target may have its own key of that name in another database.
-      const mayBeForeign = named === ANY_DB && route.flags.merge && (dbs.size > 1 || route.origin.db !== null)
+      // The key may have been in a database that is empty again, and the target's of that name be its own.
+      const mayBeForeign = named === ANY_DB && route.flags.merge
       const types = mayBeForeign ? await route.source.askEach(db, ['TYPE'], keys) : []
       const busy = this.busy?.[0] === db ? this.busy[1][0] : undefined
       const copy = new Copy(route, db)

@@ -11,13 +11,23 @@ import { attempt, exitCodes } from '../tools/failure.ts'
 import { count, print, warn } from '../tools/output.ts'
 import { Announcement, tellUndo } from '../tools/restore/announcement.ts'
 import { Changes } from './changes.ts'
+import { claim, expectAnnounced, Unsafe } from './claim.ts'
 import { Definitions, indexesOf, recipesIn, UNTOLD } from './definitions.ts'
 import { followLog, followNotifications } from './feeds.ts'
+import type { ImportFlags } from './flags.ts'
 import { Follower } from './follower.ts'
 import { limitGarbage } from './garbage.ts'
-import type { ImportFlags } from './index.ts'
 import { catchUp, copyAll, type Outcome, reconcile } from './passes.ts'
-import { contentsText, dryRun, expectFit, holdingsOf, mayReplicate, methodText } from './preflight.ts'
+import {
+  contentsText,
+  dryRun,
+  expectDirection,
+  expectFit,
+  expectSourceData,
+  holdingsOf,
+  mayReplicate,
+  methodText,
+} from './preflight.ts'
 import { download, load, NoSnapshot } from './replication.ts'
 import { Route } from './route.ts'
 import { ShardFinder } from './shards.ts'
@@ -55,6 +65,9 @@ class Import {
   private hasFollowed = false
   private disturbances = 0
   private deleted = 0
+  private announced: string | null = null
+  /** Until `--replace` has deleted the target's own keys, their number says nothing about the source. */
+  private copiedMax = Infinity
   /** How the user goes on after a stop. */
   private again = 'run the same command again'
 
@@ -75,6 +88,7 @@ class Import {
       for (;;) {
         const result = await attempt(this.work(route))
         if (!(result instanceof Mistake)) return result
+        if (result instanceof Unsafe) throw result
         const mayPass = result instanceof Disturbed || result instanceof NoSnapshot || route.isBroken
         if (!mayPass || ++this.disturbances > DISTURBANCES_MAX) throw this.incomplete(result)
         route[Symbol.dispose]()
@@ -91,26 +105,29 @@ class Import {
   private async admit(route: Route): Promise<void> {
     const { announcement, flags } = this
     const isTold = flags.replace || flags.merge
+    if (!flags.dryRun) await claim(route.target)
     announcement.resume(route.destinations)
+    await expectFit(route)
+    const keys = await expectDirection(route)
+    if (flags.replace) this.copiedMax = keys
     const holdings = await holdingsOf(route)
     if (holdings !== null && !isTold) {
-      if (!announcement.isAdmitted)
-        throw new Mistake(`${holdings}; --replace deletes what the source lacks, and --merge keeps it.`)
-      await this.expectSourceData(route)
-      this.tell('Resuming the unfinished import: only what differs is copied.')
+      if (!announcement.isAdmitted) {
+        if (flags.dryRun) await dryRun(route, await mayReplicate(route))
+        throw new Mistake(
+          `${holdings}; --replace deletes what the source lacks, and --merge keeps it. Both overwrite what ` +
+            `has the same name. The source has ${count(keys, 'key')}.`,
+        )
+      }
+      await expectSourceData(route, Infinity)
+      this.tell('Resuming the unfinished import: what others wrote to the target is deleted or reverted.')
     }
     if (!isTold && route.destinations[0]!.pending === null) this.again = 'run it again with --replace'
     this.isFresh = holdings === null
-    await expectFit(route)
     this.replicates = await mayReplicate(route)
-  }
-
-  /** A source that has restarted without its data must not take the only copy with it. */
-  private async expectSourceData({ source, target }: Route): Promise<void> {
-    if (!this.flags.merge && (await source.databases()).length === 0 && (await target.keyCount()) > 0)
-      throw new Mistake(
-        'The source is empty now. The target keeps its keys; a run with --replace deletes them.',
-      )
+    if (flags.dryRun) return
+    if (isTold && !this.isFresh) this.tell('Going to overwrite the keys of the same name.')
+    for (const loss of await this.definitions.losses(route)) warn(`Going to ${loss}.`)
   }
 
   private async reconnect(): Promise<Route> {
@@ -127,8 +144,13 @@ class Import {
   private async work(route: Route): Promise<number> {
     const { flags } = this
     const { destinations } = route
-    if (this.disturbances > 0) await this.expectSourceData(route)
+    if (this.disturbances > 0) {
+      await claim(route.target)
+      await expectAnnounced(route.target, this.announced)
+      await expectSourceData(route, this.copiedMax)
+    }
     const undoMs = await this.announcement.begin(destinations, {})
+    if (destinations[0]!.pending !== null) route.announced = this.announced = this.announcement.id
     if (!this.isFresh && this.disturbances === 0) await tellUndo(destinations, undoMs, flags)
     for (const destination of destinations) await destination.askForChunks()
     if (flags.follow && !this.cutOver.signal.aborted) await this.follow(route)
@@ -136,7 +158,10 @@ class Import {
     for (let round = 1; ; round++) {
       const outcome = await reconcile(route, this.definitions, round === 1 ? 'Comparing' : 'Comparing again')
       this.deleted += outcome.deleted
-      const isSettled = !(outcome.wasWritten ?? outcome.mended + outcome.deleted > 0)
+      // If the source does not tell, only the next comparison finds a write behind the scan.
+      const isSettled = !(outcome.wasWritten ?? (round === 1 || outcome.mended + outcome.deleted > 0))
+      if (isSettled && outcome.wasWritten === null)
+        warn('The source does not tell whether it is written to. The result holds only without writers.')
       if (isSettled || round === COMPARISONS_MAX) return this.conclude(route, outcome, isSettled)
     }
   }
@@ -173,6 +198,7 @@ class Import {
     warn(`Following by ${feed}.`)
     if (!this.hasFollowed) explainFollowing(replicates)
     this.hasFollowed = true
+    this.copiedMax = Infinity
     const start = performance.now()
     await new Follower(route, changes, this.definitions, this.cutOver.signal).run().finally(() => {
       if (performance.now() - start > CALM_MS) this.disturbances = 0

@@ -1,26 +1,9 @@
 /** The subcommand `holdfast import` and its flags. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { addTargetFlags, bytes, type TargetFlags, wholeNumber } from '../tools/flags.ts'
+import { Mistake } from '../mistake.ts'
+import { addTargetFlags, bytes, wholeNumber } from '../tools/flags.ts'
 import { run, tool } from '../tools/subcommand.ts'
-
-/** The best first. */
-const METHODS = ['replication', 'dump', 'commands'] as const
-
-export interface ImportFlags extends TargetFlags {
-  readonly follow?: boolean
-  readonly replace?: boolean
-  readonly merge?: boolean
-  readonly dryRun?: boolean
-  readonly method?: (typeof METHODS)[number]
-  readonly rate?: number
-  readonly bandwidth?: number
-  readonly quiet?: boolean
-  readonly sourceCacert?: string
-  readonly sourceCert?: string
-  readonly sourceKey?: string
-  readonly sourceSni?: string
-  readonly sourceInsecure?: boolean
-}
+import { METHODS } from './flags.ts'
 
 const SOURCE_HELP = `
 The source is named like a target. Its login is in its URL, or in HOLDFAST_SOURCE_USER,
@@ -40,7 +23,7 @@ export function addImport(program: Command): void {
     .argument('[target]', 'the proxy, a primary, its sentinels, or a node of a cluster')
     .option('--follow', 'keep copying changes until Ctrl-C or SIGTERM, and compare then')
     .addOption(new Option('--replace', 'delete what only the target has').conflicts('merge'))
-    .option('--merge', 'keep what only the target has')
+    .option('--merge', 'keep what only the target has; overwrite what has the same name')
     .option('--dry-run', 'say what would be copied and what would not, and change nothing')
     .addOption(new Option('--method <method>', 'the first way to try').choices(METHODS))
     .option('--rate <keys>', 'the most keys a second', positive(wholeNumber))
@@ -52,6 +35,10 @@ export function addImport(program: Command): void {
     .option('--source-key <file>', 'its private key')
     .option('--source-sni <name>', 'the name to ask for, and to expect in the certificate')
     .option('--source-insecure', 'accept any certificate')
+    .addOption(new Option('--source-password <password>').hideHelp())
+    .on('option:source-password', () => {
+      throw new Mistake("Give the source's password in HOLDFAST_SOURCE_PASSWORD or in its URL.")
+    })
     .action((source, target, flags) =>
       run(async () => (await import('./import.ts')).importData(source, target, flags)),
     )

@@ -1,4 +1,5 @@
 /** Walks over all keys of a side: to copy them, to find those that only the target has, or to compare. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Mistake } from '../mistake.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { errorIn } from '../tools/connect/values.ts'
@@ -16,6 +17,8 @@ import { Batch, brief, type Side } from './side.ts'
 export const BATCH_KEYS = 1000
 /** So many batches are under way, so that the source, the tool and the target all have work. */
 const BATCHES = 4
+/** A short comparison would fit between two writes. */
+const QUIET_MS = 3000
 
 type Visit = (db: number, keys: string[]) => Promise<unknown>
 
@@ -61,6 +64,14 @@ export async function walk(
   }
   await Promise.all(Array.from({ length: BATCHES }, work)).finally(() => progress?.stop())
   return done
+}
+
+/** In the databases that the import is about. */
+export async function countKeys(route: Route, side: Side): Promise<number> {
+  let sum = 0
+  for (const db of await route.databases(side))
+    for (const shard of side.wires.keys()) sum += Number(await side.ask(shard, db, 'DBSIZE'))
+  return Number.isNaN(sum) ? walk(route, side, {}, async () => {}) : sum
 }
 
 export async function copyAll(route: Route): Promise<void> {
@@ -133,6 +144,7 @@ export async function reconcile(route: Route, definitions: Definitions, label: s
     for (const [key, fault] of new Map([...first.losses, ...losses, ...faults]))
       outcome.faults.add(db, key, copy.faults.get(key) ?? fault)
   })
+  await sleep(QUIET_MS)
   const written = (await source.infos()).map((after, shard) => wasWritten(before[shard]!, after))
   outcome.wasWritten = written.includes(true) || (written.includes(null) ? null : false)
   await route.expectSteady()

@@ -1,13 +1,15 @@
 /** What is found out before the first write, and the dry run, which ends there. */
 import { storedForm } from '../../server/search/stored.ts'
 import { Mistake } from '../mistake.ts'
+import { isOurs } from '../tools/connect/fields.ts'
 import { errorIn } from '../tools/connect/values.ts'
 import { exitCodes, sentence } from '../tools/failure.ts'
 import { count, print, size, warn } from '../tools/output.ts'
 import { whyNoReplication } from '../tools/snapshot.ts'
+import { Unsafe } from './claim.ts'
 import { SKEW_MS } from './comparison.ts'
 import { Definitions, indexesOf, recipesIn, UNTOLD } from './definitions.ts'
-import { Faults, findStrays, walk } from './passes.ts'
+import { countKeys, Faults, findStrays, walk } from './passes.ts'
 import { whyNotType } from './readers/run.ts'
 import type { Route } from './route.ts'
 import { brief } from './side.ts'
@@ -16,9 +18,36 @@ import { brief } from './side.ts'
 export async function holdingsOf({ destinations, target, origin }: Route): Promise<string | null> {
   for (const destination of destinations) {
     const holdings = await destination.holdings()
-    if (holdings !== null) return `${destination.wire.where} holds ${holdings}`
+    if (holdings !== null) return `The target ${destination.wire.where} holds ${holdings}`
   }
   return !origin.db && recipesIn(await indexesOf(target)).size > 0 ? 'The target holds search indexes' : null
+}
+
+/** Refuses what looks like swapped arguments. Returns the number of the source's keys. */
+export async function expectDirection(route: Route): Promise<number> {
+  const { source, target, flags, sourceInfos, destinations } = route
+  const [from, to] = [await countKeys(route, source), await countKeys(route, target)]
+  const isWayBack = isOurs(sourceInfos[0]!) && !isOurs(destinations[0]!.before)
+  if (2 * from < to && (from === 0 || (isWayBack && !flags.merge)))
+    throw new Mistake(
+      `The target ${target.where} holds ${count(to, 'key')}; the source ${source.where} has ${from}. Are ` +
+        'they swapped, or has the source lost its data? If not, empty the target yourself.',
+    )
+  return from
+}
+
+/**
+ * A source that has restarted without its data must not take the only copy with it.
+ * @param copiedMax how many of the target's keys can be from the source
+ */
+export async function expectSourceData(route: Route, copiedMax: number): Promise<void> {
+  if (route.flags.merge) return
+  const [from, to] = [await countKeys(route, route.source), await countKeys(route, route.target)]
+  if (2 * from < Math.min(to, copiedMax))
+    throw new Unsafe(
+      `The source has shrunk to ${count(from, 'key')}, and may have lost its data. The target keeps its ` +
+        `${count(to, 'key')}; a new run with --replace deletes what the source lacks.`,
+    )
 }
 
 /** Refuses what cannot work, and warns of what may not. */
@@ -77,7 +106,7 @@ export async function dryRun(route: Route, replicates: boolean): Promise<number>
   const { source, target, flags } = route
   const [definitions, faults] = [new Definitions(), new Faults()]
   let [keys, strays] = [0, 0]
-  await definitions.read(route)
+  const losses = await definitions.losses(route)
   await walk(route, source, { label: 'Checking' }, async (db, some) => {
     for (const [at, type] of (await source.askEach(db, ['TYPE'], some)).entries()) {
       if (type === 'none') continue
@@ -98,6 +127,9 @@ export async function dryRun(route: Route, replicates: boolean): Promise<number>
   if (!flags.quiet) print(`Would copy ${contentsText(keys, definitions)} ${way}.`)
   if (!flags.quiet && strays > 0)
     print(`Would ${flags.merge ? 'keep' : 'delete'} ${count(strays, 'key')} that only the target has.`)
+  const shared = (await countKeys(route, target)) - strays
+  if (shared > 0) losses.unshift(`overwrite up to ${count(shared, 'key')} of the same name`)
+  if (!flags.quiet) print(...losses.map(loss => `Would ${loss}.`))
   print(...lines)
   return lines.length > 0 ? exitCodes.problems : exitCodes.ok
 }

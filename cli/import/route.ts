@@ -7,7 +7,8 @@ import type { Wire } from '../tools/connect/wire.ts'
 import { attempt, sentence } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import { Destination } from '../tools/restore/destination.ts'
-import type { ImportFlags } from './index.ts'
+import { expectAnnounced } from './claim.ts'
+import type { ImportFlags } from './flags.ts'
 import { Pace } from './pace.ts'
 import { layoutOf, type ShardFinder } from './shards.ts'
 import { type Batch, brief, Disturbed, Side } from './side.ts'
@@ -31,6 +32,8 @@ export class Route implements Disposable {
   /** Whether values travel as payloads of DUMP. */
   dumps = false
   countsEntries = false
+  /** The ID by which the target knows of the import. */
+  announced: string | null = null
   private readonly finder: ShardFinder
   private readonly wires = new Set<Wire>()
   private unconfirmedBytes = 0
@@ -97,6 +100,7 @@ export class Route implements Disposable {
 
   /** Sends writes to the target, and returns the first error for each key that has one. */
   async write(batch: Batch): Promise<Map<string, string>> {
+    if (this.flags.follow && batch.keys.length > 0) await expectAnnounced(this.target, this.announced)
     const refused = new Map<string, string>()
     for (const [at, reply] of (await batch.send()).entries()) {
       const error = errorIn(Array.isArray(reply) ? reply.find((each: Value) => errorIn(each)) : reply)
@@ -122,6 +126,7 @@ export class Route implements Disposable {
   async expectSteady(): Promise<void> {
     await this.currentInfos()
     await this.expectNoEvictions()
+    await expectAnnounced(this.target, this.announced)
     for (const [side, finder] of [
       [this.source, this.origin],
       [this.target, this.finder],

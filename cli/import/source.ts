@@ -5,7 +5,7 @@ import { logIn } from '../tools/connect/log-in.ts'
 import { bareTarget, login, readTls, type Target } from '../tools/connect/target.ts'
 import { Wire } from '../tools/connect/wire.ts'
 import type { TargetFlags } from '../tools/flags.ts'
-import type { ImportFlags } from './index.ts'
+import type { ImportFlags } from './flags.ts'
 import { type Shard, ShardFinder } from './shards.ts'
 
 /** Throws a Mistake again with the source's flags in its advice. */

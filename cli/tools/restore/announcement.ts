@@ -25,7 +25,7 @@ export class Announcement {
   pin: Pin | undefined
   /** Whether that one had found the target empty, so that its keys are no reason to refuse. */
   isAdmitted = false
-  private id = randomBytes(4).toString('hex')
+  id = randomBytes(4).toString('hex')
   /** A digest of the words that name the data. */
   private readonly request: string
   private readonly flags: RestoreFlags

@@ -100,9 +100,7 @@ export class Destination {
       throw new InCluster(`${wire.where} is in cluster mode.`)
     if (info.role !== 'master') {
       const primary = `${info.master_host}:${info.master_port}`
-      throw new Mistake(
-        `${wire.where} is a replica; restore into its primary, ${primary}, or name a sentinel.`,
-      )
+      throw new Mistake(`${wire.where} is a replica; name its primary, ${primary}, or a sentinel.`)
     }
     const limits = [
       await setting(wire, 'proto-max-bulk-len'),

@@ -1,5 +1,8 @@
 /* `holdfast import` from real servers that refuse what managed services refuse. */
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { pipeline } from 'node:stream'
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { changesOfValues, NEW_VALUES } from '../../support/all-types.ts'
 import { ClusterServer, eventually, formCluster } from '../../support/cluster.ts'
@@ -74,6 +77,34 @@ async function follow(...args: string[]) {
   }
   return { ...run, cutOver }
 }
+
+/** A way to the server on which a write precedes the next request every two seconds, at any load. */
+async function withSlowWriter(server: ServerProcess): Promise<AddressInfo> {
+  let last = performance.now()
+  async function* delayed(requests: AsyncIterable<Buffer>) {
+    for await (const bytes of requests) {
+      if (performance.now() - last > 2000) {
+        last = performance.now()
+        await ask(server, 'INCR n')
+      }
+      yield bytes
+    }
+  }
+  const relay = createServer(client => {
+    const upstream = connect(server.port, '127.0.0.1')
+    upstream.on('error', () => client.destroy()).pipe(client)
+    pipeline(client, delayed, upstream, () => {})
+  })
+  onTestFinished(() => void relay.close())
+  await once(relay.listen(0, '127.0.0.1'), 'listening')
+  return relay.address() as AddressInfo
+}
+
+const library = (name: string, result: number) => [
+  'FUNCTION',
+  'LOAD',
+  `#!lua name=${name}\nredis.register_function('${name}', function() return ${result} end)`,
+]
 
 describe.skipIf(!hasOracles)('import', () => {
   let redis: ServerProcess
@@ -202,6 +233,7 @@ describe.skipIf(!hasOracles)('import', () => {
     await ask(redis, ...CLASSIC)
     expect(await holdfast('import', url(redis, 'least'), at(old))).toEqual(EQUAL)
     expect(await ask(old, 'DEBUG DIGEST')).toBe(await ask(redis, 'DEBUG DIGEST'))
+    await old.stop()
   })
 
   test('an interruption leaves no half value, and the next run finds what has changed', async () => {
@@ -214,7 +246,7 @@ describe.skipIf(!hasOracles)('import', () => {
     await first.ended
     expect(await answers(ours, ['TYPE list', 'GET gone'])).toEqual(['none', '1'])
     await ask(redis, 'FLUSHALL')
-    expect(await mistake(...command)).toContain('The source is empty now')
+    expect(await mistake(...command)).toContain('has the source lost its data')
     await ask(redis, 'SET changed 2', 'RPUSH list a')
     expect(await holdfast(...command)).toEqual(EQUAL)
     await expectSame(redis)
@@ -230,8 +262,8 @@ describe.skipIf(!hasOracles)('import', () => {
     ['events', 'keyspace notifications'],
   ])('--follow keeps up for the user %s', async (user, feed) => {
     await ask(redis, 'CONFIG SET notify-keyspace-events EA', 'MSET a 1 b 2 c 3')
-    // With --merge no comparison deletes a key, so only the feed can.
-    const run = await follow(url(redis, user), at(ours), '--merge')
+    // With --merge no comparison deletes a key, so only the feed can. Tracking names no database for that.
+    const run = await follow(url(redis, user), at(ours), user === 'dump' ? '--replace' : '--merge')
     expect(run.said.err).toContain(feed)
     await ask(redis, ['RENAME', 'a', BINARY], 'DEL b', 'INCR c', ['SET', 'long', noise(3e6)])
     await eventually(() => expectSame(redis))
@@ -299,6 +331,95 @@ describe.skipIf(!hasOracles)('import', () => {
       ['1 key missing on the target ("soon").', '1 key with another value ("h").'],
     ])
     await target.stop()
+  })
+
+  describe('safety', () => {
+    const stopped = (why: string) => ({ code: 1, out: '', err: expect.stringContaining(why) })
+    const endAnnouncement = async () => {
+      const id = (await ask(ours, ['REPLCONF', 'RESTORE-PENDING', ''])).split(' ')[1]
+      if (id) await ask(ours, ['REPLCONF', 'RESTORE-END', `${id} 0`])
+    }
+    beforeEach(endAnnouncement)
+
+    test('swapped arguments are refused', async () => {
+      await ask(redis, 'MSET a 1 b 2 c 3')
+      for (const request of ['PING', 'SET trial 1']) {
+        await ask(ours, request)
+        expect(await mistake('import', at(ours), at(redis), '--replace')).toContain('swapped')
+      }
+    })
+
+    test('a source that comes back with few keys takes none from the target', async () => {
+      await ask(redis, 'MSET a 1 b 2 c 3')
+      const run = await follow(url(redis, 'dump'), at(ours))
+      await ask(redis, 'MULTI', 'CLIENT KILL USER dump', 'FLUSHALL', 'SET new 1', 'EXEC')
+      expect(await run.cutOver()).toEqual(stopped('has shrunk'))
+      expect(await mistake('import', url(redis, 'dump'), at(ours))).toContain('has shrunk')
+      expect(await ask(ours, 'MGET a b c')).toEqual(['1', '2', '3'])
+    })
+
+    test('a second import is refused', async () => {
+      const run = await follow(url(redis, 'dump'), at(ours))
+      expect(await mistake('import', url(redis, 'dump'), at(ours))).toContain('Another import')
+      run.child.kill('SIGKILL')
+      await run.ended
+    })
+
+    test.each(['PING', 'CLIENT KILL USER dump'])('a follower ends with its announcement: %s', async event => {
+      await ask(redis, 'SET a 1')
+      const run = await follow(url(redis, 'dump'), at(ours))
+      await endAnnouncement()
+      await ask(ours, 'SET own 1')
+      await ask(redis, event)
+      expect(await run.cutOver()).toEqual(stopped('no longer knows'))
+      expect(await ask(ours, 'GET own')).toBe('1')
+    })
+
+    test.each(['dump', 'least'])('the user %s notices a slow writer', async user => {
+      await ask(redis, 'SET n 0')
+      const source = `redis://${user}:s3cret@${at(await withSlowWriter(redis))}`
+      expect(await holdfast('import', source, at(ours))).toMatchObject({
+        code: 2,
+        out: expect.stringContaining('still being written to'),
+      })
+    })
+
+    test('--merge keeps a key whose name comes and goes in another database', async () => {
+      await ask(redis, 'SET a 1')
+      await ask(ours, 'SET own 1')
+      const run = await follow(url(redis, 'dump'), at(ours), '--merge')
+      await ask(redis, 'MULTI', 'SELECT 3', 'SET own 2', 'DEL own', 'EXEC', 'SELECT 0', 'SET a 2')
+      await eventually(async () => expect(await ask(ours, 'GET a')).toBe('2'))
+      expect(await run.cutOver()).toEqual(EQUAL)
+      expect(await ask(ours, 'GET own')).toBe('1')
+    })
+
+    test('the import of one database overwrites no library', async () => {
+      await ask(redis, library('both', 1))
+      await ask(ours, library('both', 2))
+      expect(await holdfast('import', `${url(redis, 'dump')}/0`, at(ours))).toMatchObject({
+        code: 2,
+        out: expect.stringContaining('its own library both'),
+      })
+      expect(Number(await ask(ours, 'FCALL both 0'))).toBe(2)
+    })
+
+    test('what the target loses is named', async () => {
+      await ask(redis, 'SET a 1', library('both', 1))
+      await ask(ours, 'SET a 2', library('both', 2), library('own', 2), 'FT.CREATE texts SCHEMA t TEXT')
+      const command = ['import', url(redis, 'dump'), at(ours)]
+      const plan = await holdfast(...command, '--dry-run')
+      expect(plan).toMatchObject({ code: 1, out: expect.stringContaining('overwrite up to 1 key') })
+      const { err } = await holdfast(...command, '--replace')
+      for (const loss of ['overwrite the library both', 'delete the library own', 'delete the index texts'])
+        for (const text of [plan.out, err]) expect(text).toContain(loss)
+    })
+
+    test('--source-password gets advice', async () => {
+      expect(await mistake('import', at(redis), at(ours), '--source-password', 'x')).toContain(
+        '_SOURCE_PASSWORD',
+      )
+    })
   })
 
   test('it refuses itself, keeps the logins apart, and stops at an eviction', async () => {
