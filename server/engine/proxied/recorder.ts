@@ -30,7 +30,7 @@ const RELEASED_MIN = 16 * 1024
 /** The most that is kept of one read's reply, and of all. A write waits until the proxy has the others. */
 const READ_MAX = 64_000
 const READS_MAX = 2 << 20
-/** After so many requests without a write, one wait costs less than to keep their large replies. */
+/** After so many requests without a write, or `READS_MAX`, one wait costs less than to keep their replies. */
 const READS_IN_A_ROW = 2048
 /** It also waits rather than log so much of earlier replies, or add to so much that the replicas keep. */
 const LITERAL_MAX = 8 * 1024
@@ -55,6 +55,8 @@ export class Recorder implements ReplyTap {
   /** The number of the last request that may write, and whether it has done so. */
   private tried: number
   private didWrite = true
+  /** The bytes of large replies since. */
+  private readBytes = 0
   /** The bytes so far of the reply that is being made, which end the spool. */
   private size = BETWEEN
   private large = LARGE
@@ -200,7 +202,8 @@ export class Recorder implements ReplyTap {
 
   private keeps(size: number, isOfWrite: boolean): boolean {
     if (isOfWrite) return size <= RECORDED_REPLY_MAX
-    if (this.canWait && this.replies.last - this.tried > READS_IN_A_ROW) return false
+    if (this.canWait && (this.replies.last - this.tried > READS_IN_A_ROW || this.readBytes > READS_MAX))
+      return false
     return size <= READ_MAX && this.spool.bytes.length <= READS_MAX
   }
 
@@ -234,6 +237,7 @@ export class Recorder implements ReplyTap {
     const { bytes } = replies
     const { replicationLog } = this.server
     spool.complete(replies.last, spooled, hasWritten)
+    this.readBytes = this.mayWrite ? 0 : this.readBytes + spooled
     if (this.mayWrite) this.didWrite = hasWritten
     this.size = BETWEEN
     this.mayWrite = false
