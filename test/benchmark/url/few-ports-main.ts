@@ -15,7 +15,7 @@ const PATIENCE_MS = 5000
 if (process.pid !== 1) throw new Error('this program changes the network, so it needs its own namespaces')
 execFileSync('ip', ['link', 'set', 'lo', 'up'])
 writeFileSync('/proc/sys/net/ipv4/ip_local_port_range', '62000 65001')
-await using appliance = await startUp(process.argv[2]!)
+await using appliance = await startUp(process.argv[2]!, '--set', 'protected-mode=no')
 writeFileSync('/proc/sys/net/ipv4/ip_local_port_range', '61000 61249')
 // By default the kernel reuses a port in TIME_WAIT on loopback, though not between hosts.
 writeFileSync('/proc/sys/net/ipv4/tcp_tw_reuse', '0')
@@ -26,9 +26,9 @@ let [opened, served] = [0, 0]
 async function visit(): Promise<void> {
   while (opened < CONNECTIONS) {
     const at = opened++
-    // Below and above the ports of `freePorts`.
-    const localPort = at + (at < 18_000 ? 2000 : 8000)
-    const client = new RawClient(connect({ host: '127.0.0.1', port: appliance.port, localPort }), PATIENCE_MS)
+    // At another address, so that no port of the appliance is in the way.
+    const from = { localAddress: '127.0.0.2', localPort: 2000 + at }
+    const client = new RawClient(connect({ host: '127.0.0.1', port: appliance.port, ...from }), PATIENCE_MS)
     const reply = await client.send('SET', 'visitor', at).catch(() => undefined)
     client.close()
     if (reply?.kind !== 'simple') return
