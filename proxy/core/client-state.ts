@@ -9,7 +9,7 @@ import type { Notable } from './notable.ts'
 const SCRIPTS_MAX = 256
 const SCRIPT_BYTES_MAX = 1 << 20
 const SWITCHES = ['SETNAME', 'NO-EVICT', 'NO-TOUCH', 'QUORUM', 'IMPORT-SOURCE']
-const SURVIVES_RESET = /^(LIB-|CAPA|IMPORT-SOURCE)/
+const SURVIVES_RESET = /^(LIB-|CAPA)/
 
 export class ClientState {
   readonly holdings: Holdings
