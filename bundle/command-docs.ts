@@ -24,7 +24,7 @@ export function commandDocs(root: string, atOnce: string): Plugin {
   modules.set(COMMAND_DOCS, `export const entries = [${entries.join(',\n')}]`)
   modules.set(
     join(root, 'shared/command/with-docs.ts'),
-    `import { lazyModule } from '../../server/io/lazy-module.ts'
+    `import { lazyModule } from '../../shared/io/lazy-module.ts'
     const load = lazyModule(() => ${atOnce}(import(${JSON.stringify(COMMAND_DOCS)})))
     export const withDocs = definition => ({ ...load().entries[definition.docs], ...definition })`,
   )

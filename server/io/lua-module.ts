@@ -4,9 +4,9 @@ import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import type { Heap } from '../../shared/ports/heap.ts'
 import '../../shared/io/typescript-modules.ts'
+import { lazyModule } from '../../shared/io/lazy-module.ts'
 import type * as Interpreters from '../scripting/lua/index.ts'
 import { openHeap } from './heap.ts'
-import { lazyModule } from './lazy-module.ts'
 
 /** Written in this form, the file becomes a bundle of its own (bundle/programs.ts). */
 const FILE = new URL('../scripting/lua/index.ts', import.meta.url)

@@ -2,8 +2,8 @@
 import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import '../../shared/io/typescript-modules.ts'
+import { lazyModule } from '../../shared/io/lazy-module.ts'
 import type { LoadRe2 } from '../values/load-re2.ts'
-import { lazyModule } from './lazy-module.ts'
 import type * as Re2 from './re2.ts'
 
 /** Written in this form, the file becomes a bundle of its own (bundle/programs.ts). */

@@ -2,10 +2,10 @@
 import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import '../../shared/io/typescript-modules.ts'
+import { lazyModule } from '../../shared/io/lazy-module.ts'
 import type * as Code from '../search/code.ts'
 import type { SearchPort } from '../search/search.ts'
 import type * as Libraries from './languages.ts'
-import { lazyModule } from './lazy-module.ts'
 
 /** Written in this form, the file becomes a bundle of its own (bundle/programs.ts). */
 const LIBRARIES = new URL('./languages.ts', import.meta.url)

@@ -263,7 +263,7 @@ export function createNode(
     cluster,
     slotMigrations: clusterMode?.migrations ?? null,
     serving: listeners,
-    makeTrunk: client => sessions.makeTrunk(client),
+    makeTrunk: client => ports.lazyCode.trunks().makeTrunk(sessions, client),
     lazyCode: ports.lazyCode,
     configFile,
     shutdown,

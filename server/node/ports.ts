@@ -24,6 +24,7 @@ import type { SearchPort } from '../search/search.ts'
 import type { LazyCode, Serving } from '../subsystems.ts'
 import type { LoadRe2 } from '../values/load-re2.ts'
 import type { WatchdogPort } from './busy/watchdog.ts'
+import type { makeTrunk } from './served-trunk.ts'
 import type { Sessions } from './sessions.ts'
 
 export interface NodePorts {
@@ -37,7 +38,7 @@ export interface NodePorts {
   readonly process: Process
   readonly lua: Omit<ConstructorParameters<typeof Scripting>[2], 'soon'>
   readonly loadRe2: LoadRe2
-  readonly lazyCode: LazyCode
+  readonly lazyCode: LazyCode & { trunks(): { readonly makeTrunk: typeof makeTrunk } }
   readonly search: SearchPort
   /** Null: the main thread does all work, with the same results. */
   readonly threads: Threads | null

@@ -12,6 +12,7 @@ import type { Timer } from '../../shared/ports/timers.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Turns } from '../scheduler/turns.ts'
 
+const GRANTED = Buffer.from('+OK\r\n')
 /** A trunk without circuits is closed after so many seconds. A proxy does that sooner. */
 const IDLE_MAX_S = 60
 /** Systems take the ports of outgoing connections from above this. */
@@ -29,10 +30,25 @@ export interface Exchange {
    * a circuit has the proxy's host and a made-up port. These are the ports in use, and the last one given.
    */
   readonly ports: { readonly taken: Set<number>; last: number }
+  /** The clients whose connections have become trunks. */
+  readonly trunks: Set<Client>
   begin(connection: Accepted, unixPath: null): Session
 }
 
-export class ServedTrunk implements ConnectionEvents {
+/** See `Subsystems`. Only its circuits' replies ever wait, so the connection loses its barrier. */
+export function makeTrunk(exchange: Exchange, client: Client): boolean {
+  const connection = client.transport as Accepted
+  if (connection instanceof Circuit || !connection.barrier || connection.keeps || client.unixSocket)
+    return false
+  connection.barrier = null
+  client.trunk = new ServedTrunk(exchange, client)
+  exchange.trunks.add(client)
+  exchange.engine.disconnected(client)
+  connection.send(GRANTED, 0, GRANTED.length)
+  return true
+}
+
+class ServedTrunk implements ConnectionEvents {
   readonly connection: Accepted
   readonly trunk: Trunk
   /** The client that the connection has been. */
@@ -117,7 +133,7 @@ export class ServedTrunk implements ConnectionEvents {
   }
 }
 
-export class ServedCircuit extends Circuit implements Accepted {
+class ServedCircuit extends Circuit implements Accepted {
   readonly fd: number
   readonly remoteHost: string | undefined
   readonly addr: string

@@ -8,7 +8,7 @@ import type { Engine } from '../engine/engine.ts'
 import { AbsentReplicas } from '../replication/absent-replicas.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Turns } from '../scheduler/turns.ts'
-import { type Exchange, ServedCircuit, ServedTrunk } from './served-trunk.ts'
+import type { Exchange } from './served-trunk.ts'
 
 const DENIED = Buffer.from(
   '-DENIED Redis is running in protected mode because protected mode is enabled and no password is ' +
@@ -24,7 +24,6 @@ const DENIED = Buffer.from(
     'You only need to do one of the above things in order for the server to start accepting ' +
     'connections from the outside.\r\n',
 )
-const GRANTED = Buffer.from('+OK\r\n')
 
 interface Early {
   readonly connection: Accepted
@@ -40,8 +39,7 @@ export class Sessions implements Exchange {
   readonly engine: Engine
   readonly turns: Turns
   readonly ports: Exchange['ports'] = { taken: new Set(), last: 0 }
-  /** The clients whose connections have become trunks. */
-  private readonly trunks = new Set<Client>()
+  readonly trunks: Set<Client> = new Set()
   private readonly replication: Replication
   private readonly absent: AbsentReplicas
   /** The connections that were accepted while the server starts; null after `welcome`. */
@@ -107,19 +105,6 @@ export class Sessions implements Exchange {
   /** For a network that collects what is sent: `flush` is called after the replies of each turn. */
   afterReplies(flush: () => void): void {
     this.turns.onSent = flush
-  }
-
-  /** See `Subsystems`. Only its circuits' replies ever wait, so the connection loses its barrier. */
-  makeTrunk(client: Client): boolean {
-    const connection = client.transport as Accepted
-    if (connection instanceof ServedCircuit || !connection.barrier || connection.keeps || client.unixSocket)
-      return false
-    connection.barrier = null
-    client.trunk = new ServedTrunk(this, client)
-    this.trunks.add(client)
-    this.engine.disconnected(client)
-    connection.send(GRANTED, 0, GRANTED.length)
-    return true
   }
 
   /** Closes all connections at once. */

@@ -6,6 +6,7 @@
  */
 
 import { statSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import type { Server as NetServer } from 'node:net'
 import type { ConnectionOptions, Server, TlsOptions } from 'node:tls'
 import type { Objection, Prepared } from '../../config/change.ts'
@@ -14,8 +15,13 @@ import { certificateFindings, firstExpiry } from '../../health/certificates.ts'
 import { CONDITIONS } from '../../health/conditions.ts'
 import type { Log } from '../../ports/log.ts'
 import type { Certificates } from '../../ports/process.ts'
+import { lazyModule } from '../lazy-module.ts'
 import { TIMER_MAX } from '../timers.ts'
-import { checkComplete, type Material, pathsOf, readMaterial, type TlsPaths } from './tls-options.ts'
+import type * as Options from './tls-options.ts'
+import type { Material, TlsPaths } from './tls-options.ts'
+
+/** A process without TLS never loads the code that reads its files. */
+const options = lazyModule<typeof Options>(() => createRequire(import.meta.url)('./tls-options.ts'))
 
 /** A change of these directives leaves the certificates as they were read. */
 const WITHOUT_RELOAD = ['tls-port', 'tls-auth-clients', 'tls-auth-clients-user', 'tls-auto-reload-interval']
@@ -77,9 +83,9 @@ export class Tls {
   prepare(changed: readonly string[] | null): Prepared | Objection {
     if (!isWanted(this.store)) return { commit: () => this.commit(null) }
     try {
-      checkComplete(this.store)
+      options().checkComplete(this.store)
       const stays = changed?.every(name => WITHOUT_RELOAD.includes(name))
-      const loaded = (stays && this.loaded) || this.load(pathsOf(this.store), changed === null)
+      const loaded = (stays && this.loaded) || this.load(options().pathsOf(this.store), changed === null)
       return { commit: () => this.commit(loaded) }
     } catch (error) {
       this.log.warning((error as Error).message)
@@ -90,7 +96,7 @@ export class Tls {
   private load(paths: TlsPaths, starting: boolean): Loaded {
     // The marks are taken first, so that a change during the reading is noticed.
     const marks = { fileMarks: marksOf(filesOf(paths)), directoryMarks: marksOf(paths.caDirectories) }
-    return { paths, ...marks, material: readMaterial(this.store, paths, starting) }
+    return { paths, ...marks, material: options().readMaterial(this.store, paths, starting) }
   }
 
   private commit(loaded: Loaded | null): void {

@@ -3,16 +3,15 @@
  * The rings are made for the first connection that can use them, and stay.
  */
 import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import type { Socket } from 'node:net'
 import type { ConfigStore } from '../../../config/store.ts'
 import type { SendBatch } from '../../../net/send-batch.ts'
 import type { Log } from '../../../ports/log.ts'
+import type { Connection } from '../connection.ts'
 import { USE_ONREAD } from '../read-into.ts'
 import { descriptorOf } from '../socket-handle.ts'
-import { Receiver } from './receiver.ts'
-import { Sender } from './sender.ts'
-import { SystemCalls } from './system-calls.ts'
-import { type Rings, UringConnection } from './uring-connection.ts'
+import type * as Rings from './rings.ts'
 
 const IS_POSSIBLE = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch) && USE_ONREAD
 
@@ -22,14 +21,14 @@ interface Parts {
   readonly batch: SendBatch
   /** Whether descriptors are few. */
   readonly isTight: boolean
-  accept(connection: UringConnection): void
+  accept(connection: Connection): void
   /** See `Receiver`. */
   inOneTurn(deliver: () => void): void
 }
 
 export class IoUring {
   private readonly parts: Parts
-  private rings: Rings | null = null
+  private onRings: ((socket: Socket) => Connection) | null = null
   /** The values of the directive with which the rings could not be made; each is tried once. */
   private readonly failed = new Set<string>()
 
@@ -38,7 +37,7 @@ export class IoUring {
   }
 
   get isUsed(): boolean {
-    return this.rings !== null && this.mode !== 'no'
+    return this.onRings !== null && this.mode !== 'no'
   }
 
   private get mode(): string {
@@ -49,9 +48,9 @@ export class IoUring {
   take(socket: Socket): boolean {
     const { mode } = this
     if (mode === 'no' || descriptorOf(socket) < 0) return false
-    if (this.rings === null && !this.failed.has(mode)) this.start(mode)
-    if (this.rings === null) return false
-    this.parts.accept(new UringConnection(socket, this.rings))
+    if (this.onRings === null && !this.failed.has(mode)) this.start(mode)
+    if (this.onRings === null) return false
+    this.parts.accept(this.onRings(socket))
     return true
   }
 
@@ -61,11 +60,8 @@ export class IoUring {
       if (!IS_POSSIBLE) throw new Error('this system does not have it')
       const doubt = mode === 'auto' ? this.doubt() : null
       if (doubt !== null) throw new Error(`${doubt}; 'io-uring yes' tries it anyway`)
-      const system = new SystemCalls()
-      const sender = new Sender(system)
-      const receiver = new Receiver(system, inOneTurn)
-      this.rings = { receiver, sender, batch }
-      batch.submit = sender.submit
+      const { makeRings }: typeof Rings = createRequire(import.meta.url)('./rings.ts')
+      this.onRings = makeRings(batch, inOneTurn)
     } catch (error) {
       this.failed.add(mode)
       const level = mode === 'yes' ? 'warning' : 'notice'

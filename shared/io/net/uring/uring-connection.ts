@@ -15,7 +15,7 @@ import { type Origin, SEND_MAX, type Sender } from './sender.ts'
 const SHORT_READS = 64
 const ECONNRESET = 104
 
-export interface Rings {
+interface Rings {
   readonly receiver: Receiver
   readonly sender: Sender
   readonly batch: SendBatch

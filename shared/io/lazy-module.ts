@@ -1,4 +1,4 @@
-/** Code that a request loads at its first use. */
+/** Code that is loaded at its first use. */
 
 export function lazyModule<Module>(load: () => Module): () => Module {
   let loaded: Module | undefined
