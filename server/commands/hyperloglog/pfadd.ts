@@ -52,7 +52,7 @@ function addToOld(ctx: ServerContext, args: Args): number | null {
       // The earlier elements stay, so the replicas need them too.
       forgetCardinality(records.valueBytes, records.valueAt)
       ctx.changed(args, 1, '$', 'pfadd')
-      ctx.logAs('PFADD')?.args(args, 1, i)
+      ctx.logAs(args.text(0))?.args(args, 1, i)
       return null
     }
     if (raised) updated++
