@@ -70,6 +70,8 @@ test.each(['receipt', 'no'])(
     other.ask(other.proxies[2], 'SET k theirs')
     other.servers[1].kill()
     other.lose(2, 3)
+    // Their hosts refuse connections, so the stranger does not wait for them, and serves before the failover.
+    for (const n of [2, 3]) site.world.network.plugIn(other.servers[n].host)
     site.servers[1].kill()
     const stranger = Object.assign(new Machine(site.world, '10.0.1.1', ''), { disk: other.servers[1].disk })
     stranger.boot()
