@@ -11,7 +11,7 @@ import { readBuild } from '../shared/io/build.ts'
 import { configFiles, readStdin } from '../shared/io/disk/config-files.ts'
 import { logOptions, openLog, type ProcessLog } from '../shared/io/log/log.ts'
 import type { Connection } from '../shared/io/net/connection.ts'
-import { Descriptors } from '../shared/io/net/descriptors.ts'
+import { Descriptors, RING_DESCRIPTORS } from '../shared/io/net/descriptors.ts'
 import { ListeningSockets } from '../shared/io/net/listening-sockets.ts'
 import { IoUring } from '../shared/io/net/uring/io-uring.ts'
 import { Daemon } from '../shared/io/process/daemon.ts'
@@ -32,8 +32,6 @@ import { watchLogins } from './io/logins.ts'
 const READY = 'Ready to accept connections'
 /** Descriptors are set aside for this many besides the configured ones. */
 const LEARNED_SENTINELS = 9
-/** The descriptors of io_uring. */
-const RINGS = 2
 const FULL = Buffer.from('-ERR max number of clients reached\r\n')
 const USAGE = `Usage: holdfast proxy [file] [--directive value ...] [-]
 
@@ -121,7 +119,7 @@ async function run({ store, log, logins }: Loaded): Promise<void> {
 
 function socketsOf(proxy: ProxyNode, store: ConfigStore, tls: Tls, log: ProcessLog): ListeningSockets {
   const planned = 2 * (store.list('sentinels').length + LEARNED_SENTINELS + store.list('bind').length)
-  const descriptors = new Descriptors(planned, store.number('control-port') > 0, RINGS)
+  const descriptors = new Descriptors(planned, store.number('control-port') > 0, RING_DESCRIPTORS)
   // Before a server without trunks, each client takes two.
   const wanted = 2 * store.number('maxclients')
   const room = Math.floor(

@@ -4,7 +4,7 @@
  */
 import { latin1 } from '../../shared/bytes/text.ts'
 import { Circuit } from '../../shared/net/trunk/circuit.ts'
-import { Frame } from '../../shared/net/trunk/frames.ts'
+import { Frame, GRANTED } from '../../shared/net/trunk/frames.ts'
 import { Trunk } from '../../shared/net/trunk/trunk.ts'
 import type { DialEvents } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
@@ -13,7 +13,6 @@ import type { Address } from '../config/directives.ts'
 import type { ProxyPorts } from './ports.ts'
 
 const REQUEST = encodeRequest(['PROXY', 'TRUNK'])
-const GRANTED = '+OK\r\n'
 /** A trunk is retired after so many seconds without a circuit, or without any answer to a new one. */
 const IDLE_MAX_S = 30
 const SILENCE_MAX_S = 3

@@ -4,21 +4,20 @@
  */
 import type { Client } from '../../shared/client/client.ts'
 import type { AcceptPolicy } from '../../shared/net/accept-policy.ts'
+import { IN_TRANSIT_BYTES } from '../../shared/net/holding-connection.ts'
 import type { Session } from '../../shared/net/reserve.ts'
 import { Circuit } from '../../shared/net/trunk/circuit.ts'
+import { GRANTED } from '../../shared/net/trunk/frames.ts'
 import { Trunk } from '../../shared/net/trunk/trunk.ts'
 import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import type { Timer } from '../../shared/ports/timers.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Turns } from '../scheduler/turns.ts'
 
-const GRANTED = Buffer.from('+OK\r\n')
 /** A trunk without circuits is closed after so many seconds. A proxy does that sooner. */
 const IDLE_MAX_S = 60
 /** Systems take the ports of outgoing connections from above this. */
 const PORTS = 32_767
-/** Replies also wait for their turn on the trunk, however fast their client reads. */
-const IN_TRANSIT_BYTES = 32 * 1024
 
 /** What the trunks of a server have in common. */
 export interface Exchange {
@@ -44,7 +43,7 @@ export function makeTrunk(exchange: Exchange, client: Client): boolean {
   client.trunk = new ServedTrunk(exchange, client)
   exchange.trunks.add(client)
   exchange.engine.disconnected(client)
-  connection.send(GRANTED, 0, GRANTED.length)
+  connection.send(Buffer.from(GRANTED), 0, GRANTED.length)
   return true
 }
 
@@ -159,6 +158,7 @@ class ServedCircuit extends Circuit implements Accepted {
     return !waits
   }
 
+  /** Replies also wait for their turn on the trunk, however fast their client reads. */
   unread(): number {
     return Math.max(0, this.pending() - IN_TRANSIT_BYTES)
   }

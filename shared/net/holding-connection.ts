@@ -5,6 +5,9 @@
 import { copyBytes } from '../bytes/copy.ts'
 import type { Keeper, ReplyBarrier } from '../ports/transport.ts'
 
+/** See `Transport.unread`: what a turn's replies may add up to before they count, in bytes. */
+export const IN_TRANSIT_BYTES: number = 32 * 1024
+
 export abstract class HoldingConnection implements Keeper {
   /** May delay what is sent; null: nothing does. */
   barrier: ReplyBarrier | null = null

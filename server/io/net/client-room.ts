@@ -1,13 +1,11 @@
 /** Lowers `maxclients` to what the limit on open files allows, as in Redis. */
 import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
-import { Descriptors, THREAD_DESCRIPTORS } from '../../../shared/io/net/descriptors.ts'
+import { Descriptors, RING_DESCRIPTORS, THREAD_DESCRIPTORS } from '../../../shared/io/net/descriptors.ts'
 import type { Log } from '../../../shared/ports/log.ts'
 
 /** Descriptor of the link to the primary. */
 const LINK = 1
-/** Those of io_uring. */
-const RINGS = 2
 /** The file that tells the resident size. */
 const STATM = 1
 /** Worker threads that stay. */
@@ -19,7 +17,8 @@ const TOO_MANY = 'The operating system is not able to handle the specified numbe
  * none is left for clients.
  */
 export function makeClientRoom(store: ConfigStore, log: Log): Descriptors {
-  const optional = STATM + WORKERS * THREAD_DESCRIPTORS + (store.text('io-uring') === 'auto' ? RINGS : 0)
+  const optional =
+    STATM + WORKERS * THREAD_DESCRIPTORS + (store.text('io-uring') === 'auto' ? RING_DESCRIPTORS : 0)
   const descriptors = new Descriptors(planned(store), store.number('control-port') > 0, optional)
   const wanted = store.number('maxclients')
   const room = descriptors.fit(wanted, log)
@@ -49,6 +48,6 @@ function planned(store: ConfigStore): number {
   const log = store.bool('appendonly') ? 1 : 0
   const threads = (store.number('io-threads') - 1) * THREAD_DESCRIPTORS
   const backups = store.text('backup-to') === '' ? 0 : 2 * THREAD_DESCRIPTORS
-  const rings = store.text('io-uring') === 'yes' ? RINGS : 0
+  const rings = store.text('io-uring') === 'yes' ? RING_DESCRIPTORS : 0
   return listening + unix + control + log + threads + backups + rings + LINK
 }

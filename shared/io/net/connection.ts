@@ -1,7 +1,7 @@
 /** One accepted socket as a Transport. All sockets read into one static buffer. */
 import type { Socket } from 'node:net'
 import { viewedBuffer } from '../../bytes/view.ts'
-import { HoldingConnection } from '../../net/holding-connection.ts'
+import { HoldingConnection, IN_TRANSIT_BYTES } from '../../net/holding-connection.ts'
 import type { Accepted, ConnectionEvents } from '../../ports/network.ts'
 import { userNamesOf } from '../tls/certificate-names.ts'
 import { formatAddress } from './bind-address.ts'
@@ -13,8 +13,6 @@ import { writeCopy } from './write-copy.ts'
 import { writeNow } from './write-now.ts'
 
 const READ_BUFFER = viewedBuffer(65536)
-/** See `unread`: what a turn's replies may add up to before they count, in bytes. */
-export const IN_TRANSIT_BYTES = 32 * 1024
 
 export class Connection extends HoldingConnection implements Accepted {
   readonly socket: Socket

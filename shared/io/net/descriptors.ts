@@ -23,6 +23,8 @@ const PEERS_MAX = 64
 export const THREAD_DESCRIPTORS = 6
 /** Below this limit, a thread's descriptors are too expensive. */
 const TIGHT = 1024
+/** The descriptors of io_uring. */
+export const RING_DESCRIPTORS = 2
 
 export class Descriptors {
   readonly forPeers: number

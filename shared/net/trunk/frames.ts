@@ -17,6 +17,9 @@ export const Frame = {
   close: 5,
 } as const
 
+/** The server's reply to PROXY TRUNK, after which both ends send frames. */
+export const GRANTED = '+OK\r\n'
+
 /** In a credit, in place of a circuit. */
 export const WHOLE_TRUNK = 0
 

@@ -1,9 +1,9 @@
 /** One client's socket in an I/O thread: it stores what the system does not accept, and reports progress. */
 import type { Socket } from 'node:net'
 import { closeAfterPeer, closeAfterSending } from '../../../../shared/io/net/closing.ts'
-import { IN_TRANSIT_BYTES } from '../../../../shared/io/net/connection.ts'
 import { writeCopy } from '../../../../shared/io/net/write-copy.ts'
 import { writeNow } from '../../../../shared/io/net/write-now.ts'
+import { IN_TRANSIT_BYTES } from '../../../../shared/net/holding-connection.ts'
 import { Order, REPORTED_BYTES, Report } from './protocol.ts'
 
 /** The most bytes in one report. */

@@ -7,9 +7,8 @@
  */
 import type { Socket } from 'node:net'
 import { formatAddress } from '../../../../shared/io/net/bind-address.ts'
-import { IN_TRANSIT_BYTES } from '../../../../shared/io/net/connection.ts'
 import { Greeting } from '../../../../shared/io/net/greeting.ts'
-import { HoldingConnection } from '../../../../shared/net/holding-connection.ts'
+import { HoldingConnection, IN_TRANSIT_BYTES } from '../../../../shared/net/holding-connection.ts'
 import type { Accepted, ConnectionEvents } from '../../../../shared/ports/network.ts'
 import { type CertificateNames, Order, REPORTED_BYTES } from './protocol.ts'
 
