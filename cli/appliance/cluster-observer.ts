@@ -28,7 +28,7 @@ import { Mistake } from '../mistake.ts'
 import { parseInfo } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { newNodeMark } from './directory.ts'
-import { askServer, type Probe } from './health.ts'
+import { askServer } from './health.ts'
 import { host, type Layout, type Node } from './layout.ts'
 import {
   afterDeath,
@@ -40,6 +40,7 @@ import {
   targetOf,
   WAIT_SECONDS,
 } from './observer.ts'
+import type { Probe } from './probe.ts'
 
 /** Problems that waiting does not cure, and with which the cluster serves. */
 const TOLERATED = [

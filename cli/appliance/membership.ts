@@ -2,7 +2,7 @@
 import { type DeploymentMember, readRecord } from '../../shared/replication/deployment.ts'
 import { changeMembers } from '../members/change.ts'
 import { found } from '../members/found.ts'
-import { entryOf, type Site } from '../members/site.ts'
+import { entryOf, type Venue } from '../members/venue.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { host } from './layout.ts'
 
@@ -10,11 +10,11 @@ type Members = readonly DeploymentMember[]
 
 /**
  * Does what the record needs now, and returns whether there was anything.
- * @param site its seeds are the appliance's processes, which all answer but for the proxy
+ * @param venue its seeds are the appliance's processes, which all answer but for the proxy
  * @param infos of the servers
  */
 export async function keepRecord(
-  site: Site,
+  venue: Venue,
   infos: readonly Fields[],
   acceptLoss: boolean,
   formerProxyPort: number | undefined,
@@ -22,13 +22,13 @@ export async function keepRecord(
   const record = readRecord(infos.find(info => info.deployment_state === 'confirmed')?.deployment_record)
   if (record !== null) {
     const { members } = record
-    const wanted = withOwn(members, site.seeds, formerProxyPort)
+    const wanted = withOwn(members, venue.seeds, formerProxyPort)
     if (wanted.length === members.length && wanted.every(each => members.includes(each))) return false
-    await changeMembers(site, wanted)
+    await changeMembers(venue, wanted)
     return true
   }
   if (!awaitsFounding(infos)) return false
-  await found(site, { members: site.seeds, acceptLoss })
+  await found(venue, { members: venue.seeds, acceptLoss })
   return true
 }
 

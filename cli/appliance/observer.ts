@@ -1,7 +1,7 @@
 /* What the supervisor knows of the roles of its nodes, with sentinels or in a cluster. */
 import { bareTarget, type Target } from '../tools/connect/target.ts'
-import type { Probe } from './health.ts'
 import { host, type Node } from './layout.ts'
+import type { Probe } from './probe.ts'
 
 export interface Condition {
   /** One phrase per problem; empty when everything is well. */

@@ -1,18 +1,19 @@
 /* The roles in an appliance with sentinels: the primary is the server that they name. */
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
 import { found } from '../members/found.ts'
-import type { Site } from '../members/site.ts'
+import type { Venue } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 import { acceptLoss } from '../tools/quorum/accept-loss.ts'
 import { switchMode } from '../tools/quorum/switch-mode.ts'
-import { askForPrimary, askServer, health, type NamedPrimary, type Probe } from './health.ts'
+import { askForPrimary, askServer, health, type NamedPrimary } from './health.ts'
 import { host, masterName, type Node } from './layout.ts'
 import { keepRecord } from './membership.ts'
 import { afterDeath, type Condition, type Observer, type Tell, targetOf, WAIT_SECONDS } from './observer.ts'
+import type { Probe } from './probe.ts'
 import type { ProxyPorts } from './proxy-setup.ts'
-import { membersFor, siteOf } from './site.ts'
+import { membersFor, venueOf } from './venue.ts'
 
 export class SentinelObserver implements Observer {
   private readonly probes: Probe[]
@@ -48,7 +49,7 @@ export class SentinelObserver implements Observer {
     const allAnswer = !problems.some(text => text.endsWith('does not answer'))
     const change =
       allAnswer &&
-      (await attempt(keepRecord(this.site(signal), infos, this.acceptsLoss, this.formerProxyPort)))
+      (await attempt(keepRecord(this.venue(signal), infos, this.acceptsLoss, this.formerProxyPort)))
     if (change instanceof Mistake) problems.push(change.message.replace(/\.$/, ''))
     else if (change || infos[0]?.deployment_state === 'recorded') problems.push('the record is not confirmed')
     return {
@@ -60,7 +61,7 @@ export class SentinelObserver implements Observer {
   }
 
   adopt(id: string, signal: AbortSignal): Promise<unknown> {
-    return found(this.site(signal), { id, members: this.members })
+    return found(this.venue(signal), { id, members: this.members })
   }
 
   async look(probe: Probe): Promise<boolean> {
@@ -122,8 +123,8 @@ export class SentinelObserver implements Observer {
     return switchMode(this.target(), mode, WAIT_SECONDS)
   }
 
-  private site(signal: AbortSignal): Site {
-    return siteOf(this.target(), masterName, this.members, signal)
+  private venue(signal: AbortSignal): Venue {
+    return venueOf(this.target(), masterName, this.members, signal)
   }
 
   private target(): Target {

@@ -9,7 +9,7 @@ import { count, print, warn } from '../tools/output.ts'
 import { Progress } from '../tools/progress.ts'
 import { addReplica, addShard, create } from './grow.ts'
 import { LiveCluster } from './live-cluster.ts'
-import { placeNodes, placeReplica, type Site } from './plan.ts'
+import { type Location, placeNodes, placeReplica } from './plan.ts'
 import { clusterProblems } from './problems.ts'
 import { switchClusterMode } from './quorum-writes.ts'
 import { recover } from './recover.ts'
@@ -115,19 +115,19 @@ async function resolveShard(cluster: LiveCluster, view: ClusterView, name: strin
   return shard
 }
 
-function siteOf(address: Address, { info }: Answer): Site {
+function locationOf(address: Address, { info }: Answer): Location {
   return { zone: info.availability_zone ?? '', host: 'host' in address ? address.host : '' }
 }
 
 /** Of the nodes that answer. */
-function sitesOf(nodes: readonly NodeView[]): Site[] {
-  return nodes.filter(heardFrom).map(node => siteOf(node.address, heardFrom(node)!))
+function locationsOf(nodes: readonly NodeView[]): Location[] {
+  return nodes.filter(heardFrom).map(node => locationOf(node.address, heardFrom(node)!))
 }
 
 /** Names the shards that have all their nodes in one zone, though the cluster has several. */
 async function tellOfZones(cluster: LiveCluster): Promise<void> {
   const { nodes, shards } = await cluster.read()
-  const zonesOf = (some: readonly NodeView[]) => [...new Set(sitesOf(some).map(({ zone }) => zone))]
+  const zonesOf = (some: readonly NodeView[]) => [...new Set(locationsOf(some).map(({ zone }) => zone))]
   if (zonesOf(nodes).filter(Boolean).length < 2) return
   for (const shard of shards.filter(each => each.replicas.length > 0 && membersOf(each).every(heardFrom))) {
     const [zone, ...others] = zonesOf(membersOf(shard))
@@ -147,10 +147,10 @@ export function createCluster(nodes: string[], flags: Flags & { replicas: number
     )
   }
   return operate(addressText(addresses[0]!), flags, async cluster => {
-    const sites = await Promise.all(
-      addresses.map(async address => ({ address, ...siteOf(address, await cluster.question(address)) })),
+    const locations = await Promise.all(
+      addresses.map(async address => ({ address, ...locationOf(address, await cluster.question(address)) })),
     )
-    const shards = placeNodes(sites, flags.replicas).map(shard => shard.map(({ address }) => address))
+    const shards = placeNodes(locations, flags.replicas).map(shard => shard.map(({ address }) => address))
     await create(cluster, shards)
     await tellOfZones(cluster)
   })
@@ -177,9 +177,10 @@ export function growByReplica(
     const answer = await cluster.question(address)
     const own = shardOf(view, ownLine(answer)?.id ?? '')
     const serving = view.shards.filter(({ slots }) => slots.length > 0)
-    const choices = serving.map(shard => ({ shard, sites: sitesOf(membersOf(shard)) }))
+    const choices = serving.map(shard => ({ shard, locations: locationsOf(membersOf(shard)) }))
     // An earlier run may have chosen already.
-    const usual = serving.find(shard => shard === own) ?? placeReplica(siteOf(address, answer), choices).shard
+    const usual =
+      serving.find(shard => shard === own) ?? placeReplica(locationOf(address, answer), choices).shard
     const shard = flags.of === undefined ? usual : await resolveShard(cluster, view, flags.of)
     await addReplica(cluster, address, shard.primary.id)
     await tellOfZones(cluster)

@@ -2,7 +2,7 @@
 
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { means, type Name, nothingToRemove, withDrained, without } from '../members/names.ts'
-import type { Place } from '../members/site.ts'
+import type { Place } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { attempt } from '../tools/failure.ts'
@@ -10,7 +10,7 @@ import { addReplica, checkReplica } from './grow.ts'
 import type { LiveCluster } from './live-cluster.ts'
 import { placeReplica } from './plan.ts'
 import { changeShard, checkChange, type Edit, type Role } from './records.ts'
-import { entryFor, fieldsOf, placesOf, recordOf } from './shard-site.ts'
+import { entryFor, fieldsOf, placesOf, recordOf } from './shard-venue.ts'
 import { checkRemoval, removeNodes } from './shrink.ts'
 import {
   type ClusterView,
@@ -116,7 +116,7 @@ async function planAdding(
   const choices = recordedShards(view).map(shard => ({
     shard,
     ports: membersOf(shard).map(({ line }) => line.tcpPort),
-    sites: membersOf(shard)
+    locations: membersOf(shard)
       .filter(heardFrom)
       .map(node => ({
         zone: fieldsOf(node).availability_zone ?? '',
@@ -130,14 +130,15 @@ async function planAdding(
       const answer = await attempt(cluster.question({ host, port }))
       if (answer instanceof Mistake)
         throw named > 0 ? answer : new Mistake(`${answer.message} Start it, or name each node as host:port.`)
-      const site = { zone: answer.info.availability_zone ?? '', host }
+      const location = { zone: answer.info.availability_zone ?? '', host }
       const alike = choices.filter(
-        each => each.ports.includes(port) && !each.sites.some(other => other.host === host),
+        each => each.ports.includes(port) && !each.locations.some(other => other.host === host),
       )
       const choice =
         choices.find(({ shard }) => shard === shardOf(view, ownLine(answer)?.id ?? '')) ??
-        placeReplica(site, alike.length > 0 ? alike : choices)
-      if (!membersOf(choice.shard).some(({ id }) => id === ownLine(answer)?.id)) choice.sites.push(site)
+        placeReplica(location, alike.length > 0 ? alike : choices)
+      if (!membersOf(choice.shard).some(({ id }) => id === ownLine(answer)?.id))
+        choice.locations.push(location)
       steps.push(await adding(cluster, choice.shard, { host, port }, role))
     }
   }

@@ -11,7 +11,7 @@ import { print, printJson, warn } from '../tools/output.ts'
 import { type HostChange, planChange, recordedShards } from './hosts.ts'
 import { LiveCluster } from './live-cluster.ts'
 import { adopt, deploymentOf } from './records.ts'
-import { recordOf, siteOf } from './shard-site.ts'
+import { recordOf, venueOf } from './shard-venue.ts'
 import { membersOf, rangesOf, rangesText, slotsText } from './view.ts'
 
 interface Flags {
@@ -48,9 +48,9 @@ async function show(cluster: LiveCluster, { json }: Flags): Promise<void> {
   const view = await cluster.readServing()
   const shards = await Promise.all(
     recordedShards(view).map(async shard => {
-      const site = await siteOf(cluster, shard)
-      const now = await look(site)
-      const listing = await listingOf(site, { ...now, record: now.record ?? recordOf(shard) })
+      const venue = await venueOf(cluster, shard)
+      const now = await look(venue)
+      const listing = await listingOf(venue, { ...now, record: now.record ?? recordOf(shard) })
       return { slots: rangesOf(shard.slots), ...listing }
     }),
   )

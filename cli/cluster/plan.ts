@@ -24,24 +24,24 @@ export function evenSlots(shards: number): number[][] {
 }
 
 /** What can fail as a whole. Nodes without a zone count as one zone. */
-export interface Site {
+export interface Location {
   readonly zone: string
   readonly host: string
 }
 
 /**
  * Divides nodes into shards of `1 + replicas`, the primary first. No shard has a zone or a host twice if that
- * is possible, and the primaries are spread too. Where the sites do not decide, the first nodes are the
+ * is possible, and the primaries are spread too. Where the locations do not decide, the first nodes are the
  * primaries.
  */
-export function placeNodes<Node extends Site>(nodes: readonly Node[], replicas: number): Node[][] {
+export function placeNodes<Node extends Location>(nodes: readonly Node[], replicas: number): Node[][] {
   const count = nodes.length / (1 + replicas)
-  const bySite = [...Map.groupBy(nodes, ({ zone }) => zone).values()].flatMap(inZone =>
+  const byLocation = [...Map.groupBy(nodes, ({ zone }) => zone).values()].flatMap(inZone =>
     [...Map.groupBy(inZone, ({ host }) => host).values()].flat(),
   )
   const primaries: Node[] = []
   return Array.from({ length: count }, (_, shard) => {
-    const dealt = bySite.filter((_, at) => at % count === shard)
+    const dealt = byLocation.filter((_, at) => at % count === shard)
     const primary = dealt.toSorted((a, b) => compareCrowds([a, primaries], [b, primaries]))[0]!
     primaries.push(primary)
     return [primary, ...dealt.filter(node => node !== primary)]
@@ -52,21 +52,23 @@ export function placeNodes<Node extends Site>(nodes: readonly Node[], replicas: 
  * The shard for a new replica: of those with the fewest nodes, the one with the fewest in its zone, and then
  * on its host.
  */
-export function placeReplica<Shard extends { readonly sites: readonly Site[] }>(
-  replica: Site,
+export function placeReplica<Shard extends { readonly locations: readonly Location[] }>(
+  replica: Location,
   shards: readonly Shard[],
 ): Shard {
   return shards.toSorted(
-    (a, b) => a.sites.length - b.sites.length || compareCrowds([replica, a.sites], [replica, b.sites]),
+    (a, b) =>
+      a.locations.length - b.locations.length ||
+      compareCrowds([replica, a.locations], [replica, b.locations]),
   )[0]!
 }
 
-type Crowd = readonly [site: Site, others: readonly Site[]]
+type Crowd = readonly [location: Location, others: readonly Location[]]
 
-/** Negative if the first site shares its zone, or else its host, with fewer others than the second does. */
+/** Negative if the first location shares its zone, or else its host, with fewer others than the second. */
 function compareCrowds(a: Crowd, b: Crowd): number {
-  const sharing = ([site, others]: Crowd, level: keyof Site): number =>
-    others.filter(other => other[level] === site[level]).length
+  const sharing = ([location, others]: Crowd, level: keyof Location): number =>
+    others.filter(other => other[level] === location[level]).length
   return sharing(a, 'zone') - sharing(b, 'zone') || sharing(a, 'host') - sharing(b, 'host')
 }
 

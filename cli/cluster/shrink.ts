@@ -9,7 +9,7 @@ import type { LiveCluster } from './live-cluster.ts'
 import { planDrain } from './plan.ts'
 import { unlist } from './records.ts'
 import { reshard } from './reshard.ts'
-import { entryFor, recordOf } from './shard-site.ts'
+import { entryFor, recordOf } from './shard-venue.ts'
 import { lastResort } from './stops.ts'
 import { refuseSmallShard, untilSpared } from './sync-sets.ts'
 import {

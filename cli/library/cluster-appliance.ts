@@ -1,7 +1,8 @@
 /* An appliance that is a cluster. Once formed, its nodes decide everything; this asks them, and waits. */
 import { keySlot } from '../../shared/bytes/key-slot.ts'
-import { askServer, health, type Probe } from '../appliance/health.ts'
+import { askServer, health } from '../appliance/health.ts'
 import { host } from '../appliance/layout.ts'
+import type { Probe } from '../appliance/probe.ts'
 import { evenSlots } from '../cluster/plan.ts'
 import type * as api from './api.d.ts'
 import { dissentIn, form, opinionsOf, primaryIn, type ShardPlan } from './cluster-nodes.ts'

@@ -4,8 +4,8 @@
  */
 import { NodeFlag } from '../../server/cluster/cluster-node.ts'
 import { type NodeLine, parseNodesFile } from '../../server/cluster/nodes-file.ts'
-import type { Probe } from '../appliance/health.ts'
 import { host } from '../appliance/layout.ts'
+import type { Probe } from '../appliance/probe.ts'
 import type { TestNode } from './test-node.ts'
 
 export interface ShardPlan {

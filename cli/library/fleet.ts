@@ -1,8 +1,8 @@
 /* The processes of one appliance, with sentinels or as a cluster, and the waits for what they do. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Probe } from '../appliance/health.ts'
-import { membersFor, siteOf } from '../appliance/site.ts'
+import { Probe } from '../appliance/probe.ts'
+import { membersFor, venueOf } from '../appliance/venue.ts'
 import type { Program } from '../become.ts'
 import { found } from '../members/found.ts'
 import { Mistake } from '../mistake.ts'
@@ -72,9 +72,9 @@ export class Fleet {
     const members = membersFor(nodes)
     const loginAt = (address: Address): Login | undefined =>
       nodes.filter(({ port }) => 'port' in address && port === address.port).flatMap(loginsOf)[0]
-    const site = siteOf({ ...bareTarget([]), loginAt }, name, members)
+    const venue = venueOf({ ...bareTarget([]), loginAt }, name, members)
     await this.until('The appliance was not founded', async () => {
-      const record = await attempt(found(site, { members }))
+      const record = await attempt(found(venue, { members }))
       return record instanceof Mistake ? record.message.replace(/\.$/, '') : record
     })
   }

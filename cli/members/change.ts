@@ -17,7 +17,6 @@ import { Errand } from './errand.ts'
 import { isConfirmed, isFedBy, type Look, lookAround, type Seen, seenIn } from './look.ts'
 import { lackOfRelief, leavesNoProxy } from './proxies.ts'
 import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
-import { entryOf, nameOf, Refusal, type Site } from './site.ts'
 import {
   after,
   describe,
@@ -29,6 +28,7 @@ import {
   successorsIn,
   together,
 } from './steps.ts'
+import { entryOf, nameOf, Refusal, type Venue } from './venue.ts'
 
 type Members = readonly DeploymentMember[]
 
@@ -52,16 +52,16 @@ interface Options {
  * @throws Mistake if the change is refused, or makes no progress
  */
 export function changeMembers(
-  site: Site,
+  venue: Venue,
   wanted: Members | ((present: Members) => Members),
   { dryRun = false, willStop, isNew }: Options = {},
 ): Promise<DeploymentRecord> {
-  return Errand.run(site, async errand => {
-    let { seeds } = site
+  return Errand.run(venue, async errand => {
+    let { seeds } = venue
     const withPrimary = <T extends object>(also: Members, use: (now: Look) => Promise<T | string>) =>
       errand.until(async () => {
         const now = await lookAround(errand, seeds, also)
-        if (now.record === null && now.primary !== null && seeds === site.seeds)
+        if (now.record === null && now.primary !== null && seeds === venue.seeds)
           throw new Refusal('there is no record of the members yet; "holdfast members found" makes it')
         if (!isConfirmed(now.primary)) return lackOfPrimary(now)
         // The first seeds may be about to leave.
@@ -76,7 +76,7 @@ export function changeMembers(
         if (willStop !== undefined) refuseStop(wantedIn(now, wish), situationIn(now), willStop)
         return checkedPlan(errand, now, wish)
       })
-      for (const line of plan) site.tell(line)
+      for (const line of plan) venue.tell(line)
       if (dryRun) return first
       const last = await withPrimary(wish.put, now => proceed(errand, now, wish))
       // The operator names addresses, and may be about to stop one to which a member has moved meanwhile.
@@ -146,7 +146,7 @@ async function checkedPlan(errand: Errand, now: Look, wish: Wish): Promise<strin
   if (steps.some(({ act, member }) => act === 'remove' && member.kind === 'sentinel'))
     for (const sentinel of sentinelsIn(now)) if (entryOf(wanted, sentinel)) refuseOutdated(sentinel)
   if (steps.length === 0) return []
-  const isBare = wish.newProxies.length === 0 && (await leavesNoProxy(errand.site, now, steps, wanted))
+  const isBare = wish.newProxies.length === 0 && (await leavesNoProxy(errand.venue, now, steps, wanted))
   return [
     'The plan:',
     ...steps.map((step, at) => `  ${at + 1}. ${describe(step)}`),
@@ -184,7 +184,7 @@ async function proceed(errand: Errand, now: Look, wish: Wish): Promise<Deploymen
   const [step, ...later] = stepsLeft(wanted, situation)
   if (step === undefined) return lackInServers(now) ?? record
   const steps = together(step, later, situation)
-  for (const line of steps.map(describe)) if (errand.advance(line)) errand.site.tell(line)
+  for (const line of steps.map(describe)) if (errand.advance(line)) errand.venue.tell(line)
   const { act, member } = step
   const seen = seenIn(now, member)
   const joins = (act === 'add' || act === 'promote') && member.kind !== 'proxy'
@@ -192,7 +192,7 @@ async function proceed(errand: Errand, now: Look, wish: Wish): Promise<Deploymen
   const leaves = ['hand-over', 'demote', 'remove'].includes(act) && situation.isUp(member)
   const obstacle =
     (joins ? await prepare(errand, now, seen) : leaves ? lackInServers(now) : null) ??
-    (await lackOfRelief(errand.site, now, step, wish.newProxies))
+    (await lackOfRelief(errand.venue, now, step, wish.newProxies))
   if (obstacle !== null) return obstacle
   if (act === 'hand-over') return handOver(errand, now, wanted)
   const members = (joins ? [{ act, member: { ...member, id: seen.id } }] : steps).reduce<Members>(
@@ -237,7 +237,7 @@ async function handOver(errand: Errand, now: Look, wanted: Members): Promise<str
     .filter(server => isFedBy(server, primary) && priorityOf(server) > 0)
     .sort((a, b) => priorityOf(a) - priorityOf(b))
   if (successor === undefined) return 'every voter that could be the primary has replica-priority 0'
-  const { moves, name, target } = errand.site
+  const { moves, name, target } = errand.venue
   const to = ['TO', successor.host, String(successor.port)]
   await errand.order(`${nameOf(primary)} hands over`, async () => {
     if (moves?.handOver !== undefined) return moves.handOver(primary, successor)

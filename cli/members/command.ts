@@ -27,9 +27,9 @@ import {
   without,
   withReplaced,
 } from './names.ts'
-import { siteOf } from './real-site.ts'
-import { entryOf, nameOf, type Site } from './site.ts'
+import { venueOf } from './real-venue.ts'
 import { isVoter } from './steps.ts'
+import { entryOf, nameOf, type Venue } from './venue.ts'
 
 type Members = readonly DeploymentMember[]
 type Change = 'add' | 'remove' | 'replace' | 'drain' | 'resume'
@@ -55,64 +55,69 @@ export async function members(verb: Verb, words: readonly string[], flags: Membe
       : readCertainTarget(undefined, flags, 'sentinel')
   const { wait = 0 } = flags
   if (verb === 'found') await untilListening(target, wait)
-  const site = target.appliance?.isCluster ? null : await attempt(siteOf(target, wait))
-  if (site === null || site instanceof NotASentinel) {
+  const venue = target.appliance?.isCluster ? null : await attempt(venueOf(target, wait))
+  if (venue === null || venue instanceof NotASentinel) {
     return clusterMembers(verb, words, target, { ...flags, wait }).catch(error => {
-      throw error instanceof Standalone ? (site ?? error) : error
+      throw error instanceof Standalone ? (venue ?? error) : error
     })
   }
-  if (site instanceof Mistake) throw site
-  if (verb === 'list') await list(site, flags)
-  else if (verb === 'found') await foundNamed(site, readNames(words), flags)
-  else await change(site, verb, readNames(words), flags)
+  if (venue instanceof Mistake) throw venue
+  if (verb === 'list') await list(venue, flags)
+  else if (verb === 'found') await foundNamed(venue, readNames(words), flags)
+  else await change(venue, verb, readNames(words), flags)
   return exitCodes.ok
 }
 
 /** New hosts may still be starting. */
 async function untilListening(target: Target, seconds: number): Promise<void> {
-  const refusalIn = (site: Site | Mistake): string | null =>
-    site instanceof Mistake && site.message.startsWith('Cannot connect') ? site.message : null
-  await awaitLook(() => attempt(siteOf(target, seconds)), seconds, refusalIn)
+  const refusalIn = (venue: Venue | Mistake): string | null =>
+    venue instanceof Mistake && venue.message.startsWith('Cannot connect') ? venue.message : null
+  await awaitLook(() => attempt(venueOf(target, seconds)), seconds, refusalIn)
 }
 
-async function list(site: Site, { json }: MembersFlags): Promise<void> {
-  const now = await look(site)
+async function list(venue: Venue, { json }: MembersFlags): Promise<void> {
+  const now = await look(venue)
   if (now.record === null)
-    throw new Mistake(`${site.name} has no record of its members; "holdfast members found" makes it.`)
-  const listing = await listingOf(site, now)
-  if (json) return printJson({ name: site.name, ...listing })
+    throw new Mistake(`${venue.name} has no record of its members; "holdfast members found" makes it.`)
+  const listing = await listingOf(venue, now)
+  if (json) return printJson({ name: venue.name, ...listing })
   print(
-    `${site.name}: ${tally(listing.members)} (deployment-id ${listing.id})`,
+    `${venue.name}: ${tally(listing.members)} (deployment-id ${listing.id})`,
     ...memberLines(listing.members),
   )
 }
 
-async function foundNamed(site: Site, names: readonly Name[], flags: MembersFlags): Promise<void> {
+async function foundNamed(venue: Venue, names: readonly Name[], flags: MembersFlags): Promise<void> {
   const { acceptLoss, dryRun } = flags
-  const founders = await foundersOf(site, await look(site), names, flags.proxyPort)
-  const now = await look(site, founders)
+  const founders = await foundersOf(venue, await look(venue), names, flags.proxyPort)
+  const now = await look(venue, founders)
   const seen = founders.map(member => seenIn(now, member))
   for (const each of seen) refuseOutdated(each)
   const id =
     flags.id ?? seen.find(({ deployment }) => deployment)?.deployment ?? randomBytes(8).toString('hex')
   const earlier = latestIn(now.servers)
-  if (earlier === null) print(`The plan: found ${site.name} with these members.`, ...memberLines(founders))
-  const record = await found(site, { id, members: founders, acceptLoss, dryRun })
+  if (earlier === null) print(`The plan: found ${venue.name} with these members.`, ...memberLines(founders))
+  const record = await found(venue, { id, members: founders, acceptLoss, dryRun })
   const isNew = record.generation !== earlier?.generation
   const missing = seen.find(
     each => !entryOf(record.members, each) && !record.members.some(({ id }) => id && id === each.id),
   )
   if (missing !== undefined && !isNew) {
     throw new Mistake(
-      `${site.name} is founded already, and ${nameOf(missing)} is no member; see "holdfast members --help".`,
+      `${venue.name} is founded already, and ${nameOf(missing)} is no member; see "holdfast members --help".`,
     )
   }
   warnIfFrail(record.members)
   if (dryRun && isNew) return print(UNCHANGED)
-  print(`${site.name} is founded${isNew ? '' : ' already'}: ${tally(record.members)} (deployment-id ${id}).`)
+  print(`${venue.name} is founded${isNew ? '' : ' already'}: ${tally(record.members)} (deployment-id ${id}).`)
 }
 
-async function change(site: Site, verb: Change, names: readonly Name[], flags: MembersFlags): Promise<void> {
+async function change(
+  venue: Venue,
+  verb: Change,
+  names: readonly Name[],
+  flags: MembersFlags,
+): Promise<void> {
   const edits: Record<Change, (present: Members) => Members> = {
     add: present => withAdded(present, names, flags.learner === true),
     remove: present => without(present, names),
@@ -129,11 +134,15 @@ async function change(site: Site, verb: Change, names: readonly Name[], flags: M
   const willStop = (member: DeploymentMember): boolean =>
     (verb === 'drain' ? names : leaving).some(name => means(name, member))
   const isNew = (member: DeploymentMember): boolean => verb === 'replace' && means(names[1]!, member)
-  const record = await changeMembers(site, wanted, { ...flags, isNew, ...(verb === 'drain' && { willStop }) })
+  const record = await changeMembers(venue, wanted, {
+    ...flags,
+    isNew,
+    ...(verb === 'drain' && { willStop }),
+  })
   for (const name of leaving) if (!before.some(member => means(name, member))) warn(nothingToRemove(name))
   warnIfFrail(flags.dryRun ? edits[verb](before) : record.members)
   if (flags.dryRun) return print(UNCHANGED)
-  print(`${site.name} has ${tally(record.members)}.`)
+  print(`${venue.name} has ${tally(record.members)}.`)
   const idle = before.filter(willStop)
   const where = idle.map(addressText).join(', ')
   if (verb === 'drain') print(`You may now stop ${where}.`)

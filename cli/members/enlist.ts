@@ -15,7 +15,7 @@ import {
   type Seen,
   seenIn,
 } from './look.ts'
-import { isAt, nameOf, Refusal } from './site.ts'
+import { isAt, nameOf, Refusal } from './venue.ts'
 
 /** A voter that lags by more would hold up writes. */
 const LAG_BYTES_MAX = 4 << 20
@@ -72,7 +72,7 @@ export async function refuseUnresolved(
 export async function giveId(errand: Errand, seen: Seen, id: string): Promise<void> {
   if (seen.fields === null || seen.deployment !== undefined || seen.isOutdated) return
   if (seen.kind === 'sentinel')
-    await errand.ask(seen, 'SENTINEL', 'SET', errand.site.name!, 'deployment-id', id)
+    await errand.ask(seen, 'SENTINEL', 'SET', errand.venue.name!, 'deployment-id', id)
   else await askAndSave(errand, seen, 'CONFIG', 'SET', 'deployment-id', id)
 }
 
@@ -114,7 +114,7 @@ export async function catchUp(
 }
 
 async function follow(errand: Errand, server: Seen, primary: Seen): Promise<void> {
-  const { moves } = errand.site
+  const { moves } = errand.venue
   if (moves?.follow !== undefined) return moves.follow(server, primary)
   if (server.fields!.cluster_enabled !== '1')
     return askAndSave(errand, server, 'REPLICAOF', primary.host, String(primary.port))

@@ -7,7 +7,7 @@ import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
 import type { Questioner } from '../tools/connect/questioner.ts'
 import { attempt, sentence } from '../tools/failure.ts'
-import { Refusal, type Site } from './site.ts'
+import { Refusal, type Venue } from './venue.ts'
 
 const POLL_MS_MIN = 5
 const POLL_MS_MAX = 250
@@ -16,20 +16,20 @@ const REPORT_MS = 2000
 const SHUNNED_TIMES = 4
 
 export class Errand {
-  readonly site: Site
+  readonly venue: Venue
   private readonly sessions = new Map<string, Questioner>()
   private readonly silences = new Map<string, { readonly untilMs: number; readonly why: Mistake }>()
   private readonly marks = new Map<string, number>()
   private readonly orders = new Map<string, number>()
   private advancedMs: number
 
-  private constructor(site: Site) {
-    this.site = site
-    this.advancedMs = site.ports.nowMs()
+  private constructor(venue: Venue) {
+    this.venue = venue
+    this.advancedMs = venue.ports.nowMs()
   }
 
-  static async run<T>(site: Site, work: (errand: Errand) => Promise<T>): Promise<T> {
-    const errand = new Errand(site)
+  static async run<T>(venue: Venue, work: (errand: Errand) => Promise<T>): Promise<T> {
+    const errand = new Errand(venue)
     try {
       return await work(errand)
     } finally {
@@ -41,7 +41,7 @@ export class Errand {
     { kind, host, port }: DeploymentMember,
     use: (session: Questioner) => Promise<T>,
   ): Promise<T> {
-    const { ports, target } = this.site
+    const { ports, target } = this.venue
     const key = `${kind} ${addressText({ host, port })}`
     const beganMs = ports.nowMs()
     const silence = this.silences.get(key)
@@ -67,7 +67,7 @@ export class Errand {
 
   /** Gives an order, unless the same was accepted so recently that it may still be at work. */
   async order(what: string, give: () => Promise<unknown>): Promise<void> {
-    const { ports, target } = this.site
+    const { ports, target } = this.venue
     if (ports.nowMs() < (this.orders.get(what) ?? Number.NEGATIVE_INFINITY)) return
     await give()
     this.orders.set(what, ports.nowMs() + target.timeoutMs)
@@ -77,13 +77,13 @@ export class Errand {
   advance(what: string, mark = 0): boolean {
     if (mark <= (this.marks.get(what) ?? -1)) return false
     this.marks.set(what, mark)
-    this.advancedMs = this.site.ports.nowMs()
+    this.advancedMs = this.venue.ports.nowMs()
     return true
   }
 
   /** @param round returns its result, or what it waits for; any Mistake but a Refusal is waited out too */
   async until<T extends object>(round: () => Promise<T | string>): Promise<T> {
-    const { ports, waitMs } = this.site
+    const { ports, waitMs } = this.venue
     let told = { obstacle: '', atMs: ports.nowMs() }
     let last = ''
     let pauseMs = POLL_MS_MIN
@@ -97,7 +97,7 @@ export class Errand {
         throw new Mistake(`This is not finished: ${obstacle} The same command continues it.`)
       const lasts = withoutFigures(obstacle) === withoutFigures(last)
       if (lasts && pauseMs === POLL_MS_MAX && obstacle !== told.obstacle && atMs - told.atMs >= REPORT_MS) {
-        this.site.tell(`  Waiting: ${obstacle}`)
+        this.venue.tell(`  Waiting: ${obstacle}`)
         told = { obstacle, atMs }
       }
       last = obstacle

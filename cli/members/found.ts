@@ -28,8 +28,8 @@ import {
   seenIn,
 } from './look.ts'
 import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
-import { isAt, nameOf, type Place, Refusal, type Site } from './site.ts'
 import { isVoter, refuseSize } from './steps.ts'
+import { isAt, nameOf, type Place, Refusal, type Venue } from './venue.ts'
 
 interface Founding {
   /** By default the one that the members have. */
@@ -47,12 +47,12 @@ interface Founding {
  * Waits for all voters and most sentinels. If a server has a record already, that is the result.
  * @throws Mistake if the founding is refused, or makes no progress
  */
-export function found(site: Site, founding: Founding): Promise<DeploymentRecord> {
-  return Errand.run(site, errand => {
+export function found(venue: Venue, founding: Founding): Promise<DeploymentRecord> {
+  return Errand.run(venue, errand => {
     refuseSize(founding.members)
     let isOurs = false
     return errand.until(async () => {
-      const now = await lookAround(errand, [...founding.members, ...site.seeds], [])
+      const now = await lookAround(errand, [...founding.members, ...venue.seeds], [])
       const members = founding.members.map(member => seenIn(now, member))
       const id = founding.id ?? members.find(({ deployment }) => deployment !== undefined)?.deployment
       if (id !== undefined) for (const member of members) refuseStranger(member, id)
@@ -184,7 +184,7 @@ async function finish(errand: Errand, now: Look): Promise<DeploymentRecord | str
         sentinel,
         'SENTINEL',
         'RELOCATE',
-        errand.site.name!,
+        errand.venue.name!,
         primary.host,
         String(primary.port),
       )

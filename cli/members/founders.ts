@@ -8,12 +8,12 @@ import { surveyOne } from '../tools/quorum/deployment.ts'
 import { knownProxies } from './listing.ts'
 import { type Look, primaryOf, seenIn } from './look.ts'
 import { type Name, processesOf } from './names.ts'
-import { entryOf, type Place, Refusal, type Site } from './site.ts'
 import { isVoter } from './steps.ts'
+import { entryOf, type Place, Refusal, type Venue } from './venue.ts'
 
 /** Proxies beside applications come and go, so only those on the members' hosts belong. */
 export async function foundersOf(
-  site: Site,
+  venue: Venue,
   now: Look,
   names: readonly Name[],
   proxyPort: number | undefined,
@@ -22,20 +22,20 @@ export async function foundersOf(
   const sentinel = now.sentinels.find(({ fields }) => fields !== null)
   if (sentinel === undefined) throw now.sentinels[0]!.failure
   const layout = [primaryOf(sentinel), sentinel]
-  const nodes = names.length > 0 ? names.flatMap(name => processesOf(name, layout)) : await allThatRun(site)
+  const nodes = names.length > 0 ? names.flatMap(name => processesOf(name, layout)) : await allThatRun(venue)
   if (!nodes.some(({ kind }) => kind === 'sentinel'))
     throw new Refusal('no sentinel is among the members; name whole hosts, or add sentinel=host:port')
   const hosts = [...new Set(nodes.map(({ host }) => host))]
   const proxies =
     proxyPort === undefined
-      ? (await knownProxies(site, now)).filter(({ host, state }) => hosts.includes(host) && state !== 'down')
+      ? (await knownProxies(venue, now)).filter(({ host, state }) => hosts.includes(host) && state !== 'down')
       : hosts.flatMap(host => (proxyPort === 0 ? [] : [{ host, port: parsePort(String(proxyPort)) }]))
   const further = proxies.map(({ host, port }): DeploymentMember => ({ kind: 'proxy', host, port }))
   return [...nodes, ...further.filter(proxy => !entryOf(nodes, proxy))]
 }
 
-async function allThatRun(site: Site): Promise<DeploymentMember[]> {
-  const { servers, sentinels } = await surveyOne(site.target)
+async function allThatRun(venue: Venue): Promise<DeploymentMember[]> {
+  const { servers, sentinels } = await surveyOne(venue.target)
   const naming = 'name the hosts, as in "holdfast members found <host> <host> <host>"'
   const silent = [...servers, ...sentinels].find(({ answer }) => answer instanceof Error)
   if (silent !== undefined) throw new Refusal(`${silent.where} does not answer; start it, or ${naming}`)

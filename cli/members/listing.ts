@@ -6,8 +6,8 @@ import { attempt, Refused } from '../tools/failure.ts'
 import { count, table } from '../tools/output.ts'
 import { Errand } from './errand.ts'
 import { isFedBy, isSameProcess, type Look, seenIn } from './look.ts'
-import { entryOf, type Site } from './site.ts'
 import { isVoter } from './steps.ts'
+import { entryOf, type Venue } from './venue.ts'
 
 interface Listed extends DeploymentMember {
   readonly state?: string
@@ -20,11 +20,11 @@ interface Listing extends DeploymentRecord {
 const KINDS: readonly string[] = ['server', 'sentinel', 'proxy']
 
 /** One that any sentinel hears is not down. */
-export function knownProxies(site: Site, { sentinels }: Look): Promise<Listed[]> {
-  return Errand.run(site, async errand => {
+export function knownProxies(venue: Venue, { sentinels }: Look): Promise<Listed[]> {
+  return Errand.run(venue, async errand => {
     const answering = sentinels.filter(({ fields }) => fields !== null)
     const replies = await Promise.all(
-      answering.map(each => attempt(errand.ask(each, 'SENTINEL', 'PROXIES', site.name!))),
+      answering.map(each => attempt(errand.ask(each, 'SENTINEL', 'PROXIES', venue.name!))),
     )
     return replies
       .flatMap(parseRows)
@@ -35,10 +35,10 @@ export function knownProxies(site: Site, { sentinels }: Look): Promise<Listed[]>
 }
 
 /** @param now has a record */
-export async function listingOf(site: Site, now: Look): Promise<Listing> {
+export async function listingOf(venue: Venue, now: Look): Promise<Listing> {
   const { primary } = now
   const record = now.record!
-  const proxies = await knownProxies(site, now)
+  const proxies = await knownProxies(venue, now)
   const stateOf = (member: DeploymentMember): string => {
     if (member.kind === 'proxy')
       return entryOf(proxies, member)?.state?.replace(/^(ok|drained)$/, 'up') ?? 'down'

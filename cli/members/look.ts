@@ -1,4 +1,4 @@
-/** What the servers and sentinels of a site say now. Each answer leads to further members. */
+/** What the servers and sentinels of a venue say now. Each answer leads to further members. */
 import {
   type DeploymentMember,
   type DeploymentRecord,
@@ -10,7 +10,7 @@ import { addressIn, type Fields, keyCount, parsePairs } from '../tools/connect/f
 import type { Questioner } from '../tools/connect/questioner.ts'
 import { attempt } from '../tools/failure.ts'
 import { Errand } from './errand.ts'
-import { entryOf, isAt, type Site } from './site.ts'
+import { entryOf, isAt, type Venue } from './venue.ts'
 
 export interface Seen extends DeploymentMember {
   /** A server's INFO, or a sentinel's SENTINEL MASTER. Null if it does not answer. */
@@ -35,8 +35,8 @@ export interface Look {
   readonly sentinels: readonly Seen[]
 }
 
-export function look(site: Site, also: readonly DeploymentMember[] = []): Promise<Look> {
-  return Errand.run(site, errand => lookAround(errand, site.seeds, also))
+export function look(venue: Venue, also: readonly DeploymentMember[] = []): Promise<Look> {
+  return Errand.run(venue, errand => lookAround(errand, venue.seeds, also))
 }
 
 /** @param also may be strangers, so they are believed only if the seeds lead to no record */
@@ -48,7 +48,7 @@ export async function lookAround(
   const seen: Seen[] = []
   const askNew = async (members: readonly DeploymentMember[]): Promise<boolean> => {
     const fresh = members
-      .filter(({ kind }) => kind === 'server' || (kind === 'sentinel' && errand.site.name !== null))
+      .filter(({ kind }) => kind === 'server' || (kind === 'sentinel' && errand.venue.name !== null))
       .filter(member => !entryOf(seen, member))
       .filter((member, at, all) => !entryOf(all.slice(0, at), member))
     seen.push(...(await Promise.all(fresh.map(member => question(errand, member)))))
@@ -80,7 +80,9 @@ export async function lookAround(
 async function question(errand: Errand, { kind, host, port }: DeploymentMember): Promise<Seen> {
   const member = { kind, host, port }
   const answer = await attempt(
-    errand.with(member, each => (kind === 'server' ? askServer(each) : askSentinel(each, errand.site.name!))),
+    errand.with(member, each =>
+      kind === 'server' ? askServer(each) : askSentinel(each, errand.venue.name!),
+    ),
   )
   return {
     ...member,

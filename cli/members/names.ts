@@ -7,7 +7,7 @@ import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
 import { Mistake } from '../mistake.ts'
 import { parseAddress } from '../tools/connect/address.ts'
-import { entryOf } from './site.ts'
+import { entryOf } from './venue.ts'
 
 type Members = readonly DeploymentMember[]
 type Kind = DeploymentMember['kind']

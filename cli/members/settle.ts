@@ -3,7 +3,7 @@ import { type DeploymentMember, isLater, membersOf, votersOf } from '../../share
 import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
 import { hasFlag } from '../tools/connect/fields.ts'
 import { isFedBy, type Look, names, type Seen, seenIn } from './look.ts'
-import { entryOf, nameOf } from './site.ts'
+import { entryOf, nameOf } from './venue.ts'
 
 export function lackOfPrimary({ primary }: Look): string {
   if (primary === null) return 'no primary answers; "holdfast status" shows why'

@@ -6,7 +6,7 @@ import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { count } from '../tools/output.ts'
-import { entryOf, nameOf, Refusal } from './site.ts'
+import { entryOf, nameOf, Refusal } from './venue.ts'
 
 type Members = readonly DeploymentMember[]
 

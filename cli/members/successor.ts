@@ -7,16 +7,16 @@ import { giveId } from './enlist.ts'
 import { Errand } from './errand.ts'
 import { isFedBy, lookAround, names, type Seen, seenIn } from './look.ts'
 import { sentinelsIn } from './settle.ts'
-import { isAt, type Place, Refusal, type Site } from './site.ts'
+import { isAt, type Place, Refusal, type Venue } from './venue.ts'
 
 /**
  * Runs `failOver`. Redis and Valkey can be no members, so on the way back to them the sentinels give up the
  * record. They get it back if the failover comes to nothing.
  */
-export function withWayFor<T>(site: Site, place: Place, failOver: () => Promise<T>): Promise<T> {
-  return Errand.run(site, async errand => {
+export function withWayFor<T>(venue: Venue, place: Place, failOver: () => Promise<T>): Promise<T> {
+  return Errand.run(venue, async errand => {
     const member = { kind: 'server', ...place } as const
-    const now = await lookAround(errand, site.seeds, [member])
+    const now = await lookAround(errand, venue.seeds, [member])
     const [{ record, primary }, successor, where] = [now, seenIn(now, member), addressText(place)]
     if (record === null || primary === null || !isFedBy(successor, primary)) return failOver()
     if (isOurs(successor.fields!)) {
@@ -26,11 +26,11 @@ export function withWayFor<T>(site: Site, place: Place, failOver: () => Promise<
     const sentinels = sentinelsIn(now)
     try {
       for (const sentinel of sentinels)
-        await errand.ask(sentinel, 'SENTINEL', 'SET', site.name!, 'deployment-id', '')
+        await errand.ask(sentinel, 'SENTINEL', 'SET', venue.name!, 'deployment-id', '')
       return await failOver()
     } finally {
       if (!(await restoreId(errand, sentinels, successor, record.id))) {
-        site.ports.warn(
+        venue.ports.warn(
           `${where} is Redis or Valkey, so the sentinels no longer go by the record of the members. ` +
             'With Holdfast as the primary, "holdfast members found" gives it back to them.',
         )

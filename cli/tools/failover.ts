@@ -5,7 +5,7 @@
 import { lookup } from 'node:dns/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { answerOf, isSameServer, type View } from '../../shared/health/observation.ts'
-import { siteOf } from '../members/real-site.ts'
+import { venueOf } from '../members/real-venue.ts'
 import { withWayFor } from '../members/successor.ts'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
@@ -73,7 +73,7 @@ export async function promote(target: Target, flags: FailoverFlags) {
   const run = () => carryOut(plan, successor, flags)
   const { coordinated, promoted } =
     successor !== null && before.primary['deployment-id']
-      ? await withWayFor(await siteOf({ ...target, name }, flags.wait), addressIn(successor), run)
+      ? await withWayFor(await venueOf({ ...target, name }, flags.wait), addressIn(successor), run)
       : await run()
   const primary = whereIs(promoted)
   if (successor !== null && !isSameServer(promoted, successor)) {

@@ -91,8 +91,8 @@ class Keeper {
       this.tell(`The record lists the ${pods.length} pods (generation ${generation}, version ${version})`)
       return true
     }
-    const { listPods, siteOf } = await import('./operations.ts')
-    const absent = await listPods(siteOf(this.env, pods, line => this.tell(line)))
+    const { listPods, venueOf } = await import('./operations.ts')
+    const absent = await listPods(venueOf(this.env, pods, line => this.tell(line)))
     if (absent.length > 0) this.tell(`Waiting for new pods: ${absent.map(({ host }) => host).join(', ')}`)
     return false
   }
@@ -106,9 +106,9 @@ class Keeper {
     }
     const isAsynchronous = (configured(pod, 'quorum-writes') ?? 'no') === 'no'
     const mayOmit = isEmpty && isAsynchronous && performance.now() - this.beganMs > PATIENCE_MS
-    const { foundPods, siteOf } = await import('./operations.ts')
-    const site = siteOf(this.env, pods, line => this.tell(line))
-    await foundPods(site, mark, mayOmit)
+    const { foundPods, venueOf } = await import('./operations.ts')
+    const venue = venueOf(this.env, pods, line => this.tell(line))
+    await foundPods(venue, mark, mayOmit)
   }
 
   /** The mounted files are the second choice, because they follow a change up to a minute later. */

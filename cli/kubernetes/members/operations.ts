@@ -3,7 +3,7 @@ import { SYSTEM } from '../../cluster/ports.ts'
 import { changeMembers } from '../../members/change.ts'
 import { found } from '../../members/found.ts'
 import { look, seenIn } from '../../members/look.ts'
-import { entryOf, type Site } from '../../members/site.ts'
+import { entryOf, type Venue } from '../../members/venue.ts'
 import { targetOf } from '../access.ts'
 import { required } from '../pod.ts'
 import type { Reading } from './roster.ts'
@@ -12,7 +12,7 @@ import { type Members, wantedOf } from './wanted.ts'
 /** After this time without progress the release is read again. */
 const WAIT_MS = 10_000
 
-export function siteOf(env: NodeJS.ProcessEnv, pods: Members, tell: (line: string) => void): Site {
+export function venueOf(env: NodeJS.ProcessEnv, pods: Members, tell: (line: string) => void): Venue {
   const name = required(env, 'HOLDFAST_PRIMARY_NAME')
   return { ports: SYSTEM, target: targetOf(env, []), name, seeds: pods, waitMs: WAIT_MS, tell }
 }
@@ -21,22 +21,22 @@ export function siteOf(env: NodeJS.ProcessEnv, pods: Members, tell: (line: strin
  * Sentinels may remember an earlier release, so the mark overrules them if it can be read.
  * @param mayOmit whether to go on without silent servers, unless their volumes are known to have had data
  */
-export async function foundPods(site: Site, mark: Reading['mark'], mayOmit: boolean): Promise<void> {
-  let members = site.seeds
+export async function foundPods(venue: Venue, mark: Reading['mark'], mayOmit: boolean): Promise<void> {
+  let members = venue.seeds
   if (mayOmit) {
-    const now = await look(site)
+    const now = await look(venue)
     if (mark === 'needless' || now.record === null)
       members = members.filter(pod => pod.kind === 'sentinel' || seenIn(now, pod).fields !== null)
   }
-  await found(site, { members, acceptLoss: mark === 'unset' || mark === 'needless' })
+  await found(venue, { members, acceptLoss: mark === 'unset' || mark === 'needless' })
 }
 
 /** A new pod that does not answer holds up no other change. Returns those. */
-export async function listPods(site: Site): Promise<Members> {
-  const now = await look(site)
+export async function listPods(venue: Venue): Promise<Members> {
+  const now = await look(venue)
   const isAbsent = (pod: Members[number]): boolean =>
     seenIn(now, pod).fields === null && !entryOf(now.record?.members ?? [], pod)
-  const pods = site.seeds.filter(pod => !isAbsent(pod))
-  await changeMembers(site, present => wantedOf(present, pods))
-  return site.seeds.filter(isAbsent)
+  const pods = venue.seeds.filter(pod => !isAbsent(pod))
+  await changeMembers(venue, present => wantedOf(present, pods))
+  return venue.seeds.filter(isAbsent)
 }

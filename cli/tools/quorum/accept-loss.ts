@@ -15,7 +15,7 @@ import {
 import { found } from '../../members/found.ts'
 import { survivorsIn } from '../../members/founders.ts'
 import { look } from '../../members/look.ts'
-import { siteOf } from '../../members/real-site.ts'
+import { venueOf } from '../../members/real-venue.ts'
 import { Mistake } from '../../mistake.ts'
 import { appointAmong, byMostData, refuseUnfitSentinels, tellSentinels } from '../appoint.ts'
 import { addressText } from '../connect/address.ts'
@@ -154,8 +154,8 @@ async function foundAgain(
   const infos = survey.servers.map(answerOf).filter(info => info !== null)
   if (infos.length === 0 || infos.some(info => info.deployment_id === undefined || info.deployment_record))
     return null
-  const site = { ...(await siteOf(target, seconds)), tell: warn }
-  const now = await look(site)
+  const venue = { ...(await venueOf(target, seconds)), tell: warn }
+  const now = await look(venue)
   if (now.record === null) {
     if (infos.some(info => info.deployment_state === 'unrecorded')) return null
     throw refusal(`${survey.name} is not founded (see "holdfast members found --help")`)
@@ -164,7 +164,7 @@ async function foundAgain(
   refuseUnseen([primary, ...replicas])
   const survivors = survivorsIn(now, wanted)
   const gone = now.record.members.filter(each => !survivors.members.includes(each)).map(addressText)
-  await found(site, { id: now.record.id, ...survivors, acceptLoss: true })
+  await found(venue, { id: now.record.id, ...survivors, acceptLoss: true })
   warn(`${survey.name} is founded again, without the data that it had. "holdfast restore" loads a backup.`)
   if (gone.length > 0) warn(`These are no members any longer, and must stay off: ${gone.join(', ')}.`)
   return (await surveyOne(target)).servers[0]!.where

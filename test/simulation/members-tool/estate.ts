@@ -1,7 +1,7 @@
 /* Numbered hosts with a real server and sentinel each, and an operator who runs the code of cli/members. */
 import { changeMembers } from '../../../cli/members/change.ts'
 import { found } from '../../../cli/members/found.ts'
-import type { Site } from '../../../cli/members/site.ts'
+import type { Venue } from '../../../cli/members/venue.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
 import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -102,14 +102,14 @@ export class Estate {
   }
 
   found(more: Partial<Parameters<typeof found>[1]> = {}) {
-    return this.finish(found(this.site, { members: hosts(1, 2, 3), ...more }))
+    return this.finish(found(this.venue, { members: hosts(1, 2, 3), ...more }))
   }
 
   change(wanted: Parameters<typeof changeMembers>[1], options: Parameters<typeof changeMembers>[2] = {}) {
-    return this.finish(changeMembers(this.site, wanted, options))
+    return this.finish(changeMembers(this.venue, wanted, options))
   }
 
-  get site(): Site {
+  get venue(): Venue {
     const witness: Witness = (_, words) => {
       const line = words.join(' ')
       if (/^(INFO|CONFIG GET|SENTINEL (MASTER|MYID|DEPLOYMENT|PROXIES))/.test(line)) return undefined

@@ -1,7 +1,7 @@
 /* An operator who runs the real `holdfast members`, one command at a time, and repeats it until it is done. */
 import { changeMembers } from '../../../cli/members/change.ts'
 import { found } from '../../../cli/members/found.ts'
-import type { Site } from '../../../cli/members/site.ts'
+import type { Venue } from '../../../cli/members/venue.ts'
 import { Mistake } from '../../../cli/mistake.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
 import type { DeploymentMember, DeploymentRecord } from '../../../shared/replication/deployment.ts'
@@ -35,14 +35,14 @@ export class Operator {
   }
 
   found(): void {
-    this.repeat(site => found(site, { members: this.wanted }))
+    this.repeat(venue => found(venue, { members: this.wanted }))
   }
 
   /** Returns whether a wanted host was missing: its entry has moved away with its disk. */
   addMissing({ members }: DeploymentRecord): boolean {
     const isMissing =
       this.work === null && this.wanted.some(({ host }) => !members.some(each => each.host === host))
-    if (isMissing) this.repeat(site => changeMembers(site, this.wanted))
+    if (isMissing) this.repeat(venue => changeMembers(venue, this.wanted))
     return isMissing
   }
 
@@ -95,8 +95,8 @@ export class Operator {
     ].map(each => ({ ...each, drained: (errand === 'drain' && each.host === voter.host) || undefined }))
     // Half of those that are removed are left running.
     const stops = dice.chance(0.5)
-    this.repeat(async site => {
-      await changeMembers(site, this.wanted)
+    this.repeat(async venue => {
+      await changeMembers(venue, this.wanted)
       if (leaves instanceof Machine) deployment.removeServer(leaves)
       else if (leaves) deployment.sentinels.splice(deployment.sentinels.indexOf(leaves), 1)
       if (stops) leaves?.kill()
@@ -117,19 +117,19 @@ export class Operator {
     return sentinel
   }
 
-  private async repeat(command: (site: Site) => Promise<unknown>): Promise<void> {
+  private async repeat(command: (venue: Venue) => Promise<unknown>): Promise<void> {
     const ports = toolPorts(this.deployment.world, (_, words) => {
       if (words[1] === 'FOUND') this.onFounding()
     })
     const target = { ...bareTarget([]), timeoutMs: 500 }
-    const site = { ports, target, name: 'm', seeds: this.wanted, waitMs: 2000, tell: ports.warn }
+    const venue = { ports, target, name: 'm', seeds: this.wanted, waitMs: 2000, tell: ports.warn }
     this.work = 'it has begun'
     for (let pauseMs = 0; this.work !== null && this.crash === null; pauseMs = 300) {
       await ports.sleep(pauseMs)
       try {
-        if (this.hasLostAll) await found(site, { members: this.wanted, acceptLoss: true })
+        if (this.hasLostAll) await found(venue, { members: this.wanted, acceptLoss: true })
         this.hasLostAll = false
-        await command(site)
+        await command(venue)
         this.work = null
       } catch (error) {
         if (error instanceof Mistake) ports.warn((this.work = error.message))

@@ -79,12 +79,12 @@ test('a drain moves only the slots of those that leave, to those with the fewest
 })
 
 /** `Xa1` is a node on the host `a` in the zone `X`; `a1` has no zone. */
-function sitesOf(names: string) {
+function locationsOf(names: string) {
   return names.split(' ').map(name => ({ name, zone: name.slice(0, -2), host: name.at(-2)! }))
 }
 
 const place = (names: string, replicas: number): string[][] =>
-  placeNodes(sitesOf(names), replicas).map(shard => shard.map(({ name }) => name))
+  placeNodes(locationsOf(names), replicas).map(shard => shard.map(({ name }) => name))
 
 test.each([
   ['a1 a2 a3 a4 a5 a6', 1, 'a1,a4 a2,a5 a3,a6'],
@@ -116,6 +116,6 @@ test.each([
   ['a9', 'a1 b1,b2 c1', 1],
   ['a9', 'b1 c1,b2 c2', 0],
 ])('the replica %s of %s joins shard %i', (replica, names, wanted) => {
-  const shards = names.split(',').map(shard => ({ sites: sitesOf(shard) }))
-  expect(placeReplica(sitesOf(replica)[0]!, shards)).toBe(shards[wanted])
+  const shards = names.split(',').map(shard => ({ locations: locationsOf(shard) }))
+  expect(placeReplica(locationsOf(replica)[0]!, shards)).toBe(shards[wanted])
 })

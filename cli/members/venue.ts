@@ -16,7 +16,7 @@ export interface Moves {
   handOver(primary: Place, successor: Place): Promise<void>
 }
 
-export interface Site {
+export interface Venue {
   readonly ports: ToolPorts
   /** Its addresses do not count. */
   readonly target: Target

@@ -9,7 +9,7 @@ import {
   isLater,
   readRecord,
 } from '../../shared/replication/deployment.ts'
-import { isAt, type Place, type Site } from '../members/site.ts'
+import { isAt, type Place, type Venue } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
 import { type Fields, parsePairs } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
@@ -54,11 +54,11 @@ export async function entryAt(cluster: LiveCluster, node: NodeView): Promise<Dep
   }
 }
 
-export async function siteOf(cluster: LiveCluster, shard: Shard): Promise<Site> {
+export async function venueOf(cluster: LiveCluster, shard: Shard): Promise<Venue> {
   const { ports, target, tell, waitMs } = cluster
   const nodes = membersOf(shard).filter(({ answer }) => !(answer instanceof Mistake))
   const seeds = await Promise.all(nodes.map(node => entryAt(cluster, node)))
-  const open: Site['ports']['open'] = async address => {
+  const open: Venue['ports']['open'] = async address => {
     const place = address as Place
     const node =
       nodes.find((each, at) => [seeds[at]!, ...placesOf(each)].some(known => isAt(known, place))) ??

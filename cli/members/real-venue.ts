@@ -6,9 +6,9 @@ import { Mistake } from '../mistake.ts'
 import { choosePrimary, findSentinels } from '../tools/connect/locate.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { print } from '../tools/output.ts'
-import type { Site } from './site.ts'
+import type { Venue } from './venue.ts'
 
-export async function siteOf(target: Target, seconds: number): Promise<Site> {
+export async function venueOf(target: Target, seconds: number): Promise<Venue> {
   const { found: watchers } = await findSentinels(target)
   const { name } = choosePrimary(watchers, target)
   const seeds = watchers.map(({ address }): DeploymentMember => {

@@ -2,7 +2,7 @@
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
 import { SYSTEM } from '../cluster/ports.ts'
-import type { Site } from '../members/site.ts'
+import type { Venue } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { host } from './layout.ts'
@@ -21,12 +21,12 @@ export function membersFor(nodes: readonly Pick<DeploymentMember, 'kind' | 'port
   }))
 }
 
-export function siteOf(
+export function venueOf(
   target: Target,
   name: string | null,
   seeds: readonly DeploymentMember[],
   signal?: AbortSignal,
-): Site {
+): Venue {
   const sleep = (ms: number): Promise<void> =>
     signal?.aborted ? Promise.reject(new Mistake('Interrupted.')) : SYSTEM.sleep(Math.min(ms, PAUSE_MS_MAX))
   return { ports: { ...SYSTEM, sleep }, target, name, seeds, waitMs: WAIT_MS, tell: () => {} }
