@@ -12,7 +12,7 @@ const floors: Record<string, string[][]> = {
   shared: [
     ['bytes', 'ports'],
     ['config', 'health', 'replication'],
-    ['resp'],
+    ['journal', 'resp'],
     ['acl', 'client', 'command', 'info', 'pubsub', 'tracking'],
     ['commands'],
     ['disk', 'net'],

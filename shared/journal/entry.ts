@@ -1,0 +1,65 @@
+/** An entry of the journal, as files, peers, the API and the webhook have it (docs/events.md). */
+import { printable } from '../bytes/printable.ts'
+import { count, matching, oneOf, optional, record, type Schema } from '../replication/schema.ts'
+
+export const KINDS = ['failover', 'condition', 'member', 'setting', 'user', 'flush', 'restore'] as const
+
+export const TEXT_MAX = 600
+
+export interface Actor {
+  readonly user: string
+  readonly address: string
+  /** From CLIENT SETNAME; '' without one. */
+  readonly name: string
+}
+
+export interface JournalEntry {
+  readonly id: string
+  /** ISO 8601, by the clock of `node`. */
+  readonly at: string
+  /** Greater than that of every entry that `node` knew, whatever the clocks say. */
+  readonly order: number
+  /** A later release may have further kinds. */
+  readonly kind: (typeof KINDS)[number]
+  /** Entries of one topic repeat or continue each other, and share their limits. */
+  readonly topic: string
+  readonly severity: 'info' | 'warning' | 'critical'
+  /** The process that has recorded it. */
+  readonly node: string
+  /** Whole sentences. */
+  readonly text: string
+  readonly by?: Actor | undefined
+  /** A command for a shell, without a target. */
+  readonly undo?: string | undefined
+  /** The address is '' for a condition of the whole deployment. */
+  readonly condition?: { readonly code: string; readonly address: string; readonly state: 'began' | 'ended' }
+  /** How many events it stands for, if more than one. It describes the last. */
+  readonly count?: number | undefined
+  readonly webhook?: 'delivered' | 'abandoned' | undefined
+}
+
+const line: Schema = value =>
+  typeof value === 'string' && value.length <= TEXT_MAX && printable(value) === value
+
+export const actor: Schema = record({ user: line, address: line, name: line })
+
+export const journalEntry: Schema = record({
+  id: matching(/^[\w-]{1,64}$/),
+  at: matching(/^\d{4}-\d\d-\d\dT[\d:.]{12}Z$/),
+  order: count,
+  kind: matching(/^[a-z-]{1,32}$/),
+  topic: line,
+  severity: matching(/^[a-z]{1,16}$/),
+  node: line,
+  text: line,
+  by: optional(actor),
+  undo: optional(matching(/^holdfast [\w:. -]{1,200}$/)),
+  condition: optional(record({ code: line, address: line, state: line })),
+  count: optional(count),
+  webhook: optional(oneOf(['delivered', 'abandoned'])),
+})
+
+/** The names are quoted, so that they cannot pass for our own words. */
+export function actorText({ user, address, name }: Actor): string {
+  return `user ${JSON.stringify(user)} at ${address}${name && ` (client ${JSON.stringify(name)})`}`
+}
