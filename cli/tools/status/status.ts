@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { withoutBystanders } from '../../../shared/health/bystanders.ts'
 import { clusterRoster } from '../../../shared/health/cluster.ts'
 import { deploymentVerdict } from '../../../shared/health/deployment.ts'
-import type { LagLimits } from '../../../shared/health/observation.ts'
+import { LAG_LIMITS, type LagLimits } from '../../../shared/health/observation.ts'
 import { type Report, reportOf } from '../../../shared/health/report.ts'
 import { type Outlook, outlookOf } from '../../../shared/health/roster.ts'
 import type { Problem } from '../../../shared/health/verdict.ts'
@@ -51,7 +51,19 @@ interface Status {
 const CLEAR_SCREEN = '\x1b[H\x1b[2J'
 
 export async function status(argument: string | undefined, flags: StatusFlags): Promise<number> {
-  const target = readTarget(argument, flags, 'sentinel')
+  const { look, close } = observer(readTarget(argument, flags, 'sentinel'), flags)
+  return show(flags, look).finally(close)
+}
+
+/** What `status` would list, or why it could ask nobody. */
+export async function problemsOf(target: Target): Promise<readonly Problem[] | Mistake> {
+  const { look, close } = observer(target, LAG_LIMITS)
+  const { error, cluster, deployments } = await look().finally(close)
+  if (error !== null) return new Mistake(error)
+  return cluster?.problems ?? deployments.flatMap(({ problems }) => problems)
+}
+
+function observer(target: Target, flags: LagLimits) {
   const local = target.appliance?.isCluster ? target.appliance.entries : []
   const cluster = new LiveCluster({ ...target, addresses: [...target.addresses, ...local] })
   let isCluster = local.length > 0
@@ -59,14 +71,15 @@ export async function status(argument: string | undefined, flags: StatusFlags): 
     target.appliance?.expectRunning()
     return cluster.read()
   }
-  return show(flags, async () => {
+  const look = async (): Promise<Status> => {
     if (isCluster) return judgeCluster(await attempt(read()), cluster.target, flags)
     const surveys = await attempt(surveyAll(target))
     if (!(surveys instanceof NotASentinel)) return judge(surveys, target, flags)
     const view = await attempt(cluster.read())
     isCluster = !(view instanceof Standalone)
     return isCluster ? judgeCluster(view, cluster.target, flags) : judge(surveys, target, flags)
-  }).finally(() => cluster.close())
+  }
+  return { look, close: () => cluster.close() }
 }
 
 /** `holdfast cluster check`. */

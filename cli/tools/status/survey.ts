@@ -4,18 +4,18 @@
  */
 
 import { withDifferingKeys } from '../../../shared/control/examine.ts'
+import { viewOf } from '../../../shared/control/sentinel-view.ts'
 import { estrangement, isUnlisted } from '../../../shared/health/listing.ts'
 import { answerOf, isSameServer, type Observation, type View } from '../../../shared/health/observation.ts'
 import { lacksDirective, MIN_REPLICAS } from '../../../shared/health/process.ts'
-import { readRecord } from '../../../shared/replication/deployment.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Address, addressText } from '../connect/address.ts'
-import { addressIn, type Fields, listedReplicas, parsePairs, parseRows } from '../connect/fields.ts'
+import { addressIn, type Fields, listedReplicas, parsePairs } from '../connect/fields.ts'
 import { findSentinels, namesOf } from '../connect/locate.ts'
-import type { Questioner } from '../connect/questioner.ts'
+import { Declined, type Questioner } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
-import { attempt } from '../failure.ts'
+import { attempt, Refused, sentence } from '../failure.ts'
 
 export interface Asked<T> {
   readonly address: Address
@@ -53,14 +53,14 @@ export async function surveyAll(target: Target): Promise<Survey[]> {
 }
 
 export async function askSentinels(name: string, seeds: readonly Address[], target: Target) {
-  const first = await askEach(seeds, 'sentinel', target, session => viewOf(session, name))
+  const first = await askEach(seeds, 'sentinel', target, session => askView(session, name))
   const views = first.map(answerOf).filter(view => view !== null)
   if (views.length === 0) throw first[0]!.answer
   const known = new Set([...first.map(({ where }) => where), ...views.map(({ info }) => info.run_id)])
   const others = views
     .flatMap(({ sentinels }) => sentinels)
     .filter(row => !known.has(row.runid) && !known.has(addressText(addressIn(row))))
-  const rest = await askEach(others.map(addressIn), 'sentinel', target, session => viewOf(session, name))
+  const rest = await askEach(others.map(addressIn), 'sentinel', target, session => askView(session, name))
   return distinct([...first, ...rest], view => view.info.run_id)
 }
 
@@ -97,36 +97,12 @@ async function survey(name: string, seeds: Address[], missing: Address[], target
   return { name, sentinels, newest, servers: distinct([...known, ...answering], info => info.run_id) }
 }
 
-async function viewOf(session: Session, name: string): Promise<View> {
-  const [primary, replicas, sentinels, quorum, info, health] = await Promise.all([
-    session.ask('SENTINEL', 'MASTER', name),
-    session.ask('SENTINEL', 'SLAVES', name),
-    session.ask('SENTINEL', 'SENTINELS', name),
-    session.errorOf('SENTINEL', 'CKQUORUM', name),
-    // The users of applications may often run only the commands above.
-    attempt(session.info()),
-    attempt(session.info('health')),
-  ])
-  return {
-    info: info instanceof Mistake ? {} : { ...info, ...(health instanceof Mistake ? {} : health) },
-    primary: parsePairs(primary),
-    replicas: parseRows(replicas),
-    sentinels: parseRows(sentinels),
-    noQuorum: quorum?.startsWith('NOQUORUM') ? quorum : null,
-    ...(parsePairs(primary)['deployment-id'] && (await membersSeenBy(session, name))),
-  }
-}
-
-/** The user may lack the right to ask these. */
-async function membersSeenBy(session: Session, name: string): Promise<Partial<View>> {
-  const [id, record, proxies] = await Promise.all(
-    [['MYID'], ['DEPLOYMENT', name], ['PROXIES', name]].map(words => session.request(['SENTINEL', ...words])),
-  )
-  return {
-    id: typeof id === 'string' ? id : undefined,
-    record: typeof record === 'string' ? readRecord(record) : null,
-    proxies: Array.isArray(proxies) ? parseRows(proxies) : undefined,
-  }
+function askView(session: Session, name: string): Promise<View> {
+  return viewOf(name, async (...words) => {
+    const reply = await session.request(words)
+    if (!(reply instanceof Declined)) return reply
+    return new Refused(sentence(`${session.where} refused ${words.slice(0, 2).join(' ')}: ${reply.text}`))
+  })
 }
 
 function askEach<T>(
