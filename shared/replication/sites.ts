@@ -1,0 +1,84 @@
+/**
+ * The record of two deployments of which one follows the other (docs/internals/sites.md). The active site's
+ * primary logs each version, and servers tell each other the latest committed one.
+ */
+
+import { DEPLOYMENT_ID, type DeploymentRecord, deploymentRecord } from './deployment.ts'
+import type { Schema } from './schema.ts'
+import { count, id, matching, oneOf, optional, orNull, parsed, record } from './schema.ts'
+
+/** What the first sync set of a site epoch is made from. Its members are the voters of the site. */
+export interface Charter {
+  /** The ID and the origin of that set. */
+  readonly origin: string
+  readonly generation: number
+  readonly mode: 'optional' | 'yes' | 'fsync'
+  readonly leaseMs: number
+  /** What the tickets of proxies call that set. A switch keeps the name, because it loses nothing. */
+  readonly ticket: string
+}
+
+export interface SiteRecord {
+  /** Random, and the same in all versions. */
+  readonly id: string
+  /** Rises with each switch and each forced promotion. */
+  readonly epoch: number
+  /** Rises with each change. */
+  readonly version: number
+  readonly charter: Charter
+  readonly active: DeploymentRecord
+  /** Null after SITE DETACH. */
+  readonly standby: DeploymentRecord | null
+  /** The active site has stopped for a switch, and the standby goes on with this charter. */
+  readonly seal?: Charter | undefined
+  /** The latest forced promotion: its epoch, its site, and the histories that its log shared then. */
+  readonly forced?: { readonly epoch: number; readonly site: string; readonly branches: string } | undefined
+}
+
+/**
+ * INFO's `site_role`.
+ * - `active`: its site takes the writes.
+ * - `sealed`: its site has stopped for a switch, and waits for the other to take over.
+ * - `standby`: it follows the active site's primary, and is in no sync set.
+ * - `candidate`: its site is taking over, and elects a primary.
+ * - `deposed`: it may have writes that the active site lacks. It serves and follows nobody until SITE REJOIN.
+ * - `detached`: the active site no longer feeds it.
+ */
+export const SITE_ROLES = ['active', 'sealed', 'standby', 'candidate', 'deposed', 'detached'] as const
+export type SiteRole = (typeof SITE_ROLES)[number]
+
+const charter = record({
+  origin: id,
+  generation: count,
+  mode: oneOf(['optional', 'yes', 'fsync']),
+  leaseMs: count,
+  ticket: id,
+})
+
+export const siteRecord: Schema = record({
+  id,
+  epoch: count,
+  version: count,
+  charter,
+  active: deploymentRecord,
+  standby: orNull(deploymentRecord),
+  seal: optional(charter),
+  forced: optional(
+    record({ epoch: count, site: matching(DEPLOYMENT_ID), branches: matching(/^[0-9a-f:,]{0,1024}$/) }),
+  ),
+})
+
+/** From INFO's `site_record`, for example. Null if the text is no record. */
+export function readSiteRecord(text: string | undefined): SiteRecord | null {
+  return text === undefined ? null : parsed(text, siteRecord)
+}
+
+/** Above 0 if `a` is of a later site epoch. Two forced promotions can have one number; the origin decides. */
+export function compareEpochs(a: SiteRecord, b: SiteRecord): number {
+  const [x, y] = [a.charter.origin, b.charter.origin]
+  return a.epoch - b.epoch || Number(x > y) - Number(x < y)
+}
+
+export function supersedes(a: SiteRecord, b: SiteRecord): boolean {
+  return (compareEpochs(a, b) || a.version - b.version) > 0
+}
