@@ -62,19 +62,30 @@ export class DiskBacklog {
     if (ranges.length === 0) return done(false)
     const { part, position: start } = ranges[0]!
     const last = ranges.at(-1)!
-    const held = this.held.get(part)!
-    held.readAt = this.now
-    held.file.read(start, last.end, read => {
-      if (this.held.get(part) !== held) return done(false)
-      if (read === null) {
-        // Otherwise the replica would ask for the same bytes again and again.
-        this.clear()
-        return done(false)
-      }
+    this.readPart(part, start, last.end, read => {
+      if (read === null) return done(false)
       for (const range of ranges) copyLog(range, read.subarray(range.position - start), bytes, offset)
       const end = last.offset + last.length
       this.read(end, bytes.subarray(end - offset), done)
     })
+  }
+
+  /** Bytes of a file as they are, with annotations; see `ReadableFile.read`. */
+  readPart(part: LogPart, start: number, end: number, done: (bytes: Uint8Array | null) => void): void {
+    const held = this.held.get(part)
+    if (held === undefined) return done(null)
+    held.readAt = this.now
+    held.file.read(start, end, read => {
+      if (this.held.get(part) !== held) return done(null)
+      // Otherwise the replica would ask for the same bytes again and again.
+      if (read === null) this.clear()
+      done(read)
+    })
+  }
+
+  /** The last one that begins at or before that offset. */
+  extentAt(offset: number): Extent | undefined {
+    return this.extents.findLast(each => each.offset <= offset)
   }
 
   /** Where the log is from one offset towards another, as far as one file has it. */

@@ -117,6 +117,7 @@ export function createNode(
     server,
     () => replication.link.phase === 'transfer' || (aof.state === 'starting' && aof.rewriter.history.lastOk),
   )
+  const newDisk = (): FileDisk => new FileDisk(turns, files, null, () => true)
   replication.attach(engine, gates, links, {
     snapshots,
     cancel: why => persistence.saver.cancel(why),
@@ -126,6 +127,7 @@ export function createNode(
     },
     receive: () => aof.rewriter.receive(),
     holdsLink: () => aof.rewriter.holdsLink(),
+    newDisk,
   })
   const migrations = new Migrations(server, engine, gates, links.forMigrations)
   routing?.attach(engine)
@@ -164,13 +166,7 @@ export function createNode(
   const verifier = new Verifier({ ...local, quorum, snapshots, background }, ports.lazyCode.checks)
   const patterns = new Patterns(ports.loadRe2)
   const search = new Search(engine, ports.search, patterns, work => background.add(work))
-  const graphFile = new GraphFile(
-    server,
-    search,
-    files,
-    new FileDisk(turns, files, null, () => true),
-    background,
-  )
+  const graphFile = new GraphFile(server, search, files, newDisk(), background)
   cron.listeners.push(
     () => replication.cron(),
     () => deployment.review(),

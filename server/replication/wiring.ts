@@ -11,6 +11,7 @@ import type { Engine } from '../engine/engine.ts'
 import type { Server } from '../engine/server.ts'
 import type { Note } from '../log/backup-notes.ts'
 import type { ReceivedBase } from '../persistence/aof/received-base.ts'
+import type { Disk } from '../persistence/disk.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
@@ -71,6 +72,8 @@ export interface Saves {
   receive(): ReceivedBase | null
   /** Whether the link must wait for that. When it no longer must, replication is woken. */
   holdsLink(): boolean
+  /** For files that wait for no others. */
+  newDisk(): Disk
 }
 
 export class Wiring {

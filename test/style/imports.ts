@@ -42,7 +42,7 @@ const floors: Record<string, string[][]> = {
     ['catalog'],
     ['deployment', 'shared-config'],
     ['search'],
-    ['backup'],
+    ['backup', 'site'],
     ['health'],
     ['subsystems.ts'],
     ['info'],
