@@ -1,20 +1,24 @@
 /* Keeps in touch with a node on this machine, through its restarts and changes of its passwords. */
 import type { ConnectionOptions } from 'node:tls'
-import { Redis } from 'ioredis'
 import { knock } from '../../shared/resp/knock.ts'
+import { Mistake } from '../mistake.ts'
 import type { Login } from '../tools/connect/address.ts'
+import { Declined } from '../tools/connect/questioner.ts'
+import { Session } from '../tools/connect/session.ts'
+import { deadline, silent } from '../tools/connect/socket.ts'
+import { bareTarget } from '../tools/connect/target.ts'
 import { host, type Node, type Program } from './layout.ts'
 
-const reconnectMs = 100
 const answerWithinMs = 1000
 /** Each refused login is an entry in the node's ACL LOG. */
 const logInAgainMs = 2000
 
 export type Probed = Pick<Node, 'name' | 'port' | 'shard'> & Pick<Program, 'kind'>
 
-const isDenial = (error: unknown) => /^(NOAUTH|NOPERM|WRONGPASS)/.test((error as Error).message)
+const isDenial = (reply: unknown) =>
+  reply instanceof Declined && /^(NOAUTH|NOPERM|WRONGPASS)/.test(reply.text)
 
-/** A connection to a node, maintained until close(). It logs in when the node demands it. */
+/** Opens a session whenever it has none, until close(). It logs in when the node demands it. */
 export class Probe<N extends Probed = Node> {
   readonly node: N
   readonly tls: ConnectionOptions | null
@@ -22,8 +26,10 @@ export class Probe<N extends Probed = Node> {
   login: Login | undefined
   /** The node demands a login, and none of those that are known may ask what a probe asks. */
   isLockedOut = false
-  private readonly redis: Redis
   private readonly logins: () => readonly Login[]
+  private session: Session | undefined
+  private connecting: Promise<void> | undefined
+  private isClosed = false
   private loggingIn: Promise<boolean> | undefined
   private triedAtMs = 0
   private hasKnocked = false
@@ -33,42 +39,44 @@ export class Probe<N extends Probed = Node> {
     this.node = node
     this.tls = tls
     this.logins = logins
-    this.redis = new Redis({
-      host,
-      port: node.port,
-      ...(tls && { tls }),
-      protocol: 2,
-      disableClientInfo: true,
-      retryStrategy: attempts => Math.min(reconnectMs, 10 + attempts),
-      reconnectOnError: () => false,
-      connectTimeout: answerWithinMs,
-      commandTimeout: answerWithinMs,
-      // Otherwise a timer keeps the process alive after close() if the node is down.
-      disconnectTimeout: 0,
-      enableReadyCheck: false,
-      enableOfflineQueue: false,
-      maxRetriesPerRequest: 0,
-    })
-    // A node that is down is a valid result, too: ask() returns undefined.
-    this.redis.on('error', () => {})
-    this.redis.on('close', () => {
-      this.isLockedOut = false
-      this.hasKnocked = false
+  }
+
+  private async connect(): Promise<void> {
+    if (this.isClosed) throw new Mistake(`The connection to ${this.node.name} was closed.`)
+    this.isLockedOut = false
+    this.hasKnocked = false
+    const target = { ...bareTarget([]), tls: this.tls, timeoutMs: answerWithinMs }
+    this.session = await Session.connect({ host, port: this.node.port }, target)
+    if (this.isClosed) this.session.close()
+  }
+
+  /** Silence does not end the session, whose login may be one that the node no longer takes. */
+  private async request([command, ...args]: string[]): Promise<unknown> {
+    if (!this.session?.isOpen) {
+      this.connecting ??= this.connect().finally(() => {
+        this.connecting = undefined
+      })
+      await this.connecting
+    }
+    const words = [this.hasKnocked ? command! : knock(command!), ...args]
+    this.hasKnocked = true
+    return new Promise((resolve, reject) => {
+      const cancel = deadline(answerWithinMs, () => reject(silent(this.node.name, answerWithinMs)))
+      this.session!.request(words, false, Infinity).finally(cancel).then(resolve, reject)
     })
   }
 
-  private async call(command: string, ...args: string[]): Promise<unknown> {
-    const knocks = !this.hasKnocked && this.redis.status === 'ready'
-    if (knocks) this.hasKnocked = true
+  /** A failure of the connection is returned like an error reply: that a node is down is a valid result. */
+  private async call(words: string[]): Promise<unknown> {
     try {
-      return await this.redis.call(knocks ? knock(command) : command, ...args)
-    } catch (error) {
-      if (!isDenial(error)) throw error
+      const reply = await this.request(words)
+      if (!isDenial(reply)) return reply
       this.loggingIn ??= this.logIn().finally(() => {
         this.loggingIn = undefined
       })
-      if (!(await this.loggingIn)) throw error
-      return this.redis.call(command, ...args)
+      return (await this.loggingIn) ? await this.request(words) : reply
+    } catch (error) {
+      return new Declined((error as Error).message)
     }
   }
 
@@ -94,47 +102,32 @@ export class Probe<N extends Probed = Node> {
       ['PING'],
       ...questions.map(each => each.split(' ')),
     ]
-    for (const [command, ...args] of requests) {
-      try {
-        await this.redis.call(command!, ...args)
-      } catch (error) {
-        if (isDenial(error)) return false
-        if ((error as Error).name !== 'ReplyError') throw error
-      }
-    }
+    for (const words of requests) if (isDenial(await this.request(words))) return false
     return true
   }
 
   /** @returns the reply, or undefined when the node does not reply, or replies with an error */
-  async ask(command: string, ...args: string[]): Promise<unknown> {
-    try {
-      return await this.call(command, ...args)
-    } catch {
-      return undefined
-    }
+  async ask(...words: string[]): Promise<unknown> {
+    const reply = await this.call(words)
+    return reply instanceof Declined ? undefined : reply
   }
 
   /** @returns why a command has failed, or undefined if it has not */
-  async refusal(command: string, ...args: string[]): Promise<string | undefined> {
-    try {
-      await this.call(command, ...args)
-      return undefined
-    } catch (error) {
-      return (error as Error).message
-    }
+  async refusal(...words: string[]): Promise<string | undefined> {
+    const reply = await this.call(words)
+    return reply instanceof Declined ? reply.text : undefined
   }
 
   /** Whether the node replies at all: even an error such as LOADING counts. */
-  async answers(): Promise<boolean> {
-    try {
-      await this.redis.call('PING')
-      return true
-    } catch (error) {
-      return (error as Error).name === 'ReplyError'
-    }
+  answers(): Promise<boolean> {
+    return this.request(['PING']).then(
+      () => true,
+      () => false,
+    )
   }
 
   close(): void {
-    this.redis.disconnect()
+    this.isClosed = true
+    this.session?.close()
   }
 }

@@ -71,7 +71,7 @@ export class Definitions {
       this.unread.add(what)
       return new Map()
     }
-    const ofShards = await Promise.all(source.wires.map((_, shard) => librariesOf(source, shard)))
+    const ofShards = await Promise.all(source.sessions.map((_, shard) => librariesOf(source, shard)))
     this.libraries = new Map(ofShards.flatMap(found => [...known('functions', found)]))
     // Indexes are about database 0.
     if (origin.db) this.unread.add('indexes')
@@ -104,7 +104,7 @@ export class Definitions {
     const { target } = route
     await this.read(route)
     const prunes = this.prunesLibraries(route)
-    for (const shard of target.wires.keys()) {
+    for (const shard of target.sessions.keys()) {
       const present = recipesIn(await librariesOf(target, shard))
       for (const name of prunes ? present.keys() : [])
         if (!this.libraries.has(name)) await this.send(target, shard, name, [['FUNCTION', 'DELETE', name]])

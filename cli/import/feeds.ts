@@ -6,20 +6,20 @@ import { upperCase } from '../../shared/bytes/ascii.ts'
 import { FoundKeys } from '../../shared/command/found-keys.ts'
 import type { CommandTable } from '../../shared/command/table.ts'
 import { Args } from '../../shared/resp/args.ts'
+import type { Session } from '../tools/connect/session.ts'
 import { listIn, type Value } from '../tools/connect/values.ts'
-import type { Wire } from '../tools/connect/wire.ts'
 import { setting } from '../tools/restore/destination.ts'
 import { ANY_DB, type Changes } from './changes.ts'
 
 const BEAT_MS = 1000
 
 /** Reads in the background until the connection ends. */
-function listen(wire: Wire, changes: Changes, beat: string[], hear: (message: Value[]) => void): void {
-  const timer = setInterval(() => wire.send(beat), BEAT_MS)
+function listen(session: Session, changes: Changes, beat: string[], hear: (message: Value[]) => void): void {
+  const timer = setInterval(() => session.send(beat), BEAT_MS)
   const read = async (): Promise<never> => {
-    for (;;) for (const message of await wire.values()) hear(listIn<Value>(message))
+    for (;;) for (const message of await session.values()) hear(listIn<Value>(message))
   }
-  wire.send(beat)
+  session.send(beat)
   read().catch(error => {
     clearInterval(timer)
     changes.failure ??= error
@@ -27,14 +27,14 @@ function listen(wire: Wire, changes: Changes, beat: string[], hear: (message: Va
 }
 
 /** Returns what it follows by, in words. It changes no setting of the source. */
-export async function followNotifications(wire: Wire, changes: Changes): Promise<string> {
-  const id = await wire.textOf('CLIENT', 'ID')
-  const events = await setting(wire, 'notify-keyspace-events')
+export async function followNotifications(session: Session, changes: Changes): Promise<string> {
+  const id = await session.textOf('CLIENT', 'ID')
+  const events = await setting(session, 'notify-keyspace-events')
   const tracks =
-    (await wire.errorOf('CLIENT', 'TRACKING', 'ON', 'REDIRECT', id, 'BCAST')) === null &&
-    (await wire.errorOf('SUBSCRIBE', '__redis__:invalidate')) === null
-  const isSubscribed = tracks || (await wire.errorOf('PSUBSCRIBE', '__key*@*__:*')) === null
-  listen(wire, changes, ['PING'], ([kind, , subject, detail]) => {
+    (await session.errorOf('CLIENT', 'TRACKING', 'ON', 'REDIRECT', id, 'BCAST')) === null &&
+    (await session.errorOf('SUBSCRIBE', '__redis__:invalidate')) === null
+  const isSubscribed = tracks || (await session.errorOf('PSUBSCRIBE', '__key*@*__:*')) === null
+  listen(session, changes, ['PING'], ([kind, , subject, detail]) => {
     if (kind === 'message') {
       if (subject === null) changes.needsSweep = true
       for (const key of listIn(subject)) changes.add(ANY_DB, key)
@@ -51,12 +51,12 @@ export async function followNotifications(wire: Wire, changes: Changes): Promise
 }
 
 /** After the snapshot. It confirms no offset, so that no WAIT at the source takes the tool for a copy. */
-export async function followLog(wire: Wire, changes: Changes): Promise<void> {
+export async function followLog(session: Session, changes: Changes): Promise<void> {
   const commands = (await import('../tools/check/configuration.ts')).commandsOf('server')
   // A replica passes its primary's log on, which need not begin with SELECT.
   let db = ANY_DB
-  wire.patienceMs = Infinity
-  listen(wire, changes, ['REPLCONF', 'ACK', '0'], message => {
+  session.patienceMs = Infinity
+  listen(session, changes, ['REPLCONF', 'ACK', '0'], message => {
     const words = message as string[]
     const name = upperCase(words[0] ?? 'PING')
     if (name === 'SELECT') db = Number(words[1])

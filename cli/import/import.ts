@@ -174,11 +174,11 @@ class Import {
     const lacksIndexes = recipesIn(await indexesOf(source)).size > recipesIn(await indexesOf(target)).size
     const replicates = this.replicates && (isFresh || changes !== null || lacksIndexes)
     this.tell(`Importing from ${source.where} to ${target.where} by ${methodText(route, replicates)}.`)
-    for (const shard of replicates ? source.wires.keys() : []) {
-      const wire = await route.connect(shard)
-      using file = await download(route, wire)
-      if (changes === null) route.hangUp(wire)
-      else await followLog(wire, changes)
+    for (const shard of replicates ? source.sessions.keys() : []) {
+      const session = await route.connect(shard)
+      using file = await download(route, session)
+      if (changes === null) route.hangUp(session)
+      else await followLog(session, changes)
       this.isFresh = false
       if (isFresh || lacksIndexes) this.definitions.prefer(await load(route, file, isFresh))
     }
@@ -191,7 +191,7 @@ class Import {
     const { isFresh, replicates } = this
     const changes = new Changes()
     let feed = 'the replication log'
-    for (const shard of replicates ? [] : route.source.wires.keys())
+    for (const shard of replicates ? [] : route.source.sessions.keys())
       feed = await followNotifications(await route.connect(shard), changes)
     await this.copy(route, changes)
     if (!isFresh) this.deleted += await catchUp(route)

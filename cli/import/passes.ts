@@ -70,7 +70,7 @@ export async function walk(
 export async function countKeys(route: Route, side: Side): Promise<number> {
   let sum = 0
   for (const db of await route.databases(side))
-    for (const shard of side.wires.keys()) sum += Number(await side.ask(shard, db, 'DBSIZE'))
+    for (const shard of side.sessions.keys()) sum += Number(await side.ask(shard, db, 'DBSIZE'))
   return Number.isNaN(sum) ? walk(route, side, {}, async () => {}) : sum
 }
 

@@ -18,7 +18,7 @@ import { brief } from './side.ts'
 export async function holdingsOf({ destinations, target, origin }: Route): Promise<string | null> {
   for (const destination of destinations) {
     const holdings = await destination.holdings()
-    if (holdings !== null) return `The target ${destination.wire.where} holds ${holdings}`
+    if (holdings !== null) return `The target ${destination.session.where} holds ${holdings}`
   }
   return !origin.db && recipesIn(await indexesOf(target)).size > 0 ? 'The target holds search indexes' : null
 }
@@ -83,9 +83,9 @@ export async function expectFit(route: Route): Promise<void> {
 export async function mayReplicate(route: Route): Promise<boolean> {
   const { flags, source } = route
   if ((flags.method ?? 'replication') !== 'replication') return false
-  const wire = await route.connect(0)
-  const refusal = await whyNoReplication(wire, source.major)
-  route.hangUp(wire)
+  const session = await route.connect(0)
+  const refusal = await whyNoReplication(session, source.major)
+  route.hangUp(session)
   if (refusal !== null && !flags.quiet) warn(sentence(`The source refuses replication: ${refusal}`))
   return refusal === null
 }

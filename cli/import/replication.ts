@@ -2,7 +2,7 @@
 import { ByteSlice } from '../../server/rdb/read/rdb-cursor.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { Mistake } from '../mistake.ts'
-import type { Wire } from '../tools/connect/wire.ts'
+import type { Session } from '../tools/connect/session.ts'
 import { temporaryFile } from '../tools/input-file.ts'
 import { warn } from '../tools/output.ts'
 import { withProgress } from '../tools/progress.ts'
@@ -19,11 +19,11 @@ import { GROUP_BYTES, type Whole } from './whole.ts'
 export class NoSnapshot extends Mistake {}
 
 /** To a file, so that a slow target does not prolong the source's save. */
-export async function download({ flags, bandwidth }: Route, wire: Wire): Promise<OpenFile> {
-  return temporaryFile(`The snapshot of ${wire.where}`, async sink => {
-    await announce(wire, flags.follow === true)
-    wire.send(['PSYNC', '?', '-1'])
-    await receiveSnapshot(wire, flags.quiet === true, bytes => {
+export async function download({ flags, bandwidth }: Route, session: Session): Promise<OpenFile> {
+  return temporaryFile(`The snapshot of ${session.where}`, async sink => {
+    await announce(session, flags.follow === true)
+    session.send(['PSYNC', '?', '-1'])
+    await receiveSnapshot(session, flags.quiet === true, bytes => {
       sink(bytes, bytes.length)
       return bandwidth.spend(bytes.length)
     })

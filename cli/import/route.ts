@@ -2,8 +2,8 @@
 import { randomUUID } from 'node:crypto'
 import { Mistake } from '../mistake.ts'
 import { type Fields, listedReplicas } from '../tools/connect/fields.ts'
+import type { Session } from '../tools/connect/session.ts'
 import { errorIn, type Value } from '../tools/connect/values.ts'
-import type { Wire } from '../tools/connect/wire.ts'
 import { attempt, sentence } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import { Destination } from '../tools/restore/destination.ts'
@@ -35,7 +35,7 @@ export class Route implements Disposable {
   /** The ID by which the target knows of the import. */
   announced: string | null = null
   private readonly finder: ShardFinder
-  private readonly wires = new Set<Wire>()
+  private readonly sessions = new Set<Session>()
   private unconfirmedBytes = 0
 
   constructor(origin: Source, finder: ShardFinder, flags: ImportFlags) {
@@ -49,18 +49,18 @@ export class Route implements Disposable {
   async open(): Promise<void> {
     const { origin, finder, destinations } = this
     const from = await origin.find()
-    for (const { address } of from) this.wires.add(await origin.connect(address))
-    this.source = new Side(from, [...this.wires], this.bandwidth)
+    for (const { address } of from) this.sessions.add(await origin.connect(address))
+    this.source = new Side(from, [...this.sessions], this.bandwidth)
     const to = await finder.find()
     for (const { address, slots } of to) {
       const destination = await Destination.open(address, finder.target, slots)
-      this.wires.add(destination.wire)
+      this.sessions.add(destination.session)
       destinations.push(destination)
       destination.dbs = origin.db === null ? null : [origin.db]
     }
     this.target = new Side(
       to,
-      destinations.map(({ wire }) => wire),
+      destinations.map(({ session }) => session),
       new Pace(),
     )
     // Otherwise every key would count as just used when the source evicts.
@@ -73,7 +73,7 @@ export class Route implements Disposable {
   }
 
   get isBroken(): boolean {
-    return this.wires.values().some(wire => !wire.isOpen)
+    return this.sessions.values().some(session => !session.isOpen)
   }
 
   /** A cluster takes several keys in a request only if they share a slot. */
@@ -82,15 +82,15 @@ export class Route implements Disposable {
   }
 
   /** Another connection to a shard of the source, which ends with the route. */
-  async connect(shard: number): Promise<Wire> {
-    const wire = await this.origin.connect(this.source.shards[shard]!.address)
-    this.wires.add(wire)
-    return wire
+  async connect(shard: number): Promise<Session> {
+    const session = await this.origin.connect(this.source.shards[shard]!.address)
+    this.sessions.add(session)
+    return session
   }
 
-  hangUp(wire: Wire): void {
-    this.wires.delete(wire)
-    wire.close()
+  hangUp(session: Session): void {
+    this.sessions.delete(session)
+    session.close()
   }
 
   /** Those of a side that the import is about. */
@@ -139,18 +139,18 @@ export class Route implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const wire of this.wires) wire.close()
+    for (const session of this.sessions) session.close()
   }
 
   private async expectNoEvictions(): Promise<Fields[]> {
     const infos = await this.target.infos()
-    for (const [shard, { before, wire }] of this.destinations.entries()) {
+    for (const [shard, { before, session }] of this.destinations.entries()) {
       const { run_id, role, evicted_keys } = infos[shard]!
       if (run_id !== before.run_id || role !== 'master')
-        throw new Disturbed(`The target at ${wire.where} has another primary.`)
+        throw new Disturbed(`The target at ${session.where} has another primary.`)
       const evicted = Number(evicted_keys) - Number(before.evicted_keys)
       if (evicted > 0)
-        throw new Mistake(`${wire.where} has evicted ${count(evicted, 'key')}; raise its maxmemory.`)
+        throw new Mistake(`${session.where} has evicted ${count(evicted, 'key')}; raise its maxmemory.`)
     }
     return infos
   }

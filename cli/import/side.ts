@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto'
 import { keySlot, SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { Mistake } from '../mistake.ts'
 import { type Fields, keyCount, linesOf, parseInfo } from '../tools/connect/fields.ts'
+import type { Session } from '../tools/connect/session.ts'
 import { errorIn, listIn, Pipeline, pairsIn, type Value } from '../tools/connect/values.ts'
-import type { Wire } from '../tools/connect/wire.ts'
 import { sentence } from '../tools/failure.ts'
 import type { Pace } from './pace.ts'
 import type { Shard } from './shards.ts'
@@ -27,7 +27,7 @@ export function slotOf(key: string): number {
 
 export class Side {
   readonly shards: readonly Shard[]
-  readonly wires: readonly Wire[]
+  readonly sessions: readonly Session[]
   readonly where: string
   readonly isCluster: boolean
   /** What it allows; known after `examine`. */
@@ -48,13 +48,13 @@ export class Side {
   private readonly usable = new Set([0])
   private paidBytes = 0
 
-  constructor(shards: readonly Shard[], wires: readonly Wire[], bandwidth: Pace) {
+  constructor(shards: readonly Shard[], sessions: readonly Session[], bandwidth: Pace) {
     this.shards = shards
-    this.wires = wires
+    this.sessions = sessions
     this.bandwidth = bandwidth
     this.isCluster = shards[0]!.slots !== null
-    this.where = `${this.isCluster ? 'the cluster of ' : ''}${wires[0]!.where}`
-    this.selected = wires.map(() => 0)
+    this.where = `${this.isCluster ? 'the cluster of ' : ''}${sessions[0]!.where}`
+    this.selected = sessions.map(() => 0)
     for (const [at, { slots }] of shards.entries()) for (const slot of slots ?? []) this.owners[slot] = at
   }
 
@@ -86,20 +86,20 @@ export class Side {
   }
 
   shardOf(key: string): number {
-    return this.wires.length === 1 ? 0 : this.owners[slotOf(key)]!
+    return this.sessions.length === 1 ? 0 : this.owners[slotOf(key)]!
   }
 
   async exchange(shard: number, db: number, requests: Pipeline, room?: number): Promise<Value[]> {
     // Requests behind a SELECT that fails would run in another database.
     if (!this.usable.has(db)) await this.expectDatabase(db)
-    const wire = this.wires[shard]!
+    const session = this.sessions[shard]!
     const selecting =
-      this.selected[shard] === db ? ['OK'] : wire.exchange(new Pipeline().add(['SELECT', `${db}`]))
+      this.selected[shard] === db ? ['OK'] : session.exchange(new Pipeline().add(['SELECT', `${db}`]))
     this.selected[shard] = db
-    const [[selected], replies] = await Promise.all([selecting, wire.exchange(requests, room)])
-    for (const reply of replies) this.expectCalm(wire, errorIn(reply))
-    if (selected !== 'OK') throw new Disturbed(`${wire.where} refused database ${db}.`)
-    const unpaid = this.wires.reduce((sum, each) => sum + each.receivedBytes, -this.paidBytes)
+    const [[selected], replies] = await Promise.all([selecting, session.exchange(requests, room)])
+    for (const reply of replies) this.expectCalm(session, errorIn(reply))
+    if (selected !== 'OK') throw new Disturbed(`${session.where} refused database ${db}.`)
+    const unpaid = this.sessions.reduce((sum, each) => sum + each.receivedBytes, -this.paidBytes)
     this.paidBytes += unpaid
     await this.bandwidth.spend(unpaid)
     return replies
@@ -110,7 +110,7 @@ export class Side {
   }
 
   askAll(...words: string[]): Promise<Value[]> {
-    return Promise.all(this.wires.map((_, shard) => this.ask(shard, 0, ...words)))
+    return Promise.all(this.sessions.map((_, shard) => this.ask(shard, 0, ...words)))
   }
 
   /** The reply to a command for each key. */
@@ -141,7 +141,8 @@ export class Side {
     const found = new Set(infos.flatMap(info => linesOf(info, /^db(\d+)$/).map(([db]) => Number(db))))
     if (found.size > 0) return [...found].sort((a, b) => a - b)
     for (let db = 0; db < DATABASES_MAX && (await this.whyNotDatabase(db)) === null; db++)
-      for (const shard of this.wires.keys()) if ((await this.ask(shard, db, 'DBSIZE')) !== '0') found.add(db)
+      for (const shard of this.sessions.keys())
+        if ((await this.ask(shard, db, 'DBSIZE')) !== '0') found.add(db)
     return [...found]
   }
 
@@ -154,7 +155,7 @@ export class Side {
 
   async whyNotDatabase(db: number): Promise<string | null> {
     if (this.usable.has(db)) return null
-    for (const shard of this.wires.keys()) {
+    for (const shard of this.sessions.keys()) {
       const there = new Pipeline().add(['SELECT', String(db)]).add(['SELECT', '0'])
       const error = errorIn((await this.exchange(shard, 0, there))[0])
       if (error !== null) return error
@@ -181,7 +182,7 @@ export class Side {
 
   async *scan(dbs: readonly number[], count: number): AsyncGenerator<[db: number, keys: string[]]> {
     for (const db of dbs)
-      for (const [shard, { where }] of this.wires.entries()) {
+      for (const [shard, { where }] of this.sessions.entries()) {
         let cursor = '0'
         do {
           const reply = await this.ask(shard, db, 'SCAN', cursor, 'COUNT', String(count))
@@ -193,7 +194,7 @@ export class Side {
       }
   }
 
-  private expectCalm({ where }: Wire, error: string | null): void {
+  private expectCalm({ where }: Session, error: string | null): void {
     if (error !== null && PASSING.test(error)) throw new Disturbed(sentence(`${where} answered ${error}`))
   }
 }
@@ -209,7 +210,7 @@ export class Batch {
   constructor(side: Side, db: number) {
     this.side = side
     this.db = db
-    this.parts = side.wires.map(() => ({ requests: new Pipeline(), places: [] }))
+    this.parts = side.sessions.map(() => ({ requests: new Pipeline(), places: [] }))
   }
 
   get bytes(): number {

@@ -1,9 +1,8 @@
 /** The source as the user names it. It is never offered a login or a certificate of the target. */
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText, parseNamed, SERVER_PORT } from '../tools/connect/address.ts'
-import { logIn } from '../tools/connect/log-in.ts'
+import { Session } from '../tools/connect/session.ts'
 import { bareTarget, login, readTls, type Target } from '../tools/connect/target.ts'
-import { Wire } from '../tools/connect/wire.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 import type { ImportFlags } from './flags.ts'
 import { type Shard, ShardFinder } from './shards.ts'
@@ -64,16 +63,10 @@ export class Source {
     return this.finder.find().catch(reword)
   }
 
-  async connect(address: Address): Promise<Wire> {
+  async connect(address: Address): Promise<Session> {
     const { target } = this.finder
-    const wire = await Wire.open(address, target).catch(reword)
-    try {
-      await logIn(wire, address, 'server', target)
-    } catch (error) {
-      wire.close()
-      reword(error)
-    }
-    wire.patienceMs = target.patienceMs
-    return wire
+    const session = await Session.open(address, 'server', target).catch(reword)
+    session.patienceMs = target.patienceMs
+    return session
   }
 }

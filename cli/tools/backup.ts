@@ -9,10 +9,8 @@ import { Mistake } from '../mistake.ts'
 import type { Address } from './connect/address.ts'
 import { addressIn, listedReplicas } from './connect/fields.ts'
 import { type Located, linkedReplicas, locate, NotASentinel } from './connect/locate.ts'
-import { logIn } from './connect/log-in.ts'
 import { Session } from './connect/session.ts'
 import { readTarget, type Target } from './connect/target.ts'
-import { Wire } from './connect/wire.ts'
 import { attempt, exitCodes } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { notRegular, writeNewFiles } from './new-file.ts'
@@ -110,15 +108,14 @@ async function replicasOf(server: Session): Promise<Address[]> {
 /** Returns what was downloaded, in words. */
 async function download(address: Address, target: Target, flags: BackupFlags, write: Write): Promise<string> {
   const quiet = flags.quiet === true
-  const wire = await Wire.open(address, target)
+  const session = await Session.open(address, 'server', target)
   try {
-    await logIn(wire, address, 'server', target)
-    await announce(wire, false)
-    if (flags.uncommitted) await wire.ask('CLIENT', 'QUORUM', 'OFF')
-    wire.patienceMs = target.patienceMs
-    wire.send(['SYNC'])
-    return await receiveSnapshot(wire, quiet, write)
+    await announce(session, false)
+    if (flags.uncommitted) await session.call('CLIENT', 'QUORUM', 'OFF')
+    session.patienceMs = target.patienceMs
+    session.send(['SYNC'])
+    return await receiveSnapshot(session, quiet, write)
   } finally {
-    wire.close()
+    session.close()
   }
 }

@@ -2,7 +2,7 @@
 import { Crc64 } from '../../shared/bytes/crc64.ts'
 import { Mistake } from '../mistake.ts'
 import { isOurs, parseInfo } from './connect/fields.ts'
-import type { Wire } from './connect/wire.ts'
+import type { Session } from './connect/session.ts'
 import { attempt, sentence } from './failure.ts'
 import { size, warn } from './output.ts'
 import { withProgress } from './progress.ts'
@@ -17,7 +17,10 @@ const END_OF_FILE = 0xff
  * no snapshot. Rights are checked after the number of arguments, but only Redis 7 refuses a bad offset.
  * The connection is of no further use.
  */
-export async function whyNoReplication(server: Pick<Wire, 'errorOf'>, major: number): Promise<string | null> {
+export async function whyNoReplication(
+  server: Pick<Session, 'errorOf'>,
+  major: number,
+): Promise<string | null> {
   const error = await attempt(server.errorOf('PSYNC', ...(major >= 7 ? ['?', 'none'] : [])))
   if (error instanceof Mistake) return 'it does not answer PSYNC'
   return error === null || /wrong number of arg|not an integer/.test(error)
@@ -26,58 +29,58 @@ export async function whyNoReplication(server: Pick<Wire, 'errorOf'>, major: num
 }
 
 /** After SYNC or PSYNC. Returns what was received, in words. */
-export async function receiveSnapshot(wire: Wire, quiet: boolean, write: Write): Promise<string> {
-  if (!quiet) warn(`Waiting for a snapshot of ${wire.where} ...`)
-  const { total, mark } = await readHeader(wire)
-  const snapshot = new Snapshot(wire.where)
+export async function receiveSnapshot(session: Session, quiet: boolean, write: Write): Promise<string> {
+  if (!quiet) warn(`Waiting for a snapshot of ${session.where} ...`)
+  const { total, mark } = await readHeader(session)
+  const snapshot = new Snapshot(session.where)
   await withProgress({ label: 'Receiving', total, quiet }, async advance => {
-    for await (const bytes of total === null ? untilMark(wire, mark) : counted(wire, total)) {
+    for await (const bytes of total === null ? untilMark(session, mark) : counted(session, total)) {
       snapshot.add(bytes)
       await write(bytes)
       advance(snapshot.length)
     }
   })
-  return `${size(snapshot.length)} from ${wire.where}, ${snapshot.verify()}`
+  return `${size(snapshot.length)} from ${session.where}, ${snapshot.verify()}`
 }
 
 /** Older servers refuse some of this, and send a snapshot all the same. */
-export async function announce(wire: Wire, wantsLog: boolean): Promise<void> {
+export async function announce(session: Session, wantsLog: boolean): Promise<void> {
   // Valkey writes its own format only for a replica that says it can read it.
-  const info = parseInfo(await wire.textOf('INFO', 'server'))
+  const info = parseInfo(await session.textOf('INFO', 'server'))
   const version = info.valkey_version
-  if (version !== undefined) await wire.ask('REPLCONF', 'version', version)
-  await wire.ask('REPLCONF', 'capa', 'eof')
-  if (!wantsLog) await wire.ask('REPLCONF', 'rdb-only', '1')
+  if (version !== undefined) await session.call('REPLCONF', 'version', version)
+  await session.call('REPLCONF', 'capa', 'eof')
+  if (!wantsLog) await session.call('REPLCONF', 'rdb-only', '1')
   // Otherwise it would be taken for a Redis 7, which lacks some types.
-  else if (isOurs(info)) await wire.ask('REPLCONF', 'capa', 'holdfast', 'capa', 'chunks')
+  else if (isOurs(info)) await session.call('REPLCONF', 'capa', 'holdfast', 'capa', 'chunks')
 }
 
 /** A snapshot has a length, or ends with a mark. Empty lines come while the server prepares it. */
-async function readHeader(wire: Wire): Promise<{ total: number | null; mark: Buffer }> {
-  let line = await wire.line()
-  while (line.length === 0 || line.latin1Slice().startsWith('+FULLRESYNC')) line = await wire.line()
+async function readHeader(session: Session): Promise<{ total: number | null; mark: Buffer }> {
+  let line = await session.line()
+  while (line.length === 0 || line.latin1Slice().startsWith('+FULLRESYNC')) line = await session.line()
   const text = line.toString()
   if (/^\$EOF:.{40}$/.test(text)) return { total: null, mark: line.subarray('$EOF:'.length) }
   if (/^\$\d{1,15}$/.test(text)) return { total: Number(text.slice(1)), mark: line }
   const hint = text.includes('unknown command') ? ' "holdfast import" copies the data without one.' : ''
-  throw new Mistake(sentence(`${wire.where} sends no snapshot: ${text.slice(1, 1000)}`) + hint)
+  throw new Mistake(sentence(`${session.where} sends no snapshot: ${text.slice(1, 1000)}`) + hint)
 }
 
-async function* counted(wire: Wire, total: number): AsyncGenerator<Buffer> {
+async function* counted(session: Session, total: number): AsyncGenerator<Buffer> {
   for (let left = total; left > 0; ) {
-    const bytes = await wire.some(left)
+    const bytes = await session.some(left)
     left -= bytes.length
     yield bytes
   }
 }
 
-async function* untilMark(wire: Wire, mark: Buffer): AsyncGenerator<Buffer> {
+async function* untilMark(session: Session, mark: Buffer): AsyncGenerator<Buffer> {
   for (let held = Buffer.alloc(0); ; ) {
-    const bytes = Buffer.concat([held, await wire.some()])
+    const bytes = Buffer.concat([held, await session.some()])
     const found = bytes.indexOf(mark)
     const end = found >= 0 ? found : Math.max(0, bytes.length - mark.length)
     yield bytes.subarray(0, end)
-    if (found >= 0) return wire.putBack(bytes.subarray(found + mark.length))
+    if (found >= 0) return session.putBack(bytes.subarray(found + mark.length))
     held = bytes.subarray(end)
   }
 }

@@ -6,30 +6,23 @@ import { knock } from '../../../shared/resp/knock.ts'
 import { Refused, sentence } from '../failure.ts'
 import type { Address, Login } from './address.ts'
 import { parseInfo } from './fields.ts'
+import type { Questioner } from './questioner.ts'
 import type { Target } from './target.ts'
 
 /** What the process at an address is expected to be. */
 export type Kind = 'server' | 'sentinel' | 'either'
 
-interface Peer {
-  readonly where: string
-  /** The text of the error reply to a request, or null if it has another reply. */
-  errorOf(...words: string[]): Promise<string | null>
-  /** The text of any reply to a request. */
-  textOf(...words: string[]): Promise<string>
-}
-
 /** Thrown when the process needs a password and none was given. */
 export class NoPassword extends Refused {}
 
 /** Also makes sure that a node of the target's appliance is that node. */
-export async function logIn(peer: Peer, address: Address, kind: Kind, target: Target): Promise<void> {
+export async function logIn(peer: Questioner, address: Address, kind: Kind, target: Target): Promise<void> {
   await offerLogins(peer, address, kind, target)
   if (target.appliance?.nodeAt(address) === undefined) return
   target.appliance.expectNode(address, parseInfo(await peer.textOf('INFO', 'server')).process_id)
 }
 
-async function offerLogins(peer: Peer, address: Address, kind: Kind, target: Target): Promise<void> {
+async function offerLogins(peer: Questioner, address: Address, kind: Kind, target: Target): Promise<void> {
   const { url, server, sentinel } = target.logins
   const given = (...logins: (Login | undefined)[]) => logins.filter(login => login !== undefined)
   const byKind = given(kind === 'sentinel' ? sentinel : server)
@@ -59,14 +52,14 @@ async function offerLogins(peer: Peer, address: Address, kind: Kind, target: Tar
 }
 
 /** Null, or what went wrong. Only the start of an error is looked at: its rest may repeat the password. */
-async function authenticate(peer: Peer, { user, password }: Login): Promise<string | null> {
+async function authenticate(peer: Questioner, { user, password }: Login): Promise<string | null> {
   const error = await greet(peer, 'AUTH', ...(user === '' ? [] : [user]), password)
   if (error === null || /without any password configured|no password is set/.test(error)) return null
   return user === '' ? 'refused the password' : `refused the user ${user} or its password`
 }
 
 /** Like `errorOf`, for a request that may be the first: a server that turns us away says so at once. */
-async function greet(peer: Peer, name: string, ...args: string[]): Promise<string | null> {
+async function greet(peer: Questioner, name: string, ...args: string[]): Promise<string | null> {
   const error = await peer.errorOf(knock(name), ...args)
   if (error === null || !/^(DENIED|ERR max number of clients)/.test(error)) return error
   throw new Refused(sentence(`${peer.where} refuses the connection: ${error.split('. ')[0]}`))

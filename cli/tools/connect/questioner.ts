@@ -36,11 +36,13 @@ export abstract class Questioner {
     throw new Refused(sentence(`${this.where} refused ${words.slice(0, 2).join(' ')}: ${reply.text}`))
   }
 
-  async errorOf(...words: string[]): Promise<string | null> {
+  /** The text of the error reply to a request, or null if it has another reply. */
+  async errorOf(...words: (string | Buffer)[]): Promise<string | null> {
     const reply = await this.request(words)
     return reply instanceof Declined ? reply.text : null
   }
 
+  /** The text of any reply to a request. */
   async textOf(...words: string[]): Promise<string> {
     const reply = await this.request(words)
     return reply instanceof Declined ? reply.text : String(reply)

@@ -11,8 +11,8 @@ import { Mistake } from '../../mistake.ts'
 import { type Address, parsePort } from '../connect/address.ts'
 import { locate } from '../connect/locate.ts'
 import { logIn, NoPassword } from '../connect/log-in.ts'
+import { type Reply, Session, textOf } from '../connect/session.ts'
 import { isGuess, noTarget, type Target } from '../connect/target.ts'
-import { type Reply, textOf, Wire } from '../connect/wire.ts'
 import { attempt, sentence } from '../failure.ts'
 import { print, warn, writeOut } from '../output.ts'
 import { formatted, raw } from './format.ts'
@@ -41,7 +41,7 @@ const REDIRECTS_MAX = 16
 export class Client {
   private readonly target: Target
   private readonly options: ClientOptions
-  private wire: Wire | null = null
+  private session: Session | null = null
   private address: Address | null = null
   private db: number
   /** The last AUTH and HELLO that succeeded. */
@@ -59,28 +59,28 @@ export class Client {
   }
 
   get prompt(): string {
-    if (this.wire?.isOpen !== true) return 'not connected> '
+    if (this.session?.isOpen !== true) return 'not connected> '
     return printable(
-      `${this.wire.where}${this.db === 0 ? '' : `[${this.db}]`}${this.inTransaction ? '(TX)' : ''}> `,
+      `${this.session.where}${this.db === 0 ? '' : `[${this.db}]`}${this.inTransaction ? '(TX)' : ''}> `,
     )
   }
 
   /** @param named by a redirect */
-  async connect(named?: Address): Promise<Wire> {
+  async connect(named?: Address): Promise<Session> {
     const { target, options } = this
     const { address, through } =
       named === undefined ? await locate(target, true) : { address: named, through: null }
     this.address = address
-    const wire = await Wire.open(address, target)
-    this.wire = wire
+    const session = await Session.connect(address, target)
+    this.session = session
     this.repliesAreOff = false
     const setUp = async (...words: (string | Buffer)[]) => {
-      const error = await wire.errorOf(...words)
-      if (error !== null) throw new Mistake(sentence(`${wire.where} refused ${words[0]}: ${error}`))
+      const error = await session.errorOf(...words)
+      if (error !== null) throw new Mistake(sentence(`${session.where} refused ${words[0]}: ${error}`))
     }
     try {
       // Without a password the user can still send AUTH.
-      const failure = await attempt(logIn(wire, address, through === null ? 'either' : 'server', target))
+      const failure = await attempt(logIn(session, address, through === null ? 'either' : 'server', target))
       if (failure instanceof Mistake && !(failure instanceof NoPassword)) throw failure
       for (const words of this.greetings.values()) await setUp(...words)
       if (options.resp3 && !this.greetings.has('hello')) await setUp('HELLO', '3')
@@ -89,13 +89,13 @@ export class Client {
       this.close()
       throw error
     }
-    wire.patienceMs = options.patienceMs
-    return wire
+    session.patienceMs = options.patienceMs
+    return session
   }
 
   /** Returns false after an error reply. A command is sent again only after a redirect. */
   async run(words: Buffer[], redirects = 0): Promise<boolean> {
-    const wire = this.wire?.isOpen ? this.wire : await this.reconnect()
+    const session = this.session?.isOpen ? this.session : await this.reconnect()
     const command = lowerCase(
       words
         .slice(0, 3)
@@ -104,9 +104,9 @@ export class Client {
     )
     if (/^p?sync( |$)/.test(command)) throw new Mistake('Use "holdfast backup" to get a snapshot.')
     if (FLUSH.test(command) && isGuess(this.target) && !this.options.hasPrompt) throw noTarget('server')
-    wire.send(words)
+    session.send(words)
     if (!this.expectsReply(command)) return true
-    const reply = await attempt(this.answer(wire, ENDLESS.test(command) || UNSUBSCRIBE.test(command)))
+    const reply = await attempt(this.answer(session, ENDLESS.test(command) || UNSUBSCRIBE.test(command)))
     if (reply instanceof Mistake) {
       if (/^shutdown( |$)/.test(command) && reply.message.includes('was lost')) return true
       throw reply
@@ -118,18 +118,19 @@ export class Client {
     if (reply.kind === 'error')
       this.explainRedirect(reply, isQueued ? 'a transaction stays on one node' : undefined)
     if (reply.kind === 'error' || isQueued) return reply.kind !== 'error'
-    if (ABOUT_ALL_KEYS.test(command)) await this.noteShard(wire, command.split(' ')[0]!)
-    if (ENDLESS.test(command)) await this.listen(wire)
+    if (ABOUT_ALL_KEYS.test(command)) await this.noteShard(session, command.split(' ')[0]!)
+    if (ENDLESS.test(command)) await this.listen(session)
     // Each channel is confirmed by a reply of its own.
-    if (UNSUBSCRIBE.test(command)) for (let n = words.length; n > 2; n--) await this.show(await wire.reply())
+    if (UNSUBSCRIBE.test(command))
+      for (let n = words.length; n > 2; n--) await this.show(await session.reply())
     return true
   }
 
   /** `--scan`: prints the keys that match a pattern; of a whole cluster, if redirects are followed. */
   async scan(pattern: string): Promise<boolean> {
-    const isCluster = await isClusterNode(this.wire!)
+    const isCluster = await isClusterNode(this.session!)
     if (!isCluster || !this.options.followsRedirects) {
-      if (isCluster) warn(`These are only the keys of the shard of ${this.wire!.where}; -c lists all.`)
+      if (isCluster) warn(`These are only the keys of the shard of ${this.session!.where}; -c lists all.`)
       return this.scanServer(pattern)
     }
     for (const { address } of await primariesWith(this.address!, this.target)) {
@@ -142,7 +143,7 @@ export class Client {
 
   private async scanServer(pattern: string): Promise<boolean> {
     for (let cursor = '0'; ; ) {
-      const reply = await this.wire!.ask('SCAN', cursor, 'MATCH', pattern, 'COUNT', '1000')
+      const reply = await this.session!.call('SCAN', cursor, 'MATCH', pattern, 'COUNT', '1000')
       if (!('items' in reply)) throw new Mistake(sentence(`SCAN was refused: ${textOf(reply)}`))
       const [next, keys] = reply.items
       if (keys !== undefined && 'items' in keys) for (const key of keys.items) await this.show(key)
@@ -153,18 +154,18 @@ export class Client {
 
   /** `--pipe`: sends requests that are encoded already, without waiting for replies, and prints errors. */
   async pipe(input: AsyncIterable<Buffer>): Promise<boolean> {
-    const wire = this.wire!
+    const session = this.session!
     const mark = randomUUID()
     const send = async () => {
-      for await (const bytes of input) await wire.writeAll(bytes)
+      for await (const bytes of input) await session.writeAll(bytes)
       // The input's last line may lack its end.
-      wire.write(Buffer.from('\r\n'))
-      wire.send(['ECHO', mark])
-      wire.limitPatience(this.target.patienceMs)
+      session.write(Buffer.from('\r\n'))
+      session.send(['ECHO', mark])
+      session.limitPatience(this.target.patienceMs)
     }
     const counts = { errors: 0, replies: 0 }
     const receive = async () => {
-      for (let reply = await wire.reply(); textOf(reply) !== mark; reply = await wire.reply()) {
+      for (let reply = await session.reply(); textOf(reply) !== mark; reply = await session.reply()) {
         counts.replies++
         if (reply.kind !== 'error') continue
         counts.errors++
@@ -181,8 +182,8 @@ export class Client {
   }
 
   close(): void {
-    this.wire?.close()
-    this.wire = null
+    this.session?.close()
+    this.session = null
   }
 
   /** Connects to the node that a reply names, if it should. A transaction cannot move. */
@@ -192,8 +193,8 @@ export class Client {
     // A node that does not know its endpoint leaves it out.
     const host = named || (this.address !== null && 'host' in this.address ? this.address.host : '127.0.0.1')
     this.close()
-    const wire = await this.connect({ host, port: parsePort(port!) })
-    if (kind === 'ASK') await wire.ask('ASKING')
+    const session = await this.connect({ host, port: parsePort(port!) })
+    if (kind === 'ASK') await session.call('ASKING')
     return true
   }
 
@@ -206,11 +207,11 @@ export class Client {
       this.note(`Another node of the cluster has that key; ${why}.`)
   }
 
-  private async noteShard(wire: Wire, name: string): Promise<void> {
+  private async noteShard(session: Session, name: string): Promise<void> {
     const more = /^(keys|scan)$/.test(name) ? '-c --scan lists all keys' : 'send it to each primary'
-    const note = `${upperCase(name)} covers only the shard of ${wire.where}; ${more}.`
+    const note = `${upperCase(name)} covers only the shard of ${session.where}; ${more}.`
     if (this.noted.has(note)) return
-    if (await isClusterNode(wire)) warn(note)
+    if (await isClusterNode(session)) warn(note)
     this.noted.add(note)
   }
 
@@ -220,7 +221,7 @@ export class Client {
     this.noted.add(line)
   }
 
-  private async reconnect(): Promise<Wire> {
+  private async reconnect(): Promise<Session> {
     if (!this.inTransaction) return this.connect()
     this.inTransaction = false
     throw new Mistake('The connection was lost, and with it the transaction.')
@@ -236,18 +237,18 @@ export class Client {
   }
 
   /** The reply to the last command; what the server pushes before it is printed. */
-  private async answer(wire: Wire, isPushed: boolean): Promise<Reply> {
+  private async answer(session: Session, isPushed: boolean): Promise<Reply> {
     for (;;) {
-      const reply = await wire.reply()
+      const reply = await session.reply()
       if (reply.kind !== 'push' || (isPushed && /subscribe$/.test(textOf(reply.items[0])))) return reply
       await this.show(reply)
     }
   }
 
-  private async listen(wire: Wire): Promise<never> {
-    wire.patienceMs = Infinity
+  private async listen(session: Session): Promise<never> {
+    session.patienceMs = Infinity
     if (process.stdout.isTTY) warn('Reading messages; Ctrl-C ends it.')
-    for (;;) await this.show(await wire.reply())
+    for (;;) await this.show(await session.reply())
   }
 
   private follow(command: string, words: Buffer[], reply: Reply): void {

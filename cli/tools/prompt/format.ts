@@ -1,6 +1,6 @@
 /** Replies in the forms of redis-cli. Text holds bytes, one per character. */
 import { quoteArg } from '../../../shared/config/split-args.ts'
-import { type Reply, textOf } from '../connect/wire.ts'
+import { type Reply, textOf } from '../connect/session.ts'
 
 const EMPTY = { array: 'array', set: 'set', map: 'hash', push: 'push', attribute: 'hash' } as const
 const MARKS = { array: ')', set: '~', map: '#', push: ')', attribute: '|' } as const

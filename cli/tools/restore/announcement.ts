@@ -9,7 +9,7 @@ import type { Pin } from '../../backups/choice.ts'
 import { timeText } from '../../backups/times.ts'
 import { shellWord } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
-import { textOf } from '../connect/wire.ts'
+import { textOf } from '../connect/session.ts'
 import { sentence } from '../failure.ts'
 import { warn } from '../output.ts'
 import type { Destination } from './destination.ts'
@@ -83,16 +83,16 @@ export class Announcement {
 }
 
 async function tell(
-  { wire, pending }: Destination,
+  { session, pending }: Destination,
   verb: string,
   words: (string | number)[],
 ): Promise<number> {
   if (pending === null) return 0
-  for (const deadline = performance.now() + wire.patienceMs; ; await sleep(POLL_MS)) {
-    const reply = await wire.ask('REPLCONF', verb, words.join(' '))
+  for (const deadline = performance.now() + session.patienceMs; ; await sleep(POLL_MS)) {
+    const reply = await session.call('REPLCONF', verb, words.join(' '))
     if (reply.kind !== 'error') return Number(textOf(reply))
     if (!`${reply.bytes}`.startsWith('TRYAGAIN') || performance.now() > deadline)
-      throw new Mistake(sentence(`${wire.where} refused the restore: ${reply.bytes}`))
+      throw new Mistake(sentence(`${session.where} refused the restore: ${reply.bytes}`))
   }
 }
 

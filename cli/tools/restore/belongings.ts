@@ -12,7 +12,7 @@ import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
 import { utf8 } from '../../../shared/config/split-args.ts'
 import { Mistake } from '../../mistake.ts'
-import { textOf, type Wire } from '../connect/wire.ts'
+import { type Session, textOf } from '../connect/session.ts'
 import { sentence } from '../failure.ts'
 import { count, warn } from '../output.ts'
 import { type Destination, setting } from './destination.ts'
@@ -43,10 +43,10 @@ function itemsOf(kind: SharedKind, metadata: readonly Entry[]): Item[] {
 const namesOf = (items: readonly Item[]): string => items.map(({ name }) => utf8(name)).join(', ')
 
 /** The users with which the operator, the servers and the sentinels log in. */
-async function vitalUsers(wire: Wire): Promise<Set<string | null | undefined>> {
-  const clients = textOf(await wire.ask('CLIENT', 'LIST')).split('\n')
+async function vitalUsers(session: Session): Promise<Set<string | null | undefined>> {
+  const clients = textOf(await session.call('CLIENT', 'LIST')).split('\n')
   const nodes = clients.filter(line => / name=sentinel-| flags=\w*S/.test(line))
-  const own = [textOf(await wire.ask('ACL', 'WHOAMI')), await setting(wire, 'masteruser')]
+  const own = [textOf(await session.call('ACL', 'WHOAMI')), await setting(session, 'masteruser')]
   return new Set([DEFAULT_USER, NODE_USER, ...own, ...nodes.map(line => / user=([^ ]+)/.exec(line)?.[1])])
 }
 
@@ -59,23 +59,23 @@ export class Belongings {
   /** Changes nothing, and names what will be left out. */
   static async of(
     metadata: readonly Entry[],
-    { wire }: Destination,
+    { session }: Destination,
     flags: RestoreFlags,
   ): Promise<Belongings> {
     const chosen = new Belongings()
     const { from, history, quiet, withUsers = false } = flags
     if (!withUsers && (!(from ?? history) || isSelection(flags))) return chosen
-    chosen.isShared = (await setting(wire, 'shared-config')) === 'yes'
+    chosen.isShared = (await setting(session, 'shared-config')) === 'yes'
     chosen.scripts = itemsOf('script', metadata).filter(
       ({ name, value }) => name !== FLUSH.name && value !== '',
     )
     const notes = [
       await chosen.chooseUsers(
         itemsOf('user', metadata).filter(({ value }) => value !== ''),
-        wire,
+        session,
         withUsers,
       ),
-      await chosen.chooseSettings(itemsOf('setting', metadata), wire, withUsers),
+      await chosen.chooseSettings(itemsOf('setting', metadata), session, withUsers),
     ]
     for (const note of notes) if (note !== null && !quiet) warn(note)
     const fleeting = chosen.isShared ? '' : namesOf([...chosen.users, ...chosen.settings])
@@ -96,10 +96,10 @@ export class Belongings {
   /** A refusal does not stop the others. */
   async restore(destinations: readonly Destination[]): Promise<void> {
     const refusals: string[] = []
-    for (const { wire } of this.isShared ? destinations.slice(0, 1) : destinations) {
+    for (const { session } of this.isShared ? destinations.slice(0, 1) : destinations) {
       const send = async (what: string, ...words: string[]): Promise<void> => {
-        const error = await wire.errorOf(...words.map(word => Buffer.from(word, 'latin1')))
-        if (error !== null) refusals.push(`${wire.where} refused the ${utf8(what)}: ${error}`)
+        const error = await session.errorOf(...words.map(word => Buffer.from(word, 'latin1')))
+        if (error !== null) refusals.push(`${session.where} refused the ${utf8(what)}: ${error}`)
       }
       for (const { name, value } of this.scripts) await send(`script ${name}`, 'SCRIPT', 'LOAD', value)
       for (const { name, value } of this.settings) await send(`setting ${name}`, 'CONFIG', 'SET', name, value)
@@ -110,10 +110,14 @@ export class Belongings {
   }
 
   /** The target's own files count for more than those of the backup. */
-  private async chooseUsers(users: readonly Item[], wire: Wire, isAsked: boolean): Promise<string | null> {
+  private async chooseUsers(
+    users: readonly Item[],
+    session: Session,
+    isAsked: boolean,
+  ): Promise<string | null> {
     if (users.length === 0) return null
-    const vital = await vitalUsers(wire)
-    const listed = await wire.ask('ACL', 'USERS')
+    const vital = await vitalUsers(session)
+    const listed = await session.call('ACL', 'USERS')
     const present = new Set('items' in listed ? listed.items.map(textOf) : [])
     const stays = ({ name, isShared }: Item): boolean => vital.has(name) || (!isShared && present.has(name))
     const { kept = [], taken = [] } = Object.groupBy(users, user => (stays(user) ? 'kept' : 'taken'))
@@ -128,13 +132,13 @@ export class Belongings {
   /** Only where the target has the default. */
   private async chooseSettings(
     settings: readonly Item[],
-    wire: Wire,
+    session: Session,
     isAsked: boolean,
   ): Promise<string | null> {
     const left: string[] = []
     for (const item of settings.filter(({ name }) => SHARED_DIRECTIVES.has(name))) {
       const { name, value } = item
-      const present = await setting(wire, name)
+      const present = await setting(session, name)
       if (present === value) continue
       const isHarmless = HARMLESS.test(name) || dataStructures.some(each => each.name === name)
       if (isAsked && isHarmless && present === defaultSettings().get(name)) this.settings.push(item)

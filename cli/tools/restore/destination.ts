@@ -14,9 +14,8 @@ import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Address } from '../connect/address.ts'
 import { type Fields, keyCount, listedReplicas, parseInfo, product } from '../connect/fields.ts'
-import { logIn } from '../connect/log-in.ts'
+import { Session, textOf } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
-import { textOf, Wire } from '../connect/wire.ts'
 import { attempt, sentence } from '../failure.ts'
 import { count, size, warn } from '../output.ts'
 import type { Contents } from '../rdb-file.ts'
@@ -34,7 +33,7 @@ export class InCluster extends Mistake {}
 type Slots = ReadonlySet<number> | null
 
 export class Destination {
-  readonly wire: Wire
+  readonly session: Session
   /** Its INFO before the restore. */
   readonly before: Fields
   /** The longest argument that it accepts. */
@@ -57,8 +56,8 @@ export class Destination {
   /** A request that must wait until the server has been emptied. */
   private postponed: (string | Buffer)[] | null = null
 
-  private constructor(wire: Wire, before: Fields, maxBulkBytes: number, slots: Slots) {
-    this.wire = wire
+  private constructor(session: Session, before: Fields, maxBulkBytes: number, slots: Slots) {
+    this.session = session
     this.slots = slots
     this.before = before
     this.isWide = isWideRelease(before.redis_version, before.valkey_version)
@@ -68,51 +67,50 @@ export class Destination {
   }
 
   static async open(address: Address, target: Target, slots: Slots = null): Promise<Destination> {
-    const wire = await Wire.open(address, target)
+    const session = await Session.open(address, 'server', target)
     try {
-      await logIn(wire, address, 'server', target)
-      wire.patienceMs = target.patienceMs
-      return await Destination.of(wire, slots)
+      session.patienceMs = target.patienceMs
+      return await Destination.of(session, slots)
     } catch (error) {
-      wire.close()
+      session.close()
       throw error
     }
   }
 
   /** After a failure: whether it has ended the connection or stopped being the primary. */
   async isGone(): Promise<boolean> {
-    const { wire } = this
+    const { session } = this
     const role = async () => {
-      wire.send(['INFO', 'replication'])
+      session.send(['INFO', 'replication'])
       // Replies to earlier writes may come first.
       for (;;) {
-        const { role } = parseInfo(textOf(await wire.reply()))
+        const { role } = parseInfo(textOf(await session.reply()))
         if (role !== undefined) return role
       }
     }
     return (await attempt(role())) !== 'master'
   }
 
-  private static async of(wire: Wire, slots: Slots): Promise<Destination> {
-    const info = await infoOf(wire)
-    if (info.role === undefined) throw new Mistake(`${wire.where} is a sentinel, not a server.`)
+  private static async of(session: Session, slots: Slots): Promise<Destination> {
+    const info = await infoOf(session)
+    if (info.role === undefined) throw new Mistake(`${session.where} is a sentinel, not a server.`)
     if (info.cluster_enabled === '1' && slots === null)
-      throw new InCluster(`${wire.where} is in cluster mode.`)
+      throw new InCluster(`${session.where} is in cluster mode.`)
     if (info.role !== 'master') {
       const primary = `${info.master_host}:${info.master_port}`
-      throw new Mistake(`${wire.where} is a replica; name its primary, ${primary}, or a sentinel.`)
+      throw new Mistake(`${session.where} is a replica; name its primary, ${primary}, or a sentinel.`)
     }
     const limits = [
-      await setting(wire, 'proto-max-bulk-len'),
-      await setting(wire, 'client-query-buffer-limit'),
+      await setting(session, 'proto-max-bulk-len'),
+      await setting(session, 'client-query-buffer-limit'),
     ]
     const destination = new Destination(
-      wire,
+      session,
       info,
       Math.min(...limits.map(limit => Number(limit ?? Infinity))),
       slots,
     )
-    const pending = await wire.ask('REPLCONF', 'RESTORE-PENDING', '')
+    const pending = await session.call('REPLCONF', 'RESTORE-PENDING', '')
     if (pending.kind !== 'error') destination.pending = textOf(pending)
     return destination
   }
@@ -120,15 +118,15 @@ export class Destination {
   confine({ dbs, slots }: Scope, flushes: boolean): void {
     const isApart = slots !== null && this.slots?.isDisjointFrom(slots) === true
     if (flushes && slots !== null && !isApart && this.slots?.isSubsetOf(slots) === false)
-      throw new Mistake(`${this.wire.where} has got slots that were not flushed; use --merge.`)
+      throw new Mistake(`${this.session.where} has got slots that were not flushed; use --merge.`)
     this.dbs = isApart ? [] : dbs
   }
 
   /** Waits until its backups have the present state, and returns their timeline; undefined if they lag. */
   async awaitBackups(): Promise<string | undefined> {
-    let info = await infoOf(this.wire)
+    let info = await infoOf(this.session)
     const nowMs = Math.floor(Number(info.server_time_usec) / 1000)
-    for (const deadline = performance.now() + BACKUPS_WAIT_MS; ; info = await infoOf(this.wire)) {
+    for (const deadline = performance.now() + BACKUPS_WAIT_MS; ; info = await infoOf(this.session)) {
       if (!(Number(info.backup_restorable_time_ms) <= nowMs + 1)) return info.backup_timeline
       if (performance.now() > deadline) return undefined
       await sleep(POLL_MS)
@@ -177,7 +175,7 @@ export class Destination {
   /** What it holds, in words; null for nothing. */
   async holdings(): Promise<string | null> {
     const { dbs } = this
-    const info = await infoOf(this.wire)
+    const info = await infoOf(this.session)
     const keys = keyCount(
       dbs === null
         ? info
@@ -185,18 +183,18 @@ export class Destination {
     )
     if (keys > 0) return count(keys, 'key')
     if (dbs !== null) return null
-    const libraries = await this.wire.ask('FUNCTION', 'LIST')
+    const libraries = await this.session.call('FUNCTION', 'LIST')
     return 'items' in libraries && libraries.items.length > 0 ? 'functions' : null
   }
 
   /** Asks, without changing anything, whether everything that the restore will send would be accepted. */
   async dryRun(contents: Contents, needs: Needs, flushes: boolean): Promise<void> {
-    const { wire } = this
+    const { session } = this
     const cannot = (why: string) =>
-      new Mistake(`${wire.where} cannot take the file, and is unchanged: ${sentence(why)}`)
+      new Mistake(`${session.where} cannot take the file, and is unchanged: ${sentence(why)}`)
     const getsRoom = flushes || this.pending !== null
     for (const db of contents.byDb.keys()) {
-      const error = await wire.errorOf('SELECT', String(db))
+      const error = await session.errorOf('SELECT', String(db))
       if (error !== null) throw cannot(`it refuses database ${db} (${error})`)
     }
     if (needs.longestString > this.maxBulkBytes) {
@@ -210,31 +208,31 @@ export class Destination {
     const key = this.unusedKey()
     // RESTORE reads a value whose time has passed, and does not store it.
     for (const { what, features, payload } of needs.samples.values()) {
-      const error = await wire.errorOf('RESTORE', key, '1', Buffer.from(payload), 'ABSTTL')
+      const error = await session.errorOf('RESTORE', key, '1', Buffer.from(payload), 'ABSTTL')
       if (error === null || (getsRoom && error.startsWith('OOM'))) continue
       const isForm = /payload version|Bad data format/.test(error)
       throw cannot(isForm ? this.whyUnreadable(what, features) : error)
     }
-    await must(wire, 'MULTI')
+    await must(session, 'MULTI')
     const errors = [
-      await wire.errorOf('SET', key, ''),
-      needs.fieldExpiry ? await wire.errorOf('HPEXPIREAT', key, '1', 'FIELDS', '1', '') : null,
-      flushes ? await wire.errorOf(this.dbs === null ? 'FLUSHALL' : 'FLUSHDB', 'ASYNC') : null,
+      await session.errorOf('SET', key, ''),
+      needs.fieldExpiry ? await session.errorOf('HPEXPIREAT', key, '1', 'FIELDS', '1', '') : null,
+      flushes ? await session.errorOf(this.dbs === null ? 'FLUSHALL' : 'FLUSHDB', 'ASYNC') : null,
     ]
-    this.takesMset = !this.isShard && (await wire.errorOf('MSET', key, '')) === null
-    await must(wire, 'DISCARD')
+    this.takesMset = !this.isShard && (await session.errorOf('MSET', key, '')) === null
+    await must(session, 'DISCARD')
     const error = errors.find(each => each !== null && !(getsRoom && each.startsWith('OOM')))
     if (error) throw cannot(error)
   }
 
   /** Returns why it takes no chunks, or null. A server that would take them finds these two out of order. */
   async askForChunks(): Promise<string | null> {
-    const { wire } = this
+    const { session } = this
     const key = this.unusedKey()
     const list = chunkListOf(keySlot(Buffer.from(key), 0, key.length), key)
     const errors = [
-      await wire.errorOf('RESTORE-CHUNK', list, '1', ''),
-      await wire.errorOf('RESTORE-FINISH', list, list),
+      await session.errorOf('RESTORE-CHUNK', list, '1', ''),
+      await session.errorOf('RESTORE-FINISH', list, list),
     ]
     const refusal = errors.find(error => !/^OOM |is out of order|no such list of chunks/.test(error ?? ''))
     this.takesChunks = refusal === undefined
@@ -264,11 +262,12 @@ export class Destination {
       'FUNCTION',
       ...(isEmpty ? ['FLUSH'] : ['RESTORE', payload, flushes ? 'FLUSH' : 'REPLACE']),
     ]
-    const error = await this.wire.errorOf(...request)
+    const error = await this.session.errorOf(...request)
     // Before Redis 7 there are no functions to delete.
     if (error === null || (isEmpty && error.startsWith('ERR unknown command'))) return
     if (flushes && error.startsWith('OOM')) this.postponed = request
-    else throw new Mistake(sentence(`${this.wire.where} refused the functions, and is unchanged: ${error}`))
+    else
+      throw new Mistake(sentence(`${this.session.where} refused the functions, and is unchanged: ${error}`))
   }
 
   /**
@@ -276,33 +275,33 @@ export class Destination {
    * maxmemory the new keys must wait until the memory is free.
    */
   async empty(): Promise<void> {
-    const { wire } = this
-    if (this.dbs === null) await must(wire, 'FLUSHALL', 'ASYNC')
+    const { session } = this
+    if (this.dbs === null) await must(session, 'FLUSHALL', 'ASYNC')
     for (const db of this.dbs ?? []) {
-      await must(wire, 'SELECT', String(db))
-      await must(wire, 'FLUSHDB', 'ASYNC')
+      await must(session, 'SELECT', String(db))
+      await must(session, 'FLUSHDB', 'ASYNC')
     }
-    const deadline = performance.now() + wire.patienceMs
+    const deadline = performance.now() + session.patienceMs
     while (Number(this.before.maxmemory) > 0 && performance.now() < deadline) {
-      if (!(Number((await infoOf(wire)).lazyfree_pending_objects) > 0)) break
+      if (!(Number((await infoOf(session)).lazyfree_pending_objects) > 0)) break
       await sleep(POLL_MS)
     }
     await this.ignoreEvictions()
-    if (this.postponed !== null) await must(wire, ...this.postponed)
+    if (this.postponed !== null) await must(session, ...this.postponed)
   }
 
   /** Those so far have taken no restored key. A full cache evicts until the restore is announced. */
   async ignoreEvictions(): Promise<void> {
-    this.evictedBefore = Number((await infoOf(this.wire)).evicted_keys)
+    this.evictedBefore = Number((await infoOf(this.session)).evicted_keys)
   }
 
   /** Lets the replicas catch up, so that the primary does not drop them for their backlog. */
   async awaitReplicas(): Promise<void> {
     if (this.replicas === 0) return
-    const reply = await this.wire.ask(
+    const reply = await this.session.call(
       'WAIT',
       String(this.replicas),
-      String(Math.ceil(this.wire.patienceMs / 2)),
+      String(Math.ceil(this.session.patienceMs / 2)),
     )
     this.replicas = Math.min(this.replicas, Number(textOf(reply)) || 0)
   }
@@ -310,8 +309,8 @@ export class Destination {
   /** Waits until the data is on the replicas and on disk; returns where it is, in words. */
   async secure(): Promise<string[]> {
     await this.awaitReplicas()
-    const after = await infoOf(this.wire)
-    if (after.role !== 'master') throw new Mistake(`${this.wire.where} has stopped being the primary.`)
+    const after = await infoOf(this.session)
+    if (after.role !== 'master') throw new Mistake(`${this.session.where} has stopped being the primary.`)
     this.expectKeysToStay(after)
     const behind = listedReplicas(this.before).length - this.replicas
     if (behind > 0)
@@ -325,7 +324,7 @@ export class Destination {
 
   /** Holdfast allows more than its maxmemory until this connection ends. */
   private expectKeysToStay(after: Fields): void {
-    const { where } = this.wire
+    const { where } = this.session
     const evicted = Number(after.evicted_keys) - this.evictedBefore
     if (evicted > 0) throw new Mistake(`${where} has evicted ${count(evicted, 'key')} for its maxmemory.`)
     const maxmemory = Number(after.maxmemory) || Infinity
@@ -340,27 +339,27 @@ export class Destination {
 
   /** Before Redis 7.2 there is no WAITAOF. */
   private async syncAof(): Promise<boolean> {
-    if ((await setting(this.wire, 'appendfsync')) === 'no') return false
-    const reply = await this.wire.ask('WAITAOF', '1', '0', String(Math.ceil(this.wire.patienceMs / 2)))
+    if ((await setting(this.session, 'appendfsync')) === 'no') return false
+    const reply = await this.session.call('WAITAOF', '1', '0', String(Math.ceil(this.session.patienceMs / 2)))
     return 'items' in reply && textOf(reply.items[0]) === '1'
   }
 
   /** A server with save points would otherwise come back from a crash with its previous file. */
   private async save(): Promise<boolean> {
-    const { wire } = this
-    if (!(await setting(wire, 'save'))) return false
+    const { session } = this
+    if (!(await setting(session, 'save'))) return false
     const idle = async () => {
       for (;;) {
-        const info = await infoOf(wire)
+        const info = await infoOf(session)
         if (info.rdb_bgsave_in_progress !== '1' && info.aof_rewrite_in_progress !== '1') return info
         await sleep(POLL_MS)
       }
     }
     await idle()
-    const error = await wire.errorOf('BGSAVE')
+    const error = await session.errorOf('BGSAVE')
     const hasBegun = error === null || error.includes('already in progress')
     if (hasBegun && (await idle()).rdb_last_bgsave_status === 'ok') return true
-    warn(`${wire.where} could not save the restored data; its log says why.`)
+    warn(`${session.where} could not save the restored data; its log says why.`)
     return false
   }
 }
@@ -382,18 +381,19 @@ export function isPaged({ records }: ValueOwner): boolean {
 }
 
 /** The text of the reply; an error reply is a Mistake. */
-async function must(wire: Wire, ...words: (string | Buffer)[]): Promise<string> {
-  const reply = await wire.ask(...words)
-  if (reply.kind === 'error') throw new Mistake(sentence(`${wire.where} refused ${words[0]}: ${reply.bytes}`))
+async function must(session: Session, ...words: (string | Buffer)[]): Promise<string> {
+  const reply = await session.call(...words)
+  if (reply.kind === 'error')
+    throw new Mistake(sentence(`${session.where} refused ${words[0]}: ${reply.bytes}`))
   return textOf(reply)
 }
 
-export async function infoOf(wire: Wire): Promise<Fields> {
-  return parseInfo(await must(wire, 'INFO'))
+export async function infoOf(session: Session): Promise<Fields> {
+  return parseInfo(await must(session, 'INFO'))
 }
 
 /** Null if the server does not tell. */
-export async function setting(wire: Wire, name: string): Promise<string | null> {
-  const reply = await wire.ask('CONFIG', 'GET', name)
+export async function setting(session: Session, name: string): Promise<string | null> {
+  const reply = await session.call('CONFIG', 'GET', name)
   return 'items' in reply && reply.items.length === 2 ? textOf(reply.items[1]) : null
 }

@@ -42,11 +42,11 @@ export class Destinations implements Disposable {
         ? 'keeps them and adds the others'
         : `overwrites those that the ${source} has${some}`
       const ways = `${replace}--merge ${merge}`
-      throw new Mistake(`${destination.wire.where} holds ${holdings}; ${ways}.`)
+      throw new Mistake(`${destination.session.where} holds ${holdings}; ${ways}.`)
     }
   }
 
   [Symbol.dispose](): void {
-    for (const { wire } of this.all) wire.close()
+    for (const { session } of this.all) session.close()
   }
 }

@@ -3,7 +3,7 @@ import type { Entry } from '../../../server/engine/metadata/format.ts'
 import { SearchError } from '../../../server/search/error.ts'
 import { partsOf, pathOf, type SearchKind } from '../../../server/search/stored.ts'
 import { readable } from '../../../shared/bytes/text.ts'
-import { textOf, type Wire } from '../connect/wire.ts'
+import { type Session, textOf } from '../connect/session.ts'
 import { sentence } from '../failure.ts'
 import { warn } from '../output.ts'
 import type { RestoreFlags } from './flags.ts'
@@ -64,12 +64,12 @@ export function indexesIn(metadata: readonly Entry[]): StoredIndex[] {
 export async function chooseIndexes(
   metadata: readonly Entry[],
   { dbs }: Scope,
-  wire: Wire,
+  session: Session,
   { match, onlyDb = 0 }: RestoreFlags,
 ): Promise<StoredIndex[]> {
   const indexes = onlyDb !== 0 || dbs?.includes(0) === false ? [] : indexesIn(metadata)
   if (match === undefined || indexes.length === 0) return indexes
-  const listed = await wire.ask('FT._LIST')
+  const listed = await session.call('FT._LIST')
   const present = 'items' in listed ? listed.items.map(textOf) : []
   const lacked = indexes.filter(
     ({ name, requests }) => requests[0]![0] === 'FT.CREATE' && !present.includes(name),
@@ -82,27 +82,31 @@ export async function chooseIndexes(
 /**
  * Returns how many were created. An index that the target has stays as it is. This comes before the keys,
  * which an index with SKIPINITIALSCAN would otherwise leave out; a refusal does not stop those.
- * @param wires to each shard that has just been flushed: the others hear of that later, and would then drop
+ * @param sessions to each shard that was just flushed: the others hear of that later, and would then drop
  * an index that only they have been given
  */
 export async function restoreIndexes(
-  wires: readonly Wire[],
+  sessions: readonly Session[],
   indexes: readonly StoredIndex[],
 ): Promise<number> {
   const created = new Set<string>()
-  for (const wire of wires) await define(wire, indexes, created)
+  for (const session of sessions) await define(session, indexes, created)
   return created.size
 }
 
-async function define(wire: Wire, indexes: readonly StoredIndex[], created: Set<string>): Promise<void> {
-  if (indexes.length > 0) await wire.ask('SELECT', '0')
+async function define(
+  session: Session,
+  indexes: readonly StoredIndex[],
+  created: Set<string>,
+): Promise<void> {
+  if (indexes.length > 0) await session.call('SELECT', '0')
   for (const { name, requests } of indexes) {
     for (const words of requests) {
-      const error = await wire.errorOf(...words.map(word => Buffer.from(word, 'latin1')))
+      const error = await session.errorOf(...words.map(word => Buffer.from(word, 'latin1')))
       const what = words[0] === 'FT.DICTADD' ? 'dictionary' : 'index'
       const why = error?.split(', with args')[0]
       if (why !== undefined && !why.includes('Index already exists'))
-        warn(sentence(`${wire.where} refused ${words[0]} for the ${what} ${readable(name)}: ${why}`))
+        warn(sentence(`${session.where} refused ${words[0]} for the ${what} ${readable(name)}: ${why}`))
       if (words[0] !== 'FT.CREATE') continue
       if (error !== null) break
       created.add(name)

@@ -10,7 +10,7 @@ import { CommandWriter } from '../../../server/persistence/commands/command-writ
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
-import { textOf, type Wire } from '../connect/wire.ts'
+import { type Session, textOf } from '../connect/session.ts'
 import { attempt, sentence } from '../failure.ts'
 import { keyText, type Visited } from '../rdb-file.ts'
 import { type Destination, isPaged } from './destination.ts'
@@ -27,7 +27,7 @@ export class Requests extends CommandWriter {
   kept = 0
   private readonly keepsExisting: boolean
   private readonly isUndo: boolean
-  private readonly wire: Wire
+  private readonly session: Session
   private readonly destination: Destination
   /** The key of each request whose reply has not been read. */
   private unanswered: Uint8Array[] = []
@@ -42,9 +42,9 @@ export class Requests extends CommandWriter {
   private firstPaired: Uint8Array = this.key
 
   constructor(destination: Destination, flags: RestoreFlags) {
-    const { wire } = destination
-    super((chunk, length) => wire.write(Buffer.from(chunk.subarray(0, length))))
-    this.wire = wire
+    const { session } = destination
+    super((chunk, length) => session.write(Buffer.from(chunk.subarray(0, length))))
+    this.session = session
     this.keepsExisting = keepsExisting(flags)
     this.isUndo = flags.beforeFlush === true
     this.destination = destination
@@ -112,7 +112,7 @@ export class Requests extends CommandWriter {
     this.flush()
     const due = this.unanswered.splice(0, this.unanswered.length - (all ? 0 : WINDOW))
     for (const [n, key] of due.entries()) {
-      const reply = await this.wire.reply()
+      const reply = await this.session.reply()
       if (this.isUndo && reply.kind !== 'status') {
         const text = textOf(reply)
         const isKept =
@@ -124,12 +124,12 @@ export class Requests extends CommandWriter {
       if (reply.kind !== 'error') continue
       // The server drops the requests of a closed connection, and so would keep a list of chunks.
       if (this.hasSentChunks) await attempt(this.skipReplies(due.length - n - 1 + this.unanswered.length))
-      throw new Mistake(sentence(`${this.wire.where} refused the key ${keyText(key)}: ${reply.bytes}`))
+      throw new Mistake(sentence(`${this.session.where} refused the key ${keyText(key)}: ${reply.bytes}`))
     }
   }
 
   private async skipReplies(count: number): Promise<void> {
-    for (let n = 0; n < count; n++) await this.wire.reply()
+    for (let n = 0; n < count; n++) await this.session.reply()
   }
 
   private addChunks(payload: Uint8Array, expireAtMs: number): void {

@@ -76,7 +76,7 @@ export async function restore(
   if (isSelection(flags) && contents.keys === 0)
     throw new Mistake(`No key of ${file.path} is selected, so nothing was changed.`)
   const metadata = [...contents.metadata, ...(opened.metadata ?? [])]
-  const indexes = await chooseIndexes(metadata, scope, all[0]!.wire, flags)
+  const indexes = await chooseIndexes(metadata, scope, all[0]!.session, flags)
   const libraries = keepsFunctions(opened, all, flags) ? null : contents.libraries
   if (opened.isEmpty && (flags.replace || flags.withUsers || indexes.length + contents.libraries.length > 0))
     warn('There were no keys at that moment; "holdfast backups" lists the flushes and the other times.')
@@ -131,7 +131,7 @@ async function lookAt(
   const lagging = archiving[timelines.indexOf(undefined)]
   return {
     folder: archiving[0]?.before.backup_history,
-    lag: lagging ? `The backups lack the last writes of ${lagging.wire.where}.` : null,
+    lag: lagging ? `The backups lack the last writes of ${lagging.session.where}.` : null,
     timelines: timelines.filter(timeline => timeline !== undefined),
     isEmpty: early.all.every(({ before }) => keyCount(before) === 0),
     pin: announcement.pin,
@@ -168,7 +168,8 @@ async function forecast(
 ): Promise<string> {
   const holdings = await destination.holdings()
   const fate = replace ? `, after deleting its ${holdings}` : `, which holds ${holdings}`
-  return `Would restore ${count(keys, 'key')} to ${destination.wire.where}${holdings === null ? '' : fate}.`
+  const { where } = destination.session
+  return `Would restore ${count(keys, 'key')} to ${where}${holdings === null ? '' : fate}.`
 }
 
 interface Load {
@@ -199,10 +200,10 @@ async function write(
     const next = follows ? await nextPrimary(target) : null
     if (next === null) throw new Mistake(`${result.message} ${again}`)
     if (all[0]!.takesChunks) await attempt(next.askForChunks())
-    all[0]!.wire.close()
+    all[0]!.session.close()
     all[0] = next
     // The new primary may lack any part of what the old one had accepted.
-    warn(`${result.message} Starting again on the primary ${next.wire.where}.`)
+    warn(`${result.message} Starting again on the primary ${next.session.where}.`)
     next.confine(scope, flags.replace === true)
     const functions = announcement
       .begin(all, opened)
@@ -291,7 +292,7 @@ async function transfer(
   for (const destination of emptied) await destination.empty()
   const definers = emptied.length > 0 ? emptied.toReversed() : destinations.slice(0, 1)
   const created = await restoreIndexes(
-    definers.map(({ wire }) => wire),
+    definers.map(({ session }) => session),
     indexes,
   )
   const parts = destinations.map(destination => ({
@@ -327,7 +328,7 @@ async function transfer(
   for (const { destination, keys, requests } of parts) {
     const places = await destination.secure()
     outcomes.push({
-      where: destination.wire.where,
+      where: destination.session.where,
       sent: keys.sent - requests.kept,
       expired: keys.expired,
       kept: requests.kept,

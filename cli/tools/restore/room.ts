@@ -12,7 +12,7 @@ import { LARGE } from '../../../server/values/value-owner.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Fields, isOurs, keyCount, parseInfo, product } from '../connect/fields.ts'
-import { textOf } from '../connect/wire.ts'
+import { textOf } from '../connect/session.ts'
 import { size } from '../output.ts'
 import { readRdb, type Visited } from '../rdb-file.ts'
 import { type Destination, infoOf } from './destination.ts'
@@ -101,10 +101,10 @@ export async function expectRoom(
   metadata: readonly Entry[],
   flags: RestoreFlags,
 ): Promise<void> {
-  const { wire, dbs, pending } = destination
+  const { session, dbs, pending } = destination
   const { records, tables, largest } = footprint
   if (records === 0) return
-  const info = await infoOf(wire)
+  const info = await infoOf(session)
   const maxmemory = Number(info.maxmemory) || Infinity
   const evicts = info.maxmemory_policy !== 'noeviction'
   // A full server has taken one write too many, or has evicted just enough.
@@ -131,7 +131,10 @@ export async function expectRoom(
   const bytes = keyBytes + indexed
   if (idle + bytes > maxmemory + slack) others = idle
   else if (others + bytes > maxmemory + slack) {
-    const present = sumOf(parseInfo(textOf(await wire.ask('INFO', 'search'))), 'search_used_memory_indexes')
+    const present = sumOf(
+      parseInfo(textOf(await session.call('INFO', 'search'))),
+      'search_used_memory_indexes',
+    )
     others -= flags.replace
       ? (await bytesInDbs(destination)) + (dbs!.includes(0) ? present : 0)
       : await bytesInBoth(destination, footprint, Math.min(present, indexed), opened, flags)
@@ -140,24 +143,24 @@ export async function expectRoom(
   const what = indexed > 0 ? 'the keys and their indexes' : 'the keys'
   const need = `${what} take about ${size(Math.ceil(bytes))} beside the ${size(Math.ceil(others))} that stay`
   throw new Mistake(
-    `${wire.where} cannot take ${opened.points ? 'the backup' : 'the file'}, and is unchanged: ${need}, ` +
+    `${session.where} cannot take ${opened.points ? 'the backup' : 'the file'}, and is unchanged: ${need}, ` +
       `and its maxmemory is ${size(maxmemory)}${evicts ? ', so it would evict keys' : ''}.`,
   )
 }
 
 /** What emptying its databases frees. */
-async function bytesInDbs({ wire, dbs }: Destination): Promise<number> {
+async function bytesInDbs({ session, dbs }: Destination): Promise<number> {
   let bytes = 0
   for (const db of dbs!) {
-    await wire.ask('SELECT', String(db))
+    await session.call('SELECT', String(db))
     let cursor = '0'
     do {
-      const reply = await wire.ask('SCAN', cursor, 'COUNT', '1000')
+      const reply = await session.call('SCAN', cursor, 'COUNT', '1000')
       const [next, page] = 'items' in reply ? reply.items : []
       if (page === undefined || !('items' in page)) break
       const keys = page.items.filter(key => 'bytes' in key)
-      for (const key of keys) wire.send(['MEMORY', 'USAGE', key.bytes])
-      for (const _ of keys) bytes += Number(textOf(await wire.reply())) || 0
+      for (const key of keys) session.send(['MEMORY', 'USAGE', key.bytes])
+      for (const _ of keys) bytes += Number(textOf(await session.reply())) || 0
       cursor = textOf(next)
     } while (cursor !== '0')
   }
@@ -175,7 +178,7 @@ async function bytesInBoth(
   { file }: Opened,
   flags: RestoreFlags,
 ): Promise<number> {
-  const { wire } = destination
+  const { session } = destination
   const { keys, tables } = footprint
   const asked: number[] = []
   let [bytes, db] = [0, -1]
@@ -183,15 +186,15 @@ async function bytesInBoth(
     if (!destination.takes(visited.key) || destination.hasPassed(visited.expireAtMs)) return
     if (visited.db !== db) {
       db = visited.db
-      wire.send(['SELECT', String(db)])
+      session.send(['SELECT', String(db)])
       asked.push(0)
     }
-    wire.send(['MEMORY', 'USAGE', Buffer.from(visited.key.copy())])
+    session.send(['MEMORY', 'USAGE', Buffer.from(visited.key.copy())])
     asked.push(footprint.bytesOf(visited) + tables / keys)
   }
   const settle = async (): Promise<void> => {
     for (const ours of asked.splice(0)) {
-      const theirs = Number(textOf(await wire.reply()))
+      const theirs = Number(textOf(await session.reply()))
       if (theirs > 0) bytes += (keepsExisting(flags) ? ours : theirs) + indexed / keys
     }
   }
