@@ -15,8 +15,8 @@ import { Conversation, type Peer } from '../../../shared/io/net/conversation.ts'
 import { findPrimary, samePeer } from '../find-primary.ts'
 import { askServer, isOutside, noteNow } from '../last-primary.ts'
 import { type Pod, readPod, readServers } from '../pod.ts'
-import { type Ask, endPause, pauseWrites, refuseWrites } from './fence.ts'
 import { readSource, type Source } from './source.ts'
+import { type Ask, endPause, pauseWrites, refuseWrites } from './source-writes.ts'
 
 type Log = (text: string) => void
 type Info = ReturnType<typeof parseInfo>

@@ -108,7 +108,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const id = idOf(wish.secret)
   const old = links.open.get(id)
   if (old !== undefined && old.attempt >= wish.attempt) return 'TRYAGAIN The session has a newer connection'
-  old?.fence()
+  old?.supersede()
   if (links.killed.has(id)) {
     // This reply may be lost, and the next primary would take a missing entry for "nothing has run".
     if (!hasDoubts(wish)) links.end(id)

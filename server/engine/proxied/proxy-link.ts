@@ -232,7 +232,7 @@ export class ProxyLink implements ProxiedClient {
     this.client.transport.send(latin1Bytes(FAREWELL), 0, FAREWELL.length)
   }
 
-  fence(): void {
+  supersede(): void {
     this.disconnected()
     this.server.close(this.client, true)
   }

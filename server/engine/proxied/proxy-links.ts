@@ -28,7 +28,7 @@ interface Link extends ProxiedClient {
   dismiss(): void
   tidy(): void
   /** Nothing more of it runs. */
-  fence(): void
+  supersede(): void
 }
 
 export class ProxyLinks {

@@ -33,7 +33,7 @@ export const rules: Rule[] = [
     'recorder?.shouldWait(entry)',
     'false',
   ]),
-  rule("an attachment ends the session's older connection", TWICE, [ATTACH, 'old?.fence()', '']),
+  rule("an attachment ends the session's older connection", TWICE, [ATTACH, 'old?.supersede()', '']),
   rule(
     'a connection ends with its epoch',
     TWICE,
