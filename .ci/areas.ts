@@ -53,6 +53,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
     'released/files',
   ],
   ['server/quorum/', 'simulation/{quorum,cluster-quorum,seeds}', 'integration/*/quorum'],
+  ['server/site/', 'simulation/standby/'],
   ['{server/deployment,cli/members}/', 'simulation/{members,sites,*/record,seeds}'],
   ['server/rdb/', '**/rdb', 'differential/{dialects,dump-restore,hostile}', 'released/files'],
   [

@@ -25,6 +25,7 @@ import type { ShardQuery } from './search/cluster/shard-query.ts'
 import type { Search } from './search/search.ts'
 import type { Drift } from './shared-config/drift.ts'
 import type { Sharing } from './shared-config/sharing.ts'
+import type { LoadSite, Pairing } from './site/pairing.ts'
 import type { Expressions, LoadPosix } from './values/array/expressions.ts'
 import type { parsePath } from './values/json/path.ts'
 import type { Patterns } from './values/json/pattern.ts'
@@ -37,6 +38,10 @@ export interface LazyCode {
   json(): { readonly parsePath: typeof parsePath }
   readonly posix: LoadPosix
   proxy(): { runProxy(ctx: NodeContext, args: Args): void }
+  sites(): ReturnType<LoadSite> & {
+    runSite(ctx: NodeContext, name: string, args: Args): void
+    answerGreeting(ctx: NodeContext, args: Args): void
+  }
   series(): {
     replyRange(ctx: NodeContext, args: Args, isReversed: boolean): void
     runByLabels(ctx: NodeContext, command: string, args: Args): void
@@ -48,6 +53,7 @@ export interface Subsystems {
   readonly replication: Replication
   readonly quorum: Quorum
   readonly deployment: Deployment
+  readonly pairing: Pairing
   readonly persistence: Persistence
   readonly health: Health
   readonly verifier: Verifier

@@ -16,6 +16,7 @@ import { logTogether } from '../catalog/logging.ts'
 import { mayAppend, mayBeReplaced } from '../engine/admission/may-append.ts'
 import type { Server } from '../engine/server.ts'
 import { nameOf } from '../peers/address.ts'
+import { isPaired, isPassive } from '../quorum/core/site-state.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import type { Roster } from '../quorum/roster.ts'
 import { type Member, sameAddress } from '../quorum/sync-set.ts'
@@ -32,6 +33,7 @@ const NO_RECORD =
 const UNSURE =
   'the state file of this server was damaged, so it waits until most voters follow it. If they are gone ' +
   'for good, remove the damaged file'
+const PAIRED = 'it is one of two sites. If this one has lost its data, promote the other'
 const REMOVED =
   'this server was removed from its deployment, which has another primary. Stop it, or bring it back with ' +
   '"holdfast members add"'
@@ -154,6 +156,8 @@ export class Deployment implements Roster {
 
   /** The error for a request that needs data, or null. */
   private refusal(): string | null {
+    const ofSite = this.quorum.founding.site?.refusal
+    if (ofSite) return `MASTERDOWN ${ofSite}`
     if (this.mustJoin) return `MASTERDOWN ${NO_RECORD}`
     if (this.isRemoved) return `MASTERDOWN ${REMOVED}`
     return this.isUnsure ? `MASTERDOWN ${UNSURE}` : null
@@ -183,7 +187,8 @@ export class Deployment implements Roster {
     const awaits = this.awaitsVoters(this.loggedBy.offset)
     // A replica may have kept a version that was undone, so there the log counts.
     const current = replication.isReplica() ? replication.linkUp() && this.logged : this.record
-    if (current && current !== this.kept && !awaits) quorum.handle({ type: 'deployment', record: current })
+    const isNew = current && current !== this.kept && !isPassive(quorum.memberState.site)
+    if (isNew && !awaits) quorum.handle({ type: 'deployment', record: current })
     if (this.isUnsure !== (awaits && quorum.file.obstacle() !== null)) {
       this.isUnsure = !this.isUnsure
       replication.wiring.gates.refresh()
@@ -234,6 +239,7 @@ export class Deployment implements Roster {
   /** DEPLOYMENT FOUND. Returns an error, or null. */
   found(record: DeploymentRecord): string | null {
     const { present, quorum, record: own } = this
+    if (isPaired(quorum.memberState.site)) return `ERR the deployment is founded already: ${PAIRED}`
     // Whoever skips a generation has seen a founding after ours: we run on a backup from before it.
     const last = own !== null && record.generation > own.generation + 1 && !quorum.governs ? null : own
     if (last !== null && ((this.isServing && this.kept !== null) || quorum.governs))
@@ -269,7 +275,10 @@ export class Deployment implements Roster {
 
   get hasFoundedData(): boolean {
     const { divergence, skippedKeys } = this.server
-    return this.logged !== null && divergence.command === null && skippedKeys === 0
+    const { site } = this.quorum.memberState
+    // A majority has the beginning of a committed site epoch, so a founder that comes late needs no data.
+    const counts = isPaired(site) ? !site.left.includes(site.record.charter.origin) : this.logged !== null
+    return counts && divergence.command === null && skippedKeys === 0
   }
 
   /** An empty server has nothing to lose, so it joins without waiting for a sentinel. */
@@ -283,6 +292,7 @@ export class Deployment implements Roster {
   }
 
   obstacle(): string | null {
+    if (isPaired(this.quorum.memberState.site)) return PAIRED
     return this.record === null ? NO_RECORD : obstacleToSet(this.record, this.present)
   }
 

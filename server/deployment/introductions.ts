@@ -5,6 +5,7 @@
  *   any    the record, of whoever is at this listed address
  *   own    the record, if the primary is of our deployment
  *   data   that the primary is not unfounded, because we have keys
+ *   site   that it is the active site's primary, of which we are the standby
  *   none   nothing; a sync set and the cluster bus have their own checks
  */
 import { type DeploymentRecord, membersOf } from '../../shared/replication/deployment.ts'
@@ -48,6 +49,7 @@ export class Introductions implements Identity {
 
   private demand(): string {
     const { governs, memberState, replication, server } = this.quorum
+    if (memberState.site?.role === 'standby') return 'site'
     if (governs || server.inCluster) return 'none'
     if (memberState.deployment === undefined) return server.keyspace.keys() > 0 ? 'data' : 'none'
     return membersOf(memberState.deployment, 'server').some(each => sameAddress(each, replication.link))
@@ -65,6 +67,11 @@ export class Introductions implements Identity {
     if (id === undefined) return { error: 'ERR REPLCONF DEPLOYMENT: not an introduction of a replica' }
     peer.deploymentId = id
     peer.memberId = memberId!
+    const { active, standby } = quorum.memberState.site?.record ?? {}
+    if (demand === 'site' || (id !== own.id && (id === active?.id || id === standby?.id))) {
+      peer.isStandby = demand === 'site' && id === standby?.id && quorum.founding.site!.leads
+      return peer.isStandby ? { status: 'OK' } : { error: 'NOMASTERLINK this server does not feed that site' }
+    }
     if (demand === 'any' && own.isStranger(peer))
       return { error: `NOMASTERLINK this server belongs to another deployment, ${own.id}` }
     const wantsRecord = demand === 'any' || (demand === 'own' && id === own.id)

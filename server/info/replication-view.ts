@@ -33,7 +33,7 @@ export interface PrimaryInfo {
 export function replicaInfo({ primary, wiring }: Replication): ReplicaInfo[] {
   const now = wiring.now()
   return [...primary.peers]
-    .filter(peer => peer.state !== 'none')
+    .filter(peer => peer.state !== 'none' && !peer.isStandby)
     .map(peer => ({
       ip: peer.ip,
       port: peer.port,

@@ -225,7 +225,7 @@ export const REPLICATION: Fields = [
   ...LINK,
   field(
     'connected_slaves',
-    ({ replication }) => replication.primary.peers.size,
+    ({ replication }) => [...replication.primary.peers].filter(peer => !peer.isStandby).length,
     gauge('redis_connected_slaves', 'Replicas connected.'),
   ),
   field('min_slaves_good_slaves', ({ server, replication }) => {

@@ -17,6 +17,7 @@ import { QUORUM } from './quorum.ts'
 import { REPLICATION } from './replication.ts'
 import { SEARCH } from './search.ts'
 import { SHARING } from './sharing.ts'
+import { SITE } from './site.ts'
 import { DEBUG, STATS } from './stats.ts'
 import type { Subject } from './subject.ts'
 import { THREAD_TIMES, THREADS } from './threads.ts'
@@ -29,7 +30,7 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Persistence', usual: true, fields: [...PERSISTENCE, ...BACKUP] },
   { title: 'Threads', usual: false, fields: THREADS },
   { title: 'Stats', usual: true, fields: STATS },
-  { title: 'Replication', usual: true, fields: [...REPLICATION, ...DEPLOYMENT] },
+  { title: 'Replication', usual: true, fields: [...REPLICATION, ...DEPLOYMENT, SITE] },
   { title: 'Quorum', usual: true, fields: QUORUM },
   { title: 'Health', usual: true, fields: HEALTH },
   { title: 'CPU', usual: true, fields: [...CPU, THREAD_TIMES] },

@@ -2,6 +2,7 @@
 import { createRequire } from 'node:module'
 import { lazyModule } from '../../shared/io/lazy-module.ts'
 import type * as Attach from '../commands/connection/proxy-attach.ts'
+import type * as Sites from '../commands/replication/site-orders.ts'
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as Series from '../commands/time-series/queries.ts'
 import type { NodePorts } from '../node/ports.ts'
@@ -24,6 +25,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
   ),
   series: lazyModule<typeof Series>(() =>
     createRequire(import.meta.url)('../commands/time-series/queries.ts'),
+  ),
+  sites: lazyModule<typeof Sites>(() =>
+    createRequire(import.meta.url)('../commands/replication/site-orders.ts'),
   ),
   trunks: lazyModule<typeof Trunks>(() => createRequire(import.meta.url)('../node/served-trunk.ts')),
 }

@@ -34,6 +34,7 @@ import { ClusterSearch } from '../search/cluster/attachment.ts'
 import { GraphFile } from '../search/graphs/graph-file.ts'
 import { Search } from '../search/search.ts'
 import { demandsOfChange } from '../shared-config/demands.ts'
+import { Pairing } from '../site/pairing.ts'
 import type { Subsystems } from '../subsystems.ts'
 import { Expressions } from '../values/array/expressions.ts'
 import { Patterns } from '../values/json/pattern.ts'
@@ -149,11 +150,12 @@ export function createNode(
   replication.wiring.consensus = quorum.stream
   watchDirectives(quorum)
   const deployment = new Deployment(quorum)
+  const pairing = new Pairing(quorum, deployment, ports.lazyCode.sites)
   engine.proxyLinks.reign = {
     hasOlderReplica: () => replication.primary.peers.values().some(peer => peer.knocks && !peer.knowsParts),
     setId() {
       const { set } = quorum.memberState
-      return governs(set) ? set.id : ''
+      return governs(set) ? (pairing.site?.ticket ?? set.id) : ''
     },
     historyId: () => replication.history.id,
   }
@@ -170,6 +172,7 @@ export function createNode(
   cron.listeners.push(
     () => replication.cron(),
     () => deployment.review(),
+    () => pairing.site?.review(),
     now => migrations.cron(now),
     reportLink(ports.process, replication),
     () => persistence.cron(),
@@ -243,6 +246,7 @@ export function createNode(
     replication,
     quorum,
     deployment,
+    pairing,
     persistence,
     health,
     verifier,

@@ -33,6 +33,8 @@ interface QuorumFacts {
   /** Whether this server is in a shard with a sync set; and whether the bus lacks its role there. */
   governsShard(): boolean
   awaitsRole(): boolean
+  /** See `SiteRules`. */
+  hold(): string | null
   /** Until when this primary has its lease, monotonic ms. */
   leaseUntil(): number
   /** Whether this replica cannot know yet what is committed. */
@@ -107,7 +109,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
 
   turn(): void {
     this.awaitsRole = this.facts.awaitsRole()
-    this.leased = this.mayReply() && !this.awaitsRole && !this.facts.isJoining()
+    this.leased = this.mayReply() && !this.awaitsRole && !this.facts.isJoining() && !this.facts.hold()
     if (this.leased) this.leaselessMs = 0
     if (this.replication.link.outside) this.respiteMs = TAKEOVER_MS
   }
@@ -156,6 +158,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
   }
 
   private error(): string {
+    const hold = this.facts.hold()
+    if (hold !== null) return `NOREPLICAS No active site: ${hold}`
     const isUnheard = this.awaitsRole && this.replication.isReplica()
     const trouble = isUnheard ? 'no new primary is heard on the cluster bus' : this.facts.trouble()
     return `NOREPLICAS No quorum: ${trouble}`

@@ -11,6 +11,7 @@ import { mayChangeRole } from '../replication/rights.ts'
 import { Census } from './automatic/census.ts'
 import { NO_ROSTER, type Roster } from './roster.ts'
 import type { Shard } from './shard.ts'
+import type { SiteRules } from './site-rules.ts'
 import type { StateFile } from './state-file.ts'
 
 export const FOREIGN = 'is Redis, Valkey or an earlier Holdfast'
@@ -27,6 +28,8 @@ export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean 
 export class Founding {
   /** Null without a cluster. */
   shard: Shard | null = null
+  /** Null without a second site. */
+  site: SiteRules | null = null
   roster: Roster = NO_ROSTER
   readonly census: Census
   private refusal = ''

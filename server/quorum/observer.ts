@@ -69,7 +69,7 @@ export class Observer {
   }
 
   private setting(): Setting {
-    const { roster, shard } = this.founding
+    const { roster, shard, site } = this.founding
     const { link, primary, server, wiring } = this.replication
     const { settings, store } = server
     const isLinkUp = this.replication.linkUp()
@@ -80,6 +80,7 @@ export class Observer {
       isLinkUp,
       isCopying: isLinkUp || link.phase === 'transfer',
       waitsForDisk: link.waitsForDisk,
+      objection: site?.objection ?? null,
       feeds: [...primary.peers].map(peer => {
         const mayJoin = peer.knowsQuorum && peer.port !== 0 && !roster.isStranger(peer)
         const address = mayJoin ? { host: peer.ip, port: peer.port } : null

@@ -114,6 +114,7 @@ export class Quorum {
     this.admission = new QuorumAdmission(replication, {
       now,
       governsShard: () => this.shard !== null && this.governs,
+      hold: () => this.founding.site?.hold ?? null,
       awaitsRole: () => this.shard?.isSettled === false,
       leaseUntil: () => (this.leader?.isRatified ? this.leader.leaseUntil : 0),
       cause: () => troubleOf(this.status()) ?? UNCONFIRMED,
@@ -381,7 +382,8 @@ export class Quorum {
     // A primary that has lost the lead expires a key, and logs that under its old replication ID. Another
     // member may have other bytes at that offset, and offsets could not be compared in an election. So its
     // log stands still.
-    pauses.freeze(this.governs && this.leader === null && !replication.isReplica())
+    const isStill = this.governs && (this.leader === null || founding.site?.isSealed === true)
+    pauses.freeze(isStill && !replication.isReplica())
     if (this.enforced) confirmation.commit.begin(admission)
     else confirmation.commit.end()
     if (!this.governs) this.retention.end()
@@ -402,6 +404,7 @@ export class Quorum {
   private tell(before: QuorumState): void {
     const { logger, pubsub, loading } = this.server
     if (loading) return
+    this.founding.site?.changed()
     const trouble = troubleOf(this.status())
     const text = `Quorum: state ${this.state}${trouble === null ? '' : `: ${trouble}`}.`
     if (before === 'leader' && this.state === 'isolated') logger.warning(text)

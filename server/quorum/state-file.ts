@@ -38,12 +38,14 @@ import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import { NO_BYTES } from '../persistence/files/running-sum.ts'
 import { Level, type MemberState } from './core/member-state.ts'
 import { milestones, mode, syncSet } from './messages.ts'
+import { siteState } from './site-schema.ts'
 
 const STATE = record({
   format: oneOf([1]),
   id,
   set: orNull(syncSet),
   deployment: optional(deploymentRecord),
+  site: optional(siteState),
   rival: optional(syncSet),
   epoch: count,
   dataEpoch: count,

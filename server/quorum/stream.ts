@@ -9,14 +9,16 @@ import type { Replication } from '../replication/replication.ts'
 import { REPORT_BYTES } from '../replication/send-window.ts'
 import type { Event } from './core/events.ts'
 import type { Term } from './core/member-state.ts'
+import { isPassive } from './core/site-state.ts'
 import type { Core } from './core/step.ts'
 import type { Observer } from './observer.ts'
 import type { Roster } from './roster.ts'
+import type { SiteRules } from './site-rules.ts'
 
 interface Protocol {
   readonly governs: boolean
   readonly observer: Observer
-  readonly founding: { readonly roster: Roster }
+  readonly founding: { readonly roster: Roster; readonly site: SiteRules | null }
   handle(event: Event): void
 }
 
@@ -56,10 +58,12 @@ export class QuorumStream implements Consensus {
   }
 
   mayConnect(): boolean {
+    if (isPassive(this.core.ctx.state.site)) return this.protocol.founding.site!.stream !== undefined
     return this.core.mayConnect
   }
 
   accepts(replid: string): boolean {
+    if (isPassive(this.core.ctx.state.site)) return replid === this.protocol.founding.site!.stream
     if (replid === this.core.expectedStream) return true
     if (this.governs) return false
     this.protocol.handle({ type: 'foreignStream' })

@@ -158,7 +158,7 @@ export class Primary {
       this.requestAcks()
     }
     this.peers.add(peer)
-    peer.isReader = !maySpeakAsReplica(this.wiring.server, client)
+    peer.isReader = peer.isStandby || !maySpeakAsReplica(this.wiring.server, client)
     if (!peer.isReader) this.wiring.server.confirmation.replicas.add(peer)
   }
 
@@ -229,7 +229,7 @@ export class Primary {
   private endPayload(peer: ReplicaPeer): void {
     const { confirmation, logger, settings } = this.wiring.server
     const { commit } = confirmation
-    if (!peer.onlyCommitted || commit.covers(peer.offset)) {
+    if (this.mayShow(peer, peer.offset)) {
       if (peer.eof) peer.queueBulk(new BulkChunk(latin1Bytes(peer.mark)))
       else this.wiring.world.send(peer.client.transport, latin1Bytes(`$${peer.payloadBytes}\r\n`))
       peer.bulkComplete = true
@@ -296,9 +296,15 @@ export class Primary {
   private shownTo(peer: ReplicaPeer): number {
     const { confirmation, replicationLog } = this.wiring.server
     const { commit } = confirmation
-    if (!peer.onlyCommitted || commit.covers(replicationLog.committed)) return replicationLog.committed
+    if (this.mayShow(peer, replicationLog.committed)) return replicationLog.committed
     commit.watch()
     return Math.min(commit.offset, replicationLog.committed)
+  }
+
+  /** A standby continues with the next primary, which may lack even an uncommitted keepalive. */
+  private mayShow({ isStandby, onlyCommitted }: ReplicaPeer, offset: number): boolean {
+    const { commit } = this.wiring.server.confirmation
+    return isStandby ? offset <= commit.offset : !onlyCommitted || commit.covers(offset)
   }
 
   private send(peer: ReplicaPeer, bytes: Uint8Array): void {

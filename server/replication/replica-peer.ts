@@ -64,6 +64,8 @@ export class ReplicaPeer implements LogReader {
   isReader: boolean
   /** It is a tool, and gets nothing that a failover could undo. */
   onlyCommitted: boolean
+  /** It belongs to the standby site: like a tool it has no say here, and gets only committed bytes. */
+  isStandby = false
   readonly window: SendWindow
   /** The features whose lack has been logged. */
   readonly warnedOf: Set<string>

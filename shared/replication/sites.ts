@@ -12,7 +12,7 @@ export interface Charter {
   /** The ID and the origin of that set. */
   readonly origin: string
   readonly generation: number
-  readonly mode: 'optional' | 'yes' | 'fsync'
+  readonly mode: 'optional' | 'receipt' | 'fsync'
   readonly leaseMs: number
   /** What the tickets of proxies call that set. A switch keeps the name, because it loses nothing. */
   readonly ticket: string
@@ -50,7 +50,7 @@ export type SiteRole = (typeof SITE_ROLES)[number]
 const charter = record({
   origin: id,
   generation: count,
-  mode: oneOf(['optional', 'yes', 'fsync']),
+  mode: oneOf(['optional', 'receipt', 'fsync']),
   leaseMs: count,
   ticket: id,
 })

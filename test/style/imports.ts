@@ -41,6 +41,7 @@ const floors: Record<string, string[][]> = {
     ['verify'],
     ['catalog'],
     ['deployment', 'shared-config'],
+    ['site'],
     ['search'],
     ['backup', 'site'],
     ['health'],

@@ -85,13 +85,15 @@ function refusal({ client, host, node, server }: NodeContext, wish: Attachment):
   if (client.commandsRun > 0) return 'ERR PROXY ATTACH must be the first request of a connection'
   if (server.inCluster) return 'DENIED The proxy does not support cluster mode'
   const { id, state } = node.deployment
-  if (id !== '' && id !== (wish.deployment ?? id)) return 'TRYAGAIN It belongs to another deployment'
+  const ours = [undefined, id, node.quorum.memberState.site?.record.standby?.id]
+  if (id !== '' && !ours.includes(wish.deployment)) return 'TRYAGAIN It belongs to another deployment'
   if (state === 'unfounded' || state === 'outsider') return "TRYAGAIN It lacks the deployment's data"
   if (wish.isRemote && store.bool('protected-mode') && host.users.default.noPassword)
     return 'DENIED The server is in protected mode: without a password it accepts only clients on loopback'
   if (wish.lacksCertificate && store.text('tls-auth-clients') === 'yes')
     return 'DENIED The server demands a client certificate (tls-auth-clients)'
   if (server.loading || node.replication.isReplica()) return 'TRYAGAIN It is loading, or is no primary'
+  if (node.pairing.site?.hold) return 'TRYAGAIN Its site is not serving'
   if (server.busy !== null) return hasDoubts(wish) ? 'TRYAGAIN A script is running' : null
   const isStuck = node.replication.wiring.gates.quorum?.writesRefused()
   return isStuck || server.confirmation.commit.rule?.mayReply() === false ? 'TRYAGAIN It has no quorum' : null

@@ -1,17 +1,23 @@
 /** DEPLOYMENT: how `holdfast members` writes the record of the deployment. INFO shows it. */
 import { command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
-import { readRecord } from '../../../shared/replication/deployment.ts'
+import { type DeploymentRecord, readRecord } from '../../../shared/replication/deployment.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const RECORD_BYTES_MAX = 64 * 1024
 
-function write(how: 'found' | 'change', { node, reply }: NodeContext, args: Args): void {
+export const NOT_A_RECORD = 'ERR not a record of a deployment: at most 64 KiB of JSON in ASCII, as in INFO'
+
+export function recordArg(args: Args): DeploymentRecord | null {
   const record = args.len[2]! > RECORD_BYTES_MAX ? null : readRecord(args.text(2))
-  if (record === null || /[^ -~]/.test(JSON.stringify(record)))
-    return reply.error('ERR not a record of a deployment: at most 64 KiB of JSON in ASCII, as in INFO')
+  return /[^ -~]/.test(JSON.stringify(record)) ? null : record
+}
+
+function write(how: 'found' | 'change', { node, reply }: NodeContext, args: Args): void {
+  const record = recordArg(args)
+  if (record === null) return reply.error(NOT_A_RECORD)
   const error = node.replication.isReplica() ? errors.readOnly : node.deployment[how](record)
   if (error === null) reply.ok()
   else reply.error(error)

@@ -9,6 +9,7 @@ import { quorum } from './quorum.ts'
 import { replconf } from './replconf.ts'
 import { replicaof, slaveof } from './replicaof.ts'
 import { role } from './role.ts'
+import { site } from './site.ts'
 import { wait, waitaof } from './wait.ts'
 
 export const replicationCommands: Command<NodeContext>[] = [
@@ -23,4 +24,5 @@ export const replicationCommands: Command<NodeContext>[] = [
   failover,
   quorum,
   deployment,
+  site,
 ]

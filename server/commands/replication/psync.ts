@@ -73,7 +73,7 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
     reply.error("ERR PSYNC FAILOVER can't be sent to a node of a cluster.")
     return false
   }
-  if (ctx.node.quorum.governs) {
+  if (ctx.node.quorum.governs || ctx.node.pairing.isPaired) {
     reply.error("ERR PSYNC FAILOVER can't be sent to a member of a sync set.")
     return false
   }
@@ -95,6 +95,7 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
 /** Whether this server has a stream to send; false after an error reply. */
 function ready(replication: Replication, ctx: NodeContext): boolean {
   const { quorum } = ctx.node
+  if (ReplicaPeer.of(ctx.client).isStandby) return readyForStandby(ctx)
   const { announcedIp, port } = ReplicaPeer.of(ctx.client)
   if (
     quorum.needsMembers &&
@@ -135,5 +136,19 @@ function ready(replication: Replication, ctx: NodeContext): boolean {
     return false
   }
   ctx.server.logger.notice(`Replica ${peer.name} asks for synchronization`)
+  return true
+}
+
+function readyForStandby({ client, node, reply, server }: NodeContext): boolean {
+  const peer = ReplicaPeer.of(client)
+  if (node.quorum.leader === null) {
+    reply.error("NOMASTERLINK Can't SYNC before this server is elected")
+    return false
+  }
+  server.logger.notice(`Replica ${peer.name} of the standby site asks for synchronization`)
+  // Without these, nothing takes it for a server that could vote or take over.
+  peer.port = 0
+  peer.mayBeMember = null
+  peer.onlyCommitted = true
   return true
 }

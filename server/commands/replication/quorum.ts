@@ -17,7 +17,9 @@ const acceptLoss = command<NodeContext>({
   summary: 'Makes this server the primary without a quorum. Writes that it lacks are lost.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'stale', 'no_multi'],
-  run({ node: { deployment, quorum }, reply, server }) {
+  run({ node: { deployment, pairing, quorum }, reply, server }) {
+    const ofSite = pairing.roleRefusal ?? (pairing.isPaired ? pairing.site!.refuseLoss() : null)
+    if (ofSite !== null) return reply.error(ofSite)
     if (quorum.state === 'off') return reply.error(OFF)
     const { absentServers, leader, memberAhead, rival } = quorum.status()
     if (quorum.state === 'leader' && rival === null)

@@ -49,6 +49,7 @@ export const replconf = command<NodeContext>({
       return
     }
     if (args.argc === 3 && args.is(1, 'QUORUM')) return answerMember(ctx, args)
+    if (args.argc === 3 && args.is(1, 'SITE')) return ctx.node.lazyCode.sites().answerGreeting(ctx, args)
     if (args.argc === 3 && args.is(1, 'BUSY')) return answerBusy(ctx, args)
     if (args.argc === 3 && args.is(1, 'HISTORY')) return answerComparison(ctx, args)
     if (args.argc === 3 && args.is(1, 'DEPLOYMENT')) return answerIntroduction(ctx, args)

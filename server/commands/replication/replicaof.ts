@@ -37,6 +37,8 @@ function run(replication: Replication, ctx: NodeContext, args: Args): void {
   const { client, reply, server } = ctx
   const { logger } = server
   if (server.inCluster) return reply.error('ERR REPLICAOF not allowed in cluster mode.')
+  const { roleRefusal } = ctx.node.pairing
+  if (roleRefusal !== null) return reply.error(roleRefusal)
   if (replication.failover.running) {
     reply.error('ERR REPLICAOF not allowed while failing over.')
     return

@@ -32,7 +32,7 @@ export const role = command<NodeContext>({
 })
 
 function replyPrimary({ replicationLog, primary }: Replication, reply: ReplyWriter): void {
-  const online = [...primary.peers].filter(peer => peer.state === 'online')
+  const online = [...primary.peers].filter(peer => peer.state === 'online' && !peer.isStandby)
   reply.array(3)
   reply.bulkText('master')
   reply.integer(replicationLog.end)

@@ -18,4 +18,6 @@ export interface AdmissionState {
   diskError(): string | null
   /** The error of a server that has to join its deployment first, or null. */
   unfounded(): string | null
+  /** Whether its site is not the active one of two. */
+  isStandby?(): boolean
 }

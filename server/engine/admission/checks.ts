@@ -138,7 +138,8 @@ export class Checks {
   noWrites(): string | null {
     const { confirmation, settings } = this.server
     // A member of a sync set would take its own changes into an election.
-    const readOnly = settings.replicaReadOnly || confirmation.commit.isEnforced
+    const readOnly =
+      settings.replicaReadOnly || confirmation.commit.isEnforced || this.admission.isStandby?.()
     return readOnly && this.admission.isReplica() ? errors.readOnly : null
   }
 

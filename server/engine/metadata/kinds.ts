@@ -17,6 +17,7 @@ export type Kind =
   | 'backup-config'
   | 'restore'
   | 'deployment'
+  | 'site'
   | 'marker-names'
   | 'user'
   | 'setting'
@@ -41,6 +42,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   restore: { version: 1, isOfShard: true },
   /** server/deployment/deployment.ts */
   deployment: { version: 1, isOfShard: true },
+  /** server/site */
+  site: { version: 1, isOfShard: true },
   /** marker-names.ts */
   'marker-names': { version: 1, isOfShard: false },
   /** These three: server/shared-config/entry.ts */

@@ -8,6 +8,7 @@ import { FileError } from '../../../shared/ports/files.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
 import type { GraphFile } from '../../search/graphs/graph-file.ts'
 import type { Sharing } from '../../shared-config/sharing.ts'
+import type { Pairing } from '../../site/pairing.ts'
 import type { ClusterMode } from '../cluster/cluster-mode.ts'
 import type { Listeners, NodePorts } from '../ports.ts'
 import type { Sessions } from '../sessions.ts'
@@ -31,6 +32,7 @@ export interface StartHooks {
 
 interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
   readonly sharing: Sharing | null
+  readonly pairing: Pairing
   readonly sessions: Sessions
   readonly graphFile: GraphFile
   readonly listeners: Listeners
@@ -64,6 +66,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
   parts.sharing?.state.start()
   parts.quorum.start(parts.persistence.startedFromSnapshot)
   parts.deployment.review()
+  parts.pairing.site?.review()
   parts.clusterMode?.start()
   sessions.welcome()
   replication.start()
@@ -89,7 +92,7 @@ function* listen(parts: Parts, ports: NodePorts): Task {
   replication.takeRole()
   const { directory, seal } = parts.persistence.aof.files
   seal.read(directory)
-  check(quorum.load() ?? parts.deployment.load())
+  check(quorum.load() ?? parts.deployment.load() ?? parts.pairing.load())
   gates.refresh()
   if (!isLost) check(yield* waitFor(resume => listeners.open(resume)))
   // Not earlier: that could overwrite the file of a server that already has the port.

@@ -62,7 +62,7 @@ export class Rivals {
     const { set } = request
     const ours = ctx.state.set
     const rival = request.kind === 'join' ? request.rival : undefined
-    if (!governs(set) || ctx.facts.isLoading) return
+    if (!governs(set) || ctx.facts.isLoading || ctx.state.site !== undefined) return
     if (set.id === ours?.id) {
       if (rival !== undefined && rival.id !== set.id) this.meet(rival)
     } else if (rival !== undefined && rival.origin === ours?.origin) {

@@ -220,8 +220,9 @@ export class Election {
       this.obstacle = 'it is not in the sync set'
       return false
     }
-    if (this.ctx.setting.waitsForDisk) {
-      this.obstacle = 'its disk does not accept writes'
+    const { objection, waitsForDisk } = this.ctx.setting
+    if (waitsForDisk || objection) {
+      this.obstacle = objection ?? 'its disk does not accept writes'
       return false
     }
     const voters = this.intactMembers(answers)

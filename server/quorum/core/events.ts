@@ -7,6 +7,7 @@ import type { Address } from '../../peers/address.ts'
 import type { Heartbeat, Receipt, Report, Request } from '../messages.ts'
 import type { Member, SyncSet } from '../sync-set.ts'
 import type { Level, MemberState } from './member-state.ts'
+import type { SiteState } from './site-state.ts'
 
 /** With INFO's names; docs/guarantees.md explains them. */
 export type QuorumState =
@@ -75,6 +76,15 @@ export interface Started {
   readonly isWhole: boolean
 }
 
+/** Saves the state of the site. With it the server may give up its sync set, or take one that nobody has led. */
+export interface SiteChange {
+  readonly type: 'site'
+  readonly site: SiteState
+  readonly deployment?: DeploymentRecord | undefined
+  readonly leaves?: boolean
+  readonly entry?: { readonly set: SyncSet; readonly hasData: boolean; readonly isWhole: boolean } | undefined
+}
+
 /** The rest of a decision, which has waited for its actions, a save or a time. */
 export type Sequel =
   | { type: 'campaign' | 'voted' | 'decide' | 'announce' | 'reconfigure'; round: object }
@@ -84,6 +94,7 @@ export type Sequel =
 export type Event =
   | Sequel
   | Started
+  | SiteChange
   /** The files are loaded; `lacksWritten` if a loss of power has taken their end. */
   | { readonly type: 'opening'; readonly lacksWritten: boolean }
   | Confirmation

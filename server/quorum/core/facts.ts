@@ -49,6 +49,8 @@ export interface Setting {
   readonly isCopying: boolean
   /** Our disk refuses writes, so we could take no stream. */
   readonly waitsForDisk: boolean
+  /** See `SiteRules`. */
+  readonly objection: string | null
   readonly feeds: readonly Feed[]
   /** Those of the deployment's record. Without one, every replica votes until it is silent for long. */
   readonly voters: readonly Member[] | null

@@ -10,6 +10,7 @@ import { governs, isMember, isRatified, replaces, type SyncSet, sameAddress } fr
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import { BLANK, type Milestone, type Term } from './member-state.ts'
+import { isPaired, isPassive } from './site-state.ts'
 
 export class Follower {
   /** The stream that we take, and where it comes from; null while no leader of our epoch is known. */
@@ -93,7 +94,7 @@ export class Follower {
   bind(set: SyncSet, hasData: boolean): void {
     const { id, set: ours } = this.ctx.state
     const isNew = set.generation > (ours?.generation ?? 0) && !governs(ours)
-    if (!isNew || !isRatified(set) || !isMember(set, id)) return
+    if (!isNew || !isRatified(set) || !isMember(set, id) || !this.isOfSite(set)) return
     this.ctx.emit({ type: 'cutStream' })
     this.adopt(set, set.epoch, [], hasData)
   }
@@ -230,7 +231,13 @@ export class Follower {
   }
 
   private mayTake(set: SyncSet): boolean {
-    return this.ctx.adapter?.admits(set) ?? true
+    return this.isOfSite(set) && (this.ctx.adapter?.admits(set) ?? true)
+  }
+
+  /** Members that have missed a switch of sites still call with the set from before it. */
+  private isOfSite({ origin }: SyncSet): boolean {
+    const { site } = this.ctx.state
+    return !isPaired(site) || (!isPassive(site) && origin === (site.bid ?? site).record.charter.origin)
   }
 
   mayJoin(set: SyncSet | null): boolean {

@@ -3,6 +3,7 @@
 import type { DeploymentRecord } from '../../../shared/replication/deployment.ts'
 import type { QuorumMode } from '../../config/settings.ts'
 import type { SyncSet } from '../sync-set.ts'
+import type { SiteState } from './site-state.ts'
 
 /** Where a write is before this server confirms it: in memory, written to the file, or synced there. */
 export const Level = { memory: 0, written: 1, synced: 2 } as const
@@ -29,6 +30,7 @@ export interface MemberState {
   readonly set: SyncSet | null
   /** A copy of the record, which names this server by its ID. */
   readonly deployment?: DeploymentRecord | undefined
+  readonly site?: SiteState | undefined
   /** An earlier set of the same deployment, which stops ours until an operator decides (`Rivals`). */
   readonly rival?: SyncSet | undefined
   /** The latest epoch that it has promised. */
@@ -63,8 +65,8 @@ export const BLANK = {
   level: Level.memory,
 } as const
 
-export function needsFile({ deployment, set }: MemberState): boolean {
-  return set !== null || deployment !== undefined
+export function needsFile({ deployment, set, site }: MemberState): boolean {
+  return set !== null || deployment !== undefined || site !== undefined
 }
 
 /** Of a server without a state file. */

@@ -12,11 +12,12 @@ import { governs, type SyncSet } from '../sync-set.ts'
 import { Context } from './context.ts'
 import { Discovery } from './discovery.ts'
 import { Durability } from './durability.ts'
-import type { Action, Ask, Asked, Event, QuorumState, Sequel } from './events.ts'
+import type { Action, Ask, Asked, Event, QuorumState, Sequel, SiteChange } from './events.ts'
 import type { Facts } from './facts.ts'
 import { Follower } from './follower.ts'
 import { Leadership } from './leadership.ts'
 import { BLANK, type MemberState } from './member-state.ts'
+import { isPaired, isPassive } from './site-state.ts'
 
 export class Core {
   readonly ctx: Context
@@ -67,8 +68,8 @@ export class Core {
     const { election, leader } = this.leadership
     const ours = state.set?.id
     if (!governs(state.set)) {
-      if (state.directive === 'no') return 'off'
-      if (this.discovery.asynchronous || facts.isReplica) return 'pending'
+      if (state.directive === 'no' || isPassive(state.site)) return 'off'
+      if ((this.discovery.asynchronous && !isPaired(state.site)) || facts.isReplica) return 'pending'
       return callers.list().some(({ set }) => governs(set) && set.id !== ours) ? 'outsider' : 'forming'
     }
     if (leader?.hasLease) return leader.isRatified ? 'leader' : 'forming'
@@ -173,6 +174,8 @@ function dispatch(core: Core, event: Event): void {
       return setDirective(core, event.mode)
     case 'deployment':
       return ctx.save({ deployment: event.record })
+    case 'site':
+      return changeSite(core, event)
     case 'bind':
       return follower.bind(event.set, event.hasData)
     case 'found':
@@ -187,7 +190,7 @@ function dispatch(core: Core, event: Event): void {
       return leadership.transferLeadership(event.successor)
     case 'left':
       follower.left = ctx.state.set?.id ?? ''
-      ctx.save({ ...BLANK, id: event.id, set: null, deployment: undefined })
+      ctx.save({ ...BLANK, id: event.id, set: null, deployment: undefined, site: undefined })
       return follower.release()
     case 'record':
       return leader?.record(event.shard)
@@ -229,6 +232,32 @@ function setDirective({ ctx, discovery, leadership }: Core, directive: QuorumMod
   if (!ctx.facts.isReplica) discovery.asynchronous = false
   ctx.changed()
   if (leadership.leader !== null) ctx.whenSaved({ type: 'reconfigure', round: leadership.leader })
+}
+
+function changeSite({ ctx, discovery, durability, follower }: Core, change: SiteChange): void {
+  const { deployment = ctx.state.deployment, entry, leaves, site } = change
+  if (entry !== undefined) {
+    const { hasData, isWhole, set } = entry
+    const { complete, replid } = ctx.facts
+    const isNew = set.id !== ctx.state.set?.id
+    const data = { ...(hasData && { dataEpoch: set.epoch, replid, dataOffset: complete }), intact: isWhole }
+    const own = {
+      set,
+      directive: set.mode,
+      level: durability.wanted(set),
+      epoch: (isNew ? set : ctx.state).epoch,
+    }
+    if (isNew) follower.release()
+    ctx.save({ ...BLANK, ...data, ...own, deployment, site })
+    ctx.emit({ type: 'forget' })
+    ctx.emit({ type: 'setDirective', mode: set.mode })
+    if (isWhole) ctx.emit({ type: 'vouch', replid: null })
+  } else if (leaves) {
+    follower.release()
+    discovery.asynchronous = false
+    ctx.save({ ...BLANK, set: null, deployment, site })
+  } else ctx.save({ deployment, site })
+  ctx.changed()
 }
 
 /** The versions of a leader's set are its own business. */

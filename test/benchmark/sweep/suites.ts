@@ -27,6 +27,7 @@ export const unmeasured: Record<string, string> = {
   'each server tests something else': 'pfselftest',
   'needs a proxy; see the part proxy': 'proxy',
   'needs other servers': 'deployment|found deployment|set failover migrate quorum|accept-loss quorum|leave',
+  'needs a second site': 'site|detach site|join site|promote site|rejoin site|switch',
   'needs other nodes': 'cluster|failover cluster|forget cluster|meet cluster|replicate',
   'needs slots that move': 'cluster|migrateslots cluster|cancelslotmigrations cluster|syncslots',
   'is for a node that is being set up': 'cluster|flushslots cluster|reset cluster|set-config-epoch',

@@ -1,0 +1,41 @@
+/** SITE: how `holdfast site` pairs two deployments and moves the active role. INFO shows the outcome. */
+import { type Command, command } from '../../../shared/command/command.ts'
+import { helpCommand } from '../../../shared/command/help.ts'
+import type { NodeContext } from '../../subsystems.ts'
+
+const KIND = { group: 'server', since: '7.2.4' } as const
+
+function order(name: string, arity: number, summary: string, syntax?: string): Command<NodeContext> {
+  return command<NodeContext>({
+    ...KIND,
+    ...(syntax && { syntax }),
+    name,
+    arity,
+    summary,
+    complexity: 'O(N^2) for N members',
+    flags: ['admin', 'noscript', 'stale', 'no_multi'],
+    run: (ctx, args) => ctx.node.lazyCode.sites().runSite(ctx, name, args),
+  })
+}
+
+export const site = command<NodeContext>({
+  ...KIND,
+  name: 'SITE',
+  arity: -2,
+  summary: "Holds an operator's decisions about a standby in a second site.",
+  complexity: 'That of the subcommand.',
+  flags: [],
+  subcommands: [
+    order('DETACH', 2, 'Makes the active site go on without its standby.'),
+    helpCommand(KIND),
+    order('JOIN', 3, 'Makes an empty deployment the standby of this one, or changes its members.', 'record'),
+    order(
+      'PROMOTE',
+      -3,
+      'Makes this site the active one. Writes that it lacks are lost.',
+      'epoch:integer [MINORITY]',
+    ),
+    order('REJOIN', 2, 'Lets a deposed server replace its data by that of the active site.'),
+    order('SWITCH', 3, 'Stops this site, so that the standby takes over with every write.', 'epoch:integer'),
+  ],
+})

@@ -1,0 +1,84 @@
+/**
+ * How a site becomes the active one: its servers enter a sync set that nobody has led yet, and hold an
+ * ordinary election. So that needs a majority, takes the longest log, and survives any minority's crash.
+ */
+
+import { type DeploymentRecord, votersOf } from '../../../shared/replication/deployment.ts'
+import { compareEpochs, type SiteRecord } from '../../../shared/replication/sites.ts'
+import { printBranches, upTo } from '../../log/ancestry.ts'
+import type { Bid, SiteState } from '../../quorum/core/site-state.ts'
+import type { Member, SyncSet } from '../../quorum/sync-set.ts'
+import { type Action, compareRanks, type Facts, isSameEpoch, rankOf, serversOf } from './facts.ts'
+import { leaving } from './learning.ts'
+
+/** Members stand one after the other, so that votes do not split. */
+const TURN_MS = 200
+
+export function foundersOf(deployment: DeploymentRecord): Member[] {
+  return votersOf(deployment).map(({ id, host, port }, i) => ({ id: id ?? String(i), host, port }))
+}
+
+/** All servers of the standby derive the same from the seal. */
+export function plannedBid(sealed: SiteRecord): Bid {
+  const { active, epoch, seal, standby, version } = sealed
+  const next = { epoch: epoch + 1, version: version + 1, active: standby!, standby: active }
+  return {
+    record: { ...sealed, ...next, charter: seal!, seal: undefined },
+    members: foundersOf(standby!),
+    rank: [epoch, 1],
+  }
+}
+
+export function isForced({ record }: Bid): boolean {
+  return record.forced?.epoch === record.epoch
+}
+
+export function hasDataFor(facts: Facts, bid: Bid): boolean {
+  return compareRanks(rankOf(facts), bid.rank) >= 0
+}
+
+/** A server that has left a set has forgotten its promises there. One that is deposed keeps its writes first. */
+export function mayEnter(state: SiteState, bid: Bid): boolean {
+  const isKeeping = state.role === 'deposed' && state.lost === undefined
+  return state.role !== 'active' && !isKeeping && !state.left.includes(bid.record.charter.origin)
+}
+
+export function enter(facts: Facts, bid: Bid): Action {
+  const state: SiteState = { ...leaving(facts, facts.state!), role: 'candidate', bid }
+  return { type: 'enter', state, set: firstSet(bid), hasData: hasDataFor(facts, bid) }
+}
+
+function firstSet({ members, record }: Bid): SyncSet {
+  const { generation, leaseMs, mode, origin } = record.charter
+  const unled = { epoch: 1, leader: '', version: 1, founding: false, ending: false }
+  return { id: origin, origin, generation, mode, leaseMs, members, ...unled }
+}
+
+/** A forced promotion that another server of our site has entered, and that goes before our bid. */
+export function betterBid(facts: Facts, state: SiteState): Bid | undefined {
+  const isBetter = ({ record }: Bid): boolean => {
+    if (state.bid === undefined || record.epoch > state.bid.record.epoch) return true
+    // Two commands at once. A set that has had a leader has a majority, and stays.
+    return facts.set!.leader === '' && compareEpochs(record, state.bid.record) > 0
+  }
+  return serversOf(facts, facts.site)
+    .flatMap(({ bid, record }) => (bid !== undefined && isSameEpoch(record, state.record) ? [bid] : []))
+    .filter(bid => isForced(bid) && mayEnter(state, bid) && isBetter(bid))
+    .sort((a, b) => compareEpochs(b.record, a.record))[0]
+}
+
+export function campaign(facts: Facts, state: SiteState, bid: Bid): Action | null {
+  const { isIdle, isIntact, isLeader, isWhole, logged, mayAppend, roleMs, self, set } = facts
+  const hasData = hasDataFor(facts, bid)
+  // It has confirmed nothing in this set, so a loss of power cannot have cost it anything that counts.
+  if (set!.leader === '' && !isIntact && isWhole) return { type: 'enter', state, set: set!, hasData }
+  if (isLeader && mayAppend && !isSameEpoch(logged, bid.record))
+    return { type: 'log', record: isForced(bid) ? forcedHere(facts, bid.record) : bid.record }
+  const turn = bid.members.findIndex(({ id }) => id === self.id)
+  return isIdle && hasData && turn >= 0 && roleMs >= turn * TURN_MS ? { type: 'stand' } : null
+}
+
+/** The other site finds its lost writes by these branches. */
+export function forcedHere({ branches, end, site }: Facts, record: SiteRecord): SiteRecord {
+  return { ...record, forced: { epoch: record.epoch, site, branches: printBranches(upTo(branches, end)) } }
+}

@@ -1,0 +1,118 @@
+/**
+ * What a server does next about its site (docs/internals/sites.md). It is a function of the saved state, the
+ * data and the last greetings, and of no event. So a restart at any point resumes where it was.
+ */
+
+import { assert } from '../../../shared/bytes/assert.ts'
+import { type DeploymentRecord, isLater } from '../../../shared/replication/deployment.ts'
+import { type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
+import { tracked } from '../../deployment/changes.ts'
+import { isPassive, type SiteState } from '../../quorum/core/site-state.ts'
+import { type Member, sameAddress } from '../../quorum/sync-set.ts'
+import { betterBid, campaign, enter, hasDataFor, mayEnter, plannedBid } from './bids.ts'
+import { type Action, type Facts, isSameEpoch, latestOf, primaryOf, serversOf } from './facts.ts'
+import { forkOf, learn, newsOf, roleIn } from './learning.ts'
+
+/** After a partition TCP may take long to recover, so a link that is silent for this long is opened again. */
+const STUCK_MS = 5000
+
+export function decide(facts: Facts): Action | null {
+  const action = next(facts)
+  if (action !== null) checkInvariants(facts, action)
+  return action
+}
+
+function next(facts: Facts): Action | null {
+  const { set, state } = facts
+  const news = newsOf(facts)
+  if (news !== undefined) return learn(facts, news)
+  if (state === undefined) return null
+  if (state.role === 'active') {
+    if (state.record.standby === null) return null
+    return set === null ? follow(facts) : maintain(facts, state.record)
+  }
+  const bid = betterBid(facts, state)
+  if (bid !== undefined) return enter(facts, bid)
+  if (state.role === 'candidate') return campaign(facts, state, state.bid!)
+  if (state.role === 'deposed') return withdraw(facts, state)
+  return state.role === 'standby' ? (takeOver(facts, state) ?? follow(facts)) : null
+}
+
+export function checkInvariants(facts: Facts, action: Action): void {
+  const { isLeader, set, site, state } = facts
+  assert(!isPassive(state) || set === null, 'a passive site has no sync set')
+  if (action.type === 'log') {
+    assert(isLeader && action.record.active.id === site, 'only the active primary changes the record')
+    assert(action.record.charter.origin === set?.origin, 'a site epoch has one sync set')
+    assert(!state?.bid || hasDataFor(facts, state.bid), 'a site takes over with the data that was chosen')
+  }
+  if (!('state' in action)) return
+  const { bid, record, role } = action.state
+  assert(state?.record.id !== record.id || !supersedes(state.record, record), 'no record is taken back')
+  assert((role === 'candidate') === (bid !== undefined), 'a candidate has a bid, and nobody else')
+  assert(role !== 'active' || record.active.id === site, 'a site is active only by a committed record')
+}
+
+/** A candidate takes no more of the stream, so the seal must first be safe from a loss of power. */
+function takeOver(facts: Facts, state: SiteState): Action | null {
+  if (state.record.seal === undefined) return null
+  const bid = plannedBid(state.record)
+  if (!hasDataFor(facts, bid) || !mayEnter(state, bid)) return null
+  return facts.isSynced ? enter(facts, bid) : { type: 'sync' }
+}
+
+function follow(facts: Facts): Action | null {
+  const { end, link, state } = facts
+  const primary = primaryOf(facts)
+  if (primary === undefined || (state!.role === 'active' && link.isUp)) return null
+  const isStuck = link.silentMs > STUCK_MS && (primary.offset > end || !link.isUp)
+  const { replid } = primary.lead
+  const isThere = sameAddress(link, primary.from) && link.replid === replid
+  return isThere && !isStuck ? null : { type: 'follow', address: primary.from, replid }
+}
+
+/** A site that has served waits for its operator. A straggler of the other one need not. */
+function withdraw(facts: Facts, state: SiteState): Action | null {
+  const { logged, site } = facts
+  const { lost, record } = state
+  if (lost === undefined) return { type: 'keep', fork: forkOf(facts, record) }
+  const role = roleIn(record, site)
+  const hasServed = logged?.id !== record.id || logged.active.id === site
+  const rejoins = role === 'active' ? primaryOf(facts) !== undefined : lost === '' && !hasServed
+  return rejoins ? { type: 'leave', state: { ...state, role } } : null
+}
+
+/** The primary keeps both sites' members current, and logs a record again that an accepted loss has cost. */
+function maintain(facts: Facts, known: SiteRecord): Action | null {
+  const { deployment, isCommitted, isLeader, logged, mayAppend, set } = facts
+  if (!isLeader || set!.origin !== known.charter.origin) return null
+  const record = latestOf(facts)!
+  if (record !== logged) return mayAppend || record.seal ? { type: 'log', record } : null
+  if (!isCommitted || !mayAppend || !isSameEpoch(record, known) || record.standby === null) return null
+  const active = deployment !== null && isLater(deployment, record.active) ? deployment : record.active
+  const standby = withPresent(
+    record.standby,
+    serversOf(facts, record.standby.id).map(({ from }) => from),
+  )
+  const { generation, leaseMs, mode } = set!
+  const { charter } = record
+  const isCurrent = charter.generation === generation && charter.leaseMs === leaseMs && charter.mode === mode
+  if (active === record.active && standby === record.standby && isCurrent) return null
+  const changes = { active, standby, charter: charterOf(facts), version: record.version + 1 }
+  return { type: 'log', record: { ...record, ...changes } }
+}
+
+/** Describes the present sync set. */
+export function charterOf(facts: Pick<Facts, 'logged' | 'set' | 'state'>): SiteRecord['charter'] {
+  const { generation, id, leaseMs, mode, origin } = facts.set!
+  const last = latestOf(facts)?.charter
+  assert(mode !== 'no', 'a set that governs has a mode')
+  const ticket = last?.origin === origin && last.generation === generation ? last.ticket : id
+  return { origin, generation, mode, leaseMs, ticket }
+}
+
+/** The record with the IDs and addresses that these servers have now. */
+export function withPresent(record: DeploymentRecord, [first, ...others]: Member[]): DeploymentRecord {
+  const next = first === undefined ? record : tracked(record, [first, ...others])
+  return next === record ? record : { ...next, version: record.version + 1 }
+}

@@ -1,0 +1,131 @@
+/** What goes into the decisions about sites, what comes out, and the plain conclusions from it. */
+
+import type { DeploymentRecord } from '../../../shared/replication/deployment.ts'
+import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
+import type { Branch } from '../../log/ancestry.ts'
+import type { Address } from '../../peers/address.ts'
+import type { Bid, Rank, SiteState } from '../../quorum/core/site-state.ts'
+import type { Member, SyncSet } from '../../quorum/sync-set.ts'
+
+export interface Lag {
+  readonly ms: number
+  readonly bytes: number
+}
+
+/** What each server tells the others of both sites, as a request and as its answer. */
+export interface Greeting {
+  readonly deployment: string
+  readonly from: Member
+  readonly role: SiteState['role'] | null
+  readonly record: SiteRecord | null
+  readonly bid?: Bid | undefined
+  /** While it loads, only the record counts. */
+  readonly isLoading: boolean
+  /** It has asked the other site since its start. */
+  readonly isSure: boolean
+  readonly rank: Rank
+  /** The end of its log; of the primary, the commit offset. */
+  readonly offset: number
+  readonly isLinkUp: boolean
+  /** Only of the active site's primary. */
+  readonly lead?: Lead | undefined
+}
+
+interface Lead {
+  readonly generation: number
+  readonly epoch: number
+  readonly replid: string
+  readonly lag: Lag
+}
+
+export interface Facts {
+  /** `deployment-id`, and that deployment's record; on a primary only once that is confirmed. */
+  readonly site: string
+  readonly deployment: DeploymentRecord | null
+  readonly self: Member
+  readonly state: SiteState | undefined
+  /** For how long it has had its role and its bid. */
+  readonly roleMs: number
+  /** The last greetings of the servers that are up. */
+  readonly heard: readonly Greeting[]
+
+  /** The record in the data; whether that is on this server's disk; and, on a leader, committed. */
+  readonly logged: SiteRecord | null
+  readonly isSynced: boolean
+  readonly isCommitted: boolean
+  readonly end: number
+  readonly branches: readonly Branch[]
+  /** The data has neither keys nor functions; it lacks nothing of its log. */
+  readonly isEmpty: boolean
+  readonly isWhole: boolean
+
+  /** The sync set if one governs, and this server's standing there. */
+  readonly set: SyncSet | null
+  readonly dataEpoch: number
+  readonly isIntact: boolean
+  /** It has the lease, and its first entry is committed. */
+  readonly isLeader: boolean
+  /** It neither leads, nor stands, nor backs another. */
+  readonly isIdle: boolean
+  readonly mayAppend: boolean
+
+  /** On a replica. `replid` is the stream for which it was pointed there. */
+  readonly link: Address & { readonly isUp: boolean; readonly silentMs: number; readonly replid: string }
+}
+
+export type Action =
+  /** Saves the state; `leave` gives up the sync set with it, and `enter` takes another. */
+  | { type: 'note' | 'leave'; state: SiteState }
+  | { type: 'enter'; state: SiteState; set: SyncSet; hasData: boolean }
+  | { type: 'log'; record: SiteRecord }
+  | { type: 'follow'; address: Address; replid: string }
+  /** Writes the log from that offset on to a file; all the data for -1. */
+  | { type: 'keep'; fork: number }
+  | { type: 'stand' | 'sync' }
+
+export const NO_DATA: Rank = [0, 0]
+
+export function compareRanks(a: Rank, b: Rank): number {
+  return a[0] - b[0] || a[1] - b[1]
+}
+
+/** A standby has only committed bytes, so its logs are prefixes of each other. A member's may not be. */
+export function rankOf({ dataEpoch, isWhole, logged, set, site, state }: Facts): Rank {
+  if (logged === null || state === undefined || !isWhole) return NO_DATA
+  if (logged.id !== state.record.id && logged.id !== state.bid?.record.id) return NO_DATA
+  if (logged.active.id !== site) return [logged.epoch, logged.seal === undefined ? 0 : 1]
+  if (set?.origin === logged.charter.origin) return [logged.epoch, dataEpoch]
+  return state.rank[0] === logged.epoch ? state.rank : [logged.epoch, 0]
+}
+
+/** The record that binds a member: its log may be ahead of what is known to be committed. */
+export function latestOf({ logged, set, state }: Pick<Facts, 'logged' | 'set' | 'state'>): SiteRecord | null {
+  const known = state?.record ?? null
+  if (logged === null || logged.charter.origin !== set?.origin) return known
+  return known?.id === logged.id && supersedes(known, logged) ? known : logged
+}
+
+export function isSameEpoch(a: SiteRecord | null | undefined, b: SiteRecord): boolean {
+  return a?.id === b.id && compareEpochs(a, b) === 0
+}
+
+export function isActivePrimary({ isLeader, logged, state }: Facts): boolean {
+  return isLeader && state?.role === 'active' && isSameEpoch(logged, state.record)
+}
+
+/** The greeting of the active site's primary. */
+export function primaryOf({ heard, state }: Facts): (Greeting & { readonly lead: Lead }) | undefined {
+  if (state === undefined) return undefined
+  return heard
+    .filter((each): each is Greeting & { lead: Lead } => each.lead !== undefined)
+    .filter(({ from, record }) => from.host !== '' && isSameEpoch(record, state.record))
+    .sort((a, b) => b.lead.generation - a.lead.generation || b.lead.epoch - a.lead.epoch)[0]
+}
+
+export function serversOf({ heard }: Facts, site: string): Greeting[] {
+  return heard.filter(({ deployment, isLoading }) => deployment === site && !isLoading)
+}
+
+export function recordOfSite({ active, standby }: SiteRecord, site: string): DeploymentRecord | undefined {
+  return [active, standby].find(each => each?.id === site) ?? undefined
+}

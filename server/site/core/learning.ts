@@ -1,0 +1,84 @@
+/** Which role a server takes when it learns of a later record. */
+
+import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
+import { commonEnd, parseBranches } from '../../log/ancestry.ts'
+import type { SiteState } from '../../quorum/core/site-state.ts'
+import {
+  type Action,
+  type Facts,
+  type Greeting,
+  isSameEpoch,
+  NO_DATA,
+  rankOf,
+  recordOfSite,
+} from './facts.ts'
+
+const LEFT_MAX = 4
+
+/** The latest committed record, if it is later than ours. */
+export function newsOf(facts: Facts): SiteRecord | undefined {
+  const { heard, isCommitted, logged, set, site, state } = facts
+  const known = state?.record
+  const isOurWork = isCommitted && logged?.charter.origin === set?.origin
+  const cameCommitted = logged?.id === known?.id && logged?.active.id !== site
+  const isFree = known === undefined || recordOfSite(known, site) === undefined
+  const isNews = (record: SiteRecord): boolean =>
+    record.id === known?.id ? supersedes(record, known) : isFree && recordOfSite(record, site) !== undefined
+  // A site that was detached while it was away may have been promoted, and is a deployment of its own then.
+  const told = heard.filter(({ deployment }) => isFree || recordOfSite(known, deployment) !== undefined)
+  return [isOurWork || cameCommitted ? logged : null, ...told.map(({ record }) => record)]
+    .filter(record => record !== null)
+    .filter(isNews)
+    .sort((a, b) => (supersedes(a, b) ? -1 : 1))[0]
+}
+
+/** On a server that knows no record: a deployment that serves data is not stopped by a mistyped address. */
+export function declines({ isEmpty, logged, set, site }: Facts, { deployment, record }: Greeting): boolean {
+  const isAskedToFollow = deployment !== site && record?.standby?.id === site && logged?.id !== record.id
+  return isAskedToFollow && set !== null && !isEmpty
+}
+
+export function learn(facts: Facts, record: SiteRecord): Action {
+  const { set, site, state } = facts
+  const next: SiteState = { role: 'active', rank: NO_DATA, left: [], ...state, record }
+  if (record.active.id === site && set?.origin === record.charter.origin)
+    return { type: 'note', state: { ...next, role: 'active', bid: undefined } }
+  const isNewEpoch = !isSameEpoch(state?.record, record)
+  // A set that has had a leader may be serving, in a later epoch than that.
+  const outranks = state?.bid && set?.leader !== '' && compareEpochs(state.bid.record, record) > 0
+  if (state?.role === 'deposed' || outranks || (state?.bid && !isNewEpoch))
+    return { type: 'note', state: next }
+  if (isNewEpoch && mayHaveOwnWrites(facts, record))
+    return { type: 'leave', state: { ...leaving(facts, next), role: 'deposed', lost: undefined } }
+  const role = roleIn(record, site)
+  if (set === null && role === next.role) return { type: 'note', state: next }
+  return { type: 'leave', state: { ...leaving(facts, next), role } }
+}
+
+export function roleIn({ active, standby }: SiteRecord, site: string): SiteState['role'] {
+  if (active.id === site) return 'active'
+  return standby?.id === site ? 'standby' : 'detached'
+}
+
+/** The state of a server that gives up its sync set, if it has one. */
+export function leaving(facts: Facts, state: SiteState): SiteState {
+  const left = facts.set === null ? state.left : [...state.left, facts.set.origin].slice(-LEFT_MAX)
+  return { ...state, bid: undefined, rank: rankOf(facts), left }
+}
+
+function mayHaveOwnWrites({ isEmpty, logged, set, site, state }: Facts, record: SiteRecord): boolean {
+  if (logged?.id !== record.id) return !isEmpty && (set !== null || record.active.id !== site)
+  if (isForcedSince(logged, record) && isForcedSince(state?.record, record)) return true
+  // After an accepted loss a set may have gone on without the seal.
+  return set !== null && set.leader !== '' && set.generation >= record.charter.generation
+}
+
+function isForcedSince(earlier: SiteRecord | null | undefined, { forced }: SiteRecord): boolean {
+  return forced !== undefined && forced.branches !== earlier?.forced?.branches
+}
+
+/** The offset at which our log has left the active site's; -1 if that is unknown. */
+export function forkOf({ branches, end, logged }: Facts, record: SiteRecord): number {
+  if (!isForcedSince(logged, record)) return -1
+  return Math.min(end, commonEnd(branches, parseBranches(record.forced!.branches)))
+}

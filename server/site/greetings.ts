@@ -1,0 +1,128 @@
+/**
+ * `REPLCONF SITE <JSON>`: the servers of both sites greet each other every second, and at once when one has
+ * news. An answer is a greeting too, so one of two servers is enough to keep both informed.
+ */
+
+import { DEPLOYMENT_ID, type DeploymentMember } from '../../shared/replication/deployment.ts'
+import * as schema from '../../shared/replication/schema.ts'
+import { SITE_ROLES, siteRecord } from '../../shared/replication/sites.ts'
+import { type Address, nameOf } from '../peers/address.ts'
+import { LinkPool, PeerLink } from '../peers/links.ts'
+import { bid, rank } from '../quorum/site-schema.ts'
+import { sameAddress } from '../quorum/sync-set.ts'
+import type { Wiring } from '../replication/wiring.ts'
+import type { Greeting } from './core/facts.ts'
+
+const EVERY_MS = 1000
+/** A server counts as up for this long after its greeting. */
+export const HEARD_MS = 3000
+const HEARD_MAX = 256
+export const GREETING_BYTES_MAX: number = 512 * 1024
+const LIMITS = { replyBytes: GREETING_BYTES_MAX, lineBytes: GREETING_BYTES_MAX, requests: 4 }
+
+const { count, flag, id, matching, oneOf, optional, orNull, port, record } = schema
+const GREETING = record({
+  deployment: matching(DEPLOYMENT_ID),
+  from: record({ id, host: matching(/^[\w.:%-]{0,255}$/), port }),
+  role: orNull(oneOf(SITE_ROLES)),
+  record: orNull(siteRecord),
+  bid: optional(bid),
+  isLoading: flag,
+  isSure: flag,
+  rank,
+  offset: count,
+  isLinkUp: flag,
+  lead: optional(
+    record({ generation: count, epoch: count, replid: id, lag: record({ ms: count, bytes: count }) }),
+  ),
+})
+
+export interface Heard {
+  readonly greeting: Greeting
+  /** Monotonic ms, and the end of our log then. */
+  readonly at: number
+  readonly end: number
+  isUp: boolean
+}
+
+interface Greeter {
+  greeting(): Greeting
+  /** The servers of both sites but this one. */
+  others(): DeploymentMember[]
+  declines(greeting: Greeting): boolean
+  heard(): void
+}
+
+class GreetingLink extends PeerLink {
+  /** The news that it was last sent. */
+  told = -1
+  hasEnded = false
+}
+
+export class Greetings {
+  /** By member ID, the oldest first. */
+  readonly last: Map<string, Heard> = new Map()
+  private news = 0
+  private readonly links: LinkPool<GreetingLink>
+  private readonly wiring: Wiring
+  private readonly own: Greeter
+
+  constructor(wiring: Wiring, own: Greeter) {
+    this.wiring = wiring
+    this.own = own
+    this.links = new LinkPool(address => new GreetingLink(address, wiring, LIMITS))
+  }
+
+  current(now: number): Greeting[] {
+    for (const each of this.last.values()) each.isUp &&= now - each.at < HEARD_MS
+    return [...this.last.values()].filter(({ isUp }) => isUp).map(({ greeting }) => greeting)
+  }
+
+  /** Whether a greeting to that address has been answered, or has failed. */
+  hasTried(address: Address): boolean {
+    return this.links.to(address).hasEnded
+  }
+
+  /** Why one of these servers does not answer, or null. */
+  failureOf(servers: readonly Address[]): string | null {
+    const link = servers.map(each => this.links.to(each)).find(({ failure }) => failure !== null)
+    return link === undefined ? null : `${nameOf(link.address)}: ${link.failure}`
+  }
+
+  /** Sends those that are due. */
+  send(now: number, hasNews: boolean): void {
+    if (hasNews) this.news++
+    this.links.tick(now, HEARD_MS, 60 * EVERY_MS)
+    let text: string | undefined
+    for (const server of this.own.others()) {
+      const heard = this.last.get(server.id ?? '')
+      const link = this.links.to(heard?.isUp && heard.greeting.from.host ? heard.greeting.from : server)
+      const isDue = link.told !== this.news || now - Math.max(link.since, heard?.at ?? 0) >= EVERY_MS
+      if (!isDue || !link.idle) continue
+      text ??= JSON.stringify(this.own.greeting())
+      link.told = this.news
+      link.send(['REPLCONF', 'SITE', text], reply => {
+        link.hasEnded = true
+        for (const each of this.last.values()) each.isUp &&= !sameAddress(each.greeting.from, link.address)
+        if (typeof reply === 'string') this.hear(reply, link.address.host)
+        this.own.heard()
+      })
+    }
+  }
+
+  /** Returns why it is refused, or null. The host that a request comes from may be a gateway's. */
+  hear(text: string, dialled = ''): string | null {
+    const { last, wiring } = this
+    const told = schema.parsed<Greeting>(text, GREETING)
+    if (told === null || /[^ -~]/.test(JSON.stringify(told))) return 'not a greeting of a server'
+    if (this.own.declines(told)) return 'it has data of its own, and a standby must be empty'
+    const { id } = told.from
+    const listed = told.record?.active.members.find(each => each.id === id)?.host
+    const host = told.from.host || dialled || last.get(id)?.greeting.from.host || (listed ?? '')
+    const greeting = { ...told, from: { ...told.from, host } }
+    last.delete(id)
+    last.set(id, { greeting, at: wiring.monotonicMs(), end: wiring.server.replicationLog.end, isUp: true })
+    if (last.size > HEARD_MAX) last.delete(last.keys().next().value!)
+    return null
+  }
+}

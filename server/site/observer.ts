@@ -1,0 +1,83 @@
+/** Copies what the decisions about sites need to know out of the live server. */
+import { readSiteRecord, type SiteRecord } from '../../shared/replication/sites.ts'
+import type { Deployment } from '../deployment/deployment.ts'
+import { mayAppend } from '../engine/admission/may-append.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import { governs } from '../quorum/sync-set.ts'
+import type { Facts, Greeting } from './core/facts.ts'
+
+export class SiteObserver {
+  /** When the role or the bid last changed, monotonic ms; and the stream that the link was pointed at. */
+  roleAt: number
+  followed = ''
+  private text: string | undefined
+  private record: SiteRecord | null = null
+  /** A place in the log that is not before that record. */
+  private loggedBy: { readonly history: string; readonly offset: number } | null = null
+  private readonly quorum: Quorum
+  private readonly deployment: Deployment
+
+  constructor(quorum: Quorum, deployment: Deployment) {
+    this.quorum = quorum
+    this.deployment = deployment
+    this.roleAt = quorum.now()
+  }
+
+  // These three are cheap enough for each turn.
+
+  get logged(): Facts['logged'] {
+    const text = this.quorum.server.metadata.get('site', 'record')
+    if (text === this.text) return this.record
+    this.text = text
+    this.loggedBy = null
+    return (this.record = readSiteRecord(text))
+  }
+
+  get state(): Facts['state'] {
+    return this.quorum.memberState.site
+  }
+
+  get set(): Facts['set'] {
+    const { set } = this.quorum.memberState
+    return governs(set) ? set : null
+  }
+
+  /** Between commands. */
+  all(now: number, heard: readonly Greeting[]): Facts {
+    const { deployment, logged, quorum } = this
+    const { core, leader, memberId, replication, server } = quorum
+    const { history, link, wiring } = replication
+    const { confirmation, keyspace, replicationLog: log } = server
+    if (this.loggedBy?.history !== history.id) this.loggedBy = { history: history.id, offset: log.end }
+    const isLeader = leader?.hasLease === true && leader.isRecorded
+    const awaitsBytes = ['connecting', 'handshake', 'connected'].includes(link.phase)
+    return {
+      site: deployment.id,
+      deployment: replication.isReplica() || deployment.state === 'confirmed' ? deployment.record : null,
+      self: { id: memberId, host: server.store.text('replica-announce-ip'), port: wiring.ownPort() },
+      state: this.state,
+      roleMs: now - this.roleAt,
+      heard: heard.filter(({ from }) => from.id !== memberId),
+      logged,
+      isSynced: !confirmation.file.enabled || confirmation.synced >= this.loggedBy.offset,
+      isCommitted: isLeader && confirmation.commit.offset >= this.loggedBy.offset,
+      end: log.end,
+      branches: log.ancestry.branches,
+      isEmpty: keyspace.keys() === 0 && server.scripts.functions().codes().length === 0,
+      isWhole: server.divergence.command === null && server.skippedKeys === 0,
+      set: this.set,
+      dataEpoch: core.durability.dataEpoch,
+      isIntact: quorum.memberState.intact,
+      isLeader,
+      isIdle: leader === null && core.leadership.election === null && core.follower.backs === '',
+      mayAppend: mayAppend(server),
+      link: {
+        host: link.host,
+        port: link.port,
+        isUp: replication.linkUp() || link.phase === 'transfer',
+        silentMs: awaitsBytes ? wiring.now() - link.lastIo : 0,
+        replid: this.followed,
+      },
+    }
+  }
+}

@@ -1,0 +1,94 @@
+/** Performs the decisions about sites on the live server, and logs them. */
+import { votersOf } from '../../shared/replication/deployment.ts'
+import { logTogether } from '../catalog/logging.ts'
+import { isPassive, type SiteState } from '../quorum/core/site-state.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import { type Action, type Facts, recordOfSite } from './core/facts.ts'
+import { keepLostWrites } from './lost-tail.ts'
+import type { SiteObserver } from './observer.ts'
+
+const KEEP_AGAIN_MS = 5000
+
+export class SitePerformer {
+  /** Why the lost writes could not be saved, or null. */
+  failure: string | null = null
+  private isKeeping = false
+  private readonly quorum: Quorum
+  private readonly observer: SiteObserver
+
+  constructor(quorum: Quorum, observer: SiteObserver) {
+    this.quorum = quorum
+    this.observer = observer
+  }
+
+  perform(action: Action, facts: Facts): void {
+    const { observer, quorum } = this
+    const { replication, server } = quorum
+    switch (action.type) {
+      case 'log':
+        logTogether(quorum, () => server.metadata.set('site', 'record', JSON.stringify(action.record)))
+        quorum.handle({ type: 'review' })
+        return replication.wake()
+      case 'follow':
+        observer.followed = action.replid
+        return replication.follow(action.address.host, action.address.port)
+      case 'stand':
+        return quorum.handle({ type: 'stand', ordered: false })
+      case 'sync':
+        // Until the next change of the sync set.
+        server.confirmation.quorumSyncs = true
+        return replication.wake()
+      case 'keep':
+        return this.keep(action.fork)
+      default:
+        return this.save(action, facts)
+    }
+  }
+
+  private save(action: Extract<Action, { state: SiteState }>, { isWhole, site, state: before }: Facts): void {
+    const { observer, quorum } = this
+    const { replication, server } = quorum
+    const { state } = action
+    if (action.type !== 'note') {
+      // A replica needs an address. The link stays closed until a primary is heard.
+      const voters = votersOf(state.record.active)
+      const { host, port } = voters.find(({ id }) => id !== quorum.memberId) ?? voters[0]!
+      observer.followed = ''
+      observer.roleAt = quorum.now()
+      replication.follow(host, port)
+      // Without a sync set, what is uncommitted would go to those who wait for it.
+      replication.primary.dropAll()
+      server.reply.spill()
+      server.confirmation.commit.giveUp()
+    }
+    // A site without a primary has its record from the other.
+    const isTold = isPassive(state) || action.type !== 'note'
+    const deployment = isTold ? recordOfSite(state.bid?.record ?? state.record, site) : undefined
+    const entry = action.type === 'enter' ? { set: action.set, hasData: action.hasData, isWhole } : undefined
+    quorum.handle({ type: 'site', site: state, deployment, entry, leaves: action.type === 'leave' })
+    if (state.role === before?.role && state.record.epoch === before.record.epoch) return
+    const { active, epoch } = state.record
+    const text = `Site: role ${state.role}; ${active.id} is the active site of epoch ${epoch}.`
+    server.logger[state.role === 'deposed' ? 'warning' : 'notice'](text)
+  }
+
+  private keep(fork: number): void {
+    const { observer, quorum } = this
+    const { logger } = quorum.server
+    if (this.isKeeping) return
+    this.isKeeping = true
+    keepLostWrites(quorum, fork, observer.state!.record.epoch, result => {
+      if ('error' in result) {
+        if (this.failure === null) logger.warning(`Site: can't keep the lost writes: ${result.error}`)
+        this.failure = result.error
+        return quorum.after(KEEP_AGAIN_MS, () => (this.isKeeping = false))
+      }
+      this.failure = null
+      this.isKeeping = false
+      if (result.path !== '') logger.warning(`Site: what only this server had is kept in ${result.path}.`)
+      const { state } = observer
+      if (state !== undefined)
+        quorum.handle({ type: 'site', site: { ...state, lost: encodeURI(result.path) } })
+    })
+  }
+}

@@ -1,0 +1,295 @@
+/**
+ * This server in one of two sites (docs/internals/sites.md): the shell around `decide`. Only servers that
+ * have heard of a second site load it (`pairing.ts`).
+ */
+
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { type DeploymentMember, membersOf, votersOf } from '../../shared/replication/deployment.ts'
+import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
+import { logTogether } from '../catalog/logging.ts'
+import type { Deployment } from '../deployment/deployment.ts'
+import type { Quorum } from '../quorum/quorum.ts'
+import type { SiteRules } from '../quorum/site-rules.ts'
+import { hasDataFor } from './core/bids.ts'
+import { charterOf, checkInvariants, decide } from './core/decide.ts'
+import type { Facts, Greeting, Lag } from './core/facts.ts'
+import { isActivePrimary, latestOf, primaryOf, rankOf, serversOf } from './core/facts.ts'
+import { declines } from './core/learning.ts'
+import type { Outcome } from './core/orders.ts'
+import { Greetings, HEARD_MS, type Heard } from './greetings.ts'
+import { LagMeter } from './lag.ts'
+import { SiteObserver } from './observer.ts'
+import { SitePerformer } from './performer.ts'
+import { holdOf, refusalOf, type SiteStatus, statusOf } from './status.ts'
+
+/** After its start a server waits at most this long for news of the other site, before it serves. */
+const ASKING_MS = 2000
+/** Commits and syncs are polled for a while after each step, because clients wait during a switch. */
+const POLL_MS = 4
+const POLLING_MS = 1000
+const STAMP_MS = 1000
+const STEPS_MAX = 8
+
+export class Site implements SiteRules {
+  objection: string | null = null
+  refusal: string | null = null
+  leads = false
+  readonly greetings: Greetings
+  private readonly quorum: Quorum
+  private readonly observer: SiteObserver
+  private readonly performer: SitePerformer
+  private readonly meter = new LagMeter()
+  private isSure: boolean
+  /** Monotonic ms: of the first review with the data loaded, and of the last step. */
+  private startedAt = -1
+  private steppedAt = 0
+  private isDue = false
+  /** What the other servers and the sentinels were last told of. */
+  private told = { servers: '', sentinels: '' }
+  /** The last lag that a primary has measured. */
+  private measured: { readonly lag: Lag; readonly at: number } | null = null
+  private writes = { count: 0, seenAt: 0, stampedAt: 0 }
+
+  constructor(quorum: Quorum, deployment: Deployment) {
+    this.quorum = quorum
+    this.observer = new SiteObserver(quorum, deployment)
+    this.performer = new SitePerformer(quorum, this.observer)
+    this.greetings = new Greetings(quorum.replication.wiring, {
+      greeting: () => this.greeting(),
+      others: () => this.others(),
+      declines: greeting => this.observer.state === undefined && declines(this.facts(), greeting),
+      heard: () => this.changed(),
+    })
+    this.isSure = this.observer.state === undefined
+  }
+
+  facts(now: number = this.quorum.now()): Facts {
+    return this.observer.all(now, this.greetings.current(now))
+  }
+
+  // For quorum writes ---------------------------------------------------------------------------------------
+
+  get isSealed(): boolean {
+    return this.observer.state?.role === 'active' && latestOf(this.observer)?.seal !== undefined
+  }
+
+  get hold(): string | null {
+    return holdOf(this.observer, this.isSure, this.quorum.replication.isReplica())
+  }
+
+  /** A crash must not bring back a member that has the other site's data, so the role is saved first. */
+  get stream(): string | undefined {
+    const { saved, state } = this.quorum.core.ctx
+    const isStandby = saved.site?.role === 'standby' && state.site?.role === 'standby'
+    return (isStandby && this.observer.followed) || undefined
+  }
+
+  /** What the tickets of proxies call the sync set, while one governs. */
+  get ticket(): string {
+    return charterOf(this.observer).ticket
+  }
+
+  changed(): void {
+    this.reviewIn(0)
+  }
+
+  // Steps ---------------------------------------------------------------------------------------------------
+
+  private reviewIn(ms: number): void {
+    if (this.isDue) return
+    this.isDue = true
+    this.quorum.after(ms, () => {
+      this.isDue = false
+      this.review()
+    })
+  }
+
+  /** About ten times a second, and after any news. */
+  review(): void {
+    const { quorum } = this
+    if (quorum.server.loading || quorum.server.busy !== null) return
+    const now = quorum.now()
+    if (this.startedAt < 0) this.startedAt = now
+    let facts = this.facts(now)
+    let waits = false
+    for (let n = 0; n < STEPS_MAX && !waits; n++) {
+      const action = decide(facts)
+      if (action === null) break
+      this.performer.perform(action, facts)
+      facts = this.facts(now)
+      waits = action.type === 'sync' || action.type === 'keep'
+      if (!waits) this.steppedAt = now
+    }
+    this.conclude(facts, now)
+    waits ||= facts.state?.role === 'candidate' || (quorum.leader !== null && !facts.isCommitted)
+    if (waits && now - this.steppedAt < POLLING_MS) this.reviewIn(POLL_MS)
+  }
+
+  /** Carries out an operator's command. Returns an error, or null. */
+  order(outcomeOf: (facts: Facts) => Outcome): string | null {
+    const facts = this.facts()
+    const outcome = outcomeOf(facts)
+    if (outcome === null || typeof outcome === 'string') return outcome
+    checkInvariants(facts, outcome)
+    this.performer.perform(outcome, facts)
+    this.steppedAt = this.quorum.now()
+    this.changed()
+    return null
+  }
+
+  /** The error for QUORUM ACCEPT-LOSS, or null. The standby would give up the better copy for ours. */
+  refuseLoss(): string | null {
+    const facts = this.facts()
+    const { epoch, standby } = facts.state!.record
+    if (this.objection !== null) return `ERR this server cannot lead: ${this.objection}`
+    const others = facts.state!.role === 'active' ? serversOf(facts, standby!.id) : []
+    const isAhead = others.some(({ offset, rank }) => rank[0] === epoch && offset > facts.end)
+    if (!isAhead && (facts.set !== null || this.quorum.state === 'outsider')) return null
+    const remedy = 'run "holdfast site promote --force" there'
+    return isAhead
+      ? `ERR the standby has later data than this server: ${remedy}, or stop it to lose that`
+      : `ERR this server knows no sync set: run this on a member, or take the standby and ${remedy}`
+  }
+
+  private conclude(facts: Facts, now: number): void {
+    const { quorum } = this
+    const { replication, server } = quorum
+    const { end, link, state } = facts
+    const primary = primaryOf(facts)
+    this.isSure ||= now - this.startedAt >= ASKING_MS || this.hasAsked(facts)
+    this.leads = isActivePrimary(facts)
+    this.refusal = refusalOf(facts)
+    this.objection = state?.bid && !hasDataFor(facts, state.bid) ? "it lacks the site's latest data" : null
+    this.meter.sample(now, end)
+    if (primary !== undefined)
+      this.measured = { lag: primary.lead.lag, at: this.greetings.last.get(primary.from.id)!.at }
+    if (this.leads) this.measured = { lag: this.measure(facts, now), at: now }
+    this.stampWrites(facts, now)
+    for (const peer of [...replication.primary.peers]) {
+      const isFed = quorum.leader !== null && peer.deploymentId === state?.record.standby?.id
+      if (peer.isStandby && !isFed) replication.primary.drop(peer)
+    }
+    const own = [
+      state?.role,
+      state?.record.epoch,
+      state?.record.version,
+      this.leads && replication.history.id,
+    ]
+    const told = {
+      servers: [
+        own,
+        state?.bid?.record.charter.origin,
+        rankOf(facts),
+        link.isUp,
+        replication.linkUp(),
+      ].join(),
+      sentinels: [own, primary?.lead.replid, this.isSealed, this.isSure, this.refusal].join(),
+    }
+    this.greetings.send(now, told.servers !== this.told.servers)
+    const hasChanged = told.sentinels !== this.told.sentinels
+    this.told = told
+    if (!hasChanged) return
+    quorum.handle({ type: 'review' })
+    replication.wiring.gates.refresh()
+    replication.wake()
+    server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
+  }
+
+  /** A promotion has taken most of the other site's voters, and one that has missed it soon hears of it. */
+  private hasAsked(facts: Facts): boolean {
+    const { site, state } = facts
+    const other = state?.record.standby
+    if (state?.role !== 'active' || !other) return true
+    if (serversOf(facts, site).some(({ isSure, role }) => isSure && role === 'active')) return true
+    return votersOf(other).every(voter => this.greetings.hasTried(voter))
+  }
+
+  /** Logs the time of the last write, for whoever has to decide about a forced promotion. */
+  private stampWrites({ mayAppend, state }: Facts, now: number): void {
+    const { quorum, writes } = this
+    const { server } = quorum
+    if (!this.leads || !state?.record.standby) writes.seenAt = 0
+    else if (server.dirty > writes.count || this.lastWriteAt === 0) writes.seenAt = server.keyspace.state.now
+    if (writes.seenAt > 0 && mayAppend && now - writes.stampedAt >= STAMP_MS) {
+      logTogether(quorum, () => server.metadata.set('site', 'written', String(writes.seenAt)))
+      quorum.replication.wake()
+      writes.seenAt = 0
+      writes.stampedAt = now
+    }
+    writes.count = server.dirty
+  }
+
+  private get lastWriteAt(): number {
+    return Number(this.quorum.server.metadata.get('site', 'written')) || 0
+  }
+
+  // The other servers ---------------------------------------------------------------------------------------
+
+  private others(): DeploymentMember[] {
+    const { deployment, id, site } = this.quorum.memberState
+    if (site === undefined) return []
+    const { active, standby } = site.record
+    const sites = [deployment, ...[active, standby].filter(each => each?.id !== deployment?.id)]
+    return sites.flatMap(each => (each ? membersOf(each, 'server') : [])).filter(each => each.id !== id)
+  }
+
+  greeting(): Greeting {
+    const { replication, server } = this.quorum
+    const facts = this.facts()
+    const { end, self, set, site, state } = facts
+    const leads = this.leads && isActivePrimary(facts)
+    const { id: replid } = replication.history
+    return {
+      deployment: site,
+      from: self,
+      role: state?.role ?? null,
+      record: state?.record ?? null,
+      bid: state?.bid,
+      isLoading: server.loading,
+      isSure: this.isSure,
+      rank: rankOf(facts),
+      offset: leads ? server.confirmation.commit.offset : end,
+      isLinkUp: replication.linkUp(),
+      lead: leads ? { generation: set!.generation, epoch: set!.epoch, replid, lag: this.lag } : undefined,
+    }
+  }
+
+  /** What these servers of the standby have last said, where their offsets are those of our log. */
+  private progressOf(servers: readonly DeploymentMember[]): (Heard | undefined)[] {
+    return servers.map(({ id = '' }) => {
+      const heard = this.greetings.last.get(id)
+      const { isLinkUp, isLoading, rank } = heard?.greeting ?? { isLoading: true, rank: [0] }
+      const isOurLog = isLinkUp || rank[0]! >= (this.observer.state?.record.forced?.epoch ?? 1)
+      return isLoading || rank[0] === 0 || !isOurLog ? undefined : heard
+    })
+  }
+
+  private measure({ end, state }: Facts, now: number): Lag {
+    const { standby } = state!.record
+    return this.meter.of(this.progressOf(standby === null ? [] : votersOf(standby)), now, end)
+  }
+
+  /** The primary's silence adds to it. */
+  get lag(): Lag {
+    const { lag, at } = this.measured ?? { lag: { ms: 0, bytes: 0 }, at: this.startedAt }
+    const silentMs = at < 0 ? 0 : Math.round(this.quorum.now() - at)
+    return silentMs < HEARD_MS ? lag : { ...lag, ms: lag.ms + silentMs }
+  }
+
+  /** The least offset of the standby's servers, or -1, and whether any does not follow. Null if we feed none. */
+  standbyNeeds(): { readonly offset: number; readonly isAway: boolean } | null {
+    const { state } = this.observer
+    if (state?.role !== 'active' || state.record.standby === null) return null
+    const servers = this.progressOf(membersOf(state.record.standby, 'server'))
+    return {
+      offset: Math.min(...servers.map(each => each?.greeting.offset ?? -1)),
+      isAway: servers.some(each => !each?.isUp || !each.greeting.isLinkUp),
+    }
+  }
+
+  /** Null until this server knows a record. */
+  status(): SiteStatus | null {
+    const { greetings, hold, isSealed, lag, lastWriteAt, performer } = this
+    return statusOf(this.facts(), { greetings, hold, isSealed, lag, lastWriteAt, failure: performer.failure })
+  }
+}

@@ -1,0 +1,100 @@
+/** What a server says about its site: to clients that it cannot serve, and in INFO. */
+import { votersOf } from '../../shared/replication/deployment.ts'
+import type { SiteRecord, SiteRole } from '../../shared/replication/sites.ts'
+import { isAmong } from '../deployment/changes.ts'
+import type { Address } from '../peers/address.ts'
+import { isPassive, type Rank } from '../quorum/core/site-state.ts'
+import {
+  type Facts,
+  isActivePrimary,
+  type Lag,
+  latestOf,
+  primaryOf,
+  rankOf,
+  serversOf,
+} from './core/facts.ts'
+import { followersOf } from './core/orders.ts'
+import type { Greetings } from './greetings.ts'
+
+export interface SiteStatus {
+  readonly role: SiteRole
+  readonly record: SiteRecord
+  readonly primary: Address | null
+  readonly rank: Rank
+  readonly following: number
+  readonly lag: Lag
+  readonly lastWriteAt: number
+  readonly lost: string
+  readonly trouble: string | null
+}
+
+interface Measures extends Pick<SiteStatus, 'lag' | 'lastWriteAt'> {
+  readonly greetings: Greetings
+  readonly hold: string | null
+  readonly isSealed: boolean
+  readonly failure: string | null
+}
+
+const SEALED =
+  'this site is sealed, and waits for the other to take over. If that is gone, run ' +
+  '"holdfast site promote --force" here'
+
+/** See `SiteRules`. The standby may serve from the moment of the seal, so even a read could be stale. */
+export function holdOf(
+  facts: Pick<Facts, 'logged' | 'set' | 'state'>,
+  isSure: boolean,
+  isReplica: boolean,
+): string | null {
+  const { set, state } = facts
+  if (!isSure) return 'this server has just started, and asks which site is active'
+  if (isReplica || state === undefined) return null
+  if (state.role === 'candidate') return 'this site is taking over'
+  const { charter, seal, standby } = latestOf(facts)!
+  if (standby !== null && set !== null && set.origin !== charter.origin)
+    return 'its sync set is of another site epoch'
+  return seal === undefined ? null : SEALED
+}
+
+/** See `SiteRules`. */
+export function refusalOf(facts: Facts): string | null {
+  const { state } = facts
+  if (state === undefined || !isPassive(state)) return null
+  const { active, forced } = state.record
+  if (state.role === 'deposed')
+    return `this site has stopped, because ${active.id} has taken over. See "holdfast site status"`
+  if (state.role === 'detached') return `this site no longer follows ${active.id}. See "holdfast site status"`
+  const mayBeUncommitted = facts.logged?.active.id === facts.site
+  const isOfOldLog = facts.logged?.forced?.branches !== forced?.branches
+  if (rankOf(facts)[0] > 0 && !mayBeUncommitted && !isOfOldLog) return null
+  return `this standby has no data of ${active.id} yet`
+}
+
+export function statusOf(facts: Facts, measures: Measures): SiteStatus | null {
+  const { link, self, state } = facts
+  if (state === undefined) return null
+  const { record, role } = state
+  const rank = rankOf(facts)
+  const listed = record.active.members.find(({ id }) => id === self.id)
+  const follows =
+    role === 'standby' && link.isUp && rank[0] === record.epoch && isAmong(votersOf(record.standby!), self)
+  return {
+    role: measures.isSealed ? 'sealed' : role,
+    record,
+    primary: (isActivePrimary(facts) ? listed : primaryOf(facts)?.from) ?? null,
+    rank,
+    following: followersOf(facts, record) + Number(follows),
+    lag: measures.lag,
+    lastWriteAt: measures.lastWriteAt,
+    lost: Buffer.from(decodeURI(state.lost ?? '')).toString('latin1'),
+    trouble: troubleOf(facts, record, measures),
+  }
+}
+
+function troubleOf(facts: Facts, record: SiteRecord, { failure, greetings, hold }: Measures): string | null {
+  if (failure !== null) return `the lost writes cannot be saved: ${failure}`
+  const other = record.active.id === facts.site ? record.standby : record.active
+  const isSilent = other !== null && serversOf(facts, other.id).length === 0
+  if (hold !== null || !isSilent || facts.state!.role === 'deposed') return hold ?? refusalOf(facts)
+  const why = greetings.failureOf(votersOf(other))
+  return `no server of ${other.id} answers${why === null ? '' : ` (${why})`}`
+}

@@ -1,0 +1,156 @@
+/* A standby site follows, takes over as planned or by force, and the other comes back. */
+import { describe, expect, test } from 'vitest'
+import { Pair } from './pair.ts'
+
+describe.each(['optional', 'receipt', 'fsync'])('with quorum-writes %s', mode => {
+  test('the sites switch to and fro with every write, and without a full sync', () => {
+    const it = Pair.joined(`quorum-writes ${mode}`)
+    const { fullSyncs } = it
+    for (let n = 1, [from, to] = [it.east, it.west]; n <= 15; n++, [from, to] = [to, from]) {
+      const primary = it.primary(from)
+      expect(it.ask(primary, 'INCR n')).toBe(`:${n}`)
+      it.order(primary, 'SWITCH')
+      it.primary(to)
+      it.untilFollowing(from)
+      expect([it.roles(from), it.roles(to)]).toEqual(['standby', 'active'])
+    }
+    expect(it.fullSyncs).toBe(fullSyncs)
+  })
+
+  test('a site that returns after a forced promotion serves nothing, and rejoins when told', () => {
+    const it = Pair.joined(`quorum-writes ${mode}`)
+    it.isolate(...it.west)
+    it.demand(it.east[0], 'SET k lost')
+    it.world.run(1500)
+    for (const each of it.east) each.kill()
+    it.order(it.west[1], 'PROMOTE')
+    expect(it.ask(it.primary(it.west), 'GETSET k second')).toContain('first')
+    it.world.network.heal()
+    for (const each of it.east) each.boot()
+    it.world.run(5000)
+    expect(it.roles(it.east)).toBe('deposed')
+    for (const each of it.east) {
+      expect(it.ask(each, 'GET k')).toMatch(/^-MASTERDOWN .*west has taken over/)
+      expect(it.site(each, 'lost_writes')).not.toBe('')
+      it.insist(each, 'SITE REJOIN')
+    }
+    it.untilFollowing(it.east)
+    it.order(it.primary(), 'SWITCH')
+    expect(it.ask(it.primary(it.east), 'GET k')).toContain('second')
+  })
+})
+
+test('a standby follows through a failover, a restart and a lost disk, and counts for nothing', () => {
+  const it = Pair.joined('quorum-writes receipt\nreplica-read-only no')
+  const [a, b, c] = it.west
+  const { fullSyncs } = it
+  expect(it.ask(it.east[0], 'WAIT 5 100')).toBe(':2')
+  expect(it.ask(it.east[0], 'INFO replication')).toContain('connected_slaves:2')
+  it.restart(a)
+  it.east[0].kill()
+  it.elect(it.east[1])
+  it.demand(it.east[1], 'SET k second')
+  it.untilFollowing(it.west)
+  expect(it.fullSyncs).toBe(fullSyncs)
+  for (const each of [a, b]) {
+    each.kill()
+    it.wipe(each)
+    each.boot()
+  }
+  it.untilFollowing(it.west)
+  for (const each of it.west) expect(it.ask(each, 'GET k')).toContain('second')
+  expect(it.ask(c, 'SET k mine')).toMatch(/^-READONLY/)
+  for (const line of ['REPLICAOF NO ONE', 'QUORUM ACCEPT-LOSS', 'CONFIG SET quorum-writes no'])
+    expect(it.ask(c, line)).toMatch(/^-ERR .*holdfast site/)
+  it.order(it.east[1], 'SWITCH')
+  expect(it.ask(it.primary(it.west), 'GET k')).toContain('second')
+})
+
+test('both sites show the lag, and the standby knows the time of its last write after a restart', () => {
+  const it = Pair.joined()
+  const [primary, standby] = [it.east[0], it.west[0]]
+  it.world.run(5000)
+  it.demand(primary, 'SET k second')
+  const writtenAt = primary.node.server.keyspace.state.now
+  it.world.run(5000)
+  expect(Number(it.site(standby, 'lag_seconds'))).toBeLessThan(0.2)
+  expect(it.site(standby, 'following')).toBe('3')
+  it.isolate(...it.west)
+  it.demand(primary, `SET k ${'x'.repeat(5000)}`)
+  it.world.run(20_000)
+  for (const each of it.servers) expect(Math.abs(Number(it.site(each, 'lag_seconds')) - 20)).toBeLessThan(2)
+  expect(Number(it.site(primary, 'lag_bytes'))).toBeGreaterThan(5000)
+  expect(it.site(primary, 'trouble')).toMatch(/no server of west answers/)
+  expect(it.ask(primary, 'SITE SWITCH 1')).toMatch(/^-TRYAGAIN only 0 of the standby's 3 voters/)
+  it.restart(standby)
+  expect(Math.abs(Number(it.site(standby, 'last_write_at')) - writtenAt)).toBeLessThan(1000)
+})
+
+test('a sealed site whose standby is gone goes on only by force, and the standby returns by itself', () => {
+  const it = Pair.joined()
+  it.isolate(...it.west)
+  it.order(it.east[0], 'SWITCH')
+  it.world.run(100)
+  it.elect(it.east[1])
+  it.world.run(30_000)
+  expect(it.ask(it.east[1], 'GET k')).toMatch(/^-NOREPLICAS .*sealed/)
+  it.order(it.east[1], 'PROMOTE')
+  it.demand(it.east[1], 'SET k second')
+  for (const each of it.west) it.reset(each)
+  it.world.network.heal()
+  it.untilFollowing(it.west)
+  expect(it.ask(it.west[0], 'GET k')).toContain('second')
+})
+
+test('a minority is promoted only on demand, and the others vote again when they return', () => {
+  const it = Pair.joined()
+  const [a, b, c] = it.west
+  for (const each of [...it.east, a, b]) each.kill()
+  it.world.run(3000)
+  expect(it.ask(c, 'SITE PROMOTE 1')).toMatch(/only 1 of this site's 3 voters/)
+  it.order(c, 'PROMOTE', ' MINORITY')
+  expect(it.ask(it.primary(), 'GET k')).toContain('first')
+  for (const each of [a, b]) each.boot()
+  it.eventually(() => c.node.quorum.set.members.length === 3)
+})
+
+test('a deposed site can be promoted again, if the other is gone in turn', () => {
+  const it = Pair.joined()
+  it.order(it.west[0], 'PROMOTE')
+  it.eventually(() => it.roles(it.east) === 'deposed')
+  it.demand(it.primary(it.west), 'SET k lost')
+  for (const each of it.west) each.kill()
+  it.order(it.east[2], 'PROMOTE')
+  expect(it.ask(it.primary(it.east), 'GET k')).toContain('first')
+  for (const each of it.west) each.boot()
+  it.eventually(() => it.roles(it.west) === 'deposed')
+})
+
+test('a detached site joins again, or becomes a deployment of its own', () => {
+  const it = Pair.joined()
+  it.insist(it.east[0], 'SITE DETACH')
+  it.eventually(() => it.roles(it.west) === 'detached')
+  it.insist(it.east[0], it.joining())
+  it.untilFollowing(it.west)
+  it.insist(it.east[0], 'SITE DETACH')
+  it.eventually(() => it.roles(it.west) === 'detached')
+  it.order(it.west[0], 'PROMOTE')
+  it.demand(it.primary(it.west), 'SET k west')
+  it.world.run(5000)
+  expect(it.ask(it.east[0], 'GET k')).toContain('first')
+  it.demand(it.east[0], 'CONFIG SET quorum-writes no', 'SET k east')
+})
+
+test('a deployment with keys is not emptied by being named as the standby', () => {
+  const it = new Pair()
+  it.demand(it.west[0], 'SET mine 1')
+  it.insist(it.east[0], it.joining())
+  it.world.run(5000)
+  expect(it.ask(it.west[0], 'INCR mine')).toBe(':2')
+  expect(it.site(it.east[0], 'trouble')).toMatch(/has data of its own/)
+})
+
+test('a deployment without quorum writes is refused by name', () => {
+  const it = new Pair('quorum-writes no')
+  expect(it.ask(it.east[0], it.joining())).toMatch(/needs quorum writes/)
+})
