@@ -23,6 +23,14 @@ inhibit_rules:
   - source_matchers: [alertname="HoldfastDown"]
     target_matchers: [alertname=~"HoldfastSentinelSeesReplicaDown|HoldfastSentinelMissing|HoldfastNoReplica"]
     equal: [namespace]
+  # With a host, its server, its sentinel and its proxy are missing.
+  - source_matchers: [alertname="HoldfastHostDown"]
+    target_matchers: [alertname=~"HoldfastMemberDown|HoldfastProxyDown|HoldfastFragile"]
+    equal: [namespace]
+  # Without a replica, none can be promoted.
+  - source_matchers: [alertname="HoldfastNoReplica"]
+    target_matchers: [alertname="HoldfastNobodyPromotable"]
+    equal: [namespace]
   # While a cluster is down, none of its nodes is ready.
   - source_matchers: [alertname="HoldfastClusterDown"]
     target_matchers: [alertname=~"HoldfastNotReady|HoldfastErrorReplies"]

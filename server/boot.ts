@@ -20,6 +20,7 @@ import type { Descriptors } from '../shared/io/net/descriptors.ts'
 import { Daemon, mustDaemonize, startDaemon } from '../shared/io/process/daemon.ts'
 import { trimWhenIdle } from '../shared/io/process/idle-trim.ts'
 import { showTitle } from '../shared/io/process/process-marks.ts'
+import { ResourceGauge } from '../shared/io/process/resources.ts'
 import { Supervision, supervisor } from '../shared/io/process/supervision.ts'
 import { systemClock, systemRandom } from '../shared/io/system.ts'
 import { SystemTimers } from '../shared/io/timers.ts'
@@ -137,7 +138,8 @@ async function run(given: Given, build: Build): Promise<void> {
     ...(cluster && { clusterCode: cluster.clusterCode }),
   }
   const network = new SystemServerNetwork(store, tls, descriptors)
-  const info = (): ProcessInfo => new SystemProcessInfo(build, configFile, tls.certificates)
+  const resources = new ResourceGauge(() => store.text('backup-to'))
+  const info = (): ProcessInfo => new SystemProcessInfo(build, configFile, tls.certificates, resources)
   const watchdog = new SystemWatchdog(tls, log)
   process.on('exit', watchdog.lastWords)
   const node = createNode(configured, {

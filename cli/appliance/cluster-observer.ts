@@ -6,6 +6,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { isAdvisory } from '../../shared/health/verdict.ts'
 import { summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import { addReplica, create } from '../cluster/grow.ts'
 import { LiveCluster } from '../cluster/live-cluster.ts'
@@ -53,7 +54,6 @@ const TOLERATED = [
   'open-slots',
   'nobody-promotable',
   'out-of-memory',
-  'certificate-expiring',
   'max-clients',
   'writes-paused',
   'backup-failing',
@@ -260,6 +260,7 @@ export class ClusterObserver implements Observer {
     }
     const own = [null, ...this.nodes.map(({ port }) => `${host}:${port}`)]
     const problems = clusterProblems(view)
+      .filter(each => !isAdvisory(each))
       .filter(({ code, address }) => !TOLERATED.includes(code) && own.includes(address))
       .map(({ message }) => message.replace(/\.$/, ''))
     const sets = view.shards.map(shard => shardRow(view, shard).quorumWrites)

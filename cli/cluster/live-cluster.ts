@@ -85,7 +85,7 @@ export class LiveCluster {
   /** What the node at an address says, whether it is a member or not. */
   async question(address: Address): Promise<Answer> {
     const session = await this.session(address)
-    const info = await examine(session)
+    const info = await examine(session, () => this.ports.nowMs())
     if (isSentinel(info)) throw new Mistake(`${session.where} is a sentinel, not a node of a cluster.`)
     if (info.cluster_enabled !== '1') {
       throw new Standalone(`${session.where} is not in cluster mode; start it with "cluster-enabled yes".`)

@@ -1,7 +1,14 @@
 /** What is wrong with a cluster: its shards, and what only the tables of all nodes show. */
 import { listed, ofCluster, type SeenCluster } from '../../shared/health/cluster.ts'
 import { LAG_LIMITS, type LagLimits } from '../../shared/health/observation.ts'
-import { type Problem, type Problems, problem, remedyOf, verdictOf } from '../../shared/health/verdict.ts'
+import {
+  type Problem,
+  type Problems,
+  problem,
+  remedyOf,
+  type Verdict,
+  verdictOf,
+} from '../../shared/health/verdict.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { openSlots } from './legacy-move.ts'
@@ -29,13 +36,17 @@ import {
 } from './view.ts'
 
 /** The critical ones come first. */
-export function clusterProblems(view: ClusterView, limits: LagLimits = LAG_LIMITS): readonly Problem[] {
+export function clusterProblems(view: ClusterView): readonly Problem[] {
+  return verdictOn(view, LAG_LIMITS).problems
+}
+
+export function verdictOn(view: ClusterView, limits: LagLimits): Verdict {
   return verdictOf([
     ...ofCluster(seenIn(view), `the slots ${slotsText(view.unassigned)}`, limits),
     ...ofOpenSlots(view),
     ...view.shards.flatMap(shard => (shard.slots.length === 0 ? [...ofIdle(view, shard)] : [])),
     ...ofMembers(view),
-  ]).problems
+  ])
 }
 
 const namesOf = (nodes: readonly NodeView[]): string[] => nodes.map(({ where }) => where)

@@ -1,5 +1,353 @@
 # Written by `npm run grafana` from grafana/source; edit that.
 groups:
+  - name: "holdfast-conditions"
+    rules:
+      - alert: "HoldfastCertificateExpired"
+        expr: "holdfast_condition{code=\"certificate-expired\"} == 1"
+        for: "0m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "A certificate has expired: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Replace the file, which is read within a minute. For a deployment from init, \"holdfast init --renew --hosts <all>\" makes new ones."
+          runbook_url: "docs/runbook.md#holdfastcertificateexpired"
+      - alert: "HoldfastWritesPaused"
+        expr: "holdfast_condition{code=~\"paused|writes-paused\"} == 1"
+        for: "1m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "{{ if eq $labels.code \"paused\" }}All commands are paused{{ end }}{{ if eq $labels.code \"writes-paused\" }}Writes are paused{{ end }}: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "{{ if eq $labels.code \"paused\" }}It ends with the timeout of CLIENT PAUSE.{{ end }}{{ if eq $labels.code \"writes-paused\" }}Unless a failover is under way, run \"holdfast cli <server> client unpause\".{{ end }}"
+          runbook_url: "docs/runbook.md#holdfastwritespaused"
+      - alert: "HoldfastAppendFailed"
+        expr: "holdfast_condition{code=\"aof-failed\"} == 1"
+        for: "0m"
+        labels:
+          severity: "critical"
+          component: "persistence"
+        annotations:
+          summary: "The append only file cannot be written: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Free or repair the disk."
+          runbook_url: "docs/runbook.md#holdfastappendfailed"
+      - alert: "HoldfastSaveFailed"
+        expr: "holdfast_condition{code=\"save-failed\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "persistence"
+        annotations:
+          summary: "The last save failed: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Free or repair the disk, and run \"holdfast cli <server> bgsave\"."
+          runbook_url: "docs/runbook.md#holdfastsavefailed"
+      - alert: "HoldfastDiskStalled"
+        expr: "holdfast_condition{code=\"disk-stalled\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "persistence"
+        annotations:
+          summary: "A disk does not answer: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Repair the disk or its mount; if it is that of the primary, run \"holdfast failover\"."
+          runbook_url: "docs/runbook.md#holdfastdiskstalled"
+      - alert: "HoldfastDataDiffers"
+        expr: "holdfast_condition{code=\"data-differs\"} == 1"
+        for: "0m"
+        labels:
+          severity: "critical"
+          component: "replication"
+        annotations:
+          summary: "A server's data differs from that of the others: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "\"holdfast verify\" names the keys, and \"holdfast verify --repair\" gives it the data of the majority."
+          runbook_url: "docs/runbook.md#holdfastdatadiffers"
+      - alert: "HoldfastReplicaSyncStuck"
+        expr: "holdfast_condition{code=\"syncing\"} == 1"
+        for: "15m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "A replica is in a full sync: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "It ends by itself."
+          runbook_url: "docs/runbook.md#holdfastreplicasyncstuck"
+      - alert: "HoldfastReplicaLinkDown"
+        expr: "holdfast_condition{code=~\"link-down|sync-refused\"} == 1"
+        for: "2m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "{{ if eq $labels.code \"link-down\" }}A replica has no link to its primary{{ end }}{{ if eq $labels.code \"sync-refused\" }}A replica cannot load its primary's data{{ end }}: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "{{ if eq $labels.code \"link-down\" }}Its log says why.{{ end }}{{ if eq $labels.code \"sync-refused\" }}Its log says why.{{ end }}"
+          runbook_url: "docs/runbook.md#holdfastreplicalinkdown"
+      - alert: "HoldfastMemberNotIntact"
+        expr: "holdfast_condition{code=\"not-intact\"} == 1"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "A member does not count in elections: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "That ends when it has caught up with the leader."
+          runbook_url: "docs/runbook.md#holdfastmembernotintact"
+      - alert: "HoldfastWritesStalled"
+        expr: "holdfast_condition{code=\"writes-stalled\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "Writes are not confirmed: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Look for replicas that are busy, or have a slow disk or network."
+          runbook_url: "docs/runbook.md#holdfastwritesstalled"
+      - alert: "HoldfastMemberDown"
+        expr: "holdfast_condition{code=\"member-missing\"} == 1"
+        for: "2m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "The sync set is not complete: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Restart no other member until it is back."
+          runbook_url: "docs/runbook.md#holdfastmemberdown"
+      - alert: "HoldfastSyncSetTrouble"
+        expr: "holdfast_condition{code=\"sync-set-trouble\"} == 1"
+        for: "15m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "The sync set is in trouble: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Remove the cause that the server names."
+          runbook_url: "docs/runbook.md#holdfastsyncsettrouble"
+      - alert: "HoldfastCertificateExpiring"
+        expr: "holdfast_condition{code=\"certificate-expiring\"} == 1"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "A certificate expires within 30 days: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Replace the file, which is read within a minute. For a deployment from init, \"holdfast init --renew --hosts <all>\" makes new ones."
+          runbook_url: "docs/runbook.md#holdfastcertificateexpiring"
+      - alert: "HoldfastBackupFailing"
+        expr: "holdfast_condition{code=\"backup-failing\"} == 1"
+        for: "2m"
+        labels:
+          severity: "warning"
+          component: "persistence"
+        annotations:
+          summary: "Backups fail: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Repair the store, or the way to it."
+          runbook_url: "docs/runbook.md#holdfastbackupfailing"
+      - alert: "HoldfastBackupGap"
+        expr: "holdfast_condition{code=\"backup-gap\"} == 1"
+        for: "0m"
+        labels:
+          severity: "warning"
+          component: "persistence"
+        annotations:
+          summary: "Backups got a gap in the last hour: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "\"holdfast backups\" lists what can be restored."
+          runbook_url: "docs/runbook.md#holdfastbackupgap"
+      - alert: "HoldfastBackupWindowShort"
+        expr: "holdfast_condition{code=\"backup-window-short\"} == 1"
+        for: "1m"
+        labels:
+          severity: "warning"
+          component: "persistence"
+        annotations:
+          summary: "Backups do not go back far enough: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Raise backup-max-size and let them grow, or lower backup-retention."
+          runbook_url: "docs/runbook.md#holdfastbackupwindowshort"
+      - alert: "HoldfastDiskFull"
+        expr: "holdfast_condition{code=\"disk-full\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "persistence"
+        annotations:
+          summary: "A disk is full: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Enlarge the disk, or delete other files on it."
+          runbook_url: "docs/runbook.md#holdfastdiskfull"
+      - alert: "HoldfastDiskLow"
+        expr: "holdfast_condition{code=~\"disk-low|backup-disk-low\"} == 1"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "persistence"
+        annotations:
+          summary: "{{ if eq $labels.code \"disk-low\" }}A disk is nearly full{{ end }}{{ if eq $labels.code \"backup-disk-low\" }}The disk of the backups is nearly full{{ end }}: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "{{ if eq $labels.code \"disk-low\" }}Enlarge the disk, or delete other files on it.{{ end }}{{ if eq $labels.code \"backup-disk-low\" }}Enlarge it, or lower backup-max-size or backup-retention.{{ end }}"
+          runbook_url: "docs/runbook.md#holdfastdisklow"
+      - alert: "HoldfastMemoryNearLimit"
+        expr: |-
+          holdfast_condition{code="memory-low"} == 1
+          or instance:holdfast_memory_used:ratio > 0.9
+          and on (namespace, job, instance) redis_instance_info{maxmemory_policy="noeviction"}
+          unless on (namespace, job, instance) holdfast_condition{code="memory-low"}
+        for: "5m"
+        labels:
+          severity: "critical"
+          component: "memory"
+        annotations:
+          summary: "The memory is nearly full: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "At the limit, writes get OOM. Delete keys, or run \"holdfast config set maxmemory <more>\"."
+          runbook_url: "docs/runbook.md#holdfastmemorynearlimit"
+      - alert: "HoldfastMachineMemoryLow"
+        expr: |-
+          holdfast_condition{code="machine-memory-low"} == 1
+          or redis_memory_used_rss_bytes / holdfast_memory_limit_bytes > 0.85
+          unless on (namespace, job, instance) holdfast_condition{code="machine-memory-low"}
+        for: "5m"
+        labels:
+          severity: "critical"
+          component: "memory"
+        annotations:
+          summary: "A host or container is nearly out of memory: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "The system may kill the server. Give it more memory, or lower maxmemory."
+          runbook_url: "docs/runbook.md#holdfastmachinememorylow"
+      - alert: "HoldfastClientsNearLimit"
+        expr: |-
+          holdfast_condition{code="clients-near-limit"} == 1
+          or instance:holdfast_clients:ratio > 0.85
+          unless on (namespace, job, instance) holdfast_condition{code="clients-near-limit"}
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "Few connections are left: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Look for a leak in CLIENT LIST, or raise maxclients and the limit on open files."
+          runbook_url: "docs/runbook.md#holdfastclientsnearlimit"
+      - alert: "HoldfastCpuStarved"
+        expr: "holdfast_condition{code=\"cpu-starved\"} == 1"
+        for: "10m"
+        labels:
+          severity: "warning"
+          component: "performance"
+        annotations:
+          summary: "A host is short of CPU: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Every command is slower for it. Move other work off the host, or raise its CPU limit."
+          runbook_url: "docs/runbook.md#holdfastcpustarved"
+      - alert: "HoldfastQuorumSlow"
+        expr: |-
+          holdfast_condition{code="quorum-slow"} == 1
+          or rate(holdfast_quorum_wait_seconds_total[5m]) / rate(holdfast_quorum_waits_total[5m]) > 0.05
+          unless on (namespace, job, instance) holdfast_condition{code="quorum-slow"}
+        for: "10m"
+        labels:
+          severity: "warning"
+          component: "performance"
+        annotations:
+          summary: "Replies wait long for a majority: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Look for replicas that are busy, or have a slow disk or network."
+          runbook_url: "docs/runbook.md#holdfastquorumslow"
+      - alert: "HoldfastSentinelTilt"
+        expr: "holdfast_condition{code=\"tilt\"} == 1"
+        for: "1m"
+        labels:
+          severity: "warning"
+          component: "sentinel"
+        annotations:
+          summary: "A sentinel is in TILT: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "It acts again 30 s after its clock or its machine has last stalled."
+          runbook_url: "docs/runbook.md#holdfastsentineltilt"
+      - alert: "HoldfastHostDown"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=\"host-down\"}) >= 0.5"
+        for: "1m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "A host is down: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "Start it and its processes, or repair the network to it."
+          runbook_url: "docs/runbook.md#holdfasthostdown"
+      - alert: "HoldfastNobodyPromotable"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=\"nobody-promotable\"}) >= 0.5"
+        for: "5m"
+        labels:
+          severity: "critical"
+          component: "replication"
+        annotations:
+          summary: "No replica could take over: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "One that is no learner must answer, have the data, and have a priority above 0."
+          runbook_url: "docs/runbook.md#holdfastnobodypromotable"
+      - alert: "HoldfastNoProxy"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=\"no-proxy\"}) >= 0.5"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "No proxy is left: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "Start one; if one is running, its log says what it lacks."
+          runbook_url: "docs/runbook.md#holdfastnoproxy"
+      - alert: "HoldfastReplicaAstray"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=~\"replica-errors|wrong-primary|backup-differs|backup-replaced\"}) >= 0.5"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "{{ if eq $labels.code \"replica-errors\" }}A replica of Redis or Valkey has skipped commands{{ end }}{{ if eq $labels.code \"wrong-primary\" }}A server does not follow the primary{{ end }}{{ if eq $labels.code \"backup-differs\" }}A replica has another backup-to{{ end }}{{ if eq $labels.code \"backup-replaced\" }}A server has started from a backup that the others did not get{{ end }}: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "{{ if eq $labels.code \"replica-errors\" }}Its log names them, and CONFIG RESETSTAT clears the count.{{ end }}{{ if eq $labels.code \"wrong-primary\" }}If that lasts, send it REPLICAOF.{{ end }}{{ if eq $labels.code \"backup-differs\" }}Give all servers the same.{{ end }}{{ if eq $labels.code \"backup-replaced\" }}\"holdfast restore --replace\" gives it to all; removing the file ends the warning.{{ end }}"
+          runbook_url: "docs/runbook.md#holdfastreplicaastray"
+      - alert: "HoldfastClockSkew"
+        expr: |-
+          avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code="clock-skew"}) >= 0.5
+          or max by (namespace, job) ((holdfast_time_seconds - timestamp(holdfast_time_seconds)) and on (namespace, job, instance) holdfast_cluster_node_info)
+          - min by (namespace, job) ((holdfast_time_seconds - timestamp(holdfast_time_seconds)) and on (namespace, job, instance) holdfast_cluster_node_info) > 10
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "The servers' clocks differ: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "Synchronize the clocks of all hosts before the next failover; timedatectl shows whether NTP works."
+          runbook_url: "docs/runbook.md#holdfastclockskew"
+      - alert: "HoldfastProxyDown"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=~\"proxy-down|proxy-unready\"}) >= 0.5"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "{{ if eq $labels.code \"proxy-down\" }}A proxy is missing{{ end }}{{ if eq $labels.code \"proxy-unready\" }}A proxy is not ready{{ end }}: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "{{ if eq $labels.code \"proxy-down\" }}Start it. If it is gone for good, run \"holdfast members replace <old> <new>\".{{ end }}{{ if eq $labels.code \"proxy-unready\" }}Its /readyz says why.{{ end }}"
+          runbook_url: "docs/runbook.md#holdfastproxydown"
+      - alert: "HoldfastFragile"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=\"fragile\"}) >= 0.5"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "Fewer hosts may fail than planned: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "Start the members that are down, or run \"holdfast members replace <old> <new>\"."
+          runbook_url: "docs/runbook.md#holdfastfragile"
+      - alert: "HoldfastMembersUnrecorded"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=~\"not-recorded|not-a-member\"}) >= 0.5"
+        for: "30m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "{{ if eq $labels.code \"not-recorded\" }}The members are not recorded{{ end }}{{ if eq $labels.code \"not-a-member\" }}A process is not in the record{{ end }}: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "{{ if eq $labels.code \"not-recorded\" }}\"holdfast members found\" records those that run.{{ end }}{{ if eq $labels.code \"not-a-member\" }}If it was removed, stop it; otherwise run \"holdfast members add\" or \"holdfast members replace\".{{ end }}"
+          runbook_url: "docs/runbook.md#holdfastmembersunrecorded"
+      - alert: "HoldfastStranger"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=\"stranger\"}) >= 0.5"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "A process of another deployment is in the way: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "Stop it, or correct the addresses in its configuration. If it has the address of a member, run \"holdfast members replace <server> <new>\"."
+          runbook_url: "docs/runbook.md#holdfaststranger"
   - name: "holdfast-availability"
     rules:
       - alert: "HoldfastAbsent"
@@ -78,28 +426,6 @@ groups:
           summary: "The primary {{ $labels.instance }} of {{ $labels.job }} refuses writes"
           description: "It answers OOM, MISCONF or NOREPLICAS: see why with a write, or at /servingz."
           runbook_url: "docs/runbook.md#holdfastwritesrefused"
-      - alert: "HoldfastWritesPaused"
-        expr: |-
-          holdfast_writes_paused == 1
-          and on (namespace, job, instance) redis_instance_info{role="master"}
-        for: "1m"
-        labels:
-          severity: "warning"
-          component: "availability"
-        annotations:
-          summary: "Writes to {{ $labels.instance }} of {{ $labels.job }} have been paused for a minute"
-          description: "CLIENT PAUSE or a FAILOVER that does not end makes clients wait."
-          runbook_url: "docs/runbook.md#holdfastwritespaused"
-      - alert: "HoldfastClientsNearLimit"
-        expr: "instance:holdfast_clients:ratio > 0.85"
-        for: "5m"
-        labels:
-          severity: "warning"
-          component: "availability"
-        annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} has {{ $value | humanizePercentage }} of its maxclients"
-          description: "At 100% new clients are turned away, monitoring and operators too."
-          runbook_url: "docs/runbook.md#holdfastclientsnearlimit"
       - alert: "HoldfastConnectionsRejected"
         expr: |-
           increase(redis_rejected_connections_total[5m]) > 0
@@ -122,48 +448,6 @@ groups:
           summary: "{{ $value | humanizePercentage }} of replies of {{ $labels.instance }} are errors"
           description: "Clients get errors in numbers; the dashboard shows which."
           runbook_url: "docs/runbook.md#holdfasterrorreplies"
-  - name: "holdfast-conditions"
-    rules:
-      - alert: "HoldfastDiskStalled"
-        expr: "holdfast_condition{code=\"disk-stalled\"} == 1"
-        for: "1m"
-        labels:
-          severity: "critical"
-          component: "persistence"
-        annotations:
-          summary: "A disk does not answer: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "Repair the disk or its mount; if it is that of the primary, run \"holdfast failover\"."
-          runbook_url: "docs/runbook.md#holdfastdiskstalled"
-      - alert: "HoldfastWritesStalled"
-        expr: "holdfast_condition{code=\"writes-stalled\"} == 1"
-        for: "1m"
-        labels:
-          severity: "critical"
-          component: "availability"
-        annotations:
-          summary: "Writes are not confirmed: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "Look for replicas that are busy, or have a slow disk or network."
-          runbook_url: "docs/runbook.md#holdfastwritesstalled"
-      - alert: "HoldfastCertificateExpiring"
-        expr: "holdfast_condition{code=\"certificate-expiring\"} == 1"
-        for: "5m"
-        labels:
-          severity: "warning"
-          component: "availability"
-        annotations:
-          summary: "A certificate expires within 30 days: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "Replace the file, which is read within a minute. For a deployment from init, \"holdfast init --renew --hosts <all>\" makes new ones."
-          runbook_url: "docs/runbook.md#holdfastcertificateexpiring"
-      - alert: "HoldfastCertificateExpired"
-        expr: "holdfast_condition{code=\"certificate-expired\"} == 1"
-        for: "0m"
-        labels:
-          severity: "critical"
-          component: "availability"
-        annotations:
-          summary: "A certificate has expired: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "Replace the file, which is read within a minute. For a deployment from init, \"holdfast init --renew --hosts <all>\" makes new ones."
-          runbook_url: "docs/runbook.md#holdfastcertificateexpired"
   - name: "holdfast-performance"
     rules:
       - alert: "HoldfastEventLoopLate"
@@ -200,18 +484,6 @@ groups:
           runbook_url: "docs/runbook.md#holdfastslowcommands"
   - name: "holdfast-replication"
     rules:
-      - alert: "HoldfastReplicaLinkDown"
-        expr: |-
-          redis_master_link_up == 0
-          and on (namespace, job, instance) holdfast_build_info
-        for: "2m"
-        labels:
-          severity: "warning"
-          component: "replication"
-        annotations:
-          summary: "The replica {{ $labels.instance }} of {{ $labels.job }} has no link to its primary"
-          description: "It serves old data or none, and is no good candidate for a failover."
-          runbook_url: "docs/runbook.md#holdfastreplicalinkdown"
       - alert: "HoldfastReplicaDiverged"
         expr: "max_over_time(holdfast_replica_diverged[5m]) == 1"
         for: "0m"
@@ -222,16 +494,6 @@ groups:
           summary: "The replica {{ $labels.instance }} of {{ $labels.job }} could not apply {{ $labels.command }}"
           description: "Until a full sync succeeds, it acknowledges nothing and cannot be promoted."
           runbook_url: "docs/runbook.md#holdfastreplicadiverged"
-      - alert: "HoldfastDataDiffers"
-        expr: "holdfast_condition{code=\"data-differs\"} == 1"
-        for: "0m"
-        labels:
-          severity: "critical"
-          component: "replication"
-        annotations:
-          summary: "The data of {{ $labels.instance }} of {{ $labels.job }} differs from that of the others"
-          description: "It may answer with wrong values. \"holdfast verify\" names the keys."
-          runbook_url: "docs/runbook.md#holdfastdatadiffers"
       - alert: "HoldfastConfigDiffers"
         expr: "holdfast_config_differs == 1"
         for: "15m"
@@ -252,18 +514,6 @@ groups:
           summary: "The replica {{ $labels.instance }} of {{ $labels.job }} diverges again and again"
           description: "Full syncs repair it, but the primary goes on sending what it cannot apply."
           runbook_url: "docs/runbook.md#holdfastreplicadivergesoften"
-      - alert: "HoldfastReplicaSyncStuck"
-        expr: |-
-          redis_master_sync_in_progress == 1
-          and on (namespace, job, instance) holdfast_build_info
-        for: "15m"
-        labels:
-          severity: "warning"
-          component: "replication"
-        annotations:
-          summary: "The replica {{ $labels.instance }} of {{ $labels.job }} has been in a full sync for 15 minutes"
-          description: "The sync starts again and again, or the network is too slow for the data."
-          runbook_url: "docs/runbook.md#holdfastreplicasyncstuck"
       - alert: "HoldfastReplicaLag"
         expr: "holdfast_replication_lag_seconds > 10"
         for: "1m"
@@ -356,38 +606,6 @@ groups:
           summary: "{{ $labels.job }}{{ with $labels.shard_id }} (shard {{ . }}){{ end }} is set to quorum writes, but has no sync set"
           description: "Writes are still asynchronous (pending), or refused (forming)."
           runbook_url: "docs/runbook.md#holdfastnosyncset"
-      - alert: "HoldfastMemberDown"
-        expr: "holdfast_quorum_members_online < holdfast_quorum_members"
-        for: "2m"
-        labels:
-          severity: "warning"
-          component: "replication"
-        annotations:
-          summary: "Only {{ $value }} members of the sync set of {{ $labels.job }} confirm writes"
-          description: "With three members, the next failure stops the writes."
-          runbook_url: "docs/runbook.md#holdfastmemberdown"
-      - alert: "HoldfastMemberNotIntact"
-        expr: |-
-          holdfast_quorum_intact == 0
-          and on (namespace, job, instance) holdfast_quorum_members > 0
-        for: "5m"
-        labels:
-          severity: "warning"
-          component: "replication"
-        annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} does not count in elections"
-          description: "It may have lost writes that it had confirmed, and has not caught up with a leader."
-          runbook_url: "docs/runbook.md#holdfastmembernotintact"
-      - alert: "HoldfastQuorumSlow"
-        expr: "rate(holdfast_quorum_wait_seconds_total[5m]) / rate(holdfast_quorum_waits_total[5m]) > 0.05"
-        for: "10m"
-        labels:
-          severity: "warning"
-          component: "performance"
-        annotations:
-          summary: "Replies of {{ $labels.instance }} wait {{ $value | humanizeDuration }} for a majority"
-          description: "The network to most members is slow, or they are busy, or their disks are slow."
-          runbook_url: "docs/runbook.md#holdfastquorumslow"
       - alert: "HoldfastUnconfirmedRequests"
         expr: "increase(holdfast_quorum_closed_connections_total[5m]) > 0"
         for: "0m"
@@ -466,18 +684,6 @@ groups:
           summary: "Sentinels name {{ $value }} primaries for {{ $labels.master_name }}"
           description: "Clients are sent to one or the other, by the sentinel that they happen to ask."
           runbook_url: "docs/runbook.md#holdfastsentinelsdisagree"
-      - alert: "HoldfastSentinelTilt"
-        expr: |-
-          redis_sentinel_tilt == 1
-          and on (namespace, job, instance) holdfast_build_info
-        for: "1m"
-        labels:
-          severity: "warning"
-          component: "sentinel"
-        annotations:
-          summary: "The sentinel {{ $labels.instance }} is in TILT"
-          description: "Its clock jumped or it was not given time: it watches, but takes no part in failovers."
-          runbook_url: "docs/runbook.md#holdfastsentineltilt"
       - alert: "HoldfastFailover"
         expr: "max by (namespace, job, master_name) (increase(holdfast_sentinel_switches_total[10m])) > 0"
         for: "0m"
@@ -632,18 +838,6 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} has found a damaged file"
           description: "Its disk is suspect, even if the file has been repaired."
           runbook_url: "docs/runbook.md#holdfastdamagefound"
-      - alert: "HoldfastSaveFailed"
-        expr: |-
-          redis_rdb_last_bgsave_status == 0
-          and on (namespace, job, instance) holdfast_build_info
-        for: "1m"
-        labels:
-          severity: "critical"
-          component: "persistence"
-        annotations:
-          summary: "The last save of {{ $labels.instance }} of {{ $labels.job }} failed"
-          description: "With stop-writes-on-bgsave-error, as is the default, writes are refused until one succeeds."
-          runbook_url: "docs/runbook.md#holdfastsavefailed"
       - alert: "HoldfastSaveOverdue"
         expr: |-
           time() - redis_rdb_last_save_timestamp_seconds > 86400
@@ -658,28 +852,6 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} has not been saved for {{ $value | humanizeDuration }}"
           description: "It keeps no append only file either: a restart loses all that was written since."
           runbook_url: "docs/runbook.md#holdfastsaveoverdue"
-      - alert: "HoldfastAppendFailed"
-        expr: |-
-          redis_aof_last_write_status == 0
-          and on (namespace, job, instance) holdfast_build_info
-        for: "0m"
-        labels:
-          severity: "critical"
-          component: "persistence"
-        annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} cannot write its append only file"
-          description: "Writes are refused until it can; mostly the disk is full."
-          runbook_url: "docs/runbook.md#holdfastappendfailed"
-      - alert: "HoldfastBackupFailing"
-        expr: "holdfast_backup_status == 0"
-        for: "2m"
-        labels:
-          severity: "warning"
-          component: "persistence"
-        annotations:
-          summary: "The backups of {{ $labels.instance }} of {{ $labels.job }} fail"
-          description: "Clients are served. INFO persistence and holdfast status name the cause."
-          runbook_url: "docs/runbook.md#holdfastbackupfailing"
       - alert: "HoldfastBackupBehind"
         expr: "holdfast_backup_age_seconds > 900"
         for: "1m"
@@ -690,28 +862,6 @@ groups:
           summary: "The backups of {{ $labels.job }} lack the last {{ $value | humanizeDuration }}"
           description: "The writes of that time cannot be restored."
           runbook_url: "docs/runbook.md#holdfastbackupbehind"
-      - alert: "HoldfastBackupGap"
-        expr: |-
-          time() - (holdfast_backup_last_gap_timestamp_seconds > 0) < 3600
-          and on (namespace, job, instance) holdfast_backup_age_seconds
-        for: "0m"
-        labels:
-          severity: "warning"
-          component: "persistence"
-        annotations:
-          summary: "The backups of {{ $labels.job }} have a new gap"
-          description: "The moments in it cannot be restored. holdfast backups lists those that can."
-          runbook_url: "docs/runbook.md#holdfastbackupgap"
-      - alert: "HoldfastBackupWindowShort"
-        expr: "holdfast_backup_window_short == 1"
-        for: "1m"
-        labels:
-          severity: "warning"
-          component: "persistence"
-        annotations:
-          summary: "The backups of {{ $labels.job }} do not go back as far as backup-retention asks"
-          description: "Older history was deleted to stay within backup-max-size."
-          runbook_url: "docs/runbook.md#holdfastbackupwindowshort"
       - alert: "HoldfastFsyncSlow"
         expr: "instance:holdfast_fsync_seconds:p99_5m > 0.25"
         for: "10m"
@@ -746,18 +896,6 @@ groups:
           runbook_url: "docs/runbook.md#holdfastsnapshotpause"
   - name: "holdfast-memory"
     rules:
-      - alert: "HoldfastMemoryNearLimit"
-        expr: |-
-          instance:holdfast_memory_used:ratio > 0.9
-          and on (namespace, job, instance) redis_instance_info{maxmemory_policy="noeviction"}
-        for: "5m"
-        labels:
-          severity: "critical"
-          component: "memory"
-        annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its maxmemory"
-          description: "Its policy is noeviction: at 100% writes are answered with OOM."
-          runbook_url: "docs/runbook.md#holdfastmemorynearlimit"
       - alert: "HoldfastEvicting"
         expr: "instance:holdfast_evicted_keys:rate5m > 100"
         for: "10m"
@@ -793,13 +931,3 @@ groups:
           summary: "Memory of {{ $labels.instance }} is {{ $value | humanize }} times what its data needs"
           description: "Pages are half empty after much was deleted or changed its size."
           runbook_url: "docs/runbook.md#holdfastmemoryfragmented"
-      - alert: "HoldfastMachineMemoryLow"
-        expr: "redis_memory_used_rss_bytes / holdfast_memory_limit_bytes > 0.85"
-        for: "5m"
-        labels:
-          severity: "critical"
-          component: "memory"
-        annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} takes {{ $value | humanizePercentage }} of its memory limit"
-          description: "The system may kill it for lack of memory, or swap, which is as bad."
-          runbook_url: "docs/runbook.md#holdfastmachinememorylow"

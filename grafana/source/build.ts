@@ -12,7 +12,7 @@ import { persistenceMemory } from './dashboards/persistence-memory.ts'
 import { replicationFailover } from './dashboards/replication-failover.ts'
 import { availability, performance } from './rules/availability.ts'
 import { cluster } from './rules/cluster.ts'
-import { conditions } from './rules/conditions.ts'
+import { conditionsBeside } from './rules/conditions.ts'
 import { memory, persistence } from './rules/data.ts'
 import { quorumWrites } from './rules/quorum.ts'
 import { recordings } from './rules/recording.ts'
@@ -21,9 +21,9 @@ import { type Alert, expression } from './rules/rule.ts'
 
 export const dashboards = [overview, replicationFailover, persistenceMemory, clusterDashboard]
 
-export const alertGroups = [
+/** The alerts about rates, histories and comparisons, which no process can judge by itself. */
+const measured = [
   availability,
-  conditions,
   performance,
   replication,
   quorumWrites,
@@ -32,6 +32,9 @@ export const alertGroups = [
   persistence,
   memory,
 ]
+
+export const conditions = conditionsBeside(measured)
+export const alertGroups = [conditions, ...measured]
 
 export { recordings }
 

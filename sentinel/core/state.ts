@@ -3,6 +3,7 @@
  * its fields, so all records of a kind have the same shape.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
+import { UNKNOWN_OFFSET } from '../../shared/health/clocks.ts'
 import { type DeploymentMember, membersOf } from '../../shared/replication/deployment.ts'
 import { unknownLineage } from '../../shared/replication/lineage.ts'
 import type { Environment } from './environment.ts'
@@ -129,6 +130,7 @@ export function createInstance(
     failedPromotions: 0,
     diskPeakMs: 0,
     unready: false,
+    clock: UNKNOWN_OFFSET,
     reconf: 'none',
     reconfSentTime: 0,
     lastRepairTime: 0,

@@ -193,7 +193,7 @@ function receiveReply(step: Step, id: RequestId, reply: Reply): void {
       demoteReturned(step, master, instance, reply)
       break
     case 'info':
-      receiveInfo(step, master, instance, reply)
+      receiveInfo(step, master, instance, reply, request.sentAt)
       followPeersAgain(step, master)
       reconsider(step, master)
       break

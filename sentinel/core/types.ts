@@ -1,5 +1,6 @@
 /* The state of the sentinel's core. state.ts creates it; events.ts has what goes in and what comes out. */
 
+import type { ClockOffset } from '../../shared/health/clocks.ts'
 import type { DeploymentRecord } from '../../shared/replication/deployment.ts'
 import type { Lineage } from '../../shared/replication/lineage.ts'
 import type { Environment } from './environment.ts'
@@ -163,6 +164,8 @@ export interface Instance {
   diskPeakMs: number
   /** It says that it could not serve at once if it were promoted. */
   unready: boolean
+  /** As of its last INFO. */
+  clock: ClockOffset
   reconf: 'none' | 'sent' | 'inprog' | 'done'
   reconfSentTime: number
   /** When it was last told to follow a primary. */

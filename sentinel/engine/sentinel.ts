@@ -10,9 +10,10 @@ import type { Files } from '../../shared/acl/user-file.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { Clients } from '../../shared/client/clients.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
+import { Shortages } from '../../shared/health/shortages.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Log } from '../../shared/ports/log.ts'
-import type { Certificates } from '../../shared/ports/process.ts'
+import type { Certificates, Resources } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { PubSub } from '../../shared/pubsub/pubsub.ts'
 import { type ReplySink, ReplyWriter, replyBuffer } from '../../shared/resp/reply-writer.ts'
@@ -24,6 +25,7 @@ import { Stats } from './stats.ts'
 export interface ProcessInfo {
   /** Null or missing while nothing uses TLS. */
   certificates?: Certificates | null
+  resources?: Resources
   pid: number
   /** Seconds. */
   cpuUser: number
@@ -65,6 +67,7 @@ export interface Asked {
 }
 
 export class Sentinel implements ReplySink {
+  readonly shortages: Shortages = new Shortages()
   readonly state: SentinelState
   readonly store: ConfigStore
   readonly clock: Clock

@@ -1,22 +1,27 @@
 /** What a sentinel finds in itself, and what it has seen of a deployment. */
 import { certificateFindings } from '../../shared/health/certificates.ts'
+import { withClock } from '../../shared/health/clocks.ts'
 import { type Fields, hasFlag, parsePairs } from '../../shared/health/fields.ts'
 import { estrangement } from '../../shared/health/listing.ts'
 import { type Observation, type View, whereIn } from '../../shared/health/observation.ts'
+import type { DiskNeed } from '../../shared/health/shortages.ts'
 import type { Checkup, Finding } from '../../shared/health/verdict.ts'
-import type { Certificates } from '../../shared/ports/process.ts'
 import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { ckquorum, fieldsOf } from '../core/admin/queries.ts'
 import { proxiesOf } from '../core/deployment/proxies.ts'
 import type { Instance, Master, SentinelState } from '../core/types.ts'
+import type { ProcessInfo, Sentinel } from '../engine/sentinel.ts'
+
+/** It saves its votes, and may keep its log there. */
+const DISK_NEED: DiskNeed = { reserve: 64 * 2 ** 20, snapshot: 0 }
 
 function lackOfQuorum(state: SentinelState, name: string): string | null {
   return (ckquorum(state, name) as { error?: string }).error ?? null
 }
 
 export function checkupOf(
-  state: SentinelState,
-  certificates: Certificates | null | undefined,
+  { shortages, state }: Sentinel,
+  { certificates, resources }: ProcessInfo,
   wallMs: number,
 ): Checkup {
   const findings: Finding[] = certificateFindings(certificates, wallMs)
@@ -26,6 +31,10 @@ export function checkupOf(
     if (lack !== null) findings.push({ code: 'no-quorum', detail: `${name}: ${lack}` })
   }
   if (state.tilt) findings.push({ code: 'tilt', detail: 'it watches, and does not act' })
+  findings.push(
+    ...shortages.ofDisk('disk-low', resources?.disk, DISK_NEED),
+    ...shortages.ofProcessor(resources?.cpu),
+  )
   return { role: 'sentinel', findings, state: `${state.masters.size} monitored, quorum can be reached` }
 }
 
@@ -72,7 +81,9 @@ export function observe(
     ],
     unasked: newest.sentinels.length - silent.length,
     servers: [named, ...replicas.filter(each => each !== named)].map(server => {
-      const heard = { where: whereIn(rowOf(server)), answer: infoOf(server) }
+      const told = infoOf(server)
+      const answer = told instanceof Error ? told : withClock(told, server.clock)
+      const heard = { where: whereIn(rowOf(server)), answer }
       const why = estrangement(newest, heard)
       return why === null ? heard : { ...heard, answer: new Error(why) }
     }),

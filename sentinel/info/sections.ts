@@ -20,6 +20,7 @@ import {
 import { healthFields } from '../../shared/info/health.ts'
 import type { Section } from '../../shared/info/info.ts'
 import { BUILD, PROCESSOR } from '../../shared/info/process.ts'
+import { DEPLOYMENT_CONDITIONS } from './deployment-conditions.ts'
 import { SENTINEL } from './sentinel.ts'
 import type { Subject } from './subject.ts'
 
@@ -130,7 +131,7 @@ const STATS: Fields = [
   ...denialFields((s: Subject) => s.sentinel.aclLog),
 ]
 
-export const HEALTH: Fields = healthFields(SENTINEL_CODES)
+export const HEALTH: Fields = [...healthFields<Subject>(SENTINEL_CODES), DEPLOYMENT_CONDITIONS]
 
 export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Server', usual: true, fields: SERVER },

@@ -20,7 +20,7 @@ export class Subject {
   }
 
   get checkup(): Checkup {
-    return checkupOf(this.sentinel.state, this.process.certificates, this.wallMs)
+    return checkupOf(this.sentinel, this.process, this.wallMs)
   }
 
   get masters(): Monitored[] {

@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs'
 import { arch, release, type } from 'node:os'
 import type { ProcessLog } from '../../shared/io/log/log.ts'
 import type { Build } from '../../shared/io/log/startup.ts'
+import { ResourceGauge } from '../../shared/io/process/resources.ts'
 import type { Supervision } from '../../shared/io/process/supervision.ts'
 import type { Tls } from '../../shared/io/tls/tls.ts'
 import type { LogLevel } from '../../shared/ports/log.ts'
@@ -13,6 +14,7 @@ import type { SentinelProcess } from '../node/ports.ts'
 const MICROS = 1e-6
 
 export class SystemProcess implements SentinelProcess {
+  private readonly resources = new ResourceGauge()
   private readonly configFile: string
   private readonly build: Build
   private readonly log: ProcessLog
@@ -49,6 +51,7 @@ export class SystemProcess implements SentinelProcess {
     return {
       pid: process.pid,
       certificates: this.tls.certificates,
+      resources: this.resources,
       cpuUser: cpu.user * MICROS,
       cpuSystem: cpu.system * MICROS,
       executable: process.argv[1] ?? process.execPath,

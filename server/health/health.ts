@@ -14,10 +14,9 @@ import { errors } from '../../shared/resp/errors.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 import type { Gates } from '../engine/admission/gates.ts'
-import { evictionPolicy } from '../engine/import-mode.ts'
-import { shownExpiring } from '../keyspace/table/slot-table.ts'
 import { conditionOf, troubleOf } from '../quorum/trouble.ts'
 import type { Verifier } from '../verify/verifier.ts'
+import { evictableShare, Headroom } from './headroom.ts'
 import { Progress } from './progress.ts'
 import { Recovery, type RecoveryParts } from './recovery.ts'
 
@@ -39,16 +38,19 @@ interface Parts extends RecoveryParts {
 export class Health {
   readonly progress: Progress
   private readonly parts: Parts
+  private readonly headroom: Headroom
   private readonly recovery: Recovery
 
   constructor(parts: Parts) {
     this.parts = parts
+    this.headroom = new Headroom(parts)
     this.recovery = new Recovery(parts)
     this.progress = new Progress(parts.server, parts.persistence.aof)
   }
 
   tick(): void {
     this.recovery.review()
+    this.headroom.tick()
     this.progress.tick(this.parts.quorum.state === 'leader')
   }
 
@@ -72,6 +74,7 @@ export class Health {
       ...this.ofQuorum(),
       ...this.recovery.findings(),
       ...this.parts.verifier.findings(),
+      ...this.headroom.findings(server.parts.world.process()),
       ...more,
     ]
     const refusal = isReplica || findings.some(each => each.refusal) ? null : gates.writesRefused()
@@ -147,7 +150,7 @@ export class Health {
     const { pauses, settings } = server
     if (pauses.until > 0 && !pauses.all) yield { code: 'writes-paused', detail: 'writes are paused' }
     const full = server.memoryError()
-    if (full !== null && !this.mayEvict()) {
+    if (full !== null && evictableShare(server) === 0) {
       const detail =
         full === errors.oom ? `it is above its maxmemory of ${size(settings.maxmemoryBytes)}` : full
       yield { code: 'out-of-memory', detail, refusal: full }
@@ -164,16 +167,6 @@ export class Health {
     if (myself.slotCount === 0) yield { code: 'no-slots', detail: 'it has no slots, and follows no primary' }
     if (importing.size + migrating.size > 0)
       yield { code: 'open-slots', detail: `${migrating.size} migrating and ${importing.size} importing` }
-  }
-
-  private mayEvict(): boolean {
-    const { server } = this.parts
-    const policy = evictionPolicy(server)
-    const isVolatile = policy.startsWith('volatile-')
-    return (
-      policy !== 'noeviction' &&
-      server.keyspace.databases.some(db => (isVolatile ? shownExpiring(db) : db.table.shown) > 0)
-    )
   }
 
   private *ofReplica(): Findings {

@@ -6,10 +6,10 @@
  * over several processes: a timer measures it against the monotonic clock. `monitorEventLoopDelay` has a
  * native histogram, which cannot be exported as buckets without walking it for milliseconds at every scrape.
  */
-import { totalmem } from 'node:os'
 import { constants, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks'
 import { Gauge, Histogram, type Registry } from 'prom-client'
 import { beat } from '../io/beat.ts'
+import { memoryLimit } from '../io/process/resources.ts'
 
 const LAG_SAMPLE_MS = 100
 const LAG_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5]
@@ -28,9 +28,8 @@ export function collectProcess(registry: Registry): () => void {
     name: 'holdfast_memory_limit_bytes',
     help: 'What this process may take: the limit of its container, else the memory of the machine, bytes.',
     registers: [registry],
-    // The limit of a running container may change.
     collect() {
-      this.set(Math.min(process.constrainedMemory() || Number.POSITIVE_INFINITY, totalmem()))
+      this.set(memoryLimit())
     },
   })
   const stopLag = sampleEventLoopLag(registry)

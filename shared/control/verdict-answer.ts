@@ -2,11 +2,16 @@
 import type { Verdict } from '../health/verdict.ts'
 import { flag, integer, list, orNull, shape, text } from './answers.ts'
 
+const PROBLEMS = list(
+  shape({ severity: text, code: text, address: orNull(text), message: text, remedy: text }),
+)
+
 const JUDGED = {
   status: { type: 'string', enum: ['healthy', 'warning', 'critical'] },
   title: { ...text, description: 'The cause of the worst problem.' },
   takes_writes: flag,
-  problems: list(shape({ severity: text, code: text, address: orNull(text), message: text })),
+  problems: PROBLEMS,
+  notes: PROBLEMS,
 }
 
 export const VERDICT: object = shape(JUDGED)

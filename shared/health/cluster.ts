@@ -5,7 +5,7 @@ import { IF_GONE } from '../replication/remedies.ts'
 import { summarizeSyncSet } from '../replication/sync-set-summary.ts'
 import { ofReplica } from './deployment.ts'
 import { recordIn } from './listing.ts'
-import { ofFounding, ofResilience, ofUnlisted } from './membership.ts'
+import { ofFounding, ofHosts, ofResilience, ofUnlisted } from './membership.ts'
 import { answerOf, infosOf, type LagLimits } from './observation.ts'
 import { ofLongCommand, ofProcess, ofSilence, withStops } from './process.ts'
 import { isUnseen } from './report.ts'
@@ -60,11 +60,14 @@ export function* ofCluster(cluster: SeenCluster, unassigned: string, limits: Lag
     const facts = `An automatic failover needs ${SHARDS_FOR_FAILOVER} shards, or quorum writes.`
     yield problem('too-few-shards', null, facts, { remedy: '' })
   }
-  for (const shard of shards) {
+  const roster = clusterRoster(shards)
+  const ofShards = shards.flatMap(shard => {
     const found = [...ofShard(shard, limits)]
-    yield* shard.slotCount > 0 ? withStops(shard.servers[0]!, found) : found
-  }
-  yield* ofMachines(clusterRoster(shards))
+    return shard.slotCount > 0 ? withStops(shard.servers[0]!, found) : found
+  })
+  yield* ofHosts(roster, ofShards)
+  yield* ofShards
+  yield* ofMachines(roster)
 }
 
 export function clusterRoster(shards: readonly ShardServers[]): Roster {

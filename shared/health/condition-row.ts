@@ -1,6 +1,7 @@
 /** The form of a row in the table of conditions. */
 
-export type Severity = 'critical' | 'warning'
+/** A note says why a deployment that works is slow. It changes neither its status nor an exit code. */
+export type Severity = 'critical' | 'warning' | 'note'
 
 export interface Row {
   /** `by role`: critical on a primary, a warning on a replica. */
@@ -22,7 +23,14 @@ export interface Row {
    * expired certificate would take out all of them at once.
    */
   readonly sheds?: 'always' | 'replica' | 'stale'
-  /** The alert for a condition that a process reports of itself. */
+  /** It tells of what is to come. Tools that wait for a whole deployment do not wait for its end. */
+  readonly advisory?: true
+  /** Elections prefer a replica without it, although it is ready. */
+  readonly avoided?: true
+  /**
+   * The alert that tells of it, and its section of the runbook. The rule is made from the rows that name it,
+   * unless grafana/source has one that compares the series of several processes.
+   */
   readonly alert?: string
 }
 

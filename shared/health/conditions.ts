@@ -8,6 +8,7 @@
 import { IF_GONE } from '../replication/remedies.ts'
 import { type Row, WAIT } from './condition-row.ts'
 import { OF_A_DEPLOYMENT } from './observed-conditions.ts'
+import { OF_RESOURCES } from './resource-conditions.ts'
 
 /** The remedy for a loss that is known. */
 export function acceptingWith(command: string): string {
@@ -130,6 +131,7 @@ const OF_A_PROCESS = {
     severity: 'warning',
     cause: 'Writes wait for a slow disk',
     remedy: 'Look for other load on the disk, or move the data to a faster one.',
+    alert: 'HoldfastFsyncSlow',
   },
   'file-damaged': {
     severity: 'warning',
@@ -150,6 +152,7 @@ const OF_A_PROCESS = {
     cause: "A server's data differs from that of the others",
     remedy:
       '"holdfast verify" names the keys, and "holdfast verify --repair" gives it the data of the majority.',
+    avoided: true,
     alert: 'HoldfastDataDiffers',
   },
   syncing: {
@@ -338,33 +341,40 @@ const OF_A_PROCESS = {
     severity: 'warning',
     cause: 'The sync set is in trouble',
     remedy: 'Remove the cause that the server names.',
+    alert: 'HoldfastSyncSetTrouble',
   },
   'certificate-expiring': {
     severity: 'warning',
     cause: 'A certificate expires within 30 days',
     remedy: RENEW,
+    advisory: true,
     alert: 'HoldfastCertificateExpiring',
   },
   'backup-failing': {
     severity: 'warning',
     cause: 'Backups fail',
     remedy: 'Repair the store, or the way to it.',
+    alert: 'HoldfastBackupFailing',
   },
   'backup-behind': {
     severity: 'warning',
     cause: 'Backups are a minute behind',
     remedy: "The archiver's log says why.",
+    alert: 'HoldfastBackupBehind',
   },
   'backup-gap': {
     severity: 'warning',
     cause: 'Backups got a gap in the last hour',
     remedy: '"holdfast backups" lists what can be restored.',
+    alert: 'HoldfastBackupGap',
   },
   'backup-window-short': {
     severity: 'warning',
     cause: 'Backups do not go back far enough',
     remedy: 'Raise backup-max-size and let them grow, or lower backup-retention.',
+    alert: 'HoldfastBackupWindowShort',
   },
+  ...OF_RESOURCES,
 } as const satisfies Record<string, Row>
 
 const OF_A_SENTINEL = {
@@ -405,6 +415,9 @@ export const SENTINEL_CODES = [
   'certificate-expired',
   ...Object.keys(OF_A_SENTINEL),
   'certificate-expiring',
+  'disk-full',
+  'disk-low',
+  'cpu-starved',
 ] as Code[]
 
 /** A later release may report a code that this one lacks. */

@@ -3,9 +3,10 @@
 import { IF_GONE, RELOCATE, relocateTo } from '../replication/remedies.ts'
 import { BY_REPAIR } from '../replication/verification.ts'
 import { withoutBystanders } from './bystanders.ts'
+import { describeSkew, skewBetween } from './clocks.ts'
 import { type Fields, hasFlag, isOurs } from './fields.ts'
 import { isBlank, isUnlisted, recordIn } from './listing.ts'
-import { ofFounding, ofProxies, ofResilience, ofStrangers, ofUnlisted } from './membership.ts'
+import { ofFounding, ofHosts, ofProxies, ofResilience, ofStrangers, ofUnlisted } from './membership.ts'
 import {
   answerOf,
   type Heard,
@@ -56,6 +57,7 @@ export function deploymentVerdict(all: Observation, limits: LagLimits = LAG_LIMI
     ...ofProxies(roster, !problems.some(stopsWrites)),
     ...ofResilience(roster, missesSentinel ? FORGET : ''),
   )
+  problems.unshift(...ofHosts(roster, problems))
   const hidden = problems.map(({ code }) => HIDES.get(code))
   return {
     ...verdictOf(problems.filter(({ code }) => !hidden.includes(code))),
@@ -134,6 +136,8 @@ export function* ofReplica(
     if (row.link === 'down') yield problem('link-down', where, `${replica} has no link to its primary.`)
   } else {
     yield* ofLink(where, info, row, primary)
+    const skew = skewBetween(info, ofPrimary)
+    if (skew !== 0) yield problem('clock-skew', where, describeSkew(where, primary.where, skew))
     const [own, wanted] = [info, ofPrimary].map(each => each?.backup_location ?? 'none')
     if (ofPrimary !== null && isOurs(info) && isOurs(ofPrimary) && own !== wanted)
       yield problem('backup-differs', where, `backup-to is ${own} on ${where}, and ${wanted} on its primary.`)

@@ -3,12 +3,13 @@
  * because a server that looks new may be the empty replacement of one whose deployment is alive.
  */
 import { type DeploymentRecord, votersOf } from '../replication/deployment.ts'
+import type { Code } from './conditions.ts'
 import type { Fields } from './fields.ts'
 import { isBlank, serverEntry } from './listing.ts'
 import { answerOf, type Heard, type Observation } from './observation.ts'
 import { isHostDown, isWeakened, lossesIn, resilienceOf, whatCanFail } from './resilience.ts'
 import { addressesIn, hostIn, type MemberRow, type Roster } from './roster.ts'
-import { type Problems, problem } from './verdict.ts'
+import { type Problem, type Problems, problem } from './verdict.ts'
 import { count } from './words.ts'
 
 const command = (...words: string[]): string => `"holdfast members ${words.join(' ')}"`
@@ -108,6 +109,33 @@ export function* ofProxies({ members }: Roster, takesWrites: boolean): Problems 
     yield state === 'down'
       ? problem('proxy-down', address, `The proxy ${address} is down or hangs.`, { remedy })
       : problem('proxy-unready', address, `The proxy ${address} is not ready.`)
+  }
+}
+
+/** What the loss of a host can cause, and is critical. */
+const OF_A_LOSS: readonly string[] = [
+  'primary-down',
+  'no-leader',
+  'no-quorum',
+  'nobody-promotable',
+] satisfies Code[]
+
+/**
+ * The machines on which nothing answers. The silence of a single process says nothing about its host.
+ * @param effects the other problems
+ */
+export function* ofHosts({ members }: Roster, effects: readonly Problem[]): Problems {
+  const machines = Map.groupBy(members, ({ machine }) => machine)
+  const dead = [...machines].filter(([, its]) => machines.size > 1 && its.length > 1 && isHostDown(its))
+  const names = dead.map(([name]) => name).sort()
+  const title = `The ${names.length === 1 ? `host ${names[0]} is` : `hosts ${names.join(' and ')} are`} down`
+  const isMinor = !effects.some(({ code, severity }) => severity === 'critical' && OF_A_LOSS.includes(code))
+  for (const [name, its] of dead) {
+    const silent = its
+      .filter(({ state }) => state === 'down')
+      .map(({ kind, address }) => `${kind} ${address}`)
+    const facts = `The host ${name} is down or cut off: nothing answers there (${silent.join(', ')}).`
+    yield { ...problem('host-down', null, facts, { isMinor }), title }
   }
 }
 

@@ -8,7 +8,15 @@ import { certificateFindings, EXPIRED } from './certificates.ts'
 import { CONDITIONS, type Code, rowOf } from './conditions.ts'
 import { type Fields, linesOf } from './fields.ts'
 import type { Heard } from './observation.ts'
-import { type Finding, type Problem, type Problems, problem, severityOf, stopsWrites } from './verdict.ts'
+import {
+  type Finding,
+  type Problem,
+  type Problems,
+  problem,
+  remedyOf,
+  severityOf,
+  stopsWrites,
+} from './verdict.ts'
 import { size } from './words.ts'
 
 /** An observer has more to say about these, because it has asked the other processes too. */
@@ -57,7 +65,7 @@ export function reports(info: Fields, code: Code): boolean {
 }
 
 function reportedIn(info: Fields): Fields[] {
-  return linesOf(info, /^health_condition(\d+)$/).map(([, parts]) => parts)
+  return linesOf(info, /^health_(?:condition|note)(\d+)$/).map(([, parts]) => parts)
 }
 
 /** @param isPrimary whether clients write to it */
@@ -94,10 +102,11 @@ function* reported(where: string, info: Fields, isPrimary: boolean): Problems {
       yield told(where, { code: code as Code, detail, isMinor, sparesWrites: writes === 'ok' }, isPrimary)
     else
       yield {
-        severity: isMinor ? 'warning' : 'critical',
+        severity: severity === 'note' ? severity : isMinor ? 'warning' : 'critical',
         code,
         address: where,
         message: `${where}: ${detail}.`,
+        remedy: '',
       }
   }
 }
@@ -106,9 +115,10 @@ function* reported(where: string, info: Fields, isPrimary: boolean): Problems {
 export function ofSilence(where: string, failure: Error, isPrimary: boolean): Problem {
   const code = conditionBehind(failure) ?? 'unreachable'
   const isMinor = severityOf(code, isPrimary) === 'warning'
-  // The tools' own sentence has the remedy.
-  const remedy = code === 'unreachable' || failure.message.includes(CONDITIONS[code].remedy) ? '' : undefined
-  return problem(code, where, failure.message, { isMinor, remedy })
+  const remedy = code === 'unreachable' ? '' : remedyOf(code, where)
+  // The tools' own sentence may have it already.
+  const facts = remedy === '' ? failure.message : failure.message.replace(` ${remedy}`, '')
+  return problem(code, where, facts, { isMinor, remedy })
 }
 
 export function ofLongCommand(where: string, isPrimary: boolean): Problem {

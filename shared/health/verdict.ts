@@ -24,6 +24,10 @@ export interface Problem {
   readonly address: string | null
   /** The facts, and then the remedy. */
   readonly message: string
+  /** The end of `message`. */
+  readonly remedy?: string
+  /** A headline that is more exact than the row's cause. */
+  readonly title?: string
   /** See `Finding`. */
   readonly sparesWrites?: true
 }
@@ -31,17 +35,19 @@ export interface Problem {
 export type Problems = Generator<Problem, void>
 
 export interface Verdict {
-  readonly status: 'healthy' | Severity
+  readonly status: 'healthy' | 'warning' | 'critical'
   /** The cause of the worst problem. */
   readonly title: string
   readonly takesWrites: boolean
   /** The worst first. */
   readonly problems: readonly Problem[]
+  /** Those of the severity `note`, which `problems` leaves out. */
+  readonly notes: readonly Problem[]
 }
 
 export function severityOf(code: Code, isPrimary: boolean, isMinor = false): Severity {
   const { severity } = CONDITIONS[code]
-  if (isMinor) return 'warning'
+  if (isMinor && severity !== 'note') return 'warning'
   return severity !== 'by role' ? severity : isPrimary ? 'critical' : 'warning'
 }
 
@@ -58,25 +64,44 @@ interface Particulars {
 
 /** @param facts whole sentences */
 export function problem(code: Code, address: string | null, facts: string, given: Particulars = {}): Problem {
-  const message = [facts, given.remedy ?? remedyOf(code, address)].filter(Boolean).join(' ')
-  const found = { severity: severityOf(code, true, given.isMinor), code, address, message }
+  const remedy = given.remedy ?? remedyOf(code, address)
+  const message = [facts, remedy].filter(Boolean).join(' ')
+  const found = { severity: severityOf(code, true, given.isMinor), code, address, message, remedy }
   return given.sparesWrites ? { ...found, sparesWrites: true } : found
 }
 
-/** What stops writes comes first, after an expired certificate, which looks like many other faults. */
+/** Each of these shows as many other faults. */
+const ROOT_CAUSES: readonly string[] = [
+  'certificate-expired',
+  'host-down',
+  'disk-full',
+  'replica-down',
+] satisfies Code[]
+
+/** Within a severity, the root causes come first, then what stops writes, and last what is only to come. */
 function rankOf(each: Problem): number {
-  if (each.severity === 'warning') return 3
-  return each.code === 'certificate-expired' ? 0 : stopsWrites(each) ? 1 : 2
+  const first = each.severity === 'critical' ? 0 : 4
+  if (ROOT_CAUSES.includes(each.code)) return first
+  return first + (stopsWrites(each) ? 1 : isAdvisory(each) ? 3 : 2)
+}
+
+const isNote = ({ severity }: Problem): boolean => severity === 'note'
+
+/** See `Row`. */
+export function isAdvisory({ code }: Problem): boolean {
+  return rowOf(code)?.advisory === true
 }
 
 export function verdictOf(found: Iterable<Problem>): Verdict {
-  const problems = [...found].sort((a, b) => rankOf(a) - rankOf(b))
+  const all = [...found]
+  const problems = all.filter(each => !isNote(each)).sort((a, b) => rankOf(a) - rankOf(b))
   const [worst] = problems
   return {
-    status: worst?.severity ?? 'healthy',
-    title: worst === undefined ? 'All is well' : (rowOf(worst.code)?.cause ?? worst.code),
+    status: worst === undefined ? 'healthy' : worst.severity === 'critical' ? 'critical' : 'warning',
+    title: worst === undefined ? 'All is well' : (worst.title ?? rowOf(worst.code)?.cause ?? worst.code),
     takesWrites: !problems.some(stopsWrites),
     problems,
+    notes: all.filter(isNote),
   }
 }
 
@@ -125,7 +150,7 @@ export function readinessOf({ role, findings, state }: Checkup): Readiness {
 /** Whether a replica would be ready, with sound data, if promoted now. Elections prefer such a one. */
 export function isReadyToLead({ findings }: Checkup): boolean {
   return !findings.some(
-    ({ code }) => code === 'data-differs' || (CONDITIONS[code].unready && !CONDITIONS[code].inFailover),
+    ({ code }) => CONDITIONS[code].avoided || (CONDITIONS[code].unready && !CONDITIONS[code].inFailover),
   )
 }
 

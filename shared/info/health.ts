@@ -2,12 +2,16 @@
 import { firstExpiry } from '../health/certificates.ts'
 import type { Code } from '../health/conditions.ts'
 import { type Checkup, type Finding, ownSeverity, readinessOf } from '../health/verdict.ts'
-import type { Certificates } from '../ports/process.ts'
+import type { Certificates, Resources } from '../ports/process.ts'
 import { field, gauge, type InfoField, metricOnly, rows } from './field.ts'
 
 interface Examined {
   readonly checkup: Checkup
-  readonly process: { readonly certificates?: Certificates | null }
+  readonly process: {
+    readonly certificates?: Certificates | null
+    readonly resources?: Resources | undefined
+  }
+  readonly wallMs: number
 }
 
 const STATUSES = ['healthy', 'warning', 'critical']
@@ -34,8 +38,10 @@ export function healthFields<Subject extends Examined>(codes: readonly Code[]): 
     rows<Subject, Finding & { severity: string }>({
       read: ({ checkup }) =>
         checkup.findings.map(each => ({ ...each, severity: ownSeverity(checkup, each) })),
+      // Earlier releases would take a note among the conditions for a warning.
       line: ({ code, severity, detail, sparesWrites }, index) =>
-        `health_condition${index}:code=${code},severity=${severity},detail=${plain(detail)}` +
+        `health_${severity === 'note' ? 'note' : 'condition'}${index}:` +
+        `code=${code},severity=${severity},detail=${plain(detail)}` +
         (sparesWrites ? ',writes=ok' : ''),
       labels: ({ code }) => ({ code }),
       metrics: [],
@@ -51,6 +57,18 @@ export function healthFields<Subject extends Examined>(codes: readonly Code[]): 
       (s: Subject) => readinessOf(s.checkup).ready,
       gauge('holdfast_ready', '1 while the process can do the work of its role, as /readyz says.'),
     ),
+    metricOnly(
+      (s: Subject) => s.process.resources?.cpu?.waiting ?? null,
+      gauge(
+        'holdfast_cpu_wait_ratio',
+        'The share of the last 10 s that the main thread waited for a processor.',
+      ),
+    ),
+    metricOnly(
+      (s: Subject) => s.process.resources?.disk?.free ?? null,
+      gauge('holdfast_disk_free_bytes', 'Free space on the disk of the working directory.'),
+    ),
+    metricOnly((s: Subject) => s.wallMs / 1000, gauge('holdfast_time_seconds', 'The clock of the process.')),
     metricOnly(
       (s: Subject) => firstExpiry(s.process.certificates)?.at ?? null,
       gauge(

@@ -34,10 +34,13 @@ export class ClientLimit {
     this.reserved = new Set()
   }
 
+  get taken(): number {
+    return this.clients.byId.size - this.beyond + this.reserved.size + this.others()
+  }
+
   /** Whether all places of `maxclients` are taken. */
   get isFull(): boolean {
-    const taken = this.clients.byId.size - this.beyond + this.reserved.size + this.others()
-    return taken >= this.store.number('maxclients')
+    return this.taken >= this.store.number('maxclients')
   }
 
   /** Whether there is no place for the connection that was just accepted with this descriptor. */

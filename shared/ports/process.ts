@@ -13,6 +13,28 @@ export interface Certificate {
  */
 export type Certificates = Readonly<Record<'server' | 'client' | 'ca' | 'issuer', Certificate | null>>
 
+/** Bytes. A disk without a free inode has none free. */
+export interface DiskSpace {
+  readonly path: string
+  readonly free: number
+  readonly total: number
+}
+
+/** The shares of the last seconds in which the main thread had a processor, and waited for one. */
+export interface CpuShares {
+  readonly running: number
+  readonly waiting: number
+}
+
+/** What the machine has left, as of some seconds ago. Null stands for unknown. */
+export interface Resources {
+  readonly disk: DiskSpace | null
+  readonly backupDisk: DiskSpace | null
+  readonly cpu: CpuShares | null
+  /** Bytes, of all processes in the container or else on the host; `used` is 0 if it is unknown. */
+  readonly memory: { readonly used: number; readonly limit: number }
+}
+
 export interface ProcessInfo {
   pid: number
   rss: number
@@ -34,6 +56,7 @@ export interface ProcessInfo {
   buildId: string
   /** Null or missing while nothing uses TLS. */
   certificates?: Certificates | null
+  resources?: Resources | undefined
 }
 
 export type ShutdownSignal = 'SIGTERM' | 'SIGINT'

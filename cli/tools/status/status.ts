@@ -7,9 +7,9 @@ import { deploymentVerdict } from '../../../shared/health/deployment.ts'
 import { LAG_LIMITS, type LagLimits } from '../../../shared/health/observation.ts'
 import { type Report, reportOf } from '../../../shared/health/report.ts'
 import { type Outlook, outlookOf } from '../../../shared/health/roster.ts'
-import type { Problem } from '../../../shared/health/verdict.ts'
+import type { Problem, Verdict } from '../../../shared/health/verdict.ts'
 import { LiveCluster, Standalone } from '../../cluster/live-cluster.ts'
-import { clusterProblems } from '../../cluster/problems.ts'
+import { verdictOn } from '../../cluster/problems.ts'
 import { type ClusterReport, clusterReport, describeCluster, infoOf } from '../../cluster/report.ts'
 import { type ClusterView, membersOf } from '../../cluster/view.ts'
 import { spelled } from '../../hints.ts'
@@ -33,9 +33,8 @@ interface StatusFlags extends TargetFlags, LagLimits {
   readonly interval: number
 }
 
-interface Judged extends Report, Outlook {
-  readonly problems: readonly Problem[]
-}
+type Found = Pick<Verdict, 'problems' | 'notes'>
+type Judged = Report & Outlook & Found
 
 interface Status {
   readonly ok: boolean
@@ -43,7 +42,7 @@ interface Status {
   /** Why nobody could be asked. */
   readonly error: string | null
   readonly deployments: readonly Judged[]
-  readonly cluster?: ClusterReport & Outlook
+  readonly cluster?: ClusterReport & Outlook & Found
   /** That of `holdfast up`. */
   readonly proxy?: { readonly url: string; readonly running: boolean }
 }
@@ -60,7 +59,7 @@ export async function problemsOf(target: Target): Promise<readonly Problem[] | M
   const { look, close } = observer(target, LAG_LIMITS)
   const { error, cluster, deployments } = await look().finally(close)
   if (error !== null) return new Mistake(error)
-  return cluster?.problems ?? deployments.flatMap(({ problems }) => problems)
+  return (cluster ? [cluster] : deployments).flatMap(({ problems, notes }: Found) => [...problems, ...notes])
 }
 
 function observer(target: Target, flags: LagLimits) {
@@ -115,12 +114,13 @@ async function watch(flags: StatusFlags, look: () => Promise<Status>): Promise<n
 async function judgeCluster(view: ClusterView | Mistake, target: Target, limits: LagLimits): Promise<Status> {
   if (view instanceof Mistake) return judge(view, target, limits)
   const drift = await driftProblems(serversOf(view), target)
-  const report = clusterReport(view, [...clusterProblems(view, limits), ...drift])
+  const { problems, notes } = verdictOn(view, limits)
+  const report = clusterReport(view, [...problems, ...drift])
   const shards = report.shards.map((row, at) => ({
     ...row,
     servers: membersOf(view.shards[at]!).map(infoOf),
   }))
-  const cluster = { ...report, ...outlookOf(clusterRoster(shards)) }
+  const cluster = { ...report, notes, ...outlookOf(clusterRoster(shards)) }
   return { ...(await judge([], target, limits)), ok: cluster.problems.length === 0, cluster }
 }
 
@@ -131,13 +131,14 @@ async function judge(surveys: Survey[] | Mistake, target: Target, limits: LagLim
   const drifts = await Promise.all(seen.map(({ servers }) => driftProblems(servers, target)))
   const deployments = seen.map((survey, at) => {
     const report = reportOf(survey)
-    const { members, resilience, problems } = deploymentVerdict(survey, limits)
+    const { members, resilience, problems, notes } = deploymentVerdict(survey, limits)
     return {
       ...report,
       replicas: report.replicas.toSorted((a, b) => (a.address < b.address ? -1 : 1)),
       members,
       resilience,
       problems: [...problems, ...drifts[at]!],
+      notes,
     }
   })
   const ok = deployments.every(({ problems }) => problems.length === 0)
@@ -149,7 +150,11 @@ async function judge(surveys: Survey[] | Mistake, target: Target, limits: LagLim
 function withHints(found: Status): Status {
   const spell = <T extends { readonly problems: readonly Problem[] }>(report: T): T => ({
     ...report,
-    problems: report.problems.map(problem => ({ ...problem, message: spelled(problem.message) })),
+    problems: report.problems.map(problem => ({
+      ...problem,
+      message: spelled(problem.message),
+      remedy: spelled(problem.remedy ?? ''),
+    })),
   })
   const { error, deployments, cluster } = found
   return {
@@ -163,11 +168,9 @@ function withHints(found: Status): Status {
 function linesOf({ error, deployments, cluster, proxy }: Status): string[] {
   if (cluster !== undefined) {
     const lines = describeCluster(cluster)
-    return lines.toSpliced(
-      lines.length - cluster.problems.length,
-      0,
-      ...describeOutlook(cluster, cluster.problems),
-    )
+    return lines
+      .toSpliced(lines.length - cluster.problems.length, 0, ...describeOutlook(cluster, cluster.problems))
+      .concat(describeProblems(cluster.notes))
   }
   if (error !== null) return [spelled(error)]
   return [
@@ -192,6 +195,6 @@ function describe(judged: Judged): string[] {
     ...describeMode(judged.quorumWrites, judged.quorumWritesKnown).map(line => `  ${line}`),
     ...describeBackup(primary.backup).map(line => `  ${line}`),
     ...describeOutlook(judged, problems),
-    ...describeProblems(problems),
+    ...describeProblems([...problems, ...judged.notes]),
   ]
 }

@@ -5,6 +5,7 @@
 
 import { withDifferingKeys } from '../../../shared/control/examine.ts'
 import { viewOf } from '../../../shared/control/sentinel-view.ts'
+import { clockOffset, withClock } from '../../../shared/health/clocks.ts'
 import { estrangement, isUnlisted } from '../../../shared/health/listing.ts'
 import { answerOf, isSameServer, type Observation, type View } from '../../../shared/health/observation.ts'
 import { lacksDirective, MIN_REPLICAS } from '../../../shared/health/process.ts'
@@ -29,8 +30,10 @@ export interface Survey extends Observation {
 }
 
 /** The INFO of a server. Of one that reports no conditions, also what else they are derived from. */
-export async function examine(session: Questioner): Promise<Fields> {
-  const info = await session.info()
+export async function examine(session: Questioner, now = (): number => performance.now()): Promise<Fields> {
+  const askedAt = now()
+  const told = await session.info()
+  const info = withClock(told, clockOffset(told.server_time_usec, askedAt, now()))
   if (info.health_status !== undefined) return withDifferingKeys(info, session.ask.bind(session))
   const [tls, least] = await Promise.all([
     attempt(session.info('tls')),

@@ -83,28 +83,6 @@ export const availability: Group<Alert> = {
       description: 'It answers OOM, MISCONF or NOREPLICAS: see why with a write, or at /servingz.',
     },
     {
-      name: 'HoldfastWritesPaused',
-      of: 'holdfast_writes_paused',
-      when: '== 1',
-      and: [`${onTarget} redis_instance_info{role="master"}`],
-      for: '1m',
-      severity: 'warning',
-      component: 'availability',
-      summary: 'Writes to {{ $labels.instance }} of {{ $labels.job }} have been paused for a minute',
-      description: 'CLIENT PAUSE or a FAILOVER that does not end makes clients wait.',
-    },
-    {
-      name: 'HoldfastClientsNearLimit',
-      of: 'instance:holdfast_clients:ratio',
-      when: '> 0.85',
-      for: '5m',
-      severity: 'warning',
-      component: 'availability',
-      summary:
-        '{{ $labels.instance }} of {{ $labels.job }} has {{ $value | humanizePercentage }} of its maxclients',
-      description: 'At 100% new clients are turned away, monitoring and operators too.',
-    },
-    {
       name: 'HoldfastConnectionsRejected',
       of: 'increase(redis_rejected_connections_total[5m])',
       shared: true,

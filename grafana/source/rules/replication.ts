@@ -5,17 +5,6 @@ export const replication: Group<Alert> = {
   name: 'holdfast-replication',
   rules: [
     {
-      name: 'HoldfastReplicaLinkDown',
-      of: 'redis_master_link_up',
-      shared: true,
-      when: '== 0',
-      for: '2m',
-      severity: 'warning',
-      component: 'replication',
-      summary: 'The replica {{ $labels.instance }} of {{ $labels.job }} has no link to its primary',
-      description: 'It serves old data or none, and is no good candidate for a failover.',
-    },
-    {
       name: 'HoldfastReplicaDiverged',
       // It goes on firing through the short times between one full sync and the next failure.
       of: 'max_over_time(holdfast_replica_diverged[5m])',
@@ -26,16 +15,6 @@ export const replication: Group<Alert> = {
       summary:
         'The replica {{ $labels.instance }} of {{ $labels.job }} could not apply {{ $labels.command }}',
       description: 'Until a full sync succeeds, it acknowledges nothing and cannot be promoted.',
-    },
-    {
-      name: 'HoldfastDataDiffers',
-      of: 'holdfast_condition{code="data-differs"}',
-      when: '== 1',
-      for: '0m',
-      severity: 'critical',
-      component: 'replication',
-      summary: 'The data of {{ $labels.instance }} of {{ $labels.job }} differs from that of the others',
-      description: 'It may answer with wrong values. "holdfast verify" names the keys.',
     },
     {
       name: 'HoldfastConfigDiffers',
@@ -57,18 +36,6 @@ export const replication: Group<Alert> = {
       component: 'replication',
       summary: 'The replica {{ $labels.instance }} of {{ $labels.job }} diverges again and again',
       description: 'Full syncs repair it, but the primary goes on sending what it cannot apply.',
-    },
-    {
-      name: 'HoldfastReplicaSyncStuck',
-      of: 'redis_master_sync_in_progress',
-      shared: true,
-      when: '== 1',
-      for: '15m',
-      severity: 'warning',
-      component: 'replication',
-      summary:
-        'The replica {{ $labels.instance }} of {{ $labels.job }} has been in a full sync for 15 minutes',
-      description: 'The sync starts again and again, or the network is too slow for the data.',
     },
     {
       name: 'HoldfastReplicaLag',
@@ -202,17 +169,6 @@ export const sentinels: Group<Alert> = {
       component: 'sentinel',
       summary: 'Sentinels name {{ $value }} primaries for {{ $labels.master_name }}',
       description: 'Clients are sent to one or the other, by the sentinel that they happen to ask.',
-    },
-    {
-      name: 'HoldfastSentinelTilt',
-      of: 'redis_sentinel_tilt',
-      shared: true,
-      when: '== 1',
-      for: '1m',
-      severity: 'warning',
-      component: 'sentinel',
-      summary: 'The sentinel {{ $labels.instance }} is in TILT',
-      description: 'Its clock jumped or it was not given time: it watches, but takes no part in failovers.',
     },
     {
       name: 'HoldfastFailover',

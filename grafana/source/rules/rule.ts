@@ -25,6 +25,8 @@ export interface Alert {
   and?: string[]
   /** Whether it does not apply to the nodes of a cluster, which have an alert of their own. */
   withoutCluster?: boolean
+  /** A whole expression that fires it as well. */
+  or?: string
   for: string
   severity: Severity
   /** The label for routing. */
@@ -64,8 +66,15 @@ export function ours(expr: string): string {
  * In PromQL, arithmetic binds tighter than comparison, and comparison tighter than `and`, so no parentheses
  * are needed.
  */
-export function expression({ of, when, shared = false, and = [], withoutCluster = false }: Alert): string {
+export function expression({
+  of,
+  when,
+  shared = false,
+  and = [],
+  or,
+  withoutCluster = false,
+}: Alert): string {
   const compared = when === 'absent' ? `absent(${of})` : `${of} ${when}`
   const all = [compared, ...(shared ? [fromUs] : []), ...and].join('\nand ')
-  return withoutCluster ? `${all}\n${unlessCluster}` : all
+  return [all, withoutCluster && unlessCluster, or && `or ${or}`].filter(Boolean).join('\n')
 }

@@ -1,5 +1,6 @@
 /* What a server reports in INFO (and in ROLE while a promotion is awaited), and the consequences. */
 
+import { clockOffset } from '../../../shared/health/clocks.ts'
 import {
   isDatabase,
   LINEAGE_FIELDS,
@@ -28,11 +29,11 @@ import { noteReturn, primaryRebooted } from './reboot.ts'
 const QUORUM = 'quorum_'
 const PREFIXES = 'master|slave|replica|quorum|deployment|holdfast_replica|health_disk|health_ready'
 /** The lines that matter, about one in eight. */
-const FIELD = new RegExp(`^(${LINEAGE_FIELDS}|(?:${PREFIXES})_\\w+):(.*)`, 'gm')
+const FIELD = new RegExp(`^(${LINEAGE_FIELDS}|server_time_usec|(?:${PREFIXES})_\\w+):(.*)`, 'gm')
 /** With this many pending requests a change of role is asked about later, so that PINGs find room. */
 const PENDING_MAX = 16
 
-export function receiveInfo(step: Step, master: Master, inst: Instance, reply: Reply): void {
+export function receiveInfo(step: Step, master: Master, inst: Instance, reply: Reply, sentAt: number): void {
   inst.infoPending = false
   if (typeof reply !== 'string') return
   const { now } = step
@@ -57,6 +58,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
     noteLineage(lineage, name, value)
     if (name === 'role') role = value === 'master' ? 'master' : value === 'slave' ? 'slave' : role
     else if (name === 'run_id') noteRunId(step, master, inst, value)
+    else if (name === 'server_time_usec') inst.clock = clockOffset(value, sentAt, now)
     else if (name === 'master_host') following.host = value
     else if (name === 'master_port') following.port = Number(value)
     else if (name.startsWith(QUORUM)) quorum[name] = value

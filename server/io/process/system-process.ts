@@ -7,7 +7,7 @@ import type { Build } from '../../../shared/io/log/startup.ts'
 import { writePidFile } from '../../../shared/io/process/process-marks.ts'
 import type { Supervision } from '../../../shared/io/process/supervision.ts'
 import type { Log } from '../../../shared/ports/log.ts'
-import type { Certificates, Process, ProcessInfo } from '../../../shared/ports/process.ts'
+import type { Certificates, Process, ProcessInfo, Resources } from '../../../shared/ports/process.ts'
 
 const MICROS = 1e-6
 const USUAL_PAGE = 4096
@@ -113,13 +113,19 @@ export class SystemProcessInfo implements ProcessInfo {
   readonly commit: string
   readonly buildId: string
   readonly certificates: Certificates | null
+  readonly resources: Resources | undefined
   private resident: number | null = null
   private heap: number | null = null
   private cpu: NodeJS.CpuUsage | null = null
   private mainCpu: NodeJS.CpuUsage | null = null
 
   /** `configFile` is an absolute path, or '' for none. */
-  constructor({ version, commit }: Build, configFile: string, certificates: Certificates | null) {
+  constructor(
+    { version, commit }: Build,
+    configFile: string,
+    certificates: Certificates | null,
+    resources?: Resources,
+  ) {
     host ??= {
       os: `${type()} ${release()} ${arch() === 'x64' ? 'x86_64' : arch()}`,
       totalMemory: totalmem(),
@@ -131,6 +137,7 @@ export class SystemProcessInfo implements ProcessInfo {
     this.commit = commit
     this.buildId = `${version}-${commit}`
     this.certificates = certificates
+    this.resources = resources
   }
 
   get rss(): number {

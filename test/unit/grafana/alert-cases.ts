@@ -62,6 +62,19 @@ function histogram(
 const replica = ',slave_ip="10.0.0.1",slave_port="6380"'
 
 const availability: Record<string, AlertCase> = {
+  // In a cluster.
+  HoldfastClockSkew: {
+    series: {
+      'holdfast_cluster_node_info{@}': flat(1),
+      'holdfast_time_seconds{@}': `3600+15x${samples}`,
+      'holdfast_cluster_node_info{namespace="n",job="JOB",instance="b:2"}': flat(1),
+      'holdfast_time_seconds{namespace="n",job="JOB",instance="b:2"}': rising(15),
+    },
+    quiet: { 'holdfast_time_seconds{@}': rising(15) },
+    at: '6m',
+    only: group,
+    summary: "The servers' clocks differ: JOB",
+  },
   HoldfastAbsent: {
     series: { 'holdfast_build_info{@}': gone },
     quiet: { 'holdfast_build_info{@}': flat(1) },
@@ -111,17 +124,12 @@ const availability: Record<string, AlertCase> = {
     at: '3m',
     summary: 'The primary a:1 of JOB refuses writes',
   },
-  HoldfastWritesPaused: {
-    series: { 'holdfast_writes_paused{@}': flat(1), [master]: flat(1) },
-    quiet: { 'holdfast_writes_paused{@}': flat(0) },
-    at: '3m',
-    summary: 'Writes to a:1 of JOB have been paused for a minute',
-  },
+  // In a release without the condition.
   HoldfastClientsNearLimit: {
     series: { 'redis_connected_clients{@}': flat(9000), 'redis_config_maxclients{@}': flat(10_000) },
     quiet: { 'redis_connected_clients{@}': flat(8000) },
     at: '7m',
-    summary: 'a:1 of JOB has 90% of its maxclients',
+    summary: 'Few connections are left: a:1 of JOB',
   },
   HoldfastConnectionsRejected: {
     series: { 'redis_rejected_connections_total{@}': rising(1) },
@@ -160,25 +168,12 @@ const availability: Record<string, AlertCase> = {
 }
 
 const replication: Record<string, AlertCase> = {
-  HoldfastReplicaLinkDown: {
-    series: { 'redis_master_link_up{@}': flat(0) },
-    quiet: { 'redis_master_link_up{@}': flat(1) },
-    at: '4m',
-    summary: 'The replica a:1 of JOB has no link to its primary',
-  },
   HoldfastReplicaDiverged: {
     series: { 'holdfast_replica_diverged{@,command="my.do"}': flat(1) },
     quiet: { 'holdfast_replica_diverged{@,command="my.do"}': flat(0) },
     at: '1m',
     labels: { command: 'my.do' },
     summary: 'The replica a:1 of JOB could not apply my.do',
-  },
-  HoldfastDataDiffers: {
-    series: { 'holdfast_condition{@,code="data-differs"}': flat(1) },
-    quiet: { 'holdfast_condition{@,code="data-differs"}': flat(0) },
-    at: '1m',
-    labels: { code: 'data-differs' },
-    summary: 'The data of a:1 of JOB differs from that of the others',
   },
   HoldfastConfigDiffers: {
     series: { 'holdfast_config_differs{@,kind="user",name="shop"}': flat(1) },
@@ -192,12 +187,6 @@ const replication: Record<string, AlertCase> = {
     quiet: { 'holdfast_replica_divergences_total{@}': stepping(10) },
     at: '50m',
     summary: 'The replica a:1 of JOB diverges again and again',
-  },
-  HoldfastReplicaSyncStuck: {
-    series: { 'redis_master_sync_in_progress{@}': flat(1) },
-    quiet: { 'redis_master_sync_in_progress{@}': flat(0) },
-    at: '20m',
-    summary: 'The replica a:1 of JOB has been in a full sync for 15 minutes',
   },
   HoldfastReplicaLag: {
     series: { [`holdfast_replication_lag_seconds{@${replica}}`]: flat(12) },
@@ -287,12 +276,6 @@ const sentinel: Record<string, AlertCase> = {
     only: { ...group, master_name: 'm' },
     summary: 'Sentinels name 2 primaries for m',
   },
-  HoldfastSentinelTilt: {
-    series: { 'redis_sentinel_tilt{@}': flat(1) },
-    quiet: { 'redis_sentinel_tilt{@}': flat(0) },
-    at: '3m',
-    summary: 'The sentinel a:1 is in TILT',
-  },
   HoldfastFailover: {
     series: { 'holdfast_sentinel_switches_total{@,master_name="m"}': stepping(20) },
     quiet: { 'holdfast_sentinel_switches_total{@,master_name="m"}': flat(3) },
@@ -328,12 +311,6 @@ const data: Record<string, AlertCase> = {
     at: '3m',
     summary: 'a:1 of JOB has found a damaged file',
   },
-  HoldfastSaveFailed: {
-    series: { 'redis_rdb_last_bgsave_status{@}': flat(0) },
-    quiet: { 'redis_rdb_last_bgsave_status{@}': flat(1) },
-    at: '3m',
-    summary: 'The last save of a:1 of JOB failed',
-  },
   HoldfastSaveOverdue: {
     // Time starts at 0 here, so the last save was more than a day ago.
     series: {
@@ -345,41 +322,11 @@ const data: Record<string, AlertCase> = {
     at: '20m',
     summary: 'a:1 of JOB has not been saved for 1d 1h 20m 0s',
   },
-  HoldfastAppendFailed: {
-    series: { 'redis_aof_last_write_status{@}': flat(0) },
-    quiet: { 'redis_aof_last_write_status{@}': flat(1) },
-    at: '1m',
-    summary: 'a:1 of JOB cannot write its append only file',
-  },
-  HoldfastBackupFailing: {
-    series: { 'holdfast_backup_status{@}': flat(0) },
-    quiet: { 'holdfast_backup_status{@}': flat(1) },
-    at: '3m',
-    summary: 'The backups of a:1 of JOB fail',
-  },
   HoldfastBackupBehind: {
     series: { 'holdfast_backup_age_seconds{@}': flat(960) },
     quiet: { 'holdfast_backup_age_seconds{@}': flat(1) },
     at: '2m',
     summary: 'The backups of JOB lack the last 16m 0s',
-  },
-  HoldfastBackupGap: {
-    series: {
-      'holdfast_backup_last_gap_timestamp_seconds{@}': flat(30),
-      'holdfast_backup_age_seconds{@}': flat(1),
-    },
-    quiet: {
-      'holdfast_backup_last_gap_timestamp_seconds{@}': flat(0),
-      'holdfast_backup_age_seconds{@}': flat(1),
-    },
-    at: '2m',
-    summary: 'The backups of JOB have a new gap',
-  },
-  HoldfastBackupWindowShort: {
-    series: { 'holdfast_backup_window_short{@}': flat(1) },
-    quiet: { 'holdfast_backup_window_short{@}': flat(0) },
-    at: '2m',
-    summary: 'The backups of JOB do not go back as far as backup-retention asks',
   },
   HoldfastFsyncSlow: {
     series: histogram('holdfast_fsync_seconds', '0.5', '1'),
@@ -399,6 +346,7 @@ const data: Record<string, AlertCase> = {
     at: '20m',
     summary: 'Snapshots stop a:1 for 99.25ms (p99)',
   },
+  // In a release without the condition.
   HoldfastMemoryNearLimit: {
     series: {
       'redis_memory_used_bytes{@}': flat(95),
@@ -407,7 +355,7 @@ const data: Record<string, AlertCase> = {
     },
     quiet: { 'redis_memory_max_bytes{@}': flat(0) },
     at: '7m',
-    summary: 'a:1 of JOB uses 95% of its maxmemory',
+    summary: 'The memory is nearly full: a:1 of JOB',
   },
   HoldfastEvicting: {
     series: { 'redis_evicted_keys_total{@}': rising(3000) },
@@ -434,6 +382,7 @@ const data: Record<string, AlertCase> = {
     at: '40m',
     summary: 'Memory of a:1 is 2 times what its data needs',
   },
+  // In a release without the condition.
   HoldfastMachineMemoryLow: {
     series: {
       'redis_memory_used_rss_bytes{@}': flat(90),
@@ -441,7 +390,7 @@ const data: Record<string, AlertCase> = {
     },
     quiet: { 'redis_memory_used_rss_bytes{@}': flat(50) },
     at: '7m',
-    summary: 'a:1 of JOB takes 90% of its memory limit',
+    summary: 'A host or container is nearly out of memory: a:1 of JOB',
   },
 }
 
@@ -460,18 +409,7 @@ const quorum: Record<string, AlertCase> = {
     only: group,
     summary: 'JOB is set to quorum writes, but has no sync set',
   },
-  HoldfastMemberDown: {
-    series: { 'holdfast_quorum_members_online{@}': flat(2), 'holdfast_quorum_members{@}': flat(3) },
-    quiet: { 'holdfast_quorum_members_online{@}': flat(3) },
-    at: '4m',
-    summary: 'Only 2 members of the sync set of JOB confirm writes',
-  },
-  HoldfastMemberNotIntact: {
-    series: { 'holdfast_quorum_intact{@}': flat(0), 'holdfast_quorum_members{@}': flat(3) },
-    quiet: { 'holdfast_quorum_intact{@}': flat(1) },
-    at: '7m',
-    summary: 'a:1 of JOB does not count in elections',
-  },
+  // In a release without the condition.
   HoldfastQuorumSlow: {
     series: {
       'holdfast_quorum_wait_seconds_total{@}': rising(10),
@@ -479,7 +417,7 @@ const quorum: Record<string, AlertCase> = {
     },
     quiet: { 'holdfast_quorum_waits_total{@}': rising(10_000) },
     at: '20m',
-    summary: 'Replies of a:1 wait 250ms for a majority',
+    summary: 'Replies wait long for a majority: a:1 of JOB',
   },
   HoldfastUnconfirmedRequests: {
     series: { 'holdfast_quorum_closed_connections_total{@}': stepping(20) },

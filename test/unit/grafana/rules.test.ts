@@ -7,23 +7,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { alertGroups, alertRule } from '../../../grafana/source/build.ts'
-import { CONDITIONS, SENTINEL_CODES, SERVER_CODES } from '../../../shared/health/conditions.ts'
+import { alertGroups, alertRule, conditions } from '../../../grafana/source/build.ts'
+import { CONDITIONS } from '../../../shared/health/conditions.ts'
+import { OF_A_DEPLOYMENT } from '../../../shared/health/observed-conditions.ts'
 import { grafanaDirectory, ruleFiles } from '../../support/dashboard-files.ts'
 import { type AlertCase, alertCases as commonCases, flat } from './alert-cases.ts'
 import { clusterCases, healthyCluster, leaderlessShard } from './cluster-cases.ts'
 
-const conditionCases = Object.fromEntries(
-  (['disk-stalled', 'writes-stalled', 'certificate-expiring', 'certificate-expired'] as const).map(code => {
-    const { alert, cause } = CONDITIONS[code]
-    const series = (value: number) => ({ [`holdfast_condition{@,code="${code}"}`]: flat(value) })
-    return [
-      alert,
-      { series: series(1), quiet: series(0), at: '6m', labels: { code }, summary: `${cause}: a:1 of JOB` },
-    ]
-  }),
-)
-const alertCases = { ...commonCases, ...clusterCases, ...conditionCases }
+const alertCases = { ...commonCases, ...clusterCases }
 const alerts = alertGroups.flatMap(group => group.rules)
 let directory: string
 
@@ -74,16 +65,59 @@ function inputsOf([name, given]: [string, AlertCase]) {
   ]
 }
 
-test('every alert has its case', () => {
-  expect(Object.keys(alertCases).toSorted()).toEqual(alerts.map(({ name }) => name).toSorted())
+test('every alert has its case, or is made from conditions', () => {
+  const tested = new Set([...Object.keys(alertCases), ...conditions.rules.map(({ name }) => name)])
+  expect([...tested].toSorted()).toEqual(alerts.map(({ name }) => name).toSorted())
 })
 
-test('each condition that a process can report as critical has an alert', () => {
-  const rows = [...SERVER_CODES, ...SENTINEL_CODES].map(code => CONDITIONS[code])
-  const wanted = rows
-    .filter(({ severity, alert }) => severity !== 'warning' || alert)
-    .map(({ alert }) => alert)
-  expect(alerts.map(({ name }) => name)).toEqual(expect.arrayContaining(wanted))
+test('a condition lacks an alert only if it is brief or chosen, or if only a tool sees it', () => {
+  expect(Object.entries(CONDITIONS).flatMap(([code, { alert }]) => (alert ? [] : [code]))).toEqual([
+    'no-slots',
+    'too-few-shards',
+    'long-command',
+    'unreachable',
+    'primaries-gathered',
+    'quorums-differ',
+    'nodes-moved',
+    'node-suspected',
+  ])
+})
+
+test('each condition fires the alert that is made from it, with its own cause and remedy', () => {
+  const made = Object.entries(CONDITIONS).filter(([, row]) =>
+    conditions.rules.some(({ name }) => name === row.alert),
+  )
+  const seriesOf = (code: string, holds: boolean): Texts => {
+    if (!(code in OF_A_DEPLOYMENT)) return { [`holdfast_condition{@,code="${code}"}`]: flat(Number(holds)) }
+    // The first sentinel is cut off.
+    const views = [1, Number(holds), 0].map((value, at) => [
+      `holdfast_deployment_condition{@,pod="${at}",master_name="m",code="${code}"}`,
+      flat(value),
+    ])
+    return Object.fromEntries(views)
+  }
+  const said = ([code, { alert, cause, remedy }]: (typeof made)[number]) => {
+    const { labels, annotations } = alertRule(alerts.find(({ name }) => name === alert)!)
+    const [label, who] = code in OF_A_DEPLOYMENT ? ['master_name', 'm'] : ['instance', 'a:1']
+    return {
+      exp_labels: { ...labels, namespace: 'n', job: 'x', code, [label]: who },
+      exp_annotations: { ...annotations, summary: `${cause}: ${who} of x`, description: remedy },
+    }
+  }
+  expectToPass([
+    {
+      interval: '15s',
+      input_series: made.flatMap(([code]) => [
+        ...inputs('x', seriesOf(code, true)),
+        ...inputs('quiet', seriesOf(code, false)),
+      ]),
+      alert_rule_test: conditions.rules.map(({ name }) => ({
+        eval_time: '31m',
+        alertname: name,
+        exp_alerts: made.filter(([, { alert }]) => alert === name).map(said),
+      })),
+    },
+  ])
 })
 
 function expectToPass(tests: object[]): void {
@@ -139,5 +173,5 @@ test('the example for Alertmanager is one, and routes by severity', () => {
     (found[1] ?? found[2] ?? '').split('|'),
   )
   expect(named.length).toBeGreaterThan(3)
-  for (const name of named) expect(Object.keys(alertCases)).toContain(name)
+  for (const name of named) expect(alerts.map(alert => alert.name)).toContain(name)
 })
