@@ -79,7 +79,8 @@ function aimed(words: string[]): string[] {
   }
   const name = aim.name === undefined ? [] : quoted('--name', aim.name)
   const target = [...(aim.addresses === undefined ? [] : quoted('-u', aim.addresses)), ...name, ...flags]
-  if (subcommand === 'config' || subcommand === 'members') return [...words, ...target]
+  if (subcommand === 'site' && words.includes('-u')) return [...words, ...name, ...quoted(...aim.flags)]
+  if (['config', 'members', 'site'].includes(subcommand)) return [...words, ...target]
   if (subcommand === 'user') return [subcommand, operation, ...target, ...rest]
   if (!WITH_TARGET.includes(subcommand) || words.includes('[target]')) return words
   const isNamed = words.some((word, at) => ADDRESS.test(word) && !TAKES_ADDRESS.includes(words[at - 1]!))

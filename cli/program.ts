@@ -1,4 +1,5 @@
 /* The subcommands of `holdfast`, and what they have in common: --help, --version and the form of errors. */
+
 import { Command, CommanderError } from 'commander'
 import { trim, upperCase } from '../shared/bytes/ascii.ts'
 import { readBuild } from '../shared/io/build.ts'
@@ -10,6 +11,7 @@ import { addInit } from './init/index.ts'
 import { addMembers } from './members/index.ts'
 import { asMistake, type Mistake } from './mistake.ts'
 import { runNode } from './run-node.ts'
+import { addSite } from './site/index.ts'
 import { addTools } from './tools/index.ts'
 
 /** @param args the arguments after the program's name */
@@ -38,6 +40,7 @@ function holdfast(): Command {
   addNodes(program)
   addTools(program)
   addMembers(program)
+  addSite(program)
   addCluster(program)
   addVersion(program)
   return program

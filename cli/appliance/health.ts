@@ -1,12 +1,15 @@
 /* Queries the nodes about themselves and each other, with the same protocol that clients use. */
+
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import { addressOf } from '../../shared/health/listing.ts'
 import { readRecord, votersOf } from '../../shared/replication/deployment.ts'
+import type { SiteRole } from '../../shared/replication/sites.ts'
 import {
   type ServerInfo,
   type SyncSetSummary,
   summarizeSyncSet,
 } from '../../shared/replication/sync-set-summary.ts'
+import { hasOwnPrimary, standingOf } from '../site/standing.ts'
 import { type Fields, parseInfo } from '../tools/connect/fields.ts'
 import { host, masterName } from './layout.ts'
 import type { Probe, Probed } from './probe.ts'
@@ -27,8 +30,9 @@ export async function askServer(probe: Probe<Probed>): Promise<ServerView | unde
     probe.ask('PING'),
     probe.ask('INFO', 'replication', 'quorum', 'persistence', 'health'),
   ])
-  if (pong !== 'PONG' || typeof text !== 'string') return undefined
+  if (typeof text !== 'string') return undefined
   const info = parseInfo(text)
+  if (pong !== 'PONG' && (hasOwnPrimary(info.site_role) || info.loading === '1')) return undefined
   const primary = info.role === 'master'
   return {
     role: primary ? 'primary' : 'replica',
@@ -45,6 +49,7 @@ export interface NamedPrimary {
   /** The epoch of the failover that promoted this primary: a higher epoch is newer. */
   configEpoch: number
   flags: string
+  siteRole: SiteRole | undefined
   otherSentinels: number
 }
 
@@ -69,6 +74,7 @@ export async function askForPrimary(
     primaryPort: Array.isArray(address) ? Number(address[1]) : undefined,
     configEpoch: Number(field(fields, 'config-epoch')),
     flags: field(fields, 'flags'),
+    siteRole: fields.includes('site-role') ? (field(fields, 'site-role') as SiteRole) : undefined,
     otherSentinels: Number(field(fields, 'num-other-sentinels')),
   }
 }
@@ -108,7 +114,7 @@ export async function health<N extends Probed>(
 ): Promise<Health<N>> {
   const servers = probes.filter(probe => probe.node.kind === 'server')
   const sentinels = probes.filter(probe => probe.node.kind === 'sentinel')
-  const problems: string[] = []
+  let problems: string[] = []
   const primaries: N[] = []
   const infos: ServerInfo[] = []
 
@@ -129,10 +135,16 @@ export async function health<N extends Probed>(
   const syncSet = summarizeSyncSet(infos)
   if (syncSet !== null) problems.push(...syncSetProblems(syncSet, infos))
 
+  const { role } = standingOf(infos.map(({ info }) => info))
+  // The other site may be away for long, and this one must run meanwhile.
+  if (!hasOwnPrimary(role)) problems = problems.filter(text => text.endsWith('does not answer'))
+
   for (const probe of sentinels) {
     const { name } = probe.node
     const view = await askSentinel(probe, primaryName)
     if (!view) problems.push(`${name} does not answer`)
+    else if (role !== null && view.siteRole !== role) problems.push(`${name} does not know the site's role`)
+    else if (!hasOwnPrimary(role)) continue
     else if (primary && view.primaryPort !== primary.port) problems.push(`${name} names another primary`)
     else if (view.flags !== 'master') problems.push(`${name} sees the primary as ${view.flags}`)
     else if (view.replicas < servers.length - 1)

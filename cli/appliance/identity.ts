@@ -2,12 +2,15 @@
  * The `deployment-id` of an appliance. A directory of an earlier release starts without one, exactly as it
  * did then, and gets it when it is healthy.
  */
+
 import { randomBytes } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { trim } from '../../shared/bytes/ascii.ts'
 import { existsChecked } from '../../shared/io/disk/checked-files.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
+import type { DeploymentRecord } from '../../shared/replication/deployment.ts'
+import { readSiteRecord, supersedes } from '../../shared/replication/sites.ts'
 import { Access } from './access.ts'
 import { writeLines } from './edit-config.ts'
 import { type Layout, masterName, type Node, proxyIn } from './layout.ts'
@@ -32,6 +35,17 @@ export function deploymentId(plan: Layout, isNew = false): string {
   return id
 }
 
+/** The other site, as the sentinels have last saved it; null without one. */
+export function keptPartner(nodes: readonly Node[]): DeploymentRecord | null {
+  const sentinels = nodes.filter(({ kind }) => kind === 'sentinel')
+  const [pair] = sentinels
+    .flatMap(node => readSiteRecord(new Access(node).value('sentinel known-site')) ?? [])
+    .sort((a, b) => (supersedes(a, b) ? -1 : 1))
+  if (!pair?.standby) return null
+  const id = sentinels.map(idOf).find(Boolean)
+  return pair.active.id === id ? pair.standby : pair.standby.id === id ? pair.active : null
+}
+
 function hasState(node: Node): boolean {
   const access = new Access(node)
   return existsChecked(
@@ -41,12 +55,12 @@ function hasState(node: Node): boolean {
 
 /**
  * If no server has its state, a new deployment begins. The old record, which the sentinels or a backup may
- * still have, then binds nobody.
+ * still have, then binds nobody. One of two sites keeps its ID, because the other has the data.
  * @param fresh the nodes whose files have just been written
  */
 export function applyIdentity(plan: Layout, fresh: readonly Node[]): void {
   if (fresh.length < plan.nodes.length && configuredId(plan) === undefined) return
-  const isNew = !plan.nodes.some(hasState)
+  const isNew = !plan.nodes.some(hasState) && keptPartner(plan.nodes) === null
   const id = deploymentId(plan, isNew)
   for (const node of plan.nodes.filter(each => isNew || idOf(each) === ''))
     writeLines(node, [

@@ -4,10 +4,10 @@ import { type Command, Option } from 'commander'
 import { withoutSecrets } from '../tools/subcommand.ts'
 import type { DirectiveFlags } from './directives.ts'
 import type { LoginFlags } from './logins.ts'
-import type { TlsFlags } from './tls.ts'
+import type { StandbyFlags } from './standby.ts'
 import { holdfastWords, makeWords, USUAL } from './wording.ts'
 
-interface Options extends LoginFlags, DirectiveFlags, TlsFlags {
+interface Options extends LoginFlags, DirectiveFlags, StandbyFlags {
   readonly port?: string
   readonly sentinelPort?: string
   readonly proxyPort?: string
@@ -52,6 +52,7 @@ export function addAppliance(program: Command): void {
       'receipt, fsync, optional or no (default: that of the last run, else receipt)',
     )
     .option('--accept-loss', 'go on with the data that is left after a power failure')
+    .option('--standby-of <directory>', 'a new appliance is the standby of the one that runs there')
     .option('--maxmemory <bytes>', 'the limit of each server, such as 2gb')
     .option(
       '--set <directive=value>',

@@ -9,6 +9,7 @@ import { Mistake } from '../mistake.ts'
 import { type Address, addressText, type Login } from '../tools/connect/address.ts'
 import { Access, accessOf } from './access.ts'
 import { holdsAppliance, keptPorts, keptShards, nodePid, resolveDirectory } from './directory.ts'
+import { keptPartner } from './identity.ts'
 import { host, type Layout, layout, type Node, proxyIn } from './layout.ts'
 import { proxyUrl } from './proxy-setup.ts'
 import { clientTls } from './tls.ts'
@@ -77,16 +78,30 @@ export class LocalAppliance {
     )
   }
 
+  /** Those for its servers and its sentinels. */
+  get logins(): Login[] {
+    const all = accessOf(this.nodes)
+    return [all[0]!, all.at(-1)!].flatMap(access => access.logins(all).slice(0, 1))
+  }
+
   /** See `Access.nodeLogin`; for a node that runs. */
   nodeLoginAt(address: Address): Login | undefined {
-    const node = this.nodeAt(address)
-    return node === undefined || nodePid(node) === undefined ? undefined : new Access(node).nodeLogin
+    const node = this.runningAt(address)
+    return node && new Access(node).nodeLogin
+  }
+
+  /** For a member of the other site, to which the nodes give their logins too: a node of the same kind. */
+  private runningAt(address: Address): Node | undefined {
+    const own = this.nodeAt(address)
+    if (own !== undefined) return nodePid(own) === undefined ? undefined : own
+    const abroad = keptPartner(this.nodes)?.members.find(each => addressText(each) === addressText(address))
+    return this.nodes.find(node => node.kind === abroad?.kind && nodePid(node) !== undefined)
   }
 
   /** The login of the user `default`, for a node that runs. */
   loginAt(address: Address): Login | undefined {
-    const node = this.nodeAt(address)
-    if (node === undefined || nodePid(node) === undefined) return undefined
+    const node = this.runningAt(address)
+    if (node === undefined) return undefined
     const all = accessOf(this.nodes)
     const password = all.find(access => access.node === node)!.password(all)
     return password === undefined ? undefined : { user: '', password }

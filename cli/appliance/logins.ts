@@ -2,10 +2,12 @@
  * What `holdfast up` makes of the passwords that the user gives. A new appliance gets them. An existing one
  * keeps its own unless the user says otherwise: the environment may be meant for other servers.
  */
+
 import { Mistake } from '../mistake.ts'
 import type { Login } from '../tools/connect/address.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 import { accessOf } from './access.ts'
+import { keptPartner } from './identity.ts'
 import type { LastFlags } from './last-flags.ts'
 import type { Node } from './layout.ts'
 import { arrangeNodeUser, completePasswords, hidePasswords, setPasswords } from './passwords.ts'
@@ -76,6 +78,11 @@ export function applyPasswords(
   const isAsked = flags.password !== undefined && accessOf(nodes).every(({ isOpen }) => isOpen)
   const isRepeated = last.repeats('password')
   if (server !== '' && !isRepeated && (isNew || isAsked || flags.setPassword)) {
+    if (keptPartner(nodes) !== null)
+      throw new Mistake(
+        'A new password would lock out the other site, so nothing was started; ' +
+          '"holdfast rotate-password" changes that of both while they run.',
+      )
     setPasswords(nodes, { server, sentinel: sentinel || server })
   }
   const completed = completePasswords(nodes).map(({ name }) => name)

@@ -1,4 +1,5 @@
 /* What the supervisor knows of the roles of its nodes, with sentinels or in a cluster. */
+import type { SiteRole } from '../../shared/replication/sites.ts'
 import { bareTarget, type Target } from '../tools/connect/target.ts'
 import { host, type Node } from './layout.ts'
 import type { Probe } from './probe.ts'
@@ -11,6 +12,8 @@ export interface Condition {
   /** A sync set cannot elect a leader until a loss is accepted, which is possible now. */
   readonly isHalted: boolean
   readonly hasRecord: boolean
+  /** If there are two sites. */
+  readonly siteRole?: SiteRole | null
 }
 
 /** Reports an event. */

@@ -20,11 +20,14 @@ export async function endLeftProxy({ dataDirectory }: Layout): Promise<void> {
 }
 
 /** A drained proxy serves, and stays unready until it is resumed. */
-export function hasStarted(controlUrl: string): Promise<boolean> {
+export function hasStarted(controlUrl: string, needsPrimary = true): Promise<boolean> {
   return new Promise<boolean>((resolve, reject) => {
     const options = { agent: false, signal: AbortSignal.timeout(readyWithinMs) }
     get(`${controlUrl}/readyz`, options, reply => {
-      text(reply).then(said => resolve(reply.statusCode === 200 || said === 'drained\n'), reject)
+      text(reply).then(
+        said => resolve(!needsPrimary || reply.statusCode === 200 || said === 'drained\n'),
+        reject,
+      )
     }).on('error', reject)
   }).catch(() => false)
 }
@@ -43,8 +46,11 @@ export class ProxySupervisor {
     this.tell = tell
   }
 
-  /** @returns undefined once it knows the primary, or why it has been given up */
-  async start(): Promise<string | undefined> {
+  /**
+   * @param needsPrimary false where that may be in another site, which may be away
+   * @returns undefined once it has started, or why it has been given up
+   */
+  async start(needsPrimary: boolean): Promise<string | undefined> {
     const { process } = this
     let failure = `has found no primary within ${readyWithinMs / 1000} s`
     process.onDeath = why => {
@@ -53,7 +59,7 @@ export class ProxySupervisor {
     process.start()
     const limit = performance.now() + readyWithinMs
     for (; process.pid !== undefined && performance.now() < limit; await sleep(START_POLL_MS)) {
-      if (!(await hasStarted(this.controlUrl)) || process.pid === undefined) continue
+      if (!(await hasStarted(this.controlUrl, needsPrimary)) || process.pid === undefined) continue
       process.onDeath = why => this.died(why)
       return undefined
     }

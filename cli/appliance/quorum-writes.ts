@@ -10,6 +10,7 @@ import { commandFor, type Settings, setting, type Words } from './wording.ts'
 interface Wishes {
   readonly quorumWrites?: string | undefined
   readonly acceptLoss?: boolean
+  readonly standbyOf?: string
 }
 
 /** @throws Mistake if the appliance does not become healthy in the mode that is wished */
@@ -28,10 +29,12 @@ export async function startInMode(
     whyNot = await supervisor.settle()
   }
   if (whyNot === undefined && mode !== undefined && mode !== supervisor.mode) {
-    await supervisor.observer.switchMode(mode)
+    if (supervisor.takesWrites) await supervisor.observer.switchMode(mode)
+    else console.log(`${setting(words, 'quorumWrites', mode)} has no effect, since this site is not active.`)
     whyNot = await supervisor.settle()
   }
   whyNot ??= await supervisor.adopt()
+  if (wishes.standbyOf !== undefined) whyNot ??= await supervisor.becomeStandby(wishes.standbyOf)
   if (whyNot !== undefined) throw new Mistake(whyNot)
 }
 

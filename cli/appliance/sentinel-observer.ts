@@ -1,8 +1,13 @@
 /* The roles in an appliance with sentinels: the primary is the server that they name. */
+
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import type { SiteRole } from '../../shared/replication/sites.ts'
+import { spelled } from '../hints.ts'
 import { found } from '../members/found.ts'
 import type { Venue } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
+import { hasOwnPrimary, standingOf } from '../site/standing.ts'
+import { STANDING } from '../site/words.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 import { acceptLoss } from '../tools/quorum/accept-loss.ts'
@@ -22,6 +27,7 @@ export class SentinelObserver implements Observer {
   private readonly formerProxyPort: number | undefined
   private readonly tell: Tell
   private acceptsLoss = false
+  private siteRole: SiteRole | null = null
   private primary: Node | undefined
   private primaryDiedAtMs: number | undefined
   /** The last state reported by each sentinel that replies. */
@@ -47,6 +53,13 @@ export class SentinelObserver implements Observer {
     this.primary = primary
     // Founding needs the sentinels, and so does accepting a loss.
     const allAnswer = !problems.some(text => text.endsWith('does not answer'))
+    const { role: siteRole, pair } = standingOf(infos)
+    this.siteRole = siteRole
+    const isHalted = syncSet?.state === 'halted' && allAnswer && hasOwnPrimary(siteRole)
+    if (pair !== null && siteRole !== 'active') {
+      const { mode } = pair.charter
+      return { problems, mode: mode === 'yes' ? 'receipt' : mode, isHalted, hasRecord: true, siteRole }
+    }
     const change =
       allAnswer &&
       (await attempt(keepRecord(this.venue(signal), infos, this.acceptsLoss, this.formerProxyPort)))
@@ -55,7 +68,8 @@ export class SentinelObserver implements Observer {
     return {
       problems,
       mode: syncSet?.mode ?? 'no',
-      isHalted: syncSet?.state === 'halted' && allAnswer,
+      isHalted,
+      siteRole,
       hasRecord: infos.some(info => info.deployment_record),
     }
   }
@@ -70,7 +84,8 @@ export class SentinelObserver implements Observer {
       const view = await askForPrimary(probe)
       if (view === undefined) this.views.delete(node)
       else this.views.set(node, view)
-      this.sawPrimary()
+      this.sawSite()
+      if (hasOwnPrimary(this.siteRole)) this.sawPrimary()
     }
     return this.views.has(node) || probe.answers()
   }
@@ -87,12 +102,21 @@ export class SentinelObserver implements Observer {
     if (node === this.primary) this.primaryDiedAtMs = performance.now()
   }
 
+  private sawSite(): void {
+    const roles = [...this.views.values()].map(view => view.siteRole)
+    const role = roles.find(seen => roles.filter(other => other === seen).length > this.sentinels.length / 2)
+    if (role === undefined || role === this.siteRole) return
+    this.siteRole = role
+    if (!hasOwnPrimary(role)) this.primary = undefined
+    this.tell(spelled(`this site ${STANDING[role]}`))
+  }
+
   /**
    * The primary is the one that most sentinels report at the newest epoch; while fewer do, its failover may
    * still fail.
    */
   private sawPrimary(): void {
-    const views = [...this.views.values()]
+    const views = [...this.views.values()].filter(view => hasOwnPrimary(view.siteRole))
     const newest = Math.max(...views.map(view => view.configEpoch))
     const ports = views.filter(view => view.configEpoch === newest).map(view => view.primaryPort)
     const port = ports.find(seen => ports.filter(other => other === seen).length > this.sentinels.length / 2)
@@ -107,6 +131,7 @@ export class SentinelObserver implements Observer {
 
   async greeting(probe: Probe): Promise<string | undefined> {
     const { node } = probe
+    if (!hasOwnPrimary(this.siteRole)) return (await probe.answers()) ? 'is back' : undefined
     if (node.kind === 'sentinel') {
       return this.views.get(node)?.primaryPort === this.primary?.port ? 'is back' : undefined
     }

@@ -9,8 +9,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { existsChecked } from '../../shared/io/disk/checked-files.ts'
 import { systemReason } from '../../shared/io/disk/config-files.ts'
+import type { SiteRole } from '../../shared/replication/sites.ts'
 import { spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
+import { hasOwnPrimary } from '../site/standing.ts'
 import type { Login } from '../tools/connect/address.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
@@ -26,6 +28,7 @@ import { Probe } from './probe.ts'
 import type { ProxyPorts } from './proxy-setup.ts'
 import { ProxySupervisor } from './proxy-supervisor.ts'
 import { SentinelObserver } from './sentinel-observer.ts'
+import { pair } from './standby.ts'
 import { clientTls } from './tls.ts'
 
 const healthyWithinMs = 60_000
@@ -45,6 +48,8 @@ export class Supervisor {
   halted = false
   /** A node that has let no known login in, which has ended the start. */
   locked: Node | undefined
+  /** At the start; null without a second site. */
+  siteRole: SiteRole | null = null
   readonly observer: Observer
   private proxy: ProxySupervisor | undefined
   private haltedFor = 0
@@ -78,6 +83,10 @@ export class Supervisor {
       plan.shards > 0
         ? new ClusterObserver(plan, tell, this.probes)
         : new SentinelObserver(this.probes, tell, proxy)
+  }
+
+  get takesWrites(): boolean {
+    return (this.siteRole ?? 'active') === 'active'
   }
 
   private get stopping(): boolean {
@@ -118,12 +127,19 @@ export class Supervisor {
     return this.settle()
   }
 
+  /** Makes it the standby of the appliance in a directory, unless it was ever paired; returns like `start`. */
+  async becomeStandby(of: string): Promise<string | undefined> {
+    if (this.siteRole !== null || this.stopping) return undefined
+    await pair(this.plan.dataDirectory, of, this.ending.signal)
+    return this.settle()
+  }
+
   /** @returns why there is no proxy, if one is wanted */
   async startProxy(port: number): Promise<string | undefined> {
     if (port === 0 || this.stopping) return undefined
     identifyProxy(this.plan)
     this.proxy = new ProxySupervisor(this.plan, port, what => this.tell(what))
-    return this.proxy.start()
+    return this.proxy.start(this.siteRole === null)
   }
 
   /** A script may send FLUSHALL at once. A large snapshot or a failing store does not hold up the start. */
@@ -206,8 +222,15 @@ export class Supervisor {
   }
 
   private async problems(): Promise<string[]> {
-    const { problems, mode, isHalted, hasRecord } = await this.observer.examine(this.ending.signal)
+    const {
+      problems,
+      mode,
+      isHalted,
+      hasRecord,
+      siteRole = null,
+    } = await this.observer.examine(this.ending.signal)
     this.hasRecord = hasRecord
+    this.siteRole = siteRole
     this.mode = mode
     this.haltedFor = isHalted ? this.haltedFor + 1 : 0
     this.halted = this.haltedFor >= HALTED_LOOKS
@@ -229,6 +252,7 @@ export class Supervisor {
   private roleOf(node: Node): string {
     if (node.kind === 'sentinel') return 'sentinel'
     if (this.observer.isSpare(node)) return 'spare'
+    if (!hasOwnPrimary(this.siteRole)) return this.siteRole!
     return this.observer.isPrimary(node) ? 'primary' : 'replica'
   }
 

@@ -8,6 +8,7 @@ import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { replacedBackup } from '../../shared/health/sync-set.ts'
 import { aimHintsAt, programWords, shellWord, spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
+import { STANDING } from '../site/words.ts'
 import { attempt } from '../tools/failure.ts'
 import { count, print, warn } from '../tools/output.ts'
 import { Access, type Line } from './access.ts'
@@ -42,14 +43,15 @@ import { inheritAccess } from './passwords.ts'
 import { checkProxyFlag, chooseProxyPort, keptProxyPort, proxyUrl, writeProxyConfig } from './proxy-setup.ts'
 import { endLeftProxy } from './proxy-supervisor.ts'
 import { describeMode, startInMode } from './quorum-writes.ts'
+import { modelOf, resemble, type StandbyFlags } from './standby.ts'
 import { Supervisor } from './supervisor.ts'
-import { applyTls, authorityOf, type Pems, type TlsFlags, wishedTls } from './tls.ts'
+import { applyTls, authorityOf, type Pems, wishedTls } from './tls.ts'
 import { commandFor, type Settings, setting, USUAL, type Words } from './wording.ts'
 
 const starterPollMs = 500
 
 /** As they were typed. */
-interface Given extends LoginFlags, DirectiveFlags, TlsFlags {
+interface Given extends LoginFlags, DirectiveFlags, StandbyFlags {
   readonly port?: string
   readonly sentinelPort?: string
   readonly proxyPort?: string
@@ -65,14 +67,15 @@ export async function up(given: Given, words: Words): Promise<void> {
   restoreSentinelConfigs(dataDirectory, print)
   const settings = settingsOf(given, dataDirectory, words)
   aimHintsAt({ data: given.data, flags: [] })
-  const mode = given.quorumWrites ?? 'receipt'
+  const model = modelOf(given, dataDirectory, settings.shards)
+  const mode = given.quorumWrites ?? (model && keptMode(model.dataDirectory)) ?? 'receipt'
   if (!QUORUM_MODES.some(known => known === mode)) {
     throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
   }
   const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode)
-  const wishes = { lines: await givenDirectives(given), pems: wishedTls(given, plan) }
+  const wishes = { lines: await givenDirectives(given), pems: wishedTls(given, model ?? plan), model }
   checkProxyFlag(given.proxyPort, plan, words)
-  const problem = await obstacle(plan, settings, words)
+  const problem = await obstacle(plan, settings, words, given)
   if (problem !== undefined) throw new Mistake(problem)
   await endLeftProxy(plan)
   const proxyPort = await chooseProxyPort(given.proxyPort, plan, words)
@@ -112,7 +115,7 @@ export async function up(given: Given, words: Words): Promise<void> {
   if (!stopped) await supervisor.awaitIndexes()
   if (!stopped) await supervisor.awaitHistory()
   if (!stopped) {
-    last.save()
+    last.save(supervisor.takesWrites || supervisor.mode === mode ? [] : ['quorum-writes'])
     if (last.repeats('quorum-writes') && supervisor.mode !== mode)
       print(last.keeping(`quorum-writes ${supervisor.mode}`))
     if (noProxy !== undefined) print('', ...noProxy.split('\n'))
@@ -127,7 +130,7 @@ export async function up(given: Given, words: Words): Promise<void> {
 async function writeNodeFiles(
   plan: Layout,
   given: Given,
-  wishes: { lines: Line[]; pems: Pems | null },
+  wishes: { lines: Line[]; pems: Pems | null; model: Layout | undefined },
   words: Words,
 ): Promise<LastFlags> {
   const fresh = plan.nodes.filter(node => !existsSync(node.configPath))
@@ -140,10 +143,11 @@ async function writeNodeFiles(
   applyIdentity(plan, fresh)
   if (wishes.pems !== null) applyTls(plan, fresh, wishes.pems)
   inheritAccess(fresh, plan.nodes)
+  if (wishes.model !== undefined) resemble(plan, wishes.model)
   applyDirectives(plan, fresh, lines)
   last.save(['password', 'quorum-writes'])
   print(...notes)
-  applyPasswords(plan.nodes, fresh, given, words, last)
+  applyPasswords(plan.nodes, wishes.model === undefined ? fresh : [], given, words, last)
   last.save(['quorum-writes'])
   return last
 }
@@ -183,7 +187,12 @@ function settingsOf(given: Given, dataDirectory: string, words: Words): Settings
 }
 
 /** @returns why the appliance cannot start, or undefined */
-async function obstacle(plan: Layout, settings: Settings, words: Words): Promise<string | undefined> {
+async function obstacle(
+  plan: Layout,
+  settings: Settings,
+  words: Words,
+  { standbyOf }: Given,
+): Promise<string | undefined> {
   const { data } = settings
   const problem = portProblem(settings, words) ?? directoryProblem(data, plan.dataDirectory, words)
   if (problem) return problem
@@ -201,9 +210,10 @@ async function obstacle(plan: Layout, settings: Settings, words: Words): Promise
     busPort: USUAL.busPort,
     data: otherDirectory(plan, data),
   })
+  const following = standbyOf === undefined ? '' : ` --standby-of ${shellWord(standbyOf)}`
   const hint = orphans(plan).length
     ? `Nodes of an earlier run are still there; ${down} stops them.`
-    : `Nothing was started; choose other ports, for example: ${elsewhere}.`
+    : `Nothing was started; choose other ports, for example: ${elsewhere}${following}.`
   return [...busy, hint].join('\n')
 }
 
@@ -240,8 +250,10 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const members = plan.nodes.filter(node => !supervisor.observer.isSpare(node))
   const first = sentinels[0] ?? members[0] ?? plan.nodes[0]!
   const dashboard = sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first
-  console.log(`\n${describeMode(supervisor.mode, words)}`)
-  if (new Access(plan.nodes[0]!).value('backup-to') !== '')
+  const { siteRole } = supervisor
+  const standing = `This site ${siteRole && STANDING[siteRole]}. "holdfast site status" shows both sites.`
+  console.log(`\n${siteRole === null ? describeMode(supervisor.mode, words) : spelled(standing)}`)
+  if (supervisor.takesWrites && new Access(plan.nodes[0]!).value('backup-to') !== '')
     console.log(spelled('It keeps a history: "holdfast restore --before-flush" undoes a FLUSHALL.'))
   for (const line of describePasswords(plan.nodes)) console.log(line)
   const authority = authorityOf(plan)
@@ -260,10 +272,11 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
           'the sentinels promote a replica',
           `Clients ask the sentinels on ${sentinels.map(({ port }) => port).join(', ')} for ${masterName}`,
         ]
-  console.log(
-    `\nTry it: ${tool('cli')} set greeting hello, then kill -9 ${primary?.pid} ` +
-      `and watch here how ${promotion} and the dead node returns as one.`,
-  )
+  if (supervisor.takesWrites)
+    console.log(
+      `\nTry it: ${tool('cli')} set greeting hello, then kill -9 ${primary?.pid} ` +
+        `and watch here how ${promotion} and the dead node returns as one.`,
+    )
   console.log(`${clients}; Ctrl-C here, or ${down} elsewhere, stops everything.\n`)
 }
 

@@ -1,7 +1,7 @@
 /* The processes of an appliance on this machine, as the operations of cli/members take them. */
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
-import { SYSTEM } from '../cluster/ports.ts'
+import { SYSTEM, type ToolPorts } from '../cluster/ports.ts'
 import type { Venue } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
 import type { Target } from '../tools/connect/target.ts'
@@ -27,7 +27,11 @@ export function venueOf(
   seeds: readonly DeploymentMember[],
   signal?: AbortSignal,
 ): Venue {
+  return { ports: interruptible(signal), target, name, seeds, waitMs: WAIT_MS, tell: () => {} }
+}
+
+export function interruptible(signal: AbortSignal | undefined): ToolPorts {
   const sleep = (ms: number): Promise<void> =>
     signal?.aborted ? Promise.reject(new Mistake('Interrupted.')) : SYSTEM.sleep(Math.min(ms, PAUSE_MS_MAX))
-  return { ports: { ...SYSTEM, sleep }, target, name, seeds, waitMs: WAIT_MS, tell: () => {} }
+  return { ...SYSTEM, sleep }
 }

@@ -11,7 +11,7 @@ import { TLS_FILES } from './plan.ts'
 import { SECRETS } from './secrets.ts'
 
 export const CA_FILE = 'ca.crt'
-const CA_KEY_FILE = `${SECRETS}/ca.key`
+export const CA_KEY_FILE: string = `${SECRETS}/ca.key`
 const CA_NAME = 'Holdfast CA'
 const CA_DAYS = 7300
 

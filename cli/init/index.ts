@@ -32,6 +32,7 @@ export function addInit(program: Command): void {
     .option('--name <name>', "the primary's name among the sentinels (default: mymaster)")
     .option('-a, --password <password>', 'instead of a random one (HOLDFAST_PASSWORD)')
     .option('--quorum-writes <mode>', 'receipt, fsync, optional or no (default: receipt)')
+    .option('--standby-of <directory>', 'a standby site for the deployment that init has written there')
     .option('--maxmemory <size>', 'of each server, such as 4gb (default: no limit)')
     .option(
       '--set <directive>',

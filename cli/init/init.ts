@@ -1,4 +1,5 @@
 /* `holdfast init`: writes a directory for each host, and says what to do with them. It contacts no host. */
+
 import { revertNote, shellWord } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { count } from '../tools/output.ts'
@@ -10,6 +11,7 @@ import { Output } from './output.ts'
 import { COPIES, type InitFlags, planOf } from './plan.ts'
 import { configurationIn, describeReplacement } from './replacement.ts'
 import { SECRETS, secretsIn } from './secrets.ts'
+import { shareSecrets } from './standby.ts'
 import { installerOf, unitOf } from './systemd.ts'
 import { wishesOf } from './wishes.ts'
 
@@ -20,6 +22,7 @@ export function init(flags: InitFlags): string[] {
   if (clash !== undefined) throw new Mistake(`The output has its own ${clash}; give that host another name.`)
   const wishes = wishesOf(flags, (plan.shards > 0 ? COPIES : plan.hosts.length) - 1)
   const output = new Output(flags.output, flags.force === true)
+  const active = shareSecrets(output, plan, flags)
   const before = configurationIn(output, plan)
   const last = lastRunIn(output)
   const origin = noteHosts(output, last, plan.hosts)
@@ -49,6 +52,6 @@ export function init(flags: InitFlags): string[] {
       : []),
     ...(hasLimit ? [] : ["The servers' memory has no limit; --maxmemory sets one."]),
     '',
-    ...nextSteps(plan, origin, output),
+    ...nextSteps(plan, origin, output, active),
   ]
 }

@@ -9,15 +9,18 @@ import { SECRETS } from './secrets.ts'
 
 type Step = readonly [text: string, ...commands: string[]]
 
-export function nextSteps(plan: Plan, last: LastRun, output: Output): string[] {
+/** @param active the sentinels of the site that this one is to follow */
+export function nextSteps(plan: Plan, last: LastRun, output: Output, active?: string): string[] {
   const { hosts, shards, tls, name } = plan
   const control = addressText({ host: hosts[0]!, port: entryOf(plan).controlPort })
   const page = `${tls ? 'https' : 'http'}://${control}/ui/`
   return [
-    ...stepsOf(plan, last, file => shellWord(output.path(file))).flatMap(([text, ...commands], at) => [
-      ...`${at + 1}. ${text.replaceAll('\n', '\n   ')}`.split('\n'),
-      ...commands.map(command => `     ${command}`),
-    ]),
+    ...stepsOf(plan, last, file => shellWord(output.path(file)), active).flatMap(
+      ([text, ...commands], at) => [
+        ...`${at + 1}. ${text.replaceAll('\n', '\n   ')}`.split('\n'),
+        ...commands.map(command => `     ${command}`),
+      ],
+    ),
     '',
     ...(shards > 0 ? [] : [describeProxies(plan)]),
     shards > 0
@@ -32,7 +35,7 @@ function entryOf({ services, shards }: Plan): Service {
   return services.find(({ kind }) => shards > 0 || kind === 'sentinel')!
 }
 
-function stepsOf(plan: Plan, last: LastRun, path: (file: string) => string): Step[] {
+function stepsOf(plan: Plan, last: LastRun, path: (file: string) => string, active?: string): Step[] {
   const { hosts, services, shards, tls } = plan
   const { port } = entryOf(plan)
   const target = (some: readonly string[]): string =>
@@ -82,7 +85,15 @@ function stepsOf(plan: Plan, last: LastRun, path: (file: string) => string): Ste
           ...run(found(hosts, `--proxy-port ${proxyPort}`), `status ${target(hosts)}`),
         ]
   const adoption: Step = ['If the cluster runs already, record its members instead:', ...run(found(hosts))]
-  return [...installation(plan, hosts, 'host', path), founding, ...(isOld && shards > 0 ? [adoption] : [])]
+  const steps = [...installation(plan, hosts, 'host', path), founding]
+  if (isOld && shards > 0) steps.push(adoption)
+  if (active !== undefined)
+    steps.push([
+      "Make it the standby, before anything writes to it. Each site must reach the other's servers and\n" +
+        'sentinels. A site that is paired already needs no such step:',
+      ...run(`site follow ${shellWord(active)} -u ${target(hosts)}`),
+    ])
+  return steps
 }
 
 /** The words after `holdfast members`. */

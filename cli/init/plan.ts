@@ -32,6 +32,7 @@ export interface InitFlags {
   readonly name?: string
   readonly password?: string | undefined
   readonly quorumWrites?: string
+  readonly standbyOf?: string
   readonly maxmemory?: string
   readonly set?: readonly string[]
   readonly program?: string

@@ -69,6 +69,11 @@ export interface ApplianceOptions {
    * needs two replicas or more. Default: `no`, asynchronous replication.
    */
   quorumWrites?: 'no' | 'optional' | 'receipt' | 'fsync' | undefined
+  /**
+   * Makes it the standby site of that appliance, which needs `quorumWrites`. The other options default to
+   * that one's.
+   */
+  standbyOf?: Appliance | undefined
   /** For every server. `appendonly` is on unless you turn it off. */
   config?: Directives | undefined
   /** How long a primary may be silent. A killed one is noticed sooner. Default: 5000. */
@@ -93,12 +98,18 @@ export interface Appliance extends AsyncDisposable {
     password?: string
     sentinelPassword?: string
   }
-  /** The server that the sentinels agree on. */
+  /** The server that the sentinels agree on. A standby site has none. */
   primary(): Promise<Server>
   /** The other servers that are running. */
   replicas(): Promise<Server[]>
   /** A planned handover. Resolves with the new primary when the others follow it. */
   failover(): Promise<Server>
+  /** Makes this the active one of two sites, without a loss. Resolves with its primary. */
+  switchSite(): Promise<Server>
+  /** The same by force, for when the other site is gone. */
+  promoteSite(): Promise<Server>
+  /** Makes this site the standby, after the other was promoted. */
+  rejoinSite(): Promise<void>
   /**
    * Kills a node, by default the primary, and resolves with it. If a primary can be replaced, that has
    * happened by then.
@@ -114,7 +125,8 @@ export interface Appliance extends AsyncDisposable {
   stop(): Promise<void>
 }
 
-export interface ClusterOptions extends Omit<ApplianceOptions, 'name' | 'sentinels' | 'sentinelPassword'> {
+export interface ClusterOptions
+  extends Omit<ApplianceOptions, 'name' | 'sentinels' | 'sentinelPassword' | 'standbyOf'> {
   /** Makes the appliance a cluster. A killed primary is replaced only with three shards, or quorum writes. */
   shards: number
   /** Of each shard; may be 0. Default: 2. */

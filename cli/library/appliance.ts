@@ -11,7 +11,8 @@ type Options = api.ApplianceOptions & { shards?: number | undefined }
 
 export function startAppliance(options: api.ClusterOptions): Promise<api.ClusterAppliance>
 export function startAppliance(options?: api.ApplianceOptions): Promise<api.Appliance>
-export async function startAppliance(options: Options = {}): Promise<api.Appliance | api.ClusterAppliance> {
+export async function startAppliance(given: Options = {}): Promise<api.Appliance | api.ClusterAppliance> {
+  const options = SentinelAppliance.withInherited(given)
   check(options)
   const { shards } = options
   const appliance =
@@ -35,10 +36,16 @@ function check(options: Options): void {
     password: text,
     sentinelPassword: text,
     quorumWrites: oneOf(QUORUM_MODES),
+    standbyOf: {
+      wanted: 'an appliance with sentinels',
+      accepts: value => value instanceof SentinelAppliance,
+    },
     config: directives,
     downAfterMs: integer(1),
     timeoutMs: integer(1),
   })
+  if (isCluster && options.standbyOf !== undefined)
+    throw new TypeError('The option standbyOf does not go with shards: a cluster cannot be a site.')
   checkDirectives(options.config ?? {}, isCluster)
   if (options.config?.['deployment-id'] !== undefined)
     throw new TypeError('The directive deployment-id cannot be in config: each appliance gets its own.')

@@ -1,10 +1,12 @@
 /* The processes of one appliance, with sentinels or as a cluster, and the waits for what they do. */
+
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Probe } from '../appliance/probe.ts'
 import { membersFor, venueOf } from '../appliance/venue.ts'
 import type { Program } from '../become.ts'
 import { found } from '../members/found.ts'
+import type { Venue } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
 import type { Address, Login } from '../tools/connect/address.ts'
 import { bareTarget } from '../tools/connect/target.ts'
@@ -29,6 +31,7 @@ export class Fleet {
   readonly #timeoutMs: number
   readonly #workspace = new Workspace()
   readonly #reservations: Reservation[] = []
+  readonly #ending = new AbortController()
   #stopped: Promise<void> | undefined
 
   constructor({ config, timeoutMs = TIMEOUT_MS }: api.ApplianceOptions) {
@@ -66,6 +69,14 @@ export class Fleet {
     await Promise.all(starts)
   }
 
+  /** For the operations on sites, whose servers all have one password. */
+  asSite(name: string): Venue {
+    const [[server], [sentinel]] = [loginsOf(this.servers[0]!), loginsOf(this.sentinels[0]!)]
+    const target = { ...bareTarget([]), logins: { url: undefined, server, sentinel } }
+    const venue = venueOf(target, name, membersFor(this.sentinels), this.#ending.signal)
+    return { ...venue, ports: { ...venue.ports, warn: () => {} }, waitMs: this.#timeoutMs }
+  }
+
   /** @param name among the sentinels; null for a shard */
   async found(name: string | null, nodes: readonly TestNode[] = this.#nodes()): Promise<void> {
     if (this.deploymentId === '') return
@@ -80,6 +91,7 @@ export class Fleet {
   }
 
   stop(): Promise<void> {
+    this.#ending.abort()
     this.#stopped ??= Promise.allSettled(this.#nodes().map(node => node.stop())).then(() => {
       for (const reservation of this.#reservations) reservation.release()
       return this.#workspace.close()

@@ -1,13 +1,20 @@
 /* An appliance with sentinels. They decide everything; this only asks them, and waits. */
+
 import { join } from 'node:path'
 import { askSentinel, askServer, health } from '../appliance/health.ts'
 import { host, masterName } from '../appliance/layout.ts'
+import { follow } from '../site/follow.ts'
+import { follows } from '../site/look.ts'
+import { promote, rejoin } from '../site/promote.ts'
+import { hasOwnPrimary, standingOf } from '../site/standing.ts'
+import { switchTo } from '../site/switch.ts'
 import type * as api from './api.d.ts'
 import { DOWN_AFTER_MS, hasQuorumWrites, NODES_MAX, REPLICAS, serverDirectives } from './defaults.ts'
 import { Fleet, mostAreActive, votersAmong } from './fleet.ts'
 import type { TestNode } from './test-node.ts'
 
 const REFUSED_AFTER_MS = 200
+const NOT_ACTIVE = 'This site is not the active one, so it has no primary.'
 const FAILOVER_TIMEOUT_MS = 5000
 
 export class SentinelAppliance implements api.Appliance {
@@ -23,6 +30,22 @@ export class SentinelAppliance implements api.Appliance {
     this.#fleet = new Fleet(options)
     this.servers = this.#fleet.servers
     this.sentinels = this.#fleet.sentinels
+  }
+
+  /** The options with what a standby takes from the appliance that it follows. */
+  static withInherited<Options extends api.ApplianceOptions>(options: Options): Options {
+    if (!(options?.standbyOf instanceof SentinelAppliance)) return options
+    const model = options.standbyOf.#given
+    const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined))
+    const all = { ...model, ...(given as Options) }
+    if (!hasQuorumWrites(model) || !hasQuorumWrites(all))
+      throw new TypeError('The option standbyOf needs quorumWrites in both appliances.')
+    if ([model, all].some(({ config }) => config?.user ?? config?.aclfile))
+      throw new TypeError('The option standbyOf does not go with user or aclfile in config: use ACL SETUSER.')
+    for (const name of ['name', 'password', 'sentinelPassword'] as const)
+      if (all[name] !== model[name])
+        throw new TypeError(`A standby gets the ${name} of standbyOf: leave it out.`)
+    return all
   }
 
   get proxy(): TestNode {
@@ -69,12 +92,32 @@ export class SentinelAppliance implements api.Appliance {
     })
     await Promise.all([this.#fleet.start(), this.#fleet.found(this.name)])
     await this.healthy()
+    const { standbyOf } = this.#given
+    if (!(standbyOf instanceof SentinelAppliance)) return
+    await follow(this.#fleet.asSite(this.name), standbyOf.#fleet.asSite(this.name))
+    await this.healthy()
+  }
+
+  async switchSite(): Promise<TestNode> {
+    await switchTo(this.#fleet.asSite(this.name))
+    return this.#healthyPrimary()
+  }
+
+  async promoteSite(): Promise<TestNode> {
+    await promote(this.#fleet.asSite(this.name), { force: true })
+    return this.#healthyPrimary()
+  }
+
+  async rejoinSite(): Promise<void> {
+    await rejoin(this.#fleet.asSite(this.name))
+    await this.healthy()
   }
 
   primary(): Promise<TestNode> {
     return this.#fleet.until('The sentinels name no primary', async probes => {
       const asked = probes.filter(({ node }) => node.kind === 'sentinel')
       const views = await Promise.all(asked.map(probe => askSentinel(probe, this.name)))
+      if (views.length > 0 && !views.some(view => hasOwnPrimary(view?.siteRole))) throw new Error(NOT_ACTIVE)
       const ports = [...new Set(views.map(view => view?.primaryPort))]
       if (ports.length !== 1) return asked.length === 0 ? 'none is running' : 'they do not agree'
       const named = this.servers.find(({ port }) => port === ports[0])
@@ -89,7 +132,7 @@ export class SentinelAppliance implements api.Appliance {
   }
 
   async failover(): Promise<TestNode> {
-    const old = await this.#healthy()
+    const old = await this.#healthyPrimary()
     if (!this.#hasReplica(old)) throw new Error('There can be no failover: no replica is running.')
     let refusal = 'the sentinels have begun it'
     await this.#fleet.until('The failover did not happen', async probes => {
@@ -101,7 +144,7 @@ export class SentinelAppliance implements api.Appliance {
         refusal = (await probe.refusal('SENTINEL', 'FAILOVER', this.name)) ?? refusal
       return refusal
     })
-    return this.#healthy()
+    return this.#healthyPrimary()
   }
 
   async kill(node?: api.Server): Promise<TestNode> {
@@ -151,11 +194,21 @@ export class SentinelAppliance implements api.Appliance {
     ]
   }
 
-  /** @returns the primary */
-  #healthy(): Promise<TestNode> {
-    return this.#fleet.until('The appliance is not healthy', async probes => {
-      const { problems, primary } = await health(probes, this.name)
-      return problems.length === 0 && primary !== undefined ? primary : problems.join(', ')
+  async #healthyPrimary(): Promise<TestNode> {
+    const primary = await this.#healthy()
+    if (primary === true) throw new Error(NOT_ACTIVE)
+    return primary
+  }
+
+  /** @returns the primary, or true for a site without one */
+  #healthy(): Promise<TestNode | true> {
+    return this.#fleet.until<TestNode | true>('The appliance is not healthy', async probes => {
+      const { problems, primary, infos } = await health(probes, this.name)
+      const { role } = standingOf(infos)
+      if (role === 'candidate') problems.push('the site is taking over')
+      const isFed = role === 'standby' && infos.some(info => info.site_primary)
+      if (isFed && !infos.every(fields => follows({ fields }))) problems.push('not all servers follow')
+      return problems.length === 0 ? (primary ?? true) : problems.join(', ')
     })
   }
 }

@@ -1,7 +1,9 @@
 /** Brings the record to a wanted list of members, one step at a time, while the deployment serves. */
+
 import { minReplicasOf } from '../../shared/health/process.ts'
 import type { DeploymentMember, DeploymentRecord } from '../../shared/replication/deployment.ts'
 import { Mistake } from '../mistake.ts'
+import { changeStandby } from '../site/members.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { attempt } from '../tools/failure.ts'
 import {
@@ -14,7 +16,7 @@ import {
   silenceOf,
 } from './enlist.ts'
 import { Errand } from './errand.ts'
-import { isConfirmed, isFedBy, type Look, lookAround, type Seen, seenIn } from './look.ts'
+import { isConfirmed, isFedBy, type Look, lookAround, type Seen, seenIn, siteRoleIn } from './look.ts'
 import { lackOfRelief, leavesNoProxy } from './proxies.ts'
 import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
 import {
@@ -54,7 +56,26 @@ interface Options {
 export function changeMembers(
   venue: Venue,
   wanted: Members | ((present: Members) => Members),
-  { dryRun = false, willStop, isNew }: Options = {},
+  options: Options = {},
+): Promise<DeploymentRecord> {
+  const { dryRun = false, willStop, isNew } = options
+  let wish: Wish | undefined
+  const wantedOf = (present: Members): Members => {
+    wish ??= wishOf(present, typeof wanted === 'function' ? wanted(present) : wanted, isNew)
+    return granted(present, wish)
+  }
+  return changeUnderPrimary(venue, wanted, options).catch(error => {
+    if (!(error instanceof NotActive)) throw error
+    return Errand.run(venue, errand => changeStandby(errand, wantedOf, dryRun, willStop))
+  })
+}
+
+class NotActive extends Error {}
+
+function changeUnderPrimary(
+  venue: Venue,
+  wanted: Members | ((present: Members) => Members),
+  { dryRun, willStop, isNew }: Options,
 ): Promise<DeploymentRecord> {
   return Errand.run(venue, async errand => {
     let { seeds } = venue
@@ -63,6 +84,7 @@ export function changeMembers(
         const now = await lookAround(errand, seeds, also)
         if (now.record === null && now.primary !== null && seeds === venue.seeds)
           throw new Refusal('there is no record of the members yet; "holdfast members found" makes it')
+        if ((siteRoleIn(now) ?? 'active') !== 'active') throw new NotActive()
         if (!isConfirmed(now.primary)) return lackOfPrimary(now)
         // The first seeds may be about to leave.
         seeds = [now.primary!, ...now.record!.members]
@@ -115,7 +137,11 @@ function wantedIn(now: Look, { put, dropped }: Wish): Members {
     const { host, port } = entryOf(members, member) ?? moved ?? member
     return { ...member, host, port }
   })
-  return [...members.filter(entry => !entryOf([...placed, ...dropped], entry)), ...placed]
+  return granted(members, { put: placed, dropped })
+}
+
+function granted(present: Members, { put, dropped }: Omit<Wish, 'newProxies'>): Members {
+  return [...present.filter(entry => !entryOf([...put, ...dropped], entry)), ...put]
 }
 
 function situationIn(now: Look): Situation {

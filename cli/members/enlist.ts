@@ -94,15 +94,8 @@ export async function catchUp(
   if (fields === null) return silenceOf(server)
   if (isSameProcess(server, primary)) return null
   // Until it has loaded its files, nobody knows what it would lose.
-  if (fields.loading === '1' || fields.master_sync_in_progress === '1') {
-    const [read, loaded] = [
-      Number(fields.master_sync_read_bytes ?? 0),
-      Number(fields.loading_loaded_bytes ?? 0),
-    ]
-    errand.advance(`${name} reads`, read)
-    errand.advance(`${name} loads`, loaded)
-    return `${name} is loading data (${size(loaded || read)})`
-  }
+  const loading = loadingOf(errand, server)
+  if (loading !== null) return loading
   if (fields.role === 'master' || !isSameProcess(seenIn(now, primaryOf(server)), primary)) {
     refuseOtherData(server, primary)
     await errand.order(`${name} follows ${nameOf(primary)}`, () => follow(errand, server, primary))
@@ -111,6 +104,17 @@ export async function catchUp(
     return lag > LAG_BYTES_MAX ? `${name} is behind (${size(lag)})` : null
   }
   return `${name} has no link to the primary ${addressText(primary)}; if that lasts, its log says why`
+}
+
+/** Null unless the server is loading data. Its progress renews the errand's patience. */
+export function loadingOf(errand: Errand, server: Seen): string | null {
+  const { loading, master_sync_in_progress, master_sync_read_bytes, loading_loaded_bytes } = server.fields!
+  if (loading !== '1' && master_sync_in_progress !== '1') return null
+  const name = nameOf(server)
+  const [read, loaded] = [Number(master_sync_read_bytes ?? 0), Number(loading_loaded_bytes ?? 0)]
+  errand.advance(`${name} reads`, read)
+  errand.advance(`${name} loads`, loaded)
+  return `${name} is loading data (${size(loaded || read)})`
 }
 
 async function follow(errand: Errand, server: Seen, primary: Seen): Promise<void> {

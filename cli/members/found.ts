@@ -26,6 +26,7 @@ import {
   names,
   type Seen,
   seenIn,
+  siteRoleIn,
 } from './look.ts'
 import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
 import { isVoter, refuseSize } from './steps.ts'
@@ -57,6 +58,7 @@ export function found(venue: Venue, founding: Founding): Promise<DeploymentRecor
       const id = founding.id ?? members.find(({ deployment }) => deployment !== undefined)?.deployment
       if (id !== undefined) for (const member of members) refuseStranger(member, id)
       const record = latestIn(now.servers.filter(({ deployment }) => deployment === id))
+      if (record !== null && (siteRoleIn(now) ?? 'active') !== 'active') return record
       const isVacant = record === null || isAbandoned(now, record)
       if (isVacant || isRestored(now, record)) {
         if (!isVacant && !founding.acceptLoss)

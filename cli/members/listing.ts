@@ -1,5 +1,7 @@
 /** The members with their states, as `holdfast members` prints them. */
+
 import type { DeploymentMember, DeploymentRecord } from '../../shared/replication/deployment.ts'
+import { follows } from '../site/look.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { addressIn, parseRows } from '../tools/connect/fields.ts'
 import { attempt, Refused } from '../tools/failure.ts'
@@ -45,7 +47,7 @@ export async function listingOf(venue: Venue, now: Look): Promise<Listing> {
     const seen = seenIn(now, member)
     if (seen.fields === null) return seen.failure instanceof Refused ? 'unknown' : 'down'
     if ((seen.deployment ?? record.id) !== record.id) return 'stranger'
-    if (member.kind === 'sentinel') return 'up'
+    if (member.kind === 'sentinel' || follows(seen)) return 'up'
     if (primary === null || !isFedBy(seen, primary)) return 'unlinked'
     return isSameProcess(seen, primary) ? 'primary' : 'up'
   }

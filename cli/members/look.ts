@@ -1,11 +1,14 @@
 /** What the servers and sentinels of a venue say now. Each answer leads to further members. */
+
 import {
   type DeploymentMember,
   type DeploymentRecord,
   isLater,
   readRecord,
 } from '../../shared/replication/deployment.ts'
+import type { SiteRole } from '../../shared/replication/sites.ts'
 import { Mistake } from '../mistake.ts'
+import { hasOwnPrimary, standingOf } from '../site/standing.ts'
 import { addressIn, type Fields, keyCount, parsePairs } from '../tools/connect/fields.ts'
 import type { Questioner } from '../tools/connect/questioner.ts'
 import { attempt } from '../tools/failure.ts'
@@ -65,7 +68,7 @@ export async function lookAround(
   // A newcomer may know the primary by another address than the members do.
   await askNew(
     withoutStrangers(seen)
-      .filter(({ fields }) => fields!.master_link_status === 'up')
+      .filter(each => each.fields!.master_link_status === 'up' && !looksAbroad(each))
       .map(primaryOf),
   )
   const primary = primaryIn(ours)
@@ -77,7 +80,7 @@ export async function lookAround(
   }
 }
 
-async function question(errand: Errand, { kind, host, port }: DeploymentMember): Promise<Seen> {
+export async function question(errand: Errand, { kind, host, port }: DeploymentMember): Promise<Seen> {
   const member = { kind, host, port }
   const answer = await attempt(
     errand.with(member, each =>
@@ -117,9 +120,15 @@ function withoutStrangers(seen: readonly Seen[]): Seen[] {
 
 function leadsIn(seen: readonly Seen[]): DeploymentMember[] {
   const primaries = seen
+    .filter(each => !looksAbroad(each))
     .filter(({ kind, fields }) => kind === 'sentinel' || fields!.master_link_status === 'up')
     .map(primaryOf)
   return [...(latestIn(seen)?.members ?? []), ...primaries]
+}
+
+/** The primary that it names or follows is that of another site. */
+function looksAbroad({ fields }: Seen): boolean {
+  return !hasOwnPrimary(fields!.site_role ?? fields!['site-role'])
 }
 
 /** Whom a sentinel names, or a replica follows. */
@@ -128,7 +137,7 @@ export function primaryOf({ kind, fields }: Seen): DeploymentMember {
   return { kind: 'server', ...addressIn(row) }
 }
 
-export function latestIn(seen: readonly Seen[]): DeploymentRecord | null {
+export function latestIn(seen: readonly Pick<Seen, 'record'>[]): DeploymentRecord | null {
   return seen.reduce<DeploymentRecord | null>(
     (latest, { record }) =>
       record !== null && (latest === null || isLater(record, latest)) ? record : latest,
@@ -180,4 +189,10 @@ export function isFedBy(server: Seen, primary: Seen): boolean {
   if (isSameProcess(server, primary)) return true
   const { master_link_status, master_replid } = server.fields ?? {}
   return master_link_status === 'up' && master_replid === primary.fields!.master_replid
+}
+
+/** Null without a second site. */
+export function siteRoleIn({ servers, record }: Look): SiteRole | null {
+  const ours = servers.filter(({ deployment }) => deployment === record?.id)
+  return standingOf(ours.map(({ fields }) => fields)).role
 }

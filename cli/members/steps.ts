@@ -18,7 +18,8 @@ export interface Step {
 
 export interface Situation {
   readonly present: Members
-  readonly primary: DeploymentMember
+  /** A standby site has none. */
+  readonly primary?: DeploymentMember | undefined
   readonly hasSyncSet: boolean
   /** The primary's `min-replicas-to-write`. */
   readonly minReplicas: number
@@ -33,8 +34,7 @@ export const isVoter = (member?: DeploymentMember): boolean =>
 export function stepsTo(wanted: Members, situation: Situation): Step[] {
   refuseLoss(wanted, situation)
   const steps: Step[] = []
-  let { present } = situation
-  let primary: DeploymentMember | undefined = situation.primary
+  let { present, primary } = situation
   for (;;) {
     const step = nextStep(present, wanted, primary, situation)
     if (step === undefined) return steps
@@ -128,7 +128,7 @@ function refuseLoss(wanted: Members, { present, primary, hasSyncSet, minReplicas
         `which is no majority (${away.join(', ')})`,
     )
   }
-  const isLastResort = primary.drained && isVoter(entryOf(wanted, primary))
+  const isLastResort = primary?.drained && isVoter(entryOf(wanted, primary))
   if (!isLastResort && !successorsIn(wanted).some(isUp)) throw new Refusal('no voter could be the primary')
   const replicasIn = (members: Members): number =>
     Math.max(0, members.filter(each => each.kind === 'server' && isUp(each) && !each.drained).length - 1)
@@ -150,7 +150,7 @@ export function refuseStop(
   refuseLoss(wanted, {
     ...situation,
     present: situation.present.map(resumed),
-    primary: resumed(situation.primary),
+    primary: situation.primary && resumed(situation.primary),
   })
 }
 

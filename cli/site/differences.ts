@@ -1,0 +1,49 @@
+/**
+ * What applications would notice after a switch. Commands that change users and settings reach the standby,
+ * but what only a site's files say does not.
+ */
+import { SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
+import { NODE_USER } from '../../shared/acl/node-user.ts'
+import type { Errand } from '../members/errand.ts'
+import type { Seen } from '../members/look.ts'
+import { Mistake } from '../mistake.ts'
+import { attempt } from '../tools/failure.ts'
+import { size } from '../tools/output.ts'
+import { directivesLike, readUsers } from '../tools/settings/holdings.ts'
+import { follows, type Site } from './look.ts'
+
+interface Difference {
+  /** A clause. */
+  readonly text: string
+  /** It would lock applications out, or cost data. */
+  readonly isGrave: boolean
+}
+
+/** Nothing is found where the user may not run ACL LIST and CONFIG GET. */
+export async function differencesOf(errand: Errand, { primary }: Site, standby: Site): Promise<Difference[]> {
+  const follower = standby.answering.find(follows)
+  if (primary === null || follower === undefined) return []
+  const read = (server: Seen) =>
+    errand.with(server, each => Promise.all([readUsers(each), directivesLike('*')(each)]))
+  const answers = await attempt(Promise.all([read(primary), read(follower)]))
+  if (answers instanceof Mistake) return []
+  const [[users, settings], [itsUsers, itsSettings]] = answers
+  const differences: Difference[] = []
+  for (const [name, rules] of users) {
+    if (name === NODE_USER || itsUsers.get(name) === rules) continue
+    const what = itsUsers.has(name) ? 'has other passwords or rules for' : 'lacks'
+    differences.push({ text: `the standby ${what} the user ${name}`, isGrave: true })
+  }
+  const used = Number(primary.fields!.used_memory)
+  for (const [name, value] of settings) {
+    const its = itsSettings.get(name) ?? value
+    if (!SHARED_DIRECTIVES.has(name) || its === value) continue
+    const isGrave = name === 'maxmemory' && Number(its) > 0 && Number(its) < used
+    const active = isGrave ? `uses ${size(used)}` : `has ${value || 'none'}`
+    differences.push({
+      text: `the standby has ${name} ${its || '""'}, and the active site ${active}`,
+      isGrave,
+    })
+  }
+  return differences
+}

@@ -1,0 +1,47 @@
+/* `holdfast site`, as a subcommand. */
+import type { Command } from 'commander'
+import { addTargetFlags, seconds } from '../tools/flags.ts'
+import { run, tool, withoutSecrets } from '../tools/subcommand.ts'
+import type { Verb } from './command.ts'
+
+export function addSite(program: Command): void {
+  const summary = 'keep a standby in a second site, switch to it, and come back'
+  const site = tool(
+    program,
+    'site',
+    summary,
+    '0 done, 1 refused or not finished, 2 status has found problems',
+  )
+    .enablePositionalOptions()
+    .helpOption('--help')
+  const verb = (name: Verb, description: string): Command => {
+    const command = withoutSecrets(site.command(name, { isDefault: name === 'status' }))
+    return command
+      .description(description)
+      .action(() =>
+        run(async () => (await import('./command.ts')).site(name, command.args[0], command.opts())),
+      )
+  }
+  const change = (name: Verb, description: string): Command =>
+    verb(name, description)
+      .option('--dry-run', 'check everything, and change nothing')
+      .option('--wait <seconds>', 'how long to go on without progress', seconds, 60)
+  verb('status', 'show both sites, their roles and the lag (the default)').option('--json', 'print JSON')
+  change('follow', 'make the target, an empty deployment, the standby of another').argument(
+    '<active>',
+    'the sentinels of the other, or its directory of "holdfast up"',
+  )
+  change('switch', 'make the target the active site, and the other its standby; nothing is lost').option(
+    '--force',
+    'also if the target has other users, or less memory than the data needs',
+  )
+  change('promote', 'make the target the active site when the other is gone; the last writes may be lost')
+    .option('--force', 'do it; without this flag it only says what would be lost')
+    .option('--minority', "also if most of the target's voters are gone for good")
+  change('rejoin', 'make the target the standby, after the other site was promoted')
+  change('detach', 'let the target, the active site, give up its standby for good').option(
+    '--force',
+    'also if the standby still follows',
+  )
+  for (const command of site.commands) addTargetFlags(command)
+}

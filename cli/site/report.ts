@@ -1,0 +1,121 @@
+/** `holdfast site status`: both sites, as their servers see themselves. */
+import { roughly } from '../../shared/health/words.ts'
+import type { SiteRole } from '../../shared/replication/sites.ts'
+import { commandLine } from '../hints.ts'
+import { Errand } from '../members/errand.ts'
+import type { Seen } from '../members/look.ts'
+import type { Venue } from '../members/venue.ts'
+import { Mistake } from '../mistake.ts'
+import { addressText } from '../tools/connect/address.ts'
+import { sentence } from '../tools/failure.ts'
+import { size, table } from '../tools/output.ts'
+import { differencesOf } from './differences.ts'
+import { follows, isPaired, otherSite, ownSite, type Site, troubleOf } from './look.ts'
+import { STANDING, sentinelsOf } from './words.ts'
+
+interface Listed {
+  readonly id: string
+  /** Null if no server tells. */
+  readonly role: SiteRole | null
+  readonly sentinels: string
+  readonly servers: readonly { address: string; state: string; lostWrites: string | null }[]
+}
+
+interface Report {
+  readonly epoch: number
+  /** The target comes first. */
+  readonly sites: readonly Listed[]
+  readonly lag: { readonly seconds: number; readonly bytes: number } | null
+  readonly problems: readonly string[]
+  readonly notes: readonly string[]
+}
+
+export function reportOf(venue: Venue): Promise<Report> {
+  return Errand.run(venue, async errand => {
+    const own = await ownSite(errand)
+    if (!isPaired(own)) throw new Mistake('This deployment has no second site; see "holdfast site --help".')
+    const other = own.role === 'detached' ? null : await otherSite(errand, own)
+    const sites = other === null ? [own] : [own, other]
+    const [active, standby] = ['active', 'standby'].map(role => sites.find(each => each.role === role))
+    const differences = active && standby ? await differencesOf(errand, active, standby) : []
+    const told = (grave: boolean): string[] =>
+      differences.filter(({ isGrave }) => isGrave === grave).map(({ text }) => `T${text.slice(1)}.`)
+    const { site_lag_seconds, site_lag_bytes } = (active?.primary ?? standby?.answering[0])?.fields ?? {}
+    const lag = { seconds: Number(site_lag_seconds), bytes: Number(site_lag_bytes) }
+    return {
+      epoch: own.pair.epoch,
+      sites: sites.map(listed),
+      lag: other !== null && lag.seconds >= 0 ? lag : null,
+      problems: [
+        ...(own.role === 'active' && other?.role === 'active' ? [RIVALS] : []),
+        ...sites.flatMap(site => problemsOf(site, site === own)),
+        ...told(true),
+      ],
+      notes: [...told(false), ...sites.flatMap(lostWritesIn)],
+    }
+  })
+}
+
+const RIVALS =
+  'Both sites confirm writes, because they do not reach each other; stop the one that was replaced.'
+
+function listed({ record, role, servers }: Site): Listed {
+  return {
+    id: record.id,
+    role,
+    sentinels: sentinelsOf(record),
+    servers: servers.map(server => ({
+      address: addressText(server),
+      state: stateOf(server),
+      lostWrites: server.fields?.site_lost_writes || null,
+    })),
+  }
+}
+
+function stateOf({ fields }: Seen): string {
+  if (fields === null) return 'down'
+  if (fields.quorum_state === 'leader') return 'primary'
+  if (fields.loading === '1' || fields.master_sync_in_progress === '1') return 'loading'
+  if (fields.site_role === 'deposed') return 'deposed'
+  if (fields.master_link_status !== 'up') return 'unlinked'
+  return follows({ fields }) ? 'following' : 'replica'
+}
+
+function problemsOf({ role, servers, answering, primary }: Site, isOwn: boolean): string[] {
+  const name = isOwn ? 'This site' : 'The other site'
+  const trouble = troubleOf(...answering)
+  if (answering.length === 0) return [`${name} does not answer. ${servers[0]!.failure!.message}`]
+  if (role === null) return [`${name} has not heard that it is paired.`]
+  if (role !== 'active' && role !== 'standby')
+    return [sentence(`${name} ${isOwn ? STANDING[role] : STANDING[role].split(/[,;]/)[0]}. ${trouble}`)]
+  if (role === 'active' && primary === null) return [sentence(`${name} has no primary. ${trouble}`)]
+  return servers
+    .filter(server => !['primary', 'replica', 'following'].includes(stateOf(server)))
+    .map(server => sentence(`${addressText(server)} is ${stateOf(server)}. ${troubleOf(server)}`))
+}
+
+export function lostWritesIn({ answering }: Site): string[] {
+  const keepers = answering.filter(({ fields }) => fields!.site_lost_writes)
+  if (keepers.length === 0) return []
+  const read = ['site', 'lost', keepers[0]!.fields!.site_lost_writes!]
+  return [
+    'The writes that the promoted site did not have are kept on the machines of these servers:',
+    ...table(keepers.map(server => ['', addressText(server), server.fields!.site_lost_writes!])),
+    'The files overlap, so use only one: the largest. To read it, and to replay it on the active site:',
+    `  ${commandLine(read)}`,
+    `  ${commandLine([...read, '--replay'])}`,
+  ]
+}
+
+export function reportLines({ epoch, sites, lag, problems, notes }: Report): string[] {
+  return [
+    ...sites.flatMap(({ id, role, sentinels, servers }, at) => [
+      `${at === 0 ? 'This' : 'The other'} site: ${role ?? 'unknown'} (deployment-id ${id})`,
+      ...table([['', 'sentinels', sentinels], ...servers.map(({ address, state }) => ['', state, address])]),
+    ]),
+    `Site epoch ${epoch}.${lag ? ` The standby lags by ${roughly(lag.seconds)} and ${size(lag.bytes)}.` : ''}`,
+    ...(sites.length === 1 && sites[0]!.role === 'active' ? ['It has no standby.'] : []),
+    ...notes,
+    ...problems,
+  ]
+}

@@ -1,0 +1,77 @@
+/**
+ * A planned switch. It is aimed at the site that is to become active, so a repetition never switches back.
+ * The tool sends one command; the servers do the rest, also if the tool is interrupted.
+ */
+import { compareEpochs } from '../../shared/replication/sites.ts'
+import { silenceOf } from '../members/enlist.ts'
+import { Errand } from '../members/errand.ts'
+import { Refusal, type Venue } from '../members/venue.ts'
+import { differencesOf } from './differences.ts'
+import { follows, mostVoters, otherSite, type PairedSite, pairedSite, type Site, troubleOf } from './look.ts'
+import { command, type Outcome, type Wishes } from './operation.ts'
+import { lackOfFollowers, lackOfService } from './settle.ts'
+import { STANDING, siteName } from './words.ts'
+
+/** The switch is done without the former site, so it is awaited only this long. */
+const FORMER_MS = 10_000
+
+export function switchTo(venue: Venue, wishes: Wishes = {}): Promise<Outcome> {
+  return Errand.run(venue, async errand => {
+    /** The one that this run ends. */
+    let epoch: number | undefined
+    const site = await errand.until(async () => {
+      const own = await pairedSite(errand)
+      const other = await otherSite(errand, own)
+      if (other?.pair?.id === own.pair.id && compareEpochs(other.pair, own.pair) > 0)
+        return 'this site has not heard that the other has taken over'
+      if (own.role === 'active') return (await lackOfService(errand, own)) ?? own
+      if (own.role !== 'standby' && own.role !== 'candidate')
+        throw new Refusal(`this site ${STANDING[own.role]}`)
+      epoch ??= own.pair.epoch
+      if (own.role === 'candidate' || own.pair.seal || other!.primary?.fields?.site_role === 'sealed') {
+        errand.advance('sealed')
+        return `the other site has stopped, and this one is taking over. ${troubleOf(...own.answering)}`
+      }
+      if (own.pair.epoch !== epoch) throw new Refusal('somebody else has switched the sites meanwhile')
+      return (await begin(errand, own, other!, wishes)) ?? own
+    })
+    if (epoch !== undefined && !wishes.dryRun) await awaitFormer(errand, site)
+    return { site, isChanged: epoch !== undefined }
+  })
+}
+
+/** Returns what is awaited; null only at the end of a dry run. */
+async function begin(errand: Errand, own: PairedSite, active: Site, wishes: Wishes): Promise<string | null> {
+  if (active.answering.length === 0)
+    throw new Refusal(
+      `a switch needs the active site, and ${silenceOf(active.servers[0]!)} ` +
+        'If that site is gone, see "holdfast site promote"',
+    )
+  if (active.primary === null) return `the active site has no primary. ${troubleOf(...active.answering)}`
+  if (!mostVoters(own, follows)) return lackOfFollowers(errand, own)
+  const differences = await differencesOf(errand, active, own)
+  const grave = differences.find(({ isGrave }) => isGrave)
+  if (grave !== undefined && !wishes.force) {
+    // The change may be on its way.
+    if (errand.advance(grave.text)) return grave.text
+    throw new Refusal(`${grave.text}; put that right in its files, or add --force`)
+  }
+  if (errand.advance('compared'))
+    for (const { text } of differences) errand.venue.ports.warn(`Note that ${text}.`)
+  if (wishes.dryRun) return null
+  await command(errand, active.primary, 'SWITCH', String(own.pair.epoch))
+  return 'the active site is stopping'
+}
+
+async function awaitFormer(errand: Errand, site: PairedSite): Promise<void> {
+  const { ports } = errand.venue
+  const untilMs = ports.nowMs() + FORMER_MS
+  for (;;) {
+    const former = await otherSite(errand, site)
+    const lack = former && lackOfFollowers(errand, former)
+    if (lack === null) return
+    if (ports.nowMs() > untilMs)
+      return ports.warn(`So far ${siteName(former!.record)} is no standby: ${lack}`)
+    await ports.sleep(50)
+  }
+}

@@ -1,0 +1,38 @@
+/** A site as the target of a tool, over the real network. */
+import { LocalAppliance } from '../appliance/local.ts'
+import { venueOf } from '../members/real-venue.ts'
+import { Refusal, type Venue } from '../members/venue.ts'
+import { Mistake } from '../mistake.ts'
+import { type Address, parseNamed, SENTINEL_PORT } from '../tools/connect/address.ts'
+import { NotASentinel } from '../tools/connect/locate.ts'
+import { bareTarget, type Target } from '../tools/connect/target.ts'
+
+const NO_CLUSTER = 'a cluster cannot be a site: only a deployment with sentinels can'
+
+export async function siteVenue(target: Target, seconds: number): Promise<Venue> {
+  if (target.appliance?.isCluster) throw new Refusal(NO_CLUSTER)
+  try {
+    return await venueOf(target, seconds)
+  } catch (error) {
+    throw error instanceof NotASentinel && error.message.includes('cluster') ? new Refusal(NO_CLUSTER) : error
+  }
+}
+
+export function targetIn(appliance: LocalAppliance): Target {
+  const loginAt = (address: Address) => appliance.nodeLoginAt(address) ?? appliance.loginAt(address)
+  return { ...bareTarget([]), appliance, sentinels: true, tls: appliance.tls, loginAt }
+}
+
+/**
+ * @param text its sentinels, or its directory
+ * @param own gives the logins and certificates for sentinels that are named
+ */
+export function otherTarget(text: string, own: Target): Target {
+  const appliance = LocalAppliance.in(text)
+  if (appliance !== undefined) return targetIn(appliance)
+  const { addresses, name = own.name, login = own.logins.url } = parseNamed(text, SENTINEL_PORT)
+  if (addresses.some(address => 'path' in address))
+    throw new Mistake(`${text} is not the directory of an appliance.`)
+  const spareLogins = own.appliance?.logins ?? []
+  return { ...own, spareLogins, appliance: undefined, addresses, name, logins: { ...own.logins, url: login } }
+}
