@@ -27,26 +27,57 @@ import type { Drift } from './shared-config/drift.ts'
 import type { Sharing } from './shared-config/sharing.ts'
 import type { LoadSite, Pairing } from './site/pairing.ts'
 import type { Expressions, LoadPosix } from './values/array/expressions.ts'
+import type { SearchKind } from './values/geo/search-kind.ts'
 import type { parsePath } from './values/json/path.ts'
 import type { Patterns } from './values/json/pattern.ts'
 import type { LoadChecks, Verifier } from './verify/verifier.ts'
 
+type Run = (ctx: NodeContext, args: Args) => void
+
+/** Of CLUSTER. */
+export type LazySubcommand =
+  | 'countFailureReports'
+  | 'flushSlots'
+  | 'meet'
+  | 'migrateSlots'
+  | 'replicate'
+  | 'replyLinks'
+  | 'replyMigrations'
+  | 'replyNodes'
+  | 'replyReplicas'
+  | 'replyShards'
+  | 'replySlots'
+  | 'reset'
+  | 'setConfigEpoch'
+  | 'setSlot'
+  | 'syncSlots'
+
 /** Code of commands that is loaded at its first use. */
 export interface LazyCode {
+  arrays(): { replyMatches: Run; replyTotal: Run }
   readonly checks: LoadChecks
-  debug(): { runDebug(ctx: NodeContext, args: Args): void }
+  cluster(): Record<LazySubcommand, (ctx: NodeContext, args: Args, cluster: Cluster) => void> & {
+    assign(ctx: NodeContext, args: Args, cluster: Cluster, way: 'add' | 'del', width: 1 | 2): void
+  }
+  debug(): { runDebug: Run }
+  geo(): { runSearch(ctx: NodeContext, args: Args, kind: SearchKind): void }
   json(): { readonly parsePath: typeof parsePath }
+  lcs(): { replyCommon: Run }
   readonly posix: LoadPosix
-  proxy(): { runProxy(ctx: NodeContext, args: Args): void }
   sites(): ReturnType<LoadSite> & {
     runSite(ctx: NodeContext, name: string, args: Args): void
     answerGreeting(ctx: NodeContext, args: Args): void
   }
+  proxy(): { runProxy: Run }
   series(): {
+    replyInfo: Run
     replyRange(ctx: NodeContext, args: Args, isReversed: boolean): void
     runByLabels(ctx: NodeContext, command: string, args: Args): void
     readShardPart(ctx: NodeContext, words: readonly string[]): ShardQuery | null
   }
+  similar(): { replySimilar: Run }
+  sort(): { sortKey(ctx: NodeContext, args: Args, readOnly: boolean): void }
+  streamInfo(): { replyStream: Run }
 }
 
 export interface Subsystems {

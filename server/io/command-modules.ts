@@ -1,10 +1,18 @@
 /** Commands that many servers never run are loaded at their first use; search-modules.ts explains how. */
 import { createRequire } from 'node:module'
 import { lazyModule } from '../../shared/io/lazy-module.ts'
+import type * as Arrays from '../commands/array/queries.ts'
+import type * as Cluster from '../commands/cluster/code.ts'
 import type * as Attach from '../commands/connection/proxy-attach.ts'
+import type * as Geo from '../commands/geo/search.ts'
+import type * as Sort from '../commands/keys/sort-key.ts'
 import type * as Sites from '../commands/replication/site-orders.ts'
+
 import type * as Debug from '../commands/server/debug/subcommands.ts'
+import type * as StreamInfo from '../commands/stream/info/reply-stream.ts'
+import type * as Lcs from '../commands/string/reply-common.ts'
 import type * as Series from '../commands/time-series/queries.ts'
+import type * as Similar from '../commands/vector-set/reply-similar.ts'
 import type { NodePorts } from '../node/ports.ts'
 import type * as Trunks from '../node/served-trunk.ts'
 import type * as Posix from '../values/array/posix-expression.ts'
@@ -12,11 +20,15 @@ import type * as Json from '../values/json/code.ts'
 import type * as Checks from '../verify/checks.ts'
 
 export const lazyCode: NodePorts['lazyCode'] = {
+  arrays: lazyModule<typeof Arrays>(() => createRequire(import.meta.url)('../commands/array/queries.ts')),
   checks: lazyModule<typeof Checks>(() => createRequire(import.meta.url)('../verify/checks.ts')),
+  cluster: lazyModule<typeof Cluster>(() => createRequire(import.meta.url)('../commands/cluster/code.ts')),
   debug: lazyModule<typeof Debug>(() =>
     createRequire(import.meta.url)('../commands/server/debug/subcommands.ts'),
   ),
+  geo: lazyModule<typeof Geo>(() => createRequire(import.meta.url)('../commands/geo/search.ts')),
   json: lazyModule<typeof Json>(() => createRequire(import.meta.url)('../values/json/code.ts')),
+  lcs: lazyModule<typeof Lcs>(() => createRequire(import.meta.url)('../commands/string/reply-common.ts')),
   posix: lazyModule<typeof Posix>(() =>
     createRequire(import.meta.url)('../values/array/posix-expression.ts'),
   ),
@@ -28,6 +40,13 @@ export const lazyCode: NodePorts['lazyCode'] = {
   ),
   sites: lazyModule<typeof Sites>(() =>
     createRequire(import.meta.url)('../commands/replication/site-orders.ts'),
+  ),
+  similar: lazyModule<typeof Similar>(() =>
+    createRequire(import.meta.url)('../commands/vector-set/reply-similar.ts'),
+  ),
+  sort: lazyModule<typeof Sort>(() => createRequire(import.meta.url)('../commands/keys/sort-key.ts')),
+  streamInfo: lazyModule<typeof StreamInfo>(() =>
+    createRequire(import.meta.url)('../commands/stream/info/reply-stream.ts'),
   ),
   trunks: lazyModule<typeof Trunks>(() => createRequire(import.meta.url)('../node/served-trunk.ts')),
 }

@@ -1,13 +1,7 @@
 /** The subcommands of CLUSTER that describe it. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { Args } from '../../../shared/resp/args.ts'
-import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
-import { usesIpv6, usesTls } from '../../cluster/client-network.ts'
-import type { Cluster } from '../../cluster/cluster.ts'
-import { NodeFlag } from '../../cluster/cluster-node.ts'
-import type { Member } from '../../cluster/core/state.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { readId, subcommand } from './subcommand.ts'
+import { lazily, subcommand } from './subcommand.ts'
 
 export const viewSubcommands: Command<NodeContext>[] = [
   subcommand({
@@ -19,10 +13,7 @@ export const viewSubcommands: Command<NodeContext>[] = [
     syntax: 'node-id',
     flags: ['admin', 'stale'],
     tips: ['nondeterministic_output'],
-    run({ reply }, args, cluster) {
-      const node = readNode(reply, args, cluster)
-      if (node !== null) reply.integer(cluster.failureReports(node))
-    },
+    run: lazily('countFailureReports'),
   }),
   subcommand({
     name: 'INFO',
@@ -42,7 +33,7 @@ export const viewSubcommands: Command<NodeContext>[] = [
     complexity: 'O(N) for N nodes.',
     flags: ['stale'],
     tips: ['nondeterministic_output'],
-    run: replyLinks,
+    run: lazily('replyLinks'),
   }),
   subcommand({
     name: 'MYID',
@@ -71,9 +62,7 @@ export const viewSubcommands: Command<NodeContext>[] = [
     complexity: 'O(N+R) for N nodes and R ranges of slots.',
     flags: ['stale'],
     tips: ['nondeterministic_output'],
-    run(ctx, _, cluster) {
-      ctx.reply.verbatim('txt', `${lines(ctx, cluster, [...cluster.state.members.values()]).join('\n')}\n`)
-    },
+    run: lazily('replyNodes'),
   }),
   subcommand({
     name: 'REPLICAS',
@@ -84,7 +73,7 @@ export const viewSubcommands: Command<NodeContext>[] = [
     syntax: 'node-id',
     flags: ['admin', 'stale'],
     tips: ['nondeterministic_output'],
-    run: replyReplicas,
+    run: lazily('replyReplicas'),
   }),
   subcommand({
     name: 'SHARDS',
@@ -94,7 +83,7 @@ export const viewSubcommands: Command<NodeContext>[] = [
     complexity: 'O(N+R) for N nodes and R ranges of slots.',
     flags: ['loading', 'stale'],
     tips: ['nondeterministic_output'],
-    run: replyShards,
+    run: lazily('replyShards'),
   }),
   subcommand({
     name: 'SLAVES',
@@ -106,7 +95,7 @@ export const viewSubcommands: Command<NodeContext>[] = [
     flags: ['admin', 'stale'],
     tips: ['nondeterministic_output'],
     deprecated: { since: '5.0.0', replacedBy: '`CLUSTER REPLICAS`' },
-    run: replyReplicas,
+    run: lazily('replyReplicas'),
   }),
   subcommand({
     name: 'SLOTS',
@@ -121,119 +110,6 @@ export const viewSubcommands: Command<NodeContext>[] = [
       ['7.0.0', 'Each node comes with a map of its other addresses.'],
     ],
     deprecated: { since: '7.0.0', replacedBy: '`CLUSTER SHARDS`' },
-    run: replySlots,
+    run: lazily('replySlots'),
   }),
 ]
-
-/** Null after an error reply. */
-function readNode(reply: ReplyWriter, args: Args, cluster: Cluster): Member | null {
-  const node = cluster.node(readId(args, 2))
-  if (node === null) reply.error(`ERR Unknown node ${readId(args, 2)}`)
-  return node
-}
-
-function lines({ server, client }: NodeContext, cluster: Cluster, nodes: readonly Member[]): string[] {
-  return cluster.describe(nodes, usesTls(server.store, client), usesIpv6(client))
-}
-
-/** A map of the fields that have a value. */
-function replyFields(reply: ReplyWriter, fields: Record<string, string | number | null>): void {
-  const present = Object.entries(fields).filter(([, value]) => value !== null)
-  reply.map(present.length)
-  for (const [name, value] of present) {
-    reply.bulkText(name)
-    if (typeof value === 'number') reply.integer(value)
-    else reply.bulkText(value!)
-  }
-}
-
-function replyReplicas(ctx: NodeContext, args: Args, cluster: Cluster): void {
-  const { reply } = ctx
-  const node = readNode(reply, args, cluster)
-  if (node === null) return
-  if (node.isReplica) return reply.error('ERR The specified node is not a master')
-  reply.array(node.replicas.length)
-  for (const line of lines(ctx, cluster, node.replicas)) reply.bulkText(line)
-}
-
-function replyLinks({ reply }: NodeContext, _: Args, cluster: Cluster): void {
-  const links = [...cluster.state.members.values()].flatMap(node => [node.outbound, node.inbound])
-  const present = links.filter(link => link !== null)
-  reply.array(present.length)
-  for (const link of present) {
-    const unsent = cluster.bus.unsent(link)
-    replyFields(reply, {
-      direction: link.isInbound ? 'from' : 'to',
-      node: link.node!.id,
-      'create-time': cluster.createTime(link),
-      events: `${link.isOpen ? 'r' : ''}${unsent > 0 || !link.isOpen ? 'w' : ''}`,
-      'send-buffer-allocated': unsent,
-      'send-buffer-used': unsent,
-    })
-  }
-}
-
-function replySlots({ reply, server, client }: NodeContext, _: Args, cluster: Cluster): void {
-  const { topology } = cluster
-  const { endpointType } = topology
-  const [tls, ipv6] = [usesTls(server.store, client), usesIpv6(client)]
-  const ranges = cluster.ranges()
-  reply.array(ranges.length)
-  for (const { first, last, owner } of ranges) {
-    const nodes = [owner, ...owner.replicas.filter(node => healthOf(cluster, node) === 'online')]
-    reply.array(2 + nodes.length)
-    reply.integer(first)
-    reply.integer(last)
-    for (const node of nodes) {
-      reply.array(4)
-      if (endpointType === 'unknown-endpoint') reply.null()
-      else reply.bulkText(topology.endpoint(node, ipv6))
-      reply.integer(node.port(tls))
-      reply.bulkText(node.id)
-      replyFields(reply, {
-        ip: endpointType === 'ip' ? null : node.clientIp(ipv6),
-        hostname: endpointType === 'hostname' ? null : node.hostname || null,
-      })
-    }
-  }
-}
-
-function replyShards({ reply, client }: NodeContext, _: Args, cluster: Cluster): void {
-  const ipv6 = usesIpv6(client)
-  const members = [...cluster.state.members.values()].filter(node => !node.has(NodeFlag.handshake))
-  // Nodes of Redis 7.0 do not tell their shard, so two with slots may have been given the same.
-  const heads = members.filter(node => node.isVoter)
-  const shards = Map.groupBy(members, node => {
-    const top = node.primary ?? node
-    return top.isVoter ? top : (heads.find(({ shardId }) => shardId === top.shardId) ?? top)
-  })
-  const ranges = Map.groupBy(cluster.ranges(), ({ owner }) => owner)
-  reply.array(shards.size)
-  for (const [head, nodes] of shards) {
-    const slots = (ranges.get(head) ?? []).flatMap(({ first, last }) => [first, last])
-    reply.map(2)
-    reply.bulkText('slots')
-    reply.array(slots.length)
-    for (const slot of slots) reply.integer(slot)
-    reply.bulkText('nodes')
-    reply.array(nodes.length)
-    for (const node of [head, ...nodes.filter(each => each !== head)]) {
-      replyFields(reply, {
-        id: node.id,
-        port: node.port(false) || null,
-        'tls-port': node.port(true) || null,
-        ip: node.clientIp(ipv6),
-        endpoint: cluster.topology.endpoint(node, ipv6),
-        hostname: node.hostname || null,
-        role: node.isReplica ? 'replica' : 'master',
-        'replication-offset': cluster.offsetOf(node),
-        health: healthOf(cluster, node),
-      })
-    }
-  }
-}
-
-function healthOf(cluster: Cluster, node: Member): 'fail' | 'loading' | 'online' {
-  if (node.has(NodeFlag.fail)) return 'fail'
-  return node.isReplica && cluster.offsetOf(node) === 0 ? 'loading' : 'online'
-}

@@ -3,7 +3,7 @@ import { type Command, command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { Request } from '../../cluster/core/requests.ts'
-import type { NodeContext } from '../../subsystems.ts'
+import type { LazySubcommand, NodeContext } from '../../subsystems.ts'
 import { clusterDisabled } from './disabled.ts'
 
 interface Form extends Omit<Command<NodeContext>, 'group' | 'run'> {
@@ -20,6 +20,11 @@ export function subcommand({ run, ...form }: Form): Command<NodeContext> {
     group: 'cluster',
     run: (ctx, args) => (ctx.node.cluster === null ? clusterDisabled(ctx) : run(ctx, args, ctx.node.cluster)),
   })
+}
+
+/** Runs a function of `code.ts`. */
+export function lazily(name: LazySubcommand): Form['run'] {
+  return (ctx, args, cluster) => ctx.node.lazyCode.cluster()[name](ctx, args, cluster)
 }
 
 /** Makes a change, and replies with its error or as `replyWhenSaved`. */

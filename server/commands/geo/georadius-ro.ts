@@ -1,8 +1,7 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { runSearch } from './search.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const georadiusRo = command<ServerContext>({
+export const georadiusRo = command<NodeContext>({
   name: 'GEORADIUS_RO',
   group: 'geo',
   since: '3.2.10',
@@ -16,5 +15,6 @@ export const georadiusRo = command<ServerContext>({
   deprecated: { since: '6.2.0', replacedBy: '`GEOSEARCH ... FROMLONLAT ... BYRADIUS`' },
   history: [['6.2.0', '`ANY` stops at the first `COUNT` matches.']],
   keys: oneKey('RO', 'access'),
-  run: (ctx, args) => runSearch(ctx, args, { from: 'position', source: 1, store: 'never' }),
+  run: (ctx, args) =>
+    ctx.node.lazyCode.geo().runSearch(ctx, args, { from: 'position', source: 1, store: 'never' }),
 })

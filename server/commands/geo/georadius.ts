@@ -1,9 +1,8 @@
 import { command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { runSearch } from './search.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { findStoreKeys, storeKeys } from './store-keys.ts'
 
-export const georadius = command<ServerContext>({
+export const georadius = command<NodeContext>({
   name: 'GEORADIUS',
   group: 'geo',
   since: '3.2.0',
@@ -22,5 +21,6 @@ export const georadius = command<ServerContext>({
   ],
   keys: storeKeys(6),
   getKeys: (args, found) => findStoreKeys(args, 6, found),
-  run: (ctx, args) => runSearch(ctx, args, { from: 'position', source: 1, store: 'option' }),
+  run: (ctx, args) =>
+    ctx.node.lazyCode.geo().runSearch(ctx, args, { from: 'position', source: 1, store: 'option' }),
 })

@@ -1,8 +1,7 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { runSearch } from './search.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const georadiusbymemberRo = command<ServerContext>({
+export const georadiusbymemberRo = command<NodeContext>({
   name: 'GEORADIUSBYMEMBER_RO',
   group: 'geo',
   since: '3.2.10',
@@ -15,5 +14,6 @@ export const georadiusbymemberRo = command<ServerContext>({
   flags: ['readonly'],
   deprecated: { since: '6.2.0', replacedBy: '`GEOSEARCH ... FROMMEMBER ... BYRADIUS`' },
   keys: oneKey('RO', 'access'),
-  run: (ctx, args) => runSearch(ctx, args, { from: 'member', source: 1, store: 'never' }),
+  run: (ctx, args) =>
+    ctx.node.lazyCode.geo().runSearch(ctx, args, { from: 'member', source: 1, store: 'never' }),
 })

@@ -1,9 +1,8 @@
 import { command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { runSearch } from './search.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { findStoreKeys, storeKeys } from './store-keys.ts'
 
-export const georadiusbymember = command<ServerContext>({
+export const georadiusbymember = command<NodeContext>({
   name: 'GEORADIUSBYMEMBER',
   group: 'geo',
   since: '3.2.0',
@@ -18,5 +17,6 @@ export const georadiusbymember = command<ServerContext>({
   history: [['7.0.0', 'Units may be in capitals.']],
   keys: storeKeys(5),
   getKeys: (args, found) => findStoreKeys(args, 5, found),
-  run: (ctx, args) => runSearch(ctx, args, { from: 'member', source: 1, store: 'option' }),
+  run: (ctx, args) =>
+    ctx.node.lazyCode.geo().runSearch(ctx, args, { from: 'member', source: 1, store: 'option' }),
 })

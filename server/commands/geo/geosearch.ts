@@ -1,8 +1,7 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { runSearch } from './search.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const geosearch = command<ServerContext>({
+export const geosearch = command<NodeContext>({
   name: 'GEOSEARCH',
   group: 'geo',
   since: '6.2.0',
@@ -17,5 +16,6 @@ export const geosearch = command<ServerContext>({
   flags: ['readonly'],
   history: [['7.0.0', 'Units may be in capitals.']],
   keys: oneKey('RO', 'access'),
-  run: (ctx, args) => runSearch(ctx, args, { from: 'options', source: 1, store: 'never' }),
+  run: (ctx, args) =>
+    ctx.node.lazyCode.geo().runSearch(ctx, args, { from: 'options', source: 1, store: 'never' }),
 })

@@ -1,8 +1,7 @@
 import { command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { runSearch } from './search.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const geosearchstore = command<ServerContext>({
+export const geosearchstore = command<NodeContext>({
   name: 'GEOSEARCHSTORE',
   group: 'geo',
   since: '6.2.0',
@@ -21,5 +20,6 @@ export const geosearchstore = command<ServerContext>({
     { flags: ['OW', 'update'], begin: { index: 1 }, find: { last: 0, step: 1, limit: 0 } },
     { flags: ['RO', 'access'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } },
   ],
-  run: (ctx, args) => runSearch(ctx, args, { from: 'options', source: 2, store: 'always' }),
+  run: (ctx, args) =>
+    ctx.node.lazyCode.geo().runSearch(ctx, args, { from: 'options', source: 2, store: 'always' }),
 })

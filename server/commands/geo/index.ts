@@ -1,6 +1,6 @@
 /** The commands on positions, which are stored as scores of sorted sets. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { geoadd } from './geoadd.ts'
 import { geodist } from './geodist.ts'
 import { geohash } from './geohash.ts'
@@ -12,7 +12,7 @@ import { georadiusbymemberRo } from './georadiusbymember-ro.ts'
 import { geosearch } from './geosearch.ts'
 import { geosearchstore } from './geosearchstore.ts'
 
-export const geoCommands: Command<ServerContext>[] = [
+export const geoCommands: Command<NodeContext>[] = [
   geoadd,
   geodist,
   geohash,

@@ -6,23 +6,11 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { Position } from '../../values/geo/position.ts'
+import type { SearchKind } from '../../values/geo/search-kind.ts'
 import { Box, Circle, Polygon, type Shape } from '../../values/geo/shape.ts'
 import { readLong } from '../long-argument.ts'
 import { readNumber, readPosition } from './coordinates.ts'
 import { readUnit } from './units.ts'
-
-/** How the arguments of the current command are laid out. */
-export interface SearchKind {
-  /**
-   * GEOSEARCH and GEOSEARCHSTORE have options for the centre and the area; the others have them at fixed
-   * positions.
-   */
-  readonly from: 'options' | 'position' | 'member'
-  /** Argument with the key of the sorted set. */
-  readonly source: number
-  /** GEOSEARCHSTORE stores under argument 1; GEORADIUS where an option names a key; a `_RO` command never. */
-  readonly store: 'always' | 'option' | 'never'
-}
 
 export interface Search {
   /** The area; null when the key does not exist, so that nothing can be found. */

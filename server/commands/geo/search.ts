@@ -3,13 +3,14 @@
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { Position } from '../../values/geo/position.ts'
+import type { SearchKind } from '../../values/geo/search-kind.ts'
 import { LP_EMPTY } from '../../values/packed/listpack.ts'
 import { SortedBuilder } from '../../values/sorted-set/sorted-builder.ts'
 import { type } from '../../values/type-numbers.ts'
 import { storeNothing, storeResult } from '../keys/store-result.ts'
 import { replyPosition } from './coordinates.ts'
 import { FoundMembers } from './found-members.ts'
-import { readSearch, type Search, type SearchKind } from './search-options.ts'
+import { readSearch, type Search } from './search-options.ts'
 import { replyDistance } from './units.ts'
 
 const position = new Position()

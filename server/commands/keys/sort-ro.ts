@@ -1,9 +1,8 @@
 import { command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { SORT_COMPLEXITY, SORT_SYNTAX, sortKeySpecs } from './sort.ts'
-import { sortKey } from './sort-key.ts'
 
-export const sortRo = command<ServerContext>({
+export const sortRo = command<NodeContext>({
   name: 'SORT_RO',
   group: 'generic',
   since: '7.0.0',
@@ -15,6 +14,6 @@ export const sortRo = command<ServerContext>({
   categories: ['@set', '@sortedset', '@list', '@dangerous'],
   keys: sortKeySpecs,
   run(ctx, args) {
-    sortKey(ctx, args, true)
+    ctx.node.lazyCode.sort().sortKey(ctx, args, true)
   },
 })

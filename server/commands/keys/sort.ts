@@ -1,8 +1,7 @@
 import { command, type KeySpec } from '../../../shared/command/command.ts'
 import { keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { sortKey } from './sort-key.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 /** The key to sort, and the keys that BY and GET may name, which SORT and SORT_RO share. */
 export const sortKeySpecs: KeySpec[] = [
@@ -21,7 +20,7 @@ export const SORT_SYNTAX =
   'key [BY pattern#1] [offset_count=LIMIT (offset:integer count:integer)] [GET pattern#1]... ' +
   'order=[ASC|DESC] [sorting=ALPHA]'
 
-export const sort = command<ServerContext>({
+export const sort = command<NodeContext>({
   name: 'SORT',
   group: 'generic',
   since: '1.0.0',
@@ -47,7 +46,7 @@ export const sort = command<ServerContext>({
     return true
   },
   run(ctx, args) {
-    sortKey(ctx, args, false)
+    ctx.node.lazyCode.sort().sortKey(ctx, args, false)
   },
 })
 

@@ -1,6 +1,6 @@
 /** The stream commands. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { xgroup } from './group/xgroup.ts'
 import { xinfo } from './info/xinfo.ts'
 import { xack } from './xack.ts'
@@ -22,7 +22,7 @@ import { xrevrange } from './xrevrange.ts'
 import { xsetid } from './xsetid.ts'
 import { xtrim } from './xtrim.ts'
 
-export const streamCommands: Command<ServerContext>[] = [
+export const streamCommands: Command<NodeContext>[] = [
   xack,
   xackdel,
   xadd,

@@ -1,6 +1,6 @@
 /** The string commands. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { append } from './append.ts'
 import { decr } from './decr.ts'
 import { decrby } from './decrby.ts'
@@ -29,7 +29,7 @@ import { setrange } from './setrange.ts'
 import { strlen } from './strlen.ts'
 import { substr } from './substr.ts'
 
-export const stringCommands: Command<ServerContext>[] = [
+export const stringCommands: Command<NodeContext>[] = [
   append,
   decr,
   decrby,

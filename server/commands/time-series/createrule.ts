@@ -2,8 +2,8 @@ import type { KeySpec } from '../../../shared/command/command.ts'
 import { refusal, TIME_MAX } from '../../values/time-series/limits.ts'
 import { Rule } from '../../values/time-series/rules.ts'
 import { feeds, prune, sourceOf } from './links.ts'
-import { readBuckets } from './query-options.ts'
 import { integerAt, seriesCommand, seriesOf, wrongArity } from './series-command.ts'
+import { readBuckets } from './span-options.ts'
 
 /** The destination gets to see what the source holds. */
 const keys: KeySpec[] = [

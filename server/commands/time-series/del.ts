@@ -2,8 +2,8 @@ import { oneKey } from '../../../shared/command/command.ts'
 import { afterRemove } from '../../values/time-series/compaction.ts'
 import { refusal } from '../../values/time-series/limits.ts'
 import { destinationsOf, feeds } from './links.ts'
-import { readSpan } from './query-options.ts'
 import { seriesCommand, seriesOf } from './series-command.ts'
+import { readSpan } from './span-options.ts'
 
 const BEYOND_RETENTION =
   'When a series has compactions, deleting samples or compaction buckets beyond the series retention ' +

@@ -7,6 +7,7 @@ import { readMget } from './reply-last.ts'
 import { readQueryindex } from './reply-names.ts'
 import { readRanges } from './reply-ranges.ts'
 
+export { replyInfo } from './reply-info.ts'
 export { replyRange } from './reply-range.ts'
 
 /** With the words that it needs at least. */

@@ -1,24 +1,10 @@
-/** The arguments of a query of a range of time. */
-import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { AGGREGATES, type Aggregate } from '../../values/time-series/aggregator.ts'
 import { refusal, TIME_MAX } from '../../values/time-series/limits.ts'
 import type { Aggregation, Query } from '../../values/time-series/query.ts'
-import { doubleAt, find, integerAt, spanAt, wrongArity } from './series-command.ts'
+import { doubleAt, find, integerAt, wrongArity } from './series-command.ts'
+import { readBuckets, readSpan } from './span-options.ts'
 
-const AGGREGATES_MAX = 16
-/** Longer than any valid list. */
-const AGGREGATES_TEXT_MAX = 1024
 const TIMES_MAX = 128
-
-/** The two times from argument `at` on. A range that begins after the last possible timestamp is empty. */
-export function readSpan(args: Args, at: number): { from: number; to: number } {
-  const from = args.is(at, '-') ? 0 : Math.min(integerAt(args, at), TIME_MAX + 1)
-  if (!(from >= 0)) throw refusal('wrong fromTimestamp')
-  const to = args.is(at + 1, '+') ? TIME_MAX : spanAt(args, at + 1)
-  if (!(to >= 0)) throw refusal('wrong toTimestamp')
-  return { from, to }
-}
 
 /** The two times from argument `at` on, and the options after them. */
 export function readQuery(args: Args, at: number, isReversed: boolean): Query {
@@ -41,26 +27,6 @@ function readCount(args: Args, from: number): number {
   if (Number.isNaN(count)) throw refusal("Couldn't parse COUNT")
   if (count < 1) throw refusal('Invalid COUNT value')
   return count
-}
-
-export function aggregateNamed(name: string): Aggregate | undefined {
-  return AGGREGATES[(AGGREGATES as readonly string[]).indexOf(lowerCase(name))]
-}
-
-/** The two arguments after the word AGGREGATION, which is at `at`. */
-export function readBuckets(args: Args, at: number): Pick<Aggregation, 'aggregates' | 'duration'> {
-  const duration = spanAt(args, at + 2)
-  if (Number.isNaN(duration)) throw refusal("Couldn't parse AGGREGATION")
-  const names = args.text(at + 1, AGGREGATES_TEXT_MAX).split(',')
-  const aggregates = names.map((name, index) => {
-    if (name === '' && names.length > 1) throw refusal('Empty aggregation type in list')
-    if (index === AGGREGATES_MAX) throw refusal('Too many aggregation types')
-    const aggregate = aggregateNamed(name)
-    if (aggregate === undefined) throw refusal('Unknown aggregation type')
-    return aggregate
-  })
-  if (duration <= 0) throw refusal('bucketDuration must be greater than zero')
-  return { aggregates, duration }
 }
 
 function readAggregation(args: Args, spanIndex: number, from: number, to: number): Aggregation | null {

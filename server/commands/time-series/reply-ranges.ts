@@ -13,9 +13,10 @@ import type { Series } from '../../values/time-series/series.ts'
 import { readMatchers, readShown, type Shown, shownLabels } from './label-options.ts'
 import { foundHere, type LabelQuery } from './label-query.ts'
 import type { Matching } from './matching.ts'
-import { aggregateNamed, readQuery } from './query-options.ts'
+import { readQuery } from './query-options.ts'
 import { replySections, result, type Section, SectionWriter, writeLabels } from './replies.ts'
 import { find, wrongArity } from './series-command.ts'
+import { aggregateNamed } from './span-options.ts'
 
 interface Grouping {
   readonly label: string

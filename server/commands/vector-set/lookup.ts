@@ -3,16 +3,17 @@ import { type Command, command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { NO_ELEMENT } from '../../values/vector-set/elements.ts'
 import { VectorSetError } from '../../values/vector-set/limits.ts'
 import type { VectorSet } from '../../values/vector-set/vector-set.ts'
 import { vectorSetType } from '../../values/vector-set/vector-set-type.ts'
 
-type Definition = Omit<Command<ServerContext>, 'group'> & Required<Pick<Command<ServerContext>, 'run'>>
+type Definition = Omit<Command<NodeContext>, 'group'> & Required<Pick<Command<NodeContext>, 'run'>>
 
 /** A command that throws a VectorSetError in place of an error reply. */
-export function vectorSetCommand({ run, ...rest }: Definition): Command<ServerContext> {
-  return command<ServerContext>({
+export function vectorSetCommand({ run, ...rest }: Definition): Command<NodeContext> {
+  return command<NodeContext>({
     ...rest,
     group: 'module',
     run(ctx, args) {

@@ -11,9 +11,9 @@
  */
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { checksumOf } from '../../values/vectors/checksum.ts'
 import { LEVEL_MAX } from '../../values/vectors/graph.ts'
 import type { SavedNode } from '../../values/vectors/graph-loader.ts'
-import { checksumOf } from '../../values/vectors/vector-index.ts'
 import type { Field } from '../schema/definition.ts'
 
 const VERSION = 1

@@ -1,11 +1,6 @@
-/**
- * Vectors under the caller's integer IDs: a FLAT index, or with a graph an HNSW index. A search of the graph
- * cannot pause, so its work is bounded. What it cannot answer within that bound, a scan answers in slices.
- * An ID may have several vectors, told apart by their *ordinals* from 0. It is as near as the nearest.
- */
-import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import type { Blocks } from '../paged/blocks.ts'
 import { Beam } from './beam.ts'
+import { checksumOf } from './checksum.ts'
 import { Column } from './column.ts'
 import { Graph } from './graph.ts'
 import { GraphLoader, type SavedNode } from './graph-loader.ts'
@@ -43,12 +38,6 @@ const RANGE_EF = 32
 const [ORDINAL, CHECKSUM] = [1, 2]
 
 const beam = new Beam()
-
-export function checksumOf(bytes: Uint8Array): number {
-  const sum = new Crc64()
-  sum.update(bytes)
-  return sum.low
-}
 
 export class VectorIndex {
   /** The number of vectors that were added or removed. */

@@ -1,29 +1,7 @@
-/**
- * XINFO STREAM. Departs from Redis 8.8 in that the fields of idempotency and XNACK appear only for a stream
- * that uses either: clients that were written for 7.2, go-redis among them, fail at a field they do not know.
- */
 import { command } from '../../../../shared/command/command.ts'
-import { subcommandSyntax } from '../../../../shared/command/help.ts'
-import type { Args } from '../../../../shared/resp/args.ts'
-import { errors } from '../../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../../engine/context.ts'
-import { segmentIndex, wordIndex } from '../../../memory/reference.ts'
-import { defaultLimits } from '../../../values/limits.ts'
-import { replyId } from '../../../values/stream/reply-id.ts'
-import type { Streams } from '../../../values/stream/stream.ts'
-import { StreamId } from '../../../values/stream/stream-id.ts'
-import { openStream } from './open-stream.ts'
-import { radixNodes } from './radix-nodes.ts'
-import { replyGroups } from './reply-groups.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 
-/** How many entries of each kind FULL shows by default. */
-const SHOWN = 10
-
-const id = new StreamId()
-const LAST = new StreamId()
-LAST.setMax()
-
-export const xinfoStream = command<ServerContext>({
+export const xinfoStream = command<NodeContext>({
   name: 'STREAM',
   group: 'stream',
   since: '5.0.0',
@@ -43,103 +21,5 @@ export const xinfoStream = command<ServerContext>({
     ['7.2.0', '`seen-time` is the last attempt to read, the new `active-time` the last success.'],
   ],
   keys: [{ flags: ['RO', 'access'], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }],
-  run(ctx, args) {
-    const streams = openStream(ctx, args)
-    if (streams === null) return
-    const shown = readShown(ctx, args)
-    if (shown === null) return
-    const full = args.argc > 3
-    const later = streams.ledger !== 0 || streams.usedNack || !streams.hasIdmpOf(defaultLimits)
-    const fields = later ? idempotency(streams) : []
-    ctx.reply.map((full ? 9 : 10) + fields.length)
-    replyState(ctx, streams)
-    for (const [name, value] of fields) {
-      ctx.reply.bulkText(name)
-      ctx.reply.integer(value)
-    }
-    if (full) replyFull(ctx, streams, shown, later)
-    else replyEnds(ctx, streams)
-  },
+  run: (ctx, args) => ctx.node.lazyCode.streamInfo().replyStream(ctx, args),
 })
-
-/** The number of entries of each kind to show; null after an error reply. */
-function readShown({ reply }: ServerContext, args: Args): number | null {
-  if (args.argc === 3) return 0
-  const valid = args.is(3, 'FULL') && (args.argc === 4 || (args.argc === 6 && args.is(4, 'COUNT')))
-  if (!valid) {
-    reply.error(subcommandSyntax(args, 'XINFO'))
-    return null
-  }
-  if (args.argc === 4) return SHOWN
-  const count = args.int64(5)
-  if (count === null) {
-    reply.error(errors.notInteger)
-    return null
-  }
-  if (count < 0n) return SHOWN
-  return count === 0n ? Number.POSITIVE_INFINITY : Number(count)
-}
-
-function replyState({ reply }: ServerContext, streams: Streams): void {
-  const { nodes, arena } = streams
-  const nodeId = (ref: number): StreamId => {
-    id.load(arena.words[segmentIndex(ref)]!, wordIndex(ref))
-    return id
-  }
-  reply.bulkText('length')
-  reply.integer(streams.length)
-  reply.bulkText('radix-tree-keys')
-  reply.integer(nodes.size)
-  reply.bulkText('radix-tree-nodes')
-  reply.integer(radixNodes(nodes, nodeId))
-  reply.bulkText('last-generated-id')
-  streams.readLast(id)
-  replyId(reply, id)
-  reply.bulkText('max-deleted-entry-id')
-  streams.readMaxDeleted(id)
-  replyId(reply, id)
-  reply.bulkText('entries-added')
-  reply.bigInteger(BigInt.asIntN(64, streams.added))
-  reply.bulkText('recorded-first-entry-id')
-  streams.readFirst(id)
-  replyId(reply, id)
-}
-
-function idempotency({ idmpDuration, idmpMaxsize, producers }: Streams): [string, number][] {
-  return [
-    ['idmp-duration', idmpDuration],
-    ['idmp-maxsize', idmpMaxsize],
-    ['pids-tracked', producers.count],
-    ['iids-tracked', producers.tracked],
-    ['iids-added', producers.added],
-    ['iids-duplicates', producers.duplicates],
-  ]
-}
-
-function replyEnds({ reply }: ServerContext, streams: Streams): void {
-  const { cursor, groups } = streams
-  reply.bulkText('groups')
-  reply.integer(groups.size)
-  for (const [name, reverse] of [
-    ['first-entry', false],
-    ['last-entry', true],
-  ] as const) {
-    reply.bulkText(name)
-    cursor.start(null, null, reverse)
-    if (cursor.next()) cursor.reply(reply)
-    else reply.null()
-  }
-}
-
-function replyFull(ctx: ServerContext, streams: Streams, shown: number, later: boolean): void {
-  const { reply } = ctx
-  const { cursor } = streams
-  id.setNumbers(0, 0)
-  const count = cursor.count(id, LAST, shown)
-  reply.bulkText('entries')
-  reply.array(count)
-  cursor.start(null, null, false)
-  for (let left = count; left > 0 && cursor.next(); left--) cursor.reply(reply)
-  reply.bulkText('groups')
-  replyGroups(reply, streams, shown, later)
-}

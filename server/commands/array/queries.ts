@@ -1,0 +1,3 @@
+/** The queries of arrays, which a server loads with the first. */
+export { replyMatches } from './reply-matches.ts'
+export { replyTotal } from './reply-total.ts'
