@@ -3,9 +3,11 @@
  * call while HOTKEYS counts. The engine compares two byte counts per call, which it knows anyway; lower
  * limits select more calls.
  */
-import type { Client } from '../../shared/client/client.ts'
+import { type Client, clientState } from '../../shared/client/client.ts'
+import { isHousekeeping, isPeer } from '../../shared/client/peers.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
+import { isKnock } from '../../shared/resp/knock.ts'
 import { encodedSize } from '../../shared/resp/sizes.ts'
 import type { Settings } from '../config/settings.ts'
 import { type CallLog, seenCall } from '../observability/call-log.ts'
@@ -13,6 +15,8 @@ import type { CallTimer } from './call-timer.ts'
 import type { Server } from './server.ts'
 
 const NEVER = 0x7fffffff
+/** These block the server by waiting, so all their time is their own. */
+const WAITS = /^(debug|save|flushall|acl\|save|config\|rewrite)$/
 
 export class CallObserver {
   /** Calls that produce more bytes than this are looked at; -1 for every call. */
@@ -54,22 +58,51 @@ export class CallObserver {
     if (replyBytes < NEVER) this.log(callLogs.largeReply, replyBytes, entry, client, args)
     if (!hotKeys.active) return
     const now = this.server.keyspace.state.now
-    hotKeys.count(entry, args, this.timer.lastUsec, requestBytes + replyBytes, now)
+    hotKeys.count(
+      entry,
+      args,
+      this.timer.lastCpuUsec,
+      requestBytes + replyBytes,
+      now,
+      client.has(clientState.master),
+    )
   }
 
   /** Reports a slow call to both logs, each of which has its own threshold. `now` is wall-clock ms. */
   slow(entry: CommandEntry, usec: number, client: Client | null, args: Args | null, now: number): void {
     const { callLogs, latency, settings, stats } = this.server
-    const shown = (entry.flags & flagBit.skip_slowlog) === 0
-    if (shown && usec >= callLogs.slow.least) {
+    const { least } = callLogs.slow
+    const ownUsec = WAITS.test(entry.name) ? usec : this.timer.lastCpuUsec
+    const origin = this.originOf(entry, client, args)
+    if (origin !== 'own' && (origin === 'user' ? usec : ownUsec) >= least) {
       const limits = { args: settings.slowlogEntryMaxArgc, bytes: settings.slowlogEntryMaxStringBytes }
       callLogs.slow.add(usec, seenCall(entry, client, args, now, limits))
+      // A brief call has no work that could take long, and a script answers for its calls.
+      if (ownUsec >= least && args !== null && origin !== 'stream' && !this.timer.inScript)
+        callLogs.slow.blameLatest(entry.name, ownUsec)
       stats.slowCalls++
       stats.slowUsec += usec
       stats.slowestUsec = Math.max(stats.slowestUsec, usec)
     }
     const event = (entry.flags & flagBit.fast) === 0 ? 'command' : 'fast-command'
     latency.add(event, usec / 1000, now)
+  }
+
+  /**
+   * Whose call it was: the deployment's own, a user's, either's, or a user's write in the primary's stream.
+   * The last two are logged only if they were slow by their own work.
+   */
+  private originOf({ name, flags }: CommandEntry, client: Client | null, args: Args | null) {
+    if ((flags & flagBit.skip_slowlog) !== 0 || name === 'replconf') return 'own'
+    const writes = (flags & flagBit.write) !== 0
+    if (client === null || args === null) {
+      if (writes && this.server.keyspace.state.isReplica) return 'stream'
+      return isHousekeeping(name) || name === 'publish' ? 'own' : 'user'
+    }
+    if (client.has(clientState.master)) return writes ? 'stream' : 'own'
+    if (client.has(clientState.replica) || isPeer(client)) return 'own'
+    if (!isHousekeeping(name)) return 'user'
+    return isKnock(args.text(0, 32)) ? 'own' : 'either'
   }
 
   private log(log: CallLog, value: number, entry: CommandEntry, client: Client, args: Args): void {

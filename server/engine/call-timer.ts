@@ -3,6 +3,9 @@
  * shared evenly; every other call is timed by itself. At a million calls a second, one clock read per call
  * would cost more than commandstats is worth. When single microseconds matter (a slow log threshold below a
  * millisecond), each call is timed.
+ *
+ * A call also takes long if the host gives the processor to somebody else. To tell the two apart, the thread's
+ * processor time is read after every few milliseconds of work, and so after each long call.
  */
 import type { Client } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
@@ -23,6 +26,11 @@ const SAMPLED = 16
 /** Below this threshold each call is timed by itself, microseconds. */
 const SHARE_FROM = 1000
 
+/** The processor time is read after so many microseconds of work. */
+const CPU_READ_EVERY = 2000
+/** The share of the time between turns that counts as work, for what runs outside them. */
+const OF_SILENCE = 1 / 256
+
 /** Called for calls over the threshold; a call known only as the average of a run has no arguments. */
 type OnSlow = (entry: CommandEntry, usec: number, client: Client | null, args: Args | null) => void
 
@@ -32,6 +40,13 @@ export class CallTimer {
   tracking: boolean
   /** Microseconds that each call of the last run took. */
   lastUsec: number
+  /** How much of `lastUsec` it had a processor, give or take a few milliseconds. */
+  lastCpuUsec: number
+  /** The last reading of the processor time, and that before the running script. */
+  private cpuAt: number
+  private cpuBeforeScript: number
+  /** Microseconds of work since that reading. */
+  private unread: number
   private slowUsec: number
   private each: boolean
   /** Whether brief calls share a clock read. */
@@ -49,7 +64,7 @@ export class CallTimer {
   /** Microseconds that all commands have taken since the last `takeSpent`. */
   private spent: number
   /** A script is calling the commands: the time between them belongs to the script. */
-  private inScript: boolean
+  inScript: boolean
   /** The running command was called by a script and is timed. */
   private timed: boolean
 
@@ -57,6 +72,10 @@ export class CallTimer {
     this.onSlow = () => {}
     this.tracking = true
     this.lastUsec = 0
+    this.lastCpuUsec = 0
+    this.cpuAt = 0
+    this.cpuBeforeScript = 0
+    this.unread = 0
     this.slowUsec = -1
     this.each = false
     this.shares = true
@@ -160,12 +179,15 @@ export class CallTimer {
   /** The turn's work begins: the time before it belongs to no command. */
   start(): void {
     this.since = this.clock.monotonicUs()
+    this.unread += (this.since - this.stoppedAt) * OF_SILENCE
+    if (this.unread >= CPU_READ_EVERY) this.readCpu()
     this.startedAt = this.since
   }
 
   /** The turn's work has ended; returns the microseconds that it took. */
   stop(): number {
     this.stoppedAt = this.clock.monotonicUs()
+    this.unread += this.stoppedAt - this.since
     return this.stoppedAt - this.startedAt
   }
 
@@ -188,6 +210,7 @@ export class CallTimer {
   enter(inScript: boolean): number {
     this.entry = null
     this.inScript = inScript
+    this.cpuBeforeScript = this.cpuAt
     return this.since
   }
 
@@ -198,6 +221,7 @@ export class CallTimer {
     this.calls = 1
     // The outer command's time will include all of this once more.
     if (!this.inScript) this.spent -= this.since - since
+    else this.cpuAt = this.cpuBeforeScript
     this.inScript = false
     this.since = since
   }
@@ -219,6 +243,15 @@ export class CallTimer {
     this.entry = null
   }
 
+  /** Returns the processor time since the last reading. */
+  private readCpu(): number {
+    const before = this.cpuAt
+    this.unread = 0
+    if (this.clock.cpuUs === undefined) return Infinity
+    this.cpuAt = this.clock.cpuUs()
+    return this.cpuAt - before
+  }
+
   private take(entry: CommandEntry, calls: number, client: Client | null, args: Args | null): void {
     const now = this.clock.monotonicUs()
     const usec = now - this.since
@@ -227,6 +260,8 @@ export class CallTimer {
     entry.usec += usec
     this.spent += usec
     this.lastUsec = usec / calls
+    this.unread += usec
+    this.lastCpuUsec = this.unread < CPU_READ_EVERY ? this.lastUsec : Math.min(usec, this.readCpu()) / calls
     this.count(entry, usec / calls, calls)
     if (this.slowUsec >= 0 && usec >= this.slowUsec * calls) this.onSlow(entry, usec / calls, client, args)
   }

@@ -22,11 +22,19 @@ type SeenCall = {
   name: string
 }
 
-type LoggedCall = SeenCall & {
+export type LoggedCall = SeenCall & {
   id: number
   /** Microseconds, or bytes. */
   value: number
 }
+
+/** A call that was slow by its own work, and not because it had to wait for a processor. */
+export type CostlyCall = LoggedCall & { command: string; ownUsec: number }
+
+/** Less work cannot be told from that of the calls before it. */
+const COSTLY_USEC = 1000
+const COSTLY_MAX = 128
+const RECENT_S = 3600
 
 /** `client` and `args` are null for a call whose request is no longer available. */
 export function seenCall(
@@ -73,14 +81,41 @@ export class CallLog {
     this.trim()
   }
 
+  reset(): void {
+    this.entries.length = 0
+  }
+
   private trim(): void {
     if (this.entries.length > this.limit) this.entries.length = this.limit
   }
 }
 
+class SlowLog extends CallLog {
+  /** Newest first. No flood of other commands, or of lesser calls, pushes one of the last hour out. */
+  readonly costly: CostlyCall[] = []
+
+  blameLatest(command: string, ownUsec: number): void {
+    if (ownUsec < COSTLY_USEC) return
+    const { costly } = this
+    const latest = { ...this.entries[0]!, command, ownUsec: Math.round(ownUsec) }
+    if (costly.unshift(latest) <= COSTLY_MAX) return
+    if (latest.at - costly.at(-1)!.at >= RECENT_S) return void costly.pop()
+    const commonest = Map.groupBy(costly, call => call.command)
+      .values()
+      .reduce((a, b) => (b.length > a.length ? b : a))
+    const least = commonest.reduce((a, b) => (b.ownUsec <= a.ownUsec ? b : a))
+    costly.splice(costly.indexOf(least), 1)
+  }
+
+  override reset(): void {
+    super.reset()
+    this.costly.length = 0
+  }
+}
+
 /** The three logs of a server, by COMMANDLOG's names for them. */
 export class CallLogs {
-  readonly slow = new CallLog()
+  readonly slow = new SlowLog()
   readonly largeRequest = new CallLog()
   readonly largeReply = new CallLog()
 }

@@ -17,6 +17,8 @@ const KEY_MAX = 65_536
 export interface HotKeysOptions {
   readonly cpu: boolean
   readonly net: boolean
+  /** Calls are counted too, and only those of clients. Redis has no such option. */
+  readonly calls: boolean
   /** How many keys are shown. */
   readonly count: number
   /** Milliseconds; 0: until it is stopped. */
@@ -40,6 +42,9 @@ export class HotKeysSession {
   netBytes = 0
   /** Bytes counted for keys. */
   countedBytes = 0
+  /** A call counts once for each of its keys. */
+  countedCalls = 0
+  readonly calls: SpaceSaving
   readonly cpu: SpaceSaving
   readonly net: SpaceSaving
   /** CPU seconds that the process had used before the session. */
@@ -51,6 +56,7 @@ export class HotKeysSession {
     this.startedAt = now
     this.cpu = new SpaceSaving(COUNTERS_PER_KEY * options.count)
     this.net = new SpaceSaving(COUNTERS_PER_KEY * options.count)
+    this.calls = new SpaceSaving(COUNTERS_PER_KEY * options.count)
     this.cpuUser = cpuUser
     this.cpuSystem = cpuSystem
   }
@@ -110,9 +116,16 @@ export class HotKeys {
   }
 
   /** Counts a call that has ended, with its time and bytes. */
-  count(entry: CommandEntry, args: Args, usec: number, bytes: number, now: number): void {
+  count(
+    entry: CommandEntry,
+    args: Args,
+    usec: number,
+    bytes: number,
+    now: number,
+    isReplicated: boolean,
+  ): void {
     const session = this.current(now)
-    if (session === null || !session.active) return
+    if (session === null || !session.active || (isReplicated && session.options.calls)) return
     entry.keys.find(args, found)
     if (found.count === 0) return
     const { options } = session
@@ -127,6 +140,8 @@ export class HotKeys {
       const key = args.text(at)
       if (options.cpu) session.cpu.add(key, usecOfKey)
       if (options.net) session.net.add(key, bytesOfKey)
+      if (options.calls) session.calls.add(key, 1)
+      session.countedCalls++
       session.countedBytes += bytesOfKey
     }
   }

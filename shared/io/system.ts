@@ -29,6 +29,10 @@ export const systemClock: Clock = {
   wallMs: () => Date.now(),
   wallUs,
   monotonicUs: () => performance.now() * 1000,
+  cpuUs() {
+    const { user, system } = process.threadCpuUsage()
+    return user + system
+  },
 }
 
 const POOL = Buffer.alloc(4096)

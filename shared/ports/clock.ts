@@ -6,4 +6,6 @@ export interface Clock {
   wallUs(): number
   /** Monotonic microseconds from an arbitrary start; never jumps. */
   monotonicUs(): number
+  /** Microseconds that this thread has run on a processor; a system call. Without it, all time counts. */
+  cpuUs?(): number
 }

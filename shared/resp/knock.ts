@@ -2,6 +2,7 @@
  * How Holdfast's own connections ask for a place beyond `maxclients` (shared/net/reserve.ts): they spell the
  * name of their first command like `pING`. Every server ignores the case of a name, so unlike a request of
  * its own, this needs no permission, has no reply, and works before AUTH and with Redis and Valkey.
+ * Any request that is spelled so also stays out of the slow log.
  */
 import { lowerCase, upperCase } from '../bytes/ascii.ts'
 

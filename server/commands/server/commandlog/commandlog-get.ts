@@ -19,6 +19,6 @@ export const commandlogGet = command<ServerContext>({
     const count = readAtLeast(ctx, args, 2, -1, 'ERR count should be greater than or equal to -1')
     if (Number.isNaN(count)) return
     const log = callLogArgument(ctx, args, 3)
-    if (log !== null) replyCalls(ctx.reply, log, count)
+    if (log !== null) replyCalls(ctx.reply, log.entries, count)
   },
 })

@@ -16,7 +16,7 @@ export const commandlogReset = command<ServerContext>({
   run(ctx, args) {
     const log = callLogArgument(ctx, args, 2)
     if (log === null) return
-    log.entries.length = 0
+    log.reset()
     ctx.reply.ok()
   },
 })

@@ -19,7 +19,7 @@ export const hotkeysGet = command<ServerContext>({
     if (session === null) return reply.null()
     const { options } = session
     reply.array(1)
-    reply.map(7 + (options.cpu ? 3 : 0) + (options.net ? 2 : 0))
+    reply.map(7 + (options.cpu ? 3 : 0) + (options.net ? 2 : 0) + (options.calls ? 2 : 0))
     field(reply, 'tracking-active', session.active ? 1 : 0)
     field(reply, 'sample-ratio', options.sampleRatio)
     // Without a cluster this server has all slots.
@@ -40,6 +40,9 @@ export const hotkeysGet = command<ServerContext>({
     if (options.net) field(reply, 'total-net-bytes', session.countedBytes)
     if (options.cpu) list(reply, 'by-cpu-time-us', session.cpu.top(options.count))
     if (options.net) list(reply, 'by-net-bytes', session.net.top(options.count))
+    if (!options.calls) return
+    field(reply, 'total-calls', session.countedCalls)
+    list(reply, 'by-calls', session.calls.top(options.count))
   },
 })
 

@@ -23,6 +23,7 @@ export const hotkeysStart = command<ServerContext>({
     'COUNT: how many keys GET reports, up to 64; 10 by default.',
     'DURATION: ends by itself after so many seconds.',
     'SAMPLE: looks at only one request in so many.',
+    "BY CALLS: also counts the calls of each key, and leaves out the primary's stream.",
     'SLOTS is refused: all slots are measured.',
   ],
   flags: ['admin', 'noscript'],
@@ -58,6 +59,7 @@ function readOptions(args: Args, inCluster: boolean): HotKeysOptions | string {
   }
   if (end > args.argc) return 'ERR METRICS count does not match number of metric types provided'
   if (!cpu && !net) return 'ERR METRICS no valid metrics passed. Supported: CPU|NET'
+  let calls = false
   let count = 10
   let durationMs = 0
   let sampleRatio = 1
@@ -73,10 +75,12 @@ function readOptions(args: Args, inCluster: boolean): HotKeysOptions | string {
     } else if (args.is(i, 'SAMPLE')) {
       if (!(value >= 1 && value <= SAMPLE_MAX)) return 'ERR SAMPLE ratio must be positive'
       sampleRatio = value
+    } else if (args.is(i, 'BY') && args.is(i + 1, 'CALLS')) {
+      calls = true
     } else if (args.is(i, 'SLOTS') && inCluster)
       return 'ERR SLOTS parameter is not supported: all slots are tracked'
     else if (args.is(i, 'SLOTS')) return 'ERR SLOTS parameter cannot be used in non-cluster mode'
     else return errors.syntax
   }
-  return { cpu, net, count, durationMs, sampleRatio }
+  return { cpu, net, calls, count, durationMs, sampleRatio }
 }

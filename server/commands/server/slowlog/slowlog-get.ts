@@ -12,21 +12,26 @@ export const slowlogGet = command<ServerContext>({
   summary: 'Lists the newest slow requests: 10 by default, all for -1.',
   complexity: 'O(N) for N entries listed.',
   syntax: '[count:integer]',
-  details: ["An entry: ID, Unix time, microseconds taken, the request, the client's address, its name."],
+  details: [
+    "An entry: ID, Unix time, microseconds taken, the request, the client's address, its name.",
+    'COSTLY after the count: the requests that were slow by their own work, with its microseconds.',
+  ],
   flags: ['admin', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'nondeterministic_output'],
   history: [['4.0.0', "Entries tell the client's address and name."]],
   run({ reply, server }, args) {
-    if (args.argc > 3) {
+    const isCostly = args.argc === 4 && args.is(3, 'COSTLY')
+    if (args.argc > 3 && !isCostly) {
       reply.error(subcommandSyntax(args, 'SLOWLOG'))
       return
     }
-    const count = args.argc === 3 ? args.integer(2) : USUAL
+    const count = args.argc >= 3 ? args.integer(2) : USUAL
     if (!(count >= -1)) {
       reply.error('ERR count should be greater than or equal to -1')
       return
     }
-    replyCalls(reply, server.callLogs.slow, count)
+    const { costly, entries } = server.callLogs.slow
+    replyCalls(reply, isCostly ? costly : entries, count)
   },
 })
 

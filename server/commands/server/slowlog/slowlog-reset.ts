@@ -12,7 +12,7 @@ export const slowlogReset = command<ServerContext>({
   flags: ['admin', 'loading', 'stale'],
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ reply, server }) {
-    server.callLogs.slow.entries.length = 0
+    server.callLogs.slow.reset()
     reply.ok()
   },
 })
