@@ -1,9 +1,13 @@
-/** `holdfast doctor`: prints why a deployment or a cluster is slow, as its page shows it. */
+/** `holdfast doctor`: prints what is wrong with a deployment or a cluster and why it is slow, as its page shows it. */
 import { examine } from '../../shared/control/examine.ts'
 import type { Channel } from '../../shared/control/sampler.ts'
-import { type Diagnosis, diagnose } from '../../shared/health/diagnosis.ts'
+import { type Diagnosis, diagnose, reportedBy } from '../../shared/health/diagnosis.ts'
 import { tablesOf } from '../../shared/health/diagnosis-tables.ts'
+import { recordIn } from '../../shared/health/listing.ts'
+import { answerOf } from '../../shared/health/observation.ts'
+import { type Problem, problem } from '../../shared/health/verdict.ts'
 import type { Answer } from '../../shared/io/net/conversation.ts'
+import { membersOf } from '../../shared/replication/deployment.ts'
 import { spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import type { Address } from './connect/address.ts'
@@ -13,7 +17,8 @@ import { readTarget, type Target } from './connect/target.ts'
 import { exitCodes, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { count, print, printJson, table } from './output.ts'
-import { findMembers } from './settings/members.ts'
+import { findMembers, type Members } from './settings/members.ts'
+import { problemsOf } from './status/status.ts'
 
 interface DoctorFlags extends TargetFlags {
   readonly json?: boolean
@@ -25,21 +30,49 @@ const TIMEOUT_S = 10
 
 export async function doctor(argument: string | undefined, flags: DoctorFlags): Promise<number> {
   const target = readTarget(argument, { ...flags, timeout: flags.timeout ?? TIMEOUT_S }, 'sentinel')
-  const { servers, sentinels } = await findMembers(target)
+  const members = await findMembers(target)
+  const { servers, sentinels } = members
   const { logins } = target
   // What a URL says about one server holds for all.
   const server = sentinels.length > 0 ? logins.server : (logins.url ?? logins.server)
   const ofServers = { ...target, logins: { ...logins, server } }
-  const examined = await examine(
-    servers.map(({ address, where }) => ({ where, open: () => open(address, ofServers) })),
-    { showsData: true, scanMs: flags.scan * 1000, patienceMs: target.timeoutMs },
-  )
-  if (examined.servers.length === 0) throw new Mistake(sentence(examined.silent[0]!.reason))
-  const found = diagnose(examined, Date.now())
+  const [examined, judged] = await Promise.all([
+    examine(
+      servers.map(({ address, where }) => ({ where, open: () => open(address, ofServers) })),
+      { showsData: true, scanMs: flags.scan * 1000, patienceMs: target.timeoutMs },
+    ),
+    statusOf(members, ofServers),
+  ])
+  if (examined.servers.length === 0 && sentinels.length === 0)
+    throw new Mistake(sentence(examined.silent[0]!.reason))
+  const problems =
+    judged instanceof Mistake
+      ? [
+          ...reportedBy(examined),
+          problem('unreachable', null, `The deployment as a whole could not be judged. ${judged.message}`, {
+            isMinor: true,
+          }),
+        ]
+      : judged
+  const found = diagnose(examined, Date.now(), problems)
   const findings = found.findings.map(each => ({ ...each, remedy: spelled(each.remedy) }))
   if (flags.json) printJson({ ...found, findings })
   else print(...describe({ ...found, findings }))
   return findings.every(({ severity }) => severity === 'note') ? exitCodes.ok : exitCodes.problems
+}
+
+/** A server or a proxy leads to the sentinels by its record of members. Undefined if it has none. */
+async function statusOf(
+  { servers, sentinels }: Members,
+  target: Target,
+): Promise<readonly Problem[] | Mistake | undefined> {
+  if (sentinels.length > 0 || servers.some(each => answerOf(each)?.cluster_enabled === '1'))
+    return problemsOf(target.appliance === undefined ? target : { ...target, addresses: [] })
+  const record = recordIn({ servers })
+  const addresses =
+    record === null ? [] : membersOf(record, 'sentinel').map(({ host, port }) => ({ host, port }))
+  if (addresses.length === 0) return undefined
+  return problemsOf({ ...target, addresses, logins: { ...target.logins, url: undefined } })
 }
 
 async function open(address: Address, target: Target): Promise<Channel> {
@@ -58,7 +91,10 @@ function describe(diagnosis: Diagnosis): string[] {
   const indented = (lines: readonly string[]): string[] => lines.map(line => `  ${line}`)
   return [
     `${count(servers.length, 'server')} examined: ${count(findings.length, 'finding')}`,
-    ...findings.flatMap(({ severity, facts, remedy }) => [`${severity}: ${facts}`, `  remedy: ${remedy}`]),
+    ...findings.flatMap(({ severity, facts, remedy }) => [
+      `${severity}: ${facts}`,
+      ...(remedy ? [`  remedy: ${remedy}`] : []),
+    ]),
     ...(gaps.length > 0 ? ['', 'This answer is partial', ...indented(gaps)] : []),
     ...(scanned.isCutShort ? ['  --scan <seconds> gives the scan more time.'] : []),
     ...tablesOf(diagnosis).flatMap(({ title, note, columns, rows }) => [

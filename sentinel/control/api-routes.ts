@@ -100,7 +100,12 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
     async () => sentinelTopology(look()),
   )
   seriesRoute(app, sampler)
-  diagnosisRoute(app, access, name => sampler.examinees(masterNamed(look(), name)))
+  diagnosisRoute(
+    app,
+    access,
+    name => sampler.examinees(masterNamed(look(), name)),
+    async name => new Map(await sampler.verdicts(look)).get(masterNamed(look(), name).name)!,
+  )
   app.get(
     '/health',
     {

@@ -18,8 +18,10 @@ import type { Sentinel } from '../engine/sentinel.ts'
 import { observe } from '../info/health.ts'
 import { HEALTH } from '../info/sections.ts'
 import type { Subject } from '../info/subject.ts'
+import { PeerViews, withPeers } from './peer-views.ts'
 
 export class SentinelSampler extends Sampler {
+  private readonly peers = new PeerViews()
   private readonly sentinel: Sentinel
   private readonly secure: () => ConnectionOptions | null
 
@@ -43,8 +45,8 @@ export class SentinelSampler extends Sampler {
 
   /** By the name of the master. */
   async verdicts(look: () => Subject): Promise<[name: string, verdict: Verdict][]> {
-    await this.refresh()
     const { state } = this.sentinel
+    const [views] = await Promise.all([this.peers.ask(state, this.secure()), this.refresh()])
     const sources = {
       where: hostAndPort(state.announceIp || 'localhost', state.announcePort || state.port),
       info: parseInfo(infoLines(HEALTH, look()).join('\n')),
@@ -53,7 +55,7 @@ export class SentinelSampler extends Sampler {
     }
     return [...state.masters].map(([name, master]) => [
       name,
-      deploymentVerdict(observe(state, master, sources)),
+      deploymentVerdict(withPeers(observe(state, master, sources), views)),
     ])
   }
 

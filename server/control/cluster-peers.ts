@@ -48,8 +48,15 @@ export function peerRoutes(app: FastifyInstance, peers: Peers): void {
   const sampler = new Sampler(() => members().map(node => sourceOf(peers, node)))
   app.addHook('onClose', async () => sampler.close())
   seriesRoute(app, sampler)
-  diagnosisRoute(app, peers.access, () =>
-    members().map(node => ({ where: nameOf(node), open: answerMs => open(peers, node, answerMs) })),
+  const verdict = async () => {
+    await sampler.refresh()
+    return clusterVerdict(peers.cluster, node => sampler.answer(nameOf(node)))
+  }
+  diagnosisRoute(
+    app,
+    peers.access,
+    () => members().map(node => ({ where: nameOf(node), open: answerMs => open(peers, node, answerMs) })),
+    verdict,
   )
   const schema = {
     summary: 'What each node has last said about itself, by host:port; null where it has said nothing.',
@@ -67,10 +74,7 @@ export function peerRoutes(app: FastifyInstance, peers: Peers): void {
   app.get(
     '/cluster/health',
     { config: STATE, schema: { ...schema, summary, response: { 200: WHOLE_VERDICT } } },
-    async () => {
-      await sampler.refresh()
-      return verdictAnswer(clusterVerdict(peers.cluster, node => sampler.answer(nameOf(node))))
-    },
+    async () => verdictAnswer(await verdict()),
   )
   actionRoute<{ replica: string }>(app, peers.internalClient, {
     name: 'cluster-failover',

@@ -4,6 +4,7 @@
  */
 import type { FastifyInstance } from 'fastify'
 import { type Diagnosis, diagnose } from '../health/diagnosis.ts'
+import type { Verdict } from '../health/verdict.ts'
 import { type Access, hasToken } from './access.ts'
 import { flag, integer, list, shape, text } from './answers.ts'
 import { STATE } from './api.ts'
@@ -12,7 +13,7 @@ import { type Examinee, examine } from './examine.ts'
 const PATIENCE_MS = 10_000
 
 const SCHEMA = {
-  summary: 'Why the servers are slow, as holdfast doctor --json. Keys and clients need the token.',
+  summary: 'What is wrong or slow, as holdfast doctor --json. Keys and clients need the token.',
   tags: ['state'],
   querystring: {
     type: 'object',
@@ -38,6 +39,7 @@ export function diagnosisRoute(
   app: FastifyInstance,
   access: Access,
   serversOf: (master?: string) => Examinee[],
+  verdictOn: (master?: string) => Promise<Verdict>,
 ): void {
   // Equal requests share one examination.
   const running = new Map<string, Promise<Diagnosis>>()
@@ -49,10 +51,15 @@ export function diagnosisRoute(
       const showsData = hasToken(access, headers.authorization)
       const scanMs = showsData ? query.seconds * 1000 : 0
       reply.header('cache-control', 'no-store')
-      return running.getOrInsertComputed([scanMs, ...servers.map(({ where }) => where)].join(), key =>
-        examine(servers, { showsData, scanMs, patienceMs: PATIENCE_MS })
-          .then(examined => diagnose(examined, Date.now()))
-          .finally(() => running.delete(key)),
+      return running.getOrInsertComputed(
+        [scanMs, query.master, ...servers.map(({ where }) => where)].join(),
+        key =>
+          examine(servers, { showsData, scanMs, patienceMs: PATIENCE_MS })
+            .then(async examined => {
+              const { problems, notes } = await verdictOn(query.master)
+              return diagnose(examined, Date.now(), [...problems, ...notes])
+            })
+            .finally(() => running.delete(key)),
       )
     },
   )

@@ -4,27 +4,27 @@
  */
 import { setImmediate as nextRound, setTimeout as sleep } from 'node:timers/promises'
 import { lowerCase } from '../bytes/ascii.ts'
+import { isHousekeeping, isPeer } from '../client/peers.ts'
 import {
   addPrefix,
   type Examination,
   type Examinations,
-  type HotKey,
   heaviest,
   type KeyScan,
   type Prefix,
   type SlowCall,
 } from '../health/examination.ts'
-import { type Fields, keyCount, linesOf, parseInfo, parsePairs, product } from '../health/fields.ts'
+import { type Fields, keyCount, linesOf, parseInfo, product } from '../health/fields.ts'
+import { type HotSession, hotKeysOf } from '../health/hot-keys.ts'
 import { reports } from '../health/process.ts'
 import { count } from '../health/words.ts'
+import { knock } from '../resp/knock.ts'
 import type { Channel } from './sampler.ts'
 
 /** Rates and hot keys are those of this time. */
 const SAMPLE_S = 1
 /** HOTKEYS counts one call in so many. The odd number also tells our sessions from an operator's. */
 const HOT_RATIO = 3
-/** A smaller share may be the error of the sketch. */
-const HOT_SHARE_MIN = 0.02
 const BUSY_RETRY_MS = 20
 /** How many servers are asked, and scanned, at a time: the process that asks may have clients too. */
 const AT_ONCE = { asked: 16, scanned: 4 }
@@ -95,9 +95,9 @@ async function inLanes<T>(all: readonly T[], lanes: number, work: (each: T) => P
 }
 
 function patiently(channel: Channel, patienceMs: number): Ask {
-  return async <Reply>(...words: string[]) => {
+  return async <Reply>(...[name, ...args]: string[]) => {
     for (const until = performance.now() + patienceMs; ; await sleep(BUSY_RETRY_MS)) {
-      const answer = await channel.ask(...words).catch((error: Error) => error)
+      const answer = await channel.ask(knock(name!), ...args).catch((error: Error) => error)
       if (!(answer instanceof Error)) return answer as Reply
       if (!answer.message.startsWith('BUSY ') || performance.now() > until) throw answer
     }
@@ -123,6 +123,12 @@ export async function withDifferingKeys(
   return { ...info, differing_keys: await ask('REPLCONF', 'VERIFY-KEYS', '').then(String, () => '') }
 }
 
+/** Redis, Valkey and earlier releases refuse the options that this file tries first. */
+const ifRefused =
+  <Reply>(otherwise: () => Promise<Reply>) =>
+  (error: Error): Promise<Reply> =>
+    error.message.startsWith('ERR ') ? otherwise() : Promise.reject(error)
+
 async function infoOf(ask: Ask): Promise<Fields> {
   const texts = await Promise.all([ask('INFO', 'all'), ask('INFO', 'failovers')])
   return parseInfo(texts.join('\n'))
@@ -130,7 +136,7 @@ async function infoOf(ask: Ask): Promise<Fields> {
 
 /** The requests leave together, because each round trip may have to wait for a slow command. */
 async function begin(where: string, ask: Ask, showsData: boolean): Promise<Visit> {
-  const slow = ask<SlowEntry[]>('SLOWLOG', 'GET', String(KEPT.slow))
+  const slow = slowEntries(ask)
   const session = showsData ? hotSession(ask) : null
   const [info] = await Promise.all([infoOf(ask), Promise.allSettled([slow, session])])
   const found: Examination = { where, before: info, info, slow: [], hot: [], scan: null, gaps: [] }
@@ -150,29 +156,46 @@ async function finish(visit: Visit): Promise<void> {
       found.info = await infoOf(ask)
     }),
     orGap(visit, 'hot keys', async () => {
-      if (visit.countsHotKeys) found.hot = hotKeys(await hotSession(ask))
+      if (visit.countsHotKeys) found.hot = hotKeysOf(await hotSession(ask))
     }),
   ])
 }
 
-type SlowEntry = [id: number, seconds: number, usec: number, words: string[], address: string, name: string]
+type SlowEntry = [
+  id: number,
+  seconds: number,
+  usec: number,
+  words: string[],
+  address: string,
+  name: string,
+  ownUsec?: number,
+]
+
+function slowEntries(ask: Ask): Promise<SlowEntry[]> {
+  const words = ['SLOWLOG', 'GET', String(KEPT.slow)]
+  // In a plain log, a seventh element would mean something else.
+  const plain = async () =>
+    (await ask<SlowEntry[]>(...words)).filter(isOfUser).map(entry => entry.slice(0, 6) as SlowEntry)
+  return ask<SlowEntry[]>(...words, 'COSTLY').catch(ifRefused(plain))
+}
+
+function isOfUser([, , , words, address, name]: SlowEntry): boolean {
+  return address !== '' && !isPeer({ name }) && !isHousekeeping(lowerCase(words.slice(0, 2).join('|')))
+}
 
 function slowCall(
-  [, seconds, usec, words, address, name]: SlowEntry,
+  [, seconds, usec, words, address, name, ownUsec = usec]: SlowEntry,
   info: Fields,
   showsData: boolean,
 ): SlowCall {
   const at = seconds * 1000
-  if (showsData) return { at, usec, words, client: name ? `${address} (${name})` : address }
+  if (showsData) return { at, usec, ownUsec, words, client: name ? `${address} (${name})` : address }
   // The name that rename-command has given is a secret too.
   const known = [words.slice(0, 1), words.slice(0, 2)].find(
     some => info[`cmdstat_${lowerCase(some.join('|'))}`] !== undefined,
   )
-  return { at, usec, words: known ?? ['?'], client: '' }
+  return { at, usec, ownUsec, words: known ?? ['?'], client: '' }
 }
-
-/** The fields of HOTKEYS GET; none before the first session. */
-type HotSession = ReadonlyMap<unknown, unknown>
 
 async function hotSession(ask: Ask): Promise<HotSession> {
   const [flat = []] = (await ask<unknown[][] | null>('HOTKEYS', 'GET')) ?? []
@@ -187,25 +210,15 @@ async function countHotKeys(visit: Visit, session: HotSession): Promise<void> {
       Math.round(Number(session.get('collection-duration-ms')) / 1000) === SAMPLE_S
     if (session.size > 0 && !isOurs) throw new Error('it keeps an earlier measurement until HOTKEYS RESET')
     const start = `HOTKEYS START METRICS 2 CPU NET DURATION ${SAMPLE_S} SAMPLE ${HOT_RATIO}`
-    await visit.ask(...start.split(' ')).catch((error: Error) => {
-      if (!error.message.includes('already in progress')) throw error
-    })
+    const words = start.split(' ')
+    await visit
+      .ask(...words, 'BY', 'CALLS')
+      .catch(ifRefused(() => visit.ask(...words)))
+      .catch((error: Error) => {
+        if (!error.message.includes('already in progress')) throw error
+      })
   }
   visit.countsHotKeys = true
-}
-
-function hotKeys(session: HotSession): HotKey[] {
-  const shares = (list: string, total: string): Map<string, number> => {
-    const counts = Object.entries(parsePairs(session.get(list)))
-    const listed = counts.reduce((sum, [, n]) => sum + Number(n), 0)
-    const sampled = Math.max(1, listed, Number(session.get(total)) / Number(session.get('sample-ratio')))
-    return new Map(counts.map(([key, n]) => [key, Number(n) / sampled]))
-  }
-  const time = shares('by-cpu-time-us', 'all-commands-all-slots-us')
-  const traffic = shares('by-net-bytes', 'net-bytes-all-commands-all-slots')
-  return [...new Set([...time.keys(), ...traffic.keys()])]
-    .map(key => ({ key, timeShare: time.get(key) ?? 0, trafficShare: traffic.get(key) ?? 0 }))
-    .filter(({ timeShare, trafficShare }) => Math.max(timeShare, trafficShare) >= HOT_SHARE_MIN)
 }
 
 /** A replica is preferred: it has the same keys, and fewer clients. */

@@ -44,18 +44,11 @@ export function tablesOf(diagnosis: Diagnosis): Table[] {
         : 'no limit',
       evicted: whole(row.evicted),
     })),
-    table('Time by command', 'since the start; percentiles of the worst server', commands, row => ({
-      command: row.command,
-      role: row.role,
-      calls: whole(row.calls),
-      time: duration(row.usec),
-      mean: duration(row.usec / row.calls),
-      p50: ifKnown(row.p50Usec, percentile),
-      p99: ifKnown(row.p99Usec, percentile),
-    })),
-    table('Slow commands', 'from the slow logs, the last hour first', slow, row => ({
+    ofCommands('Time by command', 'since the start; percentiles of the worst server', commands),
+    table('Slow commands', 'slow by their own work, the last hour first', slow, row => ({
       when: moment(row.at),
       took: duration(row.usec),
+      'own work': duration(row.ownUsec),
       server: row.server,
       client: excerpt(row.client) || '-',
       request: excerpt(row.words.join(' ')),
@@ -77,7 +70,20 @@ export function tablesOf(diagnosis: Diagnosis): Table[] {
         cause: CAUSES[row.cause],
       }),
     ),
+    ofCommands('Housekeeping', 'commands that servers, sentinels and tools send', diagnosis.housekeeping),
   ]
+}
+
+function ofCommands(title: string, note: string, rows: Diagnosis['commands']): Table {
+  return table(title, note, rows, row => ({
+    command: row.command,
+    role: row.role,
+    calls: whole(row.calls),
+    time: duration(row.usec),
+    mean: duration(row.usec / row.calls),
+    p50: ifKnown(row.p50Usec, percentile),
+    p99: ifKnown(row.p99Usec, percentile),
+  }))
 }
 
 function ofKeys({ hotKeys, bigKeys, prefixes, scanned }: Diagnosis): Table[] {
@@ -85,6 +91,7 @@ function ofKeys({ hotKeys, bigKeys, prefixes, scanned }: Diagnosis): Table[] {
   return [
     table('Hot keys', "sampled shares of each server's commands", hotKeys, row => ({
       server: row.server,
+      calls: ifKnown(row.callShare, percent),
       time: percent(row.timeShare),
       traffic: percent(row.trafficShare),
       key: excerpt(row.key),

@@ -1,25 +1,34 @@
 /**
- * Why a deployment is slow: the findings that the pages and `holdfast doctor` show. A condition
- * (conditions.ts) says whether a server works now; these rules also judge its workload and its last hour.
+ * The findings that the pages and `holdfast doctor` show: all that `holdfast status` says (conditions.ts), and
+ * what these rules find in the workload and in the last hour. Ordinary work on a healthy deployment has none.
  */
-import { upperCase } from '../bytes/ascii.ts'
-import { type Code, rowOf } from './conditions.ts'
+import { lowerCase, upperCase } from '../bytes/ascii.ts'
 import type { Examinations } from './examination.ts'
 import { CAUSES } from './failovers.ts'
-import { type Figures, figuresOf, followedBy, RECENT_MS, type ServerFigures, sum } from './figures.ts'
+import {
+  type Figures,
+  figuresOf,
+  followedBy,
+  RECENT_MS,
+  type ServerFigures,
+  shareOf,
+  sum,
+} from './figures.ts'
 import { ofProcess } from './process.ts'
-import { remedyOf } from './verdict.ts'
+import { type Problem, remedyOf } from './verdict.ts'
 import { count, duration, excerpt, percent, roughly, size } from './words.ts'
 
 const SEVERITIES = ['critical', 'warning', 'note'] as const
 
-interface Symptom {
+export interface Symptom {
   readonly severity: (typeof SEVERITIES)[number]
   readonly code: string
   /** Sentences, which may quote users' keys and arguments. */
   readonly facts: string
   /** It quotes nothing of users, so its commands are safe to paste. */
   readonly remedy: string
+  /** It comes from the verdict. */
+  readonly isCondition?: true
 }
 
 export interface Diagnosis extends Figures {
@@ -35,14 +44,14 @@ export interface Diagnosis extends Figures {
 type Symptoms = Generator<Symptom, void>
 
 const SLOW_USEC = { critical: 1_000_000, warning: 100_000 }
-/** What servers and sentinels send each other all the time, so that any hiccup of the host hits it. */
-const OF_NODES = /^(PING|INFO|REPLCONF|PSYNC|AUTH|CONFIG|CLIENT|CLUSTER)$/
+/** Shorter calls are a finding if they are a habit of the command: any call can meet a garbage collection. */
+const HABIT = { usec: 10_000, calls: 5, share: 0.01 }
 /** A key is big from `bytes` on, or from `least` on if it takes this share of the limit. */
 const BIG_KEY = { bytes: 16 * 2 ** 20, least: 2 ** 20, share: 0.1 }
-const HOT_KEY = { share: 0.3, opsPerSecond: 1000, cpu: 0.5 }
-const MEMORY_SHARE = 0.8
+const HOT_KEY = { share: 0.2, opsPerSecond: 1000, cpu: 0.5 }
 const CPU_SHARE = 0.8
 const DISK_WAIT_MS = 500
+const GOOD_HIT_RATE = 0.8
 const HIT_RATE = { least: 0.5, lookups: 10_000 }
 /** The most findings of one rule, and the most rows of a list. */
 const SHOWN = { findings: 3, rows: 10 }
@@ -52,25 +61,34 @@ const MORE_MEMORY = 'Delete or expire keys, run "holdfast config set maxmemory <
 /** By the name of the command; the first that matches counts. */
 const FOR_SLOW: readonly [RegExp, string][] = [
   [/^(EVAL|FCALL)/, 'Split the script into short calls: no other client is served while it runs.'],
-  [OF_NODES, 'It needs little work, so look for a lack of CPU, swapping or a slow disk on the host.'],
+  [/^(DEBUG|INFO|CLIENT|CONFIG|CLUSTER|ACL|MEMORY)$/, 'Avoid it on a server that has clients waiting.'],
   [/^KEYS$/, 'Use SCAN.'],
   [/^DEL$/, 'Use UNLINK.'],
   [/^FLUSH/, 'Add ASYNC.'],
   [/^SAVE$/, 'Use BGSAVE.'],
   [/^(HGETALL|HKEYS|HVALS|SMEMBERS)$/, 'Read the key in parts, with HSCAN or SSCAN.'],
   [/RANGE/, 'Ask for smaller ranges.'],
-  [/^/, 'Give each call less data. If it has little, look for a lack of CPU or for swapping on the host.'],
+  [/^/, 'Give each call less data.'],
 ]
 
-/** @param now Unix ms */
-export function diagnose(examined: Examinations, now: number): Diagnosis {
+/**
+ * @param now Unix ms
+ * @param problems those of the verdict, with its notes; without a verdict, what each server reports
+ */
+export function diagnose(
+  examined: Examinations,
+  now: number,
+  problems: readonly Problem[] = reportedBy(examined),
+): Diagnosis {
   const { servers, silent, showsData } = examined
   const figures = figuresOf(servers, now)
   // Within a severity, this is the order.
   const findings = [
-    ...ofConditions(examined),
+    ...problems.map(symptomOf),
+    ...ofSilent(examined, problems),
+    ...ofDamage(examined),
     ...ofSlowCommands(figures, now).take(SHOWN.findings),
-    ...figures.servers.flatMap(server => [...ofLoad(server), ...ofMemory(server)]),
+    ...figures.servers.flatMap(server => [...ofLoad(server), ...ofEvictions(server)]),
     ...ofBigKeys(figures).take(SHOWN.findings),
     ...ofHotKeys(figures).take(SHOWN.findings),
     ...ofFailovers(figures, now).take(SHOWN.findings),
@@ -79,13 +97,14 @@ export function diagnose(examined: Examinations, now: number): Diagnosis {
   return {
     at: now,
     showsData,
-    findings: findings.sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity)),
+    findings: worstFirst(findings),
     gaps: [
       ...silent.map(({ where }) => `${where}: no figures at all.`),
       ...servers.flatMap(({ where, gaps }) => (gaps.length === 0 ? [] : `${where}: ${gaps.join('; ')}.`)),
     ],
     ...figures,
     commands: figures.commands.slice(0, SHOWN.rows),
+    housekeeping: figures.housekeeping.slice(0, SHOWN.rows),
     slow: figures.slow.slice(0, SHOWN.rows),
     hotKeys: figures.hotKeys.slice(0, SHOWN.rows),
     bigKeys: figures.bigKeys.slice(0, SHOWN.rows),
@@ -93,22 +112,35 @@ export function diagnose(examined: Examinations, now: number): Diagnosis {
   }
 }
 
+export function worstFirst(findings: readonly Symptom[]): Symptom[] {
+  return findings.toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity))
+}
+
 const ago = (at: number, now: number): string => `${roughly(Math.max(0, Math.round((now - at) / 1000)))} ago`
 
-function* ofConditions({ servers, silent }: Examinations): Symptoms {
-  const status = '"holdfast status" tells its state, and what to do.'
+export function reportedBy({ servers }: Examinations): Problem[] {
+  return servers.flatMap(({ where, info }) => [...ofProcess({ where, answer: info }, info.role === 'master')])
+}
+
+export function symptomOf({ severity, code, message, remedy = '' }: Problem): Symptom {
+  const facts = remedy === '' ? message : message.replace(` ${remedy}`, '')
+  return { severity, code, facts, remedy, isCondition: true }
+}
+
+function* ofDamage({ servers }: Examinations): Symptoms {
   for (const { where, info } of servers) {
-    for (const { severity, code, message } of ofProcess({ where, answer: info }, info.role === 'master')) {
-      const remedy = (rowOf(code) && remedyOf(code as Code, where)) || status
-      yield { severity, code, facts: message.replace(` ${remedy}`, ''), remedy }
-    }
     if (Number(info.damage_found) > 0 && info.damage_unrepaired === '0') {
       const facts = `${where} has found ${count(Number(info.damage_found), 'damaged file')} since its start.`
       const remedy = 'Look for "Damage found" in its log, and check its disk.'
       yield { severity: 'note', code: 'damage-found', facts, remedy }
     }
   }
+}
+
+function* ofSilent({ servers, silent }: Examinations, told: readonly Problem[]): Symptoms {
+  const status = 'Check that it runs, and that it accepts this login.'
   for (const { where, reason } of silent) {
+    if (told.some(({ address, message }) => address === where || message.includes(where))) continue
     const isPrimary = servers.some(({ info }) => followedBy(info) === where)
     const code = /\bBUSY /.test(reason) ? 'busy' : 'unreachable'
     const later = /answer within/.test(reason)
@@ -123,23 +155,26 @@ function* ofConditions({ servers, silent }: Examinations): Symptoms {
   }
 }
 
-function* ofSlowCommands({ slow }: Figures, now: number): Symptoms {
-  const recent = slow.filter(({ isRecent }) => isRecent)
-  let blamesHost = false
+function* ofSlowCommands({ slow, commands, housekeeping }: Figures, now: number): Symptoms {
+  const recent = slow.filter(({ isRecent, ownUsec }) => isRecent && ownUsec >= HABIT.usec)
   for (const [name, calls] of Map.groupBy(recent, ({ words }) => upperCase(words[0] ?? ''))) {
-    const { usec, server, at, client, words } = calls[0]!
-    if (OF_NODES.test(name)) {
-      if (blamesHost || usec < SLOW_USEC.warning) continue
-      blamesHost = true
-    }
+    const { usec, ownUsec, server, at, client, words } = calls[0]!
+    const rows = [...commands, ...housekeeping].filter(row => row.command.split('|')[0] === lowerCase(name))
+    const isHabit =
+      calls.length >= HABIT.calls &&
+      rows.some(row => calls.length >= HABIT.share * row.calls || (row.p99Usec ?? 0) >= HABIT.usec)
+    if (ownUsec < SLOW_USEC.warning && !isHabit) continue
     const total = duration(sum(calls, each => each.usec))
     const sentences = [
       `${name} blocked ${server} for ${duration(usec)}, ${ago(at, now)}.`,
+      usec > 1.5 * ownUsec &&
+        `Its own work took ${duration(ownUsec)}; for the rest, the host did not run it.`,
       calls.length > 1 && `Its ${calls.length} logged calls of the last hour took ${total}.`,
       client !== '' && `The client ${excerpt(client)} sent: ${excerpt(words.join(' '))}`,
     ]
     yield {
-      severity: usec >= SLOW_USEC.critical ? 'critical' : usec >= SLOW_USEC.warning ? 'warning' : 'note',
+      severity:
+        ownUsec >= SLOW_USEC.critical ? 'critical' : ownUsec >= SLOW_USEC.warning ? 'warning' : 'note',
       code: 'slow-command',
       facts: sentences.filter(Boolean).join(' '),
       remedy: FOR_SLOW.find(([pattern]) => pattern.test(name))![1],
@@ -164,19 +199,17 @@ function* ofLoad({ server, cpu, diskWaitMs }: ServerFigures): Symptoms {
     }
 }
 
-function* ofMemory(figures: ServerFigures): Symptoms {
-  const { server, role, usedBytes, limitBytes, policy, evicted, evictedPerSecond } = figures
-  if (role !== 'primary' || limitBytes === 0) return
-  const use = `${server} uses ${size(usedBytes)} of its maxmemory of ${size(limitBytes)}`
-  if (evicted > 0) {
-    const pace = evictedPerSecond ? `, now ${Math.ceil(evictedPerSecond)} a second` : ''
-    const facts = `${use}, and has evicted ${count(evicted, 'key')}${pace}.`
-    yield { severity: evictedPerSecond ? 'warning' : 'note', code: 'evictions', facts, remedy: MORE_MEMORY }
-  }
-  // Above the limit it is a condition.
-  if (!policy.startsWith('allkeys-') && usedBytes >= MEMORY_SHARE * limitBytes && usedBytes <= limitBytes) {
-    const facts = `${use}. With ${policy}, writes can be refused at the limit.`
-    yield { severity: 'warning', code: 'memory', facts, remedy: MORE_MEMORY }
+/** A cache evicts by design, which matters once it misses often. A memory that runs out is a condition. */
+function* ofEvictions(figures: ServerFigures): Symptoms {
+  const { server, usedBytes, limitBytes, evicted, evictedPerSecond, hits, misses } = figures
+  if (!evictedPerSecond || hits > GOOD_HIT_RATE * (hits + misses)) return
+  yield {
+    severity: 'warning',
+    code: 'evictions',
+    facts:
+      `${server} uses ${size(usedBytes)} of its maxmemory of ${size(limitBytes)}, ` +
+      `and has evicted ${count(evicted, 'key')}, now ${Math.ceil(evictedPerSecond)} a second.`,
+    remedy: MORE_MEMORY,
   }
 }
 
@@ -196,17 +229,19 @@ function* ofBigKeys({ bigKeys }: Figures): Symptoms {
 
 function* ofHotKeys({ hotKeys, servers }: Figures): Symptoms {
   const told = new Set<string>()
-  for (const { server, key, timeShare, trafficShare } of hotKeys) {
+  for (const hot of hotKeys) {
+    const { server, key, callShare, timeShare, trafficShare } = hot
     const { opsPerSecond, cpu } = servers.find(each => each.server === server)!
     const isStrained = (cpu ?? 0) >= HOT_KEY.cpu
     const isLoaded = isStrained || (opsPerSecond ?? 0) >= HOT_KEY.opsPerSecond
-    if (!isLoaded || Math.max(timeShare, trafficShare) < HOT_KEY.share || told.has(key)) continue
+    if (!isLoaded || shareOf(hot) < HOT_KEY.share || told.has(key)) continue
     told.add(key)
     yield {
       severity: isStrained ? 'warning' : 'note',
       code: 'hot-key',
       facts:
         `The key "${excerpt(key)}" takes about ${percent(timeShare)} of the command time of ${server}, ` +
+        (callShare === null ? '' : `${percent(callShare)} of its calls, `) +
         `and ${percent(trafficShare)} of its traffic.`,
       remedy:
         'Cache it in the clients, read it from replicas, or split it. More shards do not spread one key.',
@@ -228,14 +263,16 @@ function* ofFailovers({ failovers }: Figures, now: number): Symptoms {
   }
 }
 
+/** Without evictions, misses are the application's own affair. */
 function* ofHitRate({ servers }: Figures): Symptoms {
+  if (servers.every(({ evicted }) => evicted === 0)) return
   const hits = sum(servers, each => each.hits)
   const lookups = hits + sum(servers, each => each.misses)
   if (lookups < HIT_RATE.lookups || hits >= HIT_RATE.least * lookups) return
   yield {
     severity: 'note',
     code: 'hit-rate',
-    facts: `Only ${percent(hits / lookups)} of ${count(lookups, 'lookup')} found their key.`,
-    remedy: 'If this is a cache, give its keys a longer TTL, or more memory if they are evicted.',
+    facts: `Only ${percent(hits / lookups)} of ${count(lookups, 'lookup')} found their key, and keys have been evicted.`,
+    remedy: MORE_MEMORY,
   }
 }

@@ -5,6 +5,8 @@ export interface SlowCall {
   /** Unix ms. */
   readonly at: number
   readonly usec: number
+  /** Without its waits for a processor, if the server tells. */
+  readonly ownUsec: number
   readonly words: readonly string[]
   /** Its address and name; '' if unknown or withheld. */
   readonly client: string
@@ -12,7 +14,8 @@ export interface SlowCall {
 
 export interface HotKey {
   readonly key: string
-  /** Of the time, and of the traffic, of the server's commands with keys; from 0 to 1. */
+  /** Of the calls (if the server counts them), time and traffic of its commands with keys; from 0 to 1. */
+  readonly callShare: number | null
   readonly timeShare: number
   readonly trafficShare: number
 }

@@ -1,4 +1,5 @@
 /** The measurements of all servers, put together without judging them. */
+import { isHousekeeping } from '../client/peers.ts'
 import { type BackupRow, backupRow } from './backups.ts'
 import {
   addPrefix,
@@ -50,6 +51,8 @@ type On<Row> = Row & { readonly server: string }
 export interface Figures {
   readonly servers: readonly ServerFigures[]
   readonly commands: readonly CommandFigures[]
+  /** The commands that the deployment itself sends, whoever has sent them. */
+  readonly housekeeping: readonly CommandFigures[]
   /** The recent ones come first. */
   readonly slow: readonly On<SlowCall & { readonly isRecent: boolean }>[]
   readonly hotKeys: readonly On<HotKey>[]
@@ -61,11 +64,11 @@ export interface Figures {
 }
 
 export const RECENT_MS = 3_600_000
-/** The examination's own. */
-const UNLISTED = /^(memory\|scan|hotkeys\|.*|slowlog\|get)$/
 
 export const sum = <T>(all: readonly T[], of: (each: T) => number): number =>
   all.reduce((total, each) => total + of(each), 0)
+
+export const shareOf = (key: HotKey): number => Math.max(key.callShare ?? 0, key.timeShare, key.trafficShare)
 
 const roleOf = (info: Fields): Role => (info.role === 'master' ? 'primary' : 'replica')
 
@@ -81,11 +84,13 @@ export function figuresOf(all: readonly Examination[], now: number): Figures {
   )
   const hot = all.flatMap(({ where, hot }) => hot.map(key => ({ ...key, server: where })))
   const big = all.flatMap(each => each.scan?.biggest.map(key => ({ ...key, ...primaryOf(each, all) })) ?? [])
+  const commands = commandsOf(all)
   return {
     servers,
-    commands: commandsOf(all),
-    slow: slow.sort((a, b) => Number(b.isRecent) - Number(a.isRecent) || b.usec - a.usec),
-    hotKeys: heaviest(hot, key => (key.timeShare + key.trafficShare) * loads.get(key.server)!),
+    commands: commands.filter(row => !isOwn(row)),
+    housekeeping: commands.filter(isOwn),
+    slow: slow.sort((a, b) => Number(b.isRecent) - Number(a.isRecent) || b.ownUsec - a.ownUsec),
+    hotKeys: heaviest(hot, key => shareOf(key) * loads.get(key.server)!),
     bigKeys: heaviest(big, ({ bytes }) => bytes),
     prefixes: heaviest(prefixes.values(), ({ bytes }) => bytes),
     scanned: {
@@ -95,6 +100,11 @@ export function figuresOf(all: readonly Examination[], now: number): Figures {
     },
     failovers: failoversOf(all),
   }
+}
+
+/** The stream to the replicas has a transaction for each batch of a proxy, and the sentinels' hellos. */
+function isOwn({ command, role }: CommandFigures): boolean {
+  return isHousekeeping(command) || (role === 'replica' && (command === 'exec' || command === 'publish'))
 }
 
 function primaryOf(
@@ -142,7 +152,7 @@ function commandsOf(all: readonly Examination[]): CommandFigures[] {
     const role = roleOf(info)
     const percentiles = new Map(linesOf(info, /^latency_percentiles_usec_(.+)$/))
     for (const [command, { calls, usec }] of linesOf(info, /^cmdstat_(.+)$/)) {
-      if (UNLISTED.test(command) || calls === '0') continue
+      if (calls === '0') continue
       const blank = { command, role, calls: 0, usec: 0, p50Usec: null, p99Usec: null }
       const row = rows.getOrInsert(`${role} ${command}`, blank)
       row.calls += Number(calls)

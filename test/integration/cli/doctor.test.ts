@@ -1,6 +1,6 @@
 /* `holdfast doctor` on real servers. */
 import { beforeAll, expect, test } from 'vitest'
-import { type ServerProcess, startHoldfast, startRedis } from '../../support/servers.ts'
+import { type ServerProcess, startHoldfast, startRedis, startSentinel } from '../../support/servers.ts'
 import { ask, at, holdfast, mistake } from './tool.ts'
 
 const KEY = 'cart:\x1b[2J"holdfast status"'
@@ -28,7 +28,7 @@ test('names a slow command with its client, and then a big key, as text', async 
 })
 
 test("reads an operator's measurement of hot keys, and never discards it", async () => {
-  await ask(server, 'HOTKEYS START METRICS 1 NET', 'GET user:1')
+  await ask(server, 'HOTKEYS START METRICS 1 NET', ...new Array(200).fill('GET user:1'))
   expect((await diagnosis(server)).hotKeys).toMatchObject([{ key: 'user:1', trafficShare: 1 }])
   await ask(server, 'HOTKEYS STOP')
   const { gaps } = await diagnosis(server, '--scan', '0.000001')
@@ -42,6 +42,16 @@ test('MEMORY SCAN refuses bad arguments, and a user who may not read all keys', 
   await expect(ask(server, 'MEMORY SCAN 0 x')).rejects.toThrow('invalid cursor')
   const asUser = ask(server, 'ACL SETUSER app on >pw ~app:* +@all', 'AUTH app pw', 'MEMORY SCAN 0 0')
   await expect(asUser).rejects.toThrow('needs read access to all keys')
+})
+
+test('says what status says, also of sentinels and when no server is left', async () => {
+  const primary = await startHoldfast()
+  const sentinel = await startSentinel({ config: `sentinel monitor m 127.0.0.1 ${primary.port} 2\n` })
+  const codes = async () => (await diagnosis(sentinel)).findings.map(({ code }: { code: string }) => code)
+  expect(await codes()).toEqual(expect.arrayContaining(['no-quorum', 'nobody-promotable']))
+  await primary.kill9()
+  await expect.poll(codes).toContain('primary-down')
+  await sentinel.kill9()
 })
 
 test('says what another server cannot tell, and fails if none answers', async () => {

@@ -4,6 +4,8 @@ import { FailoverLog } from '../../../server/replication/failover-log.ts'
 import { diagnose } from '../../../shared/health/diagnosis.ts'
 import type { Examination } from '../../../shared/health/examination.ts'
 import type { Fields } from '../../../shared/health/fields.ts'
+import { hotKeysOf } from '../../../shared/health/hot-keys.ts'
+import { problem } from '../../../shared/health/verdict.ts'
 
 const NOW = 1e12
 const before = {
@@ -23,16 +25,25 @@ function server(fields: Fields, more: Partial<Examination> = {}): Examination {
 }
 
 const of = (...servers: Examination[]) => diagnose({ servers, silent: [], showsData: true }, NOW)
-const slow = (at: number) => [{ at, usec: 5e6, words: ['eval'], client: '' }]
-const hot = [{ key: 'k', timeShare: 0.9, trafficShare: 0.9 }]
+const slow = (at: number, ownUsec = 5e6, length = 1) =>
+  Array.from({ length }, () => ({ at, usec: 5e6, ownUsec, words: ['eval'], client: '' }))
+const hot = [{ key: 'k', callShare: 0.9, timeShare: 0.9, trafficShare: 0.9 }]
 
 test.each([
   ['', server({ used_memory: '700' }, { hot, slow: slow(NOW - 3_600_000) })],
   ['', server({ used_memory: '990', maxmemory_policy: 'allkeys-lru' })],
-  ['warning memory', server({ used_memory: '900' })],
+  ['', server({ keyspace_misses: '10000' })],
+  ['', server({ evicted_keys: '5', keyspace_hits: '95', keyspace_misses: '5' })],
+  ['', server({}, { slow: slow(NOW, 3000, 100) })],
+  ['', server({ cmdstat_eval: 'calls=100000,usec=1' }, { slow: slow(NOW, 30_000, 9) })],
+  ['note slow-command', server({ cmdstat_eval: 'calls=20,usec=1' }, { slow: slow(NOW, 30_000, 9) })],
+  ['warning slow-command', server({}, { slow: slow(NOW, 200_000) })],
   ['warning evictions', server({ evicted_keys: '5' })],
   ['warning cpu, warning hot-key', server({ used_cpu_user_main_thread: '0.9' }, { hot })],
-  ['warning disk-wait, note hit-rate', server({ keyspace_misses: '10000', health_disk_wait_ms: '700' })],
+  [
+    'warning disk-wait, warning evictions, note hit-rate',
+    server({ evicted_keys: '1', keyspace_misses: '10000', health_disk_wait_ms: '700' }),
+  ],
   [
     'critical slow-command, warning disk-slow',
     server({ health_condition0: 'code=disk-slow,severity=warning,detail=slow' }, { slow: slow(NOW) }),
@@ -50,6 +61,35 @@ test('a busy primary is critical, and makes the answer partial', () => {
     findings: [{ severity: 'critical', code: 'busy', remedy: expect.stringContaining('p:1 script kill') }],
     gaps: ['p:1: no figures at all.'],
   })
+})
+
+test('a dead server is told once, in the words of the verdict', () => {
+  const silent = [{ where: 'r:1', reason: 'refused' }]
+  const down = problem('replica-down', 'r:1', 'It is down.', { remedy: 'Start it.' })
+  expect(diagnose({ servers: [], silent, showsData: true }, NOW, [down]).findings).toMatchObject([
+    { code: 'replica-down', facts: 'It is down.', remedy: 'Start it.' },
+  ])
+})
+
+test.each([
+  ['two equal keys', [520, 480], 1000, 0],
+  ['three equal keys and a stray one', [340, 330, 329, 1], 1000, 0],
+  ['many equal keys', [13, 12, 12, 11], 1000, 0],
+  ['a long tail', [130, 65, 43, 32], 1000, 0],
+  ['a few requests', [5, 1], 6, 0],
+  ['the only key', [1000], 1000, 1],
+  ['one of many', [250, 9, 8], 1000, 1],
+  ['one of three', [800, 100, 100], 1000, 1],
+  ['two of many', [300, 290, 5], 1000, 2],
+])('hot keys among %s', (_, counts, total, expected) => {
+  const session = Object.entries({
+    'sample-ratio': 3,
+    'total-calls': total,
+    'by-calls': counts.flatMap((n, at) => [`k${at}`, n]),
+    'by-cpu-time-us': ['met a pause', 9000, 'k0', 500],
+    'by-net-bytes': ['has a large value', 1e6, 'k0', 9000],
+  })
+  expect(hotKeysOf(new Map(session)).map(({ key }) => key)).toEqual(['k0', 'k1'].slice(0, expected))
 })
 
 test('a failover is told once, by the server that knows most', () => {
