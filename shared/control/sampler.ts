@@ -1,39 +1,24 @@
 /**
- * Samples the load of servers and the lag of their replicas over the last quarter of an hour, for the
+ * Samples the load, memory, latency and lag of servers over the last quarter of an hour, for the
  * topology pages. While a page is open, a connection to each server provides a point every second.
  */
 import { lacksDirective, MIN_REPLICAS } from '../health/process.ts'
+import { KEPT_MS, latencyBetween, noSeries, pointsAfter, type Series } from '../health/series.ts'
 import { beat } from '../io/beat.ts'
 import type { Conversation } from '../io/net/conversation.ts'
+import { knock } from '../resp/knock.ts'
 
 const PERIOD_MS = 1000
 /** The page counts as open for this long after its last query. */
 const INTEREST_MS = 10_000
-const KEPT_MS = 900_000
+/** A latency over a longer time says nothing about its end. */
+const MEAN_OVER_MS = 120_000
 export const ANSWER_MS = 900
 /** Each refusal is an entry in the server's ACL LOG. */
 const AFTER_REFUSAL_MS = 30_000
 /** The thread that reads the replies has other work, so more servers than this take turns. */
 const ASKED_PER_PERIOD = 64
 const NOT_ASKED = 'its turn has not come yet'
-
-/** Wall-clock ms; commands per second; clients; bytes; keys; the age of the backups, seconds. */
-type LoadPoint = [
-  at: number,
-  operations: number,
-  clients: number,
-  memory: number,
-  keys: number,
-  backupAge?: number,
-]
-/** Bytes that the replica has not acknowledged, and seconds since its last acknowledgement. */
-type LagPoint = [at: number, bytes: number, seconds: number]
-
-interface Series {
-  load: LoadPoint[]
-  /** Empty for a primary. */
-  lag: LagPoint[]
-}
 
 type Fields = Record<string, string>
 export type Channel = Pick<Conversation, 'ask' | 'close'>
@@ -51,6 +36,8 @@ export interface Source {
 interface Watched {
   readonly series: Series
   info: Fields | null
+  /** The INFO of the last point. */
+  plotted: Fields
   aliases: readonly string[]
   overheardAt: number
   /** When it refused the login or INFO; 0 if it has answered since. */
@@ -79,11 +66,8 @@ export class Sampler {
   /** The points after `since` (wall-clock ms), by the server's host:port. */
   series(since: number): Record<string, Series> {
     this.noteInterest()
-    const later = ([at]: LoadPoint | LagPoint): boolean => at > since
     return Object.fromEntries(
-      [...this.watched].map(([address, { series }]) => {
-        return [address, { load: series.load.filter(later), lag: series.lag.filter(later) }]
-      }),
+      [...this.watched].map(([address, { series }]) => [address, pointsAfter(since, series)]),
     )
   }
 
@@ -149,7 +133,8 @@ export class Sampler {
 
   private of(address: string): Watched {
     return this.watched.getOrInsertComputed(address, () => ({
-      series: { load: [], lag: [] },
+      series: noSeries(),
+      plotted: {},
       info: null,
       aliases: [],
       overheardAt: 0,
@@ -166,7 +151,7 @@ export class Sampler {
     watched.channel ??= source.open()
     const { channel } = watched
     try {
-      const info = await (await channel).ask('INFO')
+      const info = await (await channel).ask(knock('INFO'))
       if (info instanceof Error) throw info
       if (typeof info === 'string') this.take(watched, info)
       if (watched.directives !== null && lacksDirective(watched.info ?? {})) {
@@ -187,7 +172,7 @@ export class Sampler {
     watched.refusedAt = 0
     const number = (name: string): number => Number(fields[name] ?? 0)
     const now = Date.now()
-    const { load } = watched.series
+    const { load, memory, latency } = watched.series
     const keys = info.matchAll(/^db\d+:keys=(\d+)/gm).reduce((sum, [, count]) => sum + Number(count), 0)
     load.push([
       now,
@@ -197,7 +182,11 @@ export class Sampler {
       keys,
     ])
     if ('backup_age_seconds' in fields) load.at(-1)![5] = number('backup_age_seconds')
-    forget(load, now)
+    memory.push([now, number('used_memory') - number('mem_not_counted_for_evict'), number('maxmemory')])
+    const usec = now - (load.at(-2)?.[0] ?? 0) > MEAN_OVER_MS ? null : latencyBetween(watched.plotted, fields)
+    if (usec !== null) latency.push([now, usec])
+    watched.plotted = fields
+    for (const points of [load, memory, latency]) forget(points, now)
     if (fields.role !== 'master') return
     const end = number('master_repl_offset')
     for (let n = 0; `slave${n}` in fields; n++) {
@@ -220,7 +209,7 @@ function fieldsOf(info: string): Fields {
   return Object.fromEntries(info.split('\r\n').map(line => line.split(/:(.*)/, 2)))
 }
 
-function forget(points: (LoadPoint | LagPoint)[], now: number): void {
+function forget(points: Series[keyof Series], now: number): void {
   while (points.length > 0 && points[0]![0] < now - KEPT_MS) points.shift()
 }
 

@@ -12,17 +12,18 @@ export function seriesRoute(app: FastifyInstance, sampler: Sampler): void {
     {
       config: STATE,
       schema: {
-        summary: 'Load and lag of the servers over the last quarter of an hour, by host:port.',
+        summary: 'Load, lag, memory and latency of the servers in the last 15 minutes, by host:port.',
         description:
           'load: [Unix ms, commands a second, clients, bytes of memory, keys, ' +
           'and for a primary with backups their age in seconds]; ' +
-          'lag: [Unix ms, bytes, seconds].',
+          'lag: [Unix ms, bytes, seconds]; memory: [Unix ms, bytes that count against maxmemory, ' +
+          'maxmemory]; latency: [Unix ms, microseconds].',
         tags: ['state'],
         querystring: {
           type: 'object',
           properties: { since: { type: 'integer', minimum: 0, default: 0, description: 'Unix ms.' } },
         },
-        response: { 200: byName(shape({ load: points, lag: points })) },
+        response: { 200: byName(shape({ load: points, lag: points, memory: points, latency: points })) },
       },
     },
     async request => sampler.series(request.query.since),

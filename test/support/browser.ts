@@ -5,7 +5,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { type BrowserContext, chromium } from 'playwright-core'
+import { type BrowserContext, chromium, type Page } from 'playwright-core'
 
 const quiet = [
   '--disable-gpu',
@@ -19,6 +19,13 @@ const quiet = [
 export interface Browser {
   context: BrowserContext
   close: () => Promise<void>
+}
+
+/** The text of an element, after all folds of the page have been opened. */
+export async function unfoldedText(page: Page, selector: string): Promise<string> {
+  await page.evaluate("for (const fold of document.querySelectorAll('details')) fold.open = true")
+  await page.waitForFunction("!document.querySelector('details[open]:not(:has(> div))')")
+  return page.locator(selector).innerText()
 }
 
 /** Rejects when there is no Chromium on the PATH. */

@@ -1,29 +1,31 @@
 /** The topology page that the nodes of a cluster serve: the overall state, slots, shards, plots and events. */
 import { render } from 'preact'
-import { useState } from 'preact/hooks'
-import { count } from '../../../shared/health/words.ts'
+import { count, size } from '../../../shared/health/words.ts'
 import {
   type Cluster,
   isOnline,
   membersOf,
   nameOf,
   nodesOf,
+  type Reports,
   rangeText,
   SLOT_COUNT,
   toldOf,
 } from './cluster.ts'
-import { WhySlow } from './diagnosis.tsx'
+import { Details, useDiagnosis } from './diagnosis.tsx'
 import { AskToken } from './dialogs.tsx'
-import type { Latest } from './history.ts'
+import type { Told } from './event-words.ts'
+import type { Latest, Plotted } from './history.ts'
 import { Machines } from './machines.tsx'
-import { bytes, timeOfDay } from './numbers.ts'
-import { Plots } from './plot.tsx'
+import { timeOfDay } from './numbers.ts'
+import { Fold } from './parts.tsx'
+import { MemoryAndLatency, ThroughputAndLag } from './plot.tsx'
 import { usePolling } from './polling.ts'
 import { ShardPanel } from './shards.tsx'
 import { askCluster, askClusterEvents, askClusterVerdict, askReports, STALE_MS } from './source.ts'
 import { Summary } from './summary.tsx'
 import { Timeline } from './timeline.tsx'
-import { silence } from './verdict.ts'
+import { silence, type Verdict } from './verdict.ts'
 
 const SILENT = silence(
   'This node does not answer',
@@ -35,9 +37,7 @@ function Page() {
     Promise.all([askCluster(), askReports(), askClusterEvents(), askClusterVerdict()]),
   )
   const [cluster = null, reports = {}, changes = [], verdict = SILENT] = state ?? []
-  const [wasCritical, setCritical] = useState(false)
   const events = changes.map(toldOf)
-  const refusing = Object.values(reports).filter(({ refused }) => refused).length
   const stale = cluster !== null && Date.now() - at > STALE_MS
   return (
     <>
@@ -52,51 +52,67 @@ function Page() {
       {locked !== '' && <AskToken who="node" why={locked} onGiven={look} />}
       {locked === '' && cluster === null && <p class="panel">Asking the node …</p>}
       {locked === '' && cluster !== null && (
-        <main class={stale ? 'stale' : ''}>
-          <Summary
-            verdict={stale ? SILENT : verdict}
-            name="cluster"
-            usual={usualOf(cluster)}
-            wasCritical={wasCritical}
-          />
-          <Slots cluster={cluster} latest={latest} />
-          {refusing > 0 && (
-            <p class="panel refused">
-              The figures of {count(refusing, 'node')} are missing. This node asks for them as its masteruser,
-              with masterauth; that user needs +info, and +cluster|failover for a failover.
-            </p>
-          )}
-          <div class="shards">
-            {cluster.shards.map((shard, at) => (
-              <ShardPanel
-                key={shard.primary.id}
-                shard={shard}
-                colour={colourOf(at)}
-                reports={reports}
-                verdict={verdict}
-                latest={latest}
-                own={cluster.my_id}
-              />
-            ))}
-          </div>
-          <Machines verdict={verdict} />
-          <Plots
-            plotted={plotted}
-            addresses={nodesOf(cluster).map(nameOf)}
-            colours={cluster.shards.flatMap((shard, at) => membersOf(shard).map(() => at))}
-            events={events}
-          />
-          <WhySlow
-            state={`${cluster.shards.map(({ primary }) => primary.id)} ${verdict.status}`}
-            onCritical={setCritical}
-          />
-          <Timeline
-            events={events}
-            note={events.length === 0 ? 'none since this node started' : 'as this node saw them'}
-          />
-        </main>
+        <View {...{ cluster, reports, verdict, plotted, latest, events, stale }} />
       )}
     </>
+  )
+}
+
+interface ViewGiven {
+  cluster: Cluster
+  reports: Reports
+  verdict: Verdict
+  plotted: Plotted
+  latest: Latest
+  events: Told[]
+  stale: boolean
+}
+
+function View({ cluster, reports, verdict, plotted, latest, events, stale }: ViewGiven) {
+  const primaries = cluster.shards.map(({ primary }) => nameOf(primary))
+  const examination = useDiagnosis('', `${primaries} ${verdict.status}`)
+  const refusing = Object.values(reports).filter(({ refused }) => refused).length
+  const colours = cluster.shards.flatMap((shard, at) => membersOf(shard).map(() => at))
+  const lines = { plotted, addresses: nodesOf(cluster).map(nameOf), colours, events }
+  return (
+    <main class={stale ? 'stale' : ''}>
+      <Summary
+        verdict={stale ? SILENT : verdict}
+        name="cluster"
+        usual={usualOf(cluster)}
+        diagnosis={examination.diagnosis}
+      />
+      <Slots cluster={cluster} latest={latest} />
+      {refusing > 0 && (
+        <p class="panel refused">
+          The figures of {count(refusing, 'node')} are missing. This node asks for them as its masteruser,
+          with masterauth; that user needs +info, and +cluster|failover for a failover.
+        </p>
+      )}
+      <div class="shards">
+        {cluster.shards.map((shard, at) => (
+          <ShardPanel
+            key={shard.primary.id}
+            shard={shard}
+            colour={colourOf(at)}
+            reports={reports}
+            verdict={verdict}
+            latest={latest}
+            own={cluster.my_id}
+          />
+        ))}
+      </div>
+      <MemoryAndLatency {...lines} primaries={primaries} />
+      <div class="below">
+        <Timeline events={events} who="node" />
+        <Machines verdict={verdict} />
+      </div>
+      <Details examination={examination}>
+        <Fold title="Throughput and replication lag">
+          <ThroughputAndLag {...lines} />
+        </Fold>
+      </Details>
+    </main>
   )
 }
 
@@ -110,13 +126,11 @@ const colourOf = (at: number): string => `var(--server-${at % 6})`
 
 /** Of the primaries; '' unless all have told theirs. */
 function totals({ shards }: Cluster, latest: Latest): string {
-  const loads = shards
-    .filter(({ slots }) => slots.length > 0)
-    .map(({ primary }) => latest[nameOf(primary)]?.load)
-  if (!loads.every(load => load !== undefined)) return ''
-  const keys = loads.reduce((sum, load) => sum + load[4], 0)
-  const memory = loads.reduce((sum, load) => sum + load[3], 0)
-  return `${count(keys, 'key')} · ${bytes(memory)} · `
+  const loads = shards.filter(({ slots }) => slots.length > 0).map(({ primary }) => latest[nameOf(primary)])
+  if (!loads.every(each => each?.load && each.memory)) return ''
+  const keys = loads.reduce((sum, each) => sum + each!.load![4], 0)
+  const memory = loads.reduce((sum, each) => sum + each!.memory![1], 0)
+  return `${count(keys, 'key')} · ${size(memory)} · `
 }
 
 function Slots({ cluster, latest }: { cluster: Cluster; latest: Latest }) {

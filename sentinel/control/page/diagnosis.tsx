@@ -1,10 +1,13 @@
-/** "Why is it slow?": the findings and figures of `holdfast doctor`. */
+/** The examination of `holdfast doctor`, and its figures, folded. */
+import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { printable } from '../../../shared/bytes/printable.ts'
 import type { Diagnosis } from '../../../shared/health/diagnosis.ts'
 import { type Table, tablesOf } from '../../../shared/health/diagnosis-tables.ts'
+import { count } from '../../../shared/health/words.ts'
 import { Unlock } from './dialogs.tsx'
 import { timeOfDay } from './numbers.ts'
+import { Fold } from './parts.tsx'
 import { shortenPods } from './pod-names.ts'
 import { askDiagnosis, token } from './source.ts'
 
@@ -14,8 +17,11 @@ const ADDRESSES = ['server', 'from', 'to']
 /** The columns whose text may be long. */
 const WRAPPED = ['request', 'key', 'prefix', 'cause', 'client']
 
-/** Examines at once, and then periodically while the page is visible. The result of a long scan stays. */
-function useDiagnosis(master: string, state: string) {
+/**
+ * Examines at once, and then periodically while the page is visible. The result of a long scan stays.
+ * @param state any text that changes with a failover and with the verdict, which both outdate the findings
+ */
+export function useDiagnosis(master: string, state: string) {
   const [wish, setWish] = useState({ seconds: SCAN_S.usual })
   const [diagnosis, setDiagnosis] = useState<Diagnosis | null>(null)
   const [failure, setFailure] = useState('')
@@ -43,22 +49,18 @@ function useDiagnosis(master: string, state: string) {
 }
 
 interface Given {
-  master?: string
-  /** Any text that changes with a failover and with the verdict, which both outdate the findings. */
-  state: string
-  onCritical: (isCritical: boolean) => void
+  examination: ReturnType<typeof useDiagnosis>
+  /** Further folds, which come first. */
+  children: ComponentChildren
 }
 
-export function WhySlow({ master = '', state, onCritical }: Given) {
-  const { diagnosis, failure, isBusy, again } = useDiagnosis(master, state)
-  const isCritical = diagnosis?.findings[0]?.severity === 'critical'
-  useEffect(() => onCritical(isCritical), [isCritical])
+export function Details({ examination: { diagnosis, failure, isBusy, again }, children }: Given) {
   const asOf = diagnosis === null ? '' : `as of ${timeOfDay(new Date(diagnosis.at))}`
   return (
     <section class="panel diagnosis" aria-busy={isBusy}>
       <header>
         <h2>
-          Why is it slow? <small>{isBusy ? 'examining the servers …' : asOf}</small>
+          Details <small>{isBusy ? 'examining the servers …' : asOf}</small>
         </h2>
         {diagnosis?.scanned.isCutShort && (
           <button type="button" class="quiet" disabled={isBusy} onClick={() => again(SCAN_S.long)}>
@@ -70,49 +72,23 @@ export function WhySlow({ master = '', state, onCritical }: Given) {
         </button>
       </header>
       {failure !== '' && <p class="problem">The last examination failed: {failure}</p>}
-      {diagnosis !== null && (
-        <>
-          <Findings diagnosis={diagnosis} />
-          {!diagnosis.showsData && <Unlock onGiven={() => again(SCAN_S.usual)} />}
-          <div class="figures">
-            {tablesOf(diagnosis).map(table => (
-              <Figures key={table.title} table={table} />
-            ))}
-          </div>
-        </>
+      {diagnosis !== null && diagnosis.gaps.length > 0 && (
+        <p class="gaps">
+          <b>These figures are partial.</b> {shortenPods(diagnosis.gaps.join(' '))}
+        </p>
       )}
+      <div class="figures">
+        {children}
+        {diagnosis !== null && tablesOf(diagnosis).map(table => <Figures key={table.title} table={table} />)}
+      </div>
+      {diagnosis?.showsData === false && <Unlock onGiven={() => again(SCAN_S.usual)} />}
     </section>
   )
 }
 
-function Findings({ diagnosis: { findings, gaps } }: { diagnosis: Diagnosis }) {
-  return (
-    <>
-      {findings.length === 0 && <p>Nothing stands out in these figures.</p>}
-      <ol class="findings" aria-label="Findings, the worst first">
-        {findings.map(({ severity, facts, remedy }, at) => (
-          <li key={at} class={severity === 'critical' ? 'bad' : severity}>
-            <b>{severity}</b> {printable(facts)}
-            <p>{remedy}</p>
-          </li>
-        ))}
-      </ol>
-      {gaps.length > 0 && (
-        <p class="gaps">
-          <b>This answer is partial.</b> {shortenPods(gaps.join(' '))}
-        </p>
-      )}
-    </>
-  )
-}
-
 function Figures({ table: { title, note, columns, rows } }: { table: Table }) {
-  const isWide = columns.length > 5 || columns.includes('when')
   return (
-    <section class={isWide ? 'wide' : ''} aria-label={title}>
-      <h3>
-        {title} <small>{note}</small>
-      </h3>
+    <Fold title={title} note={`${rows.length === 0 ? 'none' : count(rows.length, 'row')} · ${note}`}>
       {rows.length === 0 ? (
         <small>none found</small>
       ) : (
@@ -137,6 +113,6 @@ function Figures({ table: { title, note, columns, rows } }: { table: Table }) {
           </tbody>
         </table>
       )}
-    </section>
+    </Fold>
   )
 }

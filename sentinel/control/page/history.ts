@@ -1,69 +1,56 @@
 /** The data of the plots in uPlot's format: a row of times, and a row of values for each server. */
 import type { AlignedData } from 'uplot'
+import { KEPT_MS, noSeries, pointsAfter, type Series } from '../../../shared/health/series.ts'
 
-/** [Unix ms, commands a second, clients, bytes of memory, keys, seconds since the last restorable moment] */
-export type LoadPoint = [
-  at: number,
-  operations: number,
-  clients: number,
-  memory: number,
-  keys: number,
-  backupAge?: number,
-]
-/** [Unix ms, bytes, seconds] */
-export type LagPoint = [at: number, bytes: number, seconds: number]
-export type SeriesByServer = Record<string, { load: LoadPoint[]; lag: LagPoint[] }>
+export type SeriesByServer = Record<string, Series>
+export type LagPoint = Series['lag'][number]
 
-/** The newest point of each server. */
-export type Latest = Record<string, { load?: LoadPoint; lag?: LagPoint }>
+/** The newest points of each server. */
+export type Latest = Record<
+  string,
+  { [Kind in 'load' | 'lag' | 'memory']?: Series[Kind][number] | undefined }
+>
 
-const KEPT_MS = 900_000
 /** If a server has no point for longer than this, its line is interrupted, in ms. */
 const SILENCE_MS = 25_000
 
-type Point = [at: number, value: number]
+export type Points = ReadonlyMap<string, Series[keyof Series]>
 
 export interface Plotted {
-  load: Map<string, Point[]>
-  lag: Map<string, Point[]>
+  series: SeriesByServer
   /** Time of the newest point, Unix ms. */
   newest: number
 }
 
-export const nothingPlotted = (): Plotted => ({ load: new Map(), lag: new Map(), newest: 0 })
+export const nothingPlotted = (): Plotted => ({ series: {}, newest: 0 })
 
 export function withPoints(old: Plotted, fresh: SeriesByServer): Plotted {
-  const newest = Math.max(
-    old.newest,
-    ...Object.values(fresh).flatMap(({ load, lag }) => [load.at(-1)?.[0] ?? 0, lag.at(-1)?.[0] ?? 0]),
-  )
-  const extended = (kind: 'load' | 'lag'): Map<string, Point[]> => {
-    return new Map(
-      Object.entries(fresh).map(([address, series]) => {
-        const added = series[kind].map(([at, value]): Point => [at, value])
-        const all = [...(old[kind].get(address) ?? []), ...added]
-        return [address, all.filter(([at]) => at > newest - KEPT_MS)]
-      }),
-    )
-  }
-  return { load: extended('load'), lag: extended('lag'), newest }
+  const newest = Math.max(old.newest, ...Object.values(fresh).map(({ load }) => load.at(-1)?.[0] ?? 0))
+  const series = Object.entries(fresh).map(([address, more]) => [
+    address,
+    pointsAfter(newest - KEPT_MS, old.series[address] ?? noSeries(), more),
+  ])
+  return { series: Object.fromEntries(series), newest }
 }
 
-export function withLatest(old: Latest, fresh: SeriesByServer): Latest {
+export function latestOf({ series }: Plotted): Latest {
   return Object.fromEntries(
-    Object.entries(fresh).map(([address, series]) => {
-      const load = series.load.at(-1) ?? old[address]?.load
-      const lag = series.lag.at(-1) ?? old[address]?.lag
-      return [address, { ...(load && { load }), ...(lag && { lag }) }]
-    }),
+    Object.entries(series).map(([address, { load, lag, memory }]) => [
+      address,
+      { load: load.at(-1), lag: lag.at(-1), memory: memory.at(-1) },
+    ]),
   )
+}
+
+export function pointsOf({ series }: Plotted, kind: keyof Series): Points {
+  return new Map(Object.entries(series).map(([address, all]) => [address, all[kind]]))
 }
 
 /**
  * Seconds, then values in the order of `addresses`; null is a gap, undefined a time at which only other
  * servers have values.
  */
-export function aligned(points: ReadonlyMap<string, Point[]>, addresses: readonly string[]): AlignedData {
+export function aligned(points: Points, addresses: readonly string[]): AlignedData {
   const rows = new Map<number, (number | null | undefined)[]>()
   const put = (at: number, index: number, value: number | null): void => {
     const second = Math.round(at / 1000)

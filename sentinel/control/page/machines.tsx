@@ -11,7 +11,13 @@ const LEVELS: Record<MemberRow['state'], Level> = {
   down: 'bad',
 }
 
-export function Machines({ verdict: { members = [], resilience } }: { verdict: Verdict }) {
+export function Machines({
+  verdict: { members = [], resilience },
+  note,
+}: {
+  verdict: Verdict
+  note?: string
+}) {
   const names = [...new Set(members.map(({ machine }) => machine))].sort()
   const hasRecord = members.some(({ listed }) => listed)
   const differ = names.length > 1 && resilience?.lacks.length === 0
@@ -38,6 +44,7 @@ export function Machines({ verdict: { members = [], resilience } }: { verdict: V
           )
         })}
       </div>
+      <small>{note}</small>
     </section>
   )
 }

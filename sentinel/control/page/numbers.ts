@@ -1,13 +1,4 @@
-/** Formats numbers for people. */
-const UNITS = ['B', 'kB', 'MB', 'GB', 'TB']
-
-/** 1536 becomes `1.5 kB`; units are powers of 1000, like the marks of a plot. */
-export function bytes(count: number): string {
-  let value = count
-  let unit = 0
-  for (; value >= 1000 && unit < UNITS.length - 1; unit++) value /= 1000
-  return `${value < 10 && unit > 0 ? value.toFixed(1) : Math.round(value)} ${UNITS[unit]}`
-}
+/** Formats that only the pages need. Sizes and durations are those of the tools (shared/health/words.ts). */
 
 /** As in logs: 24 hours, with seconds. */
 export function timeOfDay(at: Date): string {

@@ -1,16 +1,17 @@
-/** The topology page: a sentence with the overall state, then the servers, the plots and the events. */
+/** The topology page: the verdict and what needs action, the servers, two plots, the events, and folds. */
 import { render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { count } from '../../../shared/health/words.ts'
-import { WhySlow } from './diagnosis.tsx'
+import { Details, useDiagnosis } from './diagnosis.tsx'
 import { AskToken } from './dialogs.tsx'
 import { type Told, told } from './event-words.ts'
 import type { Latest, Plotted } from './history.ts'
 import { Machines } from './machines.tsx'
 import { timeOfDay } from './numbers.ts'
-import { Plots } from './plot.tsx'
+import { Fold } from './parts.tsx'
+import { MemoryAndLatency, ThroughputAndLag } from './plot.tsx'
 import { usePolling } from './polling.ts'
-import { Handover, QuorumWrites, Sentinels, Servers } from './servers.tsx'
+import { Handover, QuorumWrites, Servers } from './servers.tsx'
 import { askSyncSets, askTopology, askVerdicts, followEvents, STALE_MS } from './source.ts'
 import { Summary } from './summary.tsx'
 import { Timeline } from './timeline.tsx'
@@ -39,7 +40,6 @@ function Page() {
   const events = useEvents(look)
   const [chosen, choose] = useState('')
   const [asking, ask] = useState(false)
-  const [wasCritical, setCritical] = useState(false)
   const masters = topology?.masters ?? []
   const master = masters.find(({ name }) => name === chosen) ?? masters[0]
   const verdict = new Map(Object.entries(state?.[2] ?? {})).get(master?.name ?? '') ?? SILENT
@@ -68,22 +68,16 @@ function Page() {
       )}
       {locked === '' && master !== undefined && (
         <main class={stale ? 'stale' : ''}>
-          <Summary
-            verdict={stale ? SILENT : verdict}
-            usual={`${count(master.replicas.length, 'replica')} in step, ${count(master.sentinels.length + 1, 'sentinel')} on watch.`}
-            name={master.name}
-            wasCritical={wasCritical}
-          />
           <View
+            key={master.name}
+            stale={stale}
             master={master}
             verdict={verdict}
             set={sets.get(master.name)}
             plotted={plotted}
             latest={latest}
             events={events}
-            own={`${topology!.my_host || location.hostname}:${topology!.my_port}`}
             onFailOver={() => ask(true)}
-            onCritical={setCritical}
           />
         </main>
       )}
@@ -103,35 +97,45 @@ interface ViewGiven {
   plotted: Plotted
   latest: Latest
   events: Told[]
-  /** The address of this sentinel. */
-  own: string
+  stale: boolean
   onFailOver: () => void
-  onCritical: (isCritical: boolean) => void
 }
 
-function View({ master, verdict, set, plotted, latest, events, own, onFailOver, onCritical }: ViewGiven) {
+function usualOf({ replicas, sentinels }: Master, { members = [] }: Verdict): string {
+  const proxies = members.filter(({ kind, state, drained }) => kind === 'proxy' && state === 'up' && !drained)
+  const ready = proxies.length > 0 ? `, ${count(proxies.length, 'proxy', 'proxies')} ready` : ''
+  return `${count(replicas.length, 'replica')} in step, ${count(sentinels.length + 1, 'sentinel')} on watch${ready}.`
+}
+
+function View({ master, verdict, set, plotted, latest, events, stale, onFailOver }: ViewGiven) {
+  const examination = useDiagnosis(master.name, `${master.address} ${verdict.status}`)
   // Colours belong to servers, not to roles, so they stay the same when roles change.
   const addresses = [master, ...master.replicas].map(({ address }) => address).sort()
   const about = events.filter(event => event.master === '' || event.master === master.name)
+  const lines = { plotted, addresses, colours: [...addresses.keys()], events: about }
   return (
     <>
-      <Servers master={master} verdict={verdict} now={latest} addresses={addresses} onFailOver={onFailOver} />
-      {set !== undefined && <QuorumWrites set={set} />}
-      <Machines verdict={verdict} />
-      <Plots plotted={plotted} addresses={addresses} colours={[...addresses.keys()]} events={about} />
-      <WhySlow
-        key={master.name}
-        master={master.name}
-        state={`${master.address} ${verdict.status}`}
-        onCritical={onCritical}
+      <Summary
+        verdict={stale ? SILENT : verdict}
+        usual={usualOf(master, verdict)}
+        name={master.name}
+        diagnosis={examination.diagnosis}
       />
+      <Servers master={master} verdict={verdict} now={latest} addresses={addresses} onFailOver={onFailOver} />
+      <MemoryAndLatency {...lines} primaries={[master.address]} />
       <div class="below">
-        <Timeline
-          events={about}
-          note={about.length === 0 ? 'none since this sentinel started' : 'as this sentinel saw them'}
+        <Timeline master={master.name} events={about} who="sentinel" />
+        <Machines
+          verdict={verdict}
+          note={`${count(master.quorum, 'sentinel')} must agree that a primary is down.`}
         />
-        <Sentinels master={master} own={own} />
       </div>
+      <Details examination={examination}>
+        <Fold title="Throughput and replication lag">
+          <ThroughputAndLag {...lines} />
+        </Fold>
+        {set !== undefined && <QuorumWrites set={set} />}
+      </Details>
     </>
   )
 }

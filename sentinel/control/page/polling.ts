@@ -1,6 +1,6 @@
 /** Keeps what a page shows up to date. */
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { type Latest, nothingPlotted, type Plotted, withLatest, withPoints } from './history.ts'
+import { type Latest, latestOf, nothingPlotted, type Plotted, withPoints } from './history.ts'
 import { askSeries, PERIOD_MS, Refused } from './source.ts'
 
 interface Seen<State> {
@@ -27,7 +27,7 @@ export function usePolling<State>(ask: () => Promise<State>): [seen: Seen<State>
     try {
       const [state, series] = await Promise.all([ask(), askSeries(current.current.plotted.newest)])
       const plotted = withPoints(current.current.plotted, series)
-      const latest = withLatest(current.current.latest, series)
+      const latest = latestOf(plotted)
       current.current = { state, plotted, latest, at: Date.now(), locked: '' }
     } catch (error) {
       const locked = error instanceof Refused && error.status === 401 ? error.message : ''

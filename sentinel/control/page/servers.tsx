@@ -1,8 +1,9 @@
-/** Shows the primary, its replicas and the sentinels. */
+/** Shows the primary, its replicas and the sync set. */
 import type { ComponentChildren } from 'preact'
+import { size } from '../../../shared/health/words.ts'
 import { FailOverButton, FailOverDialog } from './dialogs.tsx'
 import type { LagPoint, Latest } from './history.ts'
-import { bytes } from './numbers.ts'
+import { Fold } from './parts.tsx'
 import { failOver } from './source.ts'
 import { COUNTING, isAway, isDown, type Master, type Node, type Replica, type SyncSet } from './topology.ts'
 import { type Level, mayLead, stopOf, type Verdict } from './verdict.ts'
@@ -103,17 +104,17 @@ function Server({ node, part, level, state, now, addresses, children }: ServerGi
 }
 
 export function Facts({ now, isReplica }: { now: Latest[string] | undefined; isReplica: boolean }) {
-  const { load, lag } = now ?? {}
+  const { load, lag, memory } = now ?? {}
   return (
     <dl>
       <Fact name="commands/s" value={load?.[1].toLocaleString()} />
       <Fact name="clients" value={load?.[2].toLocaleString()} />
       <Fact name="keys" value={load?.[4]?.toLocaleString()} />
-      <Fact name="memory" value={load && bytes(load[3])} />
+      <Fact name="memory" value={memory && size(memory[1])} />
       {load?.[5] !== undefined && (
         <Fact name="backup age" value={`${Math.round(load[5]).toLocaleString()} s`} />
       )}
-      {isReplica && <Fact name="to confirm" value={lag && bytes(lag[1])} />}
+      {isReplica && <Fact name="to confirm" value={lag && size(lag[1])} />}
     </dl>
   )
 }
@@ -132,15 +133,11 @@ export function QuorumWrites({ set }: { set: SyncSet }) {
   const ms = (value: number | null, digits: number) =>
     value === null ? undefined : `${value.toFixed(digits)} ms`
   return (
-    <section class="panel sync-set">
-      <h2>
-        Quorum writes: {mode}{' '}
-        {members.length > 0 && (
-          <small>
-            {needed} of {members.length} must have a write · generation {generation}, epoch {epoch}
-          </small>
-        )}
-      </h2>
+    <Fold
+      class="sync-set"
+      title={`Quorum writes: ${mode}`}
+      note={members.length > 0 ? `${needed} of ${members.length} must have a write` : ''}
+    >
       <ul>
         {members.map(({ address, state }) => (
           <li key={address}>
@@ -152,30 +149,10 @@ export function QuorumWrites({ set }: { set: SyncSet }) {
         <Fact name="commit offset" value={set.commit_offset?.toLocaleString()} />
         <Fact name="lease" value={ms(set.lease_milliseconds, 0)} />
         <Fact name="average wait" value={ms(set.wait_milliseconds, 2)} />
+        <Fact name="generation" value={`${generation}`} />
+        <Fact name="epoch" value={`${epoch}`} />
       </dl>
-    </section>
-  )
-}
-
-export function Sentinels({ master, own }: { master: Master; own: string }) {
-  const { quorum, sentinels } = master
-  return (
-    <section class="panel sentinels">
-      <h2>
-        Sentinels <small>{quorum} must agree that a primary is down</small>
-      </h2>
-      <ul>
-        <li>
-          <Sign level="good" /> {own} <small>this one</small>
-        </li>
-        {sentinels.map(peer => (
-          <li key={peer.run_id}>
-            <Sign level={isDown(peer) ? 'bad' : 'good'} /> {peer.address}
-            {isDown(peer) && <small>does not answer</small>}
-          </li>
-        ))}
-      </ul>
-    </section>
+    </Fold>
   )
 }
 

@@ -1,5 +1,6 @@
 /** Fetches the data of the page: queries with the token, and the stream of events. */
 import type { Diagnosis } from '../../../shared/health/diagnosis.ts'
+import type { JournalEntry } from '../../../shared/journal/entry.ts'
 import type { Cluster, ClusterEvent, Reports } from './cluster.ts'
 import type { LoggedEvent } from './event-words.ts'
 import type { SeriesByServer } from './history.ts'
@@ -80,6 +81,17 @@ export const askSeries = (since: number): Promise<SeriesByServer> => ask(`/serie
 export function askDiagnosis(master: string, seconds: number): Promise<Diagnosis> {
   const path = `/diagnosis?master=${encodeURIComponent(master)}&seconds=${seconds}`
   return ask(path, { signal: AbortSignal.timeout(DIAGNOSIS_MS) }, text => text)
+}
+
+export interface Journal {
+  enabled: boolean
+  showsData: boolean
+  /** The oldest first. */
+  entries: JournalEntry[]
+}
+
+export function askJournal(master: string): Promise<Journal> {
+  return ask(`/journal${master && `?master=${encodeURIComponent(master)}`}`, {}, text => text)
 }
 
 function act(name: string, given: object): Promise<unknown> {

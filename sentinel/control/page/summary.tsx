@@ -1,39 +1,76 @@
-/** The verdict at the top of a page, which is also its title. */
+/** The top of a page: the verdict, which is also its title, and then whatever else needs attention. */
 import { useEffect } from 'preact/hooks'
+import { printable } from '../../../shared/bytes/printable.ts'
+import { type Diagnosis, type Symptom, symptomOf, worstFirst } from '../../../shared/health/diagnosis.ts'
+import { count } from '../../../shared/health/words.ts'
+import { Command, Fold } from './parts.tsx'
 import { Sign } from './servers.tsx'
 import { LEVELS, type Verdict } from './verdict.ts'
 
-const SHOWN_MAX = 4
+const SHOWN_MAX = 3
 
 interface Given {
   verdict: Verdict
   name: string
   /** What to say if there is no problem. */
   usual: string
-  /** Whether the diagnosis has a critical finding. It covers an hour, the verdict only this moment. */
-  wasCritical: boolean
+  /** It covers an hour, the verdict only this moment. */
+  diagnosis: Diagnosis | null
 }
 
-export function Summary({ verdict, name, usual, wasCritical }: Given) {
-  const { problems } = verdict
-  const hasRecovered = wasCritical && verdict.status === 'healthy'
+export function Summary({ verdict, name, usual, diagnosis }: Given) {
+  const [worst, ...others] = verdict.problems.map(symptomOf)
+  // The verdict's conditions are newer than those of the diagnosis.
+  const found = diagnosis?.findings.filter(({ isCondition }) => !isCondition) ?? []
+  const rest = worstFirst([...others, ...verdict.notes.map(symptomOf), ...found])
+  const hasRecovered = worst === undefined && found[0]?.severity === 'critical'
   const status = hasRecovered ? 'warning' : verdict.status
   const title = hasRecovered ? `${verdict.title} now, but there was trouble` : verdict.title
   useEffect(() => {
     document.title = `${status === 'healthy' ? '' : '⚠ '}${title} · ${name}`
   })
-  const lines = problems.length === 0 ? [usual] : problems.slice(0, SHOWN_MAX).map(({ message }) => message)
   return (
-    <section class={`summary ${LEVELS[status]}`} role="status">
-      <Sign level={LEVELS[status]} />
-      <div>
-        <h1>{title}</h1>
-        {lines.map(line => (
-          <p key={line}>{line}</p>
-        ))}
-        {hasRecovered && <p>See the critical finding under "Why is it slow?".</p>}
-        {problems.length > SHOWN_MAX && <p>"holdfast status" lists {problems.length - SHOWN_MAX} more.</p>}
-      </div>
-    </section>
+    <>
+      <section class={`summary ${LEVELS[status]}`} role="status">
+        <Sign level={LEVELS[status]} />
+        <div>
+          <h1>{title}</h1>
+          <p>{worst === undefined ? usual : printable(worst.facts)}</p>
+          {worst !== undefined && <Remedy text={worst.remedy} />}
+        </div>
+      </section>
+      {rest.length > 0 && (
+        <section class="panel findings">
+          <h2>{worst === undefined ? 'What needs attention' : 'What else needs attention'}</h2>
+          <Findings findings={rest.slice(0, SHOWN_MAX)} />
+          {rest.length > SHOWN_MAX && (
+            <Fold title={count(rest.length - SHOWN_MAX, 'more finding')}>
+              <Findings findings={rest.slice(SHOWN_MAX)} />
+            </Fold>
+          )}
+        </section>
+      )}
+    </>
+  )
+}
+
+function Findings({ findings }: { findings: readonly Symptom[] }) {
+  return (
+    <ol aria-label="Findings, the worst first">
+      {findings.map(({ severity, facts, remedy }, at) => (
+        <li key={at} class={severity === 'critical' ? 'bad' : severity}>
+          <b>{severity}</b> {printable(facts)}
+          <Remedy text={remedy} />
+        </li>
+      ))}
+    </ol>
+  )
+}
+
+/** Only a remedy's commands can be copied: facts may quote what a user wrote. */
+function Remedy({ text }: { text: string }) {
+  const parts = text.split(/"(holdfast [^"]+)"/)
+  return (
+    <p class="remedy">{parts.map((part, at) => (at % 2 === 0 ? part : <Command key={at} text={part} />))}</p>
   )
 }

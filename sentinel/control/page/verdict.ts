@@ -3,7 +3,7 @@ import { rowOf } from '../../../shared/health/conditions.ts'
 import type { Outlook } from '../../../shared/health/roster.ts'
 import { type Verdict as Judged, type Problem, stopsWrites } from '../../../shared/health/verdict.ts'
 
-export type Verdict = Pick<Judged, 'status' | 'title' | 'problems'> & Partial<Outlook>
+export type Verdict = Pick<Judged, 'status' | 'title' | 'problems' | 'notes'> & Partial<Outlook>
 export type Level = 'good' | 'warning' | 'bad'
 
 export const LEVELS: Record<Verdict['status'], Level> = {
@@ -14,7 +14,12 @@ export const LEVELS: Record<Verdict['status'], Level> = {
 
 /** For a page whose own process has fallen silent. */
 export function silence(title: string, message: string): Verdict {
-  return { status: 'critical', title, problems: [{ severity: 'critical', code: '', address: null, message }] }
+  return {
+    status: 'critical',
+    title,
+    notes: [],
+    problems: [{ severity: 'critical', code: '', address: null, message }],
+  }
 }
 
 /** What writes meet under these problems; '' if they succeed. */

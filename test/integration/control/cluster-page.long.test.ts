@@ -4,7 +4,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { Cluster } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
-import { openBrowser } from '../../support/browser.ts'
+import { openBrowser, unfoldedText } from '../../support/browser.ts'
 import { freePort } from '../../support/free-port.ts'
 import { ask, root } from '../package/processes.ts'
 
@@ -29,7 +29,7 @@ test('the page shows the figures of all nodes and earlier events, and fails over
   const page = await browser.context.newPage()
   const errors: Error[] = []
   page.on('pageerror', error => errors.push(error))
-  const shown = (selector: string) => expect.poll(() => page.locator(selector).innerText())
+  const shown = (selector: string) => expect.poll(() => unfoldedText(page, selector))
   const shoot = (name: string) => page.screenshot({ path: `screenshots/cluster-${name}.png`, fullPage: true })
   await page.goto(`http://127.0.0.1:${port}/ui/#token=s3cret`)
   await shown('.slots h2').toContain('3,000 keys')

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Browser, openBrowser } from '../../support/browser.ts'
+import { type Browser, openBrowser, unfoldedText } from '../../support/browser.ts'
 import { freePort } from '../../support/free-port.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
 
@@ -18,7 +18,7 @@ let page: Page
 let servers: ServerProcess[]
 
 const addressOf = (server: ServerProcess) => `127.0.0.1:${server.port}`
-const shown = (selector: string) => page.locator(selector).innerText()
+const shown = (selector: string) => unfoldedText(page, selector)
 const shoot = (name: string) => page.screenshot({ path: `screenshots/${name}.png`, fullPage: true })
 
 /** Waits until the page shows it; after a timeout, fails with the text of the page. */
@@ -53,6 +53,8 @@ afterAll(async () => {
 
 test('says in one sentence that all is well, and who is who', async () => {
   expect(page.url()).toMatch(/\/ui\/$/)
+  await page.getByLabel('Time by command').waitFor()
+  expect(await page.locator('table').count()).toBe(0)
   await untilShown('h1', 'All is well')
   await untilShown('.summary', '1 replica in step, 3 sentinels on watch')
   expect(await shown('.primary h3')).toBe(addressOf(servers[0]!))
@@ -60,8 +62,13 @@ test('says in one sentence that all is well, and who is who', async () => {
   await expect.poll(() => shown('.primary dl')).toMatch(/commands\/s\s+\d.*backup age\s+\d+ s/s)
   expect(await shown('.machines h2')).toContain('everything runs on one')
   expect(await page.locator('.machines li').count()).toBe(5)
-  expect(await page.locator('.plot canvas').count()).toBe(2)
-  expect(await page.locator('.plot > div').first().getAttribute('aria-label')).toMatch(/^Throughput, now: /)
+  await expect.poll(() => page.locator('.plot canvas').count()).toBe(4)
+  expect(await page.locator('.plot > div').first().getAttribute('aria-label')).toMatch(
+    /^Memory, now: .* [KM]iB/,
+  )
+  await expect
+    .poll(() => page.locator('.plot > div').nth(1).getAttribute('aria-label'))
+    .toMatch(/^Latency, now: .* [µm]?s/)
 })
 
 test('a primary that answers OOM is not shown as taking writes', async () => {
@@ -69,6 +76,7 @@ test('a primary that answers OOM is not shown as taking writes', async () => {
   await client.send('CONFIG', 'SET', 'maxmemory', '1')
   await untilShown('h1', 'The memory is full')
   await untilShown('.primary', 'takes no writes')
+  await untilShown('main > .plots', '% of 1 B')
   await client.send('CONFIG', 'SET', 'maxmemory', '0').finally(() => client.close())
   await untilShown('.primary', 'takes writes')
 })
@@ -91,7 +99,7 @@ test('why it is slow: keys, arguments and clients need the token, and stay text'
   expect(await shown('[aria-label="Slow commands"]')).toMatch(/<i>shop<\/i>.*tostring\(i\) end 1 <img/)
   expect(await shown('[aria-label="Memory by prefix"]')).toMatch(/100 %\s+<img src=x>:/)
   expect(await shown('[aria-label="Restorable window"]')).toMatch(/up to [\d.]+ s ago|waiting for a snapshot/)
-  expect(await page.locator('.diagnosis :is(img, i)').count()).toBe(0)
+  expect(await page.locator(':is(.diagnosis, .findings) :is(img, i)').count()).toBe(0)
   await shoot('diagnosis')
   await page.evaluate('sessionStorage.clear()')
 })
