@@ -48,7 +48,7 @@ export async function importData(from: string, to: string | undefined, flags: Im
   if (target.db !== 0)
     throw new Mistake('An import puts each key into its own database; name none for the target.')
   limitGarbage()
-  return new Import(new Source(from, flags, target), new ShardFinder(target), flags).run()
+  return new Import(new Source(from, flags, target), new ShardFinder(target, true), flags).run()
 }
 
 class Import {

@@ -1,6 +1,8 @@
 /** Finds the servers that hold the keys behind an address, with no more rights than an application has. */
+
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { Mistake } from '../mistake.ts'
+import { expectOwnPrimary } from '../site/refusal.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
 import { parsePairs } from '../tools/connect/fields.ts'
 import { locate, NotASentinel } from '../tools/connect/locate.ts'
@@ -21,8 +23,11 @@ export class ShardFinder {
   readonly target: Target
   /** The nodes of a cluster at the last look: the one that the user has named may fail. */
   private known: Address[] = []
+  private mustBeActive: boolean
 
-  constructor(target: Target) {
+  /** @param mustBeActive at the first look; a switch of the sites is then followed like a failover */
+  constructor(target: Target, mustBeActive = false) {
+    this.mustBeActive = mustBeActive
     const { logins } = target
     const server = target.sentinels ? logins.server : (logins.server ?? logins.url)
     this.target = { ...target, logins: { ...logins, server } }
@@ -43,6 +48,8 @@ export class ShardFinder {
     const located = await attempt(locate(this.target))
     if (located instanceof NotASentinel && !this.target.sentinels) return this.target.addresses
     if (located instanceof Mistake) throw located
+    if (this.mustBeActive) expectOwnPrimary(located.through?.row['site-role'], 'Loading data')
+    this.mustBeActive = false
     return [located.address]
   }
 

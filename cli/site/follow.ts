@@ -40,6 +40,11 @@ export function follow(standby: Venue, active: Venue, { dryRun }: Wishes = {}): 
 async function join(here: Errand, site: Site, there: Errand, dryRun = false): Promise<string | null> {
   const active = await ownSite(there)
   refuseTaken(active, site)
+  const names = [here.venue.name, there.venue.name]
+  if (names[0] !== names[1])
+    throw new Refusal(
+      `both sites need one name for the primary, and their sentinels have ${names.join(' and ')}`,
+    )
   await refuseUnfit([here, site], [there, active])
   const silent = site.servers.find(({ fields }) => fields === null)
   if (silent !== undefined) return silenceOf(silent)

@@ -95,5 +95,6 @@ export function mostVoters({ record, answering }: Site, are: (server: Seen) => b
 
 /** Sentences, or ''. */
 export function troubleOf(...servers: readonly Seen[]): string {
-  return servers.map(({ fields }) => fields?.site_trouble || fields?.quorum_trouble).find(Boolean) ?? ''
+  const trouble = servers.map(({ fields }) => fields?.quorum_trouble || fields?.site_trouble).find(Boolean)
+  return trouble ? `It says: ${trouble}` : ''
 }

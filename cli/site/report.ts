@@ -101,7 +101,7 @@ export function lostWritesIn({ answering }: Site): string[] {
   return [
     'The writes that the promoted site did not have are kept on the machines of these servers:',
     ...table(keepers.map(server => ['', addressText(server), server.fields!.site_lost_writes!])),
-    'The files overlap, so use only one: the largest. To read it, and to replay it on the active site:',
+    'The largest file has all that the others have. To read one, and to replay it on the active site:',
     `  ${commandLine(read)}`,
     `  ${commandLine([...read, '--replay'])}`,
   ]

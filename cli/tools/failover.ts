@@ -2,12 +2,14 @@
  * `holdfast failover`: asks a sentinel for a planned failover, and waits until the deployment has settled. A
  * coordinated one loses no write. Our sentinels and those of Valkey 9 can lead it, Redis's cannot.
  */
+
 import { lookup } from 'node:dns/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { answerOf, isSameServer, type View } from '../../shared/health/observation.ts'
 import { venueOf } from '../members/real-venue.ts'
 import { withWayFor } from '../members/successor.ts'
 import { Mistake } from '../mistake.ts'
+import { expectOwnPrimary } from '../site/refusal.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs, parsePairs } from './connect/fields.ts'
 import { choosePrimary, findSentinels } from './connect/locate.ts'
@@ -102,7 +104,8 @@ function withLeader<T>({ sentinels, target }: Plan, use: (leader: Session) => Pr
 /** The most capable of the sentinels that are up to date leads. */
 async function makePlan(target: Target): Promise<Plan> {
   const { found } = await findSentinels(target)
-  const { name, sentinel } = choosePrimary(found, target)
+  const { name, sentinel, row } = choosePrimary(found, target)
+  expectOwnPrimary(row['site-role'], 'A failover')
   const asked = await askSentinels(name, [sentinel, ...found.map(({ address }) => address)], target)
   const answering = asked.flatMap(each => {
     const view = answerOf(each)

@@ -8,6 +8,7 @@ import { isDown } from '../../shared/health/report.ts'
 import { IF_GONE } from '../../shared/replication/remedies.ts'
 import { byLatestData, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import { Mistake } from '../mistake.ts'
+import { expectOwnPrimary } from '../site/refusal.ts'
 import { appointAmong, byMostData, refuseUnfitSentinels, tellSentinels } from './appoint.ts'
 import { addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
 import { type Fields, isSentinel, keyCount } from './connect/fields.ts'
@@ -35,6 +36,7 @@ const refusal = (why: string) => new Mistake(`${why}, so nothing was changed.`)
 export async function relocate(argument: string | undefined, flags: RelocateFlags): Promise<number> {
   const given = readCertainTarget(argument, flags, 'sentinel')
   const survey = await surveyOne(given)
+  expectOwnPrimary(survey.newest.primary['site-role'], 'A relocation')
   const target = { ...given, name: survey.name }
   await refuseUnfitSentinels(survey, target)
   const ids = await Promise.all(

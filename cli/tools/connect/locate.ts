@@ -20,7 +20,7 @@ interface Watcher {
 /** A server, and who named it: null if the user did. */
 export interface Located {
   readonly address: Address
-  readonly through: { readonly sentinel: Address; readonly name: string } | null
+  readonly through: { readonly sentinel: Address; readonly name: string; readonly row: Fields } | null
 }
 
 /** The process is a server. */
@@ -91,7 +91,7 @@ export function choosePrimary(watchers: readonly Watcher[], target: Target) {
 
 async function askForPrimary(target: Target): Promise<Located> {
   const { name, sentinel, row } = choosePrimary((await findSentinels(target)).found, target)
-  return { address: addressIn(row), through: { sentinel, name } }
+  return { address: addressIn(row), through: { sentinel, name, row } }
 }
 
 /**
@@ -113,7 +113,7 @@ export async function locate(target: Target, direct = false): Promise<Located> {
   const watcher = direct ? null : await Session.with(first, 'either', target, askIfSentinel)
   if (watcher === null) return { address: first, through: null }
   const { name, sentinel, row } = choosePrimary([watcher], target)
-  return { address: addressIn(row), through: { sentinel, name } }
+  return { address: addressIn(row), through: { sentinel, name, row } }
 }
 
 /** A primary of the appliance's cluster, if there is one. Some nodes may be down, or removed from it. */

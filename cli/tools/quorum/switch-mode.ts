@@ -6,6 +6,7 @@
 import { answerOf } from '../../../shared/health/observation.ts'
 import { MODE_UNCONFIRMED } from '../../../shared/replication/remedies.ts'
 import { Mistake } from '../../mistake.ts'
+import { expectOwnPrimary } from '../../site/refusal.ts'
 import { Declined } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
@@ -31,7 +32,8 @@ export async function quorumWrites(mode: string, argument: string | undefined, f
 
 /** `complete`: every server has the mode, also in its file. The others are named on stderr. */
 export async function switchMode(target: Target, mode: string, seconds: number) {
-  const { name } = await surveyOne(target)
+  const { name, newest } = await surveyOne(target)
+  expectOwnPrimary(newest.primary['site-role'], 'A change of the mode')
   const look = async () => (await surveyOne(target)).servers
   return { name, complete: await switchServers(target, look, mode, seconds) }
 }

@@ -1,4 +1,5 @@
 /** The primary into which a file is restored: whether it can take the file, and that it keeps it. */
+
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { chunkListOf, WHOLE_PAYLOAD_MAX } from '../../../server/persistence/commands/chunk-commands.ts'
@@ -12,6 +13,7 @@ import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import type { Values } from '../../../server/values/values.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
+import { expectOwnPrimary } from '../../site/refusal.ts'
 import type { Address } from '../connect/address.ts'
 import { type Fields, keyCount, listedReplicas, parseInfo, product } from '../connect/fields.ts'
 import { Session, textOf } from '../connect/session.ts'
@@ -96,6 +98,7 @@ export class Destination {
     if (info.role === undefined) throw new Mistake(`${session.where} is a sentinel, not a server.`)
     if (info.cluster_enabled === '1' && slots === null)
       throw new InCluster(`${session.where} is in cluster mode.`)
+    expectOwnPrimary(info.site_role, 'Loading data')
     if (info.role !== 'master') {
       const primary = `${info.master_host}:${info.master_port}`
       throw new Mistake(`${session.where} is a replica; name its primary, ${primary}, or a sentinel.`)

@@ -1,6 +1,8 @@
 /** All primaries of the target of a restore. */
+
 import { primariesWith } from '../../cluster/primaries.ts'
 import { Mistake } from '../../mistake.ts'
+import { expectOwnPrimary } from '../../site/refusal.ts'
 import { locate } from '../connect/locate.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt } from '../failure.ts'
@@ -20,6 +22,7 @@ export class Destinations implements Disposable {
 
   async open(target: Target, { isWhole }: Origin, flags: RestoreFlags): Promise<void> {
     const { address, through } = await locate(target)
+    expectOwnPrimary(through?.row['site-role'], 'Loading data')
     const single = await attempt(Destination.open(address, target))
     this.isFollowed = through !== null
     if (single instanceof InCluster) {

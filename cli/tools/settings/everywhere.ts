@@ -3,6 +3,8 @@
 import { answerOf } from '../../../shared/health/observation.ts'
 import { revertNote } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
+import { expectOwnPrimary } from '../../site/refusal.ts'
+import type { Address } from '../connect/address.ts'
 import { parsePairs } from '../connect/fields.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
@@ -24,7 +26,7 @@ async function saveUsers(session: Session): Promise<void> {
 
 /** Opens sessions for the time of `use`, all before the first change, which may be that of their password. */
 export async function withSessions<T>(
-  members: Members['servers'] | Members['sentinels'],
+  members: readonly { readonly address: Address }[],
   kind: 'server' | 'sentinel',
   target: Target,
   use: (sessions: Session[]) => Promise<T>,
@@ -63,11 +65,16 @@ interface Order {
 }
 
 /** Returns the exit code. */
-export function changeEverywhere({ servers }: Members, target: Target, order: Order): Promise<number> {
+export function changeEverywhere(
+  { servers, siteRole }: Members,
+  target: Target,
+  order: Order,
+): Promise<number> {
   return withSessions(servers.filter(answerOf), 'server', target, async sessions => {
     const modes = await Promise.all(sessions.map(session => directiveOf(session, 'shared-config')))
     const isShared = order.isShareable && modes.length > 0 && modes.every(mode => mode === 'yes')
-    if (!isShared) {
+    if (isShared) expectOwnPrimary(siteRole, 'A change of users or shared settings')
+    else {
       for (const { answer } of servers) if (answer instanceof Mistake) throw unreached('server', answer)
       await protectNodeLogin(sessions, order)
     }

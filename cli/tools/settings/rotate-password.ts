@@ -3,11 +3,16 @@
  * all drop the old ones. Each step is saved everywhere before the next begins, and may be repeated. So the
  * tool keeps no state, and any process may restart after an interruption.
  */
+
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
 import { isSentinel } from '../../../shared/client/peers.ts'
+import { answerOf } from '../../../shared/health/observation.ts'
+import { membersOf } from '../../../shared/replication/deployment.ts'
 import { hashRule } from '../../appliance/access.ts'
 import { spelled } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
+import { expectOwnPrimary } from '../../site/refusal.ts'
+import { standingOf } from '../../site/standing.ts'
 import { parsePairs } from '../connect/fields.ts'
 import type { Session } from '../connect/session.ts'
 import { readCertainTarget } from '../connect/target.ts'
@@ -53,8 +58,14 @@ export async function rotatePassword(argument: string | undefined, flags: Rotate
   const spareLogins = [password, ofSentinels ?? []].flat().map(each => ({ user: '', password: each }))
   const target = { ...given, spareLogins }
   const members = await findMembers(target)
-  await withSessions(members.servers, 'server', target, servers =>
-    withSessions(members.sentinels, 'sentinel', target, async sentinels => {
+  expectOwnPrimary(members.siteRole, 'A rotation')
+  // Both sites have the same logins.
+  const standby = standingOf(members.servers.map(answerOf)).pair?.standby
+  const abroad = (kind: 'server' | 'sentinel') =>
+    (standby ? membersOf(standby, kind) : []).map(({ host, port }) => ({ address: { host, port } }))
+  const watchers = members.sentinels.length === 0 ? [] : [...members.sentinels, ...abroad('sentinel')]
+  await withSessions([...members.servers, ...abroad('server')], 'server', target, servers =>
+    withSessions(watchers, 'sentinel', target, async sentinels => {
       const plan = planOf(await inspect(servers, sentinels), members.name, password, ofSentinels)
       if (flags.finish) expectValid(plan)
       const unsaved = await attempt(step(plan, () => []))

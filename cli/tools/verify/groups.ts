@@ -7,6 +7,7 @@ import { infoOf } from '../../cluster/report.ts'
 import { failOver } from '../../cluster/shrink.ts'
 import { membersOf, type Shard, shardOf } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
+import { expectOwnPrimary } from '../../site/refusal.ts'
 import type { Fields } from '../connect/fields.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
@@ -28,7 +29,8 @@ export interface Group {
 const HANDOVER_S = 60
 
 export async function findGroups(given: Target): Promise<Group[]> {
-  const { servers, sentinels, name } = await findMembers(given)
+  const { servers, sentinels, name, siteRole } = await findMembers(given)
+  expectOwnPrimary(siteRole, 'A comparison')
   const { logins } = given
   // What a URL says about one server holds for all.
   const server = sentinels.length > 0 ? logins.server : (logins.url ?? logins.server)

@@ -51,7 +51,7 @@ export class LoopbackHosts {
     const said = await this.shell(
       `node '${main}' init --hosts ${hosts.map(address)} -o out ${ports} --force ${this.flags}`,
     )
-    return said.match(/^ {5}.* (members|cluster) .*/gm)?.join('\n') ?? ''
+    return said.match(/^ {5}.* (members|cluster|site) .*/gm)?.join('\n') ?? ''
   }
 
   /** Like install.sh on an empty host. */

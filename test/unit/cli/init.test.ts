@@ -217,3 +217,25 @@ test('the hosts of an output without a deployment-id are adopted before they cha
     'members replace c d -u a:26379,b:26379',
   ])
 })
+
+test('a standby has the logins of the other site and its own ID, and what could not follow is refused', () => {
+  run()
+  const standby = { hosts: ['x,y,z'], output: path('.west'), standbyOf: output }
+  const refusals = {
+    'leave out --tls': { tls: true },
+    'add --name mymaster': { name: 'other' },
+    'needs quorum writes': { quorumWrites: 'no' },
+    'A cluster cannot': { shards: 1 },
+    'a is a host of the other site': { hosts: ['a,y,z'] },
+    'another password': { password: 'other' },
+    'a directory of its own': { output },
+    'must name the directory': { standbyOf: path('nothing') },
+  }
+  for (const [text, flags] of Object.entries(refusals))
+    expect(() => run({ ...standby, ...flags })).toThrow(text)
+  expect(existsSync(standby.output)).toBe(false)
+  expect(run(standby)).toContain('site follow a:26379,b:26379,c:26379 -u x:26379,y:26379,z:26379')
+  const isShared = (name: string) => read(`secrets/${name}`) === read(`.west/secrets/${name}`)
+  expect(['password', 'node-secret', 'deployment-id'].map(isShared)).toEqual([true, true, false])
+  expect(run({ ...standby, standbyOf: undefined })).toContain('is up to date')
+})

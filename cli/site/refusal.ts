@@ -1,0 +1,21 @@
+/**
+ * The sentinels of a site that is not active name the other site's primary. A tool that changes a primary or
+ * its data must not follow them there unnoticed.
+ */
+import type { SiteRole } from '../../shared/replication/sites.ts'
+import { Mistake } from '../mistake.ts'
+import { hasOwnPrimary } from './standing.ts'
+import { STANDING } from './words.ts'
+
+/**
+ * @param role a sentinel's `site-role`, or a server's `site_role`
+ * @param what the subject of a sentence
+ */
+export function expectOwnPrimary(role: string | undefined, what: string): void {
+  if (hasOwnPrimary(role)) return
+  const way =
+    role === 'standby'
+      ? ' Aim it at the other site, or make this one active: see "holdfast site --help".'
+      : ''
+  throw new Mistake(`${what} needs the active site, and this site ${STANDING[role as SiteRole]}.${way}`)
+}
