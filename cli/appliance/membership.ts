@@ -20,15 +20,21 @@ export async function keepRecord(
   formerProxyPort: number | undefined,
 ): Promise<boolean> {
   const record = readRecord(infos.find(info => info.deployment_state === 'confirmed')?.deployment_record)
-  if (record !== null) {
-    const { members } = record
-    const wanted = withOwn(members, venue.seeds, formerProxyPort)
-    if (wanted.length === members.length && wanted.every(each => members.includes(each))) return false
-    await changeMembers(venue, wanted)
-    return true
-  }
+  if (record !== null) return listOwn(venue, record.members, formerProxyPort)
   if (!awaitsFounding(infos)) return false
   await found(venue, { members: venue.seeds, acceptLoss })
+  return true
+}
+
+/** The same for a record that exists. */
+export async function listOwn(
+  venue: Venue,
+  members: Members,
+  formerProxyPort: number | undefined,
+): Promise<boolean> {
+  const wanted = withOwn(members, venue.seeds, formerProxyPort)
+  if (wanted.length === members.length && wanted.every(each => members.includes(each))) return false
+  await changeMembers(venue, wanted)
   return true
 }
 

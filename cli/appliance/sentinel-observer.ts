@@ -14,7 +14,7 @@ import { acceptLoss } from '../tools/quorum/accept-loss.ts'
 import { switchMode } from '../tools/quorum/switch-mode.ts'
 import { askForPrimary, askServer, health, type NamedPrimary } from './health.ts'
 import { host, masterName, type Node } from './layout.ts'
-import { keepRecord } from './membership.ts'
+import { keepRecord, listOwn } from './membership.ts'
 import { afterDeath, type Condition, type Observer, type Tell, targetOf, WAIT_SECONDS } from './observer.ts'
 import type { Probe } from './probe.ts'
 import type { ProxyPorts } from './proxy-setup.ts'
@@ -57,6 +57,8 @@ export class SentinelObserver implements Observer {
     this.siteRole = siteRole
     const isHalted = syncSet?.state === 'halted' && allAnswer && hasOwnPrimary(siteRole)
     if (pair !== null && siteRole !== 'active') {
+      if (siteRole === 'standby' && problems.length === 0)
+        await this.keepStandby(pair.standby!.members, signal)
       const { mode } = pair.charter
       return { problems, mode: mode === 'yes' ? 'receipt' : mode, isHalted, hasRecord: true, siteRole }
     }
@@ -72,6 +74,16 @@ export class SentinelObserver implements Observer {
       siteRole,
       hasRecord: infos.some(info => info.deployment_record),
     }
+  }
+
+  /** The active site keeps its record, and may be away. */
+  private async keepStandby(members: readonly DeploymentMember[], signal: AbortSignal): Promise<void> {
+    const target = {
+      ...this.target(),
+      spareLogins: this.probes.slice(0, 1).flatMap(({ login }) => login ?? []),
+    }
+    const failure = await attempt(listOwn({ ...this.venue(signal), target }, members, this.formerProxyPort))
+    if (failure instanceof Mistake) this.tell(spelled(`the new ports are not recorded. ${failure.message}`))
   }
 
   adopt(id: string, signal: AbortSignal): Promise<unknown> {

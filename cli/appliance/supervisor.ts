@@ -127,7 +127,7 @@ export class Supervisor {
     return this.settle()
   }
 
-  /** Makes it the standby of the appliance in a directory, unless it was ever paired; returns like `start`. */
+  /** Makes it the standby of the appliance there, unless it was ever paired; returns like `start`. */
   async becomeStandby(of: string): Promise<string | undefined> {
     if (this.siteRole !== null || this.stopping) return undefined
     await pair(this.plan.dataDirectory, of, this.ending.signal)

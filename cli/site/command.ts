@@ -94,7 +94,7 @@ const RESULTS: Readonly<Record<Change, (outcome: Outcome, target: Target) => str
     const silent = outcome.site.servers.filter(({ fields }) => fields === null).map(addressText)
     const isWhole = outcome.isChanged && lost.length === 0 && silent.length === 0
     return [
-      asStandby(outcome),
+      outcome.site.role === 'active' ? 'The deposed servers have rejoined this site.' : asStandby(outcome),
       ...(isWhole ? ['It had no write that the promoted site lacks.'] : lost),
       ...silent.map(
         where => `${where} does not answer, and may have further writes; repeat this when it is back.`,

@@ -1,4 +1,4 @@
-/** What the operations on sites have in common. Like those on members, they may be interrupted and repeated. */
+/** What the operations on sites have in common. They may be interrupted and repeated. */
 import type { Errand } from '../members/errand.ts'
 import type { Seen } from '../members/look.ts'
 import { nameOf, Refusal } from '../members/venue.ts'

@@ -89,16 +89,18 @@ export function rejoin(venue: Venue, { dryRun }: Wishes = {}): Promise<Outcome> 
       const other = await otherSite(errand, site)
       if (other?.pair?.id === site.pair.id && compareEpochs(other.pair, site.pair) > 0)
         return `this site has not heard that the other has taken over. ${troubleOf(...site.answering)}`
-      if (site.role !== 'deposed' && site.role !== 'standby')
-        throw new Refusal(`this site ${STANDING[site.role]}`)
       const deposed = site.answering.filter(({ fields }) => fields!.site_role === 'deposed')
       isChanged ||= deposed.length > 0
+      // A server that was down may return deposed when its site is active again.
+      const isActive = site.role === 'active' && isChanged
+      if (site.role !== 'deposed' && site.role !== 'standby' && !isActive)
+        throw new Refusal(`this site ${STANDING[site.role]}`)
       if (dryRun) return { site, isChanged }
       for (const server of deposed) {
         await command(errand, server, 'REJOIN')
         errand.advance(`${nameOf(server)} rejoins`)
       }
-      return lackOfFollowers(errand, site) ?? { site, isChanged }
+      return (isActive ? null : lackOfFollowers(errand, site)) ?? { site, isChanged }
     })
   })
 }

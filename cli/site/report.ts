@@ -108,12 +108,13 @@ export function lostWritesIn({ answering }: Site): string[] {
 }
 
 export function reportLines({ epoch, sites, lag, problems, notes }: Report): string[] {
+  const lagging = lag ? ` The standby lags by ${roughly(lag.seconds)} and ${size(lag.bytes)}.` : ''
   return [
     ...sites.flatMap(({ id, role, sentinels, servers }, at) => [
       `${at === 0 ? 'This' : 'The other'} site: ${role ?? 'unknown'} (deployment-id ${id})`,
       ...table([['', 'sentinels', sentinels], ...servers.map(({ address, state }) => ['', state, address])]),
     ]),
-    `Site epoch ${epoch}.${lag ? ` The standby lags by ${roughly(lag.seconds)} and ${size(lag.bytes)}.` : ''}`,
+    `Site epoch ${epoch}.${lagging}`,
     ...(sites.length === 1 && sites[0]!.role === 'active' ? ['It has no standby.'] : []),
     ...notes,
     ...problems,
