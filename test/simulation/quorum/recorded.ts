@@ -32,15 +32,6 @@ export class Recorded extends Trio {
     )
   }
 
-  restartEmpty(...servers: Machine[]): void {
-    for (const server of servers) {
-      server.kill()
-      this.wipe(server)
-      server.boot()
-    }
-    this.world.run(5000)
-  }
-
   /** The hosts in a server's sync set. */
   setOf({ node }: Machine): string[] {
     return node.quorum.set.members.map(({ host }) => host).sort()

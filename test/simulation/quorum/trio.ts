@@ -106,6 +106,15 @@ export class Trio {
     this.world.runUntil(() => server.isReady)
   }
 
+  restartEmpty(...servers: Machine[]): void {
+    for (const server of servers) {
+      server.kill()
+      this.wipe(server)
+      server.boot()
+    }
+    this.world.run(5000)
+  }
+
   /** Resets the connections of a server, so that what is under way never arrives. */
   reset({ host }: Machine): void {
     for (const socket of [...this.world.network.sockets]) if (socket.life.host === host) socket.reset()

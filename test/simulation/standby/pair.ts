@@ -33,10 +33,14 @@ export class Pair extends Trio {
       return server
     })
     this.servers.push(...servers)
-    const record = { id, generation: 1, version: 1, members: servers.map(each => entryOf(each)) }
-    this.insist(servers[0], `DEPLOYMENT FOUND ${JSON.stringify(record)}`)
+    this.insist(servers[0], this.founding(id, servers))
     this.world.run(1000)
     return servers
+  }
+
+  founding(id: string, servers: Machine[]): string {
+    const members = servers.map(each => entryOf(each))
+    return `DEPLOYMENT FOUND ${JSON.stringify({ id, generation: 1, version: 1, members })}`
   }
 
   joining(standby = this.west): string {

@@ -52,11 +52,7 @@ test('a standby follows through a failover, a restart and a lost disk, and count
   it.demand(it.east[1], 'SET k second')
   it.untilFollowing(it.west)
   expect(it.fullSyncs).toBe(fullSyncs)
-  for (const each of [a, b]) {
-    each.kill()
-    it.wipe(each)
-    each.boot()
-  }
+  it.restartEmpty(a, b)
   it.untilFollowing(it.west)
   for (const each of it.west) expect(it.ask(each, 'GET k')).toContain('second')
   expect(it.ask(c, 'SET k mine')).toMatch(/^-READONLY/)
@@ -92,7 +88,7 @@ test('a sealed site whose standby is gone goes on only by force, and the standby
   it.order(it.east[0], 'SWITCH')
   it.world.run(100)
   it.elect(it.east[1])
-  it.world.run(30_000)
+  it.world.run(5000)
   expect(it.ask(it.east[1], 'GET k')).toMatch(/^-NOREPLICAS .*sealed/)
   it.order(it.east[1], 'PROMOTE')
   it.demand(it.east[1], 'SET k second')

@@ -1,0 +1,75 @@
+/* The rules of docs/internals/sites.md. */
+import { rowsIn } from '../rows.ts'
+import type { Rule } from '../rules.ts'
+
+const rule = rowsIn('simulation/standby/safety.test.ts')
+const [BIDS, DECIDE, LEARNING, ORDERS] = ['bids', 'decide', 'learning', 'orders'].map(
+  name => `server/site/core/${name}.ts`,
+)
+const SITE = 'server/site/site.ts'
+const STATUS = 'server/site/status.ts'
+const STUCK = /never: a primary/
+
+export const rules: Rule[] = [
+  rule('A standby gets only committed bytes', /a dirty read/, [
+    'server/replication/primary.ts',
+    'offset <= commit.offset',
+    'true',
+  ]),
+  rule('A seal binds as soon as it is logged', /a write after the seal/, [
+    STATUS,
+    '= latestOf(facts)!',
+    '= state.record',
+  ]),
+  rule('A sealed site serves nothing', /a stale read/, [STATUS, 'null : SEALED', 'null : null']),
+  rule('A sealed primary logs nothing', /full syncs/, [
+    'server/quorum/quorum.ts',
+    'founding.site?.isSealed === true',
+    'false',
+  ]),
+  rule('A standby takes over only with the seal in its log', STUCK, [
+    DECIDE,
+    '!hasDataFor(facts, bid) ||',
+    '',
+  ]),
+  rule('The seal is on disk before the stream is cut', STUCK, [DECIDE, 'facts.isSynced ?', 'true ?']),
+  rule('A candidate that has confirmed nothing has lost nothing', STUCK, [BIDS, '!isIntact &&', 'false &&']),
+  rule('A server saves its new role before it follows', /the stream of the other site/, [
+    SITE,
+    "saved.site?.role === 'standby' &&",
+    '',
+  ]),
+  rule('A forced promotion needs most voters', /a promotion of one server/, [
+    ORDERS,
+    '!hasMajority && !takesMinority',
+    'false',
+  ]),
+  rule('Only a server with the best data leads', /with the data that was chosen/, [
+    'server/quorum/core/election.ts',
+    'waitsForDisk || objection',
+    'waitsForDisk',
+  ]),
+  rule('Lifting a seal skips an epoch', /the roles/, [ORDERS, 'epoch + 2', 'epoch']),
+  rule('A server that starts asks before it serves', /a stale read/, [STATUS, 'if (!isSure)', 'if (false)']),
+  rule('A deposed server keeps its writes', /the kept writes/, [
+    LEARNING,
+    'isNewEpoch && mayHaveOwnWrites(facts, record)',
+    'false',
+  ]),
+  rule('A site that has served waits for its operator', /the roles/, [DECIDE, '&& !hasServed', '']),
+  rule('A command names its epoch', /a late command/, [
+    ORDERS,
+    'UNPAIRED if (epoch !== record.epoch)',
+    'UNPAIRED\nif (false)',
+  ]),
+  rule('A detached site deposes nobody', /the roles/, [
+    LEARNING,
+    'recordOfSite(known, deployment) !== undefined',
+    'true',
+  ]),
+  rule('A site that has lost data does not overwrite its standby', /an accepted loss/, [
+    SITE,
+    'offset > facts.end',
+    'false',
+  ]),
+]
