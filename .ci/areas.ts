@@ -64,6 +64,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['{server,server/commands}/scripting/', '**/*script'],
   ['{server,server/commands}/search/', '**/search', 'simulation/documents/', 'unit/node/saved-graphs'],
   ['server/{digest,verify}/', '**/{digest,verify}'],
+  ['{shared,*/io}/journal', '*/journal/'],
   ['server/warm-up/', '**/warm-up'],
   ['sentinel/', '*/sentinel'],
   ['sentinel/core/', 'simulation/seeds'],

@@ -23,6 +23,7 @@ interface Aim {
 const HINT = /(?<=["`])holdfast ([a-z][^"`\n]*)(?=["`])/g
 const WITH_TARGET = [
   'status',
+  'events',
   'verify',
   'failover',
   'relocate',

@@ -6,6 +6,7 @@
 import { resolve } from 'node:path'
 import { type CommandLine, parseCommandLine, sentinelUsage } from '../shared/config/command-line.ts'
 import { ConfigError, formatConfigError } from '../shared/config/error.ts'
+import { keepsJournal } from '../shared/config/journal.ts'
 import { type ConfigSource, readConfig } from '../shared/config/parse.ts'
 import { fromUtf8 } from '../shared/config/split-args.ts'
 import { type ConfigStore, withoutEffect } from '../shared/config/store.ts'
@@ -127,6 +128,9 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
   const problemOfUsers = node.loadUsers()
   if (problemOfUsers !== null) return fail(log, problemOfUsers)
   if (!tls.renew()) return fail(log, 'Failed to configure TLS. Check logs for more info.')
+  const isMember = state.masters.values().some(master => master.deploymentId !== '')
+  if (keepsJournal(store, isMember, log))
+    (await import('./io/journal.ts')).attachJournals(engine.ctx, timers, tls)
   const sockets = new ListeningSockets({
     store,
     log,

@@ -5,9 +5,10 @@
 
 // The first import, for the reason that the file gives.
 import './io/process/v8-flags.ts'
-import { flushCompileCache } from 'node:module'
+import { createRequire, flushCompileCache } from 'node:module'
 import { seedHash } from '../shared/bytes/hash.ts'
 import { parseCommandLine, usage } from '../shared/config/command-line.ts'
+import { keepsJournal } from '../shared/config/journal.ts'
 import { type ConfigStore, withoutEffect } from '../shared/config/store.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { readStdin } from '../shared/io/disk/config-files.ts'
@@ -32,6 +33,7 @@ import type { StorePort } from './backup/store.ts'
 import { idleBackupDirectives } from './config/directives/backup.ts'
 import { notObserved } from './control/no-metrics.ts'
 import { lazyCode } from './io/command-modules.ts'
+import type * as JournalCode from './io/journal/server-journal.ts'
 import { luaWorld } from './io/lua-module.ts'
 import { makeClientRoom } from './io/net/client-room.ts'
 import { SystemServerNetwork } from './io/net/system-network.ts'
@@ -166,6 +168,12 @@ async function run(given: Given, build: Build): Promise<void> {
   async function beforeLoad(): Promise<string | null> {
     sizeArena(node)
     tellRoles(replication)
+    // Loaded at once, because clients are served during a wait.
+    if (keepsJournal(store, node.deployment.id !== '' || node.sharing !== null, log))
+      (createRequire(import.meta.url)('./io/journal/server-journal.ts') as typeof JournalCode).attachJournal(
+        node,
+        tls,
+      )
     if (control !== null && metrics !== undefined && events !== null) {
       const failure = await control.openControlPlane({
         log,

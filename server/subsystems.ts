@@ -93,8 +93,8 @@ export interface Subsystems {
   /** Null without `backup-to`. */
   readonly backups: {
     status(): BackupStatus
-    /** Before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. */
-    noteFlush(db: number, keys: number): void
+    /** Before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. Returns its time in the backups, or 0. */
+    noteFlush(db: number, keys: number): number
     noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number
   } | null
   readonly scripting: Scripting

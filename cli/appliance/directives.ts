@@ -8,6 +8,7 @@ import { readKeys } from '../../server/io/backup/secret-files.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { ConfigError } from '../../shared/config/error.ts'
+import { isOfJournal } from '../../shared/config/journal.ts'
 import { fromUtf8, splitArgs, utf8 } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
@@ -144,6 +145,9 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
   for (const node of servers)
     if (fresh.includes(node) && isLikeNew && needsNoSaves([...inherited, ...lines]))
       writeLines(node, [['save', '']])
+  for (const node of nodes.filter(({ kind }) => kind === 'sentinel'))
+    for (const line of [...(fresh.includes(node) ? inherited : []), ...lines])
+      if (isOfJournal(line[0]!)) writeLines(node, [line])
   if (lines.length === 0) return
   for (const node of servers) {
     setStaleLogAside(new Access(node), lines)

@@ -4,6 +4,7 @@
  * copy them there from an included file.
  */
 import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { isOfJournal } from '../../shared/config/journal.ts'
 import { quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { needsNoSaves } from '../tools/settings/save-points.ts'
@@ -24,7 +25,11 @@ export function configurationOf(
     ...commonLines(plan, service, quoted),
     ...(service.kind === 'server'
       ? [...serverLines(plan, service, quoted, wishes), ...wishes]
-      : [...sentinelLines(plan, service, quoted), ...handoverLines(secret('node-secret'))]),
+      : [
+          ...sentinelLines(plan, service, quoted),
+          ...handoverLines(secret('node-secret')),
+          ...wishes.filter(line => isOfJournal(line.split(' ')[0]!)),
+        ]),
   ]
   return `${lines.join('\n')}\n`
 }

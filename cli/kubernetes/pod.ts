@@ -43,6 +43,8 @@ export interface OwnPod {
   readonly secure: ConnectionOptions | null
   /** The token of the control plane; '' for none. */
   readonly controlToken: string
+  /** The URL of `journal-webhook`. */
+  readonly webhook?: string
   /** The directives that name the Secrets of the backups, with their paths; '' for none. */
   readonly backupFiles?: Readonly<Record<string, string>>
   /** Additional users, as lines of an ACL file. */
@@ -78,6 +80,7 @@ export function readOwnPod(env: NodeJS.ProcessEnv): OwnPod {
     dataDirectory: required(env, 'HOLDFAST_DATA'),
     tlsDirectory: env.HOLDFAST_TLS_FOLDER ?? '',
     controlToken: readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE'),
+    webhook: trim(env.HOLDFAST_WEBHOOK ?? ''),
     serverUser: env.HOLDFAST_SERVER_USER ?? '',
     backupFiles: {
       'backup-credentials-file': env.HOLDFAST_BACKUP_CREDENTIALS_FILE ?? '',

@@ -77,9 +77,9 @@ export function renderSentinel(pod: Pod): string {
 
 /**
  * The token of the control plane, which exposes keys and clients and can start a failover; certificates;
- * additional users.
+ * the webhook; additional users.
  */
-function access({ controlToken, tlsDirectory, users }: OwnPod): string[] {
+function access({ controlToken, tlsDirectory, users, webhook }: OwnPod): string[] {
   const file = (directive: string, name: string) => line(directive, join(tlsDirectory, name))
   const { ca, cert, key } = TLS_FILES
   return [
@@ -87,6 +87,7 @@ function access({ controlToken, tlsDirectory, users }: OwnPod): string[] {
     ...(tlsDirectory === ''
       ? []
       : [file('tls-ca-cert-file', ca), file('tls-cert-file', cert), file('tls-key-file', key)]),
+    ...(webhook ? [line('journal-webhook', webhook)] : []),
     ...users.map(fromUtf8),
   ]
 }

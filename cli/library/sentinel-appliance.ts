@@ -1,6 +1,7 @@
 /* An appliance with sentinels. They decide everything; this only asks them, and waits. */
 
 import { join } from 'node:path'
+import { isOfJournal } from '../../shared/config/journal.ts'
 import { askSentinel, askServer, health } from '../appliance/health.ts'
 import { host, masterName } from '../appliance/layout.ts'
 import { follow } from '../site/follow.ts'
@@ -82,7 +83,11 @@ export class SentinelAppliance implements api.Appliance {
       })
     }
     const sentinel = this.#monitoring(primary, Math.floor(sentinels / 2) + 1)
-    for (let i = 0; i < sentinels; i++) await this.#fleet.add('sentinel', sentinelPassword, { sentinel })
+    const journal = Object.fromEntries(
+      Object.entries(this.#given.config ?? {}).filter(([name]) => isOfJournal(name)),
+    )
+    for (let i = 0; i < sentinels; i++)
+      await this.#fleet.add('sentinel', sentinelPassword, { ...journal, sentinel })
     await this.#fleet.start()
     await this.#fleet.add('proxy', password, {
       sentinels: this.sentinels.map(({ port }) => `${host}:${port}`),

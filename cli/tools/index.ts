@@ -2,6 +2,7 @@
 
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
+import { KINDS } from '../../shared/journal/entry.ts'
 import { addMatchFlag, addMomentFlags } from '../backups/flags.ts'
 import { addBackups } from '../backups/index.ts'
 import { addImport } from '../import/index.ts'
@@ -13,6 +14,7 @@ export function addTools(program: Command): void {
   const tools = [
     addStatus,
     addDoctor,
+    addEvents,
     addVerify,
     addFailover,
     addRelocate,
@@ -49,6 +51,18 @@ function addDoctor(program: Command): void {
     .option('--scan <seconds>', 'the longest time for the scan of the keys', seconds, 10)
     .option('--json', 'print JSON')
     .action((target, flags) => run(async () => (await import('./doctor.ts')).doctor(target, flags)))
+  addTargetFlags(command)
+}
+
+function addEvents(program: Command): void {
+  const summary = 'show what has happened and who did it: failovers, conditions, changes and flushes'
+  const command = tool(program, 'events', summary, '0 the journal was read, 1 otherwise')
+    .argument('[target]', 'sentinels, a server, the proxy, or a node of a cluster')
+    .option('-f, --follow', 'go on with new events until interrupted')
+    .option('--since <time>', 'only from this moment on, such as 14:30 or "2h ago"')
+    .addOption(new Option('--kind <kind>', 'only events of this kind').choices(KINDS))
+    .option('--json', 'print JSON; with --follow one line for each event')
+    .action((target, flags) => run(async () => (await import('./events.ts')).events(target, flags)))
   addTargetFlags(command)
 }
 

@@ -450,6 +450,10 @@ metrics:
     # -- Annotations, such as the sidecar's Grafana folder.
     annotations: {}
 
+events:
+  # -- A Secret whose `url` gets each event of the journal, such as a failover or a flush, as a POST. Pods read it when they start.
+  webhookSecret: ""
+
 backup:
   # -- Where the servers keep continuous backups: `s3://bucket/prefix`, or a directory of `server.extraVolumeMounts` that all of them share. Each release needs its own. Empty: no backups.
   to: ""

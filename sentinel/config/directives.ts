@@ -6,6 +6,7 @@
  * Defaults differ from a server's in the same way as in Redis: port 26379, protected-mode off.
  */
 import { type Directive, directive } from '../../shared/config/directive.ts'
+import { journalDirectives } from '../../shared/config/journal.ts'
 import {
   bool,
   integer,
@@ -78,6 +79,7 @@ const own: readonly Directive[] = [
   directive({ name: 'control-anonymous-reads', kind: bool(), default: 'no' }),
   directive({ name: 'control-hosts', kind: addresses, default: '' }),
   ...logDirectives,
+  ...journalDirectives,
 ]
 
 /** Any arguments: stored, but not interpreted. */

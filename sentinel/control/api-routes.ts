@@ -1,6 +1,6 @@
 /** The routes of a sentinel below /api/v1. */
 import type { FastifyInstance } from 'fastify'
-import type { Access } from '../../shared/control/access.ts'
+import { type Access, hasToken } from '../../shared/control/access.ts'
 import { actionRoute } from '../../shared/control/action-route.ts'
 import { byName, flag, integer, list, number, orNull, shape, text } from '../../shared/control/answers.ts'
 import { STATE } from '../../shared/control/api.ts'
@@ -10,6 +10,7 @@ import { diagnosisRoute } from '../../shared/control/diagnosis-route.ts'
 import type { EventLog, LoggedEvent } from '../../shared/control/event-log.ts'
 import { eventRoutes } from '../../shared/control/event-routes.ts'
 import type { InternalClient } from '../../shared/control/internal-client.ts'
+import { journalRoute } from '../../shared/control/journal-route.ts'
 import { ProblemError } from '../../shared/control/problem.ts'
 import { seriesRoute } from '../../shared/control/series-route.ts'
 import { verdictAnswer, WHOLE_VERDICT } from '../../shared/control/verdict-answer.ts'
@@ -151,6 +152,14 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
     },
     async () => configView(look().sentinel.store),
   )
+  journalRoute(app, ({ raw }, name) => {
+    const master = masterNamed(look(), name)
+    // An open sentinel must not show what its servers keep behind a password.
+    const isGuarded =
+      !master.authPass || access.users.passwordNeeded || hasToken(access, raw.headers.authorization)
+    const showsData = isGuarded && dataRefusal(access, raw, { commands: ['sentinel|events'] }) === null
+    return { kept: look().sentinel.journals.get(master.name), showsData }
+  })
   eventRoutes(app, {
     events,
     access,

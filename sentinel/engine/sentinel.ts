@@ -11,6 +11,7 @@ import { type Client, clientState } from '../../shared/client/client.ts'
 import { Clients } from '../../shared/client/clients.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { Shortages } from '../../shared/health/shortages.ts'
+import type { KeptJournal } from '../../shared/journal/recorder.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Log } from '../../shared/ports/log.ts'
 import type { Certificates, Resources } from '../../shared/ports/process.ts'
@@ -79,6 +80,8 @@ export class Sentinel implements ReplySink {
   readonly pubsub: PubSub
   readonly stats: Stats
   readonly aclLog: AclLog
+  /** By the master's name. Only a process attaches them, by the directive `journal`. */
+  readonly journals: Map<string, KeptJournal> = new Map()
   /** Wall-clock ms. */
   readonly startedAt: number
   /** INFO's run_id; the sentinel's own identity is `state.myid`. */

@@ -128,8 +128,8 @@ export class Backups implements Member {
     this.marker.appointment.hear(peer, text, this.parts.turns.nowMs())
   }
 
-  noteFlush(db: number, keys: number): void {
-    this.marker.noteFlush(db, keys)
+  noteFlush(db: number, keys: number): number {
+    return this.marker.noteFlush(db, keys)
   }
 
   noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number {

@@ -152,14 +152,15 @@ export class Marker {
     this.member.take(mark, replicationLog.end)
   }
 
-  noteFlush(db: number, keys: number): void {
+  noteFlush(db: number, keys: number): number {
     const { loading, replicationLog } = this.server
-    if (this.restorers.has(this.server.clients.current!)) return
+    if (this.restorers.has(this.server.clients.current!)) return 0
     // Even without keys, a shard with slots is part of a cluster's flush, and drops its indexes.
     const hasSlots = (this.parts.cluster?.topology.myself.slotCount ?? 0) > 0
-    if ((keys === 0 && !hasSlots) || loading || this.parts.replication.isReplica()) return
+    if ((keys === 0 && !hasSlots) || loading || this.parts.replication.isReplica()) return 0
     const timeMs = Math.max(this.nowMs, this.held.last?.timeMs ?? 0)
     this.note({ kind: 'flush', timeMs, offset: replicationLog.committed, db, keys })
+    return timeMs
   }
 
   /** For the running client, outside a transaction. Returns its time; 0 if there can be no mark now. */

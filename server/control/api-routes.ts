@@ -18,9 +18,11 @@ import {
 } from '../../shared/control/answers.ts'
 import { STATE } from '../../shared/control/api.ts'
 import { configView } from '../../shared/control/config-view.ts'
+import { dataRefusal } from '../../shared/control/data-access.ts'
 import type { EventLog } from '../../shared/control/event-log.ts'
 import { eventRoutes } from '../../shared/control/event-routes.ts'
 import type { InternalClient } from '../../shared/control/internal-client.ts'
+import { journalRoute } from '../../shared/control/journal-route.ts'
 import { ProblemError } from '../../shared/control/problem.ts'
 import { VERDICT, verdictAnswer } from '../../shared/control/verdict-answer.ts'
 import { ownVerdict } from '../../shared/health/verdict.ts'
@@ -158,8 +160,13 @@ export function serverRoutes(app: FastifyInstance, api: ServerApi): void {
   if (cluster !== null) {
     clusterRoute(app, cluster, look)
     clusterEventsRoute(app, api.clusterEvents!)
-    peerRoutes(app, { access, cluster, store: look().server.store, internalClient, secure: api.peerTls })
+    const { journal, store } = look().server
+    peerRoutes(app, { access, cluster, store, journal, internalClient, secure: api.peerTls })
   }
+  journalRoute(app, ({ raw }) => ({
+    kept: look().server.journal?.kept,
+    showsData: dataRefusal(access, raw, { commands: ['deployment|events'] }) === null,
+  }))
   // The log can quote any request, and whatever a script writes to it.
   eventRoutes(app, { events, access, config: like('monitor') })
   actionRoutes(app, internalClient, sentinels)

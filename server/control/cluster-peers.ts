@@ -18,9 +18,11 @@ import { ANSWER_MS, type Channel, Sampler, type Source } from '../../shared/cont
 import { seriesRoute } from '../../shared/control/series-route.ts'
 import { verdictAnswer, WHOLE_VERDICT } from '../../shared/control/verdict-answer.ts'
 import { type Answer, Conversation } from '../../shared/io/net/conversation.ts'
+import { httpActor } from '../../shared/journal/entry.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import type { Member } from '../cluster/core/state.ts'
+import type { ServerJournal } from '../engine/journal.ts'
 import { nameOf } from './cluster-events.ts'
 import { clusterVerdict } from './cluster-verdict.ts'
 
@@ -31,6 +33,7 @@ interface Peers {
   readonly access: Access
   readonly cluster: Cluster
   readonly store: ConfigStore
+  readonly journal: ServerJournal | null
   readonly internalClient: InternalClient
   /** Returns the current options for TLS with the other nodes; null: without TLS. */
   readonly secure: () => ConnectionOptions | null
@@ -81,7 +84,19 @@ export function peerRoutes(app: FastifyInstance, peers: Peers): void {
     summary: 'Has the replica with this ID take over its shard, without loss (CLUSTER FAILOVER).',
     body: { required: ['replica'], properties: { replica: text } },
     words: () => ['CLUSTER', 'FAILOVER'],
-    send: (words, { replica }) => relay(peers, replica, words),
+    async send(words, { replica }, from) {
+      const answer = await relay(peers, replica, words)
+      // The replica sees only this node's login.
+      const text = `A failover to the node ${replica.slice(0, 8)} was asked for.`
+      peers.journal?.record({
+        kind: 'failover',
+        topic: 'action',
+        severity: 'info',
+        text,
+        by: httpActor(from),
+      })
+      return answer
+    },
   })
 }
 

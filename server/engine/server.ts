@@ -36,6 +36,7 @@ import { BusyTime } from './busy-time.ts'
 import { ClientBuffers } from './client-buffers.ts'
 import { Damage } from './damage.ts'
 import { Divergence } from './divergence.ts'
+import type { ServerJournal } from './journal.ts'
 import { Metadata } from './metadata/metadata.ts'
 import { MigratingKeys } from './migrating-keys.ts'
 import { Notifications } from './notifications.ts'
@@ -133,6 +134,8 @@ export class Server {
   router: Router | null = null
   /** The client that has last announced a restore. */
   restorer: Client | null = null
+  /** Only a process attaches one, by the directive `journal`. */
+  journal: ServerJournal | null = null
   /** Set by the engine. */
   host!: CommandHost & { checkOutput(client: Client): void }
   readonly runId: string

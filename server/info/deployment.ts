@@ -1,4 +1,4 @@
-/** The fields of INFO replication that a server with a `deployment-id` has. */
+/** The fields of INFO replication that a server with a `deployment-id` or a journal has. */
 import { field, type InfoField } from '../../shared/info/field.ts'
 import type { Subject } from './subject.ts'
 
@@ -11,6 +11,8 @@ export const DEPLOYMENT: readonly InfoField<Subject>[] = [
   field('deployment_min_replicas', ({ context, server }) =>
     context.node.deployment.id ? server.settings.minReplicasToWrite || null : null,
   ),
+  field('journal_digest', s => s.server.journal?.kept.journal.digest ?? null),
+  field('journal_webhook', s => s.server.journal?.kept.webhookState ?? null),
   field('deployment_record', s => {
     const { record } = s.context.node.deployment
     return record && JSON.stringify(record)

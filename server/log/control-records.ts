@@ -21,6 +21,8 @@ export const PREFIXES = {
   reply: 'holdfast-reply ',
   /** An order to compare the data (verify/messages.ts). Only a replica's link obeys it. */
   verify: 'holdfast-verify ',
+  /** Entries of the journal (shared/journal/journal.ts). */
+  journal: 'holdfast-journal ',
 } as const
 
 type ControlKind = keyof typeof PREFIXES

@@ -13,6 +13,7 @@
  */
 
 import { type Client, clientState } from '../../shared/client/client.ts'
+import { CONTROL_PLANE } from '../../shared/client/local.ts'
 import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
 import { type CommandEntry, flagBit, READS } from '../../shared/command/entry.ts'
 import { isBlockingPop } from '../engine/waiting/consumers.ts'
@@ -24,8 +25,6 @@ import type { Wiring } from './wiring.ts'
  */
 const DRAIN_MS = 1000
 const SETTLE_MS = 500
-
-const CONTROL_PLANE = 'control-plane:0'
 
 interface Role {
   isReplica(): boolean
@@ -66,7 +65,7 @@ export class Draining {
 
   /** Whether this client's FAILOVER is a handover: the control plane's, or a sentinel's in its pause. */
   isAskedBy(client: Client): boolean {
-    return client.addr === CONTROL_PLANE || (isSentinel(client) && this.wiring.server.pauses.has('client'))
+    return client.laddr === CONTROL_PLANE || (isSentinel(client) && this.wiring.server.pauses.has('client'))
   }
 
   /**
@@ -191,5 +190,5 @@ function isOrdinary(client: Client): boolean {
 }
 
 function isApplication(client: Client): boolean {
-  return isOrdinary(client) && client.addr !== CONTROL_PLANE && !isSentinel(client)
+  return isOrdinary(client) && client.laddr !== CONTROL_PLANE && !isSentinel(client)
 }

@@ -106,6 +106,7 @@ export class StreamApplier {
       if (control === 'metadata') wrong = this.note(readRequest(parser.args))
       else if (control === 'backup') this.notes.push([readNote(parser.args), this.fed - parser.unparsed()])
       else if (control === 'proxy') server.sessionTable.stage(controlBody(parser.args, control))
+      else if (control === 'journal') server.journal?.take(controlBody(parser.args, control))
       else if (control === 'verify') this.wiring.onCheck(latin1(controlBody(parser.args, control)))
       else this.run(unwrapOptional(parser.args), isChecked)
       if (wrong !== null || server.divergence.command !== null) break

@@ -186,7 +186,9 @@ export class Sharing implements SharedUsers {
     const explain = (error: string): string =>
       `Users and shared settings are changed by the primary ${host}:${port}, which ` +
       (isRefusal(error) ? `refuses masteruser: ${error}` : `has not answered: ${peers.reasonOf(error)}`)
-    peers.ask<number>({ host, port }, 'CHANGE', change, answer => {
+    const { user, addr, name } = ctx.client
+    const request = server.journal === null ? change : { by: { user, addr, name }, ...change }
+    peers.ask<number>({ host, port }, 'CHANGE', request, answer => {
       if ('error' in answer && answer.error.startsWith(UNKNOWN_VERB)) done(this.makeAlone(change))
       else afterForwarding(local, answer, explain, done)
     })

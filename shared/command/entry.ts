@@ -54,7 +54,8 @@ export class CommandEntry {
   readonly flags: number
   /** See `Command`; also true of commands that block. */
   readonly usesHeap: boolean
-  readonly run: Run | null
+  /** The journal wraps some. */
+  run: Run | null
   readonly keys: KeyFinder
   // biome-ignore lint/suspicious/noExplicitAny: as above.
   readonly definition: Command<any>

@@ -1,5 +1,6 @@
 /** POST /actions/...: runs a command that changes something, as a client would. */
 import type { FastifyInstance } from 'fastify'
+import { formatAddress } from '../io/net/bind-address.ts'
 import { ACTIONS_PER_MINUTE } from './api.ts'
 import { runCommand } from './console.ts'
 import type { InternalClient } from './internal-client.ts'
@@ -11,7 +12,7 @@ export interface Action<Body> {
   body?: object
   words: (given: Body) => string[]
   /** For a command that another process is to run. */
-  send?: (words: string[], given: Body) => Promise<unknown>
+  send?: (words: string[], given: Body, from: string) => Promise<unknown>
 }
 
 export function actionRoute<Body>(
@@ -19,7 +20,7 @@ export function actionRoute<Body>(
   internalClient: InternalClient,
   action: Action<Body>,
 ): void {
-  const { name, summary, body = {}, words, send = all => runCommand(internalClient, ...all) } = action
+  const { name, summary, body = {}, words, send } = action
   app.post(
     `/actions/${name}`,
     {
@@ -38,7 +39,9 @@ export function actionRoute<Body>(
     },
     async (request, reply) => {
       const given = request.body as Body
-      const answer = await send(words(given), given)
+      const from = formatAddress(request.socket.remoteAddress, request.socket.remotePort)
+      const answer = await (send?.(words(given), given, from) ??
+        runCommand(transport => internalClient(transport, from), ...words(given)))
       return reply.code(202).send({ answer: String(answer) })
     },
   )

@@ -1,10 +1,11 @@
 /** An entry of the journal, as files, peers, the API and the webhook have it (docs/events.md). */
 import { printable } from '../bytes/printable.ts'
+import { sha1Into } from '../bytes/sha1.ts'
 import { count, matching, oneOf, optional, record, type Schema } from '../replication/schema.ts'
 
 export const KINDS = ['failover', 'condition', 'member', 'setting', 'user', 'flush', 'restore'] as const
 
-export const TEXT_MAX = 600
+const TEXT_MAX = 600
 
 export interface Actor {
   readonly user: string
@@ -38,10 +39,26 @@ export interface JournalEntry {
   readonly webhook?: 'delivered' | 'abandoned' | undefined
 }
 
+/** What its witness says of an event. Witnesses that give the same `id` make one entry. */
+export type Draft = Omit<JournalEntry, 'id' | 'at' | 'order' | 'node' | 'webhook'> & { readonly id?: string }
+
+/** Any text, as an entry may have it. */
+export function tidy(text: string, most: number = TEXT_MAX): string {
+  const shown = printable(text.slice(0, most + 1))
+  return (shown.length > most ? `${shown.slice(0, most - 3)}...` : shown).toWellFormed()
+}
+
+/** Sixteen hexadecimal digits. */
+export function fingerprint(text: string): string {
+  const sum = Buffer.alloc(20)
+  sha1Into(sum, 0, Buffer.from(text))
+  return sum.toString('hex', 0, 8)
+}
+
 const line: Schema = value =>
   typeof value === 'string' && value.length <= TEXT_MAX && printable(value) === value
 
-export const actor: Schema = record({ user: line, address: line, name: line })
+const actor: Schema = record({ user: line, address: line, name: line })
 
 export const journalEntry: Schema = record({
   id: matching(/^[\w-]{1,64}$/),
@@ -62,4 +79,20 @@ export const journalEntry: Schema = record({
 /** The names are quoted, so that they cannot pass for our own words. */
 export function actorText({ user, address, name }: Actor): string {
   return `user ${JSON.stringify(user)} at ${address}${name && ` (client ${JSON.stringify(name)})`}`
+}
+
+/** For a log or a chat. */
+export function entryText({ text, by, undo }: JournalEntry): string {
+  return [text, by && `By ${actorText(by)}.`, undo && `To undo it: ${undo}`].filter(Boolean).join(' ')
+}
+
+/** @param replid the new primary's replication ID, which names the failover */
+export function failoverDraft(replid: string, from: string, to: string, cause?: string): Draft {
+  const text = `${to} has become the primary in place of ${from}${cause ? `: ${cause}` : ''}.`
+  return { id: fingerprint(replid), kind: 'failover', topic: to, severity: 'warning', text }
+}
+
+/** Who asks for an action of the control plane. */
+export function httpActor(address: string): Actor {
+  return { user: '(control-token)', address, name: 'HTTP API' }
 }

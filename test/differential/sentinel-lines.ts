@@ -364,6 +364,8 @@ export const ourCommands = [
   'client|setinfo',
   'quit',
   'sentinel|deployment',
+  'sentinel|events',
+  'sentinel|journal',
   'sentinel|get-primary-addr-by-name',
   'sentinel|is-primary-down-by-addr',
   'sentinel|primaries',

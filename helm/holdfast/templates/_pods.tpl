@@ -103,6 +103,13 @@ priorityClassName: {{ . }}
 - name: HOLDFAST_TLS_FOLDER
   value: /etc/holdfast/tls
 {{- end }}
+{{- with (.root.Values.events).webhookSecret }}
+- name: HOLDFAST_WEBHOOK
+  valueFrom:
+    secretKeyRef:
+      name: {{ . | quote }}
+      key: url
+{{- end }}
 {{- if .root.Values.auth.usersSecret }}
 - name: HOLDFAST_USERS_FILE
   value: /etc/holdfast/users/{{ .part }}.acl

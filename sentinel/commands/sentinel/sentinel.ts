@@ -13,6 +13,7 @@ import { sentinelGetPrimaryAddrByName } from './get-primary-addr-by-name.ts'
 import { sentinelInfoCache } from './info-cache.ts'
 import { sentinelIsMasterDownByAddr } from './is-master-down-by-addr.ts'
 import { sentinelIsPrimaryDownByAddr } from './is-primary-down-by-addr.ts'
+import { sentinelEvents, sentinelJournal } from './journal.ts'
 import { sentinelMaster } from './master.ts'
 import { sentinelMasters } from './masters.ts'
 import { sentinelMonitor } from './monitor.ts'
@@ -44,6 +45,8 @@ export const sentinel = command<SentinelContext>({
     sentinelConfig,
     sentinelDebug,
     sentinelDeployment,
+    sentinelEvents,
+    sentinelJournal,
     sentinelFailover,
     sentinelFlushconfig,
     sentinelGetMasterAddrByName,

@@ -7,10 +7,17 @@
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
 /** Checks the mode argument; false after an error reply. */
 export function readFlushMode(ctx: ServerContext, args: Args): boolean {
   if (args.argc === 1 || (args.argc === 2 && (args.is(1, 'ASYNC') || args.is(1, 'SYNC')))) return true
   ctx.reply.error(errors.syntax)
   return false
+}
+
+/** Before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. */
+export function noteFlush({ node, server }: NodeContext, db: number, keys: number): void {
+  const undoMs = node.backups?.noteFlush(db, keys) ?? 0
+  server.journal?.flushes(db, keys, undoMs)
 }

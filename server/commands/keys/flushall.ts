@@ -1,6 +1,6 @@
 import { command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { readFlushMode } from './flush.ts'
+import { noteFlush, readFlushMode } from './flush.ts'
 
 export const flushall = command<NodeContext>({
   name: 'FLUSHALL',
@@ -20,7 +20,7 @@ export const flushall = command<NodeContext>({
   run(ctx, args) {
     if (!readFlushMode(ctx, args)) return
     const { keyspace } = ctx.server
-    ctx.node.backups?.noteFlush(-1, keyspace.keys())
+    noteFlush(ctx, -1, keyspace.keys())
     ctx.node.search.dropAll()
     ctx.dirty += keyspace.keys() + 1
     keyspace.state.events.asOneFlush(() => keyspace.flushAll())

@@ -1,6 +1,6 @@
 import { command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { readFlushMode } from './flush.ts'
+import { noteFlush, readFlushMode } from './flush.ts'
 
 export const flushdb = command<NodeContext>({
   name: 'FLUSHDB',
@@ -19,7 +19,7 @@ export const flushdb = command<NodeContext>({
   ],
   run(ctx, args) {
     if (!readFlushMode(ctx, args)) return
-    ctx.node.backups?.noteFlush(ctx.db.index, ctx.db.table.count)
+    noteFlush(ctx, ctx.db.index, ctx.db.table.count)
     if (ctx.db.index === 0) ctx.node.search.dropAll()
     ctx.dirty += ctx.server.keyspace.empty(ctx.db) || 1
     ctx.reply.ok()

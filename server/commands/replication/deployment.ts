@@ -1,7 +1,8 @@
-/** DEPLOYMENT: how `holdfast members` writes the record of the deployment. INFO shows it. */
+/** DEPLOYMENT: the journal, and how `holdfast members` writes the record of the deployment. */
 import { command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
 import { type DeploymentRecord, readRecord } from '../../../shared/replication/deployment.ts'
+import { NO_JOURNAL } from '../../../shared/config/journal.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'
@@ -22,6 +23,24 @@ function write(how: 'found' | 'change', { node, reply }: NodeContext, args: Args
   if (error === null) reply.ok()
   else reply.error(error)
 }
+
+const events = command<NodeContext>({
+  name: 'EVENTS',
+  group: 'server',
+  since: '7.2.4',
+  arity: -2,
+  summary: "Returns the deployment's journal as JSON, or nil if it still has that digest.",
+  complexity: 'O(N) for N entries',
+  syntax: '[digest]',
+  flags: ['admin', 'noscript', 'loading', 'stale'],
+  run({ reply, server }, args) {
+    if (args.argc > 3) return reply.error(errors.syntax)
+    if (server.journal === null) return reply.error(NO_JOURNAL)
+    const listing = server.journal.kept.journal.listing(args.argc > 2 ? args.text(2, 64) : '')
+    if (listing === null) reply.null()
+    else reply.bulkText(listing)
+  },
+})
 
 const found = command<NodeContext>({
   name: 'FOUND',
@@ -52,8 +71,8 @@ export const deployment = command<NodeContext>({
   group: 'server',
   since: '7.2.4',
   arity: -2,
-  summary: 'Holds the changes to the record of who belongs to the deployment.',
+  summary: 'Holds the journal, and the changes to the record of the members.',
   complexity: 'That of the subcommand.',
   flags: [],
-  subcommands: [found, helpCommand({ group: 'server', since: '7.2.4' }), set],
+  subcommands: [events, found, helpCommand({ group: 'server', since: '7.2.4' }), set],
 })

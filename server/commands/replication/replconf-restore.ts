@@ -41,6 +41,7 @@ function announce(ctx: NodeContext, text: string, isEnd: boolean): void {
   if (!isEnd) metadata.set('restore', 'pending', `${undoMs} ${text}`)
   else if (pendingId === id) metadata.delete('restore', 'pending')
   if (!isEnd) ctx.server.restorer = ctx.client
+  ctx.server.journal?.restores({ sourceMs: Number(source), isEnd }, undoMs)
   ctx.reply.integer(undoMs)
 }
 

@@ -56,5 +56,12 @@ function answer({ client, node, reply, server }: NodeContext, verb: Verb, body: 
   // Under `quorum-writes optional` the replica's client may have asked for it.
   client.quorumWrites = true
   server.confirmation.commit.showsAll(client)
-  sharing.submit(body as Change, () => String(server.replicationLog.end))
+  const change = body as Change & { readonly by?: unknown }
+  const submit = (): void => sharing.submit(change, () => String(server.replicationLog.end))
+  if (server.journal === null) return submit()
+  server.journal.forwarded(
+    change.by,
+    change.does === 'config' ? change.pairs.map(([name]) => name) : [],
+    submit,
+  )
 }

@@ -4,6 +4,7 @@
 
 import { clientState } from '../../../shared/client/client.ts'
 import { command } from '../../../shared/command/command.ts'
+import { NO_JOURNAL, OTHER_JOURNAL } from '../../../shared/config/journal.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Wait } from '../../engine/waiting/wait.ts'
@@ -50,6 +51,7 @@ export const replconf = command<NodeContext>({
     }
     if (args.argc === 3 && args.is(1, 'QUORUM')) return answerMember(ctx, args)
     if (args.argc === 3 && args.is(1, 'SITE')) return ctx.node.lazyCode.sites().answerGreeting(ctx, args)
+    if (args.argc === 3 && args.is(1, 'JOURNAL')) return answerJournal(ctx, args)
     if (args.argc === 3 && args.is(1, 'BUSY')) return answerBusy(ctx, args)
     if (args.argc === 3 && args.is(1, 'HISTORY')) return answerComparison(ctx, args)
     if (args.argc === 3 && args.is(1, 'DEPLOYMENT')) return answerIntroduction(ctx, args)
@@ -101,6 +103,16 @@ function answerIntroduction({ client, node, reply, server }: NodeContext, args: 
   const answer = node.deployment.introductions.answer(ReplicaPeer.of(client), args.text(2, HOST_MAX))
   if ('error' in answer) reply.error(answer.error)
   else reply.status(answer.status)
+}
+
+/** `JOURNAL request`: see shared/journal/journal.ts. */
+function answerJournal({ client, reply, server }: NodeContext, args: Args): void {
+  if (server.journal === null) return reply.error(NO_JOURNAL)
+  if (!maySpeakAsMember(server, client))
+    return reply.error(`NOPERM ${notMember(server, client, 'REPLCONF JOURNAL')}`)
+  const answer = server.journal.kept.journal.answer(args.text(2, 2 ** 24))
+  if (answer === null) reply.error(OTHER_JOURNAL)
+  else reply.bulkText(answer)
 }
 
 /** `HISTORY range`: see server/replication/comparison.ts. */

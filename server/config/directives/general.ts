@@ -1,6 +1,7 @@
 /** The process: identity, log, pid file, signals, requests to the operating system. */
 
 import { type Directive, directive } from '../../../shared/config/directive.ts'
+import { journalDirectives } from '../../../shared/config/journal.ts'
 import { bool, integer, oneOf, someOf, text } from '../../../shared/config/kinds.ts'
 import { logDirectives } from '../../../shared/config/log.ts'
 import { syslogDirectives } from '../../../shared/config/syslog.ts'
@@ -45,6 +46,14 @@ export const general = [
   }),
   directive({ name: 'logfile', kind: text({ keepEmpty: true }), default: '', flags: ['immutable'] }),
   ...logDirectives,
+  ...journalDirectives,
+  directive({
+    name: 'journal-file',
+    kind: text({ check: name => (name === '' ? 'it must not be empty' : null) }),
+    default: 'journal.events',
+    flags: ['immutable'],
+    about: "This server's copy of the journal, relative to `dir`",
+  }),
   directive({
     name: 'hide-user-data-from-log',
     kind: bool(),

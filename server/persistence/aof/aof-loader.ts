@@ -271,6 +271,7 @@ export class AofLoader implements EntryTaker {
     if (this.done) return
     const control = controlKind(args)
     const { sessionTable } = this.engine.server
+    if (control === 'journal') this.engine.server.journal?.take(controlBody(args, control))
     if (control === 'metadata') this.changes.push(readRequest(args) ?? this.refuse(MALFORMED))
     else if (control === 'proxy') sessionTable.stage(controlBody(args, control))
     else this.take(unwrapOptional(args))

@@ -1,0 +1,124 @@
+/** Attaches the journal to a server: its peers, its conditions and its promotions. */
+import { hostname } from 'node:os'
+import { utf8 } from '../../../shared/config/split-args.ts'
+import { SERVER_CODES } from '../../../shared/health/conditions.ts'
+import { CAUSES } from '../../../shared/health/failovers.ts'
+import type { JournalPeer } from '../../../shared/io/journal/gossip.ts'
+import { Keeper, TICK_MS } from '../../../shared/io/journal/keeper.ts'
+import { Conversation } from '../../../shared/io/net/conversation.ts'
+import type { Tls } from '../../../shared/io/tls/tls.ts'
+import {
+  headline,
+  isOwn,
+  type Look,
+  ownSightings,
+  SETTLE_MS,
+  type Sighting,
+} from '../../../shared/journal/condition-watch.ts'
+import { failoverDraft } from '../../../shared/journal/entry.ts'
+import { hostAndPort } from '../../../shared/replication/remedies.ts'
+import { NodeFlag } from '../../cluster/cluster-node.ts'
+import type { Member } from '../../cluster/core/state.ts'
+import { addressOf, nameOf } from '../../control/cluster-events.ts'
+import { Subject } from '../../info/subject.ts'
+import type { Node } from '../../node/create-node.ts'
+import { Changes } from './changes.ts'
+
+const COMMAND = ['REPLCONF', 'JOURNAL']
+
+export function attachJournal(node: Node, tls: Tls): void {
+  const { deployment, replication, server } = node
+  const self = (): string => ownAddress(node)
+  const keeper = new Keeper({
+    program: 'server',
+    path: server.store.path('journal-file'),
+    store: server.store,
+    log: server.logger,
+    deployment: () => deployment.id,
+    node: self,
+    peers: () => peersOf(node, tls),
+    look: () => lookAt(node),
+  })
+  server.journal = new Changes(node, keeper, self)
+  node.turns.timers.every(TICK_MS, () => keeper.tick())
+  process.on('exit', () => keeper.finish())
+  let followed = ''
+  replication.onRole.push(() => {
+    const { history, link, wiring } = replication
+    const from = followed
+    followed = replication.isReplica() ? hostAndPort(link.host, link.port) : ''
+    if (from === '' || followed !== '') return
+    const cause = wiring.failovers.accounts.find(({ id }) => id === history.id)?.cause
+    const draft = failoverDraft(history.id, from, self(), cause && CAUSES[cause])
+    keeper.record(cause === 'handover' ? { ...draft, severity: 'info' } : draft)
+  })
+}
+
+function ownAddress({ cluster, deployment, quorum: { self }, server }: Node): string {
+  const host =
+    self.host ||
+    deployment.record?.members.find(({ id }) => id === self.id)?.host ||
+    server.store.list('bind').find(each => /^[1-9a-z]/.test(each)) ||
+    hostname()
+  return (cluster && addressOf(cluster.state.myself)) || hostAndPort(host, self.port)
+}
+
+/** This node of a cluster and those that answer it, by ID. */
+function ringOf({ cluster }: Node): Member[] {
+  const answers = (each: Member) =>
+    each.outbound?.isAnswered && !each.isFailing && !each.has(NodeFlag.handshake)
+  return [...(cluster?.state.members.values() ?? [])]
+    .filter(each => each === cluster!.state.myself || answers(each))
+    .sort((a, b) => (a.id < b.id ? -1 : 1))
+}
+
+/** The primary and the replicas; in a cluster also the nodes that are 1, 2, 4... places further in the ring. */
+function peersOf(node: Node, tls: Tls): JournalPeer[] {
+  const { cluster, replication, server } = node
+  const { store } = server
+  const peers = new Map<string, JournalPeer>()
+  const add = (host: string, port: number, link: unknown): void => {
+    const address = hostAndPort(host, port)
+    const open = (answerMs: number): Promise<Conversation> => {
+      const login = [utf8(store.text('masteruser')), utf8(store.text('masterauth'))] as const
+      return Conversation.open({ host, port }, answerMs, login, tls.peers())
+    }
+    peers.getOrInsert(address, { address, link, command: COMMAND, open })
+  }
+  if (replication.isReplica() && replication.linkUp())
+    add(replication.link.host, replication.link.port, replication.history.id)
+  for (const each of replication.primary.peers)
+    if (each.knowsQuorum && each.port > 0) add(each.ip, each.port, each.client.id)
+  const ring = ringOf(node)
+  for (let step = 1; step < ring.length; step *= 2) {
+    const { ip, id, tcpPort, tlsPort } = ring[(ring.indexOf(cluster!.state.myself) + step) % ring.length]!
+    add(ip, store.bool('tls-replication') ? tlsPort : tcpPort, id)
+  }
+  return [...peers.values()]
+}
+
+function lookAt(node: Node): Look {
+  const { cluster, deployment, engine, quorum } = node
+  const self = ownAddress(node)
+  const failed = [...(cluster?.state.members.values() ?? [])].filter(each => each.has(NodeFlag.fail))
+  const rank = cluster
+    ? ringOf(node).indexOf(cluster.state.myself)
+    : (deployment.voters?.findIndex(({ id }) => id === quorum.self.id) ?? 0)
+  return {
+    self,
+    sightings: [...ownSightings(new Subject(engine.ctx).checkup, self), ...failed.map(failure)],
+    turnMs: Math.min(Math.max(rank, 0), 3) * TICK_MS,
+    delayOf(code, address) {
+      if (cluster !== null && (code === 'primary-down' || code === 'replica-down'))
+        return SETTLE_MS + 2 * node.server.store.number('cluster-node-timeout')
+      return isOwn(code, address, self) && SERVER_CODES.some(each => each === code) ? SETTLE_MS : null
+    },
+  }
+}
+
+function failure(member: Member): Sighting {
+  const address = nameOf(member)
+  const [code, severity] =
+    member.slotCount > 0 ? ['primary-down', 'critical' as const] : ['replica-down', 'warning' as const]
+  return { code, address, severity, holdMs: 0, text: `${headline(code, address)}.` }
+}

@@ -1,0 +1,117 @@
+/**
+ * Posts entries to `journal-webhook`, one at a time. The journal is the queue: an entry is marked when it is
+ * delivered, and the mark travels like any change. A process sends its own entries at once, and those of
+ * others if they stay unmarked. The URL is a secret, so no message repeats an error's text.
+ */
+import { entryText, type JournalEntry } from '../../journal/entry.ts'
+import type { Journal } from '../../journal/journal.ts'
+import type { Clock } from '../../ports/clock.ts'
+import type { Log } from '../../ports/log.ts'
+import type { Random } from '../../ports/random.ts'
+
+const ANSWER_MS = 10_000
+const PAUSE_MAX_MS = 30_000
+/** Each process waits between this and twice as long for the one that has recorded an entry. */
+const TAKE_OVER_MS = 15_000
+const GIVE_UP_MS = 24 * 3_600_000
+/** After so many tries later entries may pass, in case the receiver refuses only this one. */
+const TRIES_IN_ORDER = 5
+
+interface Parts {
+  readonly clock: Clock
+  readonly random: Random
+  readonly log: Log
+  node(): string
+  /** Fetches the marks of the peers. */
+  refresh(): Promise<void>
+}
+
+export class Webhook {
+  /** Why the last request failed; '' if it did not. */
+  problem = ''
+  private readonly url: URL
+  private readonly journal: Journal
+  private readonly parts: Parts
+  private readonly takeOverMs: number
+  private readonly owed = new Map<string, { readonly since: number; tries: number }>()
+  private isSending = false
+  private failures = 0
+  private notBefore = 0
+
+  constructor(url: string, journal: Journal, parts: Parts) {
+    this.url = new URL(url)
+    this.journal = journal
+    this.parts = parts
+    this.takeOverMs = TAKE_OVER_MS + parts.random.below(TAKE_OVER_MS)
+  }
+
+  private get now(): number {
+    return this.parts.clock.monotonicUs() / 1000
+  }
+
+  /** Sends what is due. */
+  async work(): Promise<void> {
+    const first = this.isSending ? undefined : this.next()
+    if (first === undefined) return
+    this.isSending = true
+    if (this.failures > 0 || first.node !== this.parts.node()) await this.parts.refresh()
+    for (let entry = this.next(); entry !== undefined; entry = this.next()) await this.send(entry)
+    this.isSending = false
+  }
+
+  private next(): JournalEntry | undefined {
+    const { journal, now, owed } = this
+    if (now < this.notBefore) return undefined
+    for (const id of owed.keys()) if (journal.get(id)?.webhook ?? !journal.get(id)) owed.delete(id)
+    const unmarked = journal.entries.filter(({ webhook }) => webhook === undefined)
+    for (const { id } of unmarked) owed.getOrInsert(id, { since: now, tries: 0 })
+    if (unmarked.length === 0) [this.problem, this.failures] = ['', 0]
+    const round = ({ id }: JournalEntry): number => Math.floor(owed.get(id)!.tries / TRIES_IN_ORDER)
+    return unmarked
+      .filter(({ id, node }) => node === this.parts.node() || now - owed.get(id)!.since >= this.takeOverMs)
+      .sort((a, b) => round(a) - round(b))[0]
+  }
+
+  private async send(entry: JournalEntry): Promise<void> {
+    const { journal } = this
+    const { log } = this.parts
+    const body = { ...entry, deployment: journal.deployment(), text: entryText(entry) }
+    const problem = await post(this.url, entry.id, JSON.stringify(body)).then(
+      status => (status >= 200 && status < 300 ? '' : `status ${status}`),
+      ({ code, name }: NodeJS.ErrnoException) =>
+        code === 'ABORT_ERR' ? 'no answer in time' : (code ?? name),
+    )
+    if (problem === '' && this.problem !== '') log.notice('Journal: the webhook works again.')
+    else if (problem !== this.problem) log.warning(`Journal: the webhook fails (${problem}); trying again.`)
+    this.problem = problem
+    if (problem === '') {
+      this.failures = 0
+      return journal.merge([{ ...entry, webhook: 'delivered' }])
+    }
+    this.owed.get(entry.id)!.tries++
+    this.notBefore = this.now + Math.min(1000 * 2 ** this.failures++, PAUSE_MAX_MS)
+    const old = journal.entries.filter(
+      ({ id, webhook }) => !webhook && this.now - (this.owed.get(id)?.since ?? Infinity) >= GIVE_UP_MS,
+    )
+    if (old.length > 0)
+      log.warning(`Journal: after a day, ${old.length} events are given up for the webhook.`)
+    journal.merge(old.map(each => ({ ...each, webhook: 'abandoned' })))
+  }
+}
+
+/** Resolves with the status. It follows no redirect, reads no body, and does not keep the process alive. */
+async function post(url: URL, id: string, body: string): Promise<number> {
+  const { request } = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http')
+  const headers = { 'content-type': 'application/json', 'user-agent': 'holdfast', 'idempotency-key': id }
+  return new Promise((resolve, reject) => {
+    request(url, { method: 'POST', headers, agent: false, signal: AbortSignal.timeout(ANSWER_MS) })
+      .on('socket', socket => socket.unref())
+      .on('error', reject)
+      .on('close', () => reject({ code: 'ECONNRESET' }))
+      .on('response', response => {
+        resolve(response.statusCode!)
+        response.destroy()
+      })
+      .end(body)
+  })
+}
