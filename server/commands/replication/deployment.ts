@@ -1,8 +1,8 @@
 /** DEPLOYMENT: the journal, and how `holdfast members` writes the record of the deployment. */
 import { command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
-import { type DeploymentRecord, readRecord } from '../../../shared/replication/deployment.ts'
 import { NO_JOURNAL } from '../../../shared/config/journal.ts'
+import { type DeploymentRecord, readRecord } from '../../../shared/replication/deployment.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'

@@ -1,0 +1,125 @@
+/* Copies of the journal, on clocks that the test moves. */
+import { expect, test } from 'vitest'
+import { Webhook } from '../../../shared/io/journal/webhook.ts'
+import { systemClock, systemRandom } from '../../../shared/io/system.ts'
+import { ConditionWatch } from '../../../shared/journal/condition-watch.ts'
+import { Journal, KIND_MAX, TOPIC_MAX } from '../../../shared/journal/journal.ts'
+import { Recorder } from '../../../shared/journal/recorder.ts'
+import { startReceiver } from '../../support/webhook.ts'
+
+function member(name: string, skewMs = 0, deployment = 'shop') {
+  let ms = 0
+  const clock = { ...systemClock, wallMs: () => 1.8e12 + skewMs + ms, monotonicUs: () => ms * 1000 }
+  const parts = { clock, random: systemRandom, node: () => name }
+  const journal = new Journal(() => deployment)
+  const recorder = new Recorder(journal, { ...parts, recorded() {} })
+  const watch = new ConditionWatch(journal, draft => recorder.record(draft))
+  const log = { debug() {}, verbose() {}, notice() {}, warning() {} }
+  const pass = (more: number) => {
+    ms += more
+    recorder.tick()
+  }
+  return {
+    journal,
+    pass,
+    texts: () => journal.entries.map(({ text }) => text),
+    states: () => journal.entries.map(({ condition }) => condition?.state),
+    say: (text: string, topic = text) => recorder.record({ kind: 'flush', severity: 'info', topic, text }),
+    meet: (other: { journal: Journal }) => journal.exchange(async text => other.journal.answer(text) ?? ''),
+    webhook: (url: string) => new Webhook(url, journal, { ...parts, log, refresh: async () => {} }),
+    sees(isDown: boolean, looks = 1) {
+      const down = { code: 'replica-down', address: 'r:1', severity: 'warning', text: '', holdMs: 0 } as const
+      const look = { self: name, sightings: isDown ? [down] : [], turnMs: 0, delayOf: () => 10_000 }
+      for (let i = 0; i < looks; i++, pass(2000)) watch.review(look, ms, clock.wallMs())
+    },
+  }
+}
+
+test('full copies become equal, and then have nothing to exchange', async () => {
+  const [a, b, c] = [member('a'), member('b', 5000), member('c', -3_600_000)]
+  for (let i = 0; i < 3 * KIND_MAX; i++) {
+    const each = [a, b, c][i % 3]!
+    each.pass(10_000)
+    each.say(`é ${i}`, i % 2 ? 'same' : `${i}`)
+  }
+  for (const other of [b, c, b]) await a.meet(other)
+  expect(a.texts()).toHaveLength(KIND_MAX)
+  expect([b.texts(), c.texts()]).toEqual([a.texts(), a.texts()])
+  expect(b.journal.listing(c.journal.digest)).toBeNull()
+})
+
+test('an effect follows its cause whatever the clocks say, and strangers stay apart', async () => {
+  const [ahead, behind, stranger] = [member('a', 3_600_000), member('b'), member('c', 0, 'blog')]
+  ahead.say('cause')
+  await behind.meet(ahead)
+  behind.say('effect')
+  await stranger.meet(behind)
+  expect([behind.texts(), stranger.texts()]).toEqual([['cause', 'effect'], []])
+})
+
+test('a flood is counted, and pushes out only its own topic', () => {
+  const a = member('a')
+  a.say('the accident')
+  for (let i = 0; i < 10_000; i++) a.say('flood')
+  expect(a.say('another')).not.toBeNull()
+  a.pass(10_000)
+  expect(a.journal.entries.reduce((sum, { count = 1 }) => sum + count, 0)).toBe(10_002)
+  for (let i = 0; i < 5000; i++, a.pass(1000)) a.say('flood')
+  expect(a.texts()).toHaveLength(TOPIC_MAX + 2)
+  expect(a.texts()[0]).toBe('the accident')
+})
+
+test('takes neither control characters nor a second command from a peer', () => {
+  const entry = member('a').say('a\n\x1b[2J')!
+  const { journal } = member('b')
+  journal.merge([null, { ...entry, text: '\x1b' }, { ...entry, undo: 'holdfast status; id' }])
+  expect([entry.text, journal.entries]).toEqual(['a\\x0a\\x1b[2J', []])
+})
+
+test('witnesses of a condition make one entry, and one that never saw it ends it late', async () => {
+  const [a, b, c] = [member('a'), member('b', 700), member('c')]
+  for (const each of [a, b]) each.sees(true)
+  for (const each of [a, b]) await c.meet(each)
+  c.sees(false, 3)
+  expect(c.states()).toEqual(['began'])
+  c.sees(false, 5)
+  expect(c.states()).toEqual(['began', 'ended'])
+  a.sees(false)
+  await c.meet(a)
+  expect(c.states()).toEqual(['began', 'ended'])
+})
+
+test('a flapping condition stays open until it has calmed down', () => {
+  const a = member('a')
+  for (let i = 0; i < 500; i++) a.sees(i % 2 === 0, 2)
+  expect(a.states()).toEqual(['began', 'ended', 'began'])
+  a.sees(false, 31)
+  expect(a.states()).toHaveLength(4)
+})
+
+test('a refused event holds up no other for long, and is given up after a day', async () => {
+  using receiver = await startReceiver()
+  receiver.status = ({ text }) => (text === 'bad' ? 400 : 200)
+  const a = member('a')
+  const webhook = a.webhook(receiver.url)
+  for (const text of ['bad', 'good']) a.say(text)
+  for (let i = 0; i < 30; i++, a.pass(3_600_000)) await webhook.work()
+  expect(a.journal.entries.map(each => each.webhook)).toEqual(['abandoned', 'delivered'])
+  expect(receiver.tried).toHaveLength(26)
+})
+
+test('another process sends only what the first has left', async () => {
+  using receiver = await startReceiver()
+  const [a, b] = [member('a'), member('b')]
+  a.say('sent')
+  await b.meet(a)
+  await a.webhook(receiver.url).work()
+  a.say('left')
+  await b.meet(a)
+  const webhook = b.webhook(receiver.url)
+  await webhook.work()
+  expect(receiver.taken).toHaveLength(1)
+  b.pass(30_000)
+  await webhook.work()
+  expect(receiver.taken.map(({ text }) => text)).toEqual(['sent', 'left'])
+})
