@@ -20,7 +20,7 @@ function lackOfQuorum(state: SentinelState, name: string): string | null {
 }
 
 export function checkupOf(
-  { shortages, state }: Sentinel,
+  { shortages, state }: Pick<Sentinel, 'shortages' | 'state'>,
   { certificates, resources }: ProcessInfo,
   wallMs: number,
 ): Checkup {

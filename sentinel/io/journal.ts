@@ -2,6 +2,7 @@
 import { hostname } from 'node:os'
 import { upperCase } from '../../shared/bytes/ascii.ts'
 import { utf8 } from '../../shared/config/split-args.ts'
+import { withClock } from '../../shared/health/clocks.ts'
 import { SENTINEL_CODES, SERVER_CODES } from '../../shared/health/conditions.ts'
 import { deploymentVerdict } from '../../shared/health/deployment.ts'
 import { parseInfo } from '../../shared/health/fields.ts'
@@ -105,6 +106,11 @@ class Witness {
   private localHost = ''
   private compared: Sighting[] = []
   private comparedAt: number
+  private readonly own = ownSightings(() => {
+    const { clock, shortages, state, world } = this.sentinel
+    const masters = new Map([[this.master.name, this.master]])
+    return checkupOf({ shortages, state: { ...state, masters } }, world.process(), clock.wallMs())
+  })
 
   constructor(sentinel: Sentinel, master: Master, tls: Tls) {
     const { log, state, store } = sentinel
@@ -166,7 +172,7 @@ class Witness {
 
   private look(): Look {
     const { master, self, sentinel } = this
-    const state = { ...sentinel.state, masters: new Map([[master.name, master]]) }
+    const { state } = sentinel
     const peers = [...master.sentinels.values()]
     const down = [...this.servers, ...peers]
       .filter(each => each.sdown)
@@ -176,10 +182,9 @@ class Witness {
         return { code, address, text, severity: each === master.primary ? 'critical' : 'warning', holdMs: 0 }
       })
     if (sentinel.now() - this.comparedAt >= COMPARE_MS) this.compare()
-    const own = ownSightings(checkupOf(state, this.tls.certificates, sentinel.clock.wallMs()), self)
     return {
       self,
-      sightings: [...down, ...own, ...this.compared],
+      sightings: [...down, ...this.own(self), ...this.compared],
       turnMs: peers.filter(each => !each.sdown && each.runId < state.myid).length * TICK_MS,
       delayOf(code, address) {
         if (!NOT_COMPARED.has(code)) return 2 * COMPARE_MS + master.downAfter
@@ -195,8 +200,8 @@ class Witness {
       where: this.self,
       info: {},
       now: this.comparedAt,
-      infoOf: ({ info, sdown }) =>
-        sdown || info === '' ? new Error('It does not answer.') : parseInfo(info),
+      infoOf: ({ clock, info, sdown }) =>
+        sdown || info === '' ? new Error('It does not answer.') : withClock(parseInfo(info), clock),
     })
     this.compared = deploymentVerdict(seen)
       .problems.filter(({ code }) => !NOT_COMPARED.has(code))

@@ -14,6 +14,7 @@ export const SETTLE_MS = 10_000
 const CRITICAL_MS = 2000
 /** A condition that returns this soon is flapping, and has ended only when it stays away as long. */
 const FLAP_MS = 60_000
+const LOOKS_PER_CHECKUP = 3
 const HOUR_MS = 3_600_000
 
 /** Every process reports these, and means the same. */
@@ -43,10 +44,19 @@ export function isOwn(code: string, address: string, self: string): boolean {
   return address === self || COMMON.includes(code)
 }
 
-export function ownSightings(checkup: Checkup, self: string): Sighting[] {
-  return checkup.findings.map(finding => {
+/** Returns a function for each look. A checkup measures the machine, so a sound process makes few. */
+export function ownSightings(checkup: () => Checkup): (self: string) => Sighting[] {
+  let looks = 0
+  let last: Sighting[] = []
+  return self =>
+    looks++ % LOOKS_PER_CHECKUP > 0 && last.length === 0 ? last : (last = sightingsIn(checkup(), self))
+}
+
+function sightingsIn(checkup: Checkup, self: string): Sighting[] {
+  return checkup.findings.flatMap(finding => {
     const { code, detail } = finding
     const [address, severity] = [COMMON.includes(code) ? '' : self, ownSeverity(checkup, finding)]
+    if (severity === 'note') return []
     const holdMs = severity === 'critical' ? CRITICAL_MS : SETTLE_MS
     return {
       code,

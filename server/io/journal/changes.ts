@@ -35,6 +35,8 @@ const QUOTED: readonly [kind: Draft['kind'], ...names: string[]][] = [
     'cluster|replicate',
     'cluster|reset',
   ],
+  ['failover', 'site|switch', 'site|promote'],
+  ['member', 'site|rejoin', 'site|detach'],
   ['flush', 'swapdb', 'function|flush', 'cluster|flushslot'],
 ]
 

@@ -29,6 +29,7 @@ const COMMAND = ['REPLCONF', 'JOURNAL']
 export function attachJournal(node: Node, tls: Tls): void {
   const { deployment, replication, server } = node
   const self = (): string => ownAddress(node)
+  const own = ownSightings(() => new Subject(node.engine.ctx).checkup)
   const keeper = new Keeper({
     program: 'server',
     path: server.store.path('journal-file'),
@@ -37,7 +38,7 @@ export function attachJournal(node: Node, tls: Tls): void {
     deployment: () => deployment.id,
     node: self,
     peers: () => peersOf(node, tls),
-    look: () => lookAt(node),
+    look: () => lookAt(node, own(self())),
   })
   server.journal = new Changes(node, keeper, self)
   node.turns.timers.every(TICK_MS, () => keeper.tick())
@@ -97,8 +98,8 @@ function peersOf(node: Node, tls: Tls): JournalPeer[] {
   return [...peers.values()]
 }
 
-function lookAt(node: Node): Look {
-  const { cluster, deployment, engine, quorum } = node
+function lookAt(node: Node, own: readonly Sighting[]): Look {
+  const { cluster, deployment, quorum } = node
   const self = ownAddress(node)
   const failed = [...(cluster?.state.members.values() ?? [])].filter(each => each.has(NodeFlag.fail))
   const rank = cluster
@@ -106,7 +107,7 @@ function lookAt(node: Node): Look {
     : (deployment.voters?.findIndex(({ id }) => id === quorum.self.id) ?? 0)
   return {
     self,
-    sightings: [...ownSightings(new Subject(engine.ctx).checkup, self), ...failed.map(failure)],
+    sightings: [...own, ...failed.map(failure)],
     turnMs: Math.min(Math.max(rank, 0), 3) * TICK_MS,
     delayOf(code, address) {
       if (cluster !== null && (code === 'primary-down' || code === 'replica-down'))

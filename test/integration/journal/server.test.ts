@@ -61,7 +61,8 @@ test('a hanging webhook gets its events after a restart, even on a damaged file'
   await ask(server, 'ACL SETUSER first', 'FLUSHALL', 'FLUSHDB', 'ACL SETUSER last')
   const ids = (await entriesOf(server, 'user', 'flush')).map(({ id }) => id)
   await expect.poll(() => receiver.tried).not.toEqual([])
-  await server.stop()
+  process.kill(server.pid, 'SIGTERM')
+  await server.exited()
   const path = join(server.directory, 'journal.events')
   writeFileSync(path, `${readFileSync(path, 'utf8').replaceAll('first', 'fir5t')}\n0123 {"id`)
   receiver.status = () => 200
