@@ -47,6 +47,10 @@ export const QUORUM: readonly InfoField<Subject>[] = [
     ofQuorum(({ founding }) => founding.census.absent || null),
   ),
   field(
+    'quorum_obstacle',
+    ofQuorum((_, { quorumStatus }) => quorumStatus.foundingObstacle?.kind ?? null),
+  ),
+  field(
     'quorum_rival_members',
     ofQuorum(({ rivals }) => rivals.other?.members.map(nameOf).join(',') ?? null),
   ),

@@ -38,7 +38,8 @@ function prepare(quorum: Quorum, changed: readonly string[]): Prepared | Objecti
     return { name, reason: `there is no quorum: ${troubleOf(quorum.status()) ?? 'the lease has ended'}` }
   }
   if (mode === 'no') return {}
-  const obstacle = (quorum.governs ? null : quorum.founding.obstacle(mode)) ?? foreseen(replication, mode)
+  const obstacle =
+    (quorum.governs ? null : quorum.founding.obstacle(mode)?.text) ?? foreseen(replication, mode)
   return obstacle === null ? {} : { name, reason: `quorum writes cannot be promised: ${obstacle}` }
 }
 

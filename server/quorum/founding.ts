@@ -25,6 +25,12 @@ export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean 
   return !knowsQuorum && port !== 0 && !rdbOnly
 }
 
+export interface Obstacle {
+  readonly text: string
+  /** Of those that have a remedy of their own. */
+  readonly kind?: 'foreign' | 'too-few'
+}
+
 export class Founding {
   /** Null without a cluster. */
   shard: Shard | null = null
@@ -47,17 +53,22 @@ export class Founding {
   }
 
   /** What keeps this primary from founding a set, or null. */
-  obstacle(mode: QuorumMode): string | null {
+  obstacle(mode: QuorumMode): Obstacle | null {
     const { primary, server } = this.replication
     const damage = server.damage.withholdsData ? 'its files are damaged' : this.file.obstacle()
-    if (damage !== null) return damage
+    if (damage !== null) return { text: damage }
     const foreign = [...primary.peers].find(isForeign)
-    if (foreign !== undefined)
-      return `the replica ${foreign.name} ${foreign.mayBeMember ? OTHER_USER : FOREIGN}`
-    const inCluster = this.shard?.obstacle() ?? null
-    if (inCluster !== null) return inCluster
-    if (mode === 'fsync' && !server.store.bool('appendonly')) return "the mode fsync needs 'appendonly yes'"
-    return (this.roster.id === '' ? this.census : this.roster).obstacle() ?? this.foreignSentinel()
+    if (foreign?.mayBeMember) return { text: `the replica ${foreign.name} ${OTHER_USER}` }
+    const replica = foreign ? `the replica ${foreign.name} ${FOREIGN}` : this.shard?.obstacle()
+    if (replica) return { text: replica, kind: 'foreign' }
+    if (mode === 'fsync' && !server.store.bool('appendonly'))
+      return { text: "the mode fsync needs 'appendonly yes'" }
+    const isCounted = this.roster.id === ''
+    const lack = (isCounted ? this.census : this.roster).obstacle()
+    if (lack !== null)
+      return isCounted && this.census.areTooFew ? { text: lack, kind: 'too-few' } : { text: lack }
+    const sentinel = this.foreignSentinel()
+    return sentinel === null ? null : { text: sentinel, kind: 'foreign' }
   }
 
   /** What is wrong with one of the sentinels that watch this server, or null. */

@@ -7,7 +7,6 @@ import { acceptingWith, CONDITIONS } from '../../shared/health/conditions.ts'
 import { atSentinel, hostAndPort, RELOCATE } from '../../shared/replication/remedies.ts'
 import type { Server } from '../engine/server.ts'
 import { type KnownSentinel, watchSentinels } from '../replication/known-sentinels.ts'
-import { FOREIGN } from './founding.ts'
 import type { QuorumState, QuorumStatus } from './status.ts'
 import { failedLink, troubleOf } from './trouble.ts'
 
@@ -79,7 +78,8 @@ export class Remedy {
     const known = this.sentinels()
     this.sentinel = known.find(each => isSame(each, this.sentinel)) ?? known[0]
     const { sentinel } = this
-    if (state === 'forming' && trouble.endsWith(FOREIGN))
+    const obstacle = status.loading ? undefined : status.foundingObstacle?.kind
+    if (state === 'forming' && obstacle === 'foreign')
       return `Upgrade or remove it, or run "${cli} config set quorum-writes no".`
     if (status.isHalted) {
       const there = ahead && `holdfast cli ${hostAndPort(ahead.host, ahead.port)} quorum accept-loss`
@@ -89,7 +89,7 @@ export class Remedy {
     const { remedy } = CONDITIONS[state === 'forming' ? 'sync-set-forming' : 'no-leader']
     if (state === 'forming') {
       if (status.absentServers > 0) return remedy
-      if (!trouble.includes('quorum-min-servers') || shard?.hasSlots === false) return null
+      if (obstacle !== 'too-few' || shard?.hasSlots === false) return null
       return `Start the other servers; if there are none, run "${cli} config set quorum-min-servers 1".`
     }
     const hasMoved = listed !== undefined && listed.port !== me.port

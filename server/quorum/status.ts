@@ -6,7 +6,7 @@ import type { Address } from '../peers/address.ts'
 import type { Rivals } from './automatic/rivals.ts'
 import type { QuorumState } from './core/events.ts'
 import type { Core } from './core/step.ts'
-import type { Founding } from './founding.ts'
+import type { Founding, Obstacle } from './founding.ts'
 import type { MemberLinks } from './member-links.ts'
 import type { Survivors } from './survivors.ts'
 import { governs, type Member, type SyncSet } from './sync-set.ts'
@@ -50,7 +50,7 @@ export interface QuorumStatus {
   /** Why this server has not won yet, while it stands for election. */
   readonly electionObstacle: string | null
   /** What keeps a primary that is pending or forming from founding a set. */
-  readonly foundingObstacle: string | null
+  readonly foundingObstacle: Obstacle | null
   /** On the leader: what is wrong with one of its sentinels. */
   readonly foreignSentinel: string | null
   /** Why a replica that keeps asking is turned away. */

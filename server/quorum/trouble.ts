@@ -29,7 +29,9 @@ export function troubleOf(status: QuorumStatus): string | null {
   if (state === 'outsider') return 'the replicas have a sync set that this server has lost or never had'
   if (state === 'pending' && status.isReplica) return 'the primary has not taken this server into a sync set'
   if (state === 'pending' || state === 'forming') {
-    return status.foundingObstacle ?? `the replicas have not joined the sync set yet${failedLink(status)}`
+    return (
+      status.foundingObstacle?.text ?? `the replicas have not joined the sync set yet${failedLink(status)}`
+    )
   }
   if (status.leading !== null) return troubleOfLeader(status)
   if (state === 'candidate') return status.electionObstacle ?? 'another server stands for election'

@@ -65,7 +65,7 @@ export function* ofQuorumWrites(
   else if (state === 'pending') {
     yield problem('sync-set-pending', where, `Writes are asynchronous until there is a sync set: ${trouble}.`)
   } else if (state === 'forming') {
-    const isSmall = trouble?.includes('quorum-min-servers') || primary?.quorum_absent_servers
+    const isSmall = primary?.quorum_obstacle === 'too-few' || primary?.quorum_absent_servers
     const facts = `Writes are refused until there is a sync set: ${trouble}.`
     yield problem('sync-set-forming', where, facts, isSmall ? {} : { remedy: '' })
   } else if (primary?.role === 'master' && primary.quorum_state === undefined && !isBlank(primary)) {

@@ -48,7 +48,7 @@ export class Census {
   obstacle(): string | null {
     const least = this.replication.server.store.number('quorum-min-servers')
     const { absent, inSync } = this
-    if (inSync < least) return `${inSync} of ${least} servers (quorum-min-servers) are in sync`
+    if (this.areTooFew) return `${inSync} of ${least} servers (quorum-min-servers) are in sync`
     if (absent > 0) {
       const missing = `${absent} of the ${inSync + absent} known servers are missing`
       return `${missing}, and may have data that this one has lost`
@@ -67,6 +67,10 @@ export class Census {
   endCount(): void {
     this.listensUntil = 0
     this.counts.clear()
+  }
+
+  get areTooFew(): boolean {
+    return this.inSync < this.replication.server.store.number('quorum-min-servers')
   }
 
   get isCounting(): boolean {
