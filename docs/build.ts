@@ -236,7 +236,8 @@ function conditions(): string {
 ${GENERATED}
 
 \`holdfast status\`, the topology pages, \`INFO health\` and the metric \`holdfast_condition\` use these codes. *By role* is
-critical on a primary, and a warning on a replica. The last column has the [probes](operations.md#monitoring) that a
+critical on a primary, and a warning on a replica. A *note* changes neither the status nor an exit code.
+The last column has the [probes](operations.md#monitoring) that a
 condition can fail; \`/readyz\` also fails whenever a primary answers writes with an error.
 
 ${table(['code', 'severity', 'cause', 'remedy', 'probes'], rows)}

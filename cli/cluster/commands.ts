@@ -1,6 +1,7 @@
 /** The subcommands of `holdfast cluster` that change one: their arguments, and what they print. */
 import { lookup } from 'node:dns/promises'
 import { Mistake } from '../mistake.ts'
+import { expectSameClock } from '../tools/clock-check.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from '../tools/connect/address.ts'
 import { readTarget } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
@@ -13,7 +14,7 @@ import { type Location, placeNodes, placeReplica } from './plan.ts'
 import { clusterProblems } from './problems.ts'
 import { switchClusterMode } from './quorum-writes.ts'
 import { recover } from './recover.ts'
-import { clusterReport, describeCluster } from './report.ts'
+import { clusterReport, describeCluster, infoOf } from './report.ts'
 import { planOf, rebalance } from './reshard.ts'
 import { failOver, removeNodes } from './shrink.ts'
 import { isStopped, UNASSIGNED } from './stops.ts'
@@ -254,14 +255,20 @@ export function rebalanceCluster(argument: string, flags: RebalanceFlags): Promi
   })
 }
 
-export function promote(argument: string, flags: Flags & { acceptLoss?: boolean }): Promise<undefined> {
+export function promote(
+  argument: string,
+  flags: Flags & { acceptLoss?: boolean; ignoreClocks?: boolean },
+): Promise<undefined> {
   return operate(argument, flags, async cluster => {
     const [address, ...more] = cluster.target.addresses as [Address]
     if (more.length > 0) throw new Mistake('Name one replica.')
     const view = await cluster.readServing()
     const id = await cluster.ask<string>({ address }, 'CLUSTER', 'MYID')
-    if (!flags.acceptLoss) return failOver(cluster, id)
     const shard = shardOf(view, id)
+    const node = view.nodes.find(each => each.id === id)
+    if (shard && node && !flags.acceptLoss && !flags.ignoreClocks)
+      expectSameClock(infoOf(node), infoOf(shard.primary), 'cluster failover')
+    if (!flags.acceptLoss) return failOver(cluster, id)
     if (shard !== undefined && !isStopped(view, shard)) {
       throw new Mistake(
         `${shard.primary.where} serves, and there is no loss to accept, so nothing was changed.`,

@@ -1,5 +1,6 @@
 /** Brings the record to a wanted list of members, one step at a time, while the deployment serves. */
 
+import { skewBetween } from '../../shared/health/clocks.ts'
 import { minReplicasOf } from '../../shared/health/process.ts'
 import type { DeploymentMember, DeploymentRecord } from '../../shared/replication/deployment.ts'
 import { Mistake } from '../mistake.ts'
@@ -257,12 +258,15 @@ async function prepare(errand: Errand, now: Look, newcomer: Seen): Promise<strin
 async function handOver(errand: Errand, now: Look, wanted: Members): Promise<string> {
   const primary = now.primary!
   const priorityOf = ({ fields }: Seen): number => Number(fields!.slave_priority)
+  const skewOf = ({ fields }: Seen): number => skewBetween(fields, primary.fields)
   const [successor] = successorsIn(wanted)
     .filter(member => isVoter(entryOf(now.record!.members, member)))
     .map(member => seenIn(now, member))
     .filter(server => isFedBy(server, primary) && priorityOf(server) > 0)
-    .sort((a, b) => priorityOf(a) - priorityOf(b))
+    .sort((a, b) => Math.abs(skewOf(a)) - Math.abs(skewOf(b)) || priorityOf(a) - priorityOf(b))
   if (successor === undefined) return 'every voter that could be the primary has replica-priority 0'
+  if (skewOf(successor) !== 0)
+    return `the clock of ${nameOf(successor)} differs from the primary's, so keys would expire at other times`
   const { moves, name, target } = errand.venue
   const to = ['TO', successor.host, String(successor.port)]
   await errand.order(`${nameOf(primary)} hands over`, async () => {

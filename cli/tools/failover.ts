@@ -10,6 +10,7 @@ import { venueOf } from '../members/real-venue.ts'
 import { withWayFor } from '../members/successor.ts'
 import { Mistake } from '../mistake.ts'
 import { expectOwnPrimary } from '../site/refusal.ts'
+import { successorByClock } from './clock-check.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs, parsePairs } from './connect/fields.ts'
 import { choosePrimary, findSentinels } from './connect/locate.ts'
@@ -19,12 +20,13 @@ import { attempt, exitCodes, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { print, printJson, warn } from './output.ts'
 import { acceptLoss } from './quorum/accept-loss.ts'
-import { askSentinels } from './status/survey.ts'
+import { askSentinels, survey } from './status/survey.ts'
 
 interface FailoverFlags extends TargetFlags {
   readonly to?: string
   readonly coordinated?: boolean
   readonly acceptLoss?: boolean
+  readonly ignoreClocks?: boolean
   /** Seconds. */
   readonly wait: number
   readonly json?: boolean
@@ -65,13 +67,14 @@ export async function promote(target: Target, flags: FailoverFlags) {
   const tell = (primary: string, coordinated: boolean, line: string) => {
     return { name, primary, formerPrimary: former, coordinated, line }
   }
-  const successor = wanted === null ? null : await findServer(wanted, plan)
+  const named = wanted === null ? null : await findServer(wanted, plan)
   if (flags.acceptLoss) {
-    const primary = await acceptLoss({ ...plan.target, name }, successor && whereIs(successor), flags.wait)
+    const primary = await acceptLoss({ ...plan.target, name }, named && whereIs(named), flags.wait)
     return tell(primary, false, `The primary of ${name} is ${primary}, and it takes writes again.`)
   }
   if (plan.busy) throw new Mistake(REFUSALS.INPROG!)
-  if (successor === before.primary) return tell(former, true, `${former} is the primary of ${name} already.`)
+  if (named === before.primary) return tell(former, true, `${former} is the primary of ${name} already.`)
+  const successor = flags.ignoreClocks ? named : await heedingClocks(plan, named)
   const run = () => carryOut(plan, successor, flags)
   const { coordinated, promoted } =
     successor !== null && before.primary['deployment-id']
@@ -83,6 +86,17 @@ export async function promote(target: Target, flags: FailoverFlags) {
   }
   const loss = coordinated ? '; no write was lost' : ''
   return tell(primary, coordinated, `The primary of ${name} is now ${primary} (it was ${former})${loss}.`)
+}
+
+async function heedingClocks(
+  { target, name, sentinels, before }: Plan,
+  named: Fields | null,
+): Promise<Fields | null> {
+  // Its clock cannot be read then, but the sentinels remember it.
+  if (hasFlag(before.primary, 's_down')) return named
+  const seen = await survey(name, [...sentinels], [], target)
+  const chosen = successorByClock(seen, named && whereIs(named), isOurs(before.info))
+  return before.replicas.find(row => whereIs(row) === chosen) ?? named
 }
 
 async function carryOut(plan: Plan, successor: Fields | null, flags: FailoverFlags) {

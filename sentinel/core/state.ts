@@ -3,7 +3,7 @@
  * its fields, so all records of a kind have the same shape.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
-import { UNKNOWN_OFFSET } from '../../shared/health/clocks.ts'
+import { skewOf, UNKNOWN_OFFSET } from '../../shared/health/clocks.ts'
 import { type DeploymentMember, membersOf } from '../../shared/replication/deployment.ts'
 import { unknownLineage } from '../../shared/replication/lineage.ts'
 import type { Environment } from './environment.ts'
@@ -348,4 +348,9 @@ export function majorityOf(size: number): number {
  */
 export function votesNeeded(master: Master): number {
   return Math.max(majorityOf(sentinelCount(master)), master.quorum)
+}
+
+/** The seconds by which a server's clock is ahead of the primary's, as that was last heard; 0 if they agree. */
+export function clockSkew({ primary }: Master, server: Instance): number {
+  return skewOf(server.clock, primary.clock)
 }

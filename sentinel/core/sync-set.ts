@@ -7,7 +7,7 @@
 import { KNOWN_SERVERS, MERELY_UP } from '../../shared/replication/hello.ts'
 import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
 import { helloCommand, type Step } from './context.ts'
-import { currentAddress, hasCurrentInfo, sameAddress, serversOf } from './state.ts'
+import { clockSkew, currentAddress, hasCurrentInfo, sameAddress, serversOf } from './state.ts'
 import type { Instance, Master, QuorumReport, SentinelState } from './types.ts'
 
 /** A primary has at least this long to win its lease back, ms. */
@@ -185,12 +185,13 @@ export function lacksLease({ quorum }: Instance): boolean {
  * catches up first; the one with the latest data wins soonest. One that has failed to may be cut off from the
  * other servers.
  */
-export function compareMembers(a: Instance, b: Instance): number {
+export function compareMembers(master: Master, a: Instance, b: Instance): number {
   const [first, second] = [a.quorum!, b.quorum!]
   return (
     a.failedPromotions - b.failedPromotions ||
     diskClass(a) - diskClass(b) ||
     Number(second.intact) - Number(first.intact) ||
+    Number(clockSkew(master, a) !== 0) - Number(clockSkew(master, b) !== 0) ||
     Number(a.unready) - Number(b.unready) ||
     second.dataEpoch - first.dataEpoch
   )

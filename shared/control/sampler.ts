@@ -2,6 +2,8 @@
  * Samples the load, memory, latency and lag of servers over the last quarter of an hour, for the
  * topology pages. While a page is open, a connection to each server provides a point every second.
  */
+
+import { type ClockOffset, clockOffset, UNKNOWN_OFFSET, withClock } from '../health/clocks.ts'
 import { lacksDirective, MIN_REPLICAS } from '../health/process.ts'
 import { KEPT_MS, latencyBetween, noSeries, pointsAfter, type Series } from '../health/series.ts'
 import { beat } from '../io/beat.ts'
@@ -38,6 +40,7 @@ interface Watched {
   info: Fields | null
   /** The INFO of the last point. */
   plotted: Fields
+  clock: ClockOffset
   aliases: readonly string[]
   overheardAt: number
   /** When it refused the login or INFO; 0 if it has answered since. */
@@ -85,9 +88,9 @@ export class Sampler {
 
   /** Like `info`, with the reason for a lack of it. */
   answer(address: string): Fields | Error {
-    const { directives, failure = NOT_ASKED } = this.watched.get(address) ?? {}
+    const { clock = UNKNOWN_OFFSET, directives, failure = NOT_ASKED } = this.watched.get(address) ?? {}
     const info = this.info(address)
-    if (info !== null) return { ...info, ...directives }
+    if (info !== null) return withClock({ ...info, ...directives }, clock)
     const error = new Error(`${address} cannot be asked: ${failure.replace(/\.$/, '')}.`)
     return this.isRefused(address) ? Object.assign(error, { isRefusal: true }) : error
   }
@@ -136,6 +139,7 @@ export class Sampler {
       series: noSeries(),
       plotted: {},
       info: null,
+      clock: UNKNOWN_OFFSET,
       aliases: [],
       overheardAt: 0,
       refusedAt: 0,
@@ -151,9 +155,11 @@ export class Sampler {
     watched.channel ??= source.open()
     const { channel } = watched
     try {
+      const askedAt = performance.now()
       const info = await (await channel).ask(knock('INFO'))
       if (info instanceof Error) throw info
       if (typeof info === 'string') this.take(watched, info)
+      watched.clock = clockOffset(watched.info?.server_time_usec, askedAt, performance.now())
       if (watched.directives !== null && lacksDirective(watched.info ?? {})) {
         const pair = await (await channel).ask('CONFIG', 'GET', MIN_REPLICAS)
         watched.directives = Array.isArray(pair) ? { [MIN_REPLICAS]: String(pair[1]) } : null

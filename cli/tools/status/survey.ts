@@ -5,7 +5,7 @@
 
 import { withDifferingKeys } from '../../../shared/control/examine.ts'
 import { viewOf } from '../../../shared/control/sentinel-view.ts'
-import { clockOffset, withClock } from '../../../shared/health/clocks.ts'
+import { timedInfo } from '../../../shared/health/clocks.ts'
 import { estrangement, isUnlisted } from '../../../shared/health/listing.ts'
 import { answerOf, isSameServer, type Observation, type View } from '../../../shared/health/observation.ts'
 import { lacksDirective, MIN_REPLICAS } from '../../../shared/health/process.ts'
@@ -31,9 +31,7 @@ export interface Survey extends Observation {
 
 /** The INFO of a server. Of one that reports no conditions, also what else they are derived from. */
 export async function examine(session: Questioner, now = (): number => performance.now()): Promise<Fields> {
-  const askedAt = now()
-  const told = await session.info()
-  const info = withClock(told, clockOffset(told.server_time_usec, askedAt, now()))
+  const info = await timedInfo(() => session.info(), now)
   if (info.health_status !== undefined) return withDifferingKeys(info, session.ask.bind(session))
   const [tls, least] = await Promise.all([
     attempt(session.info('tls')),
@@ -67,7 +65,12 @@ export async function askSentinels(name: string, seeds: readonly Address[], targ
   return distinct([...first, ...rest], view => view.info.run_id)
 }
 
-async function survey(name: string, seeds: Address[], missing: Address[], target: Target): Promise<Survey> {
+export async function survey(
+  name: string,
+  seeds: Address[],
+  missing: Address[],
+  target: Target,
+): Promise<Survey> {
   const asked = await askSentinels(name, [...seeds, ...missing], target)
   const sentinels = asked.toSorted((a, b) => (a.where < b.where ? -1 : 1))
   const counting = asked.filter(each => answerOf(each) !== null && !isUnlisted(each))

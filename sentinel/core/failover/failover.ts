@@ -8,6 +8,7 @@
  */
 
 import { assert } from '../../../shared/bytes/assert.ts'
+import { describeSkew } from '../../../shared/health/clocks.ts'
 import { isError, type Reply } from '../../../shared/resp/reply.ts'
 import type { Step } from '../context.ts'
 import { commandName, slaveofTransaction } from '../context.ts'
@@ -16,7 +17,7 @@ import { earlyCandidate } from '../monitoring/crash.ts'
 import { looksDown } from '../monitoring/detection.ts'
 import { openLinks } from '../monitoring/links.ts'
 import { queueReconfScript } from '../scripts.ts'
-import { hasCurrentInfo, sameAddress, serversOf, votesNeeded } from '../state.ts'
+import { clockSkew, hasCurrentInfo, sameAddress, serversOf, votesNeeded } from '../state.ts'
 import { electionMs, isMember, leads, rivalLeader } from '../sync-set.ts'
 import type { FailoverState, Instance, Master } from '../types.ts'
 import {
@@ -180,6 +181,8 @@ function select(step: Step, master: Master): void {
   assert(chosen.priority !== 0 || leads(master, chosen, now), 'only a replica with a priority is promoted')
   master.promoted = chosen
   step.event('warning', '+selected-slave', master, chosen)
+  const skew = clockSkew(master, chosen)
+  if (skew !== 0) step.log('warning', describeSkew(chosen.name, master.name, skew))
   enter(step, master, 'send_slaveof_noone')
   step.event('notice', '+failover-state-send-slaveof-noone', master, chosen)
 }

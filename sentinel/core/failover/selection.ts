@@ -13,7 +13,7 @@
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { promotable, willing } from '../deployment/standing.ts'
 import { holdsWhatWasLost } from '../monitoring/reboot.ts'
-import { hasCurrentInfo } from '../state.ts'
+import { clockSkew, hasCurrentInfo } from '../state.ts'
 import { compareMembers, generationOf, isMember, leads } from '../sync-set.ts'
 import type { Instance, Master, SentinelState } from '../types.ts'
 
@@ -53,7 +53,7 @@ export function candidates(
     if (leader !== undefined) return [leader]
     const members = available.filter(replica => isMember(master, replica) && !replica.loading)
     return willing(state, master, members).sort(
-      (a, b) => compareMembers(a, b) || compare(a, b, replica => replica.replOffset),
+      (a, b) => compareMembers(master, a, b) || compare(a, b, replica => replica.replOffset),
     )
   }
   const fit = available.filter(replica => hasData(master, replica, now))
@@ -63,12 +63,17 @@ export function candidates(
   return ranked(master, willing(state, master, fit), replica => replica.replOffset)
 }
 
-/** Those that are ready go first where that loses nothing: with as much data, or in a handover. */
+/** Whether it is not ready, or has a clock by which keys would expire at another time. */
+export function isAvoided(master: Master, replica: Instance): boolean {
+  return replica.unready || clockSkew(master, replica) !== 0
+}
+
+/** Those that are avoided go last where that loses nothing: with as much data, or in a handover. */
 function ranked(master: Master, fit: Instance[], offset: (replica: Instance) => number): Instance[] {
   const all = fit.toSorted((a, b) => compare(a, b, offset))
   const isPreferred = (replica: Instance): boolean =>
-    !replica.unready && (master.handover !== 'no' || offset(replica) >= offset(all[0]!))
-  return all[0]?.unready ? all.toSorted((a, b) => Number(isPreferred(b)) - Number(isPreferred(a))) : all
+    !isAvoided(master, replica) && (master.handover !== 'no' || offset(replica) >= offset(all[0]!))
+  return all.toSorted((a, b) => Number(isPreferred(b)) - Number(isPreferred(a)))
 }
 
 /**

@@ -12,7 +12,7 @@
  */
 import { sharedOffset } from '../../../shared/replication/lineage.ts'
 import type { Step } from '../context.ts'
-import { candidates } from '../failover/selection.ts'
+import { candidates, isAvoided } from '../failover/selection.ts'
 import { hasCurrentInfo, sameAddress } from '../state.ts'
 import { generationOf } from '../sync-set.ts'
 import type { Crash, Instance, Master } from '../types.ts'
@@ -93,7 +93,9 @@ export function earlyCandidate(step: Step, master: Master): Instance | null {
   const ranked = candidates(step.state, master, step.now)
   const [best] = ranked
   if (crash === null || best === undefined) return null
-  const peers = ranked.filter(each => each.priority === best.priority && each.unready === best.unready)
+  const peers = ranked.filter(
+    each => each.priority === best.priority && isAvoided(master, each) === isAvoided(master, best),
+  )
   // A member of a sync set fetches what it lacks from the others.
   if (generationOf(master) > 0) return peers.find(each => hasNoLink(each, crash)) ?? null
   const equals = peers.filter(each => each.replOffset === best.replOffset)

@@ -2,10 +2,12 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
+import { successorByClock } from '../../../cli/tools/clock-check.ts'
 import { proxyCells } from '../../../cli/tools/status/lines.ts'
 import { describeOutlook } from '../../../cli/tools/status/outlook.ts'
 import { withProxiesTried } from '../../../cli/tools/status/proxies.ts'
 import { withoutBystanders } from '../../../shared/health/bystanders.ts'
+import { withClock } from '../../../shared/health/clocks.ts'
 import { clusterRoster, ofCluster } from '../../../shared/health/cluster.ts'
 import { deploymentVerdict } from '../../../shared/health/deployment.ts'
 import { LAG_LIMITS } from '../../../shared/health/observation.ts'
@@ -224,9 +226,11 @@ test.each([
   const verdict = judge(given)
   expect([codesOf(verdict)[0], verdict.takesWrites]).toEqual([code, false])
   expect(verdict.resilience.tolerated).toBe(0)
-  expect(JSON.stringify(verdict).match(/members found[^\\]*|accept-loss|min-servers|quorum leave/g)).toEqual(
-    advice,
-  )
+  expect(
+    JSON.stringify(verdict, ['problems', 'message']).match(
+      /members found[^\\]*|accept-loss|min-servers|quorum leave/g,
+    ),
+  ).toEqual(advice)
 })
 
 test.each([
@@ -309,4 +313,29 @@ test.each([
   seen.newest.proxies.push({ ip: host, port: `${port}`, state: 'ok' })
   const tried = await withProxiesTried(seen, { tls, timeoutMs: act === 'hangs' ? 200 : 60_000 })
   expect(codesOf(deploymentVerdict(tried))).toEqual(codes)
+})
+
+test.each([
+  [{ down: ['c'] }, 'warning', 'The host c is down'],
+  [{ down: ['c'], machines: { c: 'rack-3' } }, 'warning', 'The host rack-3 is down'],
+  [{ down: ['a'], sentinels: 'bca' }, 'critical', 'The host a is down'],
+  [{ down: ['b', 'c'] }, 'critical', 'The hosts b and c are down'],
+  [{ down: ['c:1'] }, 'warning', 'A replica is missing'],
+  [{ down: ['c'], ...ONE_MACHINE }, 'warning', 'A replica is missing'],
+])('the headline names the cause: %j', (given, status, title) => {
+  expect(judge(given)).toMatchObject({ status, title })
+})
+
+test('a clock that differs is a condition, and a planned failover does not go there', () => {
+  const [all, ahead] = [0, 3_600_000].map(ms => withClock({}, [ms, ms + 1]))
+  const one = { infos: { all, b: ahead } }
+  const facts = 'The clock of b:1 is 60 min ahead of that of the primary a:1'
+  expect(said(one, 'clock-skew')).toContain(facts)
+  expect(successorByClock(observed({ infos: { all } }), null, true)).toBeNull()
+  expect(successorByClock(observed(one), null, true)).toBe('c:1')
+  expect(successorByClock(observed(one), 'c:1', true)).toBe('c:1')
+  expect(() => successorByClock(observed(one), 'b:1', true)).toThrow(facts)
+  expect(() => successorByClock(observed(one), null, false)).toThrow(facts)
+  expect(() => successorByClock(observed({ ...one, drained: 'c' }), null, true)).toThrow(facts)
+  expect(() => successorByClock(observed({ infos: { a: all, all: ahead } }), null, true)).toThrow(facts)
 })

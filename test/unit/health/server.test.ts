@@ -201,3 +201,49 @@ test('a replica that withholds its data takes no clients, and is not called dive
   b.node.server.divergence.command = 'damaged-file'
   expect(seen(b)).toMatchObject({ status: 'warning', codes: ['data-withheld'], ready: false, serving: false })
 })
+
+test('early warning: memory near its limit, unless keys can be evicted', () => {
+  const it = new Trio('')
+  const [a] = it.servers
+  const client = it.connect(a)
+  client.ask('SETRANGE k 8000000 v')
+  const at = (share: number, policy = 'noeviction') => {
+    client.ask(
+      `CONFIG SET maxmemory-policy ${policy} maxmemory ${Math.round(a.node.server.countedMemory() / share)}`,
+    )
+    return seen(a)
+  }
+  const low = { ...WELL, status: 'warning', codes: ['memory-low'] }
+  expect([at(0.88), at(0.92), at(0.88), at(0.8)]).toEqual([WELL, low, low, WELL])
+  expect([at(0.95, 'volatile-lru'), at(0.95, 'allkeys-lru')]).toEqual([low, WELL])
+})
+
+test('early warning: few connections are left', () => {
+  const it = new Trio('maxclients 40')
+  const [a] = it.servers
+  while (a.node.server.clients.byId.size < 36) it.connect(a).ask('PING')
+  expect(seen(a)).toEqual({ ...WELL, status: 'warning', codes: ['clients-near-limit'] })
+})
+
+test('early warning: slow majorities are a note while they last, and one stall is none', () => {
+  const it = new Trio('quorum-writes fsync')
+  const [a, ...replicas] = it.servers
+  const client = it.connect(a)
+  const notesAfter = (seconds: number, syncMs: number) => {
+    for (const { disk } of replicas) disk.syncMs = syncMs
+    for (let i = 0; i < seconds; i++) {
+      client.send('INCR n')
+      it.world.run(1100)
+    }
+    expect(seen(a)).toEqual(WELL)
+    return verdictOf(ofProcess({ where: 'a:1', answer: parseInfo(infoAt(a)) }, true)).notes.map(
+      ({ code }) => code,
+    )
+  }
+  expect([notesAfter(5, 1), notesAfter(1, 330), notesAfter(4, 330), notesAfter(4, 1)]).toEqual([
+    [],
+    [],
+    ['quorum-slow'],
+    [],
+  ])
+})

@@ -124,7 +124,7 @@ const unfounded = (quorum_state: string) => withPrimary({ quorum_state, quorum_t
 
 test.each([
   ['All is well', members('leader', 'follower', 'follower')],
-  ['The sync set is not complete', members('leader', 'follower', 'down')],
+  ['A replica is missing', members('leader', 'follower', 'down')],
   ['Writes are still asynchronous', unfounded('pending')],
   ['Writes wait for a sync set', unfounded('forming')],
   ['The sync set has no leader', members('candidate', 'follower', 'follower')],
