@@ -23,7 +23,4 @@ export function standingOf(servers: readonly (Fields | null)[]): Standing {
   return first ?? { pair: null, role: null }
 }
 
-/** True also without a second site. */
-export function hasOwnPrimary(role: string | null | undefined): boolean {
-  return !role || role === 'active' || role === 'sealed'
-}
+export { hasOwnPrimary } from '../../shared/replication/sites.ts'

@@ -15,6 +15,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import { conditionOf, troubleOf } from '../quorum/trouble.ts'
+import type { Pairing } from '../site/pairing.ts'
 import type { Verifier } from '../verify/verifier.ts'
 import { evictableShare, Headroom } from './headroom.ts'
 import { Progress } from './progress.ts'
@@ -29,6 +30,7 @@ type Findings = Generator<Finding, void>
 
 interface Parts extends RecoveryParts {
   readonly deployment: Deployment
+  readonly pairing: Pairing
   readonly gates: Gates
   readonly limit: ClientLimit
   readonly verifier: Verifier
@@ -71,6 +73,7 @@ export class Health {
       ...this.ofDamage(),
       ...(isReplica ? this.ofReplica() : this.ofPrimary()),
       ...this.ofDeployment(),
+      ...(this.parts.pairing.site?.findings() ?? []),
       ...this.ofQuorum(),
       ...this.recovery.findings(),
       ...this.parts.verifier.findings(),
@@ -215,7 +218,7 @@ export class Health {
     else if (state === 'leader' && status.rival === null) {
       const waitMs = this.progress.unconfirmedMs
       const missing = status.members.filter(each => each.state !== 'leader' && each.state !== 'online').length
-      if (refusal !== null || waitMs >= STALLED_MS) {
+      if ((refusal !== null && !this.parts.pairing.site?.hold) || waitMs >= STALLED_MS) {
         const detail = `a write has waited ${seconds(waitMs)} for a majority`
         yield { code: 'writes-stalled', detail, refusal }
       }

@@ -211,6 +211,7 @@ export function createNode(
   }
   const { limit } = sessions.policy
   const health: Health = new Health({
+    pairing,
     deployment,
     server,
     gates,

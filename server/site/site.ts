@@ -4,6 +4,7 @@
  */
 
 import { latin1Bytes } from '../../shared/bytes/text.ts'
+import type { Finding } from '../../shared/health/verdict.ts'
 import { type DeploymentMember, membersOf, votersOf } from '../../shared/replication/deployment.ts'
 import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
 import { logTogether } from '../catalog/logging.ts'
@@ -16,6 +17,7 @@ import type { Facts, Greeting, Lag } from './core/facts.ts'
 import { isActivePrimary, latestOf, primaryOf, rankOf, serversOf } from './core/facts.ts'
 import { declines } from './core/learning.ts'
 import type { Outcome } from './core/orders.ts'
+import { findingOf } from './findings.ts'
 import { Greetings, HEARD_MS, type Heard } from './greetings.ts'
 import { LagMeter } from './lag.ts'
 import { SiteObserver } from './observer.ts'
@@ -285,6 +287,12 @@ export class Site implements SiteRules {
       offset: Math.min(...servers.map(each => each?.greeting.offset ?? -1)),
       isAway: servers.some(each => !each?.isUp || !each.greeting.isLinkUp),
     }
+  }
+
+  findings(): Finding[] {
+    const status = this.quorum.server.loading ? null : this.status()
+    const finding = status && findingOf(status, this.leads)
+    return finding === null ? [] : [finding]
   }
 
   /** Null until this server knows a record. */

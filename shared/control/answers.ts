@@ -11,11 +11,11 @@ export const object = { type: 'object', additionalProperties: true }
 export const list = (items: object) => ({ type: 'array', items })
 export const byName = (values: object) => ({ type: 'object', additionalProperties: values })
 
-/** An object that has all of these. */
-export const shape = (properties: Record<string, object>) => ({
+/** An object that has all of the first, and may have the second. */
+export const shape = (properties: Record<string, object>, optional: Record<string, object> = {}) => ({
   type: 'object',
   required: Object.keys(properties),
-  properties,
+  properties: { ...properties, ...optional },
 })
 
 export const orNull = (schema: { type: string }) => ({ ...schema, type: [schema.type, 'null'] })

@@ -1,6 +1,6 @@
 /** A verdict as the API answers it. */
 import type { Verdict } from '../health/verdict.ts'
-import { flag, integer, list, orNull, shape, text } from './answers.ts'
+import { flag, integer, list, number, orNull, shape, text } from './answers.ts'
 
 const PROBLEMS = list(
   shape({ severity: text, code: text, address: orNull(text), message: text, remedy: text }),
@@ -17,28 +17,38 @@ const JUDGED = {
 export const VERDICT: object = shape(JUDGED)
 
 /** That on a deployment or a cluster. */
-export const WHOLE_VERDICT: object = shape({
-  ...JUDGED,
-  members: list(
-    shape({
-      kind: text,
-      address: text,
-      machine: text,
-      role: orNull(text),
-      listed: flag,
-      drained: flag,
-      state: text,
+export const WHOLE_VERDICT: object = shape(
+  {
+    ...JUDGED,
+    members: list(
+      shape({
+        kind: text,
+        address: text,
+        machine: text,
+        role: orNull(text),
+        listed: flag,
+        drained: flag,
+        state: text,
+      }),
+    ),
+    resilience: orNull(
+      shape({
+        tolerated: { ...integer, description: 'How many machines may fail together now.' },
+        planned: { ...integer, description: 'The same if every member worked.' },
+        lacks: list(text),
+        machines: list(shape({ name: text, lacks: list(text) })),
+      }),
+    ),
+  },
+  {
+    site: shape({
+      role: text,
+      epoch: integer,
+      partner: text,
+      lag: orNull(shape({ seconds: number, bytes: integer })),
     }),
-  ),
-  resilience: orNull(
-    shape({
-      tolerated: { ...integer, description: 'How many machines may fail together now.' },
-      planned: { ...integer, description: 'The same if every member worked.' },
-      lacks: list(text),
-      machines: list(shape({ name: text, lacks: list(text) })),
-    }),
-  ),
-})
+  },
+)
 
 export function verdictAnswer({ takesWrites, ...verdict }: Verdict): object {
   return { ...verdict, takes_writes: takesWrites }

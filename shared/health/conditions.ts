@@ -9,6 +9,7 @@ import { IF_GONE } from '../replication/remedies.ts'
 import { type Row, WAIT } from './condition-row.ts'
 import { OF_A_DEPLOYMENT } from './observed-conditions.ts'
 import { OF_RESOURCES } from './resource-conditions.ts'
+import { OF_SITES } from './site-conditions.ts'
 
 /** The remedy for a loss that is known. */
 export function acceptingWith(command: string): string {
@@ -374,6 +375,7 @@ const OF_A_PROCESS = {
     remedy: 'Raise backup-max-size and let them grow, or lower backup-retention.',
     alert: 'HoldfastBackupWindowShort',
   },
+  ...OF_SITES,
   ...OF_RESOURCES,
 } as const satisfies Record<string, Row>
 

@@ -1,6 +1,7 @@
 /** The verdict on a deployment with sentinels: what its processes report, and what only an observer sees. */
 
 import { IF_GONE, RELOCATE, relocateTo } from '../replication/remedies.ts'
+import { hasOwnPrimary } from '../replication/sites.ts'
 import { BY_REPAIR } from '../replication/verification.ts'
 import { withoutBystanders } from './bystanders.ts'
 import { describeSkew, skewBetween } from './clocks.ts'
@@ -20,6 +21,7 @@ import {
 import { ofLongCommand, ofProcess, ofSilence, reports, withStops } from './process.ts'
 import { isDown, type ReplicaRow, type Report, reportOf, rowAt } from './report.ts'
 import { deploymentRoster, type Outlook, outlookOf } from './roster.ts'
+import { isPassive, oncePerSite, ownServers } from './site.ts'
 import { ofQuorumWrites } from './sync-set.ts'
 import { type Problems, problem, stopsWrites, type Verdict, verdictOf } from './verdict.ts'
 import { count, size } from './words.ts'
@@ -39,19 +41,20 @@ export function deploymentVerdict(all: Observation, limits: LagLimits = LAG_LIMI
   const record = recordIn(seen)
   const roster = deploymentRoster(seen, report)
   const [primary, ...replicas] = seen.servers
+  const isActive = !isPassive(seen)
   // Causes come before their effects.
   const found = [
-    ...seen.servers.flatMap(server => [...ofProcess(server, server === primary)]),
-    ...ofFounding(seen.servers, record),
+    ...ownServers(seen).flatMap(server => [...ofProcess(server, server === primary)]),
+    ...(isActive ? ofFounding(seen.servers, record) : []),
     ...ofStrangers(seen),
     ...ofUnlisted(roster, seen, record),
-    ...ofPrimary(seen, report),
-    ...ofQuorumWrites(seen, report.quorumWrites),
-    ...ofFailover(report),
+    ...(isActive
+      ? [...ofPrimary(seen, report), ...ofQuorumWrites(seen, report.quorumWrites), ...ofFailover(report)]
+      : []),
     ...replicas.flatMap((replica, at) => [...ofReplica(replica, report.replicas[at]!, primary!, limits)]),
     ...ofSentinels(seen, report),
   ]
-  const problems = withStops(primary!, found)
+  const problems = oncePerSite(isActive ? withStops(primary!, found) : found)
   const missesSentinel = report.quorum.usable < report.quorum.known && !seen.newest.record
   problems.push(
     ...ofProxies(roster, !problems.some(stopsWrites)),
@@ -62,6 +65,7 @@ export function deploymentVerdict(all: Observation, limits: LagLimits = LAG_LIMI
   return {
     ...verdictOf(problems.filter(({ code }) => !hidden.includes(code))),
     ...outlookOf(roster),
+    ...(report.site && { site: report.site }),
   }
 }
 
@@ -139,7 +143,13 @@ export function* ofReplica(
     const skew = skewBetween(info, ofPrimary)
     if (skew !== 0) yield problem('clock-skew', where, describeSkew(where, primary.where, skew))
     const [own, wanted] = [info, ofPrimary].map(each => each?.backup_location ?? 'none')
-    if (ofPrimary !== null && isOurs(info) && isOurs(ofPrimary) && own !== wanted)
+    if (
+      ofPrimary !== null &&
+      isOurs(info) &&
+      isOurs(ofPrimary) &&
+      own !== wanted &&
+      hasOwnPrimary(info.site_role)
+    )
       yield problem('backup-differs', where, `backup-to is ${own} on ${where}, and ${wanted} on its primary.`)
     // Redis and Valkey go on after such an error, and acknowledge what they have not applied.
     const failed = isOurs(info) ? 0 : Number(info.unexpected_error_replies)
@@ -213,7 +223,7 @@ function* ofSentinels({ sentinels, newest }: Observation, report: Report): Probl
     if (isUnlisted(sentinels[at]!)) continue
     yield* ofProcess({ where, answer: view.info }, false)
     if (state === 'tilt') yield problem('tilt', where, `${sentinel} is in TILT mode, and does not act.`)
-    if (!isSameServer(view.primary, newest.primary)) {
+    if (!isSameServer(view.primary, newest.primary) && hasOwnPrimary(newest.primary['site-role'])) {
       const names = `${whereIn(view.primary)} as the primary, not ${report.primary.address}`
       yield problem('sentinels-disagree', where, `${sentinel} names ${names}.`)
     } else if (view.primary.quorum !== newest.primary.quorum) {

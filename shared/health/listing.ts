@@ -14,7 +14,8 @@ import { answerOf, type Heard, type Observation, type View } from './observation
 export function recordIn(seen: Pick<Observation, 'servers'> & Partial<Observation>): DeploymentRecord | null {
   const infos = seen.servers.map(answerOf)
   const id = seen.newest?.primary['deployment-id'] || infos[0]?.deployment_id
-  const ofServers = infos[0]?.deployment_state === 'confirmed' ? [infos[0]] : infos
+  const ofServers =
+    infos[0]?.deployment_state === 'confirmed' && infos[0].deployment_id === id ? [infos[0]] : infos
   let latest: DeploymentRecord | null = null
   for (const copy of [
     ...ofServers.map(info => readRecord(info?.deployment_record)),
@@ -60,7 +61,7 @@ export function isUnlisted(sentinel: Heard<View>): boolean {
 /** A sentence if a server belongs to another deployment than the sentinel. Its answer must not count then. */
 export function estrangement({ primary }: View, server: Heard<Fields>): string | null {
   const [ours, its] = [primary['deployment-id'], answerOf(server)?.deployment_id]
-  return ours && its && its !== ours
+  return ours && its && its !== ours && its !== primary['site-partner']
     ? `${server.where} belongs to the deployment ${its}, not to ${ours}.`
     : null
 }

@@ -7,6 +7,7 @@ import { type Fields, hasFlag, keyCount, listedReplicas, product } from './field
 import { recordIn, serverEntry } from './listing.ts'
 import { answerOf, type Heard, infosOf, type Observation, whereIn } from './observation.ts'
 import { runsUnseen } from './process.ts'
+import { type SiteRow, siteRow } from './site.ts'
 
 export interface ServerRow {
   readonly address: string
@@ -54,6 +55,8 @@ export interface Report {
   /** Null if they are off, or not known. */
   readonly quorumWrites: SyncSetSummary | null
   readonly quorumWritesKnown: boolean
+  /** Only with a second site. */
+  readonly site?: SiteRow
 }
 
 /**
@@ -86,6 +89,7 @@ export function reportOf(survey: Observation): Report {
     const priority = numberOf(answerOf(server)?.slave_priority ?? row?.['slave-priority'])
     return replicaRow(server, servers[0]!, row && seenIn(row), priority, record)
   })
+  const site = siteRow(survey)
   const set = summarizeSyncSet(infosOf(survey))
   const quorumWritesKnown = isModeKnown(set, [primary, ...replicas])
   return {
@@ -96,6 +100,7 @@ export function reportOf(survey: Observation): Report {
     quorum: { configured, needed, usable, known, reachable: usable >= needed && newest.noQuorum === null },
     quorumWrites: quorumWritesKnown ? set : null,
     quorumWritesKnown,
+    ...(site && { site }),
   }
 }
 

@@ -10,6 +10,7 @@ import { answerOf, type Heard, infosOf, type Observation, whereIn } from './obse
 import { minReplicasOf } from './process.ts'
 import { isDown, isModeKnown, type ReplicaRow, type Report, type ServerRow } from './report.ts'
 import { majorityOf, type Need, type Resilience, resilienceOf } from './resilience.ts'
+import { isPassive, ownServers, type SiteRow } from './site.ts'
 
 type Kind = DeploymentMember['kind']
 
@@ -36,6 +37,7 @@ export interface Roster {
 export interface Outlook {
   readonly members: readonly MemberRow[]
   readonly resilience: Resilience | null
+  readonly site?: SiteRow
 }
 
 export interface SeenServers {
@@ -60,7 +62,9 @@ export function joined(rosters: readonly Roster[]): Roster {
 export function deploymentRoster(seen: Observation, report: Report): Roster {
   const record = recordIn(seen)
   return joined([
-    serverRoster({ ...report, servers: seen.servers }, record),
+    isPassive(seen)
+      ? standbyRoster(seen, report, record)
+      : serverRoster({ ...report, servers: seen.servers }, record),
     sentinelRoster(seen, report, record),
     proxyRoster(seen, record),
   ])
@@ -154,6 +158,17 @@ export function serverRoster(seen: SeenServers, record: DeploymentRecord | null 
   const now = { needed: set.needed, machines: machinesOf(counting) }
   const planned = majorityOf(machinesOf(record === null ? inSet : voters))
   return { members, needs: [{ of: 'voters', now, planned }, ...needs] }
+}
+
+/** To take over, it needs most of its voters, whether or not they have a link. */
+function standbyRoster(seen: Observation, { replicas }: Report, record: DeploymentRecord | null): Roster {
+  const rows = ownServers(seen).map((server, at) =>
+    rowOf(record, 'server', server.where, stateOf(replicas[at]!), serverEntry(record, server)),
+  )
+  const members = completed(rows, record, 'server')
+  const voters = members.filter(({ role }) => role === 'voter')
+  const running = voters.filter(({ state }) => state !== 'down')
+  return { members, needs: [needOf('voters', (voters.length >> 1) + 1, running, voters)] }
 }
 
 /** The sentinel of the newest view may have been asked at any address, but its peers know the right one. */

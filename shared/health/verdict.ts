@@ -73,6 +73,8 @@ export function problem(code: Code, address: string | null, facts: string, given
 /** Each of these shows as many other faults. */
 const ROOT_CAUSES: readonly string[] = [
   'certificate-expired',
+  'site-stopped',
+  'site-switching',
   'host-down',
   'disk-full',
   'replica-down',

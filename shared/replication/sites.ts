@@ -47,6 +47,11 @@ export interface SiteRecord {
 export const SITE_ROLES = ['active', 'sealed', 'standby', 'candidate', 'deposed', 'detached'] as const
 export type SiteRole = (typeof SITE_ROLES)[number]
 
+/** True also without a second site. */
+export function hasOwnPrimary(role: string | null | undefined): boolean {
+  return !role || role === 'active' || role === 'sealed'
+}
+
 const charter = record({
   origin: id,
   generation: count,

@@ -7,7 +7,9 @@ import { deploymentVerdict } from '../../../shared/health/deployment.ts'
 import { LAG_LIMITS, type LagLimits } from '../../../shared/health/observation.ts'
 import { type Report, reportOf } from '../../../shared/health/report.ts'
 import { type Outlook, outlookOf } from '../../../shared/health/roster.ts'
+import { describeSite, ownServers } from '../../../shared/health/site.ts'
 import type { Problem, Verdict } from '../../../shared/health/verdict.ts'
+import { hasOwnPrimary } from '../../../shared/replication/sites.ts'
 import { LiveCluster, Standalone } from '../../cluster/live-cluster.ts'
 import { verdictOn } from '../../cluster/problems.ts'
 import { type ClusterReport, clusterReport, describeCluster, infoOf } from '../../cluster/report.ts'
@@ -128,7 +130,7 @@ async function judge(surveys: Survey[] | Mistake, target: Target, limits: LagLim
   const time = new Date().toISOString()
   if (surveys instanceof Mistake) return { ok: false, time, error: surveys.message, deployments: [] }
   const seen = await Promise.all(surveys.map(each => withProxiesTried(withoutBystanders(each), target)))
-  const drifts = await Promise.all(seen.map(({ servers }) => driftProblems(servers, target)))
+  const drifts = await Promise.all(seen.map(each => driftProblems(ownServers(each), target)))
   const deployments = seen.map((survey, at) => {
     const report = reportOf(survey)
     const { members, resilience, problems, notes } = deploymentVerdict(survey, limits)
@@ -180,9 +182,13 @@ function linesOf({ error, deployments, cluster, proxy }: Status): string[] {
 }
 
 function describe(judged: Judged): string[] {
-  const { name, primary, replicas, sentinels, quorum, problems } = judged
+  const { name, primary, replicas, sentinels, quorum, problems, site } = judged
+  const ofPrimary = [
+    ...describeMode(judged.quorumWrites, judged.quorumWritesKnown),
+    ...describeBackup(primary.backup),
+  ]
   const rows = [
-    serverCells('primary', primary),
+    [...serverCells('primary', primary), ...(hasOwnPrimary(site?.role) ? [] : ['in the other site'])],
     ...replicas.map(row => [...serverCells(row.role ?? 'replica', row), replication(row)]),
     ...sentinels.map(row => ['sentinel', row.address, row.state, row.version ?? '']),
     ...judged.members.filter(({ kind }) => kind === 'proxy').map(proxyCells),
@@ -192,8 +198,8 @@ function describe(judged: Judged): string[] {
     ...table(rows).map(line => `  ${line}`),
     `  quorum ${quorum.configured}: ${quorum.usable} of ${count(quorum.known, 'sentinel')} usable, ` +
       `a failover needs ${quorum.needed}`,
-    ...describeMode(judged.quorumWrites, judged.quorumWritesKnown).map(line => `  ${line}`),
-    ...describeBackup(primary.backup).map(line => `  ${line}`),
+    ...(hasOwnPrimary(site?.role) ? ofPrimary : []).map(line => `  ${line}`),
+    ...(site ? [`  site: ${describeSite(site)}`] : []),
     ...describeOutlook(judged, problems),
     ...describeProblems([...problems, ...judged.notes]),
   ]

@@ -7,6 +7,7 @@ import { series, stat, words } from '../panels.ts'
 import { of, rate, seen } from '../selectors.ts'
 import { proxies } from './proxy.ts'
 import { quorumWrites } from './quorum.ts'
+import { sites } from './sites.ts'
 import { slo } from './slo.ts'
 
 const byInstance = '{{instance}} {{master_name}}'
@@ -292,5 +293,6 @@ export const replicationFailover: DashboardSpec = {
     { title: 'Replication', panels: replication },
     quorumWrites,
     proxies,
+    sites,
   ],
 }

@@ -53,7 +53,9 @@ export const availability: Group<Alert> = {
     },
     {
       name: 'HoldfastNoPrimary',
-      of: 'namespace_job:holdfast_primaries:sum',
+      of:
+        '(namespace_job:holdfast_primaries:sum unless on (namespace, job) ' +
+        '(holdfast_site_info unless on (namespace, job) holdfast_site_info{site_role="active"}))',
       when: '== 0',
       for: '30s',
       severity: 'critical',

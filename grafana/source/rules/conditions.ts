@@ -40,6 +40,7 @@ const PARTICULARS: Record<string, Partial<Pick<Alert, 'for' | 'severity' | 'comp
     // A cluster has no sentinels. A scrape may take some seconds.
     or: `max by (namespace, job) (${ofNodes})\n- min by (namespace, job) (${ofNodes}) > 10`,
   },
+  HoldfastStandbyBehind: { component: 'replication', for: '2m' },
   HoldfastSentinelTilt: { component: 'sentinel', for: '1m' },
   HoldfastMemoryNearLimit: {
     component: 'memory',

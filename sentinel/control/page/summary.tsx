@@ -2,6 +2,7 @@
 import { useEffect } from 'preact/hooks'
 import { printable } from '../../../shared/bytes/printable.ts'
 import { type Diagnosis, type Symptom, symptomOf, worstFirst } from '../../../shared/health/diagnosis.ts'
+import { describeSite } from '../../../shared/health/site.ts'
 import { count } from '../../../shared/health/words.ts'
 import { Command, Fold } from './parts.tsx'
 import { Sign } from './servers.tsx'
@@ -37,6 +38,7 @@ export function Summary({ verdict, name, usual, diagnosis }: Given) {
           <h1>{title}</h1>
           <p>{worst === undefined ? usual : printable(worst.facts)}</p>
           {worst !== undefined && <Remedy text={worst.remedy} />}
+          {verdict.site && <p>This site is {describeSite(verdict.site)}.</p>}
         </div>
       </section>
       {rest.length > 0 && (

@@ -113,15 +113,40 @@ async function startCluster(controlPort: number): Promise<void> {
   await eventually(() => node.demand('SET', 'key', 'value'))
 }
 
+/** Two sites of one server each, of which the standby is scraped. */
+async function startSites(controlPort: number): Promise<void> {
+  const found = async (id: string, more: string) => {
+    const server = await startHoldfast({
+      config: `appendonly yes\nquorum-writes receipt\ndeployment-id ${id}\n${more}`,
+    })
+    const client = await server.connect()
+    const insist = (...words: string[]) =>
+      until(
+        words[0],
+        async () => plain(await client.send(...words)),
+        reply => reply === 'OK',
+      )
+    const memberId = /deployment_member_id:(\w+)/.exec(String(plain(await client.send('INFO'))))[1]
+    const members = [{ kind: 'server', host: '127.0.0.1', port: server.port, role: 'voter', id: memberId }]
+    const record = JSON.stringify({ id, generation: 1, version: 1, members })
+    await insist('DEPLOYMENT', 'FOUND', record)
+    return { server, insist, record }
+  }
+  const [east, west] = await Promise.all([found('east', ''), found('west', `control-port ${controlPort}`)])
+  await east.insist('SITE', 'JOIN', west.record)
+  await untilInfo([west.server], 'replication', /site_has_data:1/)
+}
+
 /** All processes, and a Prometheus that scrapes them while they start. */
 async function startAll() {
   const ports = await Promise.all([0, 1, 2, 3, 4].map(freePort))
   const at = ports.map(port => `127.0.0.1:${port}`)
-  const [ofCluster, ofProxy] = [await freePort(), await freePort()]
+  const [ofCluster, ofProxy, ofStandby] = [await freePort(), await freePort(), await freePort()]
   const jobs = {
     holdfast: at.slice(0, 2),
     'holdfast-sentinel': at.slice(2),
     'holdfast-proxy': [`127.0.0.1:${ofProxy}`],
+    standby: [`127.0.0.1:${ofStandby}`],
     cluster: [`127.0.0.1:${ofCluster}`],
   }
   const looking = Prometheus.start(jobs, ruleFiles)
@@ -139,7 +164,7 @@ async function startAll() {
   ]
   const sentinel = (port: number) => startSentinel({ config: [...watch, `control-port ${port}`].join('\n') })
   const [second, ...sentinels] = await Promise.all([startHoldfast(follow), ...ports.slice(2).map(sentinel)])
-  await startCluster(ofCluster)
+  await Promise.all([startCluster(ofCluster), startSites(ofStandby)])
   await startProxy(
     sentinels.map(({ port }) => port),
     { args: ['--control-port', `${ofProxy}`] },
@@ -238,6 +263,11 @@ test('Prometheus evaluates every rule without an error, and the failover is an a
   expect(rules.filter(({ health }) => health !== 'ok')).toEqual([])
   const firing = 'ALERTS{alertname="HoldfastFailover",alertstate="firing",severity="info"}'
   expect(await empty([firing])).toEqual([])
+})
+
+test('a standby site needs no primary of its own', async () => {
+  const { of } = alertGroups.flatMap(group => group.rules).find(({ name }) => name === 'HoldfastNoPrimary')
+  expect(await empty([`namespace_job:holdfast_primaries:sum{job="standby"} == 0 unless ${of}`])).toEqual([])
 })
 
 test('promtool finds only what is known in the metrics of every kind of process', () => {

@@ -32,6 +32,7 @@ describe.each(['optional', 'receipt', 'fsync'])('with quorum-writes %s', mode =>
     for (const each of it.east) {
       expect(it.ask(each, 'GET k')).toMatch(/^-MASTERDOWN .*west has taken over/)
       expect(it.site(each, 'lost_writes')).not.toBe('')
+      expect(it.ask(each, 'INFO health')).toContain('code=site-stopped')
       it.insist(each, 'SITE REJOIN')
     }
     it.untilFollowing(it.east)
@@ -71,6 +72,7 @@ test('both sites show the lag, and the standby knows the time of its last write 
   it.world.run(5000)
   expect(Number(it.site(standby, 'lag_seconds'))).toBeLessThan(0.2)
   expect(it.site(standby, 'following')).toBe('3')
+  for (const each of it.servers) expect(it.ask(each, 'INFO health')).toContain('health_status:healthy')
   it.isolate(...it.west)
   it.demand(primary, `SET k ${'x'.repeat(5000)}`)
   it.world.run(20_000)
@@ -78,6 +80,8 @@ test('both sites show the lag, and the standby knows the time of its last write 
   expect(Number(it.site(primary, 'lag_bytes'))).toBeGreaterThan(5000)
   expect(it.site(primary, 'trouble')).toMatch(/no server of west answers/)
   expect(it.ask(primary, 'SITE SWITCH 1')).toMatch(/^-TRYAGAIN only 0 of the standby's 3 voters/)
+  expect(it.ask(primary, 'INFO health')).toMatch(/code=standby-behind,.*20 s and 5.* behind/)
+  expect(it.ask(standby, 'INFO health')).toContain('code=active-site-silent')
   it.restart(standby)
   expect(Math.abs(Number(it.site(standby, 'last_write_at')) - writtenAt)).toBeLessThan(1000)
 })
@@ -90,6 +94,7 @@ test('a sealed site whose standby is gone goes on only by force, and the standby
   it.elect(it.east[1])
   it.world.run(5000)
   expect(it.ask(it.east[1], 'GET k')).toMatch(/^-NOREPLICAS .*sealed/)
+  expect(it.ask(it.east[1], 'INFO health')).toContain('code=site-switching')
   it.order(it.east[1], 'PROMOTE')
   it.demand(it.east[1], 'SET k second')
   for (const each of it.west) it.reset(each)

@@ -162,6 +162,46 @@ groups:
           summary: "Backups do not go back far enough: {{ $labels.instance }} of {{ $labels.job }}"
           description: "Raise backup-max-size and let them grow, or lower backup-retention."
           runbook_url: "docs/runbook.md#holdfastbackupwindowshort"
+      - alert: "HoldfastSiteStopped"
+        expr: "holdfast_condition{code=\"site-stopped\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "This site has stopped: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "If the other was promoted, run \"holdfast site rejoin\". \"holdfast site status\" shows both."
+          runbook_url: "docs/runbook.md#holdfastsitestopped"
+      - alert: "HoldfastSiteSwitchStuck"
+        expr: "holdfast_condition{code=\"site-switching\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "The sites are changing their roles: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "It ends by itself when most servers of the next active site run. See \"holdfast site status\"."
+          runbook_url: "docs/runbook.md#holdfastsiteswitchstuck"
+      - alert: "HoldfastActiveSiteSilent"
+        expr: "holdfast_condition{code=\"active-site-silent\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "The active site has no primary, or is cut off: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "If that site is gone, \"holdfast site promote\" says what taking over would lose."
+          runbook_url: "docs/runbook.md#holdfastactivesitesilent"
+      - alert: "HoldfastStandbyBehind"
+        expr: "holdfast_condition{code=\"standby-behind\"} == 1"
+        for: "2m"
+        labels:
+          severity: "warning"
+          component: "replication"
+        annotations:
+          summary: "The standby is behind: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "A forced promotion would lose that much. \"holdfast site status\" shows its servers."
+          runbook_url: "docs/runbook.md#holdfaststandbybehind"
       - alert: "HoldfastDiskFull"
         expr: "holdfast_condition{code=\"disk-full\"} == 1"
         for: "1m"
@@ -395,7 +435,7 @@ groups:
           description: "The process keeps exiting and is restarted, each time without its clients."
           runbook_url: "docs/runbook.md#holdfastrestarts"
       - alert: "HoldfastNoPrimary"
-        expr: "namespace_job:holdfast_primaries:sum == 0"
+        expr: "(namespace_job:holdfast_primaries:sum unless on (namespace, job) (holdfast_site_info unless on (namespace, job) holdfast_site_info{site_role=\"active\"})) == 0"
         for: "30s"
         labels:
           severity: "critical"

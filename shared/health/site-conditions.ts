@@ -1,0 +1,35 @@
+/** The conditions of a server whose deployment is one of two sites. Each speaks of its whole site. */
+import type { Row } from './condition-row.ts'
+
+export const OF_SITES = {
+  'site-stopped': {
+    severity: 'critical',
+    cause: 'This site has stopped',
+    remedy: 'If the other was promoted, run "holdfast site rejoin". "holdfast site status" shows both.',
+    unready: true,
+    alert: 'HoldfastSiteStopped',
+  },
+  'site-switching': {
+    severity: 'critical',
+    cause: 'The sites are changing their roles',
+    remedy: 'It ends by itself when most servers of the next active site run. See "holdfast site status".',
+    writes: 'delayed',
+    advisory: true,
+    alert: 'HoldfastSiteSwitchStuck',
+  },
+  'active-site-silent': {
+    severity: 'critical',
+    cause: 'The active site has no primary, or is cut off',
+    remedy: 'If that site is gone, "holdfast site promote" says what taking over would lose.',
+    writes: 'delayed',
+    advisory: true,
+    alert: 'HoldfastActiveSiteSilent',
+  },
+  'standby-behind': {
+    severity: 'warning',
+    cause: 'The standby is behind',
+    remedy: 'A forced promotion would lose that much. "holdfast site status" shows its servers.',
+    advisory: true,
+    alert: 'HoldfastStandbyBehind',
+  },
+} as const satisfies Record<string, Row>
