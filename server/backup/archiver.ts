@@ -60,7 +60,7 @@ export class Archiver {
   /** The end of the last segment, or where the first will begin. */
   uploaded: number
   progress: Progress | null
-  /** The process is about to end: segments leave at once. */
+  /** The process, or its site's active time, is about to end: segments leave at once. */
   isHurried = false
   isSnapshotting = false
   upkeep: Upkeep = NO_UPKEEP
@@ -72,6 +72,7 @@ export class Archiver {
   private readonly since: number
   private snapshot: StoredSnapshot | null = null
   private segments = 0
+  private committed = -1
   private segmentsAtSnapshot = 0
   /** The place of the running snapshot, and the first mark after it. */
   private taken: { readonly offset: number; mark: HeldMark | undefined } | null = null
@@ -116,7 +117,14 @@ export class Archiver {
   }
 
   private get safeUntil(): number {
-    return this.parts.held.safeUntil(this.server.confirmation.commit.offset)
+    // A server forgets the commit offset when its site stops being the active one.
+    this.committed = Math.max(this.committed, this.server.confirmation.commit.offset)
+    return this.parts.held.safeUntil(this.committed)
+  }
+
+  /** Whether it has log to upload, and can. */
+  get isUploading(): boolean {
+    return this.uploaded < this.safeUntil && this.problem === ''
   }
 
   private advance(): void {

@@ -66,6 +66,9 @@ export class Backups implements Member {
   private reported = { text: '', at: 0 }
   /** A shutdown has passed its last upload. */
   private isClosed = false
+  /** While another site is the active one; and the last time at which that was so. */
+  private isResting = false
+  private restedMs = 0
 
   constructor(parts: Parts, ports: Ports, store: StorePort) {
     const { files, threads, timers } = ports
@@ -102,7 +105,10 @@ export class Backups implements Member {
     const shard = {
       archiver: this.marker.appointment.replica?.name ?? null,
       restorableMs,
-      ageMs: Math.max(0, this.nowMs - (restorableMs || (this.marker.tenure?.sinceMs ?? server.startedAt))),
+      ageMs: Math.max(
+        0,
+        this.nowMs - (restorableMs || (this.marker.tenure?.sinceMs ?? (this.restedMs || server.startedAt))),
+      ),
       timeline: (this.archived !== null && this.held.markAfter(this.archived - 1)?.timeline) || null,
       snapshotMs: this.progress?.snapshotMs ?? 0,
       windowMs: upkeep.fromMs === 0 ? null : Math.max(0, this.nowMs - upkeep.fromMs),
@@ -191,6 +197,7 @@ export class Backups implements Member {
     if (server.divergence.command !== null) return this.forget()
     if (this.held.spool.isDamaged) this.giveUp()
     this.bound()
+    if (this.rests()) return
     this.observe()
     if (this.marker.mayMark()) this.marker.lead()
     this.obey()
@@ -204,7 +211,10 @@ export class Backups implements Member {
   /** A note is in the log, and `end` is the offset after it. */
   take(note: Note, end: number): void {
     const { held } = this
+    if (this.rests()) return
     if (note.kind !== 'mark') return held.addEvent(note)
+    // A server that lags may get the other site's last marks when its own is active already.
+    if (note.site !== undefined && note.site !== this.server.store.text('deployment-id')) return this.forget()
     if (note.timeMs <= (held.last?.timeMs ?? -1)) this.forget()
     const { cluster, identity } = this.parts
     if (this.shard !== undefined) identity.follow(shardOf(this.shard) + suffixOf(note.folder))
@@ -213,6 +223,27 @@ export class Backups implements Member {
     if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end, this.nowMs)
     if (note.archiver !== this.name) this.relieve()
     if (this.archiver === null) this.progress = note.progress
+  }
+
+  /**
+   * Each of two sites has a history of its own, of the times in which it was active: they may have different
+   * stores, or both be active after a forced promotion. The archiver first uploads what it has.
+   */
+  private rests(): boolean {
+    const { archiver, troubles } = this
+    const isResting = (this.parts.quorum.memberState.site?.role ?? 'active') !== 'active'
+    if (!isResting && !this.isResting) return false
+    this.isResting = isResting
+    this.restedMs = this.nowMs
+    if (isResting && archiver?.isUploading) {
+      archiver.isHurried = true
+      archiver.tick()
+    } else {
+      this.forget()
+      troubles.problem = ''
+      troubles.upkeep = NO_UPKEEP
+    }
+    return isResting
   }
 
   /** Takes note of the archiver's work. */

@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { mayAppend, mayBeReplaced } from '../engine/admission/may-append.ts'
 import type { Server } from '../engine/server.ts'
 import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from '../log/backup-notes.ts'
+import type { Quorum } from '../quorum/quorum.ts'
 import { Appointment, LAG_MAX_MS, SILENCE_MS } from './appointment.ts'
 import type { Archiver, ArchiverParts } from './archiver.ts'
 import type { HeldLog } from './held-log.ts'
@@ -19,7 +20,7 @@ const SET_BACK_MAX_MS = 60_000
 
 export interface MarkerParts
   extends Pick<ArchiverParts, 'engine' | 'replication' | 'turns' | 'held' | 'identity'> {
-  readonly quorum: { readonly state: string; readonly enforced: boolean }
+  readonly quorum: Pick<Quorum, 'state' | 'enforced' | 'memberState'>
   readonly cluster: Cluster | null
 }
 
@@ -146,6 +147,7 @@ export class Marker {
       needsQuorum,
       progress: this.member.progress,
       folder,
+      site: this.parts.quorum.memberState.site && this.server.store.text('deployment-id'),
     }
     replicationLog.appendInert(encodeRequest(recordOfNote(mark)))
     this.parts.replication.wake()

@@ -1,7 +1,7 @@
 /**
  * The control records of backups (docs/internals/backups.md). A note changes no data:
  *
- *   PING "holdfast-backup mark time timeline archiver quorum|async archived-offset snapshot-time folder"
+ *   PING "holdfast-backup mark time timeline archiver quorum|async archived-offset snapshot-time folder [site]"
  *   PING "holdfast-backup flush time offset db keys"
  *   PING "holdfast-backup restore time offset source-time id begin|end"
  *
@@ -13,6 +13,8 @@ import { controlBody, controlRecord, type Word } from './control-records.ts'
 
 const TEXT_MAX = 240
 const MARK = /^mark (\d{1,15}) (\w{16}) (\w{8}) (quorum|async) (\d{1,16}) (\d{1,15})(?: (main\.[0-9a-f]{8}))?/
+/** Follows the folder. */
+const SITE = / main\.\w{8} ([\w.-]+)/
 const FLUSH = /^flush (\d{1,15}) (\d{1,16}) (-1|\d{1,10}) (\d{1,15})/
 const RESTORE = /^restore (\d{1,15}) (\d{1,16}) (\d{1,15}) (\w{8}) (begin|end)/
 
@@ -37,6 +39,8 @@ export interface Mark {
   readonly progress: Progress | null
   /** The deployment's in the store. A cluster takes only its suffix. */
   readonly folder: string
+  /** With two sites, the ID of the deployment that has logged it. */
+  readonly site?: string | undefined
 }
 
 export interface Flush {
@@ -74,6 +78,7 @@ function wordsOf(note: Note): (string | number)[] {
     progress?.offset ?? 0,
     progress?.snapshotMs ?? 0,
     note.folder,
+    ...(note.site === undefined ? [] : [note.site]),
   ]
 }
 
@@ -103,5 +108,6 @@ export function readNote(args: Args): Note | null {
     needsQuorum: mode === 'quorum',
     progress,
     folder,
+    site: SITE.exec(text)?.[1],
   }
 }

@@ -23,7 +23,8 @@ export class Verifier {
     this.load = load
     parts.replication.wiring.onCheck = order => {
       this.activeAt = null
-      this.checks.takeOrder(order)
+      // The active site does not wait for a standby's sums.
+      if (parts.quorum.memberState.site?.role !== 'standby') this.checks.takeOrder(order)
     }
   }
 
