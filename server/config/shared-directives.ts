@@ -21,7 +21,7 @@ export const SHARED_DIRECTIVES: ReadonlySet<string> = new Set([
     commandlog-large-request-max-len commandlog-reply-larger-than commandlog-large-reply-max-len
     latency-monitor-threshold latency-tracking latency-tracking-info-percentiles cluster-node-timeout
     cluster-require-full-coverage cluster-allow-reads-when-down cluster-allow-pubsubshard-when-down
-    cluster-preferred-endpoint-type`),
+    cluster-preferred-endpoint-type site-backlog-size`),
   ...[...dataStructures, ...search]
     .filter(each => !each.immutable && each.ignored === null)
     .map(({ name }) => name),

@@ -11,16 +11,23 @@ interface Held {
   /** A second rewrite has begun since it was written. */
   isOld: boolean
   readAt: number
+  /** The offset at which the next file begins. */
+  end: number
 }
 
 /** A file counts as in use for this long after a read. */
 const READING_MS = 10_000
 /** A replica may never catch up, and old files may keep a name. */
 const FILES_MAX = 4
+const DEMANDED_FILES_MAX = 64
 
 export class DiskBacklog {
   /** A replica is away, and may need what a rewrite removes. */
   isAwaited = false
+  /** A standby site lacks the log from that offset on. While it is behind, automatic rewrites wait. */
+  demand: { readonly from: number; readonly isBehind: boolean } | null = null
+  /** The most bytes of log that are held for it. */
+  demandMax: number = Number.POSITIVE_INFINITY
   /** In order, and without a gap. */
   private extents: Extent[] = []
   private readonly held = new Map<LogPart, Held>()
@@ -39,20 +46,23 @@ export class DiskBacklog {
   add(part: LogPart, position: number, offset: number, length: number, isFrame: boolean): void {
     const previous = offset === this.end ? this.extents.at(-1)!.part : undefined
     addRun(this.extents, part, position, offset, length, isFrame)
-    if (part !== previous) this.hold(part, previous)
+    if (part !== previous) this.hold(part, previous, offset)
   }
 
   /** Begins with what a start has found. */
   restore(extents: Extent[]): void {
     this.extents = extents
-    for (const [i, { part }] of extents.entries()) this.hold(part, extents[i - 1]?.part)
+    for (const [i, { offset, part }] of extents.entries()) this.hold(part, extents[i - 1]?.part, offset)
   }
 
-  private hold(part: LogPart, previous: LogPart | undefined): void {
+  private hold(part: LogPart, previous: LogPart | undefined, offset: number): void {
     const { held } = this
     if (held.has(part)) return
-    for (const [older, each] of held) if (older !== previous) each.isOld = true
-    held.set(part, { file: part.reader(), isOld: false, readAt: Number.NEGATIVE_INFINITY })
+    for (const [older, each] of held) {
+      each.isOld ||= older !== previous
+      each.end = Math.min(each.end, offset)
+    }
+    held.set(part, { file: part.reader(), isOld: false, readAt: -Infinity, end: Infinity })
   }
 
   /** Fills `bytes` with the log from `offset` on. */
@@ -103,11 +113,12 @@ export class DiskBacklog {
   tick(now: number, needsRoom: boolean): void {
     this.now = now
     const all = [...this.held]
-    let dropped = Math.max(0, all.length - FILES_MAX)
+    const from = this.demand !== null && this.end - this.start <= this.demandMax ? this.demand.from : Infinity
+    let dropped = Math.max(0, all.length - (from < Infinity ? DEMANDED_FILES_MAX : FILES_MAX))
     let isRead = false
     for (const [i, [, held]] of all.entries()) {
       isRead ||= now - held.readAt < READING_MS
-      const isNeeded = !needsRoom && (isRead || (this.isAwaited && !held.isOld))
+      const isNeeded = !needsRoom && (isRead || held.end > from || (this.isAwaited && !held.isOld))
       if (!isNeeded && held.file.isRemoved()) dropped = Math.max(dropped, i + 1)
     }
     for (const [part, held] of all.slice(0, dropped)) {

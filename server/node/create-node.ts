@@ -118,7 +118,7 @@ export function createNode(
     server,
     () => replication.link.phase === 'transfer' || (aof.state === 'starting' && aof.rewriter.history.lastOk),
   )
-  const newDisk = (): FileDisk => new FileDisk(turns, files, null, () => true)
+  const newDisk = (): FileDisk => new FileDisk(turns, files, ports.threads, () => true)
   replication.attach(engine, gates, links, {
     snapshots,
     cancel: why => persistence.saver.cancel(why),
@@ -129,6 +129,7 @@ export function createNode(
     receive: () => aof.rewriter.receive(),
     holdsLink: () => aof.rewriter.holdsLink(),
     newDisk,
+    background,
   })
   const migrations = new Migrations(server, engine, gates, links.forMigrations)
   routing?.attach(engine)

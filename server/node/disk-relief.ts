@@ -58,7 +58,7 @@ export class DiskRelief {
     const timeoutMs = server.settings.diskStallTimeoutMillis
     const mayHandOver = replication.primary.peers
       .values()
-      .some(peer => peer.aofOffset > 0 || peer.knowsQuorum)
+      .some(peer => (peer.aofOffset > 0 && !peer.isStandby) || peer.knowsQuorum)
     server.confirmation.sparesSentinels = diskWaitMs < (mayHandOver ? 2 : 1) * timeoutMs
     this.log.avoidsDisk = diskWaitMs > 0
     quorum.isDiskWaiting = diskWaitMs > 0

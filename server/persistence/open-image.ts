@@ -6,6 +6,7 @@ import { LOGGED_BULK_MAX } from '../log/command-log.ts'
 import { PREFIXES } from '../log/control-records.ts'
 import { sumLine } from '../log/frame.ts'
 import { mayLogEval } from '../log/renamed-commands.ts'
+import type { Dialect } from '../rdb/dialect.ts'
 import type { ImageSink } from '../rdb/write/image.ts'
 import { rdbForm } from '../rdb/write/rdb-image.ts'
 import type { RdbWriterOptions } from '../rdb/write/rdb-writer.ts'
@@ -23,10 +24,14 @@ import type { ImageOrder } from './worker-image.ts'
 type Opening = (sink: ImageSink) => OpenImage
 
 /** An image in RDB; if a worker makes it, the worker writes what follows the entries. */
-export function rdbImage(server: Server, { place, aofBase = false }: RdbPlace, byWorker = false): Opening {
+export function rdbImage(
+  server: Server,
+  { place, aofBase = false, dialect }: RdbPlace,
+  byWorker = false,
+): Opening {
   return sink => {
-    warnOfLacking(server)
-    const writer = openRdb(server, sink, place, { aofBase, byWorker })
+    if (dialect === undefined) warnOfLacking(server)
+    const writer = openRdb(server, sink, place, { aofBase, byWorker, dialect })
     return {
       form: rdbForm(writer),
       get bytesWritten() {
@@ -49,6 +54,8 @@ interface RdbPlace {
    */
   readonly place: StreamPlace | null
   readonly aofBase?: boolean
+  /** By default that of our files. */
+  readonly dialect?: Dialect
 }
 
 export interface FileEvents {
@@ -70,7 +77,7 @@ export function beginRdbFile(
   options: RdbPlace & FileEvents,
 ): ImageFile {
   const open = (byWorker: boolean): Opening => rdbImage(server, options, byWorker)
-  return beginFile(server, disk, names, options, rdbOptions(server), open)
+  return beginFile(server, disk, names, options, rdbOptions(server, options.dialect), open)
 }
 
 /** Begins a file of the commands that recreate the current data. */

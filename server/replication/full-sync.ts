@@ -87,6 +87,7 @@ export class FullSync implements Walker {
   /** Begins a walk if replicas wait for one and its delay is over; continues the running one. */
   work(): void {
     if (this.snapshot?.error) this.fail(this.snapshot.error)
+    if (this.attached[0]?.isStandby && this.rank === Rank.sync) this.fail('a member needs a full sync first')
     if (this.snapshot === null) this.beginInTurn()
     this.goOn()
   }
@@ -105,7 +106,7 @@ export class FullSync implements Walker {
   private gathers(): boolean {
     const { server, world } = this.wiring
     const ms = Math.min(GATHER.mostMs, Math.floor(server.keyspace.arena.used / GATHER.bytesPerMs))
-    if (this.peers.size > 1 || ms < GATHER.leastMs) return false
+    if ([...this.peers].filter(peer => !peer.isStandby).length > 1 || ms < GATHER.leastMs) return false
     if (this.gathersUntil === 0) {
       this.gathersUntil = this.wiring.now() + ms
       world.later(ms)
@@ -113,20 +114,22 @@ export class FullSync implements Walker {
     return this.wiring.now() < this.gathersUntil
   }
 
+  /** A walk is as slow as its slowest replica, so a standby shares none with others. */
   private get waiting(): ReplicaPeer[] {
-    return [...this.peers].filter(peer => peer.state === 'wait_bgsave')
+    const all = [...this.peers].filter(peer => peer.state === 'wait_bgsave' && !peer.syncsFromFile)
+    return all.every(peer => peer.isStandby) ? all : all.filter(peer => !peer.isStandby)
   }
 
-  /** A tool that only fetches a snapshot restores no redundancy. */
+  /** A tool that only fetches a snapshot restores no redundancy here, nor does a standby. */
   get rank(): number {
-    return this.waiting.every(peer => peer.rdbOnly) ? Rank.asked : Rank.sync
+    return this.waiting.every(peer => peer.rdbOnly || peer.isStandby) ? Rank.asked : Rank.sync
   }
 
   /** A replica's files name its primary, which no payload does. */
   get carries(): boolean {
     const { waiting } = this
     const { server } = this.wiring
-    if (server.keyspace.state.isReplica || waiting.length === 0) return false
+    if (server.keyspace.state.isReplica || waiting.length === 0 || waiting[0]!.isStandby) return false
     const used = featuresInUse(server.keyspace)
     const ofFiles = fileDialect(server)
     return waiting.every(
@@ -165,7 +168,7 @@ export class FullSync implements Walker {
     let waiting = 0
     let longest = 0
     for (const peer of this.peers) {
-      if (peer.state !== 'wait_bgsave') continue
+      if (peer.state !== 'wait_bgsave' || peer.syncsFromFile) continue
       waiting++
       longest = Math.max(longest, now - peer.progressAt)
     }
@@ -212,8 +215,7 @@ export class FullSync implements Walker {
     const used = featuresInUse(server.keyspace)
     const waiting: ReplicaPeer[] = []
     let dialect: Dialect | null = null
-    for (const peer of [...this.peers]) {
-      if (peer.state !== 'wait_bgsave') continue
+    for (const peer of this.waiting) {
       const refusal = syncRefusal(server, peer)
       if (refusal !== null) {
         server.logger.warning(`Full resync of replica ${peer.name} refused: ${refusal}`)
@@ -291,14 +293,13 @@ export class FullSync implements Walker {
   /**
    * Tells a replica the payload's position in the history; the log keeps everything after it for the replica.
    */
-  private greet(peer: ReplicaPeer, offset: number, mark: string): void {
+  greet(peer: ReplicaPeer, offset: number, mark: string): void {
     const { server, history, world } = this.wiring
     const { transport } = peer.client
     peer.state = 'send_bulk'
-    peer.offset = offset
     peer.mark = mark
     peer.progressAt = this.wiring.now()
-    server.replicationLog.addReader(peer)
+    peer.beginAt(offset, server.replicationLog, () => this.wiring.wake())
     if (!peer.oldProtocol) world.send(transport, latin1Bytes(`+FULLRESYNC ${history.id} ${offset}\r\n`))
     if (peer.eof) world.send(transport, latin1Bytes(`$EOF:${mark}\r\n`))
   }
@@ -338,7 +339,8 @@ export class FullSync implements Walker {
     const limit = Math.min(hardBytes || Number.POSITIVE_INFINITY, softBytes || Number.POSITIVE_INFINITY)
     const most = Math.max(limit, settings.replBacklogSizeBytes)
     let owed = 0
-    for (const { offset } of this.attached) owed = Math.max(owed, replicationLog.end - offset)
+    for (const { diskFeed, offset } of this.attached)
+      if (diskFeed === null) owed = Math.max(owed, replicationLog.end - offset)
     return Math.min(1, Math.max(0, (2 * owed) / most - 0.5))
   }
 

@@ -8,7 +8,6 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { mayAppend } from '../engine/admission/may-append.ts'
-import { DiskFeed } from './disk-feed.ts'
 import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
 import { MetadataRepair } from './metadata-repair.ts'
@@ -35,7 +34,17 @@ interface PrimarySurroundings {
   acknowledged(): void
 }
 
+/** How the servers of a standby site are fed (`site/standby-feed.ts`). */
+export interface Standbys {
+  readonly sync: { work(): void; leave(peer: ReplicaPeer): void }
+  /** Moves it to the files if it is far behind. False while its log waits for a batch. */
+  prepare(peer: ReplicaPeer): boolean
+  isFar(peer: ReplicaPeer): boolean
+}
+
 export class Primary {
+  /** Set before any peer `isStandby`. */
+  standbys: Standbys | null = null
   readonly peers: Set<ReplicaPeer>
   readonly fullSync: FullSync
   private readonly wiring: Wiring
@@ -92,14 +101,12 @@ export class Primary {
     }
     this.join(client, peer)
     peer.state = 'online'
-    peer.offset = wanted - 1
+    peer.beginAt(wanted - 1, replicationLog, () => this.wiring.wake())
     // Until its first acknowledgement says otherwise.
     if (peer.knowsQuorum && this.wiring.consensus.governs) peer.window.received = peer.offset
-    if (replicationLog.covers(peer.offset)) replicationLog.addReader(peer)
-    else peer.diskFeed = new DiskFeed(replicationLog.onDisk, () => this.wiring.wake())
     const end = peer.wantsEnd ? ` ${replicationLog.committed}` : ''
     server.reply.status(peer.psync2 ? `CONTINUE ${history.id}${end}` : 'CONTINUE')
-    this.repair.continued(peer)
+    if (!peer.isStandby) this.repair.continued(peer)
     stats.syncPartialOk++
     logger.notice(
       `Partial resynchronization request from ${peer.name} accepted. ` +
@@ -137,6 +144,7 @@ export class Primary {
     }
     this.join(client, peer)
     peer.oldProtocol = oldProtocol
+    peer.syncsFromFile = peer.isStandby && peer.eof
     peer.state = 'wait_bgsave'
     this.wiring.wake()
   }
@@ -203,6 +211,7 @@ export class Primary {
       this.getAckWanted = false
       this.toStream(GETACK)
     }
+    this.standbys?.sync.work()
     this.fullSync.work()
   }
 
@@ -212,7 +221,8 @@ export class Primary {
       if (peer.payloadBytes >= 0 && !peer.bulkComplete) this.endPayload(peer)
       if (peer.client.has(clientState.closed)) continue
       if (peer.state === 'send_bulk') this.feedBulk(peer)
-      if (peer.state === 'online') this.feedLog(peer)
+      const isDue = !peer.isStandby || this.standbys!.prepare(peer)
+      if (peer.state === 'online' && isDue) this.feedLog(peer)
       if (peer.diskFeed !== null) this.checkDiskFeed(peer)
       else if (peer.state !== 'wait_bgsave') this.checkOutput(peer)
     }
@@ -221,7 +231,7 @@ export class Primary {
   /** Before the replies of a turn leave: sends the log to the replicas whose stream has begun. */
   feedAhead(): void {
     for (const peer of this.peers) {
-      if (peer.streaming && !peer.client.has(clientState.closed)) this.feedLog(peer)
+      if (peer.streaming && !peer.isStandby && !peer.client.has(clientState.closed)) this.feedLog(peer)
     }
   }
 
@@ -281,7 +291,8 @@ export class Primary {
       const bytes = (peer.diskFeed ?? replicationLog).read(peer.offset, Math.min(FEED_MAX, end - peer.offset))
       if (bytes.length === 0) break
       peer.offset += bytes.length
-      if (peer.diskFeed !== null && replicationLog.covers(peer.offset)) {
+      const isInMemory = peer.diskFeed !== null && replicationLog.covers(peer.offset)
+      if (isInMemory && !(peer.isStandby && this.standbys!.isFar(peer))) {
         peer.diskFeed = null
         replicationLog.addReader(peer)
       }
@@ -449,6 +460,7 @@ export class Primary {
     this.wiring.server.confirmation.replicas.delete(peer)
     this.wiring.server.replicationLog.removeReader(peer, peer.offset)
     this.fullSync.dropped(peer)
+    if (peer.isStandby) this.standbys!.sync.leave(peer)
     if (this.peers.size === 0) this.aloneSince = this.wiring.now()
   }
 }

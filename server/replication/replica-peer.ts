@@ -4,8 +4,8 @@
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Client } from '../../shared/client/client.ts'
-import type { LogReader } from '../log/command-log.ts'
-import type { DiskFeed } from './disk-feed.ts'
+import type { CommandLog, LogReader } from '../log/command-log.ts'
+import { DiskFeed } from './disk-feed.ts'
 import { SendWindow } from './send-window.ts'
 
 /** With INFO's names; `none` before PSYNC. */
@@ -66,6 +66,8 @@ export class ReplicaPeer implements LogReader {
   onlyCommitted: boolean
   /** It belongs to the standby site: like a tool it has no say here, and gets only committed bytes. */
   isStandby = false
+  /** Its full sync comes from `site/standby-sync.ts`, and not from a walk of `FullSync`. */
+  syncsFromFile = false
   readonly window: SendWindow
   /** The features whose lack has been logged. */
   readonly warnedOf: Set<string>
@@ -180,6 +182,13 @@ export class ReplicaPeer implements LogReader {
   /** The offset that has arrived there, as far as is known. */
   get received(): number {
     return this.window.received < 0 ? this.offset : this.window.received
+  }
+
+  /** Its stream begins at that offset. `arrived` is called after each read from the files. */
+  beginAt(offset: number, log: CommandLog, arrived: () => void): void {
+    this.offset = offset
+    if (log.covers(offset)) log.addReader(this)
+    else this.diskFeed = new DiskFeed(log.onDisk, arrived)
   }
 
   lagSeconds(now: number): number {

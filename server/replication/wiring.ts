@@ -15,6 +15,7 @@ import type { Disk } from '../persistence/disk.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
 import type { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import type { ImageOrder } from '../persistence/worker-image.ts'
+import type { Background } from '../scheduler/background.ts'
 import { CatchUp } from './catch-up.ts'
 import { type Consensus, NO_CONSENSUS } from './consensus.ts'
 import { FailoverLog } from './failover-log.ts'
@@ -74,6 +75,7 @@ export interface Saves {
   holdsLink(): boolean
   /** For files that wait for no others. */
   newDisk(): Disk
+  readonly background: Background
 }
 
 export class Wiring {

@@ -22,6 +22,7 @@ import { Greetings, HEARD_MS, type Heard } from './greetings.ts'
 import { LagMeter } from './lag.ts'
 import { SiteObserver } from './observer.ts'
 import { SitePerformer } from './performer.ts'
+import { type Need, StandbyFeed } from './standby-feed.ts'
 import { holdOf, refusalOf, type SiteStatus, statusOf } from './status.ts'
 
 /** After its start a server waits at most this long for news of the other site, before it serves. */
@@ -40,6 +41,7 @@ export class Site implements SiteRules {
   private readonly quorum: Quorum
   private readonly observer: SiteObserver
   private readonly performer: SitePerformer
+  private readonly feed: StandbyFeed
   private readonly meter = new LagMeter()
   private isSure: boolean
   /** Monotonic ms: of the first review with the data loaded, and of the last step. */
@@ -56,6 +58,7 @@ export class Site implements SiteRules {
     this.quorum = quorum
     this.observer = new SiteObserver(quorum, deployment)
     this.performer = new SitePerformer(quorum, this.observer)
+    this.feed = new StandbyFeed(quorum)
     this.greetings = new Greetings(quorum.replication.wiring, {
       greeting: () => this.greeting(),
       others: () => this.others(),
@@ -163,6 +166,7 @@ export class Site implements SiteRules {
     this.refusal = refusalOf(facts)
     this.objection = state?.bid && !hasDataFor(facts, state.bid) ? "it lacks the site's latest data" : null
     this.meter.sample(now, end)
+    this.feed.review(this.needs(facts), this.isSealed)
     if (primary !== undefined)
       this.measured = { lag: primary.lead.lag, at: this.greetings.last.get(primary.from.id)!.at }
     if (this.leads) this.measured = { lag: this.measure(facts, now), at: now }
@@ -278,15 +282,16 @@ export class Site implements SiteRules {
     return silentMs < HEARD_MS ? lag : { ...lag, ms: lag.ms + silentMs }
   }
 
-  /** The least offset of the standby's servers, or -1, and whether any does not follow. Null if we feed none. */
-  standbyNeeds(): { readonly offset: number; readonly isAway: boolean } | null {
-    const { state } = this.observer
-    if (state?.role !== 'active' || state.record.standby === null) return null
-    const servers = this.progressOf(membersOf(state.record.standby, 'server'))
-    return {
-      offset: Math.min(...servers.map(each => each?.greeting.offset ?? -1)),
-      isAway: servers.some(each => !each?.isUp || !each.greeting.isLinkUp),
-    }
+  /** Who may ask for old log: the standby's servers, or we ourselves, for the file of lost writes. */
+  private needs({ state }: Facts): Need[] {
+    if (state?.role === 'deposed' && state.lost === undefined) return [{ offset: -1, isFollowing: false }]
+    if (state?.role !== 'active' || state.record.standby === null) return []
+    return this.progressOf(membersOf(state.record.standby, 'server')).map(heard => {
+      const { isLinkUp = false, offset = -1 } = heard?.greeting ?? {}
+      const isUp = heard?.isUp === true
+      // One that answers and has no stream may be in a full sync.
+      return { offset: isUp && !isLinkUp ? -1 : offset, isFollowing: isUp && isLinkUp }
+    })
   }
 
   findings(): Finding[] {

@@ -189,6 +189,12 @@ export const holdfast = [
     about: 'milliseconds for which a server that works on one long command is not replaced; 0: as in Redis',
   }),
   directive({
+    name: 'site-backlog-size',
+    kind: memory(0),
+    default: '2gb',
+    about: 'the most extra disk for the log that a standby site lacks; beyond that it needs a full sync',
+  }),
+  directive({
     name: 'deployment-id',
     kind: text({
       check: id =>

@@ -15,7 +15,8 @@ export const PAUSE_MARGIN_MS = 60_000
 export function waitForReplicas(replication: Replication, turns: Turns): ShutdownStep {
   const { server, primary } = replication
   return function* ({ now }, abandoned) {
-    const online = (): ReplicaPeer[] => [...primary.peers].filter(peer => peer.state === 'online')
+    const online = (): ReplicaPeer[] =>
+      [...primary.peers].filter(peer => peer.state === 'online' && !peer.isStandby)
     const total = online().length
     if (replication.isReplica() || total === 0) return true
     const timeoutMs = now ? 0 : server.store.number('shutdown-timeout') * 1000

@@ -103,8 +103,23 @@ export class AofRewriter implements Walker {
   tick(): void {
     // Its base is older than the failed sync, so another would have to follow it.
     if (this.running !== null && this.isAutomatic && this.aof.suspect) this.giveWay()
-    if (this.scheduled || this.hasGrown()) this.begin()
+    const waits = this.waitsForStandby()
+    if (this.scheduled || (!waits && this.hasGrown())) this.begin()
     if (this.running !== null) this.parts.wake()
+  }
+
+  /** The log that a standby lacks may take `site-backlog-size` more than the files would have otherwise. */
+  private waitsForStandby(): boolean {
+    const { replicationLog, store } = this.server
+    const { onDisk } = replicationLog
+    if (onDisk.demand === null) return false
+    const { baseSize, size } = this.aof
+    const usual = Math.max(
+      store.number('auto-aof-rewrite-min-size') - baseSize,
+      (baseSize * store.number('auto-aof-rewrite-percentage')) / 100,
+    )
+    onDisk.demandMax = usual + store.number('site-backlog-size')
+    return onDisk.demand.isBehind && size - baseSize < onDisk.demandMax
   }
 
   private hasGrown(): boolean {
