@@ -43,5 +43,12 @@ export function addSite(program: Command): void {
     '--force',
     'also if the standby still follows',
   )
+  withoutSecrets(site.command('lost'))
+    .description('print the writes that a forced promotion has lost, or replay them')
+    .argument('<file>', 'as a server has kept it or as it was printed, or - for stdin')
+    .option('--replay', 'send them to the target, each once; exit code 2 if some fail')
+    .option('--skip <commands>', 'leave these out, such as DEL,UNLINK')
+    .option('--force', 'also replay flushes, and changes of users and settings')
+    .action((file, flags) => run(async () => (await import('./lost.ts')).lost(file, flags)))
   for (const command of site.commands) addTargetFlags(command)
 }

@@ -34,7 +34,10 @@ test('each site archives while it is active, up to the switch, and none raises a
     it.order(it.primary(from), 'SWITCH')
     expect(it.primary(to).node.backups.status().shard.ageMs).toBeLessThan(1000)
     it.untilFollowing(from)
-    expect([await stored(from), await stored(from, { beforeFlush: true })]).toEqual([`last${n}`, `precious${n}`])
+    expect([await stored(from), await stored(from, { beforeFlush: true })]).toEqual([
+      `last${n}`,
+      `precious${n}`,
+    ])
   }
   for (const { node } of it.servers) expect(node.backups.status()).toMatchObject({ gaps: 0, problem: '' })
 })
@@ -55,13 +58,18 @@ test('after a forced promotion both archive apart, and an undo knows of the time
   write(it.east, 'APPEND k !')
   expect(await stored(it.east)).toBe('west!')
   const store = it.world.store.forTools
-  const [history] = await ShardHistory.allIn(store, (await Owners.of(store)).withFolder(folderOf(it.east)).folders)
+  const [history] = await ShardHistory.allIn(
+    store,
+    (await Owners.of(store)).withFolder(folderOf(it.east)).folders,
+  )
   expect((await history.survey()).damage).toEqual([])
   expect(await history.hasGapAfter((await history.flushes())[0].timeMs)).toBe(true)
 })
 
 test('users and shared settings reach both sites from either, and other directives stay', () => {
-  const it = Pair.joined('quorum-writes receipt\nshared-config yes\nmasteruser holdfast-node\nmasterauth inner')
+  const it = Pair.joined(
+    'quorum-writes receipt\nshared-config yes\nmasteruser holdfast-node\nmasterauth inner',
+  )
   it.demand(it.east[0], 'ACL SETUSER ann on >secret', 'CONFIG SET replica-priority 4242')
   it.demand(it.west[1], 'CONFIG SET timeout 77')
   it.order(it.east[0], 'SWITCH')

@@ -2,7 +2,8 @@
 import { describe, expect, test } from 'vitest'
 import { Pair } from './pair.ts'
 
-const CONFIG = 'quorum-writes receipt\nauto-aof-rewrite-min-size 100kb\nrepl-backlog-size 16kb\nrdbcompression no'
+const CONFIG =
+  'quorum-writes receipt\nauto-aof-rewrite-min-size 100kb\nrepl-backlog-size 16kb\nrdbcompression no'
 const MIB = 2 ** 20
 
 /** Each write has 64 KiB. */
@@ -14,7 +15,8 @@ function write(it: Pair, count: number, keys = 1): void {
 }
 
 const aofBytes = ({ node }) => node.persistence.aof.size
-const loads = (it: Pair) => it.world.trace.filter(line => /Full resync requested by replica 10\.1\./.test(line))
+const loads = (it: Pair) =>
+  it.world.trace.filter(line => /Full resync requested by replica 10\.1\./.test(line))
 
 function expectCurrent(it: Pair): void {
   const n = it.ask(it.primary(), 'GET n')
@@ -123,7 +125,8 @@ describe('a standby that freezes in its full sync', () => {
     write(it, 24, 24)
     primary.disk.room = room
     renew(slow)
-    const isSending = () => [...primary.node.replication.primary.peers].some(each => each.state === 'send_bulk')
+    const isSending = () =>
+      [...primary.node.replication.primary.peers].some(each => each.state === 'send_bulk')
     it.world.runUntil(isSending)
     it.isolate(slow)
     it.world.run(500)

@@ -1,0 +1,63 @@
+/* `holdfast site lost`, with files like those of test/simulation/standby/lost-writes.test.ts. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeEach, expect, test } from 'vitest'
+import { encodeRequest } from '../../../shared/resp/request.ts'
+import { startServer } from '../../support/servers.ts'
+import { ask, at, directory, holdfast, launch, mistake } from './tool.ts'
+
+const server = await startServer('holdfast')
+afterAll(() => server.stop())
+beforeEach(async () => void (await ask(server, 'FLUSHALL')))
+
+const FILE = join(directory, 'lost.resp')
+const TARGET = ['--replay', '-u', `redis://${at(server)}`]
+const REPLAY = ['site', 'lost', FILE, ...TARGET]
+
+function keep(lines: string[], end?: number): void {
+  const requests = ['ECHO lost-writes-2-100', ...lines].map(line => encodeRequest(line.split(' ')))
+  writeFileSync(FILE, Buffer.concat(requests).subarray(0, end))
+}
+
+test('the text can be replayed, and counts as the same writes as the file', async () => {
+  keep(['SELECT 3', 'APPEND k \x1b\n"', 'FT.DICTADD d word'])
+  const { out } = await holdfast('site', 'lost', FILE)
+  expect(out).toBe('ECHO lost-writes-2-100\nSELECT 3\nAPPEND k "\\x1b\\n\\""\nFT.DICTADD d word\n')
+  expect(await launch(['site', 'lost', '-', ...TARGET], { input: out }).ended).toMatchObject({ code: 0 })
+  expect((await holdfast(...REPLAY)).out).toMatch(/^Replayed 0 writes .*; 2 done by an earlier run/)
+  expect(await ask(server, 'SELECT 3', 'GET k')).toBe('\x1b\n"')
+})
+
+test('it continues after a refusal, also from a longer file, and splits no transaction', async () => {
+  const lines = [...Array(999).fill('INCR n'), 'MULTI', 'INCR n', 'LPUSH list a', 'EXEC']
+  keep(lines)
+  await ask(server, 'ACL SETUSER default -lpush')
+  expect(await mistake(...REPLAY)).toMatch(/refused LPUSH.*Repeat the command/)
+  expect(await ask(server, 'ACL SETUSER default +lpush', 'GET n')).toBe('500')
+  keep([...lines, 'INCR list'])
+  expect(await holdfast(...REPLAY)).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(/^INCR list: WRONGTYPE/),
+  })
+  keep(['DECR n', ...lines])
+  expect(await mistake(...REPLAY)).toMatch(/from a different file/)
+  expect(await ask(server, 'GET n')).toBe('1000')
+})
+
+test('a flush needs a decision', async () => {
+  keep(['INCR n', 'flushall', 'INCR n'])
+  expect(await mistake(...REPLAY)).toMatch(/--skip FLUSHALL/)
+  expect((await holdfast(...REPLAY, '--skip', 'flushall')).out).toMatch(/2 writes .*; 1 skipped/)
+  expect(await ask(server, 'GET n')).toBe('2')
+})
+
+test.each([
+  [['INCR n', 'INCR n'], -7, /ends within a command/],
+  [['INCR n', 'MULTI', 'INCR n'], undefined, /ends within a transaction/],
+  [['SELECT 99', 'INCR n'], undefined, /refused SELECT/],
+  [[], 10, /not a file of lost writes/],
+])('%j changes nothing', async (lines, end, message) => {
+  keep(lines, end)
+  expect(await mistake(...REPLAY)).toMatch(message)
+  expect(await ask(server, 'KEYS *')).toEqual([])
+})
