@@ -5,6 +5,8 @@
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { ConfigLine } from '../../shared/config/parse.ts'
+import { type Partner, partnerOf } from '../../shared/replication/briefing.ts'
+import { readSiteRecord } from '../../shared/replication/sites.ts'
 import type { Address } from './directives.ts'
 
 type Login = readonly [user: string, password: string]
@@ -14,6 +16,7 @@ export interface Logins {
   readonly sentinel: Login
   /** That sentinel and its peers, if it has a `deployment-id`. */
   readonly sentinels?: readonly Address[]
+  readonly partner?: Partner | undefined
 }
 
 /**
@@ -32,7 +35,9 @@ export function readSentinelFile(lines: Iterable<ConfigLine>, name: string, uses
   const value = (topic: string): string => values.get(topic) ?? ''
   const port = Number(value('announce-port')) || Number(value(usesTls ? 'tls-port' : 'port') || 26379)
   sentinels.push({ host: value('announce-ip') || '127.0.0.1', port })
+  const sites = readSiteRecord(values.get('known-site'))
   return {
+    partner: sites === null ? undefined : partnerOf(sites, value('deployment-id')),
     server: [value('auth-user'), value('auth-pass')],
     sentinel: [value('sentinel-user'), value('sentinel-pass') || value('requirepass')],
     sentinels:

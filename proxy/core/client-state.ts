@@ -20,6 +20,8 @@ export class ClientState {
   isBound = false
   /** It has sent CLIENT QUORUM OFF at some time. */
   hasOptedOut = false
+  /** It has sent CLIENT QUORUM ON at some time. */
+  hasOptedIn = false
   /** The sources that it has sent, and now takes for cached. */
   readonly scripts: Set<string> = new Set()
   private scriptBytes = 0
@@ -126,6 +128,7 @@ export class ClientState {
     const { words } = request
     const [sub = '', first = ''] = words.slice(1, 3).map(upperCase)
     this.hasOptedOut ||= sub === 'QUORUM' && first === 'OFF'
+    this.hasOptedIn ||= sub === 'QUORUM' && first === 'ON'
     this.holdings.noteClient(sub, first)
     if (SWITCHES.includes(sub) && words.length > 2) this.settings.set(sub, words)
     else if (sub === 'SETINFO') this.settings.set(first, words)

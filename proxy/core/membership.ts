@@ -22,11 +22,13 @@ export class Membership {
   id: string
   /** The last that we have gone by. */
   briefing: Briefing | null = null
+  private readonly isFixed: boolean
   private readonly store: ConfigStore
 
-  constructor(store: ConfigStore) {
+  constructor(store: ConfigStore, id: string) {
     this.store = store
-    this.id = store.text('deployment-id')
+    this.id = id
+    this.isFixed = id !== ''
   }
 
   /** Whether a sentinel with that ID may be ours. */
@@ -37,7 +39,7 @@ export class Membership {
 
   /** Only a configured sentinel of another deployment answers. What we have merely learned gives way. */
   startOver(): void {
-    if (this.store.text('deployment-id') !== '') return
+    if (this.isFixed) return
     this.id = ''
     this.briefing = null
   }

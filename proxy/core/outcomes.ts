@@ -10,6 +10,8 @@ export class Outcomes {
   /** The sync set that confirms its writes, or ''; and whether a failover may have lost some of them. */
   private confirmedBy = ''
   private mayHaveLost = false
+  /** Its last server confirmed writes unless the client chose otherwise. */
+  private confirmsByDefault = false
   private readonly requests: Requests
 
   constructor(requests: Requests) {
@@ -36,9 +38,13 @@ export class Outcomes {
     return (welcome?.mayGoOn ?? sent === answered) && areKept
   }
 
-  /** Another sync set confirms writes now, as after an accepted loss. */
-  followsLoss(welcome: Welcome | null): boolean {
-    return this.isConfirmed && Boolean(welcome?.ticket) && !welcome!.ticket.startsWith(`${this.confirmedBy}:`)
+  /**
+   * Another sync set confirms writes now, as after an accepted loss or the forced promotion of a site. No
+   * server has told us where the confirmed writes of this session end, so it may have lost some.
+   */
+  followsLoss(welcome: Welcome | null, hasOptedIn: boolean): boolean {
+    if (!(this.confirmsByDefault || hasOptedIn) || this.ticket === '' || !welcome?.ticket) return false
+    return welcome.ticket.split(':')[0] !== this.ticket.split(':')[0]
   }
 
   /** @param wasServed an earlier server has answered requests */
@@ -47,5 +53,6 @@ export class Outcomes {
     const set = welcome?.confirms && !hasOptedOut ? this.ticket.split(':')[0]! : ''
     this.mayHaveLost ||= wasServed && (set === '' || set !== this.confirmedBy)
     this.confirmedBy = set
+    this.confirmsByDefault = welcome?.confirms === true
   }
 }

@@ -5,8 +5,9 @@ import type { Address } from '../config/directives.ts'
 import { Departed } from './departed.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Reach } from './reach.ts'
-import { Sentinels } from './sentinels.ts'
+import type { Sentinels } from './sentinels.ts'
 import { type Hub, Session } from './session.ts'
+import { Sites } from './sites.ts'
 import { Stats } from './stats.ts'
 import { Trunks } from './trunks.ts'
 
@@ -19,6 +20,7 @@ const WARN_AGAIN_MS = 60_000
 export class ProxyNode implements Hub {
   readonly ports: ProxyPorts
   readonly stats: Stats = new Stats()
+  /** Those of its own site. */
   readonly sentinels: Sentinels
   readonly reach: Reach
   readonly trunks: Trunks
@@ -33,6 +35,7 @@ export class ProxyNode implements Hub {
   /** The primary has been out of reach for `hold-timeout`. */
   isCutOff = false
   private readonly store: ConfigStore
+  private readonly sites: Sites
   private readonly parked = new Set<Session>()
   private readonly restored = new Set<Session>()
   /** Those that go first, and are not restored yet. */
@@ -55,7 +58,7 @@ export class ProxyNode implements Hub {
     this.trunks = new Trunks(ports)
     this.usesTls = store.bool('tls-replication')
     this.upAt = this.now()
-    this.sentinels = new Sentinels(store, ports, {
+    this.sites = new Sites(store, ports, {
       report: () => (this.isDraining ? 'gone' : this.unreadiness === null ? 'ok' : 'unready'),
       moved: () => this.moved(),
       stuck: (tag, number) => {
@@ -65,6 +68,7 @@ export class ProxyNode implements Hub {
         for (const session of this.sessions) session.nudge()
       },
     })
+    this.sentinels = this.sites.own
   }
 
   start(): void {
@@ -168,7 +172,7 @@ export class ProxyNode implements Hub {
 
   private moved(): void {
     if (this.primary !== null) this.stats.primaryChanges++
-    this.primary = this.sentinels.primary
+    this.primary = this.sites.primary
     this.reach.isHeard = true
     this.upAt = this.now()
     for (const session of this.sessions) session.moved()
@@ -177,8 +181,8 @@ export class ProxyNode implements Hub {
   private tick(): void {
     const now = this.now()
     const holdMs = this.store.number('hold-timeout')
-    this.sentinels.tick(this.parked.size > 0)
-    if (!this.sentinels.isDown) this.upAt = now
+    this.sites.tick(this.parked.size > 0)
+    if (!this.sites.isDown) this.upAt = now
     if (++this.ticks % 10 === 0) {
       const isNeeded =
         this.isCutOff ||

@@ -1,18 +1,22 @@
 /**
- * Where the primary is. All sentinels are asked every second, and at once when one announces a change. The
- * answer with the highest configuration epoch counts, so the proxy moves with the first sentinel that does.
+ * What one site's sentinels say. All are asked every second, and at once when one announces a change. The
+ * answer with the highest epoch counts, so the proxy moves with the first sentinel that does.
  * In a deployment with an ID, the sentinels that they name are asked too (membership.ts).
  */
 
-import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Dial } from '../../shared/ports/dial.ts'
-import { type Briefing, type ProxyReport, readBriefing } from '../../shared/replication/briefing.ts'
+import {
+  type Briefing,
+  compareSites,
+  type ProxyReport,
+  readBriefing,
+} from '../../shared/replication/briefing.ts'
 import { STUCK_EVENT } from '../../shared/replication/hello.ts'
 import { RespClient } from '../../shared/resp/client.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { authRequest } from '../../shared/resp/request.ts'
-import { type Address, NO_CLUSTER, sentinelsOf } from '../config/directives.ts'
-import { isSame, Membership } from './membership.ts'
+import type { Address } from '../config/directives.ts'
+import { isSame, type Membership } from './membership.ts'
 import type { ProxyPorts } from './ports.ts'
 
 const LIMITS = { replyBytes: 1 << 20, requests: 64 }
@@ -43,9 +47,15 @@ interface Watch {
   problem: string
 }
 
-interface Listener {
+export interface SentinelsListener {
   report(): ProxyReport
-  moved(): void
+  /** Further addresses, for when none answers. */
+  neighbours(): readonly Address[]
+  /** One has answered, and `choice` may have changed. */
+  heard(): void
+  /** A configured one is of the other site, which has that ID. */
+  metPartner(address: Address, id: string): void
+  metCluster(): void
   /** The address is the same, but the process there may be another. */
   restarted(): void
   /** A server is stuck on that request of some proxy's session. */
@@ -53,22 +63,20 @@ interface Listener {
 }
 
 export class Sentinels {
-  primary: Address | null = null
+  /** The last answer that we could go by. */
+  choice: View | null = null
+  configured: readonly Address[] = []
+  /** '' for the only one that they monitor or, among several, for `likelyName`. */
+  name = ''
+  likelyName = ''
   readonly membership: Membership
-  /** '' for the only one that they monitor. */
-  private name: string
-  private epoch = 0
   private watches: Watch[] = []
-  private readonly configured: readonly Address[]
-  /** From `logins-from`. */
   private neighbours: readonly Address[] = []
   private readonly ports: ProxyPorts
-  private readonly listener: Listener
+  private readonly listener: SentinelsListener
 
-  constructor(store: ConfigStore, ports: ProxyPorts, listener: Listener) {
-    this.name = store.text('primary-name')
-    this.configured = sentinelsOf(store)
-    this.membership = new Membership(store)
+  constructor(membership: Membership, ports: ProxyPorts, listener: SentinelsListener) {
+    this.membership = membership
     this.ports = ports
     this.listener = listener
   }
@@ -82,14 +90,24 @@ export class Sentinels {
     return this.connected > 0 && this.views().every(({ isDown }) => isDown)
   }
 
-  /** @param isUrgent clients are waiting */
+  /** Whether one still says that `choice` is up. */
+  get isSure(): boolean {
+    const { choice } = this
+    return choice !== null && this.views().some(view => isSame(view, choice) && !view.isDown)
+  }
+
+  close(): void {
+    for (const client of this.watches.splice(0).flatMap(({ clients }) => clients)) client.destroy()
+  }
+
+  /** @param isUrgent clients are waiting, or there is no primary */
   tick(isUrgent: boolean): void {
     const now = this.now()
     this.review(now)
     for (const watch of this.watches) {
       const isAsked = watch.clients.length > 0 && watch.clients[0]!.pending > 0
       if (isAsked && now - watch.heardAt > SILENCE_MS) this.drop(watch, 'it does not answer')
-      if (isAsked || (!isUrgent && this.primary !== null && now - watch.askedAt < ASK_MS)) continue
+      if (isAsked || (!isUrgent && now - watch.askedAt < ASK_MS)) continue
       if (watch.clients.length === 0) this.connect(watch)
       this.ask(watch)
     }
@@ -105,7 +123,7 @@ export class Sentinels {
   private review(now: number): void {
     const views = this.views(now)
     const { briefing } = this.membership
-    if (views.length === 0) this.neighbours = this.ports.logins().sentinels ?? []
+    if (views.length === 0) this.neighbours = this.listener.neighbours()
     const given = [...this.configured, ...this.neighbours]
     const isGiven = ({ address }: Watch): boolean => given.some(each => isSame(each, address))
     const reached = this.watches
@@ -199,23 +217,37 @@ export class Sentinels {
       )
     }
     client.askAll(requests, (reply, index) => {
-      if (!Array.isArray(reply)) this.explain(watch, reply)
+      const field = fieldsOf(fields)
+      // A passive site may know no primary.
+      const namesNone = reply === null && field('site-role') !== ''
+      const words = namesNone ? [field('ip'), field('port')] : reply
+      if (!Array.isArray(words)) this.explain(watch, reply)
       else if (index === 0) fields = reply
       else if (fields !== null) {
-        const field = fieldsOf(fields)
-        if (!this.identify(watch, field('deployment-id'), reports)) return
+        if (this.passesOn(watch, field) || !this.identify(watch, field('deployment-id'), reports)) return
         this.heard(watch, {
-          host: String(reply[0]),
-          port: Number(reply[1]),
-          epoch: Number(field('config-epoch')) || 0,
+          host: String(words[0]),
+          port: Number(words[1]),
+          epoch: briefing?.site?.isActive === false ? 0 : Number(field('config-epoch')) || 0,
           runId: field('runid'),
           isDown: field('flags').includes('s_down'),
           at: this.now(),
-          briefing,
+          briefing: briefing && namesNone ? { ...briefing, vouches: false } : briefing,
         })
+        this.listener.heard()
         this.reportChange()
       }
     })
+  }
+
+  /** Whether it is a configured one of the other site, which we stop asking. */
+  private passesOn({ address }: Watch, field: (name: string) => string): boolean {
+    const { configured, membership } = this
+    if (membership.id === '' || field('site-partner') !== membership.id) return false
+    this.configured = configured.filter(each => !isSame(each, address))
+    if (this.configured.length === configured.length) return false
+    this.listener.metPartner(address, field('deployment-id'))
+    return true
   }
 
   /** Whether its answer can be used. One with an ID is first asked again, with our report. */
@@ -240,7 +272,7 @@ export class Sentinels {
   private askName(watch: Watch): void {
     watch.clients[0]!.ask(['SENTINEL', 'MASTERS'], reply => {
       if (!Array.isArray(reply)) return this.explain(watch, reply)
-      if (reply.length === 1) this.name ||= fieldsOf(reply[0]!)('name')
+      this.name ||= reply.length === 1 ? fieldsOf(reply[0]!)('name') : this.likelyName
       if (this.name !== '') this.ask(watch)
       else this.drop(watch, `it monitors ${reply.length} primaries, and primary-name is not set`)
     })
@@ -249,10 +281,7 @@ export class Sentinels {
   private explain(watch: Watch, reply: Reply): void {
     watch.clients[0]!.ask(['HELLO'], hello => {
       const mode = fieldsOf(hello)('mode')
-      if (mode === 'cluster' && this.primary === null) {
-        this.ports.log.warning(NO_CLUSTER)
-        this.ports.exit(1)
-      }
+      if (mode === 'cluster') this.listener.metCluster()
       const error = isError(reply) ? reply.error : `it does not monitor '${this.name}'`
       this.drop(watch, mode === '' || mode === 'sentinel' ? error : 'that is a server')
     })
@@ -263,14 +292,15 @@ export class Sentinels {
     watch.view = view
     watch.heardAt = view.at
     watch.problem = ''
-    const isCurrent = ({ host, port }: View): number =>
-      Number(host === this.primary?.host && port === this.primary.port)
-    const { membership } = this
+    const { membership, choice } = this
+    const isCurrent = (each: View): number => Number(choice !== null && isSame(each, choice))
     const known = membership.briefing
     const generation = ({ briefing }: View): number => (briefing ?? known)?.generation ?? 0
     const version = ({ briefing }: View): number => briefing?.version ?? 0
     const isDoubtful = ({ briefing }: View): number => Number(briefing?.vouches === false)
-    const byAge = (a: View, b: View): number => generation(b) - generation(a) || b.epoch - a.epoch
+    const site = ({ briefing }: View): Briefing['site'] => (briefing ?? known)?.site
+    const byAge = (a: View, b: View): number =>
+      generation(b) - generation(a) || compareSites(site(b), site(a)) || b.epoch - a.epoch
     const rank = (a: View, b: View): number =>
       byAge(a, b) ||
       isDoubtful(a) - isDoubtful(b) ||
@@ -281,19 +311,18 @@ export class Sentinels {
     if (best === undefined) return
     const size = known?.generation ? known.sentinels.length : this.watches.length
     // Epochs fall only when sentinels lose their state; otherwise this one has missed a failover.
-    const lead = generation(best) - (known?.generation ?? 0) || best.epoch - this.epoch
+    const lead =
+      generation(best) - (known?.generation ?? 0) ||
+      compareSites(site(best), choice ? site(choice) : undefined) ||
+      best.epoch - (choice?.epoch ?? 0)
     if (lead < 0 && 2 * this.connected <= size) return
     const latest = views
       .sort((a, b) => byAge(a, b) || version(b) - version(a))
       .find(({ briefing }) => briefing)
     membership.learn(latest?.briefing ?? null, 2 * views.length > size)
     if (isDoubtful(best)) return
-    this.epoch = best.epoch
-    if (!isCurrent(best)) {
-      this.primary = { host: best.host, port: best.port }
-      this.ports.log.notice(`The primary of ${this.name} is ${best.host}:${best.port}`)
-      this.listener.moved()
-    } else if (before !== null && before.runId !== view.runId) this.listener.restarted()
+    this.choice = best
+    if (isCurrent(best) && before !== null && before.runId !== view.runId) this.listener.restarted()
   }
 }
 

@@ -292,7 +292,11 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (this.suspects.exist && this.upstream!.version < 2) return this.close('unknown-outcome')
     // No server tracks the keys of the replies that were just recovered.
     if (requests.answered > answered) this.invalidate()
-    if (answered > 0 && this.state.subscribed === 0 && this.outcomes.followsLoss(welcome))
+    if (
+      answered > 0 &&
+      this.state.subscribed === 0 &&
+      this.outcomes.followsLoss(welcome, this.state.hasOptedIn)
+    )
       return this.close('lost-writes')
     this.outcomes.goOn(welcome, answered > 0, this.state.hasOptedOut)
     this.rewind()

@@ -49,7 +49,7 @@ export function formatSaved(
     `${COUNT}${count}`,
     ...configured.map(line => `${CONFIGURED}${line}`),
   ]
-  const state = text.replace(/^(?=sentinel (deployment-id|known-deployment) )/gm, NEWER)
+  const state = text.replace(/^(?=sentinel (deployment-id|known-deployment|known-site) )/gm, NEWER)
   return stampSaved(`${head.join('\n')}\n${state}`, count)
 }
 

@@ -95,6 +95,7 @@ export class Step {
    * changes a role waits for the disk, except an `intent`, which binds no sentinel.
    */
   send(inst: Instance, kind: RequestKind, commands: string[][], epoch = 0): boolean {
+    if (inst.isRemote && kind !== 'ping' && kind !== 'info') return false
     const link = inst.command.id
     if (link === null || !inst.command.connected || inst.pending >= PENDING_MAX) return false
     const request = this.state.nextRequest++

@@ -34,6 +34,8 @@ import { checkReboot } from './monitoring/reboot.ts'
 import { checkTime, startTime } from './monitoring/tilt.ts'
 import { askAgain, saved, saveFailed } from './saving.ts'
 import { runScripts, scriptExited, scriptStarted } from './scripts.ts'
+import { followActiveSite } from './site/review.ts'
+import { isPassive } from './site/role.ts'
 import { allInstances } from './state.ts'
 import type { Master, SentinelState } from './types.ts'
 
@@ -93,6 +95,7 @@ function start(step: Step): void {
   for (const master of step.state.masters.values()) {
     step.event('warning', '+monitor', master, master.primary, `quorum ${master.quorum}`)
     applyRecord(step, master)
+    if (isPassive(master)) followActiveSite(step, master)
     watch(step, master)
   }
 }
@@ -105,7 +108,8 @@ function becameConnected(step: Step, link: LinkId, localAddress: string): void {
     // We may have missed the challenges that our first hello caused.
     if (master.sentinels.size === 0) instance.lastHelloSent = 0
     // We may also have missed a change of its state.
-    if (instance.quorum !== null || instance.deployment !== null) roleChanged(step, master, instance)
+    if (instance.quorum !== null || instance.deployment !== null || instance.isRemote)
+      roleChanged(step, master, instance)
     return
   }
   holdReturned(step, master, instance)
@@ -156,7 +160,7 @@ function goOn(step: Step): void {
 
 function act(step: Step, master: Master): void {
   expireDownReplies(step, master)
-  checkReboot(step, master)
+  if (!isPassive(master)) checkReboot(step, master)
   for (const inst of allInstances(master)) {
     const fell = checkSdown(step, master, inst)
     // Their offsets will be needed in a moment.
@@ -164,6 +168,7 @@ function act(step: Step, master: Master): void {
       for (const replica of master.replicas.values()) requestInfo(step, master, replica)
     }
   }
+  if (isPassive(master)) return followActiveSite(step, master)
   judge(step, master)
   repairReplicas(step, master)
   advise(step, master)
@@ -171,7 +176,7 @@ function act(step: Step, master: Master): void {
 
 /** Draws the consequences of any news about the primary at once, not at the next tick. */
 function judge(step: Step, master: Master): void {
-  if (step.state.tilt) return
+  if (step.state.tilt || isPassive(master)) return
   checkOdown(step, master)
   advanceFailover(step, master)
   askPeers(step, master)

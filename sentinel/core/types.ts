@@ -3,6 +3,7 @@
 import type { ClockOffset } from '../../shared/health/clocks.ts'
 import type { DeploymentRecord } from '../../shared/replication/deployment.ts'
 import type { Lineage } from '../../shared/replication/lineage.ts'
+import type { SiteRecord, SiteRole } from '../../shared/replication/sites.ts'
 import type { Environment } from './environment.ts'
 import type { Action, Answer, LinkId, LinkKind, LogLevel, RequestId } from './events.ts'
 import type { Periods } from './periods.ts'
@@ -58,6 +59,18 @@ export interface DeploymentReport {
   readonly listsItself: boolean
   /** It has another ID, or was founded again with other sentinels. */
   readonly isStranger: boolean
+}
+
+/** A site's place in a pair (site/role.ts). */
+export interface Site {
+  readonly role: SiteRole
+  readonly record: SiteRecord
+}
+
+/** What a server of a paired site reports in INFO. */
+export interface SiteReport extends Site {
+  /** The active primary, and since when it has named that one. */
+  readonly primary: { readonly host: string; readonly port: number; readonly since: number } | null
 }
 
 /** A sentinel whose hellos we refuse. */
@@ -158,6 +171,9 @@ export interface Instance {
   memberId: string
   /** null: it has no `deployment-id`, or we have none. */
   deployment: DeploymentReport | null
+  site: SiteReport | null
+  /** Primary only: it is a server of the other site. */
+  isRemote: boolean
   /** How often our promotion of it has timed out in this outage. */
   failedPromotions: number
   /** The longest that it has lately waited for its disk, ms; 0 if it does not say. */
@@ -254,6 +270,10 @@ export interface Master {
   /** By run ID, and by address; the one last heard is last. */
   strangers: Map<string, Stranger>
   proxies: Map<string, KnownProxy>
+  /** null: the deployment is not paired. */
+  site: Site | null
+  /** While the site is passive: the primary of our last +switch-master. */
+  lastNamed: Instance | null
 
   configEpoch: number
   /** Our own failover created the configuration of configEpoch. */

@@ -59,7 +59,7 @@ export class FailoverWatch {
       return
     }
     if (seen.host !== host || seen.port !== port) {
-      this.observer.switched(name, (now - seen.availableAt) / 1000)
+      if (!primary.isRemote) this.observer.switched(name, (now - seen.availableAt) / 1000)
       seen.host = host
       seen.port = port
     }

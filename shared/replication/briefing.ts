@@ -1,8 +1,29 @@
 /** What a proxy and a sentinel with a `deployment-id` tell each other in SENTINEL PROXY. */
-import { count, flag, listOf, parsed, port, record, word } from './schema.ts'
+
+import { membersOf } from './deployment.ts'
+import { address, count, flag, listOf, optional, parsed, port, record, word } from './schema.ts'
+import type { SiteRecord } from './sites.ts'
 
 export const PROXY_REPORTS = ['ok', 'unready', 'gone'] as const
 export type ProxyReport = (typeof PROXY_REPORTS)[number]
+
+/** The other site of a pair. */
+export interface Partner {
+  /** Its `deployment-id`. */
+  readonly id: string
+  readonly sentinels: readonly { readonly host: string; readonly port: number }[]
+}
+
+/** From the latest record of the sites that the sentinel has seen. */
+export interface SiteBriefing {
+  readonly id: string
+  readonly epoch: number
+  readonly origin: string
+  /** The primary is one of its own site. */
+  readonly isActive: boolean
+  /** None after SITE DETACH. */
+  readonly partner?: Partner | undefined
+}
 
 /** The reply, as JSON. */
 export interface Briefing {
@@ -17,6 +38,7 @@ export interface Briefing {
   readonly drained: boolean
   /** All that it counts, at their present addresses. An unknown ID is ''. */
   readonly sentinels: readonly { readonly host: string; readonly port: number; readonly id: string }[]
+  readonly site?: SiteBriefing | undefined
 }
 
 const briefing = record({
@@ -26,7 +48,29 @@ const briefing = record({
   vouches: flag,
   drained: flag,
   sentinels: listOf(record({ host: word, port, id: word })),
+  site: optional(
+    record({
+      id: word,
+      epoch: count,
+      origin: word,
+      isActive: flag,
+      partner: optional(record({ id: word, sentinels: listOf(address) })),
+    }),
+  ),
 })
+
+/** The other site for the deployment `id`, if the record pairs it with one. */
+export function partnerOf({ active, standby }: SiteRecord, id: string): Partner | undefined {
+  const other = active.id === id ? standby : standby?.id === id ? active : null
+  if (other === null) return undefined
+  return { id: other.id, sentinels: membersOf(other, 'sentinel').map(({ host, port }) => ({ host, port })) }
+}
+
+/** Above 0 if `a` is of a later site epoch, as in `compareEpochs`. None is the earliest. */
+export function compareSites(a: SiteBriefing | undefined, b: SiteBriefing | undefined): number {
+  if (a === undefined || b === undefined) return Number(a !== undefined) - Number(b !== undefined)
+  return a.epoch - b.epoch || Number(a.origin > b.origin) - Number(a.origin < b.origin)
+}
 
 export function readBriefing(reply: unknown): Briefing | null {
   return typeof reply === 'string' ? parsed(reply, briefing) : null

@@ -14,6 +14,7 @@ import { selectReplica } from '../failover/selection.ts'
 import { askBack } from '../monitoring/detection.ts'
 import { closeLinks } from '../monitoring/links.ts'
 import { NOT_SAVED } from '../saving.ts'
+import { isPassive, whyPassive } from '../site/role.ts'
 import { addMaster, allInstances, findReplica, sameAddress } from '../state.ts'
 import type { Master } from '../types.ts'
 import { globText } from './glob-text.ts'
@@ -61,7 +62,7 @@ function isMasterDown(step: Step, args: readonly string[]): Answer {
   const epoch = integer(epochText)
   if (port === null || epoch === null) return NOT_AN_INTEGER
   const master = findByAddress(step, host, port)
-  if (master === null) return [0, '*', 0]
+  if (master === null || isPassive(master)) return [0, '*', 0]
   const wantsVote = candidate !== '*'
   if (wantsVote && !mayBeElected(step, master, candidate)) return [0, '*', 0]
   if (wantsVote) vote(step, master, epoch, candidate)
@@ -105,6 +106,7 @@ function relocatePrimary(step: Step, args: readonly string[]): Answer {
   const [name, host, portText, ...options] = args as [string, string, string]
   const master = state.masters.get(name)
   if (master === undefined) return NO_SUCH_MASTER
+  if (isPassive(master)) return { error: `ERR ${whyPassive(master)}` }
   const forgets = options.length > 0
   if (forgets && lowerCase(options.join(' ')) !== 'forget') return { error: 'ERR syntax error' }
   const port = integer(portText)
@@ -144,6 +146,7 @@ function failover(step: Step, args: readonly string[]): Answer {
   }
   // With this code, a primary that shuts down asks the next sentinel.
   if (master.isUnlisted) return { error: 'NOGOODSLAVE This sentinel is no member of the deployment' }
+  if (isPassive(master)) return { error: `NOGOODSLAVE ${whyPassive(master)}` }
   const handover = planHandover(master, option !== undefined)
   if (handover === null) return { error: 'NOGOODPRIMARY Primary does not support FAILOVER command' }
   if (master.failoverState !== 'none') return { error: 'INPROG Failover already in progress' }

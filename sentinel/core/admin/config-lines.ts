@@ -22,7 +22,8 @@ export function configLines(state: SentinelState): string[] {
 function pushMaster(lines: string[], state: SentinelState, master: Master): void {
   const { name, primary } = master
   const { periods } = state
-  const current = currentAddress(master)
+  // A start must not depend on the names of the other site.
+  const current = (primary.isRemote && master.replicas.values().next().value) || currentAddress(master)
   const push = (directive: string, ...values: (string | number)[]) =>
     lines.push(line(directive, name, ...values))
   push('monitor', current.host, current.port, master.quorum)
@@ -42,6 +43,7 @@ function pushMaster(lines: string[], state: SentinelState, master: Master): void
   if (!master.rebootGuard) push('reboot-guard', 'no')
   if (master.deploymentId !== '') push('deployment-id', master.deploymentId)
   if (master.record !== null) push('known-deployment', JSON.stringify(master.record))
+  if (master.site !== null) push('known-site', master.site.role, JSON.stringify(master.site.record))
   push('config-epoch', master.configEpoch)
   push('leader-epoch', master.leaderEpoch)
   for (const replica of master.replicas.values()) {
@@ -49,7 +51,7 @@ function pushMaster(lines: string[], state: SentinelState, master: Master): void
     // its place here.
     const swapped = sameAddress(state, replica.host, replica.port, current.host, current.port)
     const { host, port } = swapped ? primary : replica
-    push('known-replica', host, port)
+    if (!swapped || !primary.isRemote) push('known-replica', host, port)
   }
   for (const peer of master.sentinels.values())
     if (peer.runId !== '') push('known-sentinel', peer.host, peer.port, peer.runId)

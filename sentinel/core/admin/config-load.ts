@@ -4,6 +4,7 @@
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { DEPLOYMENT_ID, readRecord } from '../../../shared/replication/deployment.ts'
+import { readSiteRecord, SITE_ROLES } from '../../../shared/replication/sites.ts'
 import { addMaster, addressKey, createInstance } from '../state.ts'
 import type { Master, SentinelState } from '../types.ts'
 import { canonicalName } from './names-of-settings.ts'
@@ -59,7 +60,7 @@ export function loadDirectives(
   }
   // An edit of the ID, or its removal, ends the membership.
   for (const master of state.masters.values())
-    if (master.record?.id !== master.deploymentId) master.record = null
+    if (master.record?.id !== master.deploymentId) master.record = master.site = null
   return null
 }
 
@@ -233,6 +234,7 @@ const PER_MASTER: Readonly<Record<string, readonly [readonly number[], LoadMaste
   'reboot-guard': [[2], masterFlag('rebootGuard', 'reboot-guard')],
   'deployment-id': [[2], loadDeploymentId],
   'known-deployment': [[2], loadRecord],
+  'known-site': [[3], loadSite],
   'config-epoch': [[2], epoch('configEpoch')],
   'leader-epoch': [[2], epoch('leaderEpoch')],
   'rename-command': [[3], loadRename],
@@ -254,6 +256,14 @@ function loadDeploymentId(
 function loadRecord(_state: SentinelState, master: Master, [json]: readonly string[]): string | null {
   master.record = readRecord(json)
   return master.record === null ? 'Malformed record of the deployment.' : null
+}
+
+function loadSite(_state: SentinelState, master: Master, [word, json]: readonly string[]): string | null {
+  const role = SITE_ROLES.find(each => each === word)
+  const record = readSiteRecord(json)
+  if (role === undefined || record === null) return 'Malformed record of the sites.'
+  master.site = { role, record }
+  return null
 }
 
 function loadRename(_state: SentinelState, master: Master, [from, to]: readonly string[]): string | null {

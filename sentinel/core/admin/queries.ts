@@ -3,9 +3,11 @@
  * (INFO's sentinel_total_tilt is newer).
  */
 import { upperCase } from '../../../shared/bytes/ascii.ts'
+import { partnerOf } from '../../../shared/replication/briefing.ts'
 import { BUSY_SHOWN_MS } from '../../../shared/replication/hello.ts'
 import { strangersOf, unlistedOf } from '../deployment/strangers.ts'
 import type { Answer } from '../events.ts'
+import { namesPrimary } from '../site/role.ts'
 import { announced, currentAddress, majorityOf, nameOf, sentinelCount } from '../state.ts'
 import type { Instance, Master, SentinelState } from '../types.ts'
 import { globText } from './glob-text.ts'
@@ -36,10 +38,10 @@ export function sentinels(state: SentinelState, name: string, now: number): Answ
   return [...found.sentinels.values()].map(inst => ({ fields: fieldsOf(state, found, inst, now) }))
 }
 
-/** [ip, port], or null for an unknown name. */
+/** [ip, port], or null for an unknown name, and while a passive site knows no primary. */
 export function masterAddress(state: SentinelState, name: string): Answer {
   const found = state.masters.get(name)
-  if (found === undefined) return null
+  if (found === undefined || !namesPrimary(state, found)) return null
   const { host, port } = currentAddress(found)
   return [announced(state, host), String(port)]
 }
@@ -144,10 +146,10 @@ function isLinked({ command, kind, pubsub }: Instance): boolean {
   return command.connected && (kind === 'sentinel' || pubsub.connected)
 }
 
-function flagsOf(found: Master, inst: Instance): string {
+function flagsOf(state: SentinelState, found: Master, inst: Instance): string {
   const failing = inst.kind === 'master' && found.failoverState !== 'none'
   const flags: [string, boolean][] = [
-    ['s_down', inst.sdown],
+    ['s_down', inst.sdown || (inst === found.primary && !namesPrimary(state, found))],
     ['o_down', inst.kind === 'master' && found.odown],
     [inst.kind, true],
     ['disconnected', !isLinked(inst)],
@@ -174,7 +176,7 @@ export function fieldsOf(state: SentinelState, found: Master, inst: Instance, no
     ['ip', announced(state, host)],
     ['port', port],
     ['runid', runId],
-    ['flags', flagsOf(found, inst)],
+    ['flags', flagsOf(state, found, inst)],
     ['link-pending-commands', inst.pending],
     ['link-refcount', 1],
   ]
@@ -215,6 +217,12 @@ function masterFields(state: SentinelState, found: Master, now: number): [string
   ]
   // Our own fields are omitted at their defaults, because clients may compare the list with Redis's.
   if (found.deploymentId !== '') fields.push(['deployment-id', found.deploymentId])
+  if (found.site !== null) {
+    const { role, record } = found.site
+    const partner = partnerOf(record, found.deploymentId)
+    fields.push(['site-role', role], ['site-epoch', record.epoch])
+    if (partner !== undefined) fields.push(['site-partner', partner.id])
+  }
   if (found.isUnlisted) fields.push(['unlisted', 1])
   const strangers = strangersOf(state, found, now)
   if (strangers.length > 0) fields.push(['strangers', strangers.join()])

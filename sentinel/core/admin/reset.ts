@@ -7,6 +7,7 @@
  * parallel-syncs.
  */
 import type { Step } from '../context.ts'
+import { applyRecord } from '../deployment/roster.ts'
 import { clearFailover, forgetOutage } from '../failover/switch.ts'
 import { closeLinks } from '../monitoring/links.ts'
 import { allInstances, resetInstance } from '../state.ts'
@@ -43,6 +44,7 @@ function reset(step: Step, master: Master): void {
   master.primary.runId = ''
   master.primary.info = ''
   master.primary.infoRefresh = 0
+  if (master.primary.isRemote) applyRecord(step, master)
   step.persist()
   step.event('warning', '+reset-master', master, master.primary)
 }

@@ -9,7 +9,7 @@ import type { Step } from '../context.ts'
 import { forget } from '../deployment/roster.ts'
 import type { Answer } from '../events.ts'
 import { requestInfo } from '../failover/failover.ts'
-import { greetAtOnce } from '../failover/switch.ts'
+import { greetAtOnce, switchMaster } from '../failover/switch.ts'
 import { closeLinks } from '../monitoring/links.ts'
 import type { Periods } from '../periods.ts'
 import { allInstances } from '../state.ts'
@@ -95,12 +95,15 @@ function setDeploymentId(step: Step, master: Master, id: string): boolean | Answ
     return { error: `ERR This sentinel has the record of '${master.deploymentId}': set an empty ID first` }
   master.deploymentId = id
   master.record = null
+  master.site = master.lastNamed = null
+  const [own] = master.replicas.values()
+  if (master.primary.isRemote && own !== undefined) switchMaster(step, master, own.host, own.port)
   master.isUnlisted = false
   master.strangers.clear()
   master.proxies.clear()
   for (const inst of allInstances(master)) {
     if (inst.deployment?.isStranger) inst.replicaAnnounced = true
-    inst.deployment = null
+    inst.deployment = inst.site = null
     if (inst.kind !== 'sentinel') requestInfo(step, master, inst)
     else if (inst.runId === '') forget(step, master, inst)
   }

@@ -3,6 +3,7 @@ import { type DeploymentRecord, isLater, membersOf } from '../../../shared/repli
 import type { Step } from '../context.ts'
 import { greetAtOnce } from '../failover/switch.ts'
 import type { Hello } from '../hellos/hello.ts'
+import { answers, isInformed, isPassive } from '../site/role.ts'
 import { hasCurrentInfo, listed, majorityOf, sameAddress, serversOf } from '../state.ts'
 import type { Instance, Master } from '../types.ts'
 import { markListedProxies } from './proxies.ts'
@@ -11,6 +12,7 @@ import { confirms, entryFor, isReplicaOf, isUnfounded, laterRecord, omitsUs } fr
 
 /** A server's INFO has arrived. */
 export function mirrorServer(step: Step, master: Master, server: Instance): void {
+  if (isPassive(master)) return mirrorPassive(step, master, server)
   if (!server.deployment?.record) return
   const { record, listsItself } = server.deployment
   const ours = master.record
@@ -20,6 +22,14 @@ export function mirrorServer(step: Step, master: Master, server: Instance): void
     // We were removed while we were away, so no peer will tell us, and our primary may be as stale as we are.
     if (omitsUs(step.state, master, record)) take(step, master, record)
   }
+}
+
+/** The active site keeps its standby's record. That undoes what a deposed site had changed by itself. */
+function mirrorPassive(step: Step, master: Master, server: Instance): void {
+  const { role, record } = master.site!
+  const isKept = role === 'standby' && record.standby?.id === master.deploymentId
+  const latest = isKept ? record.standby : server.deployment?.listsItself && laterRecord(master, server)
+  if (latest && isInformed(master, server)) take(step, master, latest)
 }
 
 /**
@@ -44,6 +54,7 @@ export function mirrorPeer(step: Step, master: Master, hello: Hello, record: Dep
   // Our first record may list us by a name that we have yet to look up.
   if (ours !== null && omitsUs(step.state, master, record)) return
   const agrees = sameAddress(step.state, primary.host, primary.port, hello.masterHost, hello.masterPort)
+  if (isPassive(master) && ![...master.replicas.values()].some(answers)) return take(step, master, record)
   const isOutdated = record.generation === ours?.generation && hello.configEpoch < master.configEpoch
   if (!isOutdated && (primary.sdown || !agrees || staysUnfounded(step, master))) take(step, master, record)
 }

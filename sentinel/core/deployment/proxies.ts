@@ -1,5 +1,6 @@
 /* The proxies of a deployment. Each reports to every sentinel once a second; nothing of that is saved. */
-import type { Briefing, ProxyReport } from '../../../shared/replication/briefing.ts'
+import { type Briefing, type ProxyReport, partnerOf } from '../../../shared/replication/briefing.ts'
+import { isActive, isPassive, namesPrimary } from '../site/role.ts'
 import { addressKey, allInstances, announced, currentAddress, listed } from '../state.ts'
 import type { Master, SentinelState } from '../types.ts'
 import { isImpostor, isUnfounded, samePlace } from './standing.ts'
@@ -67,7 +68,6 @@ export function proxiesOf(state: SentinelState, master: Master, now: number): Pr
 /** What the proxy at that address is told. */
 export function briefingFor(state: SentinelState, master: Master, host: string, port: number): Briefing {
   const { record } = master
-  const primary = currentAddress(master)
   const sentinels = [...master.sentinels.values()].map(peer => ({
     host: announced(state, peer.host),
     port: peer.port,
@@ -81,9 +81,24 @@ export function briefingFor(state: SentinelState, master: Master, host: string, 
     id: state.myid,
     generation: record?.generation ?? 0,
     version: record?.version ?? 0,
-    vouches:
-      primary.info === '' ? record !== null : !isUnfounded(primary) && !isImpostor(state, master, primary),
+    vouches: vouches(state, master),
     drained: listed(master, 'proxy').some(each => each.drained && samePlace(state, each, { host, port })),
     sentinels,
+    site: siteBriefing(master),
   }
+}
+
+function vouches(state: SentinelState, master: Master): boolean {
+  if (isPassive(master)) return namesPrimary(state, master)
+  const primary = currentAddress(master)
+  return primary.info === ''
+    ? master.record !== null
+    : !isUnfounded(primary) && !isImpostor(state, master, primary)
+}
+
+function siteBriefing({ site, deploymentId }: Master): Briefing['site'] {
+  if (site === null) return undefined
+  const { id, epoch, charter } = site.record
+  const partner = partnerOf(site.record, deploymentId)
+  return { id, epoch, origin: charter.origin, isActive: isActive(site.role), partner }
 }

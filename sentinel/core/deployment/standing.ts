@@ -10,6 +10,7 @@ import {
   readRecord,
 } from '../../../shared/replication/deployment.ts'
 import { sharedOffset } from '../../../shared/replication/lineage.ts'
+import { isLeftOut, isPassive } from '../site/role.ts'
 import { allInstances, hasCurrentInfo, sameAddress, serversOf } from '../state.ts'
 import type { DeploymentReport, Instance, Master, SentinelState } from '../types.ts'
 
@@ -122,6 +123,7 @@ export function belongs(state: SentinelState, master: Master, server: Instance):
 
 /** Whether we may change its role. One whose later record omits us has other sentinels by now. */
 export function isInOurCare(state: SentinelState, master: Master, server: Instance): boolean {
+  if (isPassive(master) || isLeftOut(master, server)) return false
   const later = server.deployment?.listsItself ? laterRecord(master, server) : null
   if (master.isUnlisted || (later !== null && omitsUs(state, master, later))) return false
   return belongs(state, master, server)
@@ -139,6 +141,7 @@ export function isImpostor(state: SentinelState, master: Master, server: Instanc
   const { deployment } = server
   const { record } = master
   if (deployment?.isStranger || deployment?.state === 'outsider') return true
+  if (isLeftOut(master, server)) return true
   if (record === null || server.loading) return false
   if (deployment === null) return isUnrelated(master, server)
   if (deployment.record === null || deployment.record.generation < record.generation) return true

@@ -39,15 +39,22 @@ export function forgetOutage(step: Step, master: Master): void {
  * each replica, and persists. The caller must have set configEpoch.
  */
 export function switchMaster(step: Step, master: Master, host: string, port: number): void {
+  announceSwitch(step, master, master.primary, host, port)
+  replacePrimary(step, master, host, port)
+  step.persist()
+  for (const replica of master.replicas.values()) step.event('notice', '+slave', master, replica)
+}
+
+export function announceSwitch(step: Step, master: Master, old: Instance, host: string, port: number): void {
+  const { state } = step
+  const text = `${master.name} ${announced(state, old.host)} ${old.port} ${announced(state, host)} ${port}`
+  step.event('warning', '+switch-master', master, null, text)
+}
+
+/** The change of the state alone. */
+export function replacePrimary(step: Step, master: Master, host: string, port: number): void {
   const { state } = step
   const old = master.primary
-  step.event(
-    'warning',
-    '+switch-master',
-    master,
-    null,
-    `${master.name} ${announced(state, old.host)} ${old.port} ${announced(state, host)} ${port}`,
-  )
   const ours = master.configIsOurs
   clearFailover(step, master)
   const known = findReplica(state, master, host, port)
@@ -59,7 +66,7 @@ export function switchMaster(step: Step, master: Master, host: string, port: num
     known.infoRefresh = 0
     known.lastInfoSent = 0
   }
-  if (!sameAddress(state, old.host, old.port, host, port)) {
+  if (!old.isRemote && !sameAddress(state, old.host, old.port, host, port)) {
     const oldKey = addressKey(old.host, old.port)
     resetInstance(old, 'slave', oldKey, step.now)
     if (ours) old.demotedAt = step.now
@@ -68,12 +75,8 @@ export function switchMaster(step: Step, master: Master, host: string, port: num
     closeLinks(step, master, old)
   }
   forgetOutage(step, master)
-  step.persist()
-  for (const replica of master.replicas.values()) {
-    // The leader may still be reconfiguring the replicas, parallel-syncs at a time; repairs wait for it.
-    replica.confChangeTime = step.now
-    step.event('notice', '+slave', master, replica)
-  }
+  // The leader may still be reconfiguring the replicas, parallel-syncs at a time; repairs wait for it.
+  for (const replica of master.replicas.values()) replica.confChangeTime = step.now
   greetAtOnce(master)
 }
 

@@ -10,6 +10,7 @@ import { backing, belongs } from '../deployment/standing.ts'
 import { requestInfo } from '../failover/failover.ts'
 import { clearFailover, switchMaster } from '../failover/switch.ts'
 import { queueReconfScript } from '../scripts.ts'
+import { isPassive } from '../site/role.ts'
 import {
   addressKey,
   createInstance,
@@ -37,6 +38,7 @@ export function raiseEpoch(step: Step, master: Master, epoch: number): void {
 /** Follows the last hello that a peer is known to have sent. */
 export function followPeer(step: Step, master: Master, peer: Instance): void {
   const { helloMasterHost: host, helloMasterPort: port, helloConfigEpoch: epoch } = peer
+  if (isPassive(master)) return
   if (!replacesOurs(step, master, host, port, epoch)) return
   if (findReplica(step.state, master, host, port)?.deployment?.isStranger) return askServers(step, master)
   // We were away while every server was replaced by one at a new address. None that we know is left to bear
@@ -63,6 +65,7 @@ export function followPeersAgain(step: Step, master: Master): void {
 /** Follows a hello that anybody may have published, if the servers show the failover that it reports. */
 export function followHearsay(step: Step, master: Master, hello: Hello): void {
   const { masterHost: host, masterPort: port, configEpoch: epoch } = hello
+  if (isPassive(master)) return
   if (epoch <= master.configEpoch || epoch > step.state.currentEpoch + HEARSAY_STEP_MAX) return
   if (master.failoverState !== 'none' && master.failoverState !== 'wait_start') return
   if (!hasTakenOver(step, master, host, port)) {

@@ -62,6 +62,7 @@ export function hearOnServer(step: Step, link: LinkId, text: string): void {
   if (owner === undefined) return
   const { master, instance } = owner
   instance.pubsub.lastActivity = step.now
+  if (instance.isRemote && text !== ROLE_CHANGED && !text.startsWith(IS_BUSY)) return
   // The count of servers is a sentinel's message to that server.
   if (text.length > MESSAGE_MAX || text.startsWith(KNOWN_SERVERS)) return
   const badge = parseBadge(text)

@@ -15,6 +15,7 @@
 import { type DeploymentRecord, readRecord } from '../../../shared/replication/deployment.ts'
 import type { Step } from '../context.ts'
 import { helloCommand } from '../context.ts'
+import { isPassive } from '../site/role.ts'
 import { announced, currentAddress, listed } from '../state.ts'
 import type { Instance, Master } from '../types.ts'
 
@@ -45,7 +46,9 @@ export function formatHello(step: Step, master: Master, inst: Instance): string 
   const host = state.announceIp || inst.localAddress
   const port = state.announcePort || state.port
   const address = currentAddress(master)
-  const about = `${master.name},${announced(state, address.host)},${address.port},${master.configEpoch}`
+  // A peer that has yet to learn that our site is passive must not adopt a remote primary.
+  const epoch = isPassive(master) ? 0 : master.configEpoch
+  const about = `${master.name},${announced(state, address.host)},${address.port},${epoch}`
   return `${host},${port},${state.myid},${state.currentEpoch},${about}`
 }
 

@@ -30,7 +30,7 @@ const WATCH_MAX_MS = 60_000
 export function noteLoss({ now }: Step, master: Master, inst: Instance): void {
   // `refused-after-milliseconds` is the operator's own rule for refusals.
   if (!master.fastDetection || master.refusedAfter !== 0) return
-  if (inst !== master.primary || inst.roleReported !== 'master') return
+  if (inst !== master.primary || inst.isRemote || inst.roleReported !== 'master') return
   if (inst.shutdownAt !== 0 && now - inst.shutdownAt < SHUTDOWN_MS) return
   inst.crash = { lostAt: now, refusedAt: 0, idleAt: 0, proven: false }
 }

@@ -12,6 +12,7 @@ import { isError, type Reply } from '../../../shared/resp/reply.ts'
 import type { Step } from '../context.ts'
 import { commandName } from '../context.ts'
 import { isImpostor } from '../deployment/standing.ts'
+import { isPassive } from '../site/role.ts'
 import { hasCurrentInfo, serversOf } from '../state.ts'
 import { hasLostTheLead } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
@@ -86,7 +87,7 @@ export function looksDown(step: Step, master: Master, inst: Instance): boolean {
   if (silence(inst, now) > master.downAfter) return true
   if (master.refusedAfter > 0 && inst.refusedSince !== 0 && now - inst.refusedSince > master.refusedAfter)
     return true
-  if (inst.kind !== 'master') return false
+  if (inst.kind !== 'master' || isPassive(master)) return false
   if (hasCurrentInfo(inst) && isImpostor(state, master, inst)) return true
   const roleIsWrongFor = inst.roleReported === 'slave' ? now - inst.roleReportedTime : 0
   if (master.rebootBehindSince !== 0 || hasLostTheLead(state, master, now)) return true

@@ -20,6 +20,8 @@ import {
 } from '../failover/failover.ts'
 import { noteReconfProgress } from '../failover/reconf.ts'
 import { addReplica } from '../failover/switch.ts'
+import { reviewSite } from '../site/review.ts'
+import { isLeftOut, isPassive, siteReport } from '../site/role.ts'
 import { findReplica, sameAddress } from '../state.ts'
 import { forgetAbandonedSets, isMember, lacksLease, quorumReport, tellKnownServers } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
@@ -27,7 +29,7 @@ import { listedReplicas } from './listed-replicas.ts'
 import { noteReturn, primaryRebooted } from './reboot.ts'
 
 const QUORUM = 'quorum_'
-const PREFIXES = 'master|slave|replica|quorum|deployment|holdfast_replica|health_disk|health_ready'
+const PREFIXES = 'master|slave|replica|quorum|deployment|site|holdfast_replica|health_disk|health_ready'
 /** The lines that matter, about one in eight. */
 const FIELD = new RegExp(`^(${LINEAGE_FIELDS}|server_time_usec|(?:${PREFIXES})_\\w+):(.*)`, 'gm')
 /** With this many pending requests a change of role is asked about later, so that PINGs find room. */
@@ -52,6 +54,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   const following = { host: inst.masterHost, port: inst.masterPort }
   const quorum: Record<string, string> = {}
   const deployment: Record<string, string> = {}
+  const site: Record<string, string> = {}
   for (const field of reply.matchAll(FIELD)) {
     const name = field[1]!
     const value = field[2]!
@@ -63,6 +66,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
     else if (name === 'master_port') following.port = Number(value)
     else if (name.startsWith(QUORUM)) quorum[name] = value
     else if (name.startsWith('deployment_')) deployment[name] = value
+    else if (name.startsWith('site_')) site[name] = value
     else noteField(inst, name, value)
   }
   inst.lineage = lineage
@@ -70,12 +74,18 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   inst.quorum = quorumReport(quorum, inst.quorum, now)
   inst.memberId = quorum.quorum_member_id ?? ''
   inst.deployment = deploymentReport(step.state, master, inst, deployment)
+  inst.site = inst.deployment === null ? null : siteReport(site, inst.site, now)
+  // The file of a new sentinel may name the primary that its peers name.
+  inst.isRemote ||= inst === master.primary && master.site === null && isOfActiveSite(master, inst)
+  if (inst.isRemote) return noteRemote(step, master, inst, role)
   if (inst.deployment?.isStranger) {
+    inst.site = null
     // Its sync set and its replicas are not ours, and clients must not read from it.
     inst.quorum = null
     inst.replicaAnnounced = false
     return
   }
+  if (isLeftOut(master, inst)) inst.quorum = null
   forgetAbandonedSets(master)
   if (inst.kind === 'master') noteReturn(step, master)
   if (role === null) return
@@ -91,10 +101,24 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   if (role === 'master' && inst.quorum?.state === 'forming') tellKnownServers(step, master, inst)
   if (role === 'slave' && inst.quorum !== null) discoverLeader(step, master, inst)
   noteRole(step, master, inst, role)
+  reviewSite(step, master, inst)
   mirrorServer(step, master, inst)
   if (!belongs(step.state, master, inst)) inst.quorum = null
   if (step.state.tilt) return
   if (role === 'slave' && inst.kind === 'slave') noteReconfProgress(step, master, inst)
+}
+
+function isOfActiveSite({ deploymentId }: Master, { deployment, site }: Instance): boolean {
+  return deployment?.record === null && deployment.isStranger && site?.record.standby?.id === deploymentId
+}
+
+/** Its sync set, its record and its replicas are not ours. */
+function noteRemote(step: Step, master: Master, inst: Instance, role: Instance['roleReported'] | null): void {
+  inst.quorum = null
+  inst.deployment = null
+  if (role !== null) noteRole(step, master, inst, role)
+  reviewSite(step, master, inst)
+  mirrorServer(step, master, inst)
 }
 
 function noteField(inst: Instance, name: string, value: string): void {
@@ -149,6 +173,7 @@ function discoverReplicas(step: Step, master: Master, info: string): void {
 /** The members of a sync set may have elected a server that we have never heard of. */
 function discoverLeader(step: Step, master: Master, follower: Instance): void {
   const { primary } = master
+  if (isPassive(master) || follower.site?.role === 'candidate') return
   // While our primary leads, an unknown address is probably another one of its own.
   if (!primary.sdown && (primary.infoRefresh === 0 || primary.quorum?.state === 'leader')) return
   if (follower.masterLinkUp && isMember(master, follower))
@@ -184,7 +209,8 @@ function noteRole(step: Step, master: Master, inst: Instance, role: Instance['ro
 /** A server has published that its role, its primary or its state in the sync set has changed. */
 export function roleChanged(step: Step, master: Master, inst: Instance): void {
   if (inst === master.promoted) askRole(step, master, inst)
-  else if (inst.quorum !== null && inst.pending < PENDING_MAX) requestInfo(step, master, inst)
+  else if ((inst.quorum ?? master.site) !== null && inst.pending < PENDING_MAX)
+    requestInfo(step, master, inst)
   else inst.changedAt ||= step.now
 }
 

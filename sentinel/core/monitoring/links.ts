@@ -63,7 +63,7 @@ export function linkUp(step: Step, id: number, localAddress: string): LinkOwner 
   link.lastActivity = step.now
   instance.refusedSince = 0
   if (kind === 'pubsub') return owner
-  instance.localAddress = localAddress
+  if (!instance.isRemote) instance.localAddress = localAddress
   instance.pubsub.retryAt = step.now
   noteConnection(instance)
   return owner

@@ -41,7 +41,7 @@ export function converse(step: Step, master: Master, inst: Instance, aheadMs = 0
   const starting = inst.crash !== null && inst.actPingTime === 0
   if (starting || now + aheadMs - inst.lastPingTime >= pingPeriod(step, master)) sendPing(step, master, inst)
   const greets = inst.lastHelloSent === 0 || now - inst.lastHelloSent >= state.periods.publish
-  if (greets && !holdsWrites(master, inst)) sendHello(step, master, inst)
+  if (greets && !inst.isRemote && !holdsWrites(master, inst)) sendHello(step, master, inst)
 }
 
 function infoPeriod(step: Step, master: Master, inst: Instance): number {
