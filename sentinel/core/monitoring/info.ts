@@ -85,7 +85,6 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
     inst.replicaAnnounced = false
     return
   }
-  if (isLeftOut(master, inst)) inst.quorum = null
   forgetAbandonedSets(master)
   if (inst.kind === 'master') noteReturn(step, master)
   if (role === null) return
@@ -173,7 +172,7 @@ function discoverReplicas(step: Step, master: Master, info: string): void {
 /** The members of a sync set may have elected a server that we have never heard of. */
 function discoverLeader(step: Step, master: Master, follower: Instance): void {
   const { primary } = master
-  if (isPassive(master) || follower.site?.role === 'candidate') return
+  if (isPassive(master) || isLeftOut(master, follower) || follower.site?.role === 'candidate') return
   // While our primary leads, an unknown address is probably another one of its own.
   if (!primary.sdown && (primary.infoRefresh === 0 || primary.quorum?.state === 'leader')) return
   if (follower.masterLinkUp && isMember(master, follower))

@@ -9,7 +9,7 @@ import { confirms, isReplicaOf, samePlace } from '../deployment/standing.ts'
 import { requestInfo } from '../failover/failover.ts'
 import { announceSwitch, clearFailover, replacePrimary } from '../failover/switch.ts'
 import { queueReconfScript } from '../scripts.ts'
-import { findReplica, hasCurrentInfo, serversOf } from '../state.ts'
+import { findReplica, serversOf } from '../state.ts'
 import { leads } from '../sync-set.ts'
 import type { Instance, Master, Site } from '../types.ts'
 import { answers, isActive, isInformed, isLeftOut, isPassive, namesPrimary, reportedPrimary } from './role.ts'
@@ -50,19 +50,23 @@ function nextSite({ state }: Step, master: Master, server: Instance): Site | nul
     return isNews ? { role: ours?.role ?? 'standby', record: theirs.record } : ours
   }
   if (!server.deployment?.listsItself) return ours
-  if (ours === null) return theirs
-  const members = serversOf(master).filter(each => hasCurrentInfo(each) && each.deployment?.listsItself)
-  if (theirs?.record.id !== ours.record.id) {
-    // The deployment has been founded or paired anew.
-    const isOver = members.every(({ site }) => site?.record.id !== ours.record.id)
-    return isOver && (theirs !== null || confirms(state, master, server)) ? theirs : ours
+  const members = serversOf(master).filter(each => (each === server || answers(each)) && each.deployment?.listsItself)
+  if (ours !== null && theirs?.record.id !== ours.record.id) {
+    // The deployment may have been founded or paired anew.
+    const lasts = members.some(({ site }) => site?.record.id === ours.record.id && site.role !== 'candidate')
+    if (lasts || (theirs === null && !confirms(state, master, server))) return ours
   }
-  const lead = compareEpochs(theirs.record, ours.record)
-  if (lead !== 0) return lead > 0 ? theirs : ours
-  const record = supersedes(theirs.record, ours.record) ? theirs.record : ours.record
-  if (isActive(ours.role) || isActive(theirs.role)) return { role: record.seal ? 'sealed' : 'active', record }
-  const roles = members.filter(each => !each.sdown && isInformed(master, each)).map(({ site }) => site!.role)
-  return { role: PASSIVE_ROLES.find(role => roles.includes(role)) ?? ours.role, record }
+  if (theirs === null) return null
+  const known = ours?.record.id === theirs.record.id ? ours.record : theirs.record
+  if (compareEpochs(theirs.record, known) < 0) return ours
+  const record = supersedes(theirs.record, known) ? theirs.record : known
+  if (record.active.id === master.deploymentId) {
+    // Only a member of the new sync set can show us its leader.
+    const isLed = !isPassive(master) || (isActive(theirs.role) && server.quorum?.generation)
+    return { role: !isLed ? 'candidate' : record.seal ? 'sealed' : 'active', record }
+  }
+  const roles = members.map(({ site }) => site && compareEpochs(site.record, record) === 0 && site.role)
+  return { role: PASSIVE_ROLES.find(role => roles.includes(role)) ?? 'deposed', record }
 }
 
 /** Makes our primary the active one or, while that is unknown, any server of the other site. */

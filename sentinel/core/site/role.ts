@@ -56,9 +56,9 @@ export function isInformed({ site }: Master, { site: theirs }: Instance): boolea
 /** Whether it has no part in the sync set of our site epoch. The servers' own greetings will bring it in. */
 export function isLeftOut(master: Master, server: Instance): boolean {
   if (master.site === null || server.site === null) return false
-  const { role, record } = server.site
-  if (role !== 'candidate') return !isActive(role) || !isInformed(master, server)
-  return record.epoch + 1 < master.site.record.epoch
+  const { role } = server.site
+  // A candidate has the set before the record, and is judged by its generation.
+  return role !== 'candidate' && !(isActive(role) && isInformed(master, server))
 }
 
 export function answers(server: Instance): boolean {
