@@ -50,7 +50,9 @@ function nextSite({ state }: Step, master: Master, server: Instance): Site | nul
     return isNews ? { role: ours?.role ?? 'standby', record: theirs.record } : ours
   }
   if (!server.deployment?.listsItself) return ours
-  const members = serversOf(master).filter(each => (each === server || answers(each)) && each.deployment?.listsItself)
+  const members = serversOf(master).filter(
+    each => (each === server || answers(each)) && each.deployment?.listsItself,
+  )
   if (ours !== null && theirs?.record.id !== ours.record.id) {
     // The deployment may have been founded or paired anew.
     const lasts = members.some(({ site }) => site?.record.id === ours.record.id && site.role !== 'candidate')

@@ -31,7 +31,8 @@ test('connections go through switches and failovers, and each request runs once'
   work(1500)
   const counts = Array.from({ length: rounds }, (_, n) => n)
   for (const { replies } of writers) expect(replies).toEqual(counts.map(n => `:${n + 1}`))
-  for (const { replies } of listeners) expect(replies.map(each => Number(each.split('\n').at(-1)))).toEqual(counts)
+  for (const { replies } of listeners)
+    expect(replies.map(each => Number(each.split('\n').at(-1)))).toEqual(counts)
   expect(queued.map(client => client.ask('EXEC'))).toEqual(['*1\r\n:1', '*1\r\n:2'])
   west.connect('RPUSH jobs a b')
   world.run(50)
@@ -73,7 +74,10 @@ test.each(['receipt', 'optional'])('a forced promotion closes whoever may have l
   doubtful.send('INCR n')
   west.order('PROMOTE')
   world.run(1500)
-  expect([...clients, doubtful].findIndex(({ isClosed }) => !isClosed), 'the first that is open').toBe(-1)
+  expect(
+    [...clients, doubtful].findIndex(({ isClosed }) => !isClosed),
+    'the first that is open',
+  ).toBe(-1)
   expect([east, west].map(site => site.connect().ask('INCR n'))).toEqual([':1', ':2'])
 })
 
@@ -94,7 +98,9 @@ test('a proxy never goes back to an earlier site epoch', () => {
 test('a proxy finds the other site when its own is dead, also at its start', () => {
   const { east, west, world } = watched()
   const both = [...east.sentinels, ...west.sentinels].filter(Boolean)
-  const [early, late] = ['', 'deployment-id east'].map((config, n) => new ProxyMachine(world, `10.2.3.${n + 1}`, both, config))
+  const [early, late] = ['', 'deployment-id east'].map(
+    (config, n) => new ProxyMachine(world, `10.2.3.${n + 1}`, both, config),
+  )
   early.boot()
   east.until(() => early.node.primary !== null)
   const [, running, restarted] = east.proxies
@@ -114,12 +120,14 @@ test("a proxy that cannot reach the active site's sentinels goes by its own", ()
   expect(client.ask('INCR n')).toBe(':2')
 })
 
-test('a detached site that is promoted takes only its own proxies', () => {
+test('a proxy follows only a site that is paired with its own', () => {
   const { east, west, world } = watched()
+  for (const sentinel of east.sentinels.flat()) sentinel.kill()
   east.ask(east.leader, 'SITE DETACH')
   west.until(() => west.master(1)['site-role'] === 'detached')
   expect(west.named).toBe('none')
   west.order('PROMOTE')
-  world.run(2000)
+  world.run(1500)
+  expect(east.proxies[1].node.primary.host, "the proxy's primary").toBe('10.0.1.1')
   expect([east, west].map(site => site.connect().ask('INCR n'))).toEqual([':1', ':1'])
 })

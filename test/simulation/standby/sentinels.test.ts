@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest'
 import { ALL, watched } from './watched.ts'
 
-const alarms = ({ events }) => events.filter(each => /^\+(odown|try-fail|fix-slave|convert|unlisted)/.test(each))
+const alarms = ({ events }) =>
+  events.filter(each => /^\+(odown|try-fail|fix-slave|convert|unlisted)/.test(each))
 
 test('the sentinels of a standby name the active primary, also after a restart or a wipe', () => {
   const { east, west, world } = watched()
@@ -12,14 +13,21 @@ test('the sentinels of a standby name the active primary, also after a restart o
   for (const n of ALL) west.sentinels[n].boot()
   world.run(3500)
   for (const n of ALL) {
-    expect(west.master(n)).toMatchObject({ ip: '10.0.1.1', flags: 'master', 'site-role': 'standby', 'site-epoch': '1' })
+    expect(west.master(n)).toMatchObject({
+      ip: '10.0.1.1',
+      flags: 'master',
+      'site-role': 'standby',
+      'site-epoch': '1',
+    })
     expect(west.known(n, 'REPLICAS')).toBe('1,2,3')
     expect(west.rows(n, 'SENTINELS').map(({ flags }) => flags)).toEqual(['sentinel', 'sentinel'])
     expect(west.master(n).strangers ?? east.master(n).strangers, 'the strangers').toBeUndefined()
   }
   expect(east.known(1, 'REPLICAS')).toBe('2,3')
   expect(east.rows(1, 'PROXIES')).toHaveLength(3)
-  expect(west.ask(west.sentinels[1], 'SENTINEL FAILOVER m').error).toMatch(/^NOGOODSLAVE This site is a standby/)
+  expect(west.ask(west.sentinels[1], 'SENTINEL FAILOVER m').error).toMatch(
+    /^NOGOODSLAVE This site is a standby/,
+  )
   west.ask(west.sentinels[1], 'SENTINEL RESET m')
   east.servers[1].kill()
   east.until(() => west.named === east.leader?.host)
@@ -45,12 +53,19 @@ test("a standby's sentinels follow its record", () => {
   const members = west.entries([1, 2, 4])
   east.ask(east.leader, `SITE JOIN ${JSON.stringify({ ...record, version: record.version + 1, members })}`)
   west.until(() => [1, 2, 4].every(n => west.known(n, 'REPLICAS') === '1,2,4'))
-  expect([west.known(1, 'SENTINELS'), west.known(4, 'SENTINELS'), west.named]).toEqual(['2,4', '1,2', '10.0.1.1'])
+  expect([west.known(1, 'SENTINELS'), west.known(4, 'SENTINELS'), west.named]).toEqual([
+    '2,4',
+    '1,2',
+    '10.0.1.1',
+  ])
 })
 
 test('a site that takes over has its leader named at once, and fails over as before', () => {
   const { east, west, world } = watched()
-  for (const [from, to] of [[east, west], [west, east]]) {
+  for (const [from, to] of [
+    [east, west],
+    [west, east],
+  ]) {
     east.events.length = west.events.length = 0
     from.order('SWITCH')
     world.runUntil(() => to.leader !== undefined)
@@ -120,6 +135,9 @@ test('a hello of an earlier site epoch changes nothing', () => {
   sever([away], east.servers)
   away.boot()
   world.run(1500)
-  expect(east.events.filter(each => /^\+switch-master .* 10.0.1.1 6379$/.test(each)), 'the switches').toEqual([])
+  expect(
+    east.events.filter(each => /^\+switch-master .* 10.0.1.1 6379$/.test(each)),
+    'the switches',
+  ).toEqual([])
   expect(east.named).toBe(east.leader.host)
 })

@@ -14,10 +14,13 @@ class WatchedSite extends Site {
 
   override boot(...hosts: number[]): void {
     for (const n of hosts) {
+      // At this down-after they rest, which makes the scenarios cheap.
+      this.sentinels[n].file = this.sentinels[n].file.replace('milliseconds m 500', 'milliseconds m 1000')
       this.blank ||= this.sentinels[n].file
       this.servers[n].commands = allCommands
       this.sentinels[n].onStep = actions => {
-        for (const each of actions) if (each.type === 'publish') this.events.push(`${each.name} ${each.payload}`)
+        for (const each of actions)
+          if (each.type === 'publish') this.events.push(`${each.name} ${each.payload}`)
       }
     }
     super.boot(...hosts)
@@ -52,9 +55,16 @@ class WatchedSite extends Site {
 }
 
 export function watched(mode = 'receipt') {
-  const east = new WatchedSite(mode, 'east').start().found()
-  const west = new WatchedSite(mode, 'west', east).start().found()
+  const east = new WatchedSite(mode, 'east')
+  const west = new WatchedSite(mode, 'west', east)
   const { world } = east
+  for (const site of [east, west]) for (const n of ALL) site.install(n, ALL)
+  world.run(200)
+  for (const [id, site] of Object.entries({ east, west })) {
+    const record = JSON.stringify({ id, generation: 1, version: 1, members: site.entries(ALL) })
+    site.until(() => site.ask(site.servers[1], `DEPLOYMENT FOUND ${record}`) === 'OK')
+  }
+  west.until(() => west.servers[1].node.deployment.state === 'confirmed')
   const joining = `SITE JOIN ${JSON.stringify(west.servers[1].node.deployment.record)}`
   east.until(() => east.ask(east.servers[1], joining) === 'OK')
   east.until(() => east.leader?.node.pairing.site.status().following === 3)
