@@ -3,7 +3,7 @@ import { examine } from '../../shared/control/examine.ts'
 import type { Channel } from '../../shared/control/sampler.ts'
 import { type Diagnosis, diagnose, reportedBy } from '../../shared/health/diagnosis.ts'
 import { tablesOf } from '../../shared/health/diagnosis-tables.ts'
-import { recordIn } from '../../shared/health/listing.ts'
+import { addressOf, recordIn, serverEntry } from '../../shared/health/listing.ts'
 import { answerOf } from '../../shared/health/observation.ts'
 import { type Problem, problem } from '../../shared/health/verdict.ts'
 import type { Answer } from '../../shared/io/net/conversation.ts'
@@ -38,7 +38,7 @@ export async function doctor(argument: string | undefined, flags: DoctorFlags): 
   const ofServers = { ...target, logins: { ...logins, server } }
   const [examined, judged] = await Promise.all([
     examine(
-      servers.map(({ address, where }) => ({ where, open: () => open(address, ofServers) })),
+      servers.map(each => ({ where: nameOf(each, members), open: () => open(each.address, ofServers) })),
       { showsData: true, scanMs: flags.scan * 1000, patienceMs: target.timeoutMs },
     ),
     statusOf(members, ofServers),
@@ -59,6 +59,13 @@ export async function doctor(argument: string | undefined, flags: DoctorFlags): 
   if (flags.json) printJson({ ...found, findings })
   else print(...describe({ ...found, findings }))
   return findings.every(({ severity }) => severity === 'note') ? exitCodes.ok : exitCodes.problems
+}
+
+/** A primary that is reached through a proxy goes by its own address. */
+function nameOf(server: Members['servers'][number], { servers, sentinels }: Members): string {
+  const isNamed = sentinels.length === 0 && server === servers[0] && answerOf(server)?.cluster_enabled !== '1'
+  const entry = isNamed && serverEntry(recordIn({ servers }), server)
+  return entry ? addressOf(entry) : server.where
 }
 
 /** A server or a proxy leads to the sentinels by its record of members. Undefined if it has none. */

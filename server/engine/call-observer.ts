@@ -17,6 +17,9 @@ import type { Server } from './server.ts'
 const NEVER = 0x7fffffff
 /** These block the server by waiting, so all their time is their own. */
 const WAITS = /^(debug|save|flushall|acl\|save|config\|rewrite)$/
+const OF_MEMBERS = /^(replconf|deployment)/
+/** No request of our tools needs this much work, even while its code is compiled. */
+const COSTLY_HOUSEKEEPING_USEC = 250_000
 
 export class CallObserver {
   /** Calls that produce more bytes than this are looked at; -1 for every call. */
@@ -78,7 +81,8 @@ export class CallObserver {
       const limits = { args: settings.slowlogEntryMaxArgc, bytes: settings.slowlogEntryMaxStringBytes }
       callLogs.slow.add(usec, seenCall(entry, client, args, now, limits))
       // A brief call has no work that could take long, and a script answers for its calls.
-      if (ownUsec >= least && args !== null && origin !== 'stream' && !this.timer.inScript)
+      const isCostly = ownUsec >= Math.max(least, origin === 'either' ? COSTLY_HOUSEKEEPING_USEC : 0)
+      if (isCostly && args !== null && origin !== 'stream' && !this.timer.inScript)
         callLogs.slow.blameLatest(entry.name, ownUsec)
       stats.slowCalls++
       stats.slowUsec += usec
@@ -93,7 +97,7 @@ export class CallObserver {
    * The last two are logged only if they were slow by their own work.
    */
   private originOf({ name, flags }: CommandEntry, client: Client | null, args: Args | null) {
-    if ((flags & flagBit.skip_slowlog) !== 0 || name === 'replconf') return 'own'
+    if ((flags & flagBit.skip_slowlog) !== 0 || OF_MEMBERS.test(name)) return 'own'
     const writes = (flags & flagBit.write) !== 0
     if (client === null || args === null) {
       if (writes && this.server.keyspace.state.isReplica) return 'stream'

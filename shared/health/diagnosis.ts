@@ -15,6 +15,7 @@ import {
   sum,
 } from './figures.ts'
 import { ofProcess } from './process.ts'
+import { hostIn } from './roster.ts'
 import { type Problem, remedyOf } from './verdict.ts'
 import { count, duration, excerpt, percent, roughly, size } from './words.ts'
 
@@ -84,7 +85,7 @@ export function diagnose(
   const figures = figuresOf(servers, now)
   // Within a severity, this is the order.
   const findings = [
-    ...problems.map(symptomOf),
+    ...symptomsOf(problems),
     ...ofSilent(examined, problems),
     ...ofDamage(examined),
     ...ofSlowCommands(figures, now).take(SHOWN.findings),
@@ -122,7 +123,15 @@ export function reportedBy({ servers }: Examinations): Problem[] {
   return servers.flatMap(({ where, info }) => [...ofProcess({ where, answer: info }, info.role === 'master')])
 }
 
-export function symptomOf({ severity, code, message, remedy = '' }: Problem): Symptom {
+/** Each process on a starved host reports it, and the first speaks for all. */
+export function symptomsOf(problems: readonly Problem[]): Symptom[] {
+  const alike = Map.groupBy(problems, each =>
+    each.code === 'cpu-starved' ? hostIn(each.address ?? '') : each,
+  )
+  return [...alike.values()].map(([first]) => symptomOf(first!))
+}
+
+function symptomOf({ severity, code, message, remedy = '' }: Problem): Symptom {
   const facts = remedy === '' ? message : message.replace(` ${remedy}`, '')
   return { severity, code, facts, remedy, isCondition: true }
 }

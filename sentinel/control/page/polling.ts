@@ -23,7 +23,11 @@ export function usePolling<State>(ask: () => Promise<State>): [seen: Seen<State>
     locked: '',
   })
   const [seen, setSeen] = useState(current.current)
+  const isAsking = useRef(false)
   const look = useRef(async () => {
+    // Requests that pile up would make a slow process slower.
+    if (isAsking.current) return
+    isAsking.current = true
     try {
       const [state, series] = await Promise.all([ask(), askSeries(current.current.plotted.newest)])
       const plotted = withPoints(current.current.plotted, series)
@@ -33,6 +37,7 @@ export function usePolling<State>(ask: () => Promise<State>): [seen: Seen<State>
       const locked = error instanceof Refused && error.status === 401 ? error.message : ''
       current.current = { ...current.current, locked }
     }
+    isAsking.current = false
     setSeen(current.current)
   })
   useEffect(() => {

@@ -1,7 +1,7 @@
 /** The top of a page: the verdict, which is also its title, and then whatever else needs attention. */
 import { useEffect } from 'preact/hooks'
 import { printable } from '../../../shared/bytes/printable.ts'
-import { type Diagnosis, type Symptom, symptomOf, worstFirst } from '../../../shared/health/diagnosis.ts'
+import { type Diagnosis, type Symptom, symptomsOf, worstFirst } from '../../../shared/health/diagnosis.ts'
 import { describeSite } from '../../../shared/health/site.ts'
 import { count } from '../../../shared/health/words.ts'
 import { Command, Fold } from './parts.tsx'
@@ -20,10 +20,10 @@ interface Given {
 }
 
 export function Summary({ verdict, name, usual, diagnosis }: Given) {
-  const [worst, ...others] = verdict.problems.map(symptomOf)
+  const [worst, ...others] = symptomsOf(verdict.problems)
   // The verdict's conditions are newer than those of the diagnosis.
   const found = diagnosis?.findings.filter(({ isCondition }) => !isCondition) ?? []
-  const rest = worstFirst([...others, ...verdict.notes.map(symptomOf), ...found])
+  const rest = worstFirst([...others, ...symptomsOf(verdict.notes), ...found])
   const hasRecovered = worst === undefined && found[0]?.severity === 'critical'
   const status = hasRecovered ? 'warning' : verdict.status
   const title = hasRecovered ? `${verdict.title} now, but there was trouble` : verdict.title

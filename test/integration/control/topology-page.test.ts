@@ -156,6 +156,8 @@ test('a primary that dies: the page says who took over, why, and what is missing
   expect(events).toContain(`${addressOf(servers[0]!)} is the primary now`)
   await untilShown('.findings', 'Cause: the primary ended')
   await untilShown('.gaps', `${addressOf(servers[1]!)}: no figures at all`)
+  const { findings } = await (await fetch(new URL('/api/v1/diagnosis', page.url()))).json()
+  expect(findings).toContainEqual(expect.objectContaining({ code: 'replica-down', isCondition: true }))
   await shoot('failover')
   await servers[1]!.start()
   await untilShown('h1', 'All is well')

@@ -63,6 +63,12 @@ test('a busy primary is critical, and makes the answer partial', () => {
   })
 })
 
+test('a starved host is named once', () => {
+  const notes = ['a:1', 'a:2', 'b:1'].map(where => problem('cpu-starved', where, where))
+  const { findings } = diagnose({ servers: [], silent: [], showsData: true }, NOW, notes)
+  expect(findings.map(({ facts }) => facts)).toEqual(['a:1', 'b:1'])
+})
+
 test('a dead server is told once, in the words of the verdict', () => {
   const silent = [{ where: 'r:1', reason: 'refused' }]
   const down = problem('replica-down', 'r:1', 'It is down.', { remedy: 'Start it.' })
