@@ -3,13 +3,13 @@
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import { addressOf } from '../../shared/health/listing.ts'
 import { readRecord, votersOf } from '../../shared/replication/deployment.ts'
-import type { SiteRole } from '../../shared/replication/sites.ts'
+import { hasOwnPrimary, type SiteRole } from '../../shared/replication/sites.ts'
 import {
   type ServerInfo,
   type SyncSetSummary,
   summarizeSyncSet,
 } from '../../shared/replication/sync-set-summary.ts'
-import { hasOwnPrimary, standingOf } from '../site/standing.ts'
+import { standingOf } from '../site/standing.ts'
 import { type Fields, parseInfo } from '../tools/connect/fields.ts'
 import { host, masterName } from './layout.ts'
 import type { Probe, Probed } from './probe.ts'

@@ -1,12 +1,12 @@
 /* The roles in an appliance with sentinels: the primary is the server that they name. */
 
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
-import type { SiteRole } from '../../shared/replication/sites.ts'
+import { hasOwnPrimary, type SiteRole } from '../../shared/replication/sites.ts'
 import { spelled } from '../hints.ts'
 import { found } from '../members/found.ts'
 import type { Venue } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
-import { hasOwnPrimary, standingOf } from '../site/standing.ts'
+import { standingOf } from '../site/standing.ts'
 import { STANDING } from '../site/words.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
@@ -59,8 +59,7 @@ export class SentinelObserver implements Observer {
     if (pair !== null && siteRole !== 'active') {
       if (siteRole === 'standby' && problems.length === 0)
         await this.keepStandby(pair.standby!.members, signal)
-      const { mode } = pair.charter
-      return { problems, mode: mode === 'yes' ? 'receipt' : mode, isHalted, hasRecord: true, siteRole }
+      return { problems, mode: pair.charter.mode, isHalted, hasRecord: true, siteRole }
     }
     const change =
       allAnswer &&

@@ -7,9 +7,9 @@ import {
   isLater,
   readRecord,
 } from '../../shared/replication/deployment.ts'
-import type { SiteRole } from '../../shared/replication/sites.ts'
+import { hasOwnPrimary, type SiteRole } from '../../shared/replication/sites.ts'
 import { Mistake } from '../mistake.ts'
-import { hasOwnPrimary, standingOf } from '../site/standing.ts'
+import { standingOf } from '../site/standing.ts'
 import { addressIn, type Fields, keyCount, parsePairs } from '../tools/connect/fields.ts'
 import type { Questioner } from '../tools/connect/questioner.ts'
 import { attempt } from '../tools/failure.ts'

@@ -2,9 +2,8 @@
  * The sentinels of a site that is not active name the other site's primary. A tool that changes a primary or
  * its data must not follow them there unnoticed.
  */
-import type { SiteRole } from '../../shared/replication/sites.ts'
+import { hasOwnPrimary, type SiteRole } from '../../shared/replication/sites.ts'
 import { Mistake } from '../mistake.ts'
-import { hasOwnPrimary } from './standing.ts'
 import { STANDING } from './words.ts'
 
 /**

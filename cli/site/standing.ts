@@ -22,5 +22,3 @@ export function standingOf(servers: readonly (Fields | null)[]): Standing {
   const [first] = latest.toSorted((a, b) => PRECEDENCE.indexOf(a.role) - PRECEDENCE.indexOf(b.role))
   return first ?? { pair: null, role: null }
 }
-
-export { hasOwnPrimary } from '../../shared/replication/sites.ts'

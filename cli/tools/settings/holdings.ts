@@ -1,10 +1,12 @@
 /** The users and directives that each server has, and how they differ. */
+
 import { SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
 import { comparable } from '../../../shared/acl/words.ts'
 import { answerOf } from '../../../shared/health/observation.ts'
 import { type Problem, problem } from '../../../shared/health/verdict.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Fields, parsePairs, product } from '../connect/fields.ts'
+import type { Questioner } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt } from '../failure.ts'
@@ -12,7 +14,7 @@ import { warn } from '../output.ts'
 import type { Asked } from '../status/survey.ts'
 
 type Values = ReadonlyMap<string, string | undefined>
-type Reader = (session: Session) => Promise<Values>
+type Reader = (session: Questioner) => Promise<Values>
 
 export interface Holding {
   readonly where: string

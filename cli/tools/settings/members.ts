@@ -2,11 +2,11 @@
 
 import { answerOf } from '../../../shared/health/observation.ts'
 import { membersOf, readRecord } from '../../../shared/replication/deployment.ts'
+import { hasOwnPrimary } from '../../../shared/replication/sites.ts'
 import { LiveCluster } from '../../cluster/live-cluster.ts'
 import { infoOf } from '../../cluster/report.ts'
 import type { ClusterView } from '../../cluster/view.ts'
 import { Mistake } from '../../mistake.ts'
-import { hasOwnPrimary } from '../../site/standing.ts'
 import { type Address, addressText } from '../connect/address.ts'
 import { addressIn, type Fields, isSentinel, listedReplicas } from '../connect/fields.ts'
 import { Session } from '../connect/session.ts'

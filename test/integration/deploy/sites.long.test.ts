@@ -51,7 +51,10 @@ test('the drill of the manual', async () => {
       const [command, expected = ''] = line.split(/ +# /)
       const typed = command.replace(/\d{4,}/g, port => `${ports[port]}`).replace('<file>', file)
       const [, ...words] = typed.split(' ')
-      if (words[1] === 'status') await expect.poll(() => holdfast(...words)).toMatchObject({ code: 0 })
+      if (words.includes('status')) {
+        await expect.poll(() => succeed(words.join(' ')), { interval: 1000 }).toContain(expected)
+        continue
+      }
       const said =
         words[0] === 'up'
           ? (await up(words[2], [...words.slice(3), ...PATIENT])).said.out
