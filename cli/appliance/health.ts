@@ -1,7 +1,10 @@
 /* Queries the nodes about themselves and each other, with the same protocol that clients use. */
 
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
+import { ofLink } from '../../shared/health/deployment.ts'
 import { addressOf } from '../../shared/health/listing.ts'
+import { replicaRow } from '../../shared/health/report.ts'
+import { ofQuorumWrites } from '../../shared/health/sync-set.ts'
 import { readRecord, votersOf } from '../../shared/replication/deployment.ts'
 import { hasOwnPrimary, type SiteRole } from '../../shared/replication/sites.ts'
 import {
@@ -16,8 +19,6 @@ import type { Probe, Probed } from './probe.ts'
 
 interface ServerView {
   role: 'primary' | 'replica'
-  /** Whether a replica's link to its primary is up; true for a primary. */
-  linkUp: boolean
   /** As /readyz says. */
   isReady: boolean
   connectedReplicas: number
@@ -36,7 +37,6 @@ export async function askServer(probe: Probe<Probed>): Promise<ServerView | unde
   const primary = info.role === 'master'
   return {
     role: primary ? 'primary' : 'replica',
-    linkUp: primary || info.master_link_status === 'up',
     isReady: info.health_ready === '1',
     connectedReplicas: Number(info.connected_slaves),
     info,
@@ -97,6 +97,7 @@ export async function askSentinel(
 interface Health<N> {
   /** One phrase per problem; empty when everything is well. */
   problems: string[]
+  allAnswer: boolean
   primary: N | undefined
   /** Null without quorum writes. */
   syncSet: SyncSetSummary | null
@@ -105,8 +106,8 @@ interface Health<N> {
 }
 
 /**
- * Queries every node. Healthy means: one primary, all links up, a sync set with a leader if there are
- * quorum writes, and sentinels that agree and know each other.
+ * Whether the appliance has come together: its servers are judged as by `holdfast status`, and every process
+ * of `probes` has taken its place. A full memory or a failing backup does not count, nor does a stopped node.
  */
 export async function health<N extends Probed>(
   probes: Probe<N>[],
@@ -114,35 +115,26 @@ export async function health<N extends Probed>(
 ): Promise<Health<N>> {
   const servers = probes.filter(probe => probe.node.kind === 'server')
   const sentinels = probes.filter(probe => probe.node.kind === 'sentinel')
-  let problems: string[] = []
-  const primaries: N[] = []
+  const silent: string[] = []
   const infos: ServerInfo[] = []
+  let primary: N | undefined
 
   for (const probe of servers) {
-    const { name, port } = probe.node
     const view = await askServer(probe)
-    const seen = { address: `${host}:${port}`, info: view?.info ?? null }
+    if (!view) silent.push(probe.node.name)
+    if (view?.role === 'primary') primary = probe.node
+    const seen = { address: `${host}:${probe.node.port}`, info: view?.info ?? null }
     infos.splice(view?.role === 'primary' ? 0 : infos.length, 0, seen)
-    if (!view) problems.push(`${name} does not answer`)
-    else if (!view.linkUp) problems.push(`${name} has no link to its primary`)
-    if (view?.role !== 'primary') continue
-    primaries.push(probe.node)
-    const missing = servers.length - 1 - view.connectedReplicas
-    if (missing > 0) problems.push(`${name} still waits for ${missing} replicas`)
   }
-  const primary = primaries[0]
-  if (primaries.length !== 1) problems.push(`there are ${primaries.length} primaries`)
   const syncSet = summarizeSyncSet(infos)
-  if (syncSet !== null) problems.push(...syncSetProblems(syncSet, infos))
-
   const { role } = standingOf(infos.map(({ info }) => info))
   // The other site may be away for long, and this one must run meanwhile.
-  if (!hasOwnPrimary(role)) problems = problems.filter(text => text.endsWith('does not answer'))
+  const problems = hasOwnPrimary(role) ? ofServers(infos, syncSet) : []
 
   for (const probe of sentinels) {
     const { name } = probe.node
     const view = await askSentinel(probe, primaryName)
-    if (!view) problems.push(`${name} does not answer`)
+    if (!view) silent.push(name)
     else if (role !== null && view.siteRole !== role) problems.push(`${name} does not know the site's role`)
     else if (!hasOwnPrimary(role)) continue
     else if (primary && view.primaryPort !== primary.port) problems.push(`${name} names another primary`)
@@ -153,13 +145,45 @@ export async function health<N extends Probed>(
       problems.push(`${name} knows ${view.otherSentinels} other sentinels`)
     }
   }
-  return { problems, primary, syncSet, infos: infos.flatMap(({ info }) => (info ? [info] : [])) }
+  problems.unshift(...silent.map(name => `${name} does not answer`))
+  return {
+    problems,
+    allAnswer: silent.length === 0,
+    primary,
+    syncSet,
+    infos: infos.flatMap(({ info }) => (info ? [info] : [])),
+  }
 }
 
-function syncSetProblems({ state, trouble, members }: SyncSetSummary, servers: ServerInfo[]): string[] {
-  if (state !== 'serving') return [`the sync set is ${state}${trouble === null ? '' : ` (${trouble})`}`]
+/** @param infos a primary is the first */
+function ofServers(infos: ServerInfo[], syncSet: SyncSetSummary | null): string[] {
+  const servers = infos.map(({ address, info }) => ({ where: address, answer: info ?? new Error() }))
+  const [primary, ...replicas] = servers
+  if (primary === undefined) return ['no server runs']
+  const found = replicas.flatMap(({ where, answer }) =>
+    answer instanceof Error
+      ? []
+      : [...ofLink(where, answer, replicaRow({ where, answer }, primary, undefined, null), primary)],
+  )
+  if (syncSet?.state !== 'serving') found.push(...ofQuorumWrites({ servers }, syncSet))
+  // The remedies are for a deployment that nobody supervises.
+  const facts = found.map(({ message, remedy = '' }) =>
+    message.slice(0, message.length - remedy.length).replace(/\. ?$/, ''),
+  )
+  return facts.length > 0 ? facts : vacancies(infos, syncSet)
+}
+
+/** What only those can miss who know which servers were started. */
+function vacancies(servers: ServerInfo[], syncSet: SyncSetSummary | null): string[] {
+  const { info } = servers[0]!
+  if (info?.role !== 'master') return ['there is no primary']
+  const missing = servers.length - 1 - Number(info.connected_slaves)
+  if (missing > 0) return [`the primary still waits for ${missing} replicas`]
+  if (syncSet === null) return []
+  const { members, state } = syncSet
+  if (state !== 'serving') return [`the sync set is ${state}`]
   const counting = members.filter(member => member.state === 'leader' || member.state === 'online').length
-  const record = readRecord(servers[0]!.info?.deployment_record)
+  const record = readRecord(info.deployment_record)
   const voters = record && votersOf(record).map(addressOf)
   const wanted = Math.min(
     servers.filter(({ address }) => voters?.includes(address) ?? true).length,

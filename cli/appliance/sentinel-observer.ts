@@ -49,12 +49,11 @@ export class SentinelObserver implements Observer {
   }
 
   async examine(signal: AbortSignal): Promise<Condition> {
-    const { problems, primary, syncSet, infos } = await health(this.probes)
+    const { allAnswer, problems, primary, syncSet, infos } = await health(this.probes)
     this.primary = primary
-    // Founding needs the sentinels, and so does accepting a loss.
-    const allAnswer = !problems.some(text => text.endsWith('does not answer'))
     const { role: siteRole, pair } = standingOf(infos)
     this.siteRole = siteRole
+    // Accepting a loss needs the sentinels, and so does founding.
     const isHalted = syncSet?.state === 'halted' && allAnswer && hasOwnPrimary(siteRole)
     if (pair !== null && siteRole !== 'active') {
       if (siteRole === 'standby' && problems.length === 0)

@@ -165,7 +165,7 @@ export function* ofReplica(
   }
 }
 
-function* ofLink(where: string, info: Fields, row: ReplicaRow, primary: Heard<Fields>): Problems {
+export function* ofLink(where: string, info: Fields, row: ReplicaRow, primary: Heard<Fields>): Problems {
   const replica = `The replica ${where}`
   const ofPrimary = answerOf(primary)
   const follows = `${info.master_host}:${info.master_port}`
