@@ -98,9 +98,8 @@ export class Headroom {
   private *ofDisks({ backupDisk, disk }: Resources): Findings {
     const { persistence, quorum, server } = this.parts
     const { aof, saver } = persistence
-    const { used } = server.keyspace.arena
-    // A rewrite is hardly ever larger than the data in memory, or than the file that it replaces.
-    const snapshot = aof.enabled && aof.size > 0 ? Math.min(used, aof.size) : used
+    // The present file is no bound: a short command may have made a large value.
+    const snapshot = server.keyspace.arena.used
     const persists = aof.enabled || server.settings.savePoints.length > 0
     if (persists || quorum.state !== 'off') {
       const need = { reserve: DISK_RESERVE, snapshot: persists ? snapshot : 0 }

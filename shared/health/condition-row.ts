@@ -25,6 +25,8 @@ export interface Row {
   readonly sheds?: 'always' | 'replica' | 'stale'
   /** It tells of what is to come. Tools that wait for a whole deployment do not wait for its end. */
   readonly advisory?: true
+  /** All processes of a host have it, so a verdict tells it once for each host. */
+  readonly ofHost?: true
   /** Elections prefer a replica without it, although it is ready. */
   readonly avoided?: true
   /**

@@ -38,6 +38,7 @@ export const OF_RESOURCES = {
     cause: 'A host or container is nearly out of memory',
     remedy: 'The system may kill the server. Give it more memory, or lower maxmemory.',
     advisory: true,
+    ofHost: true,
     alert: 'HoldfastMachineMemoryLow',
   },
   'clients-near-limit': {
@@ -51,6 +52,7 @@ export const OF_RESOURCES = {
     severity: 'note',
     cause: 'A host is short of CPU',
     remedy: 'Every command is slower for it. Move other work off the host, or raise its CPU limit.',
+    ofHost: true,
     alert: 'HoldfastCpuStarved',
   },
   'quorum-slow': {

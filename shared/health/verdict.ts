@@ -87,6 +87,10 @@ function rankOf(each: Problem): number {
   return first + (stopsWrites(each) ? 1 : isAdvisory(each) ? 3 : 2)
 }
 
+function subjectOf(each: Problem): unknown {
+  return rowOf(each.code)?.ofHost ? `${each.code} ${each.address?.replace(/:\d+$/, '')}` : each
+}
+
 const isNote = ({ severity }: Problem): boolean => severity === 'note'
 
 /** See `Row`. */
@@ -95,7 +99,7 @@ export function isAdvisory({ code }: Problem): boolean {
 }
 
 export function verdictOf(found: Iterable<Problem>): Verdict {
-  const all = [...found]
+  const all = [...Map.groupBy(found, subjectOf).values()].map(([first]) => first!)
   const problems = all.filter(each => !isNote(each)).sort((a, b) => rankOf(a) - rankOf(b))
   const [worst] = problems
   return {

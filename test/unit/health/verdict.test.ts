@@ -156,3 +156,9 @@ test.each([
   for (const role of ['server', 'client', 'issuer'])
     expect(certificateFindings({ [role]: { expiresAt } }, 0).map(({ code }) => code)).toEqual(codes)
 })
+
+test('a starved host is one note, and leaves the deployment healthy', () => {
+  const starved = { health_status: 'healthy', health_note0: 'code=cpu-starved,severity=note,detail=it waits' }
+  const servers = [PRIMARY, REPLICA, REPLICA].map(info => ({ ...info, ...starved }))
+  expect(judge({ servers })).toMatchObject({ status: 'healthy', problems: [], notes: [{ address: 'h:0' }] })
+})
