@@ -63,7 +63,7 @@ function check(file: OpenFile, skips: ReadonlySet<string>, { force }: LostFlags)
 async function replay(file: OpenFile, title: string, flags: LostFlags): Promise<number> {
   const skips = new Set(upperCase(flags.skip ?? '').match(/[^, ]+/g))
   check(file, skips, flags)
-  const target = readCertainTarget(undefined, flags, 'sentinel')
+  const target = readCertainTarget(undefined, flags, 'server')
   return Session.with((await locate(target)).address, 'server', target, async session => {
     session.limitPatience(target.patienceMs)
     const replay = new Replay(session, title, skips)
