@@ -128,15 +128,16 @@ export async function health<N extends Probed>(
   }
   const syncSet = summarizeSyncSet(infos)
   const { role } = standingOf(infos.map(({ info }) => info))
-  // The other site may be away for long, and this one must run meanwhile.
-  const problems = hasOwnPrimary(role) ? ofServers(infos, syncSet) : []
+  // The other site may be away for long, and a deposed server waits for the operator. All must run meanwhile.
+  const mayBeWhole = hasOwnPrimary(role) && !infos.some(({ info }) => info?.site_role === 'deposed')
+  const problems = mayBeWhole ? ofServers(infos, syncSet) : []
 
   for (const probe of sentinels) {
     const { name } = probe.node
     const view = await askSentinel(probe, primaryName)
     if (!view) silent.push(name)
     else if (role !== null && view.siteRole !== role) problems.push(`${name} does not know the site's role`)
-    else if (!hasOwnPrimary(role)) continue
+    else if (!mayBeWhole) continue
     else if (primary && view.primaryPort !== primary.port) problems.push(`${name} names another primary`)
     else if (view.flags !== 'master') problems.push(`${name} sees the primary as ${view.flags}`)
     else if (view.replicas < servers.length - 1)
