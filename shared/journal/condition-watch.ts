@@ -3,6 +3,7 @@
  * An entry's ID follows from the one before it, so several witnesses of one change make one entry.
  */
 
+import { lowerCase } from '../bytes/ascii.ts'
 import type { Severity } from '../health/condition-row.ts'
 import { rowOf } from '../health/conditions.ts'
 import { type Checkup, ownSeverity } from '../health/verdict.ts'
@@ -15,6 +16,8 @@ const CRITICAL_MS = 2000
 /** A condition that returns this soon is flapping, and has ended only when it stays away as long. */
 const FLAP_MS = 60_000
 const LOOKS_PER_CHECKUP = 3
+/** The processes of a deployment that starts have this long to find each other. */
+const GATHER_MS = 30_000
 const HOUR_MS = 3_600_000
 
 /** Every process reports these, and means the same. */
@@ -57,13 +60,14 @@ function sightingsIn(checkup: Checkup, self: string): Sighting[] {
     const { code, detail } = finding
     const [address, severity] = [COMMON.includes(code) ? '' : self, ownSeverity(checkup, finding)]
     if (severity === 'note') return []
+    const facts = lowerCase(headline(code, '')) === detail ? '' : `: ${detail.replace(/\.$/, '')}`
     const holdMs = severity === 'critical' ? CRITICAL_MS : SETTLE_MS
     return {
       code,
       address,
       severity,
       holdMs,
-      text: `${headline(code, address)}: ${detail.replace(/\.$/, '')}.`,
+      text: `${headline(code, address)}${facts}.`,
     }
   })
 }
@@ -101,7 +105,7 @@ export class ConditionWatch {
     this.record = record
   }
 
-  /** @param now monotonic ms */
+  /** @param now ms since the start */
   review({ self, sightings, turnMs, delayOf }: Look, now: number, wallMs: number): void {
     const turnFor = (address: string): number => (address === self ? 0 : turnMs)
     const seen = new Map(sightings.map(each => [tidy(`${each.code} ${each.address}`, 200), each]))
@@ -109,6 +113,7 @@ export class ConditionWatch {
     this.index(now)
     for (const [topic, sighting] of seen) {
       if (now - this.since.getOrInsert(topic, now) < sighting.holdMs + turnFor(sighting.address)) continue
+      if (now < GATHER_MS && COMMON.includes(sighting.code)) continue
       this.since.set(topic, Infinity)
       if (!this.open.has(topic)) this.begin(topic, sighting, wallMs)
     }

@@ -65,7 +65,9 @@ export class Changes implements ServerJournal {
     audit(ctx, ['deployment|found', 'deployment|set'], () => {
       const before = node.deployment.record
       return () => {
-        for (const draft of memberChanges(before, node.deployment.record!)) this.record(draft, ctx.client)
+        const { record } = node.deployment
+        const whole = node.cluster ? `The shard of ${self()}` : 'The deployment'
+        for (const draft of record ? memberChanges(whole, before, record) : []) this.record(draft, ctx.client)
       }
     })
     for (const [kind, ...names] of QUOTED)
@@ -176,10 +178,10 @@ export class Changes implements ServerJournal {
   }
 }
 
-function memberChanges(before: DeploymentRecord | null, after: DeploymentRecord): Draft[] {
+function memberChanges(whole: string, before: DeploymentRecord | null, after: DeploymentRecord): Draft[] {
   const draft = (topic: string, text: string): Draft => ({ kind: 'member', topic, severity: 'info', text })
   if (before?.generation !== after.generation)
-    return [draft('founding', `The deployment was founded with ${count(after.members.length, 'member')}.`)]
+    return [draft('founding', `${whole} was founded with ${count(after.members.length, 'member')}.`)]
   const statesIn = ({ members }: DeploymentRecord): Map<string, string> =>
     new Map(
       members.map(({ kind, host, port, role = 'member', drained }) => [

@@ -25,7 +25,8 @@ export function audit({ commands, reply }: CommandContext, names: readonly strin
     const run = entry.run!
     entry.run = (ctx, args) => {
       const { errors } = reply
-      const after = auditor(args)
+      // Another node of this process may have the same table.
+      const after = ctx.reply === reply ? auditor(args) : null
       run(ctx, args)
       if (reply.errors === errors) after?.()
     }

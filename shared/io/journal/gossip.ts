@@ -45,13 +45,16 @@ export class Gossip {
     const known = this.contacts
     this.contacts = new Map()
     for (const peer of this.peers()) {
-      const key = `${peer.address} ${peer.link}`
+      const key = `${peer.address} ${peer.link} ${this.journal.deployment()}`
       const contact = known.get(key) ?? { settled: '', running: null, notBefore: 0, failures: 0 }
       this.contacts.set(key, contact)
       const state = `${digest} ${peer.digest}`
       const isDue = withAll || (contact.settled !== state && peer.digest !== digest)
       if (isDue && performance.now() >= contact.notBefore)
-        contact.running ??= this.exchange(peer, contact, state).finally(() => (contact.running = null))
+        contact.running ??= this.exchange(peer, contact, state).finally(() => {
+          contact.running = null
+          this.spread()
+        })
     }
   }
 
@@ -77,7 +80,7 @@ export class Gossip {
       if (message.startsWith('NOPERM') && contact.failures === 0)
         this.log.warning(`Journal: ${peer.address} does not let us run ${peer.command.join(' ')}.`)
       const pauseMs = Math.min(1000 * 2 ** contact.failures++, PAUSE_MAX_MS)
-      const isRefused = /^(NOPERM|ERR (un|This process))/i.test(message)
+      const isRefused = /^(NOPERM|ERR (un|This process|Not a request))/i.test(message)
       contact.notBefore = performance.now() + (isRefused ? AFTER_REFUSAL_MS : pauseMs)
     } finally {
       conversation?.close()

@@ -63,6 +63,7 @@ export class JournalFile {
 
   /** At the end of the process. */
   finish(): void {
+    if (this.log.avoidsDisk) return
     try {
       if (this.unwritten.length > 0) appendFileSync(this.path, linesOf(this.unwritten), { mode: PRIVATE })
     } catch (error) {

@@ -64,10 +64,6 @@ test("a flush's entry outlives its primary and undoes it, and sentinels tell the
   await expect
     .poll(() => told().map(({ kind, condition }) => condition?.code ?? kind))
     .toEqual(expect.arrayContaining(['flush', 'failover', 'primary-down']))
-  console.log(
-    await holdfast('events', at(appliance.sentinels[0]!)),
-    receiver.taken.map(e => e.id + e.text),
-  ) // TMP
   expect((await holdfast('events', at(appliance.sentinels[0]!))).out).toContain('The primary is down')
 })
 
@@ -89,5 +85,4 @@ test('every node of a cluster knows the flush of each shard, and their commands 
   expect(await Promise.all(clients.map((client, i) => client.get(keys[i]!)))).toEqual(['0', '1', '2'])
   await cluster.servers[2]!.kill()
   await expect.poll(() => receiver.taken.map(({ condition }) => condition?.code)).toContain('primary-down')
-  console.log(await holdfast('events', at(cluster.servers[0]!))) // TMP
 })
