@@ -19,7 +19,8 @@ import {
   SETTLE_MS,
   type Sighting,
 } from '../../shared/journal/condition-watch.ts'
-import { type Draft, failoverDraft, fingerprint } from '../../shared/journal/entry.ts'
+import type { Draft } from '../../shared/journal/entry.ts'
+import { failoverDraft, fingerprint } from '../../shared/journal/fingerprint.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { peerPassword } from '../core/state.ts'

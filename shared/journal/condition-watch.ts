@@ -7,7 +7,8 @@ import { lowerCase } from '../bytes/ascii.ts'
 import type { Severity } from '../health/condition-row.ts'
 import { rowOf } from '../health/conditions.ts'
 import { type Checkup, ownSeverity } from '../health/verdict.ts'
-import { type Draft, fingerprint, type JournalEntry, tidy } from './entry.ts'
+import { type Draft, type JournalEntry, tidy } from './entry.ts'
+import { fingerprint } from './fingerprint.ts'
 import type { Journal } from './journal.ts'
 
 /** A start and a failover bring conditions that end by themselves within this time. */

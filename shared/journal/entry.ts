@@ -1,6 +1,5 @@
 /** An entry of the journal, as files, peers, the API and the webhook have it (docs/events.md). */
 import { printable } from '../bytes/printable.ts'
-import { sha1Into } from '../bytes/sha1.ts'
 import { count, matching, oneOf, optional, record, type Schema } from '../replication/schema.ts'
 
 export const KINDS = ['failover', 'condition', 'member', 'setting', 'user', 'flush', 'restore'] as const
@@ -48,13 +47,6 @@ export function tidy(text: string, most: number = TEXT_MAX): string {
   return (shown.length > most ? `${shown.slice(0, most - 3)}...` : shown).toWellFormed()
 }
 
-/** Sixteen hexadecimal digits. */
-export function fingerprint(text: string): string {
-  const sum = Buffer.alloc(20)
-  sha1Into(sum, 0, Buffer.from(text))
-  return sum.toString('hex', 0, 8)
-}
-
 const line: Schema = value =>
   typeof value === 'string' && value.length <= TEXT_MAX && printable(value) === value
 
@@ -84,12 +76,6 @@ export function actorText({ user, address, name }: Actor): string {
 /** For a log or a chat. */
 export function entryText({ text, by, undo }: JournalEntry): string {
   return [text, by && `By ${actorText(by)}.`, undo && `To undo it: ${undo}`].filter(Boolean).join(' ')
-}
-
-/** @param replid the new primary's replication ID, which names the failover */
-export function failoverDraft(replid: string, from: string, to: string, cause?: string): Draft {
-  const text = `${to} has become the primary in place of ${from}${cause ? `: ${cause}` : ''}.`
-  return { id: fingerprint(replid), kind: 'failover', topic: to, severity: 'warning', text }
 }
 
 /** Who asks for an action of the control plane. */

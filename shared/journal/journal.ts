@@ -3,7 +3,8 @@
  * entries and not on their order of arrival, so copies that exchange what they lack become equal.
  */
 import { listOf, optional, parsed, record, type Schema, word } from '../replication/schema.ts'
-import { fingerprint, type JournalEntry, journalEntry, KINDS } from './entry.ts'
+import { type JournalEntry, journalEntry, KINDS } from './entry.ts'
+import { fingerprint } from './fingerprint.ts'
 
 export const KIND_MAX = 200
 export const TOPIC_MAX = 25

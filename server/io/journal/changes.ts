@@ -107,7 +107,10 @@ export class Changes implements ServerJournal {
       // A great loss stands apart from a test suite's many small ones.
       topic: `${name} ${by.address.replace(/:\d+$/, '')} ${by.user} ${Math.ceil(Math.log10(keys + 1) / 2)}`,
       severity: keys > 0 ? 'warning' : 'info',
-      text: `${name} deleted ${count(keys, 'key')}${place}.${keys > 0 ? caveat : ''}`,
+      // Formatting a number takes longer than an empty flush, and a flood is only counted.
+      get text() {
+        return `${name} deleted ${count(keys, 'key')}${place}.${keys > 0 ? caveat : ''}`
+      },
       by,
       undo: isUndoable ? `holdfast restore --before-flush --at ${timeText(undoMs)} --merge` : undefined,
     })

@@ -15,13 +15,14 @@ import {
   SETTLE_MS,
   type Sighting,
 } from '../../../shared/journal/condition-watch.ts'
-import { failoverDraft } from '../../../shared/journal/entry.ts'
+import { failoverDraft } from '../../../shared/journal/fingerprint.ts'
 import { hostAndPort } from '../../../shared/replication/remedies.ts'
 import { NodeFlag } from '../../cluster/cluster-node.ts'
 import type { Member } from '../../cluster/core/state.ts'
 import { addressOf, nameOf } from '../../control/cluster-events.ts'
 import { Subject } from '../../info/subject.ts'
 import type { Node } from '../../node/create-node.ts'
+import { workers } from '../threads/workers.ts'
 import { Changes } from './changes.ts'
 
 const COMMAND = ['REPLCONF', 'JOURNAL']
@@ -35,6 +36,7 @@ export function attachJournal(node: Node, tls: Tls): void {
     path: server.store.path('journal-file'),
     store: server.store,
     log: server.logger,
+    syncs: workers.syncs,
     deployment: () => deployment.id,
     node: self,
     peers: () => peersOf(node, tls),

@@ -4,12 +4,14 @@
  */
 import { appendFileSync } from 'node:fs'
 import { appendFile } from 'node:fs/promises'
-import { fingerprint, type JournalEntry } from '../../journal/entry.ts'
+import type { JournalEntry } from '../../journal/entry.ts'
+import { fingerprint } from '../../journal/fingerprint.ts'
 import type { Journal } from '../../journal/journal.ts'
 import type { Log } from '../../ports/log.ts'
 import { parsed } from '../../replication/schema.ts'
 import { systemReason } from '../disk/config-files.ts'
 import { readFileNow, writeFileLater } from '../disk/small-files.ts'
+import type { SyncCount } from '../disk/sync-count.ts'
 
 const PRIVATE = 0o600
 /** The file is written anew when it has this many more lines than the journal has entries. */
@@ -30,6 +32,7 @@ export class JournalFile {
   private readonly path: string
   private readonly journal: Journal
   private readonly log: Log
+  private readonly syncs: SyncCount | undefined
   private unwritten: readonly JournalEntry[] = []
   /** Infinity if it must be written anew. */
   private lines: number
@@ -37,7 +40,8 @@ export class JournalFile {
   private hasFailed = false
 
   /** Reads it into the journal. */
-  constructor(path: string, journal: Journal, log: Log) {
+  constructor(path: string, journal: Journal, log: Log, syncs?: SyncCount) {
+    this.syncs = syncs
     this.path = path
     this.journal = journal
     this.log = log
@@ -74,6 +78,7 @@ export class JournalFile {
   private async write(): Promise<void> {
     const { journal, path } = this
     this.isWriting = true
+    const synced = this.syncs?.until<void>(() => {})
     try {
       do {
         const batch = new Set(this.unwritten)
@@ -89,6 +94,7 @@ export class JournalFile {
       this.lines = Infinity
       setTimeout(() => void this.write(), RETRY_MS).unref()
     }
+    synced?.()
   }
 
   private complain(error: unknown): void {

@@ -6,6 +6,7 @@ import { type Draft, entryText, type JournalEntry } from '../../journal/entry.ts
 import { Journal } from '../../journal/journal.ts'
 import { type KeptJournal, Recorder } from '../../journal/recorder.ts'
 import type { Log } from '../../ports/log.ts'
+import type { SyncCount } from '../disk/sync-count.ts'
 import { systemClock as clock, systemRandom as random } from '../system.ts'
 import { Gossip, type JournalPeer } from './gossip.ts'
 import { JournalFile } from './journal-file.ts'
@@ -22,6 +23,8 @@ interface Parts {
   readonly path: string
   readonly store: ConfigStore
   readonly log: Log
+  /** Tells the append only file that its writes may have to wait for ours. */
+  readonly syncs?: SyncCount
   deployment(): string
   /** This process's address. */
   node(): string
@@ -52,7 +55,7 @@ export class Keeper implements KeptJournal {
     const refresh = (): Promise<void> => this.gossip.refresh()
     this.parts = parts
     this.journal = journal
-    this.file = new JournalFile(resolve(parts.path), journal, log)
+    this.file = new JournalFile(resolve(parts.path), journal, log, parts.syncs)
     this.recorder = new Recorder(journal, { clock, random, node, recorded })
     this.conditions = new ConditionWatch(journal, draft => this.record(draft))
     this.gossip = new Gossip(journal, parts.peers, log)

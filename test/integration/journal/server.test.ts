@@ -3,7 +3,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { JournalEntry } from '../../../shared/journal/entry.ts'
-import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
+import { freePort } from '../../support/free-port.ts'
+import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
 import { startReceiver } from '../../support/webhook.ts'
 import { ask, at, holdfast, mistake } from '../cli/tool.ts'
 
@@ -71,4 +72,27 @@ test('a hanging webhook gets its events after a restart, even on a damaged file'
   expect((await entriesOf(server, 'user', 'flush')).map(({ id }) => id)).toEqual(ids.slice(1))
   expect(server.output).toContain('damaged')
   expect(server.output).not.toContain('s3cret')
+})
+
+test("a sentinel hides its passwords, and shows the HTTP API's client only to the token", {
+  tags: 'long',
+}, async () => {
+  const primary = await startHoldfast()
+  const port = await freePort()
+  const config = `journal yes\ncontrol-port ${port}\ncontrol-token t0ken\n`
+  const replica = await startHoldfast({ config: `replicaof 127.0.0.1 ${primary.port}\n` })
+  await expect.poll(async () => String(await ask(replica, 'INFO'))).toContain('master_link_status:up')
+  const sentinel = await startSentinel('holdfast', {
+    config: `${config}sentinel monitor m 127.0.0.1 ${primary.port} 1\n`,
+  })
+  const api = `http://127.0.0.1:${port}/api/v1`
+  const headers = { authorization: 'Bearer t0ken', 'content-type': 'application/json' }
+  const read = async (init = {}) => (await fetch(`${api}/journal`, init)).text()
+  const failOver = () => fetch(`${api}/actions/failover`, { method: 'POST', headers, body: '{"master":"m"}' })
+  await expect.poll(async () => (await failOver()).status, { interval: 2500 }).toBe(202)
+  // Its servers have no journal, so the sentinel tells the failover.
+  await expect.poll(read, { interval: 250 }).toContain(`${at(replica)} has become the primary`)
+  await ask(sentinel, 'SENTINEL SET m parallel-syncs 2 auth-pass s3cret')
+  expect(await read({ headers })).toMatch(/"127.0.0.1:\d+","name":"HTTP API".*2 auth-pass \(hidden\) was/)
+  expect(await read()).not.toMatch(/HTTP API|auth-pass/)
 })
