@@ -157,10 +157,11 @@ export class Checks {
    * The data is complete and the link to the primary is up, or the command does not need that (or
    * replica-serve-stale-data allows stale reads).
    */
-  staleness(flags: number): string | null {
+  staleness(flags: number, isStream = false): string | null {
     const { admission } = this
     if (this.server.damage.withholdsData && needsData(flags)) return WITHHELD
-    const unfounded = admission.unfounded()
+    // A standby that refuses clients for lack of data gets that data from this stream.
+    const unfounded = isStream ? null : admission.unfounded()
     if (unfounded !== null && needsData(flags & flagBit.admin ? flags | flagBit.stale : flags))
       return unfounded
     if ((flags & flagBit.stale) !== 0 || !admission.isReplica() || admission.linkUp()) return null

@@ -149,7 +149,7 @@ export class Gates {
       // A write may wait while a primary is stepping down: its clients are about to be disconnected.
       (pauses || this.quorum?.awaitsRole ? null : checks.readOnly(client, flags)) ??
       checks.subscribed(client, entry) ??
-      checks.staleness(flags) ??
+      checks.staleness(flags, client.has(clientState.master)) ??
       checks.loading(flags) ??
       checks.busy(flags) ??
       checks.replicaConnection(client, flags)
