@@ -37,6 +37,8 @@ export async function bundlePage(root: string, dist: string): Promise<string[]> 
     })
     const { output } = await build.generate({ format: 'esm', minify: true })
     await build.close()
+    if (output[0].imports.length > 0)
+      throw new Error(`No browser can import ${output[0].imports} for ${input}`)
     const own = [...output[0].moduleIds, ...styles.map(path => join(root, path))]
     modules.push(...own)
     mkdirSync(built, { recursive: true })

@@ -26,7 +26,9 @@ const SCHEMA = {
     200: {
       ...shape({
         showsData: flag,
-        findings: list(shape({ severity: text, code: text, facts: text, remedy: text, isCondition: flag })),
+        findings: list(
+          shape({ severity: text, code: text, facts: text, remedy: text }, { isCondition: flag }),
+        ),
         gaps: list(text),
       }),
       additionalProperties: true,

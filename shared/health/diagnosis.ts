@@ -15,7 +15,6 @@ import {
   sum,
 } from './figures.ts'
 import { ofProcess } from './process.ts'
-import { hostIn } from './roster.ts'
 import { type Problem, remedyOf } from './verdict.ts'
 import { count, duration, excerpt, percent, roughly, size } from './words.ts'
 
@@ -126,7 +125,7 @@ export function reportedBy({ servers }: Examinations): Problem[] {
 /** Each process on a starved host reports it, and the first speaks for all. */
 export function symptomsOf(problems: readonly Problem[]): Symptom[] {
   const alike = Map.groupBy(problems, each =>
-    each.code === 'cpu-starved' ? hostIn(each.address ?? '') : each,
+    each.code === 'cpu-starved' ? each.address?.replace(/:\d+$/, '') : each,
   )
   return [...alike.values()].map(([first]) => symptomOf(first!))
 }

@@ -150,7 +150,7 @@ test('a primary that dies: the page says who took over, why, and what is missing
   await servers[1]!.kill9()
   await untilShown('.primary h3', addressOf(servers[0]!))
   await untilShown('.replicas', 'does not answer')
-  await untilShown('h1', 'No replica could take over')
+  await untilShown('main', 'No replica can be promoted')
   const events = await shown('.timeline')
   expect(events).toContain('The sentinels agree that the primary is down')
   expect(events).toContain(`${addressOf(servers[0]!)} is the primary now`)
