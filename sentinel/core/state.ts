@@ -354,7 +354,7 @@ export function votesNeeded(master: Master): number {
   return Math.max(majorityOf(sentinelCount(master)), master.quorum)
 }
 
-/** The seconds by which a server's clock is ahead of the primary's, as that was last heard; 0 if they agree. */
+/** The seconds by which a server's clock is ahead of the primary's last known one; 0 if they agree. */
 export function clockSkew({ primary }: Master, server: Instance): number {
   return skewOf(server.clock, primary.clock)
 }

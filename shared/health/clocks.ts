@@ -1,7 +1,7 @@
 /**
  * Whether the clocks of two servers differ. Expiry times are points in time, so a new primary whose clock is
  * ahead deletes keys early. INFO has the server's time, which was read between the question and the answer.
- * Only a difference that those spans cannot explain counts, so a slow network or a stall never looks like one.
+ * Only a difference that those spans cannot explain counts, so a delay never looks like one.
  * The observer's own wall clock plays no part.
  */
 import type { Fields } from './fields.ts'
@@ -26,7 +26,7 @@ export function skewOf(a: ClockOffset, b: ClockOffset): number {
 }
 
 /** An observer keeps the offset with the fields of the INFO. */
-export function withClock(info: Fields, offset: ClockOffset): Fields {
+export function withClock<T extends Fields>(info: T, offset: ClockOffset): T {
   return { ...info, observed_clock: offset.join(' ') }
 }
 

@@ -1,6 +1,6 @@
 /**
- * When a resource counts as short. A shortage ends only well beyond the point where it began, so that a figure
- * that hovers at a threshold makes one condition and not hundreds.
+ * When a resource counts as short. A shortage ends only well beyond the point where it began, so that a
+ * figure that hovers at a threshold makes one condition and not hundreds.
  */
 import type { CpuShares, DiskSpace } from '../ports/process.ts'
 import type { Code } from './conditions.ts'

@@ -10,7 +10,8 @@ import { type Alert, type Group, target } from './rule.ts'
 const before = (code: Code, expr: string): string =>
   `${expr}\nunless on (${target}) holdfast_condition{code="${code}"}`
 
-const ofNodes = `(holdfast_time_seconds - timestamp(holdfast_time_seconds)) and on (${target}) holdfast_cluster_node_info`
+const clockAhead = '(holdfast_time_seconds - timestamp(holdfast_time_seconds))'
+const ofNodes = `${clockAhead} and on (${target}) holdfast_cluster_node_info`
 
 /** By default an alert is of `availability`, and waits for 1 minute if it is critical, or else for 5. */
 const PARTICULARS: Record<string, Partial<Pick<Alert, 'for' | 'severity' | 'component' | 'or'>>> = {
@@ -47,7 +48,8 @@ const PARTICULARS: Record<string, Partial<Pick<Alert, 'for' | 'severity' | 'comp
     severity: 'critical',
     or: before(
       'memory-low',
-      `instance:holdfast_memory_used:ratio > 0.9\nand on (${target}) redis_instance_info{maxmemory_policy="noeviction"}`,
+      'instance:holdfast_memory_used:ratio > 0.9\n' +
+        `and on (${target}) redis_instance_info{maxmemory_policy="noeviction"}`,
     ),
   },
   HoldfastMachineMemoryLow: {
