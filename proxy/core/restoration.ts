@@ -6,7 +6,8 @@ import type { Replies } from './replies.ts'
 import type { Requests } from './requests.ts'
 import type { Upstream } from './upstream.ts'
 
-const PASSING = /^-(BUSY|LOADING|MASTERDOWN|READONLY|NOREPLICAS No quorum)|\r\nrole\r\n\$7\r\nreplica\r/
+const PASSING =
+  /^-(BUSY|LOADING|MASTERDOWN|READONLY|NOREPLICAS No (quorum|active site))|\r\nrole\r\n\$7\r\nreplica\r/
 /** The question for the role needs a login, and a script may be refused where EVAL is not. */
 const REFUSAL = /^-(?!NOAUTH HELLO|.*\bscript\b)/
 

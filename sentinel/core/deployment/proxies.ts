@@ -1,6 +1,7 @@
 /* The proxies of a deployment. Each reports to every sentinel once a second; nothing of that is saved. */
 import { type Briefing, type ProxyReport, partnerOf } from '../../../shared/replication/briefing.ts'
-import { isActive, isPassive, namesPrimary } from '../site/role.ts'
+import { hasOwnPrimary } from '../../../shared/replication/sites.ts'
+import { isPassive, namesPrimary } from '../site/role.ts'
 import { addressKey, allInstances, announced, currentAddress, listed } from '../state.ts'
 import type { Master, SentinelState } from '../types.ts'
 import { isImpostor, isUnfounded, samePlace } from './standing.ts'
@@ -100,5 +101,5 @@ function siteBriefing({ site, deploymentId }: Master): Briefing['site'] {
   if (site === null) return undefined
   const { id, epoch, charter } = site.record
   const partner = partnerOf(site.record, deploymentId)
-  return { id, epoch, origin: charter.origin, isActive: isActive(site.role), partner }
+  return { id, epoch, origin: charter.origin, isActive: hasOwnPrimary(site.role), partner }
 }

@@ -3,7 +3,7 @@
  * each goes by the latest record of the sites that it has seen, and saves it.
  */
 import { membersOf } from '../../../shared/replication/deployment.ts'
-import { compareEpochs, type SiteRole, supersedes } from '../../../shared/replication/sites.ts'
+import { compareEpochs, hasOwnPrimary, type SiteRole, supersedes } from '../../../shared/replication/sites.ts'
 import type { Step } from '../context.ts'
 import { confirms, isReplicaOf, samePlace } from '../deployment/standing.ts'
 import { requestInfo } from '../failover/failover.ts'
@@ -12,7 +12,7 @@ import { queueReconfScript } from '../scripts.ts'
 import { findReplica, serversOf } from '../state.ts'
 import { leads } from '../sync-set.ts'
 import type { Instance, Master, Site } from '../types.ts'
-import { answers, isActive, isInformed, isLeftOut, isPassive, namesPrimary, reportedPrimary } from './role.ts'
+import { answers, isInformed, isLeftOut, isPassive, namesPrimary, reportedPrimary } from './role.ts'
 
 /**
  * The configuration epochs of a site epoch begin at its multiple of this. So all sentinels give the first
@@ -64,7 +64,7 @@ function nextSite({ state }: Step, master: Master, server: Instance): Site | nul
   const record = supersedes(theirs.record, known) ? theirs.record : known
   if (record.active.id === master.deploymentId) {
     // Only a member of the new sync set can show us its leader.
-    const isLed = !isPassive(master) || (isActive(theirs.role) && server.quorum?.generation)
+    const isLed = !isPassive(master) || (hasOwnPrimary(theirs.role) && server.quorum?.generation)
     return { role: !isLed ? 'candidate' : record.seal ? 'sealed' : 'active', record }
   }
   const roles = members.map(({ site }) => site && compareEpochs(site.record, record) === 0 && site.role)

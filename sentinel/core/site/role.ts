@@ -5,6 +5,7 @@
  */
 import {
   compareEpochs,
+  hasOwnPrimary,
   readSiteRecord,
   SITE_ROLES,
   type SiteRole,
@@ -19,12 +20,8 @@ const WHY_PASSIVE: Partial<Record<SiteRole, string>> = {
   detached: 'is detached: "holdfast site promote --force" makes it independent',
 }
 
-export function isActive(role: SiteRole): boolean {
-  return role === 'active' || role === 'sealed'
-}
-
 export function isPassive({ site }: Master): boolean {
-  return site !== null && !isActive(site.role)
+  return !hasOwnPrimary(site?.role)
 }
 
 export function whyPassive({ site }: Master): string {
@@ -58,7 +55,7 @@ export function isLeftOut(master: Master, server: Instance): boolean {
   if (master.site === null || server.site === null) return false
   const { role } = server.site
   // A candidate has the set before the record, and is judged by its generation.
-  return role !== 'candidate' && !(isActive(role) && isInformed(master, server))
+  return role !== 'candidate' && !(hasOwnPrimary(role) && isInformed(master, server))
 }
 
 export function answers(server: Instance): boolean {
@@ -79,7 +76,9 @@ export function namesPrimary(state: SentinelState, master: Master): boolean {
   const { primary, site } = master
   if (!primary.isRemote || site!.role === 'candidate' || site!.role === 'detached') return false
   if (answers(primary))
-    return isInformed(master, primary) && isActive(primary.site!.role) && primary.roleReported === 'master'
+    return (
+      isInformed(master, primary) && hasOwnPrimary(primary.site!.role) && primary.roleReported === 'master'
+    )
   const reported = reportedPrimary(master)
   return reported !== null && sameAddress(state, reported.host, reported.port, primary.host, primary.port)
 }

@@ -25,7 +25,7 @@ const { closeAfterReply, postponed, subscribed, unauthenticated } = clientState
 const { admin } = flagBit
 const ACK_NOTE = latin1Bytes(WANTS_ACK)
 /** Another server will not say these, nor will this one for long. */
-const PASSING_ERROR = /^(LOADING|NOREPLICAS No quorum)/
+const PASSING_ERROR = /^(LOADING|NOREPLICAS No (quorum|active site))/
 /** The parts of replies have six bytes for a request's number. */
 const START_MAX = 2 ** 47
 

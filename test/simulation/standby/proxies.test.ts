@@ -23,12 +23,13 @@ test('connections go through switches and failovers, and each request runs once'
   }
   const publisher = west.connect()
   let begin = () => east.order('SWITCH')
-  work(1500)
+  work(600)
   begin = () => west.order('SWITCH')
-  work(1500)
+  work(600)
   expect(longestMs, 'the pause, in virtual time').toBeLessThan(300)
   begin = () => east.leader.kill()
-  work(1500)
+  work(300)
+  world.run(1200)
   const counts = Array.from({ length: rounds }, (_, n) => n)
   for (const { replies } of writers) expect(replies).toEqual(counts.map(n => `:${n + 1}`))
   for (const { replies } of listeners)
@@ -130,4 +131,15 @@ test('a proxy follows only a site that is paired with its own', () => {
   world.run(1500)
   expect(east.proxies[1].node.primary.host, "the proxy's primary").toBe('10.0.1.1')
   expect([east, west].map(site => site.connect().ask('INCR n'))).toEqual([':1', ':1'])
+})
+
+test('clients wait while a site is sealed for longer than quorum-timeout', () => {
+  const { east, west, world } = watched()
+  east.ask(east.leader, 'CONFIG SET quorum-timeout 600')
+  const [writer, listener] = [east.connect(), east.connect('SUBSCRIBE c')]
+  for (const server of west.servers.flat()) server.pause(1500)
+  east.order('SWITCH')
+  expect(writer.ask('PUBLISH c hello')).toBe(':1')
+  world.run(100)
+  expect(listener.replies.join()).toMatch(/hello$/)
 })

@@ -168,6 +168,8 @@ export class Feed implements MessageFeed, Follower {
 
   mark(): void {
     if (this.phase !== 'started' || !this.client.has(clientState.subscribed) || this.replay?.heard) return
+    // A site that has switched has no sync set, but its marks hold in the other.
+    if (this.isMarkConfirmed && this.server.keyspace.state.isReplica && !this.isConfirmed) return
     const position = this.position()
     if (position !== this.marked) this.tell(this.noteOf(position))
   }
