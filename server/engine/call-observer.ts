@@ -16,7 +16,7 @@ import type { Server } from './server.ts'
 
 const NEVER = 0x7fffffff
 /** These block the server by waiting, so all their time is their own. */
-const WAITS = /^(debug|save|flushall|acl\|save|config\|rewrite)$/
+const WAITS = /^(debug|save)$/
 const OF_MEMBERS = /^(replconf|deployment)/
 /** No request of our tools needs this much work, even while its code is compiled. */
 const COSTLY_HOUSEKEEPING_USEC = 250_000
