@@ -82,7 +82,7 @@ test("a sentinel hides its passwords, and shows the HTTP API's client only to th
   const config = `journal yes\ncontrol-port ${port}\ncontrol-token t0ken\n`
   const replica = await startHoldfast({ config: `replicaof 127.0.0.1 ${primary.port}\n` })
   await expect.poll(async () => String(await ask(replica, 'INFO'))).toContain('master_link_status:up')
-  const sentinel = await startSentinel('holdfast', {
+  const sentinel = await startSentinel({
     config: `${config}sentinel monitor m 127.0.0.1 ${primary.port} 1\n`,
   })
   const api = `http://127.0.0.1:${port}/api/v1`
