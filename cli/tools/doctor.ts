@@ -1,4 +1,4 @@
-/** `holdfast doctor`: prints what is wrong with a deployment or a cluster and why it is slow, as its page shows it. */
+/** `holdfast doctor`: prints what is wrong or slow in a deployment or a cluster, as its page shows it. */
 import { examine } from '../../shared/control/examine.ts'
 import type { Channel } from '../../shared/control/sampler.ts'
 import { type Diagnosis, diagnose, reportedBy } from '../../shared/health/diagnosis.ts'

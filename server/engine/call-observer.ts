@@ -4,8 +4,9 @@
  * limits select more calls.
  */
 import { type Client, clientState } from '../../shared/client/client.ts'
-import { isHousekeeping, isPeer } from '../../shared/client/peers.ts'
+import { isPeer } from '../../shared/client/peers.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
+import { isHousekeeping } from '../../shared/health/housekeeping.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { isKnock } from '../../shared/resp/knock.ts'
 import { encodedSize } from '../../shared/resp/sizes.ts'

@@ -4,7 +4,7 @@
  * would cost more than commandstats is worth. When single microseconds matter (a slow log threshold below a
  * millisecond), each call is timed.
  *
- * A call also takes long if the host gives the processor to somebody else. To tell the two apart, the thread's
+ * A call also takes long if the host gives the processor to others. To tell the two apart, the thread's
  * processor time is read after every few milliseconds of work, and so after each long call.
  */
 import type { Client } from '../../shared/client/client.ts'

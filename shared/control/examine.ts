@@ -4,7 +4,7 @@
  */
 import { setImmediate as nextRound, setTimeout as sleep } from 'node:timers/promises'
 import { lowerCase } from '../bytes/ascii.ts'
-import { isHousekeeping, isPeer } from '../client/peers.ts'
+import { isPeer } from '../client/peers.ts'
 import {
   addPrefix,
   type Examination,
@@ -16,6 +16,7 @@ import {
 } from '../health/examination.ts'
 import { type Fields, keyCount, linesOf, parseInfo, product } from '../health/fields.ts'
 import { type HotSession, hotKeysOf } from '../health/hot-keys.ts'
+import { isHousekeeping } from '../health/housekeeping.ts'
 import { reports } from '../health/process.ts'
 import { count } from '../health/words.ts'
 import { knock } from '../resp/knock.ts'

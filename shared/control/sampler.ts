@@ -4,6 +4,7 @@
  */
 
 import { type ClockOffset, clockOffset, UNKNOWN_OFFSET, withClock } from '../health/clocks.ts'
+import type { Fields } from '../health/fields.ts'
 import { lacksDirective, MIN_REPLICAS } from '../health/process.ts'
 import { KEPT_MS, latencyBetween, noSeries, pointsAfter, type Series } from '../health/series.ts'
 import { beat } from '../io/beat.ts'
@@ -22,7 +23,6 @@ const AFTER_REFUSAL_MS = 30_000
 const ASKED_PER_PERIOD = 64
 const NOT_ASKED = 'its turn has not come yet'
 
-type Fields = Record<string, string>
 export type Channel = Pick<Conversation, 'ask' | 'close'>
 
 export interface Source {

@@ -1,5 +1,5 @@
 /**
- * The findings that the pages and `holdfast doctor` show: all that `holdfast status` says (conditions.ts), and
+ * The findings of the pages and `holdfast doctor`: all that `holdfast status` says (conditions.ts), and
  * what these rules find in the workload and in the last hour. Ordinary work on a healthy deployment has none.
  */
 import { lowerCase, upperCase } from '../bytes/ascii.ts'
@@ -280,7 +280,9 @@ function* ofHitRate({ servers }: Figures): Symptoms {
   yield {
     severity: 'note',
     code: 'hit-rate',
-    facts: `Only ${percent(hits / lookups)} of ${count(lookups, 'lookup')} found their key, and keys have been evicted.`,
+    facts:
+      `Only ${percent(hits / lookups)} of ${count(lookups, 'lookup')} found their key, ` +
+      'and keys have been evicted.',
     remedy: MORE_MEMORY,
   }
 }

@@ -1,5 +1,5 @@
 /** The measurements of all servers, put together without judging them. */
-import { isHousekeeping } from '../client/peers.ts'
+
 import { type BackupRow, backupRow } from './backups.ts'
 import {
   addPrefix,
@@ -12,6 +12,7 @@ import {
 } from './examination.ts'
 import { type Failover, failoversOf } from './failovers.ts'
 import { type Fields, linesOf } from './fields.ts'
+import { isHousekeeping } from './housekeeping.ts'
 import { whereIn } from './observation.ts'
 
 type Role = 'primary' | 'replica'

@@ -1,6 +1,6 @@
 /**
- * Which keys of a HOTKEYS session are hot. Some key always heads its lists, and each of two equal keys has half
- * of the traffic. So a hot key must stand out from the others, by more than chance in a small sample explains.
+ * Which keys of a HOTKEYS session are hot. Some key always heads its lists, and each of two equal keys has
+ * half of the traffic. So a hot key must stand out from the others, by more than chance explains.
  */
 import { type HotKey, heaviest } from './examination.ts'
 import { parsePairs } from './fields.ts'

@@ -34,7 +34,8 @@ const QUORUM_WAITS = ['quorum_wait_usec', 1, 'quorum_waits'] as const
 
 /**
  * Microseconds that a request spent in a server between two INFOs: a reply leaves at the end of its turn, and
- * then waits for the quorum. Slow commands stand in for the mean turn, which would hide them. Null if unknown.
+ * then waits for the quorum. Slow commands stand in for the mean turn, which would hide them.
+ * Null if unknown.
  */
 export function latencyBetween(before: Fields, after: Fields): number | null {
   const growth = (name: string): number => Number(after[name]) - Number(before[name])

@@ -27,13 +27,14 @@ export function useDiagnosis(master: string, state: string) {
   const [failure, setFailure] = useState('')
   const [isBusy, setBusy] = useState(true)
   useEffect(() => {
-    let isCurrent = true
+    // A browser has few connections to a host, and the verdict needs them.
+    const outdated = new AbortController()
     let timer = 0
     setBusy(true)
-    void askDiagnosis(master, wish.seconds)
+    void askDiagnosis(master, wish.seconds, outdated.signal)
       .catch((error: Error) => error)
       .then(answer => {
-        if (!isCurrent) return
+        if (outdated.signal.aborted) return
         setBusy(false)
         setFailure(answer instanceof Error ? answer.message : '')
         if (!(answer instanceof Error)) setDiagnosis(answer)
@@ -41,7 +42,7 @@ export function useDiagnosis(master: string, state: string) {
           timer = setInterval(() => document.hidden || setWish({ ...wish }), PERIOD_MS)
       })
     return () => {
-      isCurrent = false
+      outdated.abort()
       clearInterval(timer)
     }
   }, [wish, state, token()])

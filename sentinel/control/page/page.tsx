@@ -104,7 +104,8 @@ interface ViewGiven {
 function usualOf({ replicas, sentinels }: Master, { members = [] }: Verdict): string {
   const proxies = members.filter(({ kind, state, drained }) => kind === 'proxy' && state === 'up' && !drained)
   const ready = proxies.length > 0 ? `, ${count(proxies.length, 'proxy', 'proxies')} ready` : ''
-  return `${count(replicas.length, 'replica')} in step, ${count(sentinels.length + 1, 'sentinel')} on watch${ready}.`
+  const watching = count(sentinels.length + 1, 'sentinel')
+  return `${count(replicas.length, 'replica')} in step, ${watching} on watch${ready}.`
 }
 
 function View({ master, verdict, set, plotted, latest, events, stale, onFailOver }: ViewGiven) {

@@ -113,9 +113,14 @@ function Plot({ title, unit, points, addresses, colours, switches, format, limit
   return (
     <section class="panel plot">
       <h2>
-        {title} <small>{unit}</small>
+        {title} <small>{data[0].length === 0 ? 'the servers have given no figures for it' : unit}</small>
       </h2>
-      <div ref={place} role="img" aria-label={describe(title, points, addresses, format)} />
+      <div
+        ref={place}
+        style={{ opacity: data[0].length === 0 ? 0 : 1 }}
+        role="img"
+        aria-label={describe(title, points, addresses, format)}
+      />
     </section>
   )
 }

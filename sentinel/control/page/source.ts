@@ -78,9 +78,9 @@ export const askSyncSets = (): Promise<Record<string, SyncSet>> => ask('/sync-se
 export const askSeries = (since: number): Promise<SeriesByServer> => ask(`/series?since=${since}`)
 
 /** Its text stays as it is: a key may look like the name of a pod. */
-export function askDiagnosis(master: string, seconds: number): Promise<Diagnosis> {
+export function askDiagnosis(master: string, seconds: number, outdated: AbortSignal): Promise<Diagnosis> {
   const path = `/diagnosis?master=${encodeURIComponent(master)}&seconds=${seconds}`
-  return ask(path, { signal: AbortSignal.timeout(DIAGNOSIS_MS) }, text => text)
+  return ask(path, { signal: AbortSignal.any([outdated, AbortSignal.timeout(DIAGNOSIS_MS)]) }, text => text)
 }
 
 export interface Journal {
