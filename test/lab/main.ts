@@ -31,6 +31,7 @@ import {
   totals,
 } from './report.ts'
 import { obstacle } from './sandbox.ts'
+import { runSites } from './sites/part.ts'
 import { runSoak } from './soak/part.ts'
 import { systems } from './systems.ts'
 import { compareThroughput, contestants } from './throughput.ts'
@@ -42,10 +43,10 @@ function missingProgram(options: Options): string | undefined {
   const { counts } = options
   if (options.part === 'soak') return undefined
   if (
-    (options.part === 'damage' || needs(options, 'needsSlowDisk')) &&
+    (['damage', 'sites'].includes(options.part) || needs(options, 'needsSlowDisk')) &&
     spawnSync('cc', ['--version']).error
   ) {
-    return 'The lab needs a C compiler for slow, hung and failing disks: install the packages gcc and libc6-dev.'
+    return 'The lab needs a C compiler for faulty disks and distant sites: install the packages gcc and libc6-dev.'
   }
   if (needs(options, 'needsTls') && spawnSync('openssl', ['version']).error) {
     return 'The lab needs certificates for storm-tls: install the package openssl.'
@@ -175,6 +176,7 @@ if (options.part === 'faults') {
     damage: runDamage,
     'damage-up': runDamage,
     soak: runSoak,
+    sites: runSites,
   }
   const wrong = await parts[options.part](options, directory)
   console.log(['', machine(), ...wrong].join('\n'))

@@ -45,7 +45,7 @@ export class Host {
 export type Direction = readonly [from: readonly Host[], to: readonly Host[]]
 
 /** Runs commands of `ip` on a host, or in the router. */
-async function ip(commands: readonly string[], host?: Host): Promise<void> {
+export async function ip(commands: readonly string[], host?: Host): Promise<void> {
   const options: SpawnOptions = { stdio: ['pipe', 'ignore', 'pipe'] }
   const child = host?.spawn(['ip', '-batch', '-'], options) ?? spawn('ip', ['-batch', '-'], options)
   let said = ''

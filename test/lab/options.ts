@@ -8,17 +8,27 @@ import { type FaultName, faultNames, faults } from './faults.ts'
 import { defaultCommandMs } from './long-commands.ts'
 import { type SystemName, systems } from './systems.ts'
 
-const parts = ['faults', 'recovery', 'search', 'import', 'proxy', 'damage', 'damage-up', 'soak'] as const
+const parts = [
+  'faults',
+  'recovery',
+  'search',
+  'import',
+  'proxy',
+  'damage',
+  'damage-up',
+  'soak',
+  'sites',
+] as const
 
 export interface Options extends Omit<Plan, 'directory'> {
   part: (typeof parts)[number]
-  /** The data of the parts `recovery`, `damage` and `damage-up`. */
+  /** The data of the parts `recovery`, `sites`, `damage` and `damage-up`. */
   megabytes: number
   /** The data of the part `search`. */
   vectors: number
   /** The kinds of damage. */
   harms: (Harm | 'none')[]
-  /** Rounds of the throughput comparison, or of damage. */
+  /** Rounds of the throughput comparison, of damage, or switches of sites. */
   rounds: number
   /** Kills of a cluster's primary, for each system. */
   kills: number
@@ -56,7 +66,7 @@ const systemNames = Object.keys(systems) as SystemName[]
 /** What a part takes, and its kinds of faults by default. */
 function choicesOf(part: Options['part']) {
   if (part === 'damage') return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
-  if (part === 'damage-up' || part === 'soak')
+  if (part === 'damage-up' || part === 'soak' || part === 'sites')
     return { systems: ['quorum'], deployments: ['sentinels'], kinds: [], usualKinds: [] } as const
   if (part !== 'proxy')
     return { systems: systemNames, deployments, kinds: faultNames, usualKinds: faultNames }
@@ -119,7 +129,7 @@ export function parseOptions(args: string[]): Options {
     part,
     megabytes: integer(
       'MEGABYTES',
-      given.megabytes || damage?.megabytes || (part === 'import' ? '200' : '2000'),
+      given.megabytes || damage?.megabytes || ({ import: '200', sites: '1000' }[part] ?? '2000'),
       2,
       200_000,
     ),
@@ -140,7 +150,7 @@ export function parseOptions(args: string[]): Options {
     ],
     libraries: words(given.libraries, libraries).map(word => oneOf('LIBRARIES', word, libraries)),
     jobs: integer('JOBS', given.jobs || '2', 1, 64),
-    rounds: integer('ROUNDS', given.rounds || damage?.rounds || '5', 0, 1000),
+    rounds: integer('ROUNDS', given.rounds || damage?.rounds || (part === 'sites' ? '20' : '5'), 0, 1000),
     kills: integer('KILLS', given.kills || '9', 0, 1000),
     minutes: integer('MINUTES', given.minutes || '60', 1, 2880),
     faultSeconds: integer('FAULT_SECONDS', given['fault-seconds'] || '60', 0, 3600),

@@ -11,6 +11,7 @@ import { Network } from './network.ts'
 import { ProxyExperiment } from './proxy/experiment.ts'
 import { Crashes, type CrashName } from './recovery/crashes.ts'
 import { VectorSearch } from './recovery/vector-search.ts'
+import { Drill } from './sites/drill.ts'
 import { Soak } from './soak/soak.ts'
 import { type SystemName, systems } from './systems.ts'
 
@@ -23,6 +24,7 @@ let rounds: Rounds
 let proxy: ProxyExperiment
 let search: VectorSearch
 let soak: Soak
+const drill = new Drill()
 
 const calls = {
   async startExperiment(system: SystemName, settings: ExperimentSettings) {
@@ -67,6 +69,10 @@ const calls = {
   sampleSoak: () => soak.sample(),
   strikeSoak: (...fault: Parameters<Soak['strike']>) => soak.strike(...fault),
   finishSoak: () => soak.finish(),
+  startSites: (directory: string, keys: number) => drill.start(network, directory, keys),
+  followSite: (isFar: boolean, ms: number) => drill.follow(isFar, ms),
+  switchSites: () => drill.switch(),
+  loseSite: () => drill.lose(),
 }
 
 export type Calls = typeof calls
