@@ -29,7 +29,9 @@ export function ownServers<T extends Observation>(seen: T): T['servers'] {
 /** Null without a second site. */
 export function siteRow(seen: Observation): SiteRow | null {
   const { primary } = seen.newest
-  const infos = ownServers(seen).flatMap(server => answerOf(server) ?? [])
+  const infos = ownServers(seen)
+    .map(answerOf)
+    .filter(info => info !== null)
   const info = infos.find(each => each.site_primary) ?? infos.find(each => each.site_role)
   const role = primary['site-role'] as SiteRole | undefined
   const partner = role === 'detached' ? readSiteRecord(info?.site_record)?.active.id : primary['site-partner']
