@@ -134,7 +134,7 @@ class Witness {
   }
 
   private get servers(): Instance[] {
-    return [this.master.primary, ...this.master.replicas.values()]
+    return [this.master.primary, ...this.master.replicas.values()].filter(each => !each.isRemote)
   }
 
   get self(): string {
