@@ -164,7 +164,8 @@ export class Changes implements ServerJournal {
         if (value === old) continue
         const isSecret = store.isSensitive(name) || /:\/\/|@/.test(old + value)
         const where = this.node.sharing !== null && isShared(name) ? '' : ` on ${this.self()}`
-        const text = `${name} was changed${isSecret ? '' : ` from ${quoted(old)} to ${quoted(value)}`}${where}.`
+        const values = isSecret ? '' : ` from ${quoted(old)} to ${quoted(value)}`
+        const text = `${name} was changed${values}${where}.`
         this.kept.record({ kind: 'setting', topic: name, severity: 'info', text, by })
       }
     }

@@ -75,7 +75,7 @@ function ringOf({ cluster }: Node): Member[] {
     .sort((a, b) => (a.id < b.id ? -1 : 1))
 }
 
-/** The primary and the replicas; in a cluster also the nodes that are 1, 2, 4... places further in the ring. */
+/** The primary and the replicas; in a cluster also the nodes 1, 2, 4... places further in the ring. */
 function peersOf(node: Node, tls: Tls): JournalPeer[] {
   const { cluster, replication, server } = node
   const { store } = server

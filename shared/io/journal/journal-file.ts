@@ -1,6 +1,6 @@
 /**
- * A copy of the journal on disk: a line for each change, `<checksum> <JSON>`. Damage costs only the lines that
- * it touches, which peers bring back. Nobody waits for a write, and at most one is under way.
+ * A copy of the journal on disk: a line for each change, `<checksum> <JSON>`. Damage costs only the lines
+ * that it touches, which peers bring back. Nobody waits for a write, and at most one is under way.
  */
 import { appendFileSync } from 'node:fs'
 import { appendFile } from 'node:fs/promises'

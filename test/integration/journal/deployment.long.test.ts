@@ -39,7 +39,7 @@ function options(webhook: string) {
   return { config, quorumWrites: 'receipt', timeoutMs: 240_000 } as const
 }
 
-test("a flush's entry outlives its primary and undoes it, and sentinels tell the end of all servers", async () => {
+test("a flush's entry outlives its primary and undoes it; sentinels tell of an outage", async () => {
   using receiver = await startReceiver()
   await using appliance = await startAppliance(options(receiver.url))
   const client = connect(appliance.url)

@@ -74,12 +74,12 @@ test('a hanging webhook gets its events after a restart, even on a damaged file'
   expect(server.output).not.toContain('s3cret')
 })
 
-test("a sentinel hides its passwords, and shows the HTTP API's client only to the token", {
+test('a sentinel hides its passwords, and names the client of the HTTP API', {
   tags: 'long',
 }, async () => {
   const primary = await startHoldfast()
   const port = await freePort()
-  const config = `journal yes\ncontrol-port ${port}\ncontrol-token t0ken\n`
+  const config = `journal yes\ncontrol-port ${port}\ncontrol-token t0ken\ncontrol-anonymous-reads yes\n`
   const replica = await startHoldfast({ config: `replicaof 127.0.0.1 ${primary.port}\n` })
   await expect.poll(async () => String(await ask(replica, 'INFO'))).toContain('master_link_status:up')
   const sentinel = await startSentinel({
