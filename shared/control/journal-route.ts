@@ -33,7 +33,8 @@ export function journalRoute(
     { config: STATE, schema: SCHEMA },
     async (request, reply) => {
       const { kept, showsData } = find(request, request.query.master)
-      await Promise.race([kept?.refresh(), sleep(REFRESH_MS, null, { ref: false })])
+      const refreshed = kept && new Promise<void>(resolve => kept.refresh(resolve))
+      await Promise.race([refreshed, sleep(REFRESH_MS, null, { ref: false })])
       const entries = (kept?.journal.entries ?? []).filter(
         ({ kind, by }) => showsData || (by === undefined && (kind === 'failover' || kind === 'condition')),
       )

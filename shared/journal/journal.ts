@@ -74,12 +74,12 @@ export class Journal {
       taken.push(entry)
     }
     if (taken.length === 0) return
-    this.trim()
+    this.cut()
     const kept = taken.filter(entry => this.get(entry.id) === entry)
     if (kept.length > 0) this.onChange(kept)
   }
 
-  private trim(): void {
+  private cut(): void {
     const counts = new Map<string, number>()
     const fits = (key: string, most: number): boolean =>
       counts.set(key, (counts.get(key) ?? 0) + 1).get(key)! <= most
@@ -106,13 +106,13 @@ export class Journal {
     return this.write({ entries: this.withPrints(new Set(asked.prints)) })
   }
 
-  /** @param ask leads to the `answer` of another copy */
-  async exchange(ask: (request: string) => Promise<string>): Promise<void> {
-    const { prints } = this.read(await ask(this.write({ digest: this.digest }))) ?? {}
+  /** Yields requests, and takes the `answer` of another copy to each. */
+  *exchange(): Generator<string, void, string> {
+    const { prints } = this.read(yield this.write({ digest: this.digest })) ?? {}
     if (prints === undefined) return
     const [ours, theirs] = [this.prints(), new Set(prints)]
     const offer = this.offer(this.withPrints(ours.difference(theirs)), [...theirs.difference(ours)])
-    this.merge(this.read(await ask(offer))?.entries ?? [])
+    this.merge(this.read(yield offer)?.entries ?? [])
   }
 
   /** For a reader; null if it has seen that digest. */

@@ -18,7 +18,7 @@ export interface KeptJournal {
   /** See `Recorder.record`. */
   record(draft: Draft): JournalEntry | null
   /** Asks the peers for news, unless that has just been done. */
-  refresh(): Promise<void>
+  refresh(done: () => void): void
 }
 
 interface Parts {

@@ -68,11 +68,12 @@ export class Gossip {
     let conversation: Conversation | undefined
     try {
       conversation = await peer.open(ANSWER_MS)
-      await this.journal.exchange(async request => {
-        const answer = await conversation!.ask(...peer.command, request)
+      const exchange = this.journal.exchange()
+      for (let request = exchange.next(); !request.done; ) {
+        const answer = await conversation.ask(...peer.command, request.value)
         if (answer instanceof Error) throw answer
-        return String(answer)
-      })
+        request = exchange.next(String(answer))
+      }
       contact.settled = state
       contact.failures = 0
     } catch (error) {

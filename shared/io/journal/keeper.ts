@@ -74,10 +74,10 @@ export class Keeper implements KeptJournal {
     return this.recorder.record(draft)
   }
 
-  async refresh(): Promise<void> {
-    if (this.refreshedAt === this.ticks) return
+  refresh(done: () => void): void {
+    if (this.refreshedAt === this.ticks) return done()
     this.refreshedAt = this.ticks
-    await this.gossip.refresh()
+    void this.gossip.refresh().then(done)
   }
 
   /** Every TICK_MS. */

@@ -25,7 +25,11 @@ function member(name: string, skewMs = 0, deployment = 'shop') {
     texts: () => journal.entries.map(({ text }) => text),
     states: () => journal.entries.map(({ condition }) => condition?.state),
     say: (text: string, topic = text) => recorder.record({ kind: 'flush', severity: 'info', topic, text }),
-    meet: (other: { journal: Journal }) => journal.exchange(async text => other.journal.answer(text) ?? ''),
+    meet(other: { journal: Journal }) {
+      const exchange = journal.exchange()
+      for (let step = exchange.next(); !step.done; )
+        step = exchange.next(other.journal.answer(step.value) ?? '')
+    },
     webhook: (url: string) => new Webhook(url, journal, { ...parts, log, refresh: async () => {} }),
     sees(isDown: boolean, looks = 1) {
       const down = { code: 'replica-down', address: 'r:1', severity: 'warning', text: '', holdMs: 0 } as const
@@ -35,25 +39,25 @@ function member(name: string, skewMs = 0, deployment = 'shop') {
   }
 }
 
-test('full copies become equal, and then have nothing to exchange', async () => {
+test('full copies become equal, and then have nothing to exchange', () => {
   const [a, b, c] = [member('a'), member('b', 5000), member('c', -3_600_000)]
   for (let i = 0; i < 3 * KIND_MAX; i++) {
     const each = [a, b, c][i % 3]!
     each.pass(10_000)
     each.say(`é ${i}`, i % 2 ? 'same' : `${i}`)
   }
-  for (const other of [b, c, b]) await a.meet(other)
+  for (const other of [b, c, b]) a.meet(other)
   expect(a.texts()).toHaveLength(KIND_MAX)
   expect([b.texts(), c.texts()]).toEqual([a.texts(), a.texts()])
   expect(b.journal.listing(c.journal.digest)).toBeNull()
 })
 
-test('an effect follows its cause whatever the clocks say, and strangers stay apart', async () => {
+test('an effect follows its cause whatever the clocks say, and strangers stay apart', () => {
   const [ahead, behind, stranger] = [member('a', 3_600_000), member('b'), member('c', 0, 'blog')]
   ahead.say('cause')
-  await behind.meet(ahead)
+  behind.meet(ahead)
   behind.say('effect')
-  await stranger.meet(behind)
+  stranger.meet(behind)
   expect([behind.texts(), stranger.texts()]).toEqual([['cause', 'effect'], []])
 })
 
@@ -76,16 +80,16 @@ test('takes neither control characters nor a second command from a peer', () => 
   expect([entry.text, journal.entries]).toEqual(['a\\x0a\\x1b[2J', []])
 })
 
-test('witnesses of a condition make one entry, and one that never saw it ends it late', async () => {
+test('witnesses of a condition make one entry, and one that never saw it ends it late', () => {
   const [a, b, c] = [member('a'), member('b', 700), member('c')]
   for (const each of [a, b]) each.sees(true)
-  for (const each of [a, b]) await c.meet(each)
+  for (const each of [a, b]) c.meet(each)
   c.sees(false, 3)
   expect(c.states()).toEqual(['began'])
   c.sees(false, 5)
   expect(c.states()).toEqual(['began', 'ended'])
   a.sees(false)
-  await c.meet(a)
+  c.meet(a)
   expect(c.states()).toEqual(['began', 'ended'])
 })
 
@@ -112,10 +116,10 @@ test('another process sends only what the first has left', async () => {
   using receiver = await startReceiver()
   const [a, b] = [member('a'), member('b')]
   a.say('sent')
-  await b.meet(a)
+  b.meet(a)
   await a.webhook(receiver.url).work()
   a.say('left')
-  await b.meet(a)
+  b.meet(a)
   const webhook = b.webhook(receiver.url)
   await webhook.work()
   expect(receiver.taken).toHaveLength(1)
