@@ -1,4 +1,4 @@
-/** Reads the writes that a deposed server has kept (server/site/lost-tail.ts), or their text after an edit. */
+/** Reads the writes that a deposed server has kept (server/site/lost-tail.ts), or their edited text. */
 import { LOGGED_BULK_MAX } from '../../server/log/command-log.ts'
 import { upperCase } from '../../shared/bytes/ascii.ts'
 import { quoteIfNeeded } from '../../shared/config/split-args.ts'

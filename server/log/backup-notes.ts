@@ -1,7 +1,7 @@
 /**
  * The control records of backups (docs/internals/backups.md). A note changes no data:
  *
- *   PING "holdfast-backup mark time timeline archiver quorum|async archived-offset snapshot-time folder [site]"
+ *   PING "holdfast-backup mark time timeline archiver quorum|async archived snapshot-time folder [site]"
  *   PING "holdfast-backup flush time offset db keys"
  *   PING "holdfast-backup restore time offset source-time id begin|end"
  *

@@ -41,7 +41,6 @@ const floors: Record<string, string[][]> = {
     ['verify'],
     ['catalog'],
     ['deployment', 'shared-config'],
-    ['site'],
     ['search'],
     ['backup', 'site'],
     ['health'],
