@@ -60,7 +60,7 @@ export const rules: Rule[] = [
     'strangers',
     'left alone (quorum-writes no)',
     /the read/,
-    ['server/commands/connection/proxy-attach.ts', 'id !== (wish.deployment ?? id)', 'false'],
+    ['server/commands/connection/proxy-attach.ts', '!ours.includes(wish.deployment)', 'false'],
   ),
   rule('a proxy learns the sentinels', 'proxies', 'with the help of `logins-from`', /the proxy's primary/, [
     'proxy/core/sentinels.ts',

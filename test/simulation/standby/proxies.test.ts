@@ -40,7 +40,7 @@ test('connections go through switches and failovers, and each request runs once'
   expect(blocked.map(({ replies }) => replies.join().at(-1)).sort()).toEqual(['a', 'b'])
 })
 
-test('a lost reply is recovered in the other site, and a scan misses no key', () => {
+test('a lost reply is recovered in the other site, and a scan misses no key', { tags: 'long' }, () => {
   const { east, west, world } = watched()
   const keys = Array.from({ length: 200 }, (_, n) => `k${n}`)
   const scanner = west.connect(`MSET ${keys.map(key => `${key} 1`).join(' ')}`)
@@ -57,32 +57,36 @@ test('a lost reply is recovered in the other site, and a scan misses no key', ()
   expect(new Set(pages.join().match(/k\d+/g))).toEqual(new Set(keys))
 })
 
-test.each(['receipt', 'optional'])('a forced promotion closes whoever may have lost something (%s)', mode => {
-  const { east, west, world, sever } = watched(mode)
-  sever(east.servers, west.servers)
-  const clients = [east, west].flatMap(site => [
-    site.connect('SUBSCRIBE c'),
-    site.connect('INCR n'),
-    site.connect('CLIENT QUORUM ON', 'INCR n'),
-    site.connect('CLIENT QUORUM OFF', 'INCR n'),
-    site.connect('INCR n', 'CLIENT QUORUM OFF'),
-  ])
-  east.leader.kill()
-  world.run(2000)
-  const doubtful = west.connect()
-  expect(clients.slice(1, 5).some(({ isClosed }) => isClosed)).toBe(false)
-  world.network.cut(east.leader.host, west.proxies[1].host)
-  doubtful.send('INCR n')
-  west.order('PROMOTE')
-  world.run(1500)
-  expect(
-    [...clients, doubtful].findIndex(({ isClosed }) => !isClosed),
-    'the first that is open',
-  ).toBe(-1)
-  expect([east, west].map(site => site.connect().ask('INCR n'))).toEqual([':1', ':2'])
-})
+test.each(['receipt', 'optional'])(
+  'a forced promotion closes whoever may have lost something (%s)',
+  { tags: 'long' },
+  mode => {
+    const { east, west, world, sever } = watched(mode)
+    sever(east.servers, west.servers)
+    const clients = [east, west].flatMap(site => [
+      site.connect('SUBSCRIBE c'),
+      site.connect('INCR n'),
+      site.connect('CLIENT QUORUM ON', 'INCR n'),
+      site.connect('CLIENT QUORUM OFF', 'INCR n'),
+      site.connect('INCR n', 'CLIENT QUORUM OFF'),
+    ])
+    east.leader.kill()
+    world.run(2000)
+    const doubtful = west.connect()
+    expect(clients.slice(1, 5).some(({ isClosed }) => isClosed)).toBe(false)
+    world.network.cut(east.leader.host, west.proxies[1].host)
+    doubtful.send('INCR n')
+    west.order('PROMOTE')
+    world.run(1500)
+    expect(
+      [...clients, doubtful].findIndex(({ isClosed }) => !isClosed),
+      'the first that is open',
+    ).toBe(-1)
+    expect([east, west].map(site => site.connect().ask('INCR n'))).toEqual([':1', ':2'])
+  },
+)
 
-test('a proxy never goes back to an earlier site epoch', () => {
+test('a proxy never goes back to an earlier site epoch', { tags: 'long' }, () => {
   const { east, west, world, sever } = watched()
   sever([...east.servers, ...east.sentinels].filter(Boolean), west.hosts)
   west.order('PROMOTE')
@@ -96,7 +100,7 @@ test('a proxy never goes back to an earlier site epoch', () => {
   expect(east.proxies[1].node.primary.host, "the proxy's primary").toBe(host)
 })
 
-test('a proxy finds the other site when its own is dead, also at its start', () => {
+test('a proxy finds the other site when its own is dead, also at its start', { tags: 'long' }, () => {
   const { east, west, world } = watched()
   const both = [...east.sentinels, ...west.sentinels].filter(Boolean)
   const [early, late] = ['', 'deployment-id east'].map(
@@ -113,7 +117,7 @@ test('a proxy finds the other site when its own is dead, also at its start', () 
   expect([running, restarted, early, late].map(proxy => east.ask(proxy, 'INCR n'))).toEqual([1, 2, 3, 4])
 })
 
-test("a proxy that cannot reach the active site's sentinels goes by its own", () => {
+test("a proxy that cannot reach the active site's sentinels goes by its own", { tags: 'long' }, () => {
   const { east, west, sever } = watched()
   const client = west.connect('INCR n')
   sever(west.proxies, east.sentinels)
@@ -121,7 +125,7 @@ test("a proxy that cannot reach the active site's sentinels goes by its own", ()
   expect(client.ask('INCR n')).toBe(':2')
 })
 
-test('a proxy follows only a site that is paired with its own', () => {
+test('a proxy follows only a site that is paired with its own', { tags: 'long' }, () => {
   const { east, west, world } = watched()
   for (const sentinel of east.sentinels.flat()) sentinel.kill()
   east.ask(east.leader, 'SITE DETACH')
@@ -133,7 +137,7 @@ test('a proxy follows only a site that is paired with its own', () => {
   expect([east, west].map(site => site.connect().ask('INCR n'))).toEqual([':1', ':1'])
 })
 
-test('clients wait while a site is sealed for longer than quorum-timeout', () => {
+test('clients wait while a site is sealed for longer than quorum-timeout', { tags: 'long' }, () => {
   const { east, west, world } = watched()
   east.ask(east.leader, 'CONFIG SET quorum-timeout 600')
   const [writer, listener] = [east.connect(), east.connect('SUBSCRIBE c')]

@@ -5,7 +5,9 @@ import { ALL, watched } from './watched.ts'
 const alarms = ({ events }) =>
   events.filter(each => /^\+(odown|try-fail|fix-slave|convert|unlisted)/.test(each))
 
-test('the sentinels of a standby name the active primary, also after a restart or a wipe', () => {
+test('the sentinels of a standby name the active primary, also after a restart or a wipe', {
+  tags: 'long',
+}, () => {
   const { east, west, world } = watched()
   for (const n of ALL) west.sentinels[n].kill()
   west.sentinels[2].replaceDisk(west.blank)
@@ -44,7 +46,7 @@ test('a passive site never fails over', () => {
   expect(west.master(1).flags).toMatch(/^s_down,master/)
 })
 
-test("a standby's sentinels follow its record", () => {
+test("a standby's sentinels follow its record", { tags: 'long' }, () => {
   const { east, west } = watched()
   const record = west.servers[1].node.deployment.record
   west.lose(3)
@@ -60,7 +62,9 @@ test("a standby's sentinels follow its record", () => {
   ])
 })
 
-test('a site that takes over has its leader named at once, and fails over as before', () => {
+test('a site that takes over has its leader named at once, and fails over as before', {
+  tags: 'long',
+}, () => {
   const { east, west, world } = watched()
   for (const [from, to] of [
     [east, west],
@@ -82,7 +86,7 @@ test('a site that takes over has its leader named at once, and fails over as bef
   }
 })
 
-test.each([0, 2, 10])('the first leader dies after %i ms', ms => {
+test.each([0, 2, 10])('the first leader dies after %i ms', { tags: 'long' }, ms => {
   const { east, west, world } = watched()
   east.order('SWITCH')
   world.runUntil(() => west.leader !== undefined)
@@ -92,7 +96,7 @@ test.each([0, 2, 10])('the first leader dies after %i ms', ms => {
   expect(east.connect().ask('INCR n')).toBe(':1')
 })
 
-test('a sealed site keeps its primary, and can replace it', () => {
+test('a sealed site keeps its primary, and can replace it', { tags: 'long' }, () => {
   const { east, west, world } = watched()
   west.lose(...ALL)
   east.order('SWITCH')
@@ -105,7 +109,7 @@ test('a sealed site keeps its primary, and can replace it', () => {
   expect(east.connect().ask('INCR n')).toBe(':1')
 })
 
-test('a sentinel never goes back to an earlier site epoch', () => {
+test('a sentinel never goes back to an earlier site epoch', { tags: 'long' }, () => {
   const { east, west, world, sever } = watched()
   const [, stale, ...others] = east.servers
   for (const server of east.servers.flat()) server.kill()
@@ -121,7 +125,7 @@ test('a sentinel never goes back to an earlier site epoch', () => {
   expect(east.named, 'the named primary').toBe('none')
 })
 
-test('a hello of an earlier site epoch changes nothing', () => {
+test('a hello of an earlier site epoch changes nothing', { tags: 'long' }, () => {
   const { east, west, world, sever } = watched()
   const away = east.sentinels[3]
   away.kill()
