@@ -219,7 +219,9 @@ export class Backups implements Member {
     const { cluster, identity } = this.parts
     if (this.shard !== undefined) identity.follow(shardOf(this.shard) + suffixOf(note.folder))
     if (cluster !== null) cluster.state.myself.backupSuffix = identity.suffix
-    this.troubles.watchForGap(note)
+    // After a restart of all, a replica catches up on marks whose log nobody holds any more.
+    const { startedAt } = this.server
+    if (note.timeMs >= startedAt || this.nowMs < startedAt) this.troubles.watchForGap(note)
     if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end, this.nowMs)
     if (note.archiver !== this.name) this.relieve()
     if (this.archiver === null) this.progress = note.progress

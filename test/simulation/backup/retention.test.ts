@@ -186,3 +186,16 @@ test('10 MiB a second are one object a second', () => {
   for (let n = 0; n < 40; n++, world.run(100)) ask(line)
   expect(store.objects.size - before).toBeLessThanOrEqual(Math.ceil((world.time.now - startMs) / 1000))
 })
+
+test('a restart of all is no gap, also for a replica that then gets marks from before it', () => {
+  const { world, primary, servers, info, churn } = deployment('appendonly yes\nquorum-writes receipt', 3)
+  churn(6)
+  servers[2].signal('SIGTERM')
+  churn(6)
+  for (const server of [primary, servers[1]]) server.signal('SIGTERM')
+  world.run(3000)
+  for (const server of servers) server.boot()
+  world.run(10_000)
+  expect(info()).toMatchObject({ sync_full: '0', sync_partial_ok: '2', backup_status: 'ok' })
+  expect(servers.map(server => info(server).backup_gaps)).toEqual(['0', '0', '0'])
+})
