@@ -39,8 +39,8 @@ const COLON = 58
 const DIGITS_MAX = 10
 
 /** The words of its request. */
-export function controlRecord(kind: ControlKind, body: Word): Word[] {
-  return ['PING', joined([PREFIXES[kind], body])]
+export function controlRecord(kind: ControlKind, ...body: Word[]): Word[] {
+  return ['PING', joined([PREFIXES[kind], ...body])]
 }
 
 /** Null for any other request. */

@@ -5,7 +5,6 @@
  */
 import { assert } from '../../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
-import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { RECORDED_REPLY_MAX } from '../../../shared/resp/proxy-protocol.ts'
@@ -134,9 +133,9 @@ export class Spool {
     const { ctx, propagation } = this.links
     if (record.length === 0) return
     assert(propagation.inTransaction, 'parts are logged with the record of their batch')
-    const body = Buffer.concat([latin1Bytes(this.id), record.buf.subarray(0, record.end)])
+    const words = controlRecord('reply', this.id, record.buf.subarray(0, record.end))
     // In the database of the running command, so that no SELECT comes between that and its source.
-    propagation.write(ctx.db.index, Args.ofList(controlRecord('reply', body)))
+    propagation.write(ctx.db.index, Args.ofList(words))
     record.drop(record.end)
     record.shrink()
   }
