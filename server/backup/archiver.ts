@@ -252,12 +252,14 @@ export class Archiver {
     const bytes = yield* file.write(lane)
     if (bytes === null) return yield* this.putSnapshot()
     const parts = Math.ceil(bytes / PART_BYTES)
+    // With one for each part, many would wait for the garbage collector.
+    const buffer = Buffer.allocUnsafeSlow(Math.min(bytes, PART_BYTES))
     for (let index = 0; index < parts; index++) {
       // The file can wait, and the log cannot.
       yield* lane.until(
         () => this.safeUntil - this.uploaded < BEHIND_SHARE * server.store.number('backup-buffer-size'),
       )
-      const part = yield* file.read(lane, PART_BYTES)
+      const part = yield* file.read(lane, buffer)
       // A request takes its bytes away.
       yield* lane.retrying(() =>
         lane.ask('put', `${shard}/${partName(upload, index)}`, Uint8Array.prototype.slice.call(part)),

@@ -115,12 +115,12 @@ export class SnapshotFile implements Walker {
   }
 
   /**
-   * The next part. The last one is returned only if all of them are as they were written.
+   * The next part, in `buffer`. The last one is returned only if all of them are as they were written.
    * @throws StoreError
    */
-  *read(lane: Lane, lengthMax: number): Task<Uint8Array> {
+  *read(lane: Lane, buffer: Uint8Array): Task<Uint8Array> {
     const { files, server, taken, written } = this
-    const bytes = Buffer.allocUnsafeSlow(Math.min(lengthMax, written.size - taken.size))
+    const bytes = buffer.subarray(0, written.size - taken.size)
     let what = yield* lane.read(this.file!, taken.size, bytes, 'the snapshot')
     this.taken = { size: taken.size + bytes.length, sum: crc32(bytes, taken.sum) }
     if (this.taken.size === written.size && this.taken.sum !== written.sum) what ??= WRONG_SUM
