@@ -20,7 +20,7 @@ import { syslogOptions } from '../shared/io/log/syslog.ts'
 import { ListeningSockets } from '../shared/io/net/listening-sockets.ts'
 import { SystemNetwork } from '../shared/io/net/network.ts'
 import { Daemon, mustDaemonize, startDaemon } from '../shared/io/process/daemon.ts'
-import { trimWhenIdle } from '../shared/io/process/idle-trim.ts'
+import { trimPeriodically } from '../shared/io/process/periodic-trim.ts'
 import { showTitle, writePidFile } from '../shared/io/process/process-marks.ts'
 import { Supervision, supervisor } from '../shared/io/process/supervision.ts'
 import { systemClock, systemRandom } from '../shared/io/system.ts'
@@ -106,7 +106,7 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
   }
   const stateFile = new ConfigFile(configFile, { configured, saved, moved, warn: text => log.warning(text) })
   const timers = new SystemTimers()
-  trimWhenIdle(timers)
+  trimPeriodically(timers)
   timers.every(SCRUB_MS, () => void stateFile.scrub())
   const node = createSentinel(
     { store, state, loglevel },

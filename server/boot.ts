@@ -19,7 +19,7 @@ import { announceMode, announceStart, type Build } from '../shared/io/log/startu
 import { syslogOptions } from '../shared/io/log/syslog.ts'
 import type { Descriptors } from '../shared/io/net/descriptors.ts'
 import { Daemon, mustDaemonize, startDaemon } from '../shared/io/process/daemon.ts'
-import { trimWhenIdle } from '../shared/io/process/idle-trim.ts'
+import { trimPeriodically } from '../shared/io/process/periodic-trim.ts'
 import { showTitle } from '../shared/io/process/process-marks.ts'
 import { ResourceGauge } from '../shared/io/process/resources.ts'
 import { Supervision, supervisor } from '../shared/io/process/supervision.ts'
@@ -220,7 +220,7 @@ function attachProcess(node: Node, descriptors: Descriptors, configFile: string)
   workers.warmsUp = store.bool('warm-up')
   workers.warn = text => log.warning(text)
   attachMemory(node)
-  trimWhenIdle(node.turns.timers)
+  trimPeriodically(node.turns.timers)
   cron.listeners.push(limitYoungHeap())
   showTitle(store, { program: 'redis-server', mode: node.cluster === null ? '' : '[cluster]', configFile })
   const oomScore = new OomScore(store, log, () => replication.isReplica())

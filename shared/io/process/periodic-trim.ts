@@ -4,12 +4,15 @@ import { returnFreedMemory } from '../libc.ts'
 
 const PERIOD_MS = 30_000
 const IDLE_SHARE = 0.9
+const BUSY_PERIODS = 4
 
-/** Only at rest, because that blocks the thread, and a load would soon need the pages again. */
-export function trimWhenIdle(timers: Timers): void {
+/** Less often under load, because that blocks the thread, and some of the pages are soon needed again. */
+export function trimPeriodically(timers: Timers): void {
   let idleMs = timers.idleMs()
+  let periods = 0
   timers.every(PERIOD_MS, () => {
-    if (timers.idleMs() - idleMs >= IDLE_SHARE * PERIOD_MS) returnFreedMemory()
+    const isIdle = timers.idleMs() - idleMs >= IDLE_SHARE * PERIOD_MS
+    if (isIdle || ++periods % BUSY_PERIODS === 0) returnFreedMemory()
     idleMs = timers.idleMs()
   })
 }
