@@ -105,9 +105,8 @@ server:
   primaryPort: 6378
   # -- Port of probes and metrics.
   controlPort: 9379
-  # -- maxmemory, such as `2gb`. Empty: three quarters of what the memory limit leaves beside 128 MiB of runtime,
-  # 30 GiB at most. The limit must hold 1.15 times maxmemory, the runtime, and with the proxy 64 MiB of messages.
-  # Below a limit of 600Mi, a new release [leaves room for those](#the-proxy).
+  # -- maxmemory, such as `2gb`. Empty: three quarters of what the memory limit leaves beside 128 MiB,
+  # 30 GiB at most. A new release takes less where [the proxy](#the-proxy) or [backups](#memory) need the room.
   maxmemory: ""
   # -- What happens when maxmemory is reached.
   maxmemoryPolicy: noeviction

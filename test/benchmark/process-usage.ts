@@ -98,6 +98,9 @@ export const ownThreadTimes = (): ThreadTimes => threadTimes('/proc/thread-self/
 /** Resident set size in bytes. */
 export const rssBytes = (pid: number): number => statusBytes(pid, 'VmRSS')
 
+/** Without the pages of files. */
+export const privateBytes = (pid: number): number => statusBytes(pid, 'RssAnon')
+
 /** A page that several processes share is divided among them. */
 export const pssBytes = (pid: number): number => statusBytes(pid, 'Pss', 'smaps_rollup')
 

@@ -1,6 +1,5 @@
 {{- /* The servers' directives for backups. The pod adds those that name its Secrets. */ -}}
 {{- define "holdfast.backupDirectives" -}}
-{{- $maxmemory := include "holdfast.maxmemoryBytes" . | int64 -}}
 {{- with .Values.backup -}}
 {{- if hasPrefix "/" .to -}}
 {{- $isMounted := false -}}
@@ -20,8 +19,7 @@ backup-s3-auth {{ . }}
 {{- end }}
 backup-snapshot-interval {{ default "6h" .snapshotInterval }}
 backup-retention {{ default "7d" .retention }}
-{{- /* It is outside maxmemory, and must fit into the pod's limit. */}}
-backup-buffer-size {{ div (default 1073741824 $maxmemory) 8 | max 8388608 | min 134217728 }}
+backup-buffer-size {{ include "holdfast.backupBufferBytes" $ }}
 {{- end -}}
 {{- end -}}
 

@@ -32,18 +32,21 @@ value ends at 30 GiB: above 32 GiB small values take more memory (docs/memory.md
 {{- kindIs "string" .Values.server.maxmemory | ternary .Values.server.maxmemory (include "holdfast.bytes" .Values.server.maxmemory) -}}
 {{- else -}}
 {{- $usual := mulf $left 0.75 | int64 | min (include "holdfast.bytes" "30Gi") -}}
-{{- include "holdfast.besideProxy" (dict "root" . "left" $left "usual" $usual) -}}
+{{- /* What the limit leaves beside a busy runtime and the proxy's messages, in MiB. */ -}}
+{{- $room := sub (div (include "holdfast.bytes" $limit) 1048576) (add 176 64) -}}
+{{- $usual = include "holdfast.besideProxy" (dict "root" . "room" $room "usual" $usual) | int64 -}}
+{{- include "holdfast.besideBackups" (dict "root" . "room" $room "usual" $usual) -}}
 {{- end -}}
 {{- end -}}
 
 {{- /*
-Below a limit of 600Mi, the usual maxmemory leaves no room for the 64 MiB of messages behind a proxy. A release that
+Below a limit of 944Mi, the usual maxmemory leaves no room for the 64 MiB of messages behind a proxy. A release that
 gets proxies unasked gives up as much as half of it for them. Either amount stays, so that no upgrade evicts keys.
 */ -}}
 {{- define "holdfast.besideProxy" -}}
 {{- $root := .root -}}
 {{- $amount := .usual -}}
-{{- $less := div (sub (div .left 1048576) 64 | mul 100) 115 | mul 1048576 -}}
+{{- $less := div (mul .room 100) 115 | mul 1048576 -}}
 {{- if and (lt $less .usual) (ge (mul 2 $less) .usual) -}}
 {{- $before := include "holdfast.runningConfig" $root | regexFind "(?m)^maxmemory \\w+" | trimPrefix "maxmemory " -}}
 {{- $isUnasked := and (eq (toString ($root.Values.proxy).enabled) "auto") (include "holdfast.hasProxy" $root) -}}
@@ -54,13 +57,43 @@ gets proxies unasked gives up as much as half of it for them. Either amount stay
 {{- $amount -}}
 {{- end -}}
 
+{{- /*
+Backups take 64 MiB and their buffer. A release gives up as much as half of maxmemory for
+them, but nothing that it has had, or that data from elsewhere may need.
+*/ -}}
+{{- define "holdfast.besideBackups" -}}
+{{- $root := .root -}}
+{{- $amount := .usual -}}
+{{- $room := sub .room 64 -}}
+{{- /* The buffer is an eighth of maxmemory, from 8 to 128 MiB. */ -}}
+{{- $less := div (mul $room 1000) 1275 | min (div (sub $room 8 | mul 100) 115) | max (div (sub $room 128 | mul 100) 115) | mul 1048576 -}}
+{{- if and (include "holdfast.backupTo" $root) (lt $less .usual) (ge (mul 2 $less) .usual) -}}
+{{- $kept := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" $root) (include "holdfast.modesConfigMap" $root) | default dict | dig "data" "maxmemory" "" -}}
+{{- $before := include "holdfast.runningConfig" $root | regexFind "(?m)^maxmemory \\w+" | trimPrefix "maxmemory " | default $kept | lower | include "holdfast.bytes" | int64 -}}
+{{- $hasData := or ($root.Values.backup.restore).from ($root.Values.follow).host (include "holdfast.hasLeftovers" $root) -}}
+{{- if or $before (and $root.Release.IsInstall (include "holdfast.seesCluster" $root) (not $hasData)) -}}
+{{- $amount = max $less $before | min .usual -}}
+{{- end -}}
+{{- end -}}
+{{- $amount -}}
+{{- end -}}
+
+{{- define "holdfast.backupBufferBytes" -}}
+{{- div (include "holdfast.maxmemoryBytes" . | int64 | default 1073741824) 8 | max 8388608 | min 134217728 -}}
+{{- end -}}
+
 {{- define "holdfast.maxmemoryBytes" -}}
 {{- include "holdfast.bytes" (include "holdfast.maxmemory" . | lower) -}}
 {{- end -}}
 
 {{- /* What a full server may use, in MiB, without the messages that it keeps for subscribers behind a proxy. */ -}}
 {{- define "holdfast.fullMiB" -}}
-{{- divf (mulf (include "holdfast.maxmemoryBytes" .) 1.15) 1048576 | ceil | add 128 -}}
+{{- $backups := 0 -}}
+{{- if include "holdfast.backupTo" . -}}
+{{- $given := get (default dict .Values.server.config) "backup-buffer-size" | default (include "holdfast.backupBufferBytes" .) -}}
+{{- $backups = kindIs "string" $given | ternary (toString $given | lower) $given | include "holdfast.bytes" | add 67108864 -}}
+{{- end -}}
+{{- divf (mulf (include "holdfast.maxmemoryBytes" .) 1.15 | addf $backups) 1048576 | ceil | add 176 -}}
 {{- end -}}
 
 {{- /*

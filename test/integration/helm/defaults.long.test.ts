@@ -57,6 +57,8 @@ function modes(objects: Manifest = api.objects): string {
   return hasProxy ? `${mode} proxy` : mode
 }
 
+const maxmemory = (objects = api.objects) =>
+  Number(/\\nmaxmemory (\d+)/.exec(JSON.stringify(objects))![1]) / 2 ** 20
 const serverPod = (objects = api.objects) => find(objects, 'StatefulSet', 'holdfast').spec.template
 const request = (objects = api.objects) => serverPod(objects).spec.containers[0].resources.requests?.memory
 
@@ -245,11 +247,10 @@ test('no other value switches a mode on or off', async () => {
 })
 
 test.each<[string, number, Values, string]>([
-  ['this chart', 278, {}, NEW],
+  ['this chart', 236, {}, NEW],
   ['0.4.0', 288, { 'proxy.enabled': true }, OLD],
 ])('a small release of %s keeps a maxmemory of %i MiB', async (_, mebibytes, values, chart) => {
   const small = { 'server.resources.limits.memory': '512Mi' }
-  const maxmemory = () => Number(/\\nmaxmemory (\d+)/.exec(JSON.stringify(api.objects))![1]) / 2 ** 20
   await install({ ...small, ...values }, chart)
   await upgrade(small)
   expect(maxmemory()).toBe(mebibytes)
@@ -261,13 +262,48 @@ test.each<[string, number, Values, string]>([
   expect(maxmemory()).toBe(mebibytes)
 })
 
+describe('room for backups', () => {
+  const backups = { 'backup.to': 's3://bucket/shop' }
+
+  test('is left by a new release, and stays', async () => {
+    expect(await install(backups)).not.toContain('can be killed')
+    expect([maxmemory(), request()]).toEqual([564, '1024Mi'])
+    await upgrade(backups)
+    await helm('uninstall')
+    await install(backups)
+    expect(maxmemory()).toBe(564)
+  })
+
+  test('is not taken from a release of 0.4.0, which is told the limit that it needs', async () => {
+    const values = { ...backups, ...BOTH }
+    await install(values, OLD)
+    expect(await upgrade(values)).toContain('for backups, which is 1161Mi')
+    expect(maxmemory()).toBe(672)
+    const notes = await upgrade({ ...values, 'server.resources.limits.memory': '1161Mi' })
+    expect(notes).not.toContain('can be killed')
+    expect(maxmemory()).toBe(672)
+  })
+
+  test('is not taken from data whose size is unknown', async () => {
+    await install({ ...backups, 'backup.restore.from': 's3://bucket/shop' })
+    expect([maxmemory(), maxmemory(render(backups))]).toEqual([672, 672])
+  })
+
+  test.each(['1GB', 2 ** 30])('is requested, with a buffer of %s', size => {
+    const values = { 'server.maxmemory': '100mb', 'server.resources.limits': null }
+    expect(request(render({ ...backups, ...values, 'server.config.backup-buffer-size': size }))).toBe(
+      '1443Mi',
+    )
+  })
+})
+
 describe('the memory request', () => {
   test.each<[Values, string]>([
-    [{}, '965Mi'],
-    [{ 'server.resources.limits.memory': '8Gi' }, '7148Mi'],
+    [{}, '1013Mi'],
+    [{ 'server.resources.limits.memory': '8Gi' }, '7196Mi'],
     [{ 'server.resources.limits.memory': 500_000_000 }, '476Mi'],
     [{ 'server.maxmemory': '896MB' }, '1024Mi'],
-    [{ 'server.maxmemory': '2gb', 'server.resources.limits': null }, '2548Mi'],
+    [{ 'server.maxmemory': '2gb', 'server.resources.limits': null }, '2596Mi'],
     [{ 'server.resources.limits': null }, '512Mi'],
     [{ 'server.resources.requests.memory': '200Mi' }, '200Mi'],
   ])('with %j is %s, also for a restore', (values, wanted) => {
@@ -285,6 +321,6 @@ describe('the memory request', () => {
     await install({}, OLD)
     expect(await upgrade()).toContain('requests 512Mi of memory, which is less than its maxmemory')
     expect(await upgrade({ 'server.maxmemory': '600mb' })).not.toContain('WARNING')
-    expect(request()).toBe('882Mi')
+    expect(request()).toBe('930Mi')
   })
 })

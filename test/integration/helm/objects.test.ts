@@ -113,11 +113,11 @@ test('no Secret has stringData, whose removed keys would stay in the cluster', (
 test('the notes warn of a maxmemory whose resident memory may exceed the limit', () => {
   const notes = (values: Values) =>
     helm('install', 'holdfast', chartDirectory, '--dry-run=client', ...valueArgs(values)).text
-  expect(notes({ 'server.maxmemory': '800mb' })).toContain('which is 1048Mi. With a memory limit of 1Gi')
-  expect(notes({ 'server.maxmemory': '779MB' })).toMatch(/NOTES:(?!.*WARNING)/s)
+  expect(notes({ 'server.maxmemory': '800mb' })).toContain('which is 1096Mi. With a memory limit of 1Gi')
+  expect(notes({ 'server.maxmemory': '737MB' })).toMatch(/NOTES:(?!.*WARNING)/s)
   expect(notes({ 'proxy.enabled': true })).toMatch(/NOTES:(?!.*WARNING)/s)
   expect(notes({ 'proxy.enabled': true, 'server.resources.limits.memory': '512Mi' })).toContain(
-    'behind the proxy, which is 524Mi',
+    'behind the proxy, which is 572Mi',
   )
 })
 

@@ -58,5 +58,5 @@ test('templates in extraObjects see what auto stands for', () => {
   const names = ['proxy.enabled', 'server.quorumWrites', 'server.resources.requests.memory']
   const data = { seen: names.map(name => `{{.Values.${name}}}`).join() }
   const extraObjects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'mine' }, data }]
-  expect(find(render({ extraObjects }), 'ConfigMap', 'mine').data).toEqual({ seen: 'false,no,965Mi' })
+  expect(find(render({ extraObjects }), 'ConfigMap', 'mine').data).toEqual({ seen: 'false,no,1013Mi' })
 })

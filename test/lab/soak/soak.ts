@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { BACKUPS, host, masterName, type Node, proxyIn } from '../../../cli/appliance/layout.ts'
+import { privateBytes } from '../../benchmark/process-usage.ts'
 import { Connection } from '../appliance/connection.ts'
 import { kill, pidOf, proxyPort, startUp, type Up } from '../appliance/up.ts'
 import { now, until } from '../clock.ts'
@@ -28,6 +29,10 @@ export const soakFaults = [
 
 /** Three times down-after. */
 const freezeMs = 3000
+
+const maxmemoryMebibytes = 32
+/** The bound of docs/memory.md: the data, the runtime, the proxy's messages and the archiver. */
+const mostMebibytes = 1.15 * maxmemoryMebibytes + 176 + 64 + 64
 
 interface Watched {
   name: string
@@ -53,7 +58,13 @@ export class Soak {
   }
 
   static async start(directory: string, rate: number, cgroup: string | undefined): Promise<Soak> {
-    const up = await startUp(directory, '--maxmemory', '32mb', '--set', 'maxmemory-policy=volatile-lru')
+    const up = await startUp(
+      directory,
+      '--maxmemory',
+      `${maxmemoryMebibytes}mb`,
+      '--set',
+      'maxmemory-policy=volatile-lru',
+    )
     const proxy = new Connection(host, proxyPort)
     await proxy.demand('DBSIZE').finally(() => proxy.close())
     const soak = new Soak(up, directory, rate)
@@ -70,6 +81,8 @@ export class Soak {
     }
     for (const [{ name, directory, port }, pid] of this.pids) {
       if (!existsSync(`/proc/${pid}`)) throw new Error(`${name} has ended by itself`)
+      const mebibytes = Math.floor(privateBytes(pid) / 2 ** 20)
+      if (mebibytes > mostMebibytes) throw new Error(`${name} exceeds the bound of memory: ${mebibytes} MiB`)
       sample[name] = usageOf(pid, directory)
       if (port !== undefined) sample[name]['median ms'] = await pingMs(port)
     }

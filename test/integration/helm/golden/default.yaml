@@ -944,7 +944,7 @@
                 memory: 1Gi
               requests:
                 cpu: 250m
-                memory: 965Mi
+                memory: 1013Mi
             securityContext:
               allowPrivilegeEscalation: false
               capabilities:
