@@ -1,7 +1,9 @@
 /** How the chart's pods log in when they use the operations of the tools. */
+import { join } from 'node:path'
 import type { Peer } from '../../shared/io/net/conversation.ts'
 import { bareTarget, type Target } from '../tools/connect/target.ts'
-import { readSecret, readSecure } from './pod.ts'
+import type { TargetFlags } from '../tools/flags.ts'
+import { readSecret, readSecure, required, TLS_FILES } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 5000
 
@@ -18,5 +20,21 @@ export function targetOf(env: NodeJS.ProcessEnv, addresses: readonly Peer[]): Ta
     tls: readSecure(env),
     timeoutMs: ANSWER_WITHIN_MS,
     patienceMs: ANSWER_WITHIN_MS,
+  }
+}
+
+/** The release, as an operator would name it to a tool. */
+export function targetFlagsOf(env: NodeJS.ProcessEnv): TargetFlags {
+  const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
+  const { HOLDFAST_TLS_FOLDER: tls, HOLDFAST_CLUSTER_SERVICE: url } = env
+  return {
+    ...(url ? { url } : { sentinel: [required(env, 'HOLDFAST_SENTINELS')], sentinelPassword: password }),
+    ...(tls && {
+      cacert: join(tls, TLS_FILES.ca),
+      cert: join(tls, TLS_FILES.cert),
+      key: join(tls, TLS_FILES.key),
+    }),
+    user: env.HOLDFAST_SERVER_USER ?? '',
+    password,
   }
 }

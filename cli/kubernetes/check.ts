@@ -10,7 +10,8 @@ import type { ConnectionOptions } from 'node:tls'
 import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import { lookUp } from '../../shared/io/net/look-up.ts'
 import { parseInfo } from '../tools/connect/fields.ts'
-import { peerOf, readSecret, readSecure, required } from './pod.ts'
+import { primaryAbroad } from './find-primary.ts'
+import { peerOf, readSecret, readSecure, readSentinels, required } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 3000
 /** For all steps: the release may just have been installed. Helm waits five minutes for a test. */
@@ -25,7 +26,7 @@ type Step = readonly [what: string, work: Work]
 export async function check(env: NodeJS.ProcessEnv, log: (text: string) => void): Promise<boolean> {
   const steps: Step[] = env.HOLDFAST_CLUSTER_SERVICE
     ? (await import('./cluster/check-steps.ts')).clusterSteps(env)
-    : sentinelSteps(env)
+    : sentinelSteps(env, log)
   const token = readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE')
   const control = peerOf(required(env, 'HOLDFAST_CONTROL'), 'HOLDFAST_CONTROL')
   steps.push([
@@ -38,7 +39,7 @@ export async function check(env: NodeJS.ProcessEnv, log: (text: string) => void)
   return good
 }
 
-function sentinelSteps(env: NodeJS.ProcessEnv): Step[] {
+function sentinelSteps(env: NodeJS.ProcessEnv, log: (text: string) => void): Step[] {
   const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
   const secure = readSecure(env)
   const primaryName = required(env, 'HOLDFAST_PRIMARY_NAME')
@@ -50,13 +51,20 @@ function sentinelSteps(env: NodeJS.ProcessEnv): Step[] {
       const conversation = await Conversation.open(at, ANSWER_WITHIN_MS, [user, password], secure)
       return work(conversation).finally(() => conversation.close())
     }
+  let isTold = false
+  const askingPrimary = (work: (c: Conversation) => Promise<string | null>) => async () => {
+    const abroad = await primaryAbroad(readSentinels(env))
+    if (abroad && !isTold)
+      log("This site is not active, so the other's primary stands in for its primary Service")
+    isTold = abroad !== null
+    return asking(abroad ?? peer('HOLDFAST_PRIMARY_SERVICE'), work)()
+  }
   const value = `${Date.now()}-${process.pid}`
   const key = 'holdfast:helm-test'
   const steps: Step[] = [
     [
       'the primary Service leads to the primary, and it takes writes',
-      asking(
-        peer('HOLDFAST_PRIMARY_SERVICE'),
+      askingPrimary(
         async c =>
           expected(await c.ask('SET', key, value, 'EX', '60'), 'OK') ??
           expected(await c.ask('GET', key), value),
@@ -65,7 +73,7 @@ function sentinelSteps(env: NodeJS.ProcessEnv): Step[] {
   ]
   const mode = env.HOLDFAST_QUORUM_WRITES
   if (mode) {
-    const work = asking(peer('HOLDFAST_PRIMARY_SERVICE'), async c => {
+    const work = askingPrimary(async c => {
       const info = parseInfo(String(await c.ask('INFO', 'quorum')))
       return info.quorum_trouble || expected(`${info.quorum_mode} ${info.quorum_state}`, `${mode} leader`)
     })

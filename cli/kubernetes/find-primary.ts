@@ -11,6 +11,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { Conversation, type Peer } from '../../shared/io/net/conversation.ts'
+import { hasOwnPrimary } from '../../shared/replication/sites.ts'
 import type { Pod, Sentinels } from './pod.ts'
 
 export interface NamedPrimary extends Peer {
@@ -19,6 +20,8 @@ export interface NamedPrimary extends Peer {
   readonly flags: string
   /** Time since the primary last replied to this sentinel, ms. */
   readonly answeredMsAgo: number
+  /** Null without a second site. If ours has no primary, the address is some server's of the other. */
+  readonly siteRole: string | null
 }
 
 const ANSWER_WITHIN_MS = 1000
@@ -35,11 +38,16 @@ export async function askSentinel(pod: Sentinels, sentinel: Peer): Promise<Named
     if (address instanceof Error) throw address
     const fields = await conversation.ask('SENTINEL', 'MASTER', pod.primaryName)
     if (fields instanceof Error) throw fields
-    if (!Array.isArray(address) || !Array.isArray(fields)) throw new Error('it watches no such primary')
+    if (!Array.isArray(fields)) throw new Error('it watches no such primary')
     const field = (name: string) => String(fields[fields.indexOf(name) + 1])
+    // None is named while the active site is gone, and the standby's servers must start all the same.
+    const [host, port] = Array.isArray(address) ? address : [field('ip'), field('port')]
+    const siteRole = fields.includes('site-role') ? field('site-role') : null
+    if (!Array.isArray(address) && hasOwnPrimary(siteRole)) throw new Error('it names no primary')
     return {
-      host: String(address[0]),
-      port: Number(address[1]),
+      host: String(host),
+      port: Number(port),
+      siteRole,
       epoch: Number(field('config-epoch')),
       flags: field('flags'),
       answeredMsAgo: Number(field('last-ok-ping-reply')),
@@ -61,6 +69,12 @@ export async function askMajority(pod: Sentinels): Promise<NamedPrimary[] | stri
     answer.status === 'rejected' ? [`${pod.sentinels[at]!.host}: ${(answer.reason as Error).message}`] : [],
   )
   return `${named.length} of ${pod.sentinels.length} sentinels answer (${reasons.join('; ')})`
+}
+
+/** What the sentinels name, if they say that this site has no primary of its own; else null. */
+export async function primaryAbroad(set: Sentinels): Promise<NamedPrimary | null> {
+  const named = await askMajority(set)
+  return typeof named === 'string' || hasOwnPrimary(named[0]!.siteRole) ? null : named[0]!
 }
 
 /**

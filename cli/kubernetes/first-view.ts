@@ -4,8 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Peer } from '../../shared/io/net/conversation.ts'
+import { hasOwnPrimary } from '../../shared/replication/sites.ts'
 import { askSentinel, samePeer } from './find-primary.ts'
-import { askServer, isOutside, type LastPrimary, RUNNING } from './last-primary.ts'
+import { askServer, isAbroad, isOutside, type LastPrimary, RUNNING } from './last-primary.ts'
 import type { Pod } from './pod.ts'
 
 const RETRY_MS = 200
@@ -20,6 +21,10 @@ export async function firstPrimary(
   log: (text: string) => void,
 ): Promise<Peer | null> {
   const others = pod.sentinels.filter(sentinel => !samePeer(sentinel, pod))
+  // The sentinel of a standby begins with any server of its own site, and learns the rest from them.
+  const first = servers[0]!
+  const atHome = (answer: LastPrimary | null): LastPrimary | null =>
+    answer?.since === RUNNING && isAbroad(answer.primary, first) ? { ...answer, primary: first } : answer
   const startedAt = performance.now()
   let reportAt = REPORT_MS
   for (;;) {
@@ -27,9 +32,9 @@ export async function firstPrimary(
     // Asked last, so that a sentinel that has just decided is followed.
     const named = await Promise.all(others.map(other => askSentinel(pod, other).catch(() => null)))
     const [latest] = named.filter(each => each !== null).sort((a, b) => b.epoch - a.epoch)
-    if (latest !== undefined) return latest
+    if (latest !== undefined) return hasOwnPrimary(latest.siteRole) ? latest : first
     const waitedMs = performance.now() - startedAt
-    const chosen = choosePrimary(answers, waitedMs)
+    const chosen = choosePrimary(answers.map(atHome), waitedMs)
     if (chosen !== 'wait') return chosen
     if (waitedMs >= reportAt) {
       const silent = servers.filter((_, at) => answers[at] === null).map(({ host }) => host)

@@ -19,6 +19,7 @@ import {
 import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
 import { samePeer } from './find-primary.ts'
 import type { Pod } from './pod.ts'
+import { serviceOf } from './pod-names.ts'
 import { writeWithTwin } from './volume.ts'
 
 export interface LastPrimary {
@@ -62,6 +63,11 @@ function parseNote(text: string): LastPrimary {
 
 export function isOutside(primary: Pick<Peer, 'host'> | null): boolean {
   return primary?.host.startsWith(OUTSIDE) ?? false
+}
+
+/** Whether a server of this release, `own`, follows one of the other site. */
+export function isAbroad(primary: Peer | null, own: Peer): boolean {
+  return primary !== null && !isOutside(primary) && serviceOf(primary.host) !== serviceOf(own.host)
 }
 
 export function hasNote(pod: Pod): boolean {

@@ -3,7 +3,7 @@
  * `main.ts password` changes the password of a running set, and `main.ts primary-last` prepares an upgrade.
  * In cluster mode the pods run `main.ts cluster-node` and `main.ts manager`. `main.ts restore` fills a new
  * release from a backup, and `main.ts take-over` ends its following of an outside server.
- * `main.ts proxy` takes the arguments of `holdfast proxy`.
+ * `main.ts proxy` takes the arguments of `holdfast proxy`, and `main.ts site` those of `holdfast site`.
  *
  * It writes the pod's configuration, asks the sentinels for the role of a server, and then becomes the server
  * or the sentinel in the same process. So the pod's first process handles the signals itself, and no shell,
@@ -18,6 +18,7 @@ import {
   START_CHANNEL,
   type StartNews,
 } from '../../shared/io/process/role-news.ts'
+import { hasOwnPrimary } from '../../shared/replication/sites.ts'
 import { become } from '../become.ts'
 import { Api } from './api.ts'
 import { awaitArrival, awaitNewName } from './arrival.ts'
@@ -25,7 +26,7 @@ import { check } from './check.ts'
 import { Endpoints } from './endpoints.ts'
 import { askMajority, confirmPrimary, findPrimary, type NamedPrimary, samePeer } from './find-primary.ts'
 import { firstPrimary } from './first-view.ts'
-import { primaryNotes, showingNote } from './last-primary.ts'
+import { isAbroad, primaryNotes, showingNote } from './last-primary.ts'
 import { keepRecord } from './members/keeper.ts'
 import { changePassword } from './password.ts'
 import { foundWithinMs, type Pod, readOwnPod, readPod, readSecret, readServers, required } from './pod.ts'
@@ -34,10 +35,12 @@ import { makePrimaryLast } from './primary-last.ts'
 import { renderNode, renderSentinel, renderServer } from './render.ts'
 import { forgetFormerPasswords, forgetRemovedSentinels, hasState, writeFirstState } from './sentinel-state.ts'
 import { followRole } from './services.ts'
+import { awaitPairing } from './site/newcomer.ts'
 
 const FAILURES = new Map([
   ['password', 'No new password'],
   ['restore', 'The restore has failed'],
+  ['site', 'The command has failed'],
   ['take-over', 'The takeover has failed'],
 ])
 
@@ -50,7 +53,9 @@ async function primaryToFollow(pod: Pod): Promise<Peer | null> {
   log(`Asking the sentinels who is the primary of '${pod.primaryName}'`)
   const primary = await awaitPrimary(pod)
   const own = samePeer(primary, pod)
-  log(`The primary is ${primary.host}:${primary.port} (epoch ${primary.epoch})${own ? ': this pod' : ''}`)
+  if (!hasOwnPrimary(primary.siteRole)) log(`This site has no primary: its role is ${primary.siteRole}`)
+  else
+    log(`The primary is ${primary.host}:${primary.port} (epoch ${primary.epoch})${own ? ': this pod' : ''}`)
   return own ? null : primary
 }
 
@@ -61,9 +66,12 @@ async function startServer(endpoints: Endpoints | null): Promise<void> {
     : null
   const config = renderServer(pod, source ?? (await primaryToFollow(pod)))
   if (process.env.HOLDFAST_ROLE_LABEL) followRole(process.env, pod, endpoints, log)
-  if (pod.deploymentId) keepRecord(process.env, log)
+  if (pod.deploymentId) keepRecord(process.env, pod, log)
   const note = primaryNotes(pod, log)
-  subscribe(ROLE_CHANNEL, news => note((news as RoleNews).follows ?? pod))
+  subscribe(ROLE_CHANNEL, news => {
+    const { follows } = news as RoleNews
+    if (!isAbroad(follows, pod)) note(follows ?? pod)
+  })
   subscribe(START_CHANNEL, news => {
     ;(news as StartNews).confirm = async () => {
       const other = await confirmPrimary(pod, log)
@@ -75,6 +83,7 @@ async function startServer(endpoints: Endpoints | null): Promise<void> {
   })
   if (source === null) void awaitArrival(pod, 'REPLICAS', foundWithinMs(process.env), log)
   void awaitNewName(pod.host, endpoints, foundWithinMs(process.env))
+  void awaitPairing(process.env, pod, log)
   // Included, so that the sentinels' CONFIG REWRITE finds no file: it would block the server during a
   // failover, and make the passwords readable for all, in a file that the next start replaces anyway.
   await become('server', ['--include', config])
@@ -111,10 +120,12 @@ async function startSentinel(): Promise<void> {
     if (primary !== null) writeFirstState(pod, primary, servers)
   }
   void awaitArrival(pod, 'SENTINELS', foundWithinMs(process.env), log)
+  void awaitPairing(process.env, null, log)
   await become('sentinel', [renderSentinel(pod)])
 }
 
-function startProxy(): Promise<void> {
+async function startProxy(): Promise<void> {
+  await awaitPairing(process.env, null, log)
   process.env.HOLDFAST_PASSWORD = readSecret(process.env, 'HOLDFAST_PASSWORD_FILE')
   const id = process.env.HOLDFAST_DEPLOYMENT_ID
   return become('proxy', [...process.argv.slice(3), ...(id ? ['--deployment-id', id] : [])])
@@ -152,6 +163,8 @@ async function run(role = ''): Promise<void> {
   else if (role === 'check') process.exitCode = (await check(process.env, log)) ? 0 : 1
   else if (role === 'primary-last') log(await makePrimaryLast(process.env))
   else if (role === 'restore') await (await import('./restore.ts')).restoreRelease(process.env, log)
+  else if (role === 'site')
+    await (await import('./site/command.ts')).runSite(process.env, process.argv.slice(3))
   else if (role === 'take-over')
     await (await import('./follow/take-over.ts')).takeOver(process.env, process.argv.slice(3), log)
   else if (role === 'password') {
@@ -160,7 +173,7 @@ async function run(role = ''): Promise<void> {
     log('All take the new password, and the old one still counts')
   } else {
     const known =
-      'server, sentinel, proxy, cluster-node, manager, check, restore, take-over, primary-last or password'
+      'server, sentinel, proxy, cluster-node, manager, check, restore, site, take-over, primary-last or password'
     throw new Error(`unknown command '${role}': use ${known}`)
   }
 }

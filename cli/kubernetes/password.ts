@@ -5,7 +5,10 @@
  */
 import { parseNodesFile } from '../../server/cluster/nodes-file.ts'
 import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
+import { readSiteRecord } from '../../shared/replication/sites.ts'
+import { samePeer } from './find-primary.ts'
 import type { OwnPod, Pod } from './pod.ts'
+import { infoOf } from './server-info.ts'
 
 const ANSWER_WITHIN_MS = 3000
 
@@ -13,13 +16,14 @@ const ANSWER_WITHIN_MS = 3000
  * Rejects with the pod that refuses, and why. Until all have accepted the new password it is not used, and
  * the command can be repeated.
  */
-export async function changePassword(pod: Pod | OwnPod, given: string): Promise<void> {
+export async function changePassword(own: Pod | OwnPod, given: string): Promise<void> {
   const password = given.replace(/\r?\n$/, '')
   if (password === '' || /[\r\n]/.test(password))
     throw new Error('give the new password as one line of input')
-  if (pod.password === '') throw new Error('this set has no password: auth.enabled is false')
+  if (own.password === '') throw new Error('this set has no password: auth.enabled is false')
+  const { pod, servers } =
+    'sentinels' in own ? await withOtherSite(own) : { pod: own, servers: await nodesOf(own) }
   const { primaryName = '', sentinels = [] }: Partial<Pod> = pod
-  const servers = 'sentinels' in pod ? await serversOf(pod) : await nodesOf(pod)
   for (const peer of [...sentinels, ...servers]) {
     await command(pod, peer, 'ACL', 'SETUSER', 'default', `>${password}`)
   }
@@ -29,6 +33,19 @@ export async function changePassword(pod: Pod | OwnPod, given: string): Promise<
   for (const peer of sentinels) {
     await command(pod, peer, 'SENTINEL', 'CONFIG', 'SET', 'sentinel-pass', password)
     await command(pod, peer, 'SENTINEL', 'SET', primaryName, 'auth-pass', password)
+  }
+}
+
+/** Two sites log in to each other, so all members of both must take the password. The primary is first. */
+async function withOtherSite(pod: Pod): Promise<{ pod: Pod; servers: Peer[] }> {
+  const servers = await serversOf(pod)
+  const primary = servers[0]!
+  const pair = readSiteRecord((await infoOf(pod, primary)).site_record)
+  if (!pair?.standby) return { pod, servers }
+  const members = [...pair.active.members, ...pair.standby.members].filter(each => !samePeer(each, primary))
+  return {
+    pod: { ...pod, sentinels: members.filter(({ kind }) => kind === 'sentinel') },
+    servers: [primary, ...members.filter(({ kind }) => kind === 'server')],
   }
 }
 

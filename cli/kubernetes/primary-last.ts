@@ -10,7 +10,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Conversation, type Peer } from '../../shared/io/net/conversation.ts'
-import { askMajority, samePeer } from './find-primary.ts'
+import { askMajority, primaryAbroad, samePeer } from './find-primary.ts'
 import { peerOf, readSentinels, required, type Sentinels } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 3000
@@ -25,6 +25,7 @@ export async function makePrimaryLast(env: NodeJS.ProcessEnv): Promise<string> {
   try {
     if (keepsServers(env)) return 'The servers are not replaced, so the primary stays where it is'
     const set = readSentinels(env)
+    if (await primaryAbroad(set)) return 'This site is not the active one, so it has no primary to move'
     const last = peerOf(required(env, 'HOLDFAST_LAST_SERVER'), 'HOLDFAST_LAST_SERVER')
     if (!samePeer(await settledPrimary(set, null, REACHED_WITHIN_MS), last)) {
       await requestFailover(set, last)

@@ -1,31 +1,16 @@
 /** The hook that fills a new release from a backup: `holdfast restore`, as soon as that takes writes. */
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { locate } from '../tools/connect/locate.ts'
 import { Session } from '../tools/connect/session.ts'
 import { readTarget } from '../tools/connect/target.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 import { restore } from '../tools/restore/restore.ts'
+import { targetFlagsOf } from './access.ts'
 import { clusterSteps } from './cluster/check-steps.ts'
-import { readSecret, required, TLS_FILES } from './pod.ts'
+import { required } from './pod.ts'
 
 const READY_WITHIN_MS = 900_000
 const POLL_MS = 1000
-
-function targetFlagsOf(env: NodeJS.ProcessEnv): TargetFlags {
-  const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
-  const { HOLDFAST_TLS_FOLDER: tls, HOLDFAST_CLUSTER_SERVICE: url } = env
-  return {
-    ...(url ? { url } : { sentinel: [required(env, 'HOLDFAST_SENTINELS')], sentinelPassword: password }),
-    ...(tls && {
-      cacert: join(tls, TLS_FILES.ca),
-      cert: join(tls, TLS_FILES.cert),
-      key: join(tls, TLS_FILES.key),
-    }),
-    user: env.HOLDFAST_SERVER_USER ?? '',
-    password,
-  }
-}
 
 /** Why the release is not ready, or null. */
 async function obstacle(env: NodeJS.ProcessEnv, flags: TargetFlags): Promise<string | null> {

@@ -404,6 +404,8 @@ networkPolicy:
   enabled: true
   # -- Who may connect to servers, sentinels and proxies, as NetworkPolicyPeers; empty: everybody.
   clients: []
+  # -- The pods of a [second site](#a-standby-in-a-second-site), as NetworkPolicyPeers. Both releases need it, and the same ports.
+  otherSite: []
   # -- Who may read metrics; empty: everybody.
   monitoring: []
   # -- Ports of the Kubernetes API, which the pods use, as it listens on them.
@@ -499,6 +501,10 @@ follow:
     existingSecret: ""
     # -- The name in its certificate. Empty: `follow.host`.
     serverName: ""
+
+site:
+  # -- The sentinels of another release, as `host[:port]` of their headless Service. An empty release becomes its [standby](#a-standby-in-a-second-site). No effect once they are paired.
+  standbyOf: ""
 
 tests:
   # -- Whether `helm test` has a pod.

@@ -55,8 +55,8 @@ export class Release {
    * Does not wait for the pods, like the README's command. Password and CA are read where applications find
    * them. Returns what helm prints.
    */
-  async install(): Promise<string> {
-    const notes = await this.apply('install')
+  async install(...flags: string[]): Promise<string> {
+    const notes = await this.apply('install', ...flags)
     const { data } = await get(`/api/v1/namespaces/${this.namespace}/secrets/holdfast-binding`)
     this.password = atob(data.password)
     this.url = atob(data.uri)
@@ -123,7 +123,8 @@ export class Release {
   }
 
   /**
-   * Waits until all workloads are up to date and ready, and all parts agree. Returns the primaries, by shard.
+   * Waits until all workloads are up to date and ready, and all parts agree. Returns the primaries, by shard;
+   * a standby has none.
    */
   async settled(): Promise<Pod[]> {
     const look = async () => {
@@ -168,8 +169,9 @@ export class Release {
     const name = this.isCluster ? 'holdfast-node' : 'holdfast-server'
     const { data } = await get(`/api/v1/namespaces/${this.namespace}/configmaps/${name}`)
     const hasQuorumWrites = /^quorum-writes /m.test(data['server.conf'])
+    const isStandby = infos.every(info => info.site_role === 'standby')
     const isRecorded = (info: Record<string, string>): boolean =>
-      info.deployment_state === 'confirmed' &&
+      info.deployment_state === (isStandby ? 'recorded' : 'confirmed') &&
       readRecord(info.deployment_record)!.members.filter(({ role }) => role !== 'learner').length === members
     const isWell = (info: Record<string, string>): boolean =>
       info.role === 'master'
@@ -178,29 +180,30 @@ export class Release {
           (!hasQuorumWrites ||
             `${info.quorum_state} ${info.quorum_members} ${info.quorum_members_online}` ===
               `leader ${size} ${size}`)
-        : info.master_link_status === 'up'
+        : info.master_link_status === 'up' && (!isStandby || isRecorded(info))
     const ill = servers.find((_, at) => !isWell(infos[at]!))
     if (ill) throw new Error(`${ill.name} says ${await this.ask(ill, 'INFO replication quorum')}`)
     const primaries = servers.filter((_, at) => infos[at]!.role === 'master')
-    const shards = this.isCluster ? Number(this.values['cluster.shards'] ?? 3) : 1
+    const shards = this.isCluster ? Number(this.values['cluster.shards'] ?? 3) : Number(!isStandby)
     if (primaries.length !== shards) throw new Error(`there are ${primaries.length} primaries`)
-    if (!this.isCluster) await this.expectNamed(primaries[0]!, servers)
+    if (!this.isCluster) await this.expectNamed(primaries[0], servers, infos[0]!.master_host)
     return primaries
   }
 
-  private async expectNamed(primary: Pod, servers: Pod[]): Promise<void> {
+  /** @param followed counts on a standby, which has no primary */
+  private async expectNamed(primary: Pod | undefined, servers: Pod[], followed = ''): Promise<void> {
     const others = servers.filter(pod => pod !== primary).map(({ name }) => name)
     const behind = await Promise.all(
       ['primary', 'replica'].map(role => endpointsOf(this.namespace, `holdfast-${role}`)),
     )
-    if (behind.join(' ') !== `${primary.name} ${others}`)
+    if (behind.join(' ') !== `${primary?.name ?? ''} ${others}`)
       throw new Error(`the Services have ${behind.join(' and ')}`)
     const sentinels = await this.pods('sentinel')
     for (const sentinel of sentinels) {
       const view = await this.ask(sentinel, 'SENTINEL MASTER mymaster')
       const healthy = (await this.ask(sentinel, 'SENTINEL REPLICAS mymaster')).match(/flags,slave,/g) ?? []
       const agrees = new RegExp(
-        `ip,${primary.name}\\..*flags,master,.*num-other-sentinels,${sentinels.length - 1},`,
+        `ip,${primary?.name ?? followed}[.,].*flags,master,.*num-other-sentinels,${sentinels.length - 1},`,
       )
       if (!agrees.test(view) || healthy.length !== others.length)
         throw new Error(`${sentinel.name} has ${healthy.length} replicas and ${view}`)

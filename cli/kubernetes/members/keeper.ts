@@ -1,23 +1,23 @@
 /**
  * The pod of the primary founds the deployment, and keeps its record in step with the roster. No hook is
  * needed, so it is the same under `helm --wait`, Argo CD and `kubectl apply`. It saves nothing, and after a
- * failover the next primary's pod goes on.
+ * failover the next primary's pod goes on. It also pairs a new standby, whose first pod then keeps the record.
  */
 import { subscribe } from 'node:diagnostics_channel'
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { wordsOf } from '../../../shared/bytes/ascii.ts'
-import { type Fields, parseInfo } from '../../../shared/health/fields.ts'
-import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { ROLE_CHANNEL, type RoleNews } from '../../../shared/io/process/role-news.ts'
 import { readRecord } from '../../../shared/replication/deployment.ts'
 import { samePeer } from '../find-primary.ts'
+import { isAbroad } from '../last-primary.ts'
 import { configured, type Pod, peerOf, readPod, required } from '../pod.ts'
+import { infoOf } from '../server-info.ts'
+import { standbyOf } from '../site/newcomer.ts'
 import { type Reading, Roster } from './roster.ts'
 import { isAsWanted, type Members, memberAt } from './wanted.ts'
 
-const ANSWER_WITHIN_MS = 5000
 /** The pause after a round that had to wait; it doubles. */
 const RETRY_MS = { first: 100, most: 3000 }
 /** Without quorum writes, a pod that fits on no node keeps the others from serving only this long. */
@@ -25,11 +25,13 @@ const PATIENCE_MS = 30_000
 
 type Log = (text: string) => void
 
-export function keepRecord(env: NodeJS.ProcessEnv, log: Log): void {
+export function keepRecord(env: NodeJS.ProcessEnv, pod: Pod, log: Log): void {
   const roster = new Roster(env)
   let keeper: Keeper | null = null
   subscribe(ROLE_CHANNEL, news => {
-    if ((news as RoleNews).role === 'primary') keeper ??= new Keeper(env, roster, log)
+    const { role, follows } = news as RoleNews
+    if (role === 'primary' || (pod.name.endsWith('-0') && isAbroad(follows, pod)))
+      keeper ??= new Keeper(env, roster, log)
     else {
       keeper?.stop()
       keeper = null
@@ -37,7 +39,7 @@ export function keepRecord(env: NodeJS.ProcessEnv, log: Log): void {
   })
 }
 
-/** For one term as the primary. */
+/** For one term as the primary, or as the first pod of a standby. */
 class Keeper {
   private readonly env: NodeJS.ProcessEnv
   private readonly roster: Roster
@@ -78,16 +80,22 @@ class Keeper {
     // Anew, because the kubelet renews the password and the certificate.
     const pod = readPod(this.env)
     const pods = [...this.listed('server', data), ...this.listed('sentinel', data)]
-    const info = await ownInfo(pod)
+    const info = await infoOf(pod, pod)
+    const isStandby = info.site_role === 'standby'
     // A primary that the release no longer has is about to hand over.
-    if (info.role !== 'master' || !pods.some(each => samePeer(each, pod))) return false
-    if (info.deployment_state !== 'confirmed') {
-      await this.found(pod, pods, mark, info.deployment_state)
+    if ((info.role !== 'master' && !isStandby) || !pods.some(each => samePeer(each, pod))) return false
+    if (info.deployment_state !== (isStandby ? 'recorded' : 'confirmed')) {
+      if (!info.site_role) await this.found(pod, pods, mark, info.deployment_state)
       return false
     }
     if (mark === 'unset') await this.roster.setMark()
     const { members, generation, version } = readRecord(info.deployment_record)!
     if (isAsWanted(members, pods)) {
+      const active = data === null ? standbyOf(this.env) : data['standby-of']
+      if (active && !info.site_role) {
+        await this.pair(pods, active)
+        return false
+      }
       this.tell(`The record lists the ${pods.length} pods (generation ${generation}, version ${version})`)
       return true
     }
@@ -111,6 +119,15 @@ class Keeper {
     await foundPods(venue, mark, mayOmit)
   }
 
+  private async pair(pods: Members, active: string): Promise<void> {
+    const { followSite, venueOf } = await import('./operations.ts')
+    const venue = venueOf(this.env, pods, line => this.tell(line))
+    await followSite(venue, peerOf(active, 'site.standbyOf')).then(
+      () => this.tell(`This release is paired with ${active}`),
+      (error: Error) => this.tell(`This release is not the standby of ${active} yet: ${error.message}`),
+    )
+  }
+
   /** The mounted files are the second choice, because they follow a change up to a minute later. */
   private listed(kind: 'server' | 'sentinel', data: Reading['data']): Members {
     const key = `${kind}s`
@@ -122,13 +139,4 @@ class Keeper {
     if (line !== this.lastLine) this.log(line)
     this.lastLine = line
   }
-}
-
-/** INFO replication of this pod's server. */
-async function ownInfo(pod: Pod): Promise<Fields> {
-  const login = [pod.serverUser ?? '', pod.password] as const
-  const conversation = await Conversation.open(pod, ANSWER_WITHIN_MS, login, pod.secure)
-  const answer = await conversation.ask('INFO', 'replication').finally(() => conversation.close())
-  if (answer instanceof Error) throw answer
-  return parseInfo(String(answer))
 }

@@ -1,9 +1,12 @@
-/** The operations of `holdfast members`, for pods. A server loads them only when there is something to do. */
+/** Operations of `holdfast members` and `site`. A server loads them only when there is something to do. */
+import type { Peer } from '../../../shared/io/net/conversation.ts'
 import { SYSTEM } from '../../cluster/ports.ts'
 import { changeMembers } from '../../members/change.ts'
 import { found } from '../../members/found.ts'
 import { look, seenIn } from '../../members/look.ts'
 import { entryOf, type Venue } from '../../members/venue.ts'
+import { follow } from '../../site/follow.ts'
+import { siteVenue } from '../../site/venue.ts'
 import { targetOf } from '../access.ts'
 import { required } from '../pod.ts'
 import type { Reading } from './roster.ts'
@@ -29,6 +32,12 @@ export async function foundPods(venue: Venue, mark: Reading['mark'], mayOmit: bo
       members = members.filter(pod => pod.kind === 'sentinel' || seenIn(now, pod).fields !== null)
   }
   await found(venue, { members, acceptLoss: mark === 'unset' || mark === 'needless' })
+}
+
+/** @param sentinel of the active site, which takes this release's logins */
+export async function followSite(venue: Venue, sentinel: Peer): Promise<void> {
+  const active = await siteVenue({ ...venue.target, addresses: [sentinel], sentinels: true }, WAIT_MS / 1000)
+  await follow(venue, { ...active, tell: venue.tell })
 }
 
 /** A new pod that does not answer holds up no other change. Returns those. */

@@ -7,8 +7,12 @@ metadata:
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
   {{- include "holdfast.annotations" (dict "root" .) }}
+{{- $active := include "holdfast.standbyOf" . }}
 {{- if not (include "holdfast.isCluster" .) }}
 data:
+  {{- with $active }}
+  standby-of: {{ quote . }}
+  {{- end }}
   servers: |
     {{- include "holdfast.servers" . | trim | nindent 4 }}
   sentinels: |

@@ -79,6 +79,13 @@ spec:
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- if and $.Values.networkPolicy.otherSite (ne $component "proxy") }}
+    - from:
+        {{- toYaml $.Values.networkPolicy.otherSite | nindent 8 }}
+      ports:
+        - protocol: TCP
+          port: {{ $part.port }}
+    {{- end }}
     {{- with $.Values.networkPolicy.extraIngress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -104,6 +111,15 @@ spec:
         - protocol: TCP
           port: {{ $.Values.sentinel.port }}
         {{- end }}
+    {{- with $.Values.networkPolicy.otherSite }}
+    - to:
+        {{- toYaml . | nindent 8 }}
+      ports:
+        - protocol: TCP
+          port: {{ $.Values.server.port }}
+        - protocol: TCP
+          port: {{ $.Values.sentinel.port }}
+    {{- end }}
     # Names; on OpenShift by 5353.
     - ports:
         {{- range $port := list 53 5353 }}

@@ -70,6 +70,9 @@ spec:
             - name: HOLDFAST_USER
               value: holdfast-node
             {{- end }}
+            {{- if include "holdfast.standbyOf" . }}
+            {{- include "holdfast.pairingEnvironment" . | nindent 12 }}
+            {{- end }}
             {{- if $reader }}
             {{- include "holdfast.apiEnvironment" . | nindent 12 }}
             {{- end }}

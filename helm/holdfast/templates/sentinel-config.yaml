@@ -10,6 +10,9 @@ metadata:
     app.kubernetes.io/component: sentinel
   {{- include "holdfast.annotations" (dict "root" .) }}
 data:
+  {{- with include "holdfast.standbyOf" . }}
+  standby-of: {{ quote . }}
+  {{- end }}
   # A sentinel without state asks them who is the primary.
   servers: |
     {{- include "holdfast.servers" . | trim | nindent 4 }}

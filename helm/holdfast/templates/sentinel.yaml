@@ -35,7 +35,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        checksum/config: {{ omit (include (print $.Template.BasePath "/sentinel-config.yaml") . | fromYaml).data "servers" | toJson | sha256sum }}
+        checksum/config: {{ omit (include (print $.Template.BasePath "/sentinel-config.yaml") . | fromYaml).data "servers" "standby-of" | toJson | sha256sum }}
         {{- with $sentinel.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

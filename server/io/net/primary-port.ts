@@ -70,7 +70,9 @@ export class PrimaryPort {
   }
 
   private relay(client: Socket): void {
-    const { link, server } = this.replication
+    const { link, server, wiring } = this.replication
+    // Its address may then be that of a replica in the other site, which would answer with stale data.
+    if (wiring.gates.admission.isStandby?.() && !this.replication.linkUp()) return void client.destroy()
     const { host, port } = link.outside?.via ?? link
     const to = { host, port, source: server.store.path('bind-source-addr') }
     const relay = new Relay(
