@@ -17,6 +17,7 @@ const SEEDS = {
   damage: seedsOfSuite(6, 60),
   'cluster-damage': seedsOfSuite(2, 20),
   members: seedsOfSuite(4, 60),
+  sites: seedsOfSuite(3, 30),
 }
 /** So many plans have even the rarest kind often. Only those run that have one which has not applied yet. */
 const PLANS = 2000

@@ -31,6 +31,8 @@ export interface Complaint {
 export class Application {
   answered = 0
   isStopping = false
+  /** Between two pipelines it waits for one of these. */
+  pausesMs = [1, 1, 2, 30]
   private counter = 0
   private pushes = 0
   private text = '$-1'
@@ -121,7 +123,7 @@ export class Application {
     const steps = this.planned.splice(0, Math.min(random.between(1, 4), IN_FLIGHT_MAX - this.inFlight.length))
     for (const step of steps) this.inFlight.push([step, time.now])
     if (steps.length > 0) send(steps.map(([line]) => line))
-    this.life.after(random.pick([1, 1, 2, 30]), () => this.produce(send))
+    this.life.after(random.pick(this.pausesMs), () => this.produce(send))
   }
 
   private read(): Step {

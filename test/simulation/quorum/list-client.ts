@@ -27,6 +27,9 @@ export interface Habits {
   readonly optsOut?: boolean
 }
 
+/** What a client may use of an appliance. */
+export type Reach = Pick<Appliance, 'manners' | 'sentinels' | 'servers' | 'world'>
+
 export class History {
   readonly operations: Operation[] = []
   /** Whether the servers owe the promise of quorum writes for a request that is sent now. */
@@ -70,7 +73,7 @@ export function* askSwitching(
 export class ListClient {
   /** Makes its pauses that many times longer. */
   slowdown = 1
-  private readonly appliance: Appliance
+  private readonly appliance: Reach
   private readonly habits: Habits
   private readonly history: History
   private readonly life: Life
@@ -78,7 +81,7 @@ export class ListClient {
   private caller: Caller | null = null
   private count = 0
 
-  constructor(appliance: Appliance, name: string, habits: Habits, history: History) {
+  constructor(appliance: Reach, name: string, habits: Habits, history: History) {
     this.appliance = appliance
     this.habits = habits
     this.history = history

@@ -14,6 +14,8 @@ import { type MembersPlan, membersPlanOf } from '../membership/plan.ts'
 import { type ProxyPlan, ProxyRun } from '../proxy/proxy-run.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
+import { type SitesPlan, sitesPlanOf } from '../standby/plan.ts'
+import { SitesRun } from '../standby/sites-run.ts'
 import { AsyncRun } from './async-run.ts'
 import { busyPlanOf, withLongCommands } from './long-commands.ts'
 import { type Plan, planOf } from './plan.ts'
@@ -28,6 +30,7 @@ export type AnyPlan =
   | ProxyPlan
   | DamagePlan
   | MembersPlan
+  | SitesPlan
 
 /** By the `MODE` of `make sim`. */
 export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
@@ -41,6 +44,7 @@ export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
   ['damage', seed => damagePlanOf(seed, 'sentinels')],
   ['cluster-damage', seed => damagePlanOf(seed, 'cluster')],
   ['members', membersPlanOf],
+  ['sites', sitesPlanOf],
 ])
 
 export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome> {
@@ -56,6 +60,7 @@ export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome
 
 function outcomeOf(plan: AnyPlan, hooks: Hooks): Outcome | Promise<Outcome> {
   if ('damage' in plan) return new DamageRun(plan, hooks).outcome()
+  if ('sites' in plan) return new SitesRun(plan, hooks).outcome()
   if ('voters' in plan) return new MembersRun(plan).outcome()
   if ('proxies' in plan) return new ProxyRun(plan, hooks).outcome()
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()

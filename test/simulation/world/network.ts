@@ -30,6 +30,8 @@ export class VirtualNetwork {
   splitsPackets = true
   /** Clients that a partition treats like the host that they stand beside. */
   readonly beside = new Map<string, string>()
+  /** Where hosts are on a line, in the ms that a packet takes. Any other host is near to all. */
+  readonly places = new Map<string, number>()
   /** Host names, with their addresses. */
   readonly names = new Map<string, string>()
   private readonly listening = new Map<string, { life: Life; accept: (connection: Accepted) => void }>()
@@ -74,7 +76,10 @@ export class VirtualNetwork {
     const cut = lossy.size > 0 && lossy.has(`${beside.get(from) ?? from}>${beside.get(to) ?? to}`)
     if (cut || this.unplugged.has(to) || (this.lostPerMille > 0 && random.below(1000) < this.lostPerMille)) {
       time.after(RETRANSMIT_MS, () => wanted() && this.carry(from, to, arrive, wanted))
-    } else time.after(this.queueMs(from) + 0.05 + (this.slowestMs * random.below(1000)) / 1000, arrive)
+      return
+    }
+    const distanceMs = Math.abs(this.places.get(from)! - this.places.get(to)!) || 0
+    time.after(distanceMs + this.queueMs(from) + 0.05 + (this.slowestMs * random.below(1000)) / 1000, arrive)
   }
 
   private queueMs(from: string): number {

@@ -1,0 +1,94 @@
+/* The operator of two sites, who repeats each command for a while, and then abandons it. */
+import { count, type Tally } from '../checkers/excuses.ts'
+import { entryOf } from '../quorum/recorded.ts'
+import type { Machine } from '../world/machine.ts'
+import { SENTINEL_PORT } from '../world/sentinel-machine.ts'
+import { epochOf, leaderOf, roleOf, type Side, type TwoSites } from './two-sites.ts'
+
+const TIMEOUT_MS = 300
+/** How long the operator watches sites that do not recover, before each forced promotion. */
+const PATIENCE_MS = 4000
+
+export class Operator {
+  /** The sites that were told to take over by force, and those that were allowed a minority. */
+  readonly forced = new Set<Side>()
+  readonly minorities = new Set<Side>()
+  onForce: (side: Side) => void = () => {}
+  private readonly sites: TwoSites
+  private readonly tally: Tally
+
+  constructor(sites: TwoSites, tally: Tally) {
+    this.sites = sites
+    this.tally = tally
+  }
+
+  found({ id, proxy, sentinels, servers }: Side): void {
+    if (servers[0]!.node.deployment.record !== null) return
+    const members = [
+      ...servers.map(each => entryOf(each)),
+      ...sentinels.map(({ host, myid }) => ({ kind: 'sentinel', host, port: SENTINEL_PORT, id: myid })),
+      { kind: 'proxy', host: proxy.host, port: 6379 },
+    ]
+    this.send(servers[0], `DEPLOYMENT FOUND ${JSON.stringify({ id, generation: 1, version: 1, members })}`)
+  }
+
+  pair(): void {
+    const { east, servers, west } = this.sites
+    const record = leaderOf(west)?.node.deployment.record
+    if (record && !servers.some(epochOf)) this.send(leaderOf(east), `SITE JOIN ${JSON.stringify(record)}`)
+  }
+
+  switch(ms: number): void {
+    const { active, servers } = this.sites
+    const epoch = Math.max(1, ...servers.map(epochOf))
+    this.repeat(ms, () => this.send(leaderOf(active), `SITE SWITCH ${epoch}`))
+  }
+
+  /** The command goes to any server, so that bids compete. */
+  promote(side: Side, ms: number, takesMinority = false): void {
+    const { random } = this.sites.world
+    const epoch = Math.max(...side.servers.map(epochOf))
+    this.onForce(side)
+    this.forced.add(side)
+    if (takesMinority) this.minorities.add(side)
+    const line = `SITE PROMOTE ${epoch}${takesMinority ? ' MINORITY' : ''}`
+    this.repeat(ms, () => this.send(leaderOf(side) ?? random.pick(side.servers), line))
+  }
+
+  rejoin(): void {
+    for (const server of this.sites.servers) if (roleOf(server) === 'deposed') this.send(server, 'SITE REJOIN')
+  }
+
+  repeat(ms: number, order: () => void): void {
+    const { random, time } = this.sites.world
+    for (let atMs = 0; atMs <= ms; atMs += random.pick([1, 40, 150, 300])) time.after(atMs, order)
+    this.sites.trouble(ms + 10)
+  }
+
+  /** After the last fault. Force needs a reason: a promotion that was left unfinished, or a lost majority. */
+  repair(waitedMs: number): void {
+    const { sites } = this
+    this.pair()
+    this.rejoin()
+    if (waitedMs === 0 || waitedMs % PATIENCE_MS !== 0) return
+    const has = (side: Side, role: string): boolean => side.servers.some(each => roleOf(each) === role)
+    const stuck = [sites.east, sites.west].filter(side => leaderOf(side) === undefined)
+    const unfinished = stuck.find(side => this.forced.has(side) && has(side, 'candidate'))
+    const broken = stuck.find(side => this.hasLostMajority(side))
+    const isServing = sites.servers.some(each => each.node.pairing.site?.leads && roleOf(each) === 'active')
+    const side = broken && !isServing ? sites.other(broken) : unfinished
+    if (side === undefined) return
+    count(this.tally, 'site promote --force')
+    this.promote(side, 300)
+  }
+
+  /** Whether so many of its servers may have lost data since then that a confirmed write can be gone. */
+  hasLostMajority(side: Side, since = 0): boolean {
+    const { length } = [...side.forgotAt.values()].filter(at => at >= since)
+    return length >= (this.minorities.has(side) ? 1 : 2)
+  }
+
+  private send(server: Machine | undefined, line: string): void {
+    if (server?.isRunning) this.sites.commands(server, [line], TIMEOUT_MS, () => {})
+  }
+}
