@@ -5,7 +5,8 @@
 
 import { DEPLOYMENT_ID, type DeploymentMember } from '../../shared/replication/deployment.ts'
 import * as schema from '../../shared/replication/schema.ts'
-import { SITE_ROLES, siteRecord } from '../../shared/replication/sites.ts'
+import { SITE_ROLES, type SiteRecord, siteRecord } from '../../shared/replication/sites.ts'
+import { flawOf } from '../deployment/changes.ts'
 import { type Address, nameOf } from '../peers/address.ts'
 import { LinkPool, PeerLink } from '../peers/links.ts'
 import { bid, rank } from '../quorum/site-schema.ts'
@@ -36,6 +37,18 @@ const GREETING = record({
     record({ generation: count, epoch: count, replid: id, lag: record({ ms: count, bytes: count }) }),
   ),
 })
+
+/** What the core takes for granted, beyond the form. */
+function isCoherent({ bid, deployment, record }: Greeting): boolean {
+  const isSound = ({ active, seal, standby }: SiteRecord): boolean =>
+    flawOf(active) === null &&
+    (standby === null ? seal === undefined : standby.id !== active.id && flawOf(standby) === null)
+  if (record !== null && !isSound(record)) return false
+  return (
+    bid === undefined ||
+    (isSound(bid.record) && bid.record.active.id === deployment && bid.members.length > 0)
+  )
+}
 
 export interface Heard {
   readonly greeting: Greeting
@@ -114,7 +127,8 @@ export class Greetings {
   hear(text: string, dialled = ''): string | null {
     const { last, wiring } = this
     const told = schema.parsed<Greeting>(text, GREETING)
-    if (told === null || /[^ -~]/.test(JSON.stringify(told))) return 'not a greeting of a server'
+    if (told === null || /[^ -~]/.test(JSON.stringify(told)) || !isCoherent(told))
+      return 'not a greeting of a server'
     if (this.own.declines(told)) return 'it has data of its own, and a standby must be empty'
     const { id } = told.from
     const listed = told.record?.active.members.find(each => each.id === id)?.host

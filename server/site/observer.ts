@@ -50,6 +50,7 @@ export class SiteObserver {
     const { confirmation, keyspace, replicationLog: log } = server
     if (this.loggedBy?.history !== history.id) this.loggedBy = { history: history.id, offset: log.end }
     const isLeader = leader?.hasLease === true && leader.isRecorded
+    const isBacking = leader !== null || core.follower.backs !== ''
     const awaitsBytes = ['connecting', 'handshake', 'connected'].includes(link.phase)
     return {
       site: deployment.id,
@@ -69,7 +70,8 @@ export class SiteObserver {
       dataEpoch: core.durability.dataEpoch,
       isIntact: quorum.memberState.intact,
       isLeader,
-      isIdle: leader === null && core.leadership.election === null && core.follower.backs === '',
+      isBacking,
+      isIdle: !isBacking && core.leadership.election === null,
       mayAppend: mayAppend(server),
       link: {
         host: link.host,

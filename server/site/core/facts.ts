@@ -65,7 +65,9 @@ export interface Facts {
   readonly isIntact: boolean
   /** It has the lease, and its first entry is committed. */
   readonly isLeader: boolean
-  /** It neither leads, nor stands, nor backs another. */
+  /** It leads, or backs a leader or a candidate that a majority has admitted. */
+  readonly isBacking: boolean
+  /** It does none of that, and does not stand for election. */
   readonly isIdle: boolean
   readonly mayAppend: boolean
 

@@ -3,14 +3,17 @@
 import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
 import { commonEnd, parseBranches } from '../../log/ancestry.ts'
 import type { SiteState } from '../../quorum/core/site-state.ts'
+import { sameAddress } from '../../quorum/sync-set.ts'
 import {
   type Action,
   type Facts,
   type Greeting,
   isSameEpoch,
+  latestOf,
   NO_DATA,
   rankOf,
   recordOfSite,
+  serversOf,
 } from './facts.ts'
 
 const LEFT_MAX = 4
@@ -28,8 +31,24 @@ export function newsOf(facts: Facts): SiteRecord | undefined {
   const told = heard.filter(({ deployment }) => isFree || recordOfSite(known, deployment) !== undefined)
   return [isOurWork || cameCommitted ? logged : null, ...told.map(({ record }) => record)]
     .filter(record => record !== null)
-    .filter(isNews)
+    .filter(record => isNews(record) && !mayOutrank(facts, record))
     .sort((a, b) => (supersedes(a, b) ? -1 : 1))[0]
+}
+
+/**
+ * Our sync set may have begun a later epoch than that, and confirmed writes, before we learn of the commit.
+ * So we stay in it, until so many members have taken the other record that it has no majority.
+ */
+function mayOutrank(facts: Facts, record: SiteRecord): boolean {
+  const { set, site, state } = facts
+  if (state === undefined || set === null || isSameEpoch(state.record, record)) return false
+  const ours = state.bid?.record ?? latestOf(facts)!
+  const lead = set.leader === '' ? ours.epoch - record.epoch : compareEpochs(ours, record)
+  const others = serversOf(facts, site).filter(each => isSameEpoch(each.record, record))
+  const gone = set.members.filter(each =>
+    others.some(({ from }) => from.id === each.id || sameAddress(from, each)),
+  )
+  return lead > 0 && 2 * gone.length < set.members.length
 }
 
 /** On a server that knows no record: a deployment that serves data is not stopped by a mistyped address. */
@@ -44,10 +63,7 @@ export function learn(facts: Facts, record: SiteRecord): Action {
   if (record.active.id === site && set?.origin === record.charter.origin)
     return { type: 'note', state: { ...next, role: 'active', bid: undefined } }
   const isNewEpoch = !isSameEpoch(state?.record, record)
-  // A set that has had a leader may be serving, in a later epoch than that.
-  const outranks = state?.bid && set?.leader !== '' && compareEpochs(state.bid.record, record) > 0
-  if (state?.role === 'deposed' || outranks || (state?.bid && !isNewEpoch))
-    return { type: 'note', state: next }
+  if (state?.role === 'deposed' || (state?.bid && !isNewEpoch)) return { type: 'note', state: next }
   if (isNewEpoch && mayHaveOwnWrites(facts, record))
     return { type: 'leave', state: { ...leaving(facts, next), role: 'deposed', lost: undefined } }
   const role = roleIn(record, site)
@@ -68,17 +84,21 @@ export function leaving(facts: Facts, state: SiteState): SiteState {
 
 function mayHaveOwnWrites({ isEmpty, logged, set, site, state }: Facts, record: SiteRecord): boolean {
   if (logged?.id !== record.id) return !isEmpty && (set !== null || record.active.id !== site)
-  if (isForcedSince(logged, record) && isForcedSince(state?.record, record)) return true
+  const hasKept = !isParted(state?.record, record) && set?.origin !== logged.charter.origin
+  if (isParted(logged, record) && !hasKept) return true
   // After an accepted loss a set may have gone on without the seal.
   return set !== null && set.leader !== '' && set.generation >= record.charter.generation
 }
 
-function isForcedSince(earlier: SiteRecord | null | undefined, { forced }: SiteRecord): boolean {
-  return forced !== undefined && forced.branches !== earlier?.forced?.branches
+/** Whether one of them follows a forced promotion that the other does not. */
+function isParted(ours: SiteRecord | null | undefined, { forced }: SiteRecord): boolean {
+  return forced?.branches !== ours?.forced?.branches
 }
 
 /** The offset at which our log has left the active site's; -1 if that is unknown. */
 export function forkOf({ branches, end, logged }: Facts, record: SiteRecord): number {
-  if (!isForcedSince(logged, record)) return -1
-  return Math.min(end, commonEnd(branches, parseBranches(record.forced!.branches)))
+  if (!isParted(logged, record)) return -1
+  // Our own promotion may be the one that has not prevailed.
+  const { forced } = (logged?.forced?.epoch ?? 0) > (record.forced?.epoch ?? 0) ? logged! : record
+  return Math.min(end, commonEnd(branches, parseBranches(forced!.branches)))
 }

@@ -16,6 +16,8 @@ const UNPAIRED = 'ERR this deployment has no second site'
 const KEEPING = 'TRYAGAIN this server has not yet saved the writes that only it has'
 /** Writes stop until the standby has caught up, so a switch begins only if that is near. */
 const SWITCH_LAG_MS = 1000
+/** A repeated promotion replaces a bid that is older than this, and has neither a leader nor an election. */
+const BID_MS = 3000
 
 function refuseChange(facts: Facts): string | null {
   const { isCommitted, isLeader, mayAppend, state } = facts
@@ -119,7 +121,9 @@ function force(facts: Facts, state: SiteState, takesMinority: boolean, fresh: st
   const mayWin = ({ members, rank }: Bid): boolean =>
     2 * upAmong(members).length > members.length &&
     upAmong(members).some(each => compareRanks(each.rank, rank) >= 0)
-  if (state.bid !== undefined && isForced(state.bid) && mayWin(state.bid)) return null
+  // Its members may be in another bid, or have lost their votes with their power.
+  const isStuck = facts.roleMs > BID_MS && !facts.isBacking
+  if (state.bid !== undefined && isForced(state.bid) && mayWin(state.bid) && !isStuck) return null
 
   const active = withPresent(deployment, present)
   const voters = foundersOf(active)

@@ -72,4 +72,15 @@ export const rules: Rule[] = [
     'offset > facts.end',
     'false',
   ]),
+  rule('A server that refuses clients still applies the stream', /refused writes/, [
+    'server/engine/admission/checks.ts',
+    'isStream ? null : admission.unfounded()',
+    'admission.unfounded()',
+  ]),
+  rule('A member stays in a set that may have begun a later epoch', /the roles/, [
+    LEARNING,
+    'lead > 0',
+    'false',
+  ]),
+  rule('A repeated promotion replaces a bid that cannot win', STUCK, [ORDERS, '&& !isStuck', '']),
 ]

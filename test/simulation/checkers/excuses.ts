@@ -24,7 +24,8 @@ export const EXCUSES = {
   'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
   'forced promotion': '`holdfast site promote --force` loses the writes that the standby had not received.',
   'closed by a promotion': 'Proxies close the connections that may have lost writes by it.',
-  'no disk has it': 'A write is in no such file if all servers that had it have lost it, with their disks or power.',
+  'no disk has it':
+    'A write is in no such file if all servers that had it have lost it, with their disks or power.',
 } as const
 
 /** From docs/runbook.md. */
@@ -43,7 +44,8 @@ export const STEPS = {
   'members add': 'holdfast members add',
   'empty directory': 'start it with an empty directory, and repeat the command',
   'failover --accept-loss, relocate': '| The primary is gone, and no replica is fit:',
-  'site promote --force': '| One of two sites has lost most of its members, or a promotion was left unfinished. |',
+  'site promote --force':
+    '| One of two sites has lost most of its members, or a promotion was left unfinished. |',
   'replica-priority': 'its `replica-priority` is above 0',
   REPLICAOF: 'let the sentinels reconfigure it, or run `REPLICAOF` yourself',
 } as const

@@ -23,7 +23,12 @@ export interface QuorumSetup {
 }
 
 /** Shorter than Redis's, in proportion to down-after. */
-export const SENTINEL_PERIODS = { publish: 500, tiltPeriod: 300, electionTimeout: 1000, slaveReconfTimeout: 1000 }
+export const SENTINEL_PERIODS = {
+  publish: 500,
+  tiltPeriod: 300,
+  electionTimeout: 1000,
+  slaveReconfTimeout: 1000,
+}
 const UNUSED_GROUPS = ['hash', 'set', 'sorted-set', 'stream', 'bitmap', 'hyperloglog', 'geo', 'cluster']
 export const COMMANDS = allCommands.filter(({ group }) => !UNUSED_GROUPS.includes(group))
 const COMMAND_TIMEOUT_MS = 1000

@@ -147,7 +147,16 @@ const OWN = {
 } satisfies Record<string, (scene: Scene) => Done>
 
 export const ACCIDENTS = [
-  ...(['kill', 'power loss', 'empty disk', 'pause', 'SIGTERM', 'clock jump', 'slow disk', 'full disk'] as const),
+  ...([
+    'kill',
+    'power loss',
+    'empty disk',
+    'pause',
+    'SIGTERM',
+    'clock jump',
+    'slow disk',
+    'full disk',
+  ] as const),
   ...(['partition', 'parted sites', 'packet loss', 'reset', 'failover', 'failover', 'save'] as const),
 ]
 

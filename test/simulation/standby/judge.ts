@@ -52,7 +52,11 @@ export class Judge {
       const standing = this.standings.get(each.server)
       this.lineages.push(standing && standing.since <= each.invokedAt ? standing.lineage : null)
       const hasHeard = (standing?.heardAt ?? each.invokedAt) < each.invokedAt
-      demand(!hasHeard || !isConfirmed(each), 'deposed', () => `${describe(each)} is confirmed after the news`)
+      demand(
+        !hasHeard || !isConfirmed(each),
+        'deposed',
+        () => `${describe(each)} is confirmed after the news`,
+      )
     }
   }
 
@@ -73,7 +77,8 @@ export class Judge {
     const { lineages, operations } = this
     const { host, node } = leaderOf(this.sites)!
     const lists = new Map(LISTS.map(list => [list, listAt(node, list)]))
-    if (this.operator.forced.size === 0) return [...checkLists(operations, lists), ...checkWriters(operations)]
+    if (this.operator.forced.size === 0)
+      return [...checkLists(operations, lists), ...checkWriters(operations)]
     const last = this.standings.get(host)!.lineage
     const final = new Set([...lists.values()].flat())
     const broken = [...new Set(lineages).add(last)].flatMap(lineage => {
@@ -91,7 +96,9 @@ export class Judge {
   private *checkGone(gone: Append[], tally: Tally): Generator<Violation> {
     const { operator, sites } = this
     const files = sites.servers.flatMap(({ disk }) =>
-      [...disk.root.names.keys()].filter(name => name.startsWith('lost-writes-')).map(name => disk.text(name)!),
+      [...disk.root.names.keys()]
+        .filter(name => name.startsWith('lost-writes-'))
+        .map(name => disk.text(name)!),
     )
     const isWhole = operator.minorities.size === 0 && [...operator.forced][0]!.forgotAt.size === 0
     for (const each of gone) {
@@ -99,7 +106,9 @@ export class Judge {
         yield new Violation('lost', `${describe(each)} is gone, though the standby had it`)
       const word = new RegExp(`[\\n\\x80-\\x8f]${each.element}\\D`)
       if (files.some(text => word.test(text))) continue
-      const mayBeNowhere = [sites.east, sites.west].some(side => operator.hasLostMajority(side, each.invokedAt))
+      const mayBeNowhere = [sites.east, sites.west].some(side =>
+        operator.hasLostMajority(side, each.invokedAt),
+      )
       if (mayBeNowhere) count(tally, 'no disk has it')
       else yield new Violation('kept', `${describe(each)} is gone, and in no file`)
     }
@@ -127,7 +136,8 @@ export function* checkPrefix(
     if (isConfirmed(each)) shown.set(each.length - 1, each.element)
     for (const [at, element] of shown) {
       const other = places.getOrInsert(`${each.list} ${at}`, element)
-      if (other !== element) yield new Violation('dirty', `${describe(each)} has ${element} in place of ${other}`)
+      if (other !== element)
+        yield new Violation('dirty', `${describe(each)} has ${element} in place of ${other}`)
       if (final.has(element) && lists.get(each.list)![at] !== element)
         yield new Violation('prefix', `${element} has moved since ${describe(each)}`)
     }

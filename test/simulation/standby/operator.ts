@@ -56,7 +56,8 @@ export class Operator {
   }
 
   rejoin(): void {
-    for (const server of this.sites.servers) if (roleOf(server) === 'deposed') this.send(server, 'SITE REJOIN')
+    for (const server of this.sites.servers)
+      if (roleOf(server) === 'deposed') this.send(server, 'SITE REJOIN')
   }
 
   repeat(ms: number, order: () => void): void {

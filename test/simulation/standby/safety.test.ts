@@ -192,3 +192,64 @@ test('A site that has lost data does not overwrite its standby', () => {
   it.untilFollowing(it.east)
   expect(it.ask(it.east[0], 'GET k')).toContain('first')
 })
+
+test('A server that refuses clients still applies the stream', () => {
+  const it = switchedUnheard()
+  const { fullSyncs } = it
+  it.world.network.splitsPackets = false
+  it.world.network.heal()
+  it.untilFollowing(it.east)
+  expect(
+    it.world.trace.filter(line => line.includes('CRITICAL')),
+    'refused writes',
+  ).toEqual([])
+  for (const each of it.east) expect(it.ask(each, 'GET k')).toContain('second')
+  expect(it.fullSyncs).toBe(fullSyncs)
+})
+
+/** East has lifted its seal and committed a write. Only its primary knew of the commit, and is gone. */
+function liftedUntold(): Pair {
+  const it = switchedUnheard()
+  const [primary] = it.east
+  const client = it.connect(primary)
+  it.world.run(10)
+  it.when(primary, 'site of epoch 3', () => primary.losePower())
+  client.sendAtOnce(['SITE PROMOTE 1', 'SET k third'])
+  it.world.runUntil(() => !primary.isRunning)
+  return it
+}
+
+test('A member stays in a set that may have begun a later epoch', () => {
+  const it = liftedUntold()
+  it.world.network.heal()
+  it.world.run(1500)
+  expect(it.roles(it.east.slice(1)), 'the roles').toBe('active')
+  it.elect(it.east[1])
+  expect(it.ask(it.east[1], 'GET k')).toContain('third')
+})
+
+test('it gives up when the set has no majority, and keeps the writes since its own promotion', () => {
+  const it = liftedUntold()
+  const [primary, member, last] = it.east
+  it.world.network.heal()
+  it.restartEmpty(primary, member)
+  expect(it.site(last, 'role')).toBe('deposed')
+  const kept = last.disk.text(it.site(last, 'lost_writes').split('/').pop())
+  expect(kept).toContain('third')
+  expect(kept).not.toContain('first')
+})
+
+test('A repeated promotion replaces a bid that cannot win', () => {
+  const it = Pair.joined()
+  it.world.run(1500)
+  for (const each of it.east) each.kill()
+  it.when(it.west[0], 'state leader', () => {
+    for (const each of it.west) each.losePower()
+  })
+  it.order(it.west[0], 'PROMOTE')
+  it.world.runUntil(() => !it.west[0].isRunning)
+  for (const each of it.west) each.boot()
+  it.world.run(3500)
+  it.order(it.west[0], 'PROMOTE')
+  expect(it.ask(it.primary(it.west), 'GET k')).toContain('first')
+})

@@ -155,3 +155,17 @@ test('a deployment without quorum writes is refused by name', () => {
   const it = new Pair('quorum-writes no')
   expect(it.ask(it.east[0], it.joining())).toMatch(/needs quorum writes/)
 })
+
+test('a greeting that contradicts itself is refused', () => {
+  const it = Pair.joined()
+  const greeting = it.west[1].node.pairing.site.greeting()
+  const next = { ...greeting.record, epoch: 2, forced: { epoch: 2, site: 'west', branches: '' } }
+  for (const wrong of [
+    { record: { ...next, active: { ...next.active, members: [] } } },
+    { record: { ...next, standby: next.active } },
+    { bid: { record: next, members: [{ ...greeting.from, host: it.west[1].host }], rank: [1, 0] } },
+  ]) {
+    const line = `REPLCONF SITE ${JSON.stringify({ ...greeting, ...wrong })}`
+    expect(it.ask(it.west[0], line)).toMatch(/not a greeting/)
+  }
+})

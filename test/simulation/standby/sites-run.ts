@@ -52,7 +52,9 @@ export class SitesRun extends Run {
     const { world } = sites
     this.found()
     history.isPromised = true
-    const clients = Object.entries(CLIENTS).map(([name, each]) => new ListClient(this.reach, name, each, history))
+    const clients = Object.entries(CLIENTS).map(
+      ([name, each]) => new ListClient(this.reach, name, each, history),
+    )
     this.launch(sites.east.proxy)
     if (plan.faults[0]?.kind === 'struck pairing') operator.repeat(300, () => operator.pair())
     else this.repairUntil(() => sites.illness())
@@ -62,14 +64,19 @@ export class SitesRun extends Run {
     while (world.time.now <= Math.max(end, sites.troubledUntil)) this.step()
     world.note('*', 'the faults have ended')
     const start = world.time.now
-    const silence = (): string | null => ((history.latest?.invokedAt ?? 0) >= start ? null : 'no write is confirmed')
+    const silence = (): string | null =>
+      (history.latest?.invokedAt ?? 0) >= start ? null : 'no write is confirmed'
     for (const client of clients.slice(1)) client.slowdown = 3
     this.repairUntil(() => sites.illness() ?? silence())
     this.healedAfterMs = world.time.now - start
     for (const each of [...clients, ...applications]) each.stop()
-    const unrest = (): string | null => (applications.every(({ isDone }) => isDone) ? null : 'a reply never comes')
+    const unrest = (): string | null =>
+      applications.every(({ isDone }) => isDone) ? null : 'a reply never comes'
     this.repairUntil(() => sites.illness() ?? unrest() ?? difference(sites))
     this.judge.look()
+    // A full sync would hide this from all other checks.
+    const diverged = world.trace.find(line => /== CRITICAL ==|has diverged/.test(line))
+    demand(diverged === undefined, 'digest', () => diverged!)
     return this.judge.verdict(this.tally)
   }
 
@@ -90,7 +97,11 @@ export class SitesRun extends Run {
 
   private repairUntil(problem: () => string | null): void {
     for (let ms = 0, wrong = problem(); wrong !== null; ms += STEP_MS, wrong = problem()) {
-      demand(ms < HEALING_MAX_MS, 'healing', () => `${wrong}; the roles are ${this.sites.servers.map(roleOf)}`)
+      demand(
+        ms < HEALING_MAX_MS,
+        'healing',
+        () => `${wrong}; the roles are ${this.sites.servers.map(roleOf)}`,
+      )
       if (ms % 100 === 0) this.operator.repair(ms)
       this.step()
     }
