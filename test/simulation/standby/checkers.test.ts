@@ -1,0 +1,56 @@
+/* The judges of two sites notice servers and proxies that are broken on purpose. */
+import { afterEach, expect, test, vi } from 'vitest'
+import { ClientWrites } from '../../../server/site/client-writes.ts'
+import { SitePerformer } from '../../../server/site/performer.ts'
+import { Site } from '../../../server/site/site.ts'
+import { breaks } from '../scenarios/run-plan.ts'
+import type { SiteFaultKind } from './faults.ts'
+import { checkPrefix } from './judge.ts'
+import { type SitesPlan, sitesPlanOf } from './plan.ts'
+
+afterEach(() => void vi.restoreAllMocks())
+
+function* plans(...kinds: SiteFaultKind[]): Generator<SitesPlan> {
+  for (let seed = 1; seed <= 20; seed++) {
+    const faults = kinds.map((kind, i) => ({ kind, atMs: 300 + 10 * i, ms: 900, dice: seed }))
+    yield { ...sitesPlanOf(seed), sites: { mode: 'receipt', distanceMs: 25, fragile: 'east' }, faults }
+  }
+}
+
+test('a sealed site that goes on serving', async () => {
+  vi.spyOn(Site.prototype, 'hold', 'get').mockReturnValue(null)
+  vi.spyOn(Site.prototype, 'isSealed', 'get').mockReturnValue(false)
+  expect(await breaks(plans('switch', 'parted sites'), ['lost'])).toBe(true)
+})
+
+test('a deposed server that keeps nothing', async () => {
+  vi.spyOn(ClientWrites.prototype, 'add').mockReturnValue()
+  expect(await breaks(plans('parted sites', 'forced promotion'), ['kept'])).toBe(true)
+})
+
+test('a site that hears of a promotion and goes on', async () => {
+  const { perform } = SitePerformer.prototype
+  vi.spyOn(Site.prototype, 'hold', 'get').mockReturnValue(null)
+  vi.spyOn(SitePerformer.prototype, 'perform').mockImplementation(function (action, facts) {
+    const stays = action.type === 'leave' && action.state.role === 'deposed'
+    perform.call(this, stays ? { type: 'note', state: { ...action.state, role: 'active' } } : action, facts)
+  })
+  expect(await breaks(plans('forced promotion'), ['deposed'])).toBe(true)
+})
+
+test('a connection that outlives its writes', async () => {
+  vi.spyOn(Site.prototype, 'ticket', 'get').mockReturnValue('0'.repeat(40))
+  expect(await breaks(plans('parted sites', 'forced promotion'), ['exactly once'])).toBe(true)
+})
+
+test('a gap in the writes that survive, and a read of one that was never committed', () => {
+  const at = (ms: number) => ({ invokedAt: ms, completedAt: ms + 1 })
+  const append = { kind: 'append', outcome: 'acknowledged', length: 1 }
+  const history = [
+    { ...append, list: 'x', element: 'a', ...at(0) },
+    { ...append, list: 'y', element: 'b', ...at(2) },
+    { kind: 'read', list: 'x', elements: ['c'], ...at(4) },
+  ]
+  const broken = checkPrefix(history, new Map([['y', ['b']]]), new Set(['b']))
+  expect([...broken].map(({ rule }) => rule)).toEqual(['prefix', 'dirty'])
+})
