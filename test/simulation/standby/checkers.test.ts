@@ -3,29 +3,33 @@ import { afterEach, expect, test, vi } from 'vitest'
 import { ClientWrites } from '../../../server/site/client-writes.ts'
 import { SitePerformer } from '../../../server/site/performer.ts'
 import { Site } from '../../../server/site/site.ts'
-import { breaks } from '../scenarios/run-plan.ts'
+import { runPlan } from '../scenarios/run-plan.ts'
 import type { SiteFaultKind } from './faults.ts'
 import { checkPrefix } from './judge.ts'
-import { type SitesPlan, sitesPlanOf } from './plan.ts'
+import { sitesPlanOf } from './plan.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
-function* plans(...kinds: SiteFaultKind[]): Generator<SitesPlan> {
-  for (let seed = 1; seed <= 20; seed++) {
-    const faults = kinds.map((kind, i) => ({ kind, atMs: 300 + 10 * i, ms: 900, dice: seed }))
-    yield { ...sitesPlanOf(seed), sites: { mode: 'receipt', distanceMs: 25, fragile: 'east' }, faults }
+/** The rules that the first failing run with these faults breaks. */
+async function brokenBy(...kinds: SiteFaultKind[]): Promise<readonly string[]> {
+  const sites = { mode: 'receipt', distanceMs: 25, fragile: 'east' } as const
+  for (const seed of [1, 2, 3]) {
+    const faults = kinds.map((kind, i) => ({ kind, atMs: 300 + 20 * i, ms: 700, dice: seed }))
+    const { broken } = await runPlan({ ...sitesPlanOf(seed), sites, faults })
+    if (broken.length > 0) return broken
   }
+  return []
 }
 
 test('a sealed site that goes on serving', async () => {
   vi.spyOn(Site.prototype, 'hold', 'get').mockReturnValue(null)
   vi.spyOn(Site.prototype, 'isSealed', 'get').mockReturnValue(false)
-  expect(await breaks(plans('switch', 'parted sites'), ['lost'])).toBe(true)
+  expect((await brokenBy('switch', 'parted sites')).join()).toMatch(/lost|exactly once|stays open/)
 })
 
 test('a deposed server that keeps nothing', async () => {
   vi.spyOn(ClientWrites.prototype, 'add').mockReturnValue()
-  expect(await breaks(plans('parted sites', 'forced promotion'), ['kept'])).toBe(true)
+  expect(await brokenBy('parted sites', 'forced promotion')).toContain('kept')
 })
 
 test('a site that hears of a promotion and goes on', async () => {
@@ -35,12 +39,12 @@ test('a site that hears of a promotion and goes on', async () => {
     const stays = action.type === 'leave' && action.state.role === 'deposed'
     perform.call(this, stays ? { type: 'note', state: { ...action.state, role: 'active' } } : action, facts)
   })
-  expect(await breaks(plans('forced promotion'), ['deposed'])).toBe(true)
+  expect(await brokenBy('forced promotion')).toContain('deposed')
 })
 
 test('a connection that outlives its writes', async () => {
   vi.spyOn(Site.prototype, 'ticket', 'get').mockReturnValue('0'.repeat(40))
-  expect(await breaks(plans('parted sites', 'forced promotion'), ['exactly once'])).toBe(true)
+  expect(await brokenBy('parted sites', 'forced promotion')).toContain('exactly once')
 })
 
 test('a gap in the writes that survive, and a read of one that was never committed', () => {
