@@ -173,7 +173,8 @@ async function run(role = ''): Promise<void> {
     log('All take the new password, and the old one still counts')
   } else {
     const known =
-      'server, sentinel, proxy, cluster-node, manager, check, restore, site, take-over, primary-last or password'
+      'server, sentinel, proxy, cluster-node, manager, check, restore, site, take-over, ' +
+      'primary-last or password'
     throw new Error(`unknown command '${role}': use ${known}`)
   }
 }

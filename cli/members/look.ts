@@ -1,6 +1,5 @@
 /** What the servers and sentinels of a venue say now. Each answer leads to further members. */
 
-import { timedInfo } from '../../shared/health/clocks.ts'
 import {
   type DeploymentMember,
   type DeploymentRecord,
@@ -12,6 +11,7 @@ import { Mistake } from '../mistake.ts'
 import { standingOf } from '../site/standing.ts'
 import { addressIn, type Fields, keyCount, parsePairs } from '../tools/connect/fields.ts'
 import type { Questioner } from '../tools/connect/questioner.ts'
+import { timedInfo } from '../tools/connect/timed-info.ts'
 import { attempt } from '../tools/failure.ts'
 import { Errand } from './errand.ts'
 import { entryOf, isAt, type Venue } from './venue.ts'

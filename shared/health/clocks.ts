@@ -30,13 +30,6 @@ export function withClock<T extends Fields>(info: T, offset: ClockOffset): T {
   return { ...info, observed_clock: offset.join(' ') }
 }
 
-/** @param now the observer's monotonic clock, ms */
-export async function timedInfo(ask: () => Promise<Fields>, now: () => number): Promise<Fields> {
-  const askedAt = now()
-  const info = await ask()
-  return withClock(info, clockOffset(info.server_time_usec, askedAt, now()))
-}
-
 function offsetIn(info: Fields | null): ClockOffset {
   const [least, most] = info?.observed_clock?.split(' ') ?? []
   return [Number(least), Number(most)]

@@ -8,7 +8,7 @@ import type { Schema } from './schema.ts'
 import { count, id, matching, oneOf, optional, orNull, parsed, record } from './schema.ts'
 
 /** What the first sync set of a site epoch is made from. Its members are the voters of the site. */
-export interface Charter {
+interface Charter {
   /** The ID and the origin of that set. */
   readonly origin: string
   readonly generation: number

@@ -90,7 +90,14 @@ const directions = [
   },
   {
     from: 'sentinel/core/',
-    only: ['sentinel/core/', 'shared/bytes/', 'shared/ports/', 'shared/replication/', 'shared/resp/reply.ts'],
+    only: [
+      'sentinel/core/',
+      'shared/bytes/',
+      'shared/ports/',
+      'shared/replication/',
+      'shared/resp/reply.ts',
+      'shared/health/clocks.ts',
+    ],
   },
 ]
 

@@ -1,7 +1,7 @@
 /**
  * The pod of the primary founds the deployment, and keeps its record in step with the roster. No hook is
  * needed, so it is the same under `helm --wait`, Argo CD and `kubectl apply`. It saves nothing, and after a
- * failover the next primary's pod goes on. It also pairs a new standby, whose first pod then keeps the record.
+ * failover the next primary's pod goes on. It also pairs a new standby, whose first pod keeps the record.
  */
 import { subscribe } from 'node:diagnostics_channel'
 import { readFileSync } from 'node:fs'

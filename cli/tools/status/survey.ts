@@ -5,7 +5,6 @@
 
 import { withDifferingKeys } from '../../../shared/control/examine.ts'
 import { viewOf } from '../../../shared/control/sentinel-view.ts'
-import { timedInfo } from '../../../shared/health/clocks.ts'
 import { estrangement, isUnlisted } from '../../../shared/health/listing.ts'
 import { answerOf, isSameServer, type Observation, type View } from '../../../shared/health/observation.ts'
 import { lacksDirective, MIN_REPLICAS } from '../../../shared/health/process.ts'
@@ -16,6 +15,7 @@ import { findSentinels, namesOf } from '../connect/locate.ts'
 import { Declined, type Questioner } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
+import { timedInfo } from '../connect/timed-info.ts'
 import { attempt, Refused, sentence } from '../failure.ts'
 
 export interface Asked<T> {

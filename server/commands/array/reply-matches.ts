@@ -1,3 +1,4 @@
+/** The work of ARGREP, which is loaded at its first use. */
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'

@@ -1,3 +1,4 @@
+/** The subcommands of atomic slot migration, under Valkey's names; see `server/cluster/migration`. */
 import type { Command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { CHANGES, lazily, subcommand } from './subcommand.ts'

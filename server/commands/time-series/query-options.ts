@@ -1,3 +1,4 @@
+/** The arguments of a query of a range of time. */
 import type { Args } from '../../../shared/resp/args.ts'
 import { refusal, TIME_MAX } from '../../values/time-series/limits.ts'
 import type { Aggregation, Query } from '../../values/time-series/query.ts'

@@ -1,3 +1,4 @@
+/** The work of VSIM, which is loaded at its first use. */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { ServerContext } from '../../engine/context.ts'

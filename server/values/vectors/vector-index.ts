@@ -1,3 +1,8 @@
+/**
+ * Vectors under the caller's integer IDs: a FLAT index, or with a graph an HNSW index. A search of the graph
+ * cannot pause, so its work is bounded. What it cannot answer within that bound, a scan answers in slices.
+ * An ID may have several vectors, told apart by their *ordinals* from 0. It is as near as the nearest.
+ */
 import type { Blocks } from '../paged/blocks.ts'
 import { Beam } from './beam.ts'
 import { checksumOf } from './checksum.ts'
