@@ -102,9 +102,10 @@ async function heedingClocks(
 async function carryOut(plan: Plan, successor: Fields | null, flags: FailoverFlags) {
   const coordinated = await withLeader(plan, leader => begin(leader, plan, successor, flags))
   const deadline = performance.now() + flags.wait * 1000
-  const promoted = await withLeader(plan, leader => untilPromoted(leader, plan, deadline))
+  const { promoted, gaveUp } = await withLeader(plan, leader => untilPromoted(leader, plan, deadline))
   await untilSettled(plan, promoted, deadline)
-  return { coordinated, promoted }
+  // Giving up ends the pause of the old primary's writes.
+  return { coordinated: coordinated && !gaveUp, promoted }
 }
 
 function whereIs(row: Fields): string {
@@ -209,25 +210,38 @@ async function hasSyncSet({ target, before }: Plan): Promise<boolean | null> {
   )
 }
 
-/** Waits until the leader has ended the failover, and returns its row about the new primary. */
-async function untilPromoted(leader: Session, { name, before }: Plan, deadline: number): Promise<Fields> {
-  for (;;) {
+/**
+ * Waits until the leader names a new primary, and returns its row. A promotion may succeed after the leader
+ * has given up on it, so only the old primary can tell that nothing has changed.
+ */
+async function untilPromoted(leader: Session, { target, name, before }: Plan, deadline: number) {
+  for (let gaveUp = false; ; ) {
     const row = parsePairs(await leader.ask('SENTINEL', 'MASTER', name))
     if (!hasFlag(row, 'failover_in_progress')) {
-      if (!isSameServer(row, before.primary)) return row
-      throw new Mistake(
-        `The sentinel ${leader.where} gave up, and ${whereIs(row)} is still the primary; ` +
-          '"holdfast status" may show why.',
-      )
+      if (!isSameServer(row, before.primary)) return { promoted: row, gaveUp }
+      gaveUp = true
+      const info = await attempt(Session.with(addressIn(row), 'server', target, each => each.info()))
+      if (info instanceof Mistake || leads(info)) {
+        const state = info instanceof Mistake ? 'could not be asked for its role' : 'is still the primary'
+        throw new Mistake(
+          `The sentinel ${leader.where} gave up, and ${whereIs(row)} ${state}; ` +
+            '"holdfast status" may show why.',
+        )
+      }
     }
     if (performance.now() > deadline) {
-      const state = row['failover-state']
+      const state = row['failover-state'] ?? `the sentinel names ${whereIs(row)}, which takes no writes`
       throw new Mistake(
         `The failover has not completed before the timeout (${state}); "holdfast status --watch" follows it.`,
       )
     }
     await sleep(POLL_MS)
   }
+}
+
+function leads({ role, master_failover_state = 'no-failover', quorum_state = 'off' }: Fields): boolean {
+  const hasLease = ['leader', 'pending', 'off'].includes(quorum_state)
+  return role === 'master' && master_failover_state === 'no-failover' && hasLease
 }
 
 /** Waits until no sentinel that answers names another primary, and the old one takes no more writes. */
