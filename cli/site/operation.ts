@@ -8,6 +8,7 @@ import type { Site } from './look.ts'
 export interface Wishes {
   readonly dryRun?: boolean | undefined
   readonly force?: boolean | undefined
+  readonly ignoreClocks?: boolean | undefined
   readonly minority?: boolean | undefined
 }
 

@@ -37,7 +37,8 @@ export class SentinelSampler extends Sampler {
   }
 
   examinees(master: Master): Examinee[] {
-    return [master.primary, ...master.replicas.values()].map(instance => ({
+    const own = [master.primary, ...master.replicas.values()].filter(({ isRemote }) => !isRemote)
+    return own.map(instance => ({
       where: addressOf(instance),
       open: answerMs => Conversation.open(instance, answerMs, loginOf(master), this.secure()),
     }))

@@ -2,6 +2,7 @@
 import type { ComponentChildren, TargetedSubmitEvent } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { keepToken, Refused, token } from './source.ts'
+import type { Verdict } from './verdict.ts'
 
 type Submitted = TargetedSubmitEvent<HTMLFormElement>
 
@@ -53,6 +54,17 @@ export function FailOverButton({ onClick, disabled }: { onClick: () => void; dis
       Fail over …
     </button>
   )
+}
+
+/** What the clocks of these replicas would do to the keys. */
+export function ClockWarnings({ heirs, verdict }: { heirs: readonly string[]; verdict: Verdict }) {
+  return verdict.problems
+    .filter(({ code, address }) => code === 'clock-skew' && heirs.includes(address!))
+    .map(({ address, message }) => (
+      <p key={address} class="problem">
+        {message}
+      </p>
+    ))
 }
 
 interface Question {

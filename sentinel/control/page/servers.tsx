@@ -1,12 +1,12 @@
 /** Shows the primary, its replicas and the sync set. */
 import type { ComponentChildren } from 'preact'
 import { size } from '../../../shared/health/words.ts'
-import { FailOverButton, FailOverDialog } from './dialogs.tsx'
+import { ClockWarnings, FailOverButton, FailOverDialog } from './dialogs.tsx'
 import type { LagPoint, Latest } from './history.ts'
 import { Fold } from './parts.tsx'
 import { failOver } from './source.ts'
 import { COUNTING, isAway, isDown, type Master, type Node, type Replica, type SyncSet } from './topology.ts'
-import { type Level, mayLead, stopOf, type Verdict } from './verdict.ts'
+import { isPassive, type Level, mayLead, stopOf, type Verdict } from './verdict.ts'
 
 interface Given {
   master: Master
@@ -37,11 +37,13 @@ export function Servers({ master, verdict, now, addresses, onFailOver }: Given) 
         node={master}
         part="Primary"
         level={stop === '' ? 'good' : 'bad'}
-        state={stop || 'takes writes'}
+        state={stop || (isPassive(verdict) ? 'in the other site' : 'takes writes')}
         now={now}
         addresses={addresses}
       >
-        <FailOverButton onClick={onFailOver} disabled={busy || replicas.length === 0} />
+        {!isPassive(verdict) && (
+          <FailOverButton onClick={onFailOver} disabled={busy || replicas.length === 0} />
+        )}
       </Server>
       <ul class="replicas">
         {replicas.map(replica => (
@@ -165,15 +167,16 @@ export function Handover({
   verdict: Verdict
   onClose: () => void
 }) {
-  const fit = master.replicas.filter(
-    replica => !isAway(replica) && replica.priority > 0 && mayLead(replica.address, verdict),
-  )
+  const fit = master.replicas
+    .filter(replica => !isAway(replica) && replica.priority > 0 && mayLead(replica.address, verdict))
+    .map(({ address }) => address)
   return (
     <FailOverDialog name={master.name} begin={() => failOver(master.name)} onClose={onClose}>
       <p>
-        <b>{master.address}</b> stops being the primary, and {whoTakesOver(fit.map(({ address }) => address))}
-        . Clients that ask the sentinels follow by themselves; writes wait for a moment.
+        <b>{master.address}</b> stops being the primary, and {whoTakesOver(fit)}. Clients that ask the
+        sentinels follow by themselves; writes wait for a moment.
       </p>
+      <ClockWarnings heirs={fit} verdict={verdict} />
     </FailOverDialog>
   )
 }

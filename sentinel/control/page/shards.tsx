@@ -12,7 +12,7 @@ import {
   slotCount,
   troubleOf,
 } from './cluster.ts'
-import { FailOverButton, FailOverDialog } from './dialogs.tsx'
+import { ClockWarnings, FailOverButton, FailOverDialog } from './dialogs.tsx'
 import type { Latest } from './history.ts'
 import { Facts, paceOf, Sign } from './servers.tsx'
 import { promote } from './source.ts'
@@ -61,12 +61,17 @@ export function ShardPanel({ shard, colour, own, reports, verdict, latest }: Giv
         <ul>{[primary, ...replicas.toSorted((a, b) => (a.address < b.address ? -1 : 1))].map(row)}</ul>
         <FailOverButton onClick={() => ask(true)} disabled={heirs.length === 0} />
       </section>
-      {asking && <Handover primary={primary} heirs={heirs} onClose={() => ask(false)} />}
+      {asking && <Handover primary={primary} heirs={heirs} verdict={verdict} onClose={() => ask(false)} />}
     </>
   )
 }
 
-function Handover(given: { primary: ClusterNode; heirs: ClusterNode[]; onClose: () => void }) {
+function Handover(given: {
+  primary: ClusterNode
+  heirs: ClusterNode[]
+  verdict: Verdict
+  onClose: () => void
+}) {
   // The choice must not change while the operator reads it.
   const [heirs] = useState(given.heirs)
   const [heir, choose] = useState(heirs[0]?.id ?? '')
@@ -86,6 +91,7 @@ function Handover(given: { primary: ClusterNode; heirs: ClusterNode[]; onClose: 
           ))}
         </select>
       </label>
+      <ClockWarnings heirs={heirs.filter(({ id }) => id === heir).map(nameOf)} verdict={given.verdict} />
     </FailOverDialog>
   )
 }

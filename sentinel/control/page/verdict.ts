@@ -2,6 +2,7 @@
 import { rowOf } from '../../../shared/health/conditions.ts'
 import type { Outlook } from '../../../shared/health/roster.ts'
 import { type Verdict as Judged, type Problem, stopsWrites } from '../../../shared/health/verdict.ts'
+import { hasOwnPrimary } from '../../../shared/replication/sites.ts'
 
 export type Verdict = Pick<Judged, 'status' | 'title' | 'problems' | 'notes'> & Partial<Outlook>
 export type Level = 'good' | 'warning' | 'bad'
@@ -28,6 +29,11 @@ export function stopOf(problems: readonly Problem[]): string {
   if (stop === undefined) return ''
   if (stop.code === 'max-clients') return 'takes no new clients'
   return rowOf(stop.code)!.writes === 'delayed' ? 'keeps writes waiting' : 'takes no writes'
+}
+
+/** Whether the primary belongs to the other of two sites. */
+export function isPassive({ site }: Verdict): boolean {
+  return !hasOwnPrimary(site?.role)
 }
 
 /** Whether the record, if there is one, lets a planned failover choose this server. */
