@@ -1,5 +1,5 @@
 /** What this server is running out of, while it still serves. */
-import { Shortages } from '../../shared/health/shortages.ts'
+import { isSameDisk, Shortages } from '../../shared/health/shortages.ts'
 import type { Finding } from '../../shared/health/verdict.ts'
 import { percent, size } from '../../shared/health/words.ts'
 import type { ClientLimit } from '../../shared/net/client-limit.ts'
@@ -106,7 +106,7 @@ export class Headroom {
       yield* this.shortages.ofDisk('disk-low', disk, need, aof.inRewrite || saver.running)
     }
     // Where both are one disk, its own condition comes before the backups stop.
-    if (backupDisk?.total !== disk?.total)
+    if (!isSameDisk(backupDisk, disk))
       yield* this.shortages.ofDisk('backup-disk-low', backupDisk, { reserve: BACKUP_RESERVE, snapshot })
   }
 }

@@ -20,6 +20,11 @@ export interface DiskNeed {
   readonly snapshot: number
 }
 
+/** Volumes are often of one size. One disk is measured twice, and may be written to in between. */
+export function isSameDisk(a: DiskSpace | null, b: DiskSpace | null): boolean {
+  return a !== null && a.total === b?.total && Math.abs(a.free - b.free) <= a.total / 100
+}
+
 export class Shortages {
   private readonly holding = new Set<Code>()
 

@@ -1,7 +1,7 @@
 /* When shortages begin and end, and when clocks count as different. */
 import { expect, test } from 'vitest'
 import { clockOffset, skewOf } from '../../../shared/health/clocks.ts'
-import { Shortages } from '../../../shared/health/shortages.ts'
+import { isSameDisk, Shortages } from '../../../shared/health/shortages.ts'
 
 const MIB = 2 ** 20
 
@@ -45,4 +45,9 @@ test('a slow answer is no skew, and hides no large one', () => {
   expect([read(0, 30_000), read(30_000, 30_000), read(1500, 1)]).toEqual([0, 0, 0])
   expect([read(3_615_000, 30_000), read(-3000, 1)]).toEqual([3600, -3])
   expect(skewOf(clockOffset(undefined, 0, 1), primary)).toBe(0)
+})
+
+test('two volumes of one size are two disks', () => {
+  const disk = (free: number) => ({ path: '', total: 8192 * MIB, free: free * MIB })
+  expect([7999, 500].map(free => isSameDisk(disk(free), disk(8000)))).toEqual([true, false])
 })
