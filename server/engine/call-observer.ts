@@ -18,6 +18,8 @@ import type { Server } from './server.ts'
 const NEVER = 0x7fffffff
 /** These block the server by waiting, so all their time is their own. */
 const WAITS = /^(debug|save)$/
+/** Housekeeping that blocks the server for as long as the disk takes. */
+const WRITES_FILE = /\|(save|rewrite|saveconfig)$/
 const OF_MEMBERS = /^(replconf|deployment)/
 /** No request of our tools needs this much work, even while its code is compiled. */
 const COSTLY_HOUSEKEEPING_USEC = 250_000
@@ -78,7 +80,8 @@ export class CallObserver {
     const { least } = callLogs.slow
     const ownUsec = WAITS.test(entry.name) ? usec : this.timer.lastCpuUsec
     const origin = this.originOf(entry, client, args)
-    if (origin !== 'own' && (origin === 'user' ? usec : ownUsec) >= least) {
+    const judgedUsec = origin === 'user' || WRITES_FILE.test(entry.name) ? usec : ownUsec
+    if (origin !== 'own' && judgedUsec >= least) {
       const limits = { args: settings.slowlogEntryMaxArgc, bytes: settings.slowlogEntryMaxStringBytes }
       callLogs.slow.add(usec, seenCall(entry, client, args, now, limits))
       // A brief call has no work that could take long, and a script answers for its calls.

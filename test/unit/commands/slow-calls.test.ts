@@ -1,5 +1,6 @@
 /** Whose calls the slow log takes, and which of them it blames, on a host that takes the processor away. */
 import { beforeEach, expect, test } from 'vitest'
+import { config } from '../../../server/commands/server/config/config.ts'
 import { slowlog } from '../../../server/commands/server/slowlog/slowlog.ts'
 import { clientState } from '../../../shared/client/client.ts'
 import { ServerRoom } from './server-room.ts'
@@ -8,7 +9,7 @@ let room: ServerRoom
 let cpuPerCall: number
 
 beforeEach(() => {
-  room = new ServerRoom({}, [slowlog])
+  room = new ServerRoom({}, [config, slowlog])
   room.engine.observer.configure(room.server.settings)
   room.engine.timer.setThreshold(10_000)
   room.usPerLook = 500_000
@@ -51,4 +52,11 @@ test("the deployment's own calls are not logged, and the same of a user are", ()
   room.say('SLOWLOG LEN')
   room.say('MULTI')
   expect(logged()).toEqual(['MULTI', 'SLOWLOG LEN'])
+})
+
+test('housekeeping that may have waited for the disk is logged, and not blamed', () => {
+  cpuPerCall = 50
+  room.say('CONFIG GET port')
+  room.say('CONFIG REWRITE')
+  expect([logged(), room.server.callLogs.slow.costly]).toEqual([['CONFIG REWRITE'], []])
 })
