@@ -262,6 +262,7 @@ export class Server {
     for (const reset of this.onResetStats) reset()
     this.keyspace.state.resetStats()
     this.keyspace.lazyFreed = 0
+    this.pubsub.hellos = 0
     for (const entry of commands.entries()) entry.resetStats()
   }
 

@@ -44,11 +44,7 @@ export function tablesOf(diagnosis: Diagnosis): Table[] {
         : 'no limit',
       evicted: whole(row.evicted),
     })),
-    ofCommands(
-      'Time by command',
-      "since the start, with the sentinels' pub/sub; percentiles of the worst server",
-      commands,
-    ),
+    ofCommands('Time by command', 'since the start; percentiles of the worst server', commands),
     table('Slow commands', 'slow by their own work, the last hour first', slow, row => ({
       when: moment(row.at),
       took: duration(row.usec),

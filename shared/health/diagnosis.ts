@@ -15,7 +15,7 @@ import {
   sum,
 } from './figures.ts'
 import { ofProcess } from './process.ts'
-import { type Problem, remedyOf } from './verdict.ts'
+import { isAdvisory, oncePerHost, type Problem, remedyOf } from './verdict.ts'
 import { count, duration, excerpt, percent, roughly, size } from './words.ts'
 
 const SEVERITIES = ['critical', 'warning', 'note'] as const
@@ -122,12 +122,8 @@ export function reportedBy({ servers }: Examinations): Problem[] {
   return servers.flatMap(({ where, info }) => [...ofProcess({ where, answer: info }, info.role === 'master')])
 }
 
-/** Each process on a starved host reports it, and the first speaks for all. */
 export function symptomsOf(problems: readonly Problem[]): Symptom[] {
-  const alike = Map.groupBy(problems, each =>
-    each.code === 'cpu-starved' ? each.address?.replace(/:\d+$/, '') : each,
-  )
-  return [...alike.values()].map(([first]) => symptomOf(first!))
+  return oncePerHost(problems).map(symptomOf)
 }
 
 function symptomOf({ severity, code, message, remedy = '' }: Problem): Symptom {
@@ -146,19 +142,17 @@ function* ofDamage({ servers }: Examinations): Symptoms {
 }
 
 function* ofSilent({ servers, silent }: Examinations, told: readonly Problem[]): Symptoms {
-  const status = 'Check that it runs, and that it accepts this login.'
+  const check = 'Check that it runs and accepts this login. If a long command blocks it, ask again later.'
+  const causes = told.filter(each => each.severity !== 'note' && !isAdvisory(each))
   for (const { where, reason } of silent) {
-    if (told.some(({ address, message }) => address === where || message.includes(where))) continue
+    if (causes.some(({ address, message }) => address === where || message.includes(where))) continue
     const isPrimary = servers.some(({ info }) => followedBy(info) === where)
     const code = /\bBUSY /.test(reason) ? 'busy' : 'unreachable'
-    const later = /answer within/.test(reason)
-      ? 'If a long command blocks it, ask again when that has ended. '
-      : ''
     yield {
       severity: isPrimary ? 'critical' : 'warning',
       code,
       facts: `The ${isPrimary ? 'primary' : 'server'} ${where} could not be examined: ${reason}.`,
-      remedy: code === 'busy' ? remedyOf(code, where) : later + status,
+      remedy: code === 'busy' ? remedyOf(code, where) : check,
     }
   }
 }

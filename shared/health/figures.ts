@@ -85,11 +85,10 @@ export function figuresOf(all: readonly Examination[], now: number): Figures {
   )
   const hot = all.flatMap(({ where, hot }) => hot.map(key => ({ ...key, server: where })))
   const big = all.flatMap(each => each.scan?.biggest.map(key => ({ ...key, ...primaryOf(each, all) })) ?? [])
-  const commands = commandsOf(all)
   return {
     servers,
-    commands: commands.filter(row => !isOwn(row)),
-    housekeeping: commands.filter(isOwn),
+    commands: commandsOf(all, 'users'),
+    housekeeping: commandsOf(all, 'own'),
     slow: slow.sort((a, b) => Number(b.isRecent) - Number(a.isRecent) || b.ownUsec - a.ownUsec),
     hotKeys: heaviest(hot, key => shareOf(key) * loads.get(key.server)!),
     bigKeys: heaviest(big, ({ bytes }) => bytes),
@@ -103,9 +102,14 @@ export function figuresOf(all: readonly Examination[], now: number): Figures {
   }
 }
 
-/** The stream to the replicas has a transaction for each batch of a proxy, and the sentinels' hellos. */
-function isOwn({ command, role }: CommandFigures): boolean {
-  return isHousekeeping(command) || (role === 'replica' && (command === 'exec' || command === 'publish'))
+/** What sentinels and tools send now and then. */
+const ORDERS = /^(subscribe|slaveof|replicaof|failover|quorum|site)\b/
+
+/** How many of these calls count as the deployment's own. The stream has an EXEC for a proxy's batch. */
+function ownCalls(info: Fields, command: string, calls: number): number {
+  const isOfStream = roleOf(info) === 'replica' && (command === 'exec' || command === 'publish')
+  if (isOfStream || isHousekeeping(command) || ORDERS.test(command)) return calls
+  return command === 'publish' ? Math.min(calls, Number(info.health_sentinel_hellos ?? 0)) : 0
 }
 
 function primaryOf(
@@ -145,7 +149,8 @@ function serverFigures({ where, before, info }: Examination): ServerFigures {
   }
 }
 
-function commandsOf(all: readonly Examination[]): CommandFigures[] {
+/** A command's time is divided in proportion to the calls. */
+function commandsOf(all: readonly Examination[], whose: 'users' | 'own'): CommandFigures[] {
   const rows = new Map<string, CommandFigures>()
   const worse = (known: number | null, text: string | undefined): number | null =>
     text === undefined ? known : Math.max(known ?? 0, Number(text))
@@ -153,11 +158,13 @@ function commandsOf(all: readonly Examination[]): CommandFigures[] {
     const role = roleOf(info)
     const percentiles = new Map(linesOf(info, /^latency_percentiles_usec_(.+)$/))
     for (const [command, { calls, usec }] of linesOf(info, /^cmdstat_(.+)$/)) {
-      if (calls === '0') continue
+      const own = ownCalls(info, command, Number(calls))
+      const counted = whose === 'own' ? own : Number(calls) - own
+      if (counted === 0) continue
       const blank = { command, role, calls: 0, usec: 0, p50Usec: null, p99Usec: null }
       const row = rows.getOrInsert(`${role} ${command}`, blank)
-      row.calls += Number(calls)
-      row.usec += Number(usec)
+      row.calls += counted
+      row.usec += Math.round(Number(usec) * (counted / Number(calls)))
       row.p50Usec = worse(row.p50Usec, percentiles.get(command)?.p50)
       row.p99Usec = worse(row.p99Usec, percentiles.get(command)?.p99)
     }

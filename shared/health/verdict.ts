@@ -91,6 +91,11 @@ function subjectOf(each: Problem): unknown {
   return rowOf(each.code)?.ofHost ? `${each.code} ${each.address?.replace(/:\d+$/, '')}` : each
 }
 
+/** Each process on a host reports that host's conditions, and the first speaks for all. */
+export function oncePerHost(found: Iterable<Problem>): Problem[] {
+  return [...Map.groupBy(found, subjectOf).values()].map(([first]) => first!)
+}
+
 const isNote = ({ severity }: Problem): boolean => severity === 'note'
 
 /** See `Row`. */
@@ -99,7 +104,7 @@ export function isAdvisory({ code }: Problem): boolean {
 }
 
 export function verdictOf(found: Iterable<Problem>): Verdict {
-  const all = [...Map.groupBy(found, subjectOf).values()].map(([first]) => first!)
+  const all = oncePerHost(found)
   const problems = all.filter(each => !isNote(each)).sort((a, b) => rankOf(a) - rankOf(b))
   const [worst] = problems
   return {

@@ -14,6 +14,8 @@ import type { Clients } from '../client/clients.ts'
 type Pattern = { name: string; bytes: Uint8Array; subscribers: Set<Client> }
 
 export class PubSub {
+  /** The calls of PUBLISH on the sentinels' channel. */
+  hellos = 0
   /** Parts of this process that also receive the messages of a channel; they do not count as subscribers. */
   private readonly listeners = new Map<string, (message: Uint8Array) => void>()
   private readonly clients: Clients

@@ -19,6 +19,7 @@ export const publish = command<CommandContext>({
   flags: ['pubsub', 'loading', 'stale', 'fast', 'sentinel', 'may_replicate'],
   run(ctx, args) {
     const hello = isHelloChannel(args, 1)
+    if (hello) ctx.pubsub.hellos++
     const dropped = hello && ctx.client.has(clientState.master)
     if (hello && !dropped && refusesHello(ctx)) return
     const isNumbered = ctx.host.keepMessage?.(args, false) === true

@@ -36,6 +36,12 @@ test("reads an operator's measurement of hot keys, and never discards it", async
   expect(String(await ask(server, 'HOTKEYS GET'))).toContain('user:1')
 })
 
+test("keeps the sentinels' hellos apart from the messages of users", async () => {
+  const hello = 'PUBLISH __sentinel__:hello x'
+  await ask(server, hello, 'CONFIG RESETSTAT', hello, hello, 'PUBLISH news x')
+  expect((await diagnosis(server)).commands).toMatchObject([{ command: 'publish', calls: 1 }])
+})
+
 test('MEMORY SCAN refuses bad arguments, and a user who may not read all keys', async () => {
   for (const db of ['16', '-1', 'x'])
     await expect(ask(server, `MEMORY SCAN ${db} 0`)).rejects.toThrow('DB index')

@@ -63,6 +63,13 @@ test('a busy primary is critical, and makes the answer partial', () => {
   })
 })
 
+test('an early warning does not hide that its server could not be examined', () => {
+  const silent = [{ where: 'r:1', reason: 'BUSY running a script' }]
+  const told = [problem('cpu-starved', 'r:1', ''), problem('disk-low', 'r:1', '')]
+  const { findings } = diagnose({ servers: [], silent, showsData: true }, NOW, told)
+  expect(findings.map(({ code }) => code)).toContain('busy')
+})
+
 test('a starved host is named once', () => {
   const notes = ['a:1', 'a:2', 'b:1'].map(where => problem('cpu-starved', where, where))
   const { findings } = diagnose({ servers: [], silent: [], showsData: true }, NOW, notes)
