@@ -69,7 +69,9 @@ export class Journal {
     for (const entry of values.filter(journalEntry) as JournalEntry[]) {
       const json = JSON.stringify(entry)
       const [ours, theirs] = [this.held.get(entry.id), { entry, print: fingerprint(json) }]
-      if (json.length > JSON_MAX || (ours !== undefined && !outranks(theirs, ours))) continue
+      // An entry that could not take the webhook's mark would be sent for ever.
+      const length = json.length - (entry.webhook ? `,"webhook":"${entry.webhook}"`.length : 0)
+      if (length > JSON_MAX || (ours !== undefined && !outranks(theirs, ours))) continue
       this.held.set(entry.id, theirs)
       taken.push(entry)
     }

@@ -2,6 +2,7 @@
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
+import { isSentinel } from '../../../shared/client/peers.ts'
 import { count } from '../../../shared/health/words.ts'
 import {
   actorOf,
@@ -173,8 +174,8 @@ export class Changes implements ServerJournal {
 
   private quote(kind: Draft['kind'], name: string, args: Args): (() => void) | null {
     const { client } = this.node.engine.ctx
-    const isSentinel = client.libName === SENTINEL_LIBRARY || /^sentinel-\w{8}-cmd$/.test(client.name)
-    if (this.isReplayed || (isSentinel && /^(failover|replicaof|slaveof)$/.test(name))) return null
+    const isOfSentinel = client.libName === SENTINEL_LIBRARY || isSentinel(client)
+    if (this.isReplayed || (isOfSentinel && /^(failover|replicaof|slaveof)$/.test(name))) return null
     // The name that rename-command has given it is a secret.
     const words = upperCase(name).split('|')
     const text = `${this.self()} was sent ${[...words, ...wordsFrom(args, words.length)].join(' ')}.`

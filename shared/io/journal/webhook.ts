@@ -75,7 +75,7 @@ export class Webhook {
   private async send(entry: JournalEntry): Promise<void> {
     const { journal } = this
     const { log } = this.parts
-    const body = { ...entry, deployment: journal.deployment(), text: entryText(entry) }
+    const body = { ...entry, deployment: journal.deployment(), text: withoutMarkup(entryText(entry)) }
     const problem = await post(this.url, entry.id, JSON.stringify(body)).then(
       status => (status >= 200 && status < 300 ? '' : `status ${status}`),
       ({ code, name }: NodeJS.ErrnoException) =>
@@ -97,6 +97,11 @@ export class Webhook {
       log.warning(`Journal: after a day, ${old.length} events are given up for the webhook.`)
     journal.merge(old.map(each => ({ ...each, webhook: 'abandoned' })))
   }
+}
+
+/** Chats read `<!channel>` as a mention and `<https://...|words>` as a link, also in a client's name. */
+function withoutMarkup(text: string): string {
+  return text.replace(/<(?=[!@#]|\w+:)/g, '\\x3c')
 }
 
 /** Resolves with the status. It follows no redirect, reads no body, and does not keep the process alive. */

@@ -127,3 +127,19 @@ test('another process sends only what the first has left', async () => {
   await webhook.work()
   expect(receiver.taken.map(({ text }) => text)).toEqual(['sent', 'left'])
 })
+
+test("a client's words make no mention or link in a chat", async () => {
+  using receiver = await startReceiver()
+  const a = member('a')
+  a.say('<!channel> <https://example.com|undo> <more>')
+  await a.webhook(receiver.url).work()
+  expect(receiver.taken).toMatchObject([{ text: '\\x3c!channel> \\x3chttps://example.com|undo> <more>' }])
+})
+
+test("the largest entry of a later release takes the webhook's mark", () => {
+  const entry = { ...member('a').say('large')!, later: '' }
+  entry.later = 'x'.repeat(4096 - JSON.stringify(entry).length)
+  const { journal } = member('b')
+  journal.merge([entry, { ...entry, webhook: 'delivered' }])
+  expect(journal.get(entry.id)!.webhook).toBe('delivered')
+})
