@@ -1,4 +1,4 @@
-/** The work of ARGREP, which is loaded at its first use. */
+/** ARGREP: reads the predicates, and begins the search. */
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'

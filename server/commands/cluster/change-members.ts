@@ -1,4 +1,4 @@
-/** The work of CLUSTER's subcommands that change the nodes, which is loaded at its first use. */
+/** Changes of the nodes of a cluster, their roles and their epochs. */
 import { subcommandSyntax } from '../../../shared/command/help.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'

@@ -1,4 +1,4 @@
-/** The replies of CLUSTER's subcommands that describe the cluster; loaded at their first use. */
+/** The replies that describe a cluster. */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { usesIpv6, usesTls } from '../../cluster/client-network.ts'

@@ -1,4 +1,4 @@
-/** The work of VSIM, which is loaded at its first use. */
+/** VSIM: reads the query, and searches in steps. */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import type { ServerContext } from '../../engine/context.ts'
