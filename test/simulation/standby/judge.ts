@@ -1,6 +1,6 @@
 /*
- * Judges the clients' history in two sites. Each forced promotion begins a *lineage*. Within one, all promises
- * of quorum writes hold across both sites; of an earlier one the end may be missing, and must then be in a file.
+ * Judges the clients' history in two sites. Each forced promotion begins a *lineage*. Within one, all
+ * promises of quorum writes hold across both sites. The end of an earlier one may be only in a file.
  */
 import type { SiteRecord } from '../../../shared/replication/sites.ts'
 import { listAt } from '../checkers/data.ts'

@@ -74,6 +74,7 @@ export class Operator {
     if (waitedMs === 0 || waitedMs % PATIENCE_MS !== 0) return
     const has = (side: Side, role: string): boolean => side.servers.some(each => roleOf(each) === role)
     const stuck = [sites.east, sites.west].filter(side => leaderOf(side) === undefined)
+    if (stuck.some(side => this.relocate(side))) return
     const unfinished = stuck.find(side => this.forced.has(side) && has(side, 'candidate'))
     const broken = stuck.find(side => this.hasLostMajority(side))
     const isServing = sites.servers.some(each => each.node.pairing.site?.leads && roleOf(each) === 'active')
@@ -81,6 +82,19 @@ export class Operator {
     if (side === undefined) return
     count(this.tally, 'site promote --force')
     this.promote(side, 300)
+  }
+
+  /** Returns whether most sentinels have lost their files, and know no member of a set that could elect. */
+  private relocate({ sentinels, servers }: Side): boolean {
+    const members = servers.filter(
+      each => roleOf(each) !== 'candidate' && each.node.quorum.memberState.intact,
+    )
+    const blind = sentinels.filter(({ state }) => state.masters.get('m')!.replicas.size === 0)
+    if (2 * blind.length < sentinels.length || 2 * members.length <= servers.length) return false
+    count(this.tally, 'relocate')
+    this.send(members[0], 'REPLICAOF NO ONE')
+    for (const each of blind) this.sites.command(each, `SENTINEL RELOCATE m ${members[0]!.host} 6379`)
+    return true
   }
 
   /** Whether so many of its servers may have lost data since then that a confirmed write can be gone. */

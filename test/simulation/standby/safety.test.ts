@@ -196,6 +196,8 @@ test('A site that has lost data does not overwrite its standby', () => {
 test('A server that refuses clients still applies the stream', () => {
   const it = switchedUnheard()
   const { fullSyncs } = it
+  const client = it.connect(it.primary(it.west))
+  for (const line of ['MULTI', 'INCR n', 'INCR n', 'EXEC']) client.ask(line)
   it.world.network.splitsPackets = false
   it.world.network.heal()
   it.untilFollowing(it.east)
@@ -203,7 +205,7 @@ test('A server that refuses clients still applies the stream', () => {
     it.world.trace.filter(line => line.includes('CRITICAL')),
     'refused writes',
   ).toEqual([])
-  for (const each of it.east) expect(it.ask(each, 'GET k')).toContain('second')
+  for (const each of it.east) expect(it.ask(each, 'GET n')).toBe('$1\r\n2')
   expect(it.fullSyncs).toBe(fullSyncs)
 })
 

@@ -1,4 +1,4 @@
-/* Two deployments some way apart, each with servers, sentinels and a proxy. To a fault they are one appliance. */
+/* Two distant deployments, each with servers, sentinels and a proxy. To a fault they are one appliance. */
 import { currentAddress } from '../../../sentinel/core/state.ts'
 import type { SiteRole } from '../../../shared/replication/sites.ts'
 import { COMMANDS, SENTINEL_PERIODS } from '../quorum/deployment.ts'
