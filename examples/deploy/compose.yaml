@@ -1,11 +1,11 @@
-# Three servers and three sentinels by Docker Compose, from the directory of the project:
+# Three servers with quorum writes, three sentinels and a proxy by Docker Compose, from the directory of the project:
 #
 #   docker build -t holdfast .
 #   echo 'a long password' > password.txt
 #   docker compose -f examples/deploy/compose.yaml up -d
 #
-# Applications join the network `holdfast` and ask the sentinels (sentinel-1.holdfast:26379 ...) for the primary of
-# `mymaster`: names of containers mean something only there. Any container may be stopped, updated or lost: one that
+# Applications join the network `holdfast` and connect to redis://:<password>@proxy.holdfast:6379: names of containers
+# mean something only there. Any server or sentinel may be stopped, updated or lost: a server that
 # starts asks the sentinels who is the primary, and a primary that is told to stop hands over first.
 #
 # If the volumes of all servers are lost, they refuse clients. To begin empty, remove the sentinels' volumes too.
@@ -33,7 +33,7 @@ x-environment: &environment
   HOLDFAST_PASSWORD_FILE: /run/secrets/password
   HOLDFAST_CONTROL_TOKEN_FILE: /run/secrets/password
   HOLDFAST_PRIMARY_NAME: mymaster
-  HOLDFAST_SENTINELS: sentinel-1.holdfast:26379,sentinel-2.holdfast:26379,sentinel-3.holdfast:26379
+  HOLDFAST_SENTINELS: &sentinels sentinel-1.holdfast:26379,sentinel-2.holdfast:26379,sentinel-3.holdfast:26379
 
 x-server: &server
   <<: *container
@@ -93,6 +93,11 @@ services:
     environment: {<<: *sentinel-environment, POD_NAME: sentinel-3}
     networks: {holdfast: {aliases: [sentinel-3.holdfast]}}
     volumes: [sentinel-3:/data]
+  proxy:
+    <<: *container
+    command: [/app/kubernetes/main.js, proxy, --sentinels, *sentinels, --primary-name, mymaster, --bind, "*", --port, "6379"]
+    environment: {<<: *environment, HOLDFAST_PORT: "6379"}
+    networks: {holdfast: {aliases: [proxy.holdfast]}}
 
 # Files, because Compose cannot put inline content into a read-only container. All users must be able to read them.
 configs:

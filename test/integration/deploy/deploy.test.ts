@@ -41,9 +41,9 @@ function start(args: string[], env: Record<string, string> = {}): ChildProcess &
 interface Service {
   command: string[]
   environment: Record<string, string>
-  configs: { source: string; target: string }[]
+  configs?: { source: string; target: string }[]
   networks: { holdfast: { aliases: string[] } }
-  volumes: string[]
+  volumes?: string[]
 }
 
 interface Compose {
@@ -63,8 +63,8 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   writeFileSync(join(directory, 'hosts.json'), JSON.stringify(Object.fromEntries(hosts)))
   writeFileSync(join(directory, 'password'), password)
   const run = (name: string) => {
-    const { command, environment, configs: wanted, volumes } = services[name]!
-    expect(volumes).toEqual([`${name}:/data`])
+    const { command, environment, configs: wanted = [], volumes } = services[name]!
+    expect(volumes).toEqual(name === 'proxy' ? undefined : [`${name}:/data`])
     const own = join(directory, name)
     mkdirSync(own, { recursive: true })
     const here: Record<string, string> = {
@@ -80,7 +80,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
     }
     const env = Object.entries(environment).map(([key, value]) => [key, here[value] ?? value])
     return start(
-      command.map(word => word.replace(/^\/app(?=\/)/, join(root, 'dist'))),
+      command.map(word => here[word] ?? word.replace(/^\/app(?=\/)/, join(root, 'dist'))),
       {
         ...Object.fromEntries(env),
         ...dnsEnvironment(join(directory, 'hosts.json')),
@@ -107,7 +107,10 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
     await until(() => ask(name, 'SENTINEL', 'DEPLOYMENT', 'mymaster'), /"holdfast.compose"(.*?"host"){6}/)
     await until(() => ask(name, 'INFO', 'sentinel'), /sentinel_tilt:0/)
   }
-  expect(await ask('server-1', 'SET', 'k', 'v')).toBe('OK')
+  await until(() => ask('server-1', 'INFO', 'quorum'), /quorum_members_online:3/)
+  await until(() => ask('proxy', 'PING'), /PONG/)
+  const application = await Conversation.open({ host: address('proxy'), port: 6379 }, 120_000, ['', password])
+  expect(await application.ask('SET', 'k', 'v')).toBe('OK')
   const first = processes.get('server-1')!
   first.kill('SIGTERM')
   await once(first, 'exit')
@@ -118,7 +121,8 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   )
   const named = await ask('sentinel-1', 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster')
   const second = String(named).split('.')[0]!
-  expect(await ask(second, 'SET', 'late', 'write')).toBe('OK')
+  expect(await application.ask('SET', 'late', 'write')).toBe('OK')
+  application.close()
   const note = (name: string) => async () => readFileSync(join(directory, name, 'last-primary'), 'utf8')
   for (const name of ['server-2', 'server-3']) await until(note(name), new RegExp(` ${second}`))
   for (const name of names.slice(1).reverse()) {
@@ -130,7 +134,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   await until(() => ask('server-1', 'INFO', 'replication'), /role:slave[\s\S]*master_link_status:up/)
   // After a partial resync the link is up before the backlog is applied.
   await until(() => ask('server-1', 'EXISTS', 'late'), /1/)
-  expect(await ask('server-1', 'MGET', 'k', 'late')).toEqual(['v', 'write'])
+  for (const name of ['server-1', 'proxy']) await until(() => ask(name, 'MGET', 'k', 'late'), /^v,write$/)
 })
 
 /** The lines of Debian 12's files that name a path or concern the init system. */
