@@ -45,14 +45,15 @@ async function join(here: Errand, site: Site, there: Errand, dryRun = false): Pr
     throw new Refusal(
       `both sites need one name for the primary, and their sentinels have ${names.join(' and ')}`,
     )
-  await refuseUnfit([here, site], [there, active])
+  const isJoined = Boolean(active.pair?.standby)
+  if (!isJoined) await refuseUnfit([here, site], [there, active])
   const silent = site.servers.find(({ fields }) => fields === null)
   if (silent !== undefined) return silenceOf(silent)
   const leaderless = [site, active].find(({ primary }) => !isConfirmed(primary))
   if (leaderless)
     return `${siteName(leaderless.record)} has no primary. ${troubleOf(...leaderless.answering)}`
   if (dryRun) return null
-  if (!active.pair?.standby) await command(there, active.primary!, 'JOIN', JSON.stringify(site.record))
+  if (!isJoined) await command(there, active.primary!, 'JOIN', JSON.stringify(site.record))
   here.advance('joined')
   return `${nameOf(active.primary!)} has not reached this site. ${troubleOf(active.primary!)}`
 }

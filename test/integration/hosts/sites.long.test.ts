@@ -2,14 +2,17 @@
 import { expect, test } from 'vitest'
 import { address, LoopbackHosts } from './loopback-hosts.ts'
 
+/** A primary must keep its lease on a busy machine. */
+const FLAGS = '--proxy-port 0 --set warm-up=no --set quorum-lease=5000'
+
 test('the printed steps pair two sites, and a standby that has replaced a host takes over', async () => {
-  const east = await LoopbackHosts.create('--tls --proxy-port 0')
+  const east = await LoopbackHosts.create(FLAGS)
   const founding = await east.init(1, 2, 3)
   east.launch(1, 2, 3)
   await east.shell(founding)
   await east.insist('cli', 'set k v')
 
-  const west = await LoopbackHosts.create(`--tls --proxy-port 0 --standby-of ${east.path('out')}`)
+  const west = await LoopbackHosts.create(`${FLAGS} --standby-of ${east.path('out')}`)
   const [found, follow] = (await west.init(4, 5, 6)).split('\n')
   west.launch(4, 5, 6)
   await west.shell(found)

@@ -239,3 +239,10 @@ test('a standby has the logins of the other site and its own ID, and what could 
   expect(['password', 'node-secret', 'deployment-id'].map(isShared)).toEqual([true, true, false])
   expect(run({ ...standby, standbyOf: undefined })).toContain('is up to date')
 })
+
+test("a standby's hosts get their certificates from the CA of the other site", () => {
+  run({ tls: true })
+  run({ hosts: ['x,y,z'], output: path('.west'), standbyOf: output, tls: true })
+  expect(exec('openssl', 'verify', '-CAfile', 'a/tls/ca.crt', '.west/x/tls/tls.crt').status).toBe(0)
+  expect(read('.west/x/tls/ca.crt')).toBe(read('ca.crt'))
+})
