@@ -4,8 +4,11 @@ import { countDuring } from './counter.ts'
 import { endpointsOf, until } from './kubernetes.ts'
 import { type Release, useRelease } from './release.ts'
 
-const east = useRelease('east', {})
+/** So that both fit on one node. */
+const small = { 'server.resources.requests.cpu': '50m', 'server.resources.requests.memory': '256Mi' }
+const east = useRelease('east', { ...small })
 const west = useRelease('west', {
+  ...small,
   'auth.existingSecret': 'east',
   'site.standbyOf': east.service('sentinels'),
 })

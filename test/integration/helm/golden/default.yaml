@@ -282,7 +282,7 @@
       helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: 3320af136d68040743f7c51a0e2131fd11f45318eaeaf045571533531749d73f
+    servers: 3ae104f84aa6e30d659737ac3b32246cf61e196bcea6bce642c0821d5e1c393a
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -1068,7 +1068,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: 3320af136d68040743f7c51a0e2131fd11f45318eaeaf045571533531749d73f
+            value: 3ae104f84aa6e30d659737ac3b32246cf61e196bcea6bce642c0821d5e1c393a
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
