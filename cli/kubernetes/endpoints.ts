@@ -46,9 +46,9 @@ export class Endpoints {
     void this.follow(api, resolve, log)
   }
 
-  /** Null if they are not known at present. */
+  /** Null if they are not known at present, and for a namesake in another site. */
   of(service: string): Endpoint[] | null {
-    if (this.slices === null) return null
+    if (this.slices === null || !this.services.includes(service)) return null
     return [...this.slices.values()]
       .filter(({ metadata }) => metadata.labels[SERVICE_LABEL] === firstLabel(service))
       .flatMap(({ endpoints }) => endpoints ?? [])

@@ -82,6 +82,7 @@ test('while the API fails, names are left to DNS; that is logged once, and the l
   const endpoints = new Endpoints(api, [DATA], line => log.push(line))
   const find = () => addressesOfPod(endpoints, `a.${DATA}`)
   const broken = await watch()
+  expect(addressesOfPod(endpoints, 'a.data.other-site.svc.invalid')).toBeNull()
   state.status = 403
   broken.destroy()
   await expect.poll(() => state.requests.length).toBeGreaterThan(2)
