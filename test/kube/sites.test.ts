@@ -48,7 +48,7 @@ test('the standby replaces pods that lose their volumes, and records a new one',
   expect(await ask(east, 'GET greeting')).toBe('hello')
 })
 
-test('all pods of the standby start while the active site is gone; it is promoted, and the other rejoins', async () => {
+test('the standby restarts while the active site is gone, is promoted, and the other rejoins', async () => {
   await west.kubectl('scale statefulset --all --replicas=0')
   await west.kubectl('delete pod --all --grace-period=1')
   await east.kubectl('delete pod --all --grace-period=1')
