@@ -71,7 +71,7 @@ async function assess(venue: Venue, site: PairedSite): Promise<void> {
 /** The voter with the latest data. */
 function bestOf({ answering, record }: PairedSite): Seen {
   const signsOf = (server: Seen): number[] => {
-    const { site_has_data = '0', site_data_rank = '0.0', master_repl_offset } = server.fields!
+    const { site_has_data = '0', site_data_rank = '0.0.0', master_repl_offset } = server.fields!
     const votes = isVoter(entryOf(record.members, server))
     return [votes, site_has_data, ...site_data_rank.split('.'), master_repl_offset].map(Number)
   }

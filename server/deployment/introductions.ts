@@ -69,7 +69,7 @@ export class Introductions implements Identity {
     peer.memberId = memberId!
     const { active, standby } = quorum.memberState.site?.record ?? {}
     if (demand === 'site' || (id !== own.id && (id === active?.id || id === standby?.id))) {
-      peer.isStandby = demand === 'site' && id === standby?.id && quorum.founding.site!.leads
+      peer.isStandby = demand === 'site' && id === standby?.id && quorum.leader !== null
       return peer.isStandby ? { status: 'OK' } : { error: 'NOMASTERLINK this server does not feed that site' }
     }
     if (demand === 'any' && own.isStranger(peer))

@@ -11,8 +11,6 @@ export interface SiteRules {
   readonly refusal: string | null
   /** The replication ID of the only stream that a standby takes now. */
   readonly stream: string | undefined
-  /** Whether this is the active primary, and may feed the standby. */
-  readonly leads: boolean
   /** The state of the sync set has changed. */
   changed(): void
 }

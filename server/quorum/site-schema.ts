@@ -3,7 +3,7 @@ import type { Schema } from '../../shared/replication/schema.ts'
 import { count, id, listOf, oneOf, optional, port, record, word } from '../../shared/replication/schema.ts'
 import { SITE_ROLES, siteRecord } from '../../shared/replication/sites.ts'
 
-export const rank: Schema = record({ 0: count, 1: count })
+export const rank: Schema = record({ 0: count, 1: count, 2: count })
 export const bid: Schema = record({
   record: siteRecord,
   members: listOf(record({ id, host: word, port })),

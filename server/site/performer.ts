@@ -70,6 +70,14 @@ export class SitePerformer {
     const { active, epoch } = state.record
     const text = `Site: role ${state.role}; ${active.id} is the active site of epoch ${epoch}.`
     server.logger[state.role === 'deposed' ? 'warning' : 'notice'](text)
+    if (before === undefined || quorum.leader === null) return
+    const how = state.record.forced?.epoch === epoch ? 'a forced promotion' : 'a switch'
+    server.journal?.record({
+      kind: 'failover',
+      topic: 'site',
+      severity: 'warning',
+      text: `This site has become the active one by ${how}, in epoch ${epoch}.`,
+    })
   }
 
   private keep(fork: number): void {

@@ -3,7 +3,7 @@ import type { SiteRecord, SiteRole } from '../../../shared/replication/sites.ts'
 import type { Member } from '../sync-set.ts'
 
 /** A log's site epoch, and how far it has come in that. Offsets compare only among logs of one rank. */
-export type Rank = readonly [number, number]
+export type Rank = readonly [epoch: number, generation: number, dataEpoch: number]
 
 /** An attempt of a site to become the active one. */
 export interface Bid {

@@ -25,7 +25,7 @@ export function plannedBid(sealed: SiteRecord): Bid {
   return {
     record: { ...sealed, ...next, charter: seal!, seal: undefined },
     members: foundersOf(standby!),
-    rank: [epoch, 1],
+    rank: [epoch, 0, 1],
   }
 }
 

@@ -85,19 +85,19 @@ export type Action =
   | { type: 'keep'; fork: number }
   | { type: 'stand' | 'sync' }
 
-export const NO_DATA: Rank = [0, 0]
+export const NO_DATA: Rank = [0, 0, 0]
 
 export function compareRanks(a: Rank, b: Rank): number {
-  return a[0] - b[0] || a[1] - b[1]
+  return a[0] - b[0] || a[1] - b[1] || a[2] - b[2]
 }
 
 /** A standby has only committed bytes, so its logs are prefixes of each other. A member's may not be. */
 export function rankOf({ dataEpoch, isWhole, logged, set, site, state }: Facts): Rank {
   if (logged === null || state === undefined || !isWhole) return NO_DATA
   if (logged.id !== state.record.id && logged.id !== state.bid?.record.id) return NO_DATA
-  if (logged.active.id !== site) return [logged.epoch, logged.seal === undefined ? 0 : 1]
-  if (set?.origin === logged.charter.origin) return [logged.epoch, dataEpoch]
-  return state.rank[0] === logged.epoch ? state.rank : [logged.epoch, 0]
+  if (logged.active.id !== site) return [logged.epoch, 0, logged.seal === undefined ? 0 : 1]
+  if (set?.origin === logged.charter.origin) return [logged.epoch, dataEpoch && set.generation, dataEpoch]
+  return state.rank[0] === logged.epoch ? state.rank : [logged.epoch, 0, 0]
 }
 
 /** The record that binds a member: its log may be ahead of what is known to be committed. */

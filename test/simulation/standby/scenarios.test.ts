@@ -127,6 +127,23 @@ test('a deposed site can be promoted again, if the other is gone in turn', () =>
   it.eventually(() => it.roles(it.west) === 'deposed')
 })
 
+test('a member that has missed an accepted loss does not pass for the one with the latest data', () => {
+  const it = Pair.joined()
+  const [a, b, straggler] = it.east
+  it.elect(b)
+  it.world.run(1500)
+  for (const each of [b, straggler]) each.kill()
+  it.world.run(1500)
+  it.demand(a, 'QUORUM ACCEPT-LOSS', 'SET k second')
+  it.order(it.west[0], 'PROMOTE')
+  it.eventually(() => it.roles([a]) === 'deposed')
+  straggler.boot()
+  it.world.run(1500)
+  for (const each of it.west) each.kill()
+  it.order(a, 'PROMOTE')
+  expect(it.ask(it.primary(it.east), 'GET k')).toContain('second')
+})
+
 test('a detached site joins again, or becomes a deployment of its own', () => {
   const it = Pair.joined()
   it.insist(it.east[0], 'SITE DETACH')
@@ -163,7 +180,7 @@ test('a greeting that contradicts itself is refused', () => {
   for (const wrong of [
     { record: { ...next, active: { ...next.active, members: [] } } },
     { record: { ...next, standby: next.active } },
-    { bid: { record: next, members: [{ ...greeting.from, host: it.west[1].host }], rank: [1, 0] } },
+    { bid: { record: next, members: [{ ...greeting.from, host: it.west[1].host }], rank: [1, 0, 0] } },
   ]) {
     const line = `REPLCONF SITE ${JSON.stringify({ ...greeting, ...wrong })}`
     expect(it.ask(it.west[0], line)).toMatch(/not a greeting/)
