@@ -8,7 +8,7 @@ import { plain, show } from '../../support/reply.ts'
 import { startHoldfast, startSentinel } from '../../support/servers.ts'
 
 const DATA = ['slowlog', 'clients', 'big-keys', 'hot-keys', 'config', 'events', 'events/stream']
-const STATE = ['topology', 'health', 'replication', 'persistence', 'quorum', 'latency']
+const STATE = ['journal', 'topology', 'health', 'replication', 'persistence', 'quorum', 'latency']
 
 const port = await freePort()
 const server = await startHoldfast({ args: ['--control-port', String(port)], openFiles: 200 })
