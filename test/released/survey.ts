@@ -125,6 +125,19 @@ function* packaged(root) {
   }
 }
 
+/** These show only while the host is short of processors. */
+const OF_A_BUSY_HOST = /notes\[\]|health_note|isCondition/
+
+/** The diagnosis then has a finding, however fast the machine is. */
+async function runSlowScript({ ask }) {
+  const seconds = async () => Number(/used_cpu_user:(.*)/.exec(await ask('INFO cpu'))[1])
+  for (let turns = 1e6, spent = 0; spent < 0.3 && turns < 1e11; turns *= 2) {
+    const before = await seconds()
+    await ask(`EVAL for\ti=1,${turns}\tdo\tend 0`)
+    spent = (await seconds()) - before
+  }
+}
+
 /** A primary, its replica and two sentinels, in use, so that lists and labels are not empty. */
 async function live(root, directory) {
   const started = []
@@ -153,6 +166,7 @@ async function live(root, directory) {
     await until('its link is up', async () => (await replica.ask('INFO replication')).includes('status:up'))
     await primary.ask('SET key value EX 1000')
     await primary.ask('LPUSH key wrong').catch(() => {})
+    await runSlowScript(primary)
     const monitor = [`sentinel monitor m 127.0.0.1 ${primary.port} 2`]
     const [sentinel] = await Promise.all([start('sentinel', monitor), start('sentinel', monitor)])
     await until('the sentinel knows all', async () => /slaves=1,sentinels=2/.test(await sentinel.ask('INFO')))
@@ -169,7 +183,7 @@ async function live(root, directory) {
         ...(await metrics(each)),
         ...(await routes(each)),
       ]
-      lines.push(...found.map(line => `${each.name} ${line}`))
+      lines.push(...found.filter(line => !OF_A_BUSY_HOST.test(line)).map(line => `${each.name} ${line}`))
     }
     return lines
   } finally {
