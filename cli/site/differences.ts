@@ -19,14 +19,23 @@ interface Difference {
   readonly isGrave: boolean
 }
 
-/** Nothing is found where the user may not run ACL LIST and CONFIG GET. */
+/** Any server of the standby may become the primary. */
 export async function differencesOf(errand: Errand, { primary }: Site, standby: Site): Promise<Difference[]> {
-  const follower = standby.answering.find(follows)
-  if (primary === null || follower === undefined) return []
+  const found = new Map<string, Difference>()
+  if (primary === null) return []
+  for (const follower of standby.answering.filter(follows))
+    for (const each of await compare(errand, primary, follower)) found.set(each.text, each)
+  return [...found.values()]
+}
+
+async function compare(errand: Errand, primary: Seen, follower: Seen): Promise<Difference[]> {
   const read = (server: Seen) =>
     errand.with(server, each => Promise.all([readUsers(each), directivesLike('*')(each)]))
   const answers = await attempt(Promise.all([read(primary), read(follower)]))
-  if (answers instanceof Mistake) return []
+  if (answers instanceof Mistake) {
+    const text = `the users and settings could not be compared (${answers.message.replace(/\.$/, '')})`
+    return [{ text, isGrave: true }]
+  }
   const [[users, settings], [itsUsers, itsSettings]] = answers
   const differences: Difference[] = []
   for (const [name, rules] of users) {

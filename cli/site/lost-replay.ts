@@ -75,7 +75,7 @@ export class Replay {
     const other = this.taken < earlier ? 'a longer' : 'a different'
     throw new Mistake(
       `Nothing was changed: ${count(earlier, 'write')} of this loss came from ${other} file already. ` +
-        `To replay all of this one too, delete the key ${this.key}.`,
+        `To replay all of this one too, delete the key ${this.key}; writes in both then count twice.`,
     )
   }
 

@@ -73,7 +73,7 @@ async function replay(file: OpenFile, title: string, flags: LostFlags): Promise<
       if (applied + failed === 0 && session.isOpen) throw failure
       throw new Mistake(`${failure.message} Repeat the command to continue; no write is applied twice.`)
     }
-    const others = Object.entries({ failed, skipped, 'done by an earlier run': earlier })
+    const others = Object.entries({ failed, skipped, 'tried or skipped by an earlier run': earlier })
       .filter(([, n]) => n > 0)
       .map(([fate, n]) => `; ${count(n, fate, fate)}`)
     print(`Replayed ${count(applied, 'write')} on ${session.where}${others.join('')}.`)

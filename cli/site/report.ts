@@ -101,7 +101,8 @@ export function lostWritesIn({ answering }: Site): string[] {
   return [
     'The writes that the promoted site did not have are kept on the machines of these servers:',
     ...table(keepers.map(server => ['', addressText(server), server.fields!.site_lost_writes!])),
-    'The largest file has all that the others have. To read one, and to replay it on the active site:',
+    'Take the largest .resp file. If the names end differently, the site has failed over: compare them.',
+    'To read one, and to replay it on the active site:',
     `  ${commandLine(read)}`,
     `  ${commandLine([...read, '--replay'])}`,
   ]

@@ -58,7 +58,7 @@ async function begin(errand: Errand, own: PairedSite, active: Site, wishes: Wish
   if (grave !== undefined && !wishes.force) {
     // The change may be on its way.
     if (errand.advance(grave.text)) return grave.text
-    throw new Refusal(`${grave.text}; put that right in its files, or add --force`)
+    throw new Refusal(`${grave.text}; put that right, or add --force`)
   }
   if (errand.advance('compared'))
     for (const { text } of differences) errand.venue.ports.warn(`Note that ${text}.`)

@@ -85,7 +85,9 @@ export class SitePerformer {
     const { logger } = quorum.server
     if (this.isKeeping) return
     this.isKeeping = true
-    keepLostWrites(quorum, fork, observer.state!.record.epoch, result => {
+    // A replay knows the writes again by this epoch, so a server that returns late must name the same.
+    const { record } = observer.state!
+    keepLostWrites(quorum, fork, (fork < 0 ? record : record.forced!).epoch, result => {
       if ('error' in result) {
         if (this.failure === null) logger.warning(`Site: can't keep the lost writes: ${result.error}`)
         this.failure = result.error

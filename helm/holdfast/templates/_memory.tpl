@@ -46,8 +46,8 @@ gets proxies unasked gives up as much as half of it for them. Either amount stay
 {{- define "holdfast.besideProxy" -}}
 {{- $root := .root -}}
 {{- $amount := .usual -}}
-{{- $less := div (mul .room 100) 115 | mul 1048576 -}}
-{{- if and (lt $less .usual) (ge (mul 2 $less) .usual) -}}
+{{- $less := div (mul .room 100) 115 | mul 1048576 | max (div .usual 2) -}}
+{{- if and (lt $less .usual) (gt .room 0) -}}
 {{- $before := include "holdfast.runningConfig" $root | regexFind "(?m)^maxmemory \\w+" | trimPrefix "maxmemory " -}}
 {{- $isUnasked := and (eq (toString ($root.Values.proxy).enabled) "auto") (include "holdfast.hasProxy" $root) -}}
 {{- if $isUnasked }}{{ $before = $before | default (get (include "holdfast.earlier" $root | fromJson) "maxmemory") }}{{ end -}}
@@ -70,7 +70,7 @@ them, but nothing that it has had, or that data from elsewhere may need.
 {{- if and (include "holdfast.backupTo" $root) (lt $less .usual) (ge (mul 2 $less) .usual) -}}
 {{- $kept := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" $root) (include "holdfast.modesConfigMap" $root) | default dict | dig "data" "maxmemory" "" -}}
 {{- $before := include "holdfast.runningConfig" $root | regexFind "(?m)^maxmemory \\w+" | trimPrefix "maxmemory " | default $kept | lower | include "holdfast.bytes" | int64 -}}
-{{- $hasData := or ($root.Values.backup.restore).from ($root.Values.follow).host (include "holdfast.hasLeftovers" $root) -}}
+{{- $hasData := or ($root.Values.backup.restore).from ($root.Values.follow).host ($root.Values.site).standbyOf (include "holdfast.hasLeftovers" $root) -}}
 {{- if or $before (and $root.Release.IsInstall (include "holdfast.seesCluster" $root) (not $hasData)) -}}
 {{- $amount = max $less $before | min .usual -}}
 {{- end -}}

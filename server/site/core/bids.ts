@@ -44,7 +44,9 @@ export function mayEnter(state: SiteState, bid: Bid): boolean {
 }
 
 export function enter(facts: Facts, bid: Bid): Action {
-  const state: SiteState = { ...leaving(facts, facts.state!), role: 'candidate', bid }
+  // A deposed site that is promoted again has those writes, and a replay would double them.
+  const lost = facts.state!.role === 'deposed' ? '' : facts.state!.lost
+  const state: SiteState = { ...leaving(facts, facts.state!), role: 'candidate', bid, lost }
   return { type: 'enter', state, set: firstSet(bid), hasData: hasDataFor(facts, bid) }
 }
 

@@ -102,6 +102,10 @@ export class ProcessLog implements Log {
     process.on('exit', this.#flush)
   }
 
+  get avoidsDisk(): boolean {
+    return this.#sink.avoidsDisk
+  }
+
   set avoidsDisk(avoids: boolean) {
     this.#sink.avoidsDisk = avoids
   }

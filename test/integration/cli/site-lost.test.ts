@@ -24,7 +24,9 @@ test('the text can be replayed, and counts as the same writes as the file', asyn
   const { out } = await holdfast('site', 'lost', FILE)
   expect(out).toBe('ECHO lost-writes-2-100\nSELECT 3\nAPPEND k "\\x1b\\n\\""\nFT.DICTADD d word\n')
   expect(await launch(['site', 'lost', '-', ...TARGET], { input: out }).ended).toMatchObject({ code: 0 })
-  expect((await holdfast(...REPLAY)).out).toMatch(/^Replayed 0 writes .*; 2 done by an earlier run/)
+  expect((await holdfast(...REPLAY)).out).toMatch(
+    /^Replayed 0 writes .*; 2 tried or skipped by an earlier run/,
+  )
   expect(await ask(server, 'SELECT 3', 'GET k')).toBe('\x1b\n"')
 })
 

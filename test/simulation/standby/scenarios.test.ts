@@ -127,6 +127,38 @@ test('a deposed site can be promoted again, if the other is gone in turn', () =>
   it.eventually(() => it.roles(it.west) === 'deposed')
 })
 
+test('a server that returns late names its lost writes like the others', () => {
+  const it = Pair.joined()
+  const [a, b, late] = it.east
+  const title = server => /lost-writes-\d+-\d+/.exec(it.site(server, 'lost_writes'))?.[0]
+  it.isolate(...it.west)
+  it.demand(a, 'INCR n')
+  it.order(it.west[0], 'PROMOTE')
+  const primary = it.primary(it.west)
+  late.kill()
+  it.world.network.heal()
+  it.eventually(() => it.roles([a, b]) === 'deposed')
+  for (const each of [a, b]) it.insist(each, 'SITE REJOIN')
+  it.order(primary, 'SWITCH')
+  it.primary(it.east)
+  late.boot()
+  it.eventually(() => title(late))
+  expect(title(late)).toBe(title(a))
+})
+
+test('a deposed site that is promoted again offers no writes for a replay', () => {
+  const it = Pair.joined()
+  it.isolate(...it.west)
+  it.demand(it.east[0], 'INCR n')
+  it.order(it.west[0], 'PROMOTE')
+  it.primary(it.west)
+  it.world.network.heal()
+  it.eventually(() => it.east.every(each => it.site(each, 'lost_writes')))
+  it.order(it.east[0], 'PROMOTE')
+  expect(it.ask(it.primary(it.east), 'INCR n')).toBe(':2')
+  expect(it.site(it.east[0], 'lost_writes')).toBe('')
+})
+
 test('a member that has missed an accepted loss does not pass for the one with the latest data', () => {
   const it = Pair.joined()
   const [a, b, straggler] = it.east

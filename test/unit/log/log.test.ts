@@ -311,6 +311,7 @@ test('while a disk stalls another thread writes the lines, in their order', asyn
   const log = open()
   const texts = () => readFileSync(path, 'utf8').match(/line \d/g) ?? []
   log.avoidsDisk = true
+  expect(log.avoidsDisk, 'the journal asks').toBe(true)
   log.notice('line 1')
   log.notice('line 2')
   log.avoidsDisk = false
