@@ -87,7 +87,7 @@ export class SitePerformer {
     this.isKeeping = true
     // A replay knows the writes again by this epoch, so a server that returns late must name the same.
     const { record } = observer.state!
-    keepLostWrites(quorum, fork, (fork < 0 ? record : record.forced!).epoch, result => {
+    keepLostWrites(quorum, fork, (fork < 0 ? record : (record.forced ?? record)).epoch, result => {
       if ('error' in result) {
         if (this.failure === null) logger.warning(`Site: can't keep the lost writes: ${result.error}`)
         this.failure = result.error
