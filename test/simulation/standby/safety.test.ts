@@ -74,6 +74,9 @@ test('A sealed primary logs nothing', () => {
 
 test('A standby takes over only with the seal in its log', () => {
   const it = Pair.joined()
+  // A former primary applies the stream during a pause.
+  it.restart(it.west[0])
+  it.untilFollowing(it.west)
   for (const each of it.west) it.demand(each, 'CLIENT PAUSE 600 WRITE')
   it.demand(it.east[0], 'SET k second')
   it.order(it.east[0], 'SWITCH')
