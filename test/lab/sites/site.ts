@@ -52,9 +52,16 @@ export class Site {
 
   async found(): Promise<void> {
     for (const each of this.all) each.start()
+    const named = (kind: string, all: Daemon[]) =>
+      all.map(({ host, port }) => `${kind}=${host.address}:${port}`)
     const members = [...this.servers, ...this.sentinels]
     for (const { connection } of members) await connection.demand('INFO')
-    await this.tool('members', 'found', ...members.map(({ host, port }) => `${host.address}:${port}`))
+    await this.tool(
+      'members',
+      'found',
+      ...named('server', this.servers),
+      ...named('sentinel', this.sentinels),
+    )
   }
 
   /** Runs `holdfast`, aimed at this site. */
