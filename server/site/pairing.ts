@@ -55,7 +55,7 @@ export class Pairing {
     const { site } = memberState
     if (site === undefined) return null
     if (this.isPaired && server.settings.quorumWrites === 'no')
-      return 'This server belongs to one of two sites, and so needs quorum-writes. See "holdfast site detach".'
+      return 'This server belongs to one of two sites, and needs quorum-writes. See "holdfast site detach".'
     this.open()
     if (site.role === 'active' || replication.isReplica()) return null
     const { host, port } = votersOf(site.record.active)[0]!

@@ -76,7 +76,7 @@ export interface Started {
   readonly isWhole: boolean
 }
 
-/** Saves the state of the site. With it the server may give up its sync set, or take one that nobody has led. */
+/** Saves the state of the site. With it the server may leave its set, or take one that nobody has led. */
 export interface SiteChange {
   readonly type: 'site'
   readonly site: SiteState

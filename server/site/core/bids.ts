@@ -37,7 +37,7 @@ export function hasDataFor(facts: Facts, bid: Bid): boolean {
   return compareRanks(rankOf(facts), bid.rank) >= 0
 }
 
-/** A server that has left a set has forgotten its promises there. One that is deposed keeps its writes first. */
+/** A server that has left a set has forgotten its promises there. A deposed one keeps its writes first. */
 export function mayEnter(state: SiteState, bid: Bid): boolean {
   const isKeeping = state.role === 'deposed' && state.lost === undefined
   return state.role !== 'active' && !isKeeping && !state.left.includes(bid.record.charter.origin)
