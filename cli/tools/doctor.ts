@@ -104,10 +104,12 @@ function describe(diagnosis: Diagnosis): string[] {
     ]),
     ...(gaps.length > 0 ? ['', 'This answer is partial', ...indented(gaps)] : []),
     ...(scanned.isCutShort ? ['  --scan <seconds> gives the scan more time.'] : []),
-    ...tablesOf(diagnosis).flatMap(({ title, note, columns, rows }) => [
-      '',
-      `${title} (${note})`,
-      ...indented(rows.length === 0 ? ['none found'] : table([columns, ...rows])),
-    ]),
+    ...(diagnosis.servers.length === 0 ? [] : tablesOf(diagnosis)).flatMap(
+      ({ title, note, columns, rows }) => [
+        '',
+        `${title} (${note})`,
+        ...indented(rows.length === 0 ? ['none found'] : table([columns, ...rows])),
+      ],
+    ),
   ]
 }
