@@ -76,7 +76,7 @@ function remedyOf(seen: Observation, { replicas, quorum, quorumWrites }: Report)
   const known = servers.filter(answerOf).map(({ where }) => where)
   if (real !== undefined) return `If ${real} is the primary, run "holdfast ${relocateTo(real, known)}".`
   if (!servers.some(answerOf))
-    return `No server answers. Start them, or restart those that hang; if they have moved, run "holdfast ${RELOCATE}".`
+    return `No server answers. Start or restart them; if they have moved, run "holdfast ${RELOCATE}".`
   // A sync set without a majority has a problem of its own.
   const intact = quorumWrites?.members.filter(({ state }) => state === 'intact').length ?? 0
   const hasSet = (quorumWrites?.generation ?? 0) > 0
