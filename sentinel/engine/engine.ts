@@ -41,6 +41,8 @@ export class SentinelEngine {
   readonly ctx: SentinelContext
   /** Answers that arrived while another client's request was running. */
   private late: { asked: Asked; answer: Answer }[]
+  /** Clients that have closed their side while they waited for an answer. */
+  private readonly leaving = new WeakSet<Client>()
 
   constructor(sentinel: Sentinel, commands: CommandTable) {
     this.sentinel = sentinel
@@ -93,8 +95,15 @@ export class SentinelEngine {
       client.parser.feed(NOTHING, 0)
       this.process(client, muted ? null : next.answer)
       client.parser.retain()
+      if (this.leaving.delete(client)) this.ended(client)
     }
     sentinel.clients.drain(this.checkOutput)
+  }
+
+  /** The client has closed its side. Requests that wait for a save still run and are answered. */
+  ended(client: Client): void {
+    if (client.has(blocked)) this.leaving.add(client)
+    else client.transport.end()
   }
 
   /** Forgets a closed connection. */

@@ -53,6 +53,7 @@ export class Sessions {
     const client = policy.addClient(connection, unixPath, sentinel.clock.wallMs())
     const events: ConnectionEvents = {
       data: (chunk, n) => engine.receive(client, chunk, n),
+      ended: () => engine.ended(client),
       closed: () => engine.disconnected(client),
     }
     return { client, events }

@@ -88,6 +88,11 @@ test.each([
   }
 })
 
+test('a client that has closed its side gets the replies that wait for a save', async () => {
+  const requests = 'SENTINEL flushconfig\r\nSENTINEL flushconfig\r\nPING\r\n'
+  for (const node of [real, ours]) expect(await raw(node, requests)).toBe('+OK\r\n+OK\r\n+PONG\r\n')
+})
+
 test('MASTER, REPLICAS and SENTINELS have the fields of the real one, in its order', async () => {
   const names = async (node: Node, ...command: string[]) => {
     const reply = (await node.ask('SENTINEL', ...command)) as (string | string[])[]
