@@ -94,7 +94,7 @@ export function createNode(
     },
     graphs: { save: () => search.saveGraphs(), offer: pieces => search.offerGraphs(pieces) },
     links: {
-      passOn: () => replication.primary.feedAhead(),
+      passOn: () => replication.primary.feeder.feedAhead(),
       pause: paused => links.pause(paused),
       broadcast: (sharded, channel, message) => clusterMode?.broadcast(sharded, channel, message),
     },

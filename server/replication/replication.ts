@@ -312,7 +312,7 @@ export class Replication {
     const { server } = this
     if (server.busy === null) this.advance()
     else server.outsideScript(this.workLater)
-    this.primary.feed()
+    this.primary.feeder.feed()
     // The further requests of these clients run in a turn of their own.
     if (server.confirmation.settle()) this.wake()
   }

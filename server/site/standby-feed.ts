@@ -4,7 +4,7 @@
  */
 import type { Quorum } from '../quorum/quorum.ts'
 import { DiskFeed } from '../replication/disk-feed.ts'
-import type { Standbys } from '../replication/primary.ts'
+import type { Standbys } from '../replication/feeder.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { StandbySync } from './standby-sync.ts'
 
@@ -34,7 +34,7 @@ export class StandbyFeed implements Standbys {
   constructor(quorum: Quorum) {
     this.quorum = quorum
     this.sync = new StandbySync(quorum, done => this.measure(() => done(this.hasRoom)))
-    quorum.replication.primary.standbys = this
+    quorum.replication.primary.feeder.standbys = this
   }
 
   /** About ten times a second, on every server. */

@@ -12,7 +12,7 @@ const STUCK = /never: a primary/
 
 export const rules: Rule[] = [
   rule('A standby gets only committed bytes', /a dirty read/, [
-    'server/replication/primary.ts',
+    'server/replication/feeder.ts',
     'offset <= commit.offset',
     'true',
   ]),
