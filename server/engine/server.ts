@@ -254,6 +254,11 @@ export class Server {
     if (!loading) this.keyspace.state.streamEnds.loaded()
   }
 
+  /** Whether it has neither keys nor functions. */
+  isEmpty(): boolean {
+    return this.keyspace.keys() === 0 && this.scripts.functions().codes().length === 0
+  }
+
   /** CONFIG RESETSTAT. */
   resetStats(commands: CommandTable): void {
     this.stats.reset()

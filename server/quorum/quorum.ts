@@ -102,7 +102,7 @@ export class Quorum {
     this.observer = new Observer(replication, this.founding)
     this.protocol = new Core(this.observer.offsets(), first, server.random)
     this.automatic = new AutomaticFounding(this.protocol, {
-      isEmpty: () => server.keyspace.keys() === 0 && server.scripts.functions().codes().length === 0,
+      isEmpty: () => server.isEmpty(),
       mayHaveLostSet: () => this.founding.census.isCounting && this.shard === null,
       describeShard: () => this.shard?.describe(),
     })

@@ -47,7 +47,7 @@ export class SiteObserver {
     const { deployment, logged, quorum } = this
     const { core, leader, memberId, replication, server } = quorum
     const { history, link, wiring } = replication
-    const { confirmation, keyspace, replicationLog: log } = server
+    const { confirmation, replicationLog: log } = server
     if (this.loggedBy?.history !== history.id) this.loggedBy = { history: history.id, offset: log.end }
     const isLeader = leader?.hasLease === true && leader.isRecorded
     const isBacking = leader !== null || core.follower.backs !== ''
@@ -64,7 +64,7 @@ export class SiteObserver {
       isCommitted: isLeader && confirmation.commit.offset >= this.loggedBy.offset,
       end: log.end,
       branches: log.ancestry.branches,
-      isEmpty: keyspace.keys() === 0 && server.scripts.functions().codes().length === 0,
+      isEmpty: server.isEmpty(),
       isWhole: server.divergence.command === null && server.skippedKeys === 0,
       set: this.set,
       dataEpoch: core.durability.dataEpoch,
