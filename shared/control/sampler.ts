@@ -30,7 +30,7 @@ export interface Source {
   readonly address: string
   /** Other addresses under which its primary may list it. */
   readonly aliases?: readonly string[]
-  /** An INFO that the process has for other reasons, and a time that tells it from the one before. */
+  /** An INFO that the process has for other reasons, and the time of its arrival; 0 if it is outdated. */
   readonly overheard?: { readonly info: string; readonly at: number }
   open(): Promise<Channel>
 }
@@ -121,7 +121,7 @@ export class Sampler {
       if (!looked) hangUp(watched)
       else if (turn++ % turns === 0) asked.push(this.ask(watched, source))
       if (!looked && overheard === undefined) watched.info = null
-      if (!overheard?.info || overheard.at === watched.overheardAt) continue
+      if (!overheard?.info || overheard.at === 0 || overheard.at === watched.overheardAt) continue
       watched.overheardAt = overheard.at
       if (looked) watched.info = fieldsOf(overheard.info)
       else this.take(watched, overheard.info)
