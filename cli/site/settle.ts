@@ -1,9 +1,11 @@
 /** Whether a site has taken up its role. Each function returns what is still missing, or null. */
+
 import { membersOf } from '../../shared/replication/deployment.ts'
 import { loadingOf, silenceOf } from '../members/enlist.ts'
 import type { Errand } from '../members/errand.ts'
 import { names, question, type Seen } from '../members/look.ts'
 import { nameOf } from '../members/venue.ts'
+import { count } from '../tools/output.ts'
 import { follows, mostVoters, type Site, troubleOf } from './look.ts'
 
 /** It has a primary, and the sentinels that answer name it. */
@@ -27,6 +29,15 @@ export function lackOfLink(errand: Errand, server: Seen): string | null {
   if (server.fields === null) return silenceOf(server)
   if (follows(server)) return null
   return (
-    loadingOf(errand, server) ?? `${nameOf(server)} does not follow the active site. ${troubleOf(server)}`
+    loadingOf(errand, server) ??
+    snapshotFor(errand, server) ??
+    `${nameOf(server)} does not follow the active site. ${troubleOf(server)}`
   )
+}
+
+function snapshotFor(errand: Errand, { fields }: Seen): string | null {
+  const keys = Number(fields!.site_snapshot_keys)
+  if (!keys) return null
+  errand.advance(`a snapshot at ${fields!.site_primary}`, keys)
+  return `the active primary is writing a snapshot (${count(keys, 'key')})`
 }

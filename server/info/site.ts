@@ -34,6 +34,7 @@ const FIELDS: readonly InfoField<SiteStatus>[] = [
     s => s.lag.ms / 1000,
     gauge('holdfast_site_lag_seconds', 'The age of the oldest byte that a majority of the standby lacks.'),
   ),
+  field('site_snapshot_keys', s => s.preparedKeys),
   field('site_last_write_at', s => s.lastWriteAt),
   field('site_lost_writes', s => s.lost),
   field('site_trouble', s => s.trouble ?? ''),

@@ -34,7 +34,13 @@ const GREETING = record({
   offset: count,
   isLinkUp: flag,
   lead: optional(
-    record({ generation: count, epoch: count, replid: id, lag: record({ ms: count, bytes: count }) }),
+    record({
+      generation: count,
+      epoch: count,
+      replid: id,
+      lag: record({ ms: count, bytes: count }),
+      preparedKeys: optional(count),
+    }),
   ),
 })
 

@@ -244,6 +244,7 @@ export class Site implements SiteRules {
     const facts = this.facts()
     const { end, self, set, site, state } = facts
     const leads = this.leads && isActivePrimary(facts)
+    const { preparedKeys } = this.feed.sync
     const { id: replid } = replication.history
     return {
       deployment: site,
@@ -256,7 +257,9 @@ export class Site implements SiteRules {
       rank: rankOf(facts),
       offset: leads ? server.confirmation.commit.offset : end,
       isLinkUp: replication.linkUp(),
-      lead: leads ? { generation: set!.generation, epoch: set!.epoch, replid, lag: this.lag } : undefined,
+      lead: leads
+        ? { generation: set!.generation, epoch: set!.epoch, replid, lag: this.lag, preparedKeys }
+        : undefined,
     }
   }
 

@@ -59,6 +59,11 @@ export class StandbySync implements Walker {
     for (const ending of ['', '.part']) attempt(() => files.removeNow(this.path + ending))
   }
 
+  /** How much of a payload is written, while the standby waits for it. */
+  get preparedKeys(): number | undefined {
+    return this.payload?.file === null ? this.payload.image.written : undefined
+  }
+
   /** At the end of a turn, outside scripts. */
   work(): void {
     for (const peer of this.quorum.replication.primary.peers) if (awaitsFile(peer)) this.serve(peer)

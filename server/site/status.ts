@@ -23,6 +23,7 @@ export interface SiteStatus {
   readonly rank: Rank
   readonly following: number
   readonly lag: Lag
+  readonly preparedKeys: number
   readonly lastWriteAt: number
   readonly lost: string
   readonly trouble: string | null
@@ -84,6 +85,7 @@ export function statusOf(facts: Facts, measures: Measures): SiteStatus | null {
     rank,
     following: followersOf(facts, record) + Number(follows),
     lag: measures.lag,
+    preparedKeys: primaryOf(facts)?.lead.preparedKeys ?? 0,
     lastWriteAt: measures.lastWriteAt,
     lost: Buffer.from(decodeURI(state.lost ?? '')).toString('latin1'),
     trouble: troubleOf(facts, record, measures),

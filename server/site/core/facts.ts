@@ -36,6 +36,8 @@ interface Lead {
   readonly epoch: number
   readonly replid: string
   readonly lag: Lag
+  /** While it writes a snapshot for the standby. */
+  readonly preparedKeys?: number | undefined
 }
 
 export interface Facts {

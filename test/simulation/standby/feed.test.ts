@@ -113,6 +113,22 @@ test('a standby gets many writes in few pieces', () => {
   expect(it.ask(it.west[0], 'GET n')).toBe('$3\r\n200')
 })
 
+test('a standby that waits for its snapshot shows how far that has come', () => {
+  const it = Pair.joined(CONFIG)
+  const [waiting] = it.west
+  const shown = () => Number(it.site(waiting, 'snapshot_keys'))
+  write(it, 6, 6)
+  it.demand(it.east[0], 'CONFIG SET rdb-key-save-delay 900000')
+  waiting.kill()
+  it.wipe(waiting)
+  waiting.boot()
+  it.eventually(() => waiting.isReady && shown() > 0)
+  const first = shown()
+  it.eventually(() => shown() > first)
+  expectCurrent(it)
+  it.eventually(() => shown() === 0)
+})
+
 describe('a standby that freezes in its full sync', () => {
   function frozen(room: number) {
     const it = Pair.joined(CONFIG)
