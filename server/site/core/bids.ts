@@ -3,16 +3,19 @@
  * ordinary election. So that needs a majority, takes the longest log, and survives any minority's crash.
  */
 
-import { type DeploymentRecord, votersOf } from '../../../shared/replication/deployment.ts'
+import { type DeploymentRecord, membersOf, votersOf } from '../../../shared/replication/deployment.ts'
 import { compareEpochs, type SiteRecord } from '../../../shared/replication/sites.ts'
+import { isAmong } from '../../deployment/changes.ts'
 import { printBranches, upTo } from '../../log/ancestry.ts'
 import type { Bid, SiteState } from '../../quorum/core/site-state.ts'
 import type { Member, SyncSet } from '../../quorum/sync-set.ts'
 import { type Action, compareRanks, type Facts, isSameEpoch, rankOf, serversOf } from './facts.ts'
-import { leaving } from './learning.ts'
+import { leaving, roleIn } from './learning.ts'
 
 /** Members stand one after the other, so that votes do not split. */
 const TURN_MS = 200
+/** By then the servers that are up have entered a bid, and have begun its election. */
+export const BID_MS = 3000
 
 export function foundersOf(deployment: DeploymentRecord): Member[] {
   return votersOf(deployment).map(({ id, host, port }, i) => ({ id: id ?? String(i), host, port }))
@@ -69,8 +72,18 @@ export function betterBid(facts: Facts, state: SiteState): Bid | undefined {
     .sort((a, b) => compareEpochs(b.record, a.record))[0]
 }
 
+/** Each member has lost all data, or has left. The site must follow again before it can be promoted. */
+function isHopeless(facts: Facts, bid: Bid): boolean {
+  if (!isForced(bid) || facts.roleMs <= BID_MS || isSameEpoch(facts.logged, bid.record)) return false
+  const up = [{ from: facts.self, rank: rankOf(facts), bid }, ...serversOf(facts, facts.site)]
+  if (up.length < membersOf(bid.record.active, 'server').length) return false
+  return !up.some(each => each.bid !== undefined && each.rank[0] > 0 && isAmong(bid.members, each.from))
+}
+
 export function campaign(facts: Facts, state: SiteState, bid: Bid): Action | null {
   const { isIdle, isIntact, isLeader, isWhole, logged, mayAppend, roleMs, self, set } = facts
+  if (isHopeless(facts, bid))
+    return { type: 'leave', state: { ...leaving(facts, state), role: roleIn(state.record, facts.site) } }
   const hasData = hasDataFor(facts, bid)
   // It has confirmed nothing in this set, so a loss of power cannot have cost it anything that counts.
   if (set!.leader === '' && !isIntact && isWhole) return { type: 'enter', state, set: set!, hasData }

@@ -4,7 +4,7 @@ import { type DeploymentRecord, votersOf } from '../../../shared/replication/dep
 import type { SiteRecord } from '../../../shared/replication/sites.ts'
 import { flawOf, isAmong } from '../../deployment/changes.ts'
 import type { Bid, SiteState } from '../../quorum/core/site-state.ts'
-import { enter, forcedHere, foundersOf, isForced, mayEnter } from './bids.ts'
+import { BID_MS, enter, forcedHere, foundersOf, isForced, mayEnter } from './bids.ts'
 import { charterOf, withPresent } from './decide.ts'
 import { type Action, compareRanks, type Facts, latestOf, rankOf, recordOfSite, serversOf } from './facts.ts'
 import { roleIn } from './learning.ts'
@@ -16,8 +16,6 @@ const UNPAIRED = 'ERR this deployment has no second site'
 const KEEPING = 'TRYAGAIN this server has not yet saved the writes that only it has'
 /** Writes stop until the standby has caught up, so a switch begins only if that is near. */
 const SWITCH_LAG_MS = 1000
-/** A repeated promotion replaces a bid that is older than this, and has neither a leader nor an election. */
-const BID_MS = 3000
 
 function refuseChange(facts: Facts): string | null {
   const { isCommitted, isLeader, mayAppend, state } = facts

@@ -83,4 +83,9 @@ export const rules: Rule[] = [
     'false',
   ]),
   rule('A repeated promotion replaces a bid that cannot win', STUCK, [ORDERS, '&& !isStuck', '']),
+  rule('A bid ends when none of its members has data', /never: a standby/, [
+    'server/site/core/bids.ts',
+    'isHopeless(facts, bid)',
+    'false',
+  ]),
 ]
