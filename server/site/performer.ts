@@ -71,11 +71,12 @@ export class SitePerformer {
     const text = `Site: role ${state.role}; ${active.id} is the active site of epoch ${epoch}.`
     server.logger[state.role === 'deposed' ? 'warning' : 'notice'](text)
     if (before === undefined || quorum.leader === null) return
-    const how = state.record.forced?.epoch === epoch ? 'a forced promotion' : 'a switch'
+    const isForced = state.record.forced?.epoch === epoch
+    const how = isForced ? 'a forced promotion' : 'a switch'
     server.journal?.record({
       kind: 'failover',
       topic: 'site',
-      severity: 'warning',
+      severity: isForced ? 'warning' : 'info',
       text: `This site has become the active one by ${how}, in epoch ${epoch}.`,
     })
   }

@@ -116,6 +116,7 @@ export class Site implements SiteRules {
     const now = quorum.now()
     if (this.startedAt < 0) this.startedAt = now
     let facts = this.facts(now)
+    if (facts.logged?.seal !== undefined) quorum.replication.wiring.failovers.planned()
     let waits = false
     for (let n = 0; n < STEPS_MAX && !waits; n++) {
       const action = decide(facts)

@@ -51,6 +51,8 @@ export function attachJournal(node: Node, tls: Tls): void {
     const from = followed
     followed = replication.isReplica() ? hostAndPort(link.host, link.port) : ''
     if (from === '' || followed !== '') return
+    // A site that takes over records that when it has succeeded.
+    if (node.quorum.memberState.site?.role === 'candidate') return
     const cause = wiring.failovers.accounts.find(({ id }) => id === history.id)?.cause
     const draft = failoverDraft(history.id, from, self(), cause && CAUSES[cause])
     keeper.record(cause === 'handover' ? { ...draft, severity: 'info' } : draft)

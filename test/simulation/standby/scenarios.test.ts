@@ -41,6 +41,15 @@ describe.each(['optional', 'receipt', 'fsync'])('with quorum-writes %s', mode =>
   })
 })
 
+test('both primaries account for a switch as a planned handover', () => {
+  const it = Pair.joined()
+  it.order(it.east[0], 'SWITCH')
+  const primary = it.primary(it.west)
+  it.untilFollowing(it.east)
+  for (const each of [it.east[0], primary])
+    expect(it.ask(each, 'INFO failovers').match(/cause=\w+/g)).toEqual(['cause=handover'])
+})
+
 test('a standby follows through a failover, a restart and a lost disk, and counts for nothing', () => {
   const it = Pair.joined('quorum-writes receipt\nreplica-read-only no')
   const [a, b, c] = it.west
