@@ -101,5 +101,9 @@ const RESULTS: Readonly<Record<Change, (outcome: Outcome, target: Target) => str
       ),
     ]
   },
-  detach: ({ isChanged }) => [isChanged ? 'The standby is detached.' : 'This site has no standby.'],
+  detach: ({ isChanged }) => [
+    isChanged
+      ? 'The standby is detached. Its sentinels and proxies no longer lead to this site.'
+      : 'This site has no standby.',
+  ],
 }

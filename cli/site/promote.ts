@@ -20,9 +20,14 @@ export function promote(venue: Venue, { force, minority, dryRun }: Wishes): Prom
     const isChanged = first.role !== 'active'
     if (isChanged) {
       await assess(venue, first)
-      if (!minority && !mostVoters(first, () => true))
+      const lacksMajority = !mostVoters(first, () => true)
+      if (lacksMajority && !minority)
         throw new Refusal(
           'most voters of this site do not answer, and may have later writes; start them, or add --minority',
+        )
+      if (lacksMajority)
+        venue.ports.warn(
+          'Warning: until the others return, only the voters that answer will have new writes.',
         )
       if (dryRun) return { site: first, isChanged }
       if (!force) throw new Refusal('a promotion may lose confirmed writes; add --force to accept that')

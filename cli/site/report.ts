@@ -45,15 +45,20 @@ export function reportOf(venue: Venue): Promise<Report> {
     return {
       epoch: own.pair.epoch,
       sites: sites.map(listed),
-      lag: other !== null && lag.seconds >= 0 ? lag : null,
+      lag: other !== null && sites.every(({ role }) => role !== 'deposed') && lag.seconds >= 0 ? lag : null,
       problems: [
         ...(own.role === 'active' && other?.role === 'active' ? [RIVALS] : []),
         ...sites.flatMap(site => problemsOf(site, site === own)),
         ...told(true),
       ],
-      notes: [...told(false), ...sites.flatMap(lostWritesIn)],
+      notes: [...told(false), ...sites.filter(isAfterLoss).flatMap(lostWritesIn)],
     }
   })
+}
+
+/** Once the operator has switched again, the files are old news. */
+function isAfterLoss({ pair, role }: Site): boolean {
+  return role === 'deposed' || pair?.forced?.epoch === pair?.epoch
 }
 
 const RIVALS =
@@ -86,6 +91,8 @@ function problemsOf({ role, servers, answering, primary }: Site, isOwn: boolean)
   const trouble = troubleOf(...answering)
   if (answering.length === 0) return [`${name} does not answer. ${servers[0]!.failure!.message}`]
   if (role === null) return [`${name} has not heard that it is paired.`]
+  if (role === 'deposed' && !isOwn)
+    return [sentence(`${name} has stopped; aim "site rejoin" at it to make it the standby. ${trouble}`)]
   if (role !== 'active' && role !== 'standby')
     return [sentence(`${name} ${isOwn ? STANDING[role] : STANDING[role].split(/[,;]/)[0]}. ${trouble}`)]
   if (role === 'active' && primary === null) return [sentence(`${name} has no primary. ${trouble}`)]
@@ -101,7 +108,7 @@ export function lostWritesIn({ answering }: Site): string[] {
   return [
     'The writes that the promoted site did not have are kept on the machines of these servers:',
     ...table(keepers.map(server => ['', addressText(server), server.fields!.site_lost_writes!])),
-    'Take the largest .resp file. If the names end differently, the site has failed over: compare them.',
+    'Take the largest .resp file. If a name ends differently, compare that file: it may have other writes.',
     'To read one, and to replay it on the active site:',
     `  ${commandLine(read)}`,
     `  ${commandLine([...read, '--replay'])}`,

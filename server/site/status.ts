@@ -96,7 +96,9 @@ function troubleOf(facts: Facts, record: SiteRecord, { failure, greetings, hold 
   if (failure !== null) return `the lost writes cannot be saved: ${failure}`
   const other = record.active.id === facts.site ? record.standby : record.active
   const isSilent = other !== null && serversOf(facts, other.id).length === 0
-  if (hold !== null || !isSilent || facts.state!.role === 'deposed') return hold ?? refusalOf(facts)
+  // These roles say all.
+  if (facts.state!.role === 'deposed' || facts.state!.role === 'detached') return hold
+  if (hold !== null || !isSilent) return hold ?? refusalOf(facts)
   const why = greetings.failureOf(votersOf(other))
   return `no server of ${other.id} answers${why === null ? '' : ` (${why})`}`
 }

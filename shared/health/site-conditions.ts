@@ -5,7 +5,7 @@ export const OF_SITES = {
   'site-stopped': {
     severity: 'critical',
     cause: 'This site has stopped',
-    remedy: 'If the other was promoted, run "holdfast site rejoin". "holdfast site status" shows both.',
+    remedy: 'If the other was promoted, run "holdfast site rejoin". Otherwise see "holdfast site status".',
     unready: true,
     alert: 'HoldfastSiteStopped',
   },

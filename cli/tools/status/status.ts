@@ -187,8 +187,9 @@ function describe(judged: Judged): string[] {
     ...describeMode(judged.quorumWrites, judged.quorumWritesKnown),
     ...describeBackup(primary.backup),
   ]
+  const where = hasOwnPrimary(site?.role) ? [] : ['in the other site']
   const rows = [
-    [...serverCells('primary', primary), ...(hasOwnPrimary(site?.role) ? [] : ['in the other site'])],
+    ...(site?.role === 'detached' ? [] : [[...serverCells('primary', primary), ...where]]),
     ...replicas.map(row => [...serverCells(row.role ?? 'replica', row), replication(row)]),
     ...sentinels.map(row => ['sentinel', row.address, row.state, row.version ?? '']),
     ...judged.members.filter(({ kind }) => kind === 'proxy').map(proxyCells),

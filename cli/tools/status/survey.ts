@@ -8,6 +8,7 @@ import { viewOf } from '../../../shared/control/sentinel-view.ts'
 import { estrangement, isUnlisted } from '../../../shared/health/listing.ts'
 import { answerOf, isSameServer, type Observation, type View } from '../../../shared/health/observation.ts'
 import { lacksDirective, MIN_REPLICAS } from '../../../shared/health/process.ts'
+import { hasOwnPrimary } from '../../../shared/replication/sites.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Address, addressText } from '../connect/address.ts'
 import { addressIn, type Fields, listedReplicas, parsePairs } from '../connect/fields.ts'
@@ -93,7 +94,7 @@ export async function survey(
     })
   const known = await askAll(addresses)
   // The sentinels do not list a replica that is new to them, or that has `replica-announced no`.
-  const primary = answerOf(known[0]!) ?? {}
+  const primary = (hasOwnPrimary(newest.primary['site-role']) && answerOf(known[0]!)) || {}
   const listed = listedReplicas(primary).map(addressIn)
   const hasMore = listed.length > newest.replicas.filter(row => row['master-link-status'] === 'ok').length
   const others = listed.filter(
