@@ -96,6 +96,14 @@ export class Sentinels {
     return choice !== null && this.views().some(view => isSame(view, choice) && !view.isDown)
   }
 
+  /** Whether all of them answer, and vouch for a primary of an earlier site epoch. */
+  areAllBefore(site: Briefing['site']): boolean {
+    const briefings = this.views().map(({ briefing }) => briefing)
+    const listed = this.membership.briefing?.sentinels.length ?? Number.POSITIVE_INFINITY
+    if (new Set(briefings.map(each => each?.id)).size < Math.max(1, listed)) return false
+    return briefings.every(each => each?.vouches && compareSites(each.site, site) < 0)
+  }
+
   close(): void {
     for (const client of this.watches.splice(0).flatMap(({ clients }) => clients)) client.destroy()
   }

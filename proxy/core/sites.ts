@@ -1,6 +1,6 @@
 /**
  * Which sentinels the proxy goes by: its own or, in a pair of sites, also those of the other. The later site
- * epoch counts, and never again an earlier one. Within one, the active site's sentinels know best; the
+ * epoch counts while any sentinel may know it. Within one, the active site's sentinels know best; the
  * standby's repeat what its servers have heard, which serves a proxy that cannot reach the others.
  */
 import type { ConfigStore } from '../../shared/config/store.ts'
@@ -98,6 +98,9 @@ export class Sites {
   }
 
   private choose(): void {
+    const { other, own, site } = this
+    // A promoted site has lost all its disks before the other heard of it.
+    if (site && own.areAllBefore(site) && other?.areAllBefore(site) !== false) this.site = undefined
     const isCurrent = ({ choice }: Sentinels): boolean =>
       this.primary !== null && isSame(choice!, this.primary)
     const weight = (each: Sentinels): number =>

@@ -39,6 +39,11 @@ export const rules: Rule[] = [
     'compareSites(siteOf(each), site) >= 0',
     'true',
   ]),
+  ofProxies(
+    'a proxy forgets a site epoch that all sentinels of both sites have lost',
+    /the proxy's primary/,
+    [SITES, 'own.areAllBefore(site)', 'false'],
+  ),
   ofProxies('a proxy follows only a site that is paired with its own', /the proxy's primary/, [
     SITES,
     'isPaired && theirs.id === (briefing?.site ?? theirs).id',

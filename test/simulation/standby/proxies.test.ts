@@ -100,6 +100,19 @@ test('a proxy never goes back to an earlier site epoch', { tags: 'long' }, () =>
   expect(east.proxies[1].node.primary.host, "the proxy's primary").toBe(host)
 })
 
+test('a proxy forgets a site epoch that all sentinels of both sites have lost', { tags: 'long' }, () => {
+  const { east, west, world, sever } = watched()
+  const { node } = east.proxies[1]
+  sever([...east.servers, ...east.sentinels].filter(Boolean), west.hosts)
+  west.order('PROMOTE')
+  west.until(() => node.primary.host === west.leader?.host)
+  west.lose(...ALL)
+  world.network.heal()
+  for (const n of ALL) west.install(n, ALL)
+  world.run(8000)
+  expect(node.primary.host, "the proxy's primary").toBe(east.leader.host)
+})
+
 test('a proxy finds the other site when its own is dead, also at its start', { tags: 'long' }, () => {
   const { east, west, world } = watched()
   const both = [...east.sentinels, ...west.sentinels].filter(Boolean)
