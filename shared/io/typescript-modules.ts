@@ -15,10 +15,19 @@ import { Worker, type WorkerOptions } from 'node:worker_threads'
 const projectRoot = new URL('../../', import.meta.url).href
 const dependencies = new URL('node_modules/', projectRoot).href
 
+function isOurs(url: string): boolean {
+  return url.startsWith(projectRoot) && url.endsWith('.ts') && !url.startsWith(dependencies)
+}
+
 registerHooks({
+  // Node would look at the disk for each of several thousand imports.
+  resolve(specifier, context, nextResolve) {
+    const { parentURL = '' } = context
+    const url = specifier.startsWith('.') && isOurs(parentURL) ? new URL(specifier, parentURL).href : ''
+    return isOurs(url) ? { url, shortCircuit: true } : nextResolve(specifier, context)
+  },
   load(url, context, nextLoad) {
-    const ours = url.startsWith(projectRoot) && url.endsWith('.ts') && !url.startsWith(dependencies)
-    return nextLoad(url, ours ? { ...context, format: 'module-typescript' } : context)
+    return nextLoad(url, isOurs(url) ? { ...context, format: 'module-typescript' } : context)
   },
 })
 
