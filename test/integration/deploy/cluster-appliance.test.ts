@@ -89,7 +89,7 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
   const address = await page.locator('.shard:first-child li').first().getAttribute('data-address')
   const victim = table().find(row => address === `127.0.0.1:${row.port}`)!
   process.kill(Number(victim.pid), 'SIGKILL')
-  await untilShown('.timeline', `has taken over from ${address}`)
+  await untilShown('.timeline', `has become the primary in place of ${address}`)
   await page.screenshot({ path: 'screenshots/cluster.png', fullPage: true })
   await expect.poll(() => output, PATIENCE).toMatch(/node-[123] \(.*\) is the primary of shard 1/)
   await expect.poll(() => output, PATIENCE).toContain(`${victim.name} is back as a replica`)
