@@ -136,6 +136,9 @@ const collector = [
   '--single-threaded-gc',
 ]
 
+/** A process for one scenario ends before optimized code pays for its compilation. */
+const compiler = process.env.HOLDFAST_TEST_RULE === undefined ? [] : ['--no-turbofan']
+
 /**
  * Once such a buffer has been freed, glibc would take the next from its heap and clear it, though most of it is
  * never used. With a fixed threshold it maps each one.
@@ -180,7 +183,12 @@ function withProcesses(name: string, options: Options = {}) {
 
 /** At its low priority such a test may take any time, so it has no limit of its own. */
 function computing(name: string, options: Options) {
-  return project(name, { timeout: 0, execArgv: collector, ...options, env: { ...allocator, ...options.env } })
+  return project(name, {
+    timeout: 0,
+    execArgv: [...collector, ...compiler],
+    ...options,
+    env: { ...allocator, ...options.env },
+  })
 }
 
 function withoutLongFiles({ test }: ReturnType<typeof project>) {
@@ -217,6 +225,8 @@ export const suites = {
       withProcesses('long-differential', { include: seededComparisons, env: ofLongSuite }),
     ],
     computing: [
+      // Projects run in the order of their names, and the longest file must not be left alone at the end.
+      computing('further-seeds', { include: seededSimulations, isolate: false, env: ofLongSuite }),
       computing('high-references', {
         include: ofArena,
         exclude: ['test/unit/commands/work-limit.test.ts'],
@@ -228,7 +238,6 @@ export const suites = {
         setupFiles: ['test/support/property-seed.ts', 'test/support/large-granule.ts'],
         isolate: false,
       }),
-      computing('long-simulation', { include: seededSimulations, isolate: false, env: ofLongSuite }),
       computing('long-computing', {
         include: longComputing,
         setupFiles: ['test/support/property-seed.ts'],

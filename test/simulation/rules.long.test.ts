@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process'
 import { mkdtempDisposableSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { ROOT, RULES, type Rule, without } from '../rules/rules.ts'
 
 interface Result {
@@ -15,6 +15,7 @@ interface Result {
   readonly failureMessages: string[]
 }
 
+const CACHE = join(ROOT, 'node_modules/.cache/node-compile-cache')
 const chosen = [...RULES].filter(([id]) => id.includes(process.env.RULE ?? ''))
 
 /** Runs the scenarios, which have one file, in a process of their own. */
@@ -30,7 +31,13 @@ async function run(rules: readonly Rule[], nodeFlag = ''): Promise<Result[]> {
     '--reporter=json',
     `--outputFile=${report}`,
   ]
-  const env = { ...process.env, NODE_OPTIONS: nodeFlag, NO_COLOR: '1' }
+  const env = {
+    ...process.env,
+    NODE_OPTIONS: nodeFlag,
+    NO_COLOR: '1',
+    NODE_COMPILE_CACHE: CACHE,
+    HOLDFAST_TEST_RULE: '',
+  }
   const errors = await new Promise<string>(resolve =>
     execFile('node_modules/.bin/vitest', args, { cwd: ROOT, env }, (_error, _out, text) => resolve(text)),
   )
@@ -48,7 +55,10 @@ function resultOf({ scenario: [, name] }: Rule, results: readonly Result[]): Res
 const rulesByFile = Map.groupBy(new Map(chosen).values(), ({ scenario }) => scenario[0])
 const asItIs = new Map<string, Promise<Result[]>>()
 
-test.each(chosen)('%s', async (id, rule) => {
+// This file is the last of its suite to end.
+vi.setConfig({ maxConcurrency: 2 })
+
+test.concurrent.each(chosen)('%s', async (id, rule) => {
   const on = await asItIs.getOrInsertComputed(rule.scenario[0], file => run(rulesByFile.get(file)!))
   const { status, failureMessages } = resultOf(rule, on)
   expect(status, `with the rule: ${failureMessages}`).toBe('passed')
