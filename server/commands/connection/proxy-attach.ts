@@ -129,8 +129,12 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   // It has been logged in, so the limit on the output to strangers does not apply.
   if (replies.length > 0) client.everAuthenticated = true
   if (setId !== '') links.announce()
+  const { commit } = server.confirmation
+  const confirms = commit.rule?.applies(client) ?? false
+  // The next primary would not know a ticket that is older than its table.
+  const isTableNew = confirms && commit.offset <= server.sessionTable.completeFrom
   // What the log has, and what it lacks, is final only when its end is committed.
-  if (setId !== '' && hasDoubts(wish)) {
+  if (setId !== '' && (hasDoubts(wish) || isTableNew)) {
     client.awaited = EVERYTHING
     client.logged = server.replicationLog.end
   }
@@ -138,7 +142,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   reply.bulkText(setId && `${setId}:${server.replicationLog.end}`)
   reply.integer(Number(isBelieved))
   reply.integer(Number(mayGoOn))
-  reply.integer(Number(server.confirmation.commit.rule?.applies(client) ?? false))
+  reply.integer(Number(confirms))
   reply.bulkBytes(Buffer.concat(replies))
   reply.integer(PROXY_VERSION)
   reply.bulkText(server.runId)

@@ -163,3 +163,14 @@ test('a missing reply means unknown', () => {
   expectOnce(it)
   expect([client.replies, it.reasons()]).toEqual([[], ['unknown-outcome']])
 })
+
+test("a deployment's first session outlasts a primary that dies before it has replicated anything", () => {
+  const it = start()
+  const [primary, ...replicas] = it.servers
+  cutOff(it, primary, replicas)
+  const client = new VirtualClient(it.world, it.proxy.host)
+  client.send('INCR n')
+  it.world.run(30)
+  it.failOver()
+  expect([client.replies, it.reasons()]).toEqual([[':1'], []])
+})
