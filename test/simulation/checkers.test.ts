@@ -83,7 +83,7 @@ const CASES: [what: string, rule: string, plan: Plan, sabotage: Sabotage][] = [
     planWith([], ['save', 0]),
     ({ node }, { world }) => {
       node.server.confirmation.replicasWith = () => 2
-      world.time.after(1000, () => Object.assign(node.replication.primary, NO_FEED))
+      world.time.after(1000, () => Object.assign(node.replication.primary.feeder, NO_FEED))
     },
   ],
   [
@@ -119,7 +119,7 @@ const CASES: [what: string, rule: string, plan: Plan, sabotage: Sabotage][] = [
     ({ node }, { world }) => {
       world.time.after(2500, () => {
         if (node.replication.isReplica()) return
-        Object.assign(node.replication.primary, NO_FEED)
+        Object.assign(node.replication.primary.feeder, NO_FEED)
         node.engine.commands.rename('failover', '')
       })
     },
