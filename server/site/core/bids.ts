@@ -8,7 +8,7 @@ import { compareEpochs, type SiteRecord } from '../../../shared/replication/site
 import { isAmong } from '../../deployment/changes.ts'
 import { printBranches, upTo } from '../../log/ancestry.ts'
 import type { Bid, SiteState } from '../../quorum/core/site-state.ts'
-import type { Member, SyncSet } from '../../quorum/sync-set.ts'
+import { type Member, type SyncSet, sameAddress } from '../../quorum/sync-set.ts'
 import { type Action, compareRanks, type Facts, isSameEpoch, rankOf, serversOf } from './facts.ts'
 import { leaving, roleIn } from './learning.ts'
 
@@ -75,9 +75,16 @@ export function betterBid(facts: Facts, state: SiteState): Bid | undefined {
 /** Each member has lost all data, or has left. The site must follow again before it can be promoted. */
 function isHopeless(facts: Facts, bid: Bid): boolean {
   if (!isForced(bid) || facts.roleMs <= BID_MS || isSameEpoch(facts.logged, bid.record)) return false
-  const up = [{ from: facts.self, rank: rankOf(facts), bid }, ...serversOf(facts, facts.site)]
-  if (up.length < membersOf(bid.record.active, 'server').length) return false
-  return !up.some(each => each.bid !== undefined && each.rank[0] > 0 && isAmong(bid.members, each.from))
+  if (rankOf(facts)[0] > 0 && isAmong(bid.members, facts.self)) return false
+  const peers = serversOf(facts, facts.site)
+  const unheard = membersOf(bid.record.active, 'server').filter(
+    each => !peers.some(({ from }) => from.id === each.id || sameAddress(from, each)),
+  )
+  // One is this server, which may know neither its former ID nor its address.
+  if (unheard.length > 1) return false
+  // A deposed member enters when it has saved its writes.
+  const willing = peers.filter(each => each.bid !== undefined || each.role === 'deposed')
+  return !willing.some(({ from, rank }) => rank[0] > 0 && isAmong(bid.members, from))
 }
 
 export function campaign(facts: Facts, state: SiteState, bid: Bid): Action | null {
