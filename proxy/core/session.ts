@@ -361,11 +361,12 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   // The end -------------------------------------------------------------------------------------------------
 
   /** The client has closed its side. As on a server, it gets the replies that need no waiting. */
-  ended(): void {
+  ended(): boolean {
     this.ending = 'client'
     const isArriving = this.outcomes.attempt === 1 && this.phase !== 'parked' && this.requests.count > 0
     if (this.phase === 'live' || isArriving) this.flush()
     else this.close('client')
+    return true
   }
 
   /** Takes no more requests, and closes when those in flight are answered. */

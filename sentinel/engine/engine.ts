@@ -95,15 +95,15 @@ export class SentinelEngine {
       client.parser.feed(NOTHING, 0)
       this.process(client, muted ? null : next.answer)
       client.parser.retain()
-      if (this.leaving.delete(client)) this.ended(client)
+      if (this.leaving.has(client) && !client.has(blocked)) client.transport.end()
     }
     sentinel.clients.drain(this.checkOutput)
   }
 
-  /** The client has closed its side. Requests that wait for a save still run and are answered. */
-  ended(client: Client): void {
+  /** The client has closed its side. Returns whether it stays, because a request waits for a save. */
+  ended(client: Client): boolean {
     if (client.has(blocked)) this.leaving.add(client)
-    else client.transport.end()
+    return client.has(blocked)
   }
 
   /** Forgets a closed connection. */

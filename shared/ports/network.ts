@@ -9,8 +9,8 @@ export interface ConnectionEvents {
   readonly willAnswer?: boolean
   /** Bytes have begun to wait for the peer, which was not known yet when they were sent. */
   stalled?(): void
-  /** The peer has closed its side. Without this, the connection then counts as closed. */
-  ended?(): void
+  /** The peer has closed its side. Unless this returns true, the connection then counts as closed. */
+  ended?(): boolean
   /** The connection is closed; called once. */
   closed(): void
 }

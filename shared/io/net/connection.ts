@@ -62,7 +62,7 @@ export class Connection extends HoldingConnection implements Accepted {
    */
   private leave(): void {
     this.greeting?.flush()
-    if (this.events?.ended !== undefined) return this.events.ended()
+    if (this.events?.ended?.()) return
     this.gone()
     this.whenReleased(() => closeAfterPeer(this.socket))
   }
