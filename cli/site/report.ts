@@ -1,6 +1,6 @@
 /** `holdfast site status`: both sites, as their servers see themselves. */
 import { roughly } from '../../shared/health/words.ts'
-import type { SiteRole } from '../../shared/replication/sites.ts'
+import { isForced, type SiteRole } from '../../shared/replication/sites.ts'
 import { commandLine } from '../hints.ts'
 import { Errand } from '../members/errand.ts'
 import type { Seen } from '../members/look.ts'
@@ -58,7 +58,7 @@ export function reportOf(venue: Venue): Promise<Report> {
 
 /** Once the operator has switched again, the files are old news. */
 function isAfterLoss({ pair, role }: Site): boolean {
-  return role === 'deposed' || pair?.forced?.epoch === pair?.epoch
+  return role === 'deposed' || (pair !== null && isForced(pair))
 }
 
 const RIVALS =

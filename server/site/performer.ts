@@ -1,5 +1,6 @@
 /** Performs the decisions about sites on the live server, and logs them. */
 import { votersOf } from '../../shared/replication/deployment.ts'
+import { isForced } from '../../shared/replication/sites.ts'
 import { logTogether } from '../catalog/logging.ts'
 import { isPassive, type SiteState } from '../quorum/core/site-state.ts'
 import type { Quorum } from '../quorum/quorum.ts'
@@ -71,12 +72,11 @@ export class SitePerformer {
     const text = `Site: role ${state.role}; ${active.id} is the active site of epoch ${epoch}.`
     server.logger[state.role === 'deposed' ? 'warning' : 'notice'](text)
     if (before === undefined || quorum.leader === null) return
-    const isForced = state.record.forced?.epoch === epoch
-    const how = isForced ? 'a forced promotion' : 'a switch'
+    const how = isForced(state.record) ? 'a forced promotion' : 'a switch'
     server.journal?.record({
       kind: 'failover',
       topic: 'site',
-      severity: isForced ? 'warning' : 'info',
+      severity: isForced(state.record) ? 'warning' : 'info',
       text: `This site has become the active one by ${how}, in epoch ${epoch}.`,
     })
   }

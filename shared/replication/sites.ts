@@ -87,3 +87,8 @@ export function compareEpochs(a: SiteRecord, b: SiteRecord): number {
 export function supersedes(a: SiteRecord, b: SiteRecord): boolean {
   return (compareEpochs(a, b) || a.version - b.version) > 0
 }
+
+/** Whether its site epoch has begun by a forced promotion. */
+export function isForced({ epoch, forced }: SiteRecord): boolean {
+  return forced?.epoch === epoch
+}

@@ -4,12 +4,12 @@
  */
 
 import { type DeploymentRecord, membersOf, votersOf } from '../../../shared/replication/deployment.ts'
-import { compareEpochs, type SiteRecord } from '../../../shared/replication/sites.ts'
+import { compareEpochs, isForced, type SiteRecord } from '../../../shared/replication/sites.ts'
 import { isAmong } from '../../deployment/changes.ts'
 import { printBranches, upTo } from '../../log/ancestry.ts'
 import type { Bid, SiteState } from '../../quorum/core/site-state.ts'
-import { type Member, type SyncSet, sameAddress } from '../../quorum/sync-set.ts'
-import { type Action, compareRanks, type Facts, isSameEpoch, rankOf, serversOf } from './facts.ts'
+import type { Member, SyncSet } from '../../quorum/sync-set.ts'
+import { type Action, compareRanks, type Facts, isHeardIn, isSameEpoch, rankOf, serversOf } from './facts.ts'
 import { leaving, roleIn } from './learning.ts'
 
 /** Members stand one after the other, so that votes do not split. */
@@ -30,10 +30,6 @@ export function plannedBid(sealed: SiteRecord): Bid {
     members: foundersOf(standby!),
     rank: [epoch, 0, 1],
   }
-}
-
-export function isForced({ record }: Bid): boolean {
-  return record.forced?.epoch === record.epoch
 }
 
 export function hasDataFor(facts: Facts, bid: Bid): boolean {
@@ -68,18 +64,16 @@ export function betterBid(facts: Facts, state: SiteState): Bid | undefined {
   }
   return serversOf(facts, facts.site)
     .flatMap(({ bid, record }) => (bid !== undefined && isSameEpoch(record, state.record) ? [bid] : []))
-    .filter(bid => isForced(bid) && mayEnter(state, bid) && isBetter(bid))
+    .filter(bid => isForced(bid.record) && mayEnter(state, bid) && isBetter(bid))
     .sort((a, b) => compareEpochs(b.record, a.record))[0]
 }
 
 /** Each member has lost all data, or has left. The site must follow again before it can be promoted. */
 function isHopeless(facts: Facts, bid: Bid): boolean {
-  if (!isForced(bid) || facts.roleMs <= BID_MS || isSameEpoch(facts.logged, bid.record)) return false
+  if (!isForced(bid.record) || facts.roleMs <= BID_MS || isSameEpoch(facts.logged, bid.record)) return false
   if (rankOf(facts)[0] > 0 && isAmong(bid.members, facts.self)) return false
   const peers = serversOf(facts, facts.site)
-  const unheard = membersOf(bid.record.active, 'server').filter(
-    each => !peers.some(({ from }) => from.id === each.id || sameAddress(from, each)),
-  )
+  const unheard = membersOf(bid.record.active, 'server').filter(each => !isHeardIn(peers, each))
   // One is this server, which may know neither its former ID nor its address.
   if (unheard.length > 1) return false
   // A deposed member enters when it has saved its writes.
@@ -95,7 +89,7 @@ export function campaign(facts: Facts, state: SiteState, bid: Bid): Action | nul
   // It has confirmed nothing in this set, so a loss of power cannot have cost it anything that counts.
   if (set!.leader === '' && !isIntact && isWhole) return { type: 'enter', state, set: set!, hasData }
   if (isLeader && mayAppend && !isSameEpoch(logged, bid.record))
-    return { type: 'log', record: isForced(bid) ? forcedHere(facts, bid.record) : bid.record }
+    return { type: 'log', record: isForced(bid.record) ? forcedHere(facts, bid.record) : bid.record }
   const turn = bid.members.findIndex(({ id }) => id === self.id)
   return isIdle && hasData && turn >= 0 && roleMs >= turn * TURN_MS ? { type: 'stand' } : null
 }

@@ -1,11 +1,11 @@
 /** What goes into the decisions about sites, what comes out, and the plain conclusions from it. */
 
-import type { DeploymentRecord } from '../../../shared/replication/deployment.ts'
+import type { DeploymentMember, DeploymentRecord } from '../../../shared/replication/deployment.ts'
 import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
 import type { Branch } from '../../log/ancestry.ts'
 import type { Address } from '../../peers/address.ts'
 import type { Bid, Rank, SiteState } from '../../quorum/core/site-state.ts'
-import type { Member, SyncSet } from '../../quorum/sync-set.ts'
+import { type Member, type SyncSet, sameAddress } from '../../quorum/sync-set.ts'
 
 export interface Lag {
   readonly ms: number
@@ -128,6 +128,11 @@ export function primaryOf({ heard, state }: Facts): (Greeting & { readonly lead:
 
 export function serversOf({ heard }: Facts, site: string): Greeting[] {
   return heard.filter(({ deployment, isLoading }) => deployment === site && !isLoading)
+}
+
+/** A server that has lost its disk has a new ID at the same address. */
+export function isHeardIn(greetings: readonly Greeting[], member: Member | DeploymentMember): boolean {
+  return greetings.some(({ from }) => from.id === member.id || sameAddress(from, member))
 }
 
 export function recordOfSite({ active, standby }: SiteRecord, site: string): DeploymentRecord | undefined {

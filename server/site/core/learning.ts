@@ -3,11 +3,11 @@
 import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
 import { commonEnd, parseBranches } from '../../log/ancestry.ts'
 import type { SiteState } from '../../quorum/core/site-state.ts'
-import { sameAddress } from '../../quorum/sync-set.ts'
 import {
   type Action,
   type Facts,
   type Greeting,
+  isHeardIn,
   isSameEpoch,
   latestOf,
   NO_DATA,
@@ -45,9 +45,7 @@ function mayOutrank(facts: Facts, record: SiteRecord): boolean {
   const ours = state.bid?.record ?? latestOf(facts)!
   const lead = set.leader === '' ? ours.epoch - record.epoch : compareEpochs(ours, record)
   const others = serversOf(facts, site).filter(each => isSameEpoch(each.record, record))
-  const gone = set.members.filter(each =>
-    others.some(({ from }) => from.id === each.id || sameAddress(from, each)),
-  )
+  const gone = set.members.filter(each => isHeardIn(others, each))
   return lead > 0 && 2 * gone.length < set.members.length
 }
 

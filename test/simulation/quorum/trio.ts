@@ -107,12 +107,14 @@ export class Trio {
   }
 
   restartEmpty(...servers: Machine[]): void {
-    for (const server of servers) {
-      server.kill()
-      this.wipe(server)
-      server.boot()
-    }
+    for (const server of servers) this.bootEmpty(server)
     this.world.run(5000)
+  }
+
+  bootEmpty(server: Machine): void {
+    server.kill()
+    this.wipe(server)
+    server.boot()
   }
 
   /** Resets the connections of a server, so that what is under way never arrives. */

@@ -261,14 +261,9 @@ test('A repeated promotion replaces a bid that cannot win', () => {
 
 test('A bid ends when none of its members has data', () => {
   const it = Pair.joined()
-  const renew = server => {
-    server.kill()
-    it.wipe(server)
-    server.boot()
-  }
   it.world.run(1500)
   it.sever(...it.east)
-  for (const each of it.west.slice(1)) renew(each)
+  for (const each of it.west.slice(1)) it.bootEmpty(each)
   it.world.run(2500)
   it.when(it.west[0], 'standing for', () => it.west[0].kill())
   it.order(it.west[0], 'PROMOTE')
@@ -276,7 +271,7 @@ test('A bid ends when none of its members has data', () => {
   it.world.network.heal()
   it.world.run(5000)
   expect(it.roles(it.west.slice(1))).toBe('candidate')
-  renew(it.west[0])
+  it.bootEmpty(it.west[0])
   it.untilFollowing(it.west)
   it.order(it.primary(it.east), 'SWITCH')
   expect(it.ask(it.primary(it.west), 'GET k')).toContain('first')
