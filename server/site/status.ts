@@ -13,6 +13,7 @@ import {
   rankOf,
   serversOf,
 } from './core/facts.ts'
+import { isContested } from './core/learning.ts'
 import { followersOf } from './core/orders.ts'
 import type { Greetings } from './greetings.ts'
 
@@ -39,6 +40,9 @@ interface Measures extends Pick<SiteStatus, 'lag' | 'lastWriteAt'> {
 const SEALED =
   'this site is sealed, and waits for the other to take over. If that is gone, run ' +
   '"holdfast site promote --force" here'
+const CONTESTED =
+  'the other site has taken over, but a forced promotion of this one is unfinished. It takes effect when ' +
+  'most voters are up with their data, and ends when they are up without it'
 
 /** See `SiteRules`. The standby may serve from the moment of the seal, so even a read could be stale. */
 export function holdOf(
@@ -96,8 +100,9 @@ function troubleOf(facts: Facts, record: SiteRecord, { failure, greetings, hold 
   if (failure !== null) return `the lost writes cannot be saved: ${failure}`
   const other = record.active.id === facts.site ? record.standby : record.active
   const isSilent = other !== null && serversOf(facts, other.id).length === 0
-  // These roles say all.
-  if (facts.state!.role === 'deposed' || facts.state!.role === 'detached') return hold
+  if (isContested(facts)) return CONTESTED
+  // No other role needs the other site.
+  if (facts.state!.role !== 'active' && facts.state!.role !== 'standby') return hold
   if (hold !== null || !isSilent) return hold ?? refusalOf(facts)
   const why = greetings.failureOf(votersOf(other))
   return `no server of ${other.id} answers${why === null ? '' : ` (${why})`}`

@@ -11,7 +11,7 @@ import { isPassive, type SiteState } from '../../quorum/core/site-state.ts'
 import { type Member, sameAddress } from '../../quorum/sync-set.ts'
 import { betterBid, campaign, enter, hasDataFor, mayEnter, plannedBid } from './bids.ts'
 import { type Action, type Facts, isSameEpoch, latestOf, primaryOf, serversOf } from './facts.ts'
-import { forkOf, learn, newsOf, roleIn } from './learning.ts'
+import { forkOf, isContested, learn, newsOf, roleIn } from './learning.ts'
 
 /** After a partition TCP may take long to recover, so a link that is silent for this long is opened again. */
 const STUCK_MS = 5000
@@ -29,6 +29,8 @@ function next(facts: Facts): Action | null {
   if (state === undefined) return null
   if (state.role === 'active') {
     if (state.record.standby === null) return null
+    // Sentinels that have heard of the other site's epoch order no election.
+    if (facts.isIdle && isContested(facts)) return { type: 'stand' }
     return set === null ? follow(facts) : maintain(facts, state.record)
   }
   const bid = betterBid(facts, state)

@@ -20,7 +20,16 @@ const LEFT_MAX = 4
 
 /** The latest committed record, if it is later than ours. */
 export function newsOf(facts: Facts): SiteRecord | undefined {
-  const { heard, isCommitted, logged, set, site, state } = facts
+  return laterRecords(facts).find(record => !mayOutrank(facts, record))
+}
+
+/** The other site has taken over, and only a leader of our sync set can show that we have overruled it. */
+export function isContested(facts: Facts): boolean {
+  return laterRecords(facts).some(record => mayOutrank(facts, record))
+}
+
+/** The latest comes first. */
+function laterRecords({ heard, isCommitted, logged, set, site, state }: Facts): SiteRecord[] {
   const known = state?.record
   const isOurWork = isCommitted && logged?.charter.origin === set?.origin
   const cameCommitted = logged?.id === known?.id && logged?.active.id !== site
@@ -31,8 +40,8 @@ export function newsOf(facts: Facts): SiteRecord | undefined {
   const told = heard.filter(({ deployment }) => isFree || recordOfSite(known, deployment) !== undefined)
   return [isOurWork || cameCommitted ? logged : null, ...told.map(({ record }) => record)]
     .filter(record => record !== null)
-    .filter(record => isNews(record) && !mayOutrank(facts, record))
-    .sort((a, b) => (supersedes(a, b) ? -1 : 1))[0]
+    .filter(isNews)
+    .sort((a, b) => (supersedes(a, b) ? -1 : 1))
 }
 
 /**
@@ -40,8 +49,10 @@ export function newsOf(facts: Facts): SiteRecord | undefined {
  * So we stay in it, until so many members have taken the other record that it has no majority.
  */
 function mayOutrank(facts: Facts, record: SiteRecord): boolean {
-  const { set, site, state } = facts
+  const { isBacking, isIntact, set, site, state } = facts
   if (state === undefined || set === null || isSameEpoch(state.record, record)) return false
+  // It has no vote, and the others must be able to count it as gone.
+  if (state.role === 'active' && !isIntact && !isBacking) return false
   const ours = state.bid?.record ?? latestOf(facts)!
   const lead = set.leader === '' ? ours.epoch - record.epoch : compareEpochs(ours, record)
   const others = serversOf(facts, site).filter(each => isSameEpoch(each.record, record))

@@ -84,8 +84,10 @@ export const rules: Rule[] = [
   ]),
   rule('A repeated promotion replaces a bid that cannot win', STUCK, [ORDERS, '&& !isStuck', '']),
   rule('A bid ends when none of its members has data', /never: a standby/, [
-    'server/site/core/bids.ts',
+    BIDS,
     'isHopeless(facts, bid)',
     'false',
   ]),
+  rule('A contested set elects without sentinels', STUCK, [DECIDE, 'isContested(facts)', 'false']),
+  rule('A member without a vote leaves a contested set', /the roles/, [LEARNING, '!isIntact', 'false']),
 ]

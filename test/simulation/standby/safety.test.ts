@@ -229,8 +229,33 @@ test('A member stays in a set that may have begun a later epoch', () => {
   it.world.network.heal()
   it.world.run(1500)
   expect(it.roles(it.east.slice(1)), 'the roles').toBe('active')
-  it.elect(it.east[1])
-  expect(it.ask(it.east[1], 'GET k')).toContain('third')
+  expect(it.ask(it.primary(it.east), 'GET k')).toContain('third')
+})
+
+test('A contested set elects without sentinels', () => {
+  const it = liftedUntold()
+  const [primary, member, last] = it.east
+  member.kill()
+  it.world.network.heal()
+  it.restartEmpty(primary)
+  expect(it.site(last, 'trouble')).toContain('a forced promotion of this one is unfinished')
+  member.boot()
+  expect(it.ask(it.primary(it.east), 'GET k')).toContain('third')
+  it.eventually(() => it.roles(it.east) === 'active' && it.roles(it.west) === 'deposed')
+})
+
+test('A member without a vote leaves a contested set', () => {
+  const it = liftedUntold()
+  const [primary, member, last] = it.east
+  it.world.run(2500)
+  member.losePower()
+  member.boot()
+  it.world.network.heal()
+  it.restartEmpty(primary)
+  expect(it.roles([member, last]), 'the roles').toBe('deposed')
+  expect(last.disk.text(it.site(last, 'lost_writes').split('/').pop())).toContain('third')
+  for (const each of [member, last]) it.insist(each, 'SITE REJOIN')
+  it.untilFollowing(it.east)
 })
 
 test('it gives up when the set has no majority, and keeps the writes since its own promotion', () => {
