@@ -20,7 +20,7 @@ const FOLLOWING = [/role standby/, /of the standby site asks/, /Full resync from
 const STEPS = {
   pairing: [/SITE JOIN.*OK/, /role active/, ...FOLLOWING],
   switch: [/SITE SWITCH.*OK/, /SITE SWITCH.*OK/, ...ELECTION, ...FOLLOWING],
-  promotion: [...ELECTION, /role deposed/, /is kept in/],
+  promotion: [/SITE PROMOTE.*OK/, ...ELECTION, /role deposed/, /is kept in/],
   rejoining: [/SITE REJOIN.*OK/, ...FOLLOWING],
 }
 const AMBUSH_MS = 600
