@@ -90,6 +90,7 @@ class Applicant {
     connection.open({
       data: (chunk, n) => this.received(chunk, n),
       stalled: () => this.session?.events.stalled?.(),
+      ended: () => this.state === 'admitted' && this.session!.events.ended?.() === true,
       closed: () => this.closed(),
     })
   }

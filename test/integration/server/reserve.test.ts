@@ -1,5 +1,7 @@
 /* Real peers and tools reach a server and a sentinel whose only place is taken. */
 import { execFile } from 'node:child_process'
+import { connect } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { node, program } from '../../support/programs.ts'
@@ -49,4 +51,12 @@ test('replicas and sentinels of Holdfast and Redis, `cli` and `status` get in', 
   expect(await holdfast('status', `127.0.0.1:${ours.port}`)).toMatch(
     RegExp(`primary +127.0.0.1:${primary.port} +up`),
   )
+})
+
+test('a peer that has closed its side gets the replies that wait for a save', async () => {
+  const full = await startSentinel({ config: 'requirepass secret\nmaxclients 1\n' })
+  await expect.poll(async () => (await logIn(full))('SENTINEL MYID').catch(() => '')).toMatch(/[0-9a-f]{40}/)
+  const requests = ['AUTH secret', 'CLIENT SETNAME sentinel-0123abcd-cmd', 'SENTINEL flushconfig', 'PING', '']
+  const socket = connect(full.port, '127.0.0.1').end(requests.join('\r\n'))
+  expect(await text(socket)).toBe('+OK\r\n+OK\r\n+OK\r\n+PONG\r\n')
 })
