@@ -1,7 +1,8 @@
 /** Reads the writes that a deposed server has kept (server/site/lost-tail.ts), or their edited text. */
 import { LOGGED_BULK_MAX } from '../../server/log/command-log.ts'
 import { upperCase } from '../../shared/bytes/ascii.ts'
-import { quoteIfNeeded } from '../../shared/config/split-args.ts'
+import { lookalikeIn, plainText, saysNothing, unreadableLine } from '../../shared/config/edited-text.ts'
+import { quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
 import { BAD, MORE, RequestParser } from '../../shared/resp/request-parser.ts'
 import { Mistake } from '../mistake.ts'
 import type { OpenFile } from '../tools/rdb-file.ts'
@@ -16,6 +17,12 @@ export interface Write {
   readonly isJoined: boolean
 }
 
+const HEAD_BYTES = 4096
+/** Text is read at once, to convert its encoding. */
+const TEXT_MB_MAX = 256
+const KEPT_TITLE = /^\*2\r\n\$4\r\nECHO\r\n\$\d+\r\n(lost-writes-[\w-]+)\r\n/
+const TEXT_TITLE = /^(?:[ \t]*(?:#.*)?\r?\n)*[ \t]*ECHO[ \t]+(lost-writes-[\w-]+)\s/i
+
 /** As redis-cli reads it. */
 export function lineOf(request: Request): string {
   return request.map(quoteIfNeeded).join(' ')
@@ -26,8 +33,8 @@ export function lineOf(request: Request): string {
  * @throws Mistake
  */
 export function titleOf(file: OpenFile): string {
-  const head = file.read(0, 128).latin1Slice()
-  const title = /^(?:\*2\r\n\$4\r\nECHO\r\n\$\d+\r\n|ECHO )(lost-writes-[\w-]+)\r?\n/.exec(head)?.[1]
+  const head = file.read(0, HEAD_BYTES).latin1Slice()
+  const title = (KEPT_TITLE.exec(head) ?? TEXT_TITLE.exec(plainText(head)))?.[1]
   if (title !== undefined) return title
   throw new Mistake(
     /^(REDIS|VALKEY)\d/.test(head)
@@ -39,6 +46,30 @@ export function titleOf(file: OpenFile): string {
 
 /** @throws Mistake */
 export function* requestsOf(file: OpenFile): Generator<Request> {
+  const isKept = file.read(0, 1).latin1Slice() === '*'
+  for (const [name, ...rest] of isKept ? keptCommands(file) : editedCommands(file))
+    if (name !== undefined) yield [upperCase(name), ...rest]
+}
+
+function* editedCommands(file: OpenFile): Generator<string[]> {
+  if (file.size > TEXT_MB_MAX * 2 ** 20)
+    throw new Mistake(`${file.path} has over ${TEXT_MB_MAX} MiB of text; use the .resp file, with --skip.`)
+  for (const [at, line] of plainText(file.read(0, file.size).latin1Slice()).split('\n').entries()) {
+    if (saysNothing(line)) continue
+    const flaw = flawOf(line)
+    const words = flaw === null ? splitArgs(line) : null
+    if (words === null) throw new Mistake(`${file.path}, line ${at + 1}: ${flaw ?? 'Unbalanced quotes'}.`)
+    yield words
+  }
+}
+
+/** The printed text is ASCII, so an editor has put these in. They would change a value unnoticed. */
+function flawOf(line: string): string | null {
+  const lookalike = lookalikeIn(line)
+  return unreadableLine(line) ?? (lookalike && `${lookalike}. To keep it, write its bytes as "\\xNN"`)
+}
+
+function* keptCommands(file: OpenFile): Generator<string[]> {
   const parser = new RequestParser()
   const { args } = parser
   parser.maxBulk = LOGGED_BULK_MAX
@@ -47,8 +78,7 @@ export function* requestsOf(file: OpenFile): Generator<Request> {
     parser.feed(piece, piece.length)
     for (let found = parser.next(); found !== MORE; found = parser.next()) {
       if (found === BAD) throw new Mistake(`${file.path} is damaged: ${parser.error}.`)
-      const [name, ...rest] = Array.from({ length: args.argc }, (_, i) => args.text(i))
-      if (name !== undefined) yield [upperCase(name), ...rest]
+      yield Array.from({ length: args.argc }, (_, i) => args.text(i))
     }
     parser.retain()
   }

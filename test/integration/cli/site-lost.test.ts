@@ -30,6 +30,27 @@ test('the text can be replayed, and counts as the same writes as the file', asyn
   expect(await ask(server, 'SELECT 3', 'GET k')).toBe('\x1b\n"')
 })
 
+const TEXT = 'ECHO lost-writes-2-100\nAPPEND k "a b"\nAPPEND k c\n'
+
+test.each([
+  ['a byte order mark and no last line end', `\ufeff${TEXT.trim()}`],
+  ['UTF-16', Buffer.from(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`, 'utf16le')],
+  ['comments and a long line', `# checked\n\n${TEXT}# DEL k\nSET long ${'x'.repeat(3_000_000)}\n`],
+])('text with %s is replayed', async (_, saved) => {
+  writeFileSync(FILE, saved)
+  expect(await holdfast(...REPLAY)).toMatchObject({ code: 0, err: '' })
+  expect(await ask(server, 'GET k')).toBe('a bc')
+})
+
+test.each([
+  ['SET k \u201cb\u201d', /line 4: Column 7 has a typographic quote/],
+  ['SET k "b', /line 4: Unbalanced quotes/],
+])('text with the line %s changes nothing', async (line, message) => {
+  writeFileSync(FILE, `${TEXT}${line}\n`)
+  expect(await mistake(...REPLAY)).toMatch(message)
+  expect(await ask(server, 'KEYS *')).toEqual([])
+})
+
 test('it continues after a refusal, also from a longer file, and splits no transaction', async () => {
   const lines = [...Array(999).fill('INCR n'), 'MULTI', 'INCR n', 'LPUSH list a', 'EXEC']
   keep(lines)
