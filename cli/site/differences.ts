@@ -4,9 +4,11 @@
  */
 import { SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { describeSkew, skewBetween } from '../../shared/health/clocks.ts'
 import type { Errand } from '../members/errand.ts'
 import type { Seen } from '../members/look.ts'
 import { Mistake } from '../mistake.ts'
+import { addressText } from '../tools/connect/address.ts'
 import { attempt } from '../tools/failure.ts'
 import { size } from '../tools/output.ts'
 import { directivesLike, readUsers } from '../tools/settings/holdings.ts'
@@ -26,6 +28,16 @@ export async function differencesOf(errand: Errand, { primary }: Site, standby: 
   for (const follower of standby.answering.filter(follows))
     for (const each of await compare(errand, primary, follower)) found.set(each.text, each)
   return [...found.values()]
+}
+
+/** A sentence about a server of the standby whose clock is not the primary's, or null. */
+export function clockDifference({ primary }: Site, standby: Site): string | null {
+  if (primary === null) return null
+  for (const server of standby.answering) {
+    const skew = skewBetween(server.fields, primary.fields)
+    if (skew !== 0) return describeSkew(addressText(server), addressText(primary), skew)
+  }
+  return null
 }
 
 async function compare(errand: Errand, primary: Seen, follower: Seen): Promise<Difference[]> {

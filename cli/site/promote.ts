@@ -6,6 +6,7 @@ import { Errand } from '../members/errand.ts'
 import type { Seen } from '../members/look.ts'
 import { isVoter } from '../members/steps.ts'
 import { entryOf, nameOf, Refusal, type Venue } from '../members/venue.ts'
+import { clockDifference } from './differences.ts'
 import { mostVoters, otherSite, type PairedSite, pairedSite, troubleOf } from './look.ts'
 import { command, type Outcome, type Wishes } from './operation.ts'
 import { lackOfFollowers, lackOfService } from './settle.ts'
@@ -64,6 +65,8 @@ async function assess(venue: Venue, site: PairedSite): Promise<void> {
   const hasty = { ...venue, target: { ...venue.target, timeoutMs: GLANCE_MS } }
   const other = await Errand.run(hasty, errand => otherSite(errand, site))
   if (other === null) return
+  const skew = clockDifference(other, site)
+  if (skew !== null) venue.ports.warn(`Warning: the sites' clocks differ. ${skew}`)
   const name = siteName(other.record)
   const way = site.role === 'deposed' ? 'After "holdfast site rejoin", a switch' : '"holdfast site switch"'
   if (other.answering.length > 0)

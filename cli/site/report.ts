@@ -9,7 +9,7 @@ import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { sentence } from '../tools/failure.ts'
 import { size, table } from '../tools/output.ts'
-import { differencesOf } from './differences.ts'
+import { clockDifference, differencesOf } from './differences.ts'
 import { follows, isPaired, otherSite, ownSite, type Site, troubleOf } from './look.ts'
 import { STANDING, sentinelsOf } from './words.ts'
 
@@ -38,6 +38,7 @@ export function reportOf(venue: Venue): Promise<Report> {
     const sites = other === null ? [own] : [own, other]
     const [active, standby] = ['active', 'standby'].map(role => sites.find(each => each.role === role))
     const differences = active && standby ? await differencesOf(errand, active, standby) : []
+    const skew = active && standby && clockDifference(active, standby)
     const told = (grave: boolean): string[] =>
       differences.filter(({ isGrave }) => isGrave === grave).map(({ text }) => `T${text.slice(1)}.`)
     const { site_lag_seconds, site_lag_bytes } = (active?.primary ?? standby?.answering[0])?.fields ?? {}
@@ -50,6 +51,7 @@ export function reportOf(venue: Venue): Promise<Report> {
         ...(own.role === 'active' && other?.role === 'active' ? [RIVALS] : []),
         ...sites.flatMap(site => problemsOf(site, site === own)),
         ...told(true),
+        ...(skew ? [skew] : []),
       ],
       notes: [...told(false), ...sites.filter(isAfterLoss).flatMap(lostWritesIn)],
     }

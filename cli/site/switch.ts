@@ -2,14 +2,11 @@
  * A planned switch. It is aimed at the site that is to become active, so a repetition never switches back.
  * The tool sends one command; the servers do the rest, also if the tool is interrupted.
  */
-import { describeSkew, skewBetween } from '../../shared/health/clocks.ts'
 import { compareEpochs } from '../../shared/replication/sites.ts'
 import { silenceOf } from '../members/enlist.ts'
 import { Errand } from '../members/errand.ts'
-import type { Seen } from '../members/look.ts'
 import { Refusal, type Venue } from '../members/venue.ts'
-import { addressText } from '../tools/connect/address.ts'
-import { differencesOf } from './differences.ts'
+import { clockDifference, differencesOf } from './differences.ts'
 import { follows, mostVoters, otherSite, type PairedSite, pairedSite, type Site, troubleOf } from './look.ts'
 import { command, type Outcome, type Wishes } from './operation.ts'
 import { lackOfFollowers, lackOfService } from './settle.ts'
@@ -52,7 +49,9 @@ async function begin(errand: Errand, own: PairedSite, active: Site, wishes: Wish
     )
   if (active.primary === null) return `the active site has no primary. ${troubleOf(...active.answering)}`
   if (!mostVoters(own, follows)) return lackOfFollowers(errand, own)
-  if (!wishes.ignoreClocks) refuseSkew(own, active.primary)
+  const skew = wishes.ignoreClocks ? null : clockDifference(active, own)
+  if (skew !== null)
+    throw new Refusal(`the sites' clocks differ. ${skew} Synchronize them, or add --ignore-clocks`)
   const differences = await differencesOf(errand, active, own)
   const grave = differences.find(({ isGrave }) => isGrave)
   if (grave !== undefined && !wishes.force) {
@@ -65,16 +64,6 @@ async function begin(errand: Errand, own: PairedSite, active: Site, wishes: Wish
   if (wishes.dryRun) return null
   await command(errand, active.primary, 'SWITCH', String(own.pair.epoch))
   return 'the active site is stopping'
-}
-
-/** Any of the standby's servers may become the primary. */
-function refuseSkew({ answering }: Site, primary: Seen): void {
-  for (const server of answering) {
-    const skew = skewBetween(server.fields, primary.fields)
-    if (skew === 0) continue
-    const facts = describeSkew(addressText(server), addressText(primary), skew)
-    throw new Refusal(`the sites' clocks differ. ${facts} Synchronize them, or add --ignore-clocks`)
-  }
 }
 
 async function awaitFormer(errand: Errand, site: PairedSite): Promise<void> {

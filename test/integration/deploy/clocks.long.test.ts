@@ -42,6 +42,9 @@ test("the doctor names a standby's clocks, and a switch to it needs a flag", asy
       servers: new Array(3).fill({ role: 'replica' }),
       findings: expect.arrayContaining([expect.objectContaining({ code: 'clock-skew' })]),
     })
+  const early = expect.stringContaining('keys expire that much too early')
+  expect(await holdfast('site', 'status', '--data=east')).toMatchObject({ code: 2, out: early })
+  expect(await holdfast('site', 'promote', '--data=west')).toMatchObject({ code: 1, err: early })
   const words = ['site', 'switch', '--data=west']
   expect(await holdfast(...words)).toMatchObject({ code: 1, err: expect.stringContaining('--ignore-clocks') })
   expect(await holdfast(...words, '--ignore-clocks', '--dry-run')).toMatchObject({ code: 0 })
