@@ -9,10 +9,11 @@ import { NotASentinel } from '../tools/connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
-import { print, printJson, warn } from '../tools/output.ts'
+import { print, printJson, warn, warnOnInterrupt } from '../tools/output.ts'
 import { awaitLook } from '../tools/quorum/deployment.ts'
 import { changeMembers } from './change.ts'
 import { refuseOutdated } from './enlist.ts'
+import { INTERRUPTED } from './errand.ts'
 import { found } from './found.ts'
 import { foundersOf } from './founders.ts'
 import { listingOf, memberLines, tally } from './listing.ts'
@@ -56,6 +57,7 @@ export async function members(verb: Verb, words: readonly string[], flags: Membe
   const { wait = 0 } = flags
   if (verb === 'found') await untilListening(target, wait)
   const venue = target.appliance?.isCluster ? null : await attempt(venueOf(target, wait))
+  if (verb !== 'list' && !flags.dryRun) warnOnInterrupt(INTERRUPTED)
   if (venue === null || venue instanceof NotASentinel) {
     return clusterMembers(verb, words, target, { ...flags, wait }).catch(error => {
       throw error instanceof Standalone ? (venue ?? error) : error

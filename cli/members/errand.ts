@@ -15,6 +15,8 @@ const REPORT_MS = 2000
 /** A process that has kept us waiting in vain is left out for this many times as long. */
 const SHUNNED_TIMES = 4
 
+export const INTERRUPTED = 'Interrupted. The servers go on with what has begun; the same command finishes it.'
+
 export class Errand {
   readonly venue: Venue
   private readonly sessions = new Map<string, Questioner>()

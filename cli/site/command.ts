@@ -1,12 +1,12 @@
 /** `holdfast site` and its verbs: from the operator's words to the operations, and what they print. */
 import { spelled } from '../hints.ts'
-import { Errand } from '../members/errand.ts'
+import { Errand, INTERRUPTED } from '../members/errand.ts'
 import { Refusal, type Venue } from '../members/venue.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { readCertainTarget, readTarget, type Target } from '../tools/connect/target.ts'
 import { exitCodes } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
-import { print, printJson } from '../tools/output.ts'
+import { print, printJson, warnOnInterrupt } from '../tools/output.ts'
 import { detach, follow } from './follow.ts'
 import { ownSite } from './look.ts'
 import type { Outcome, Wishes } from './operation.ts'
@@ -31,6 +31,7 @@ export async function site(verb: Verb, argument: string | undefined, flags: Site
   const target = (verb === 'status' ? readTarget : readCertainTarget)(undefined, flags, 'sentinel')
   const venue = await siteVenue(target, wait)
   if (verb === 'status') return status(venue, flags)
+  if (!flags.dryRun && (verb !== 'promote' || flags.force)) warnOnInterrupt(INTERRUPTED)
   const outcome =
     verb === 'follow'
       ? await followNamed(venue, await siteVenue(otherTarget(argument!, target), wait), flags)

@@ -7,7 +7,7 @@ import { readCertainTarget } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
 import { openInput } from '../tools/input-file.ts'
-import { count, print, writeOut } from '../tools/output.ts'
+import { count, print, warnOnInterrupt, writeOut } from '../tools/output.ts'
 import type { OpenFile } from '../tools/rdb-file.ts'
 import { lineOf, requestsOf, titleOf, writesOf } from './lost-file.ts'
 import { Replay } from './lost-replay.ts'
@@ -20,6 +20,7 @@ interface LostFlags extends TargetFlags {
 
 /** These would undo much of what has happened since, or lock clients out. */
 const SWEEPING = /^(FLUSHALL|FLUSHDB|SWAPDB|FT\.DROPINDEX|ACL|CONFIG|FUNCTION (FLUSH|RESTORE)) /i
+const AGAIN = 'Repeat the command to continue; no write is applied twice.'
 const TEXT_BYTES = 64 * 1024
 
 export async function lost(path: string, flags: LostFlags): Promise<number> {
@@ -67,11 +68,12 @@ async function replay(file: OpenFile, title: string, flags: LostFlags): Promise<
   return Session.with((await locate(target)).address, 'server', target, async session => {
     session.limitPatience(target.patienceMs)
     const replay = new Replay(session, title, skips)
+    warnOnInterrupt(`Interrupted. ${AGAIN}`)
     const failure = await attempt(replay.run(writesOf(file)))
     const { applied, earlier, failed, skipped } = replay.counts
     if (failure instanceof Mistake) {
       if (applied + failed === 0 && session.isOpen) throw failure
-      throw new Mistake(`${failure.message} Repeat the command to continue; no write is applied twice.`)
+      throw new Mistake(`${failure.message} ${AGAIN}`)
     }
     const others = Object.entries({ failed, skipped, 'tried or skipped by an earlier run': earlier })
       .filter(([, n]) => n > 0)

@@ -37,4 +37,12 @@ export function table(rows: readonly (readonly string[])[]): string[] {
   )
 }
 
+/** From now on Ctrl-C prints this line before it ends the process. */
+export function warnOnInterrupt(line: string): void {
+  process.once('SIGINT', () => {
+    warn(line)
+    process.kill(process.pid, 'SIGINT')
+  })
+}
+
 export { count, size } from '../../shared/health/words.ts'

@@ -18,7 +18,7 @@ import { keyCount } from '../connect/fields.ts'
 import { locate } from '../connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
-import { count, print, warn } from '../output.ts'
+import { count, print, warn, warnOnInterrupt } from '../output.ts'
 import { withProgress } from '../progress.ts'
 import { damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
 import { Announcement, tellUndo } from './announcement.ts'
@@ -190,10 +190,7 @@ async function write(
   const { file, scope = EVERYTHING } = opened
   const again = againText(opened, all[0]!, flags)
   for (const destination of all) await destination.loadFunctions(libraries, flags.replace === true)
-  process.once('SIGINT', () => {
-    warn(again)
-    process.kill(process.pid, 'SIGINT')
-  })
+  warnOnInterrupt(again)
   let result = await attempt(transfer(file, indexes, all, flags))
   for (let tries = 1; result instanceof Mistake; tries++) {
     const follows = isFollowed && tries < MAX_TRIES && (await all[0]!.isGone())

@@ -67,6 +67,19 @@ test('it continues after a refusal, also from a longer file, and splits no trans
   expect(await ask(server, 'GET n')).toBe('1000')
 })
 
+test('an interrupted replay says how to go on', async () => {
+  keep(['INCR n'])
+  await ask(server, 'CLIENT PAUSE 600000 WRITE')
+  const { child, ended } = launch(REPLAY)
+  await expect.poll(() => ask(server, 'INFO clients')).toContain('blocked_clients:1')
+  child.kill('SIGINT')
+  const said = await ended
+  await ask(server, 'CLIENT UNPAUSE')
+  expect(said).toMatchObject({ code: 'SIGINT', err: expect.stringContaining('Repeat the command') })
+  expect(await holdfast(...REPLAY)).toMatchObject({ code: 0 })
+  expect(await ask(server, 'GET n')).toBe('1')
+})
+
 test('a flush needs a decision', async () => {
   keep(['INCR n', 'flushall', 'INCR n'])
   expect(await mistake(...REPLAY)).toMatch(/--skip FLUSHALL/)
