@@ -9,7 +9,7 @@ import type { Core } from './core/step.ts'
 import type { Founding, Obstacle } from './founding.ts'
 import type { MemberLinks } from './member-links.ts'
 import type { Survivors } from './survivors.ts'
-import { governs, type Member, type SyncSet } from './sync-set.ts'
+import { governs, type Member, type SyncSet, sameAddress } from './sync-set.ts'
 
 export type { QuorumState }
 
@@ -104,14 +104,18 @@ export function statusOf({
   const { election, leader } = core.leadership
   const { shard } = founding
   const founds = !facts.isReplica && (state === 'pending' || state === 'forming')
-  const link = links.all().find(each => each.failure?.startsWith('-'))
+  const hasRecord = founding.roster.voters !== null
+  // A server also asks its former primary, which may belong to the other site.
+  const matters = (address: Address): boolean =>
+    !hasRecord || !governs(set) || set.members.some(member => sameAddress(member, address))
+  const link = links.all().find(each => each.failure?.startsWith('-') && matters(each.address))
   return {
     state,
     mode: governs(set) ? set.mode : directive,
     self,
     set,
     members: governs(set) ? set.members.map(member => memberStatus(core, member)) : [],
-    hasRecord: founding.roster.voters !== null,
+    hasRecord,
     minServers: facts.setting.minServers,
     epoch,
     dataEpoch,

@@ -227,3 +227,13 @@ test('a greeting that contradicts itself is refused', () => {
     expect(it.ask(it.west[0], line)).toMatch(/not a greeting/)
   }
 })
+
+test('a site that cannot take over does not blame a server of the other', () => {
+  const it = Pair.joined()
+  for (const [i, each] of it.west.entries()) it.part(each, it.west[(i + 1) % 3])
+  it.order(it.east[0], 'SWITCH')
+  it.world.run(15_000)
+  expect(it.roles(it.west)).toBe('candidate')
+  expect(it.world.trace.join()).toContain('1 of 3 members can answer')
+  expect(it.world.trace.filter(line => line.includes('A member refuses'))).toEqual([])
+})
