@@ -9,7 +9,7 @@ import { confirms, isReplicaOf, samePlace } from '../deployment/standing.ts'
 import { requestInfo } from '../failover/failover.ts'
 import { announceSwitch, clearFailover, replacePrimary } from '../failover/switch.ts'
 import { queueReconfScript } from '../scripts.ts'
-import { findReplica, serversOf } from '../state.ts'
+import { findReplica, hasCurrentInfo, listed, serversOf } from '../state.ts'
 import { leads } from '../sync-set.ts'
 import type { Instance, Master, Site } from '../types.ts'
 import { answers, isInformed, isLeftOut, isPassive, namesPrimary, reportedPrimary } from './role.ts'
@@ -59,7 +59,8 @@ function nextSite({ state }: Step, master: Master, server: Instance): Site | nul
     if (lasts || (theirs === null && !confirms(state, master, server))) return ours
   }
   if (theirs === null) return null
-  const known = ours?.record.id === theirs.record.id ? ours.record : theirs.record
+  const isBound = ours?.record.id === theirs.record.id && !isEpochLost(master)
+  const known = isBound ? ours.record : theirs.record
   if (compareEpochs(theirs.record, known) < 0) return ours
   const record = supersedes(theirs.record, known) ? theirs.record : known
   if (record.active.id === master.deploymentId) {
@@ -69,6 +70,18 @@ function nextSite({ state }: Step, master: Master, server: Instance): Site | nul
   }
   const roles = members.map(({ site }) => site && compareEpochs(site.record, record) === 0 && site.role)
   return { role: PASSIVE_ROLES.find(role => roles.includes(role)) ?? 'deposed', record }
+}
+
+/** The servers that knew our site epoch have lost their disks before any other heard of it. */
+function isEpochLost(master: Master): boolean {
+  // Our primary counts as down while it is of an earlier one.
+  const members = serversOf(master).filter(each => each.deployment?.listsItself)
+  const witnesses = master.primary.isRemote ? [...members, master.primary] : members
+  return (
+    master.record !== null &&
+    members.length >= listed(master, 'server').length &&
+    witnesses.every(each => hasCurrentInfo(each) && each.site !== null && !isInformed(master, each))
+  )
 }
 
 /** Makes our primary the active one or, while that is unknown, any server of the other site. */

@@ -30,7 +30,12 @@ export const rules: Rule[] = [
   },
   ofSentinels('a sentinel never goes back to an earlier site epoch', /the named primary/, [
     REVIEW,
-    'ours?.record.id === theirs.record.id ? ours.record :',
+    'isBound ? ours.record :',
+    '',
+  ]),
+  ofSentinels('a sentinel forgets a site epoch that all servers have lost', /the named primary/, [
+    REVIEW,
+    '&& !isEpochLost(master)',
     '',
   ]),
   ofSentinels('a hello of an earlier site epoch changes nothing', /the switches/, [REVIEW, '1_000_000', '0']),

@@ -125,6 +125,25 @@ test('a sentinel never goes back to an earlier site epoch', { tags: 'long' }, ()
   expect(east.named, 'the named primary').toBe('none')
 })
 
+test('a sentinel forgets a site epoch that all servers have lost', { tags: 'long' }, () => {
+  const { east, west, world, sever } = watched()
+  sever(east.hosts, west.hosts)
+  west.order('PROMOTE')
+  west.until(() => west.named === west.leader?.host)
+  for (const server of west.servers.flat()) {
+    server.losePower()
+    server.replaceDisk('deployment-id west\nquorum-writes receipt\nappendonly yes\n')
+  }
+  world.network.heal()
+  for (const server of west.servers.flat()) server.boot()
+  world.run(8000)
+  expect(west.named, 'the named primary').toBe(east.leader.host)
+  expect(west.connect().ask('INCR n')).toBe(':1')
+  east.order('SWITCH')
+  west.until(() => west.named === west.leader?.host)
+  expect(east.connect().ask('INCR n')).toBe(':2')
+})
+
 test('a hello of an earlier site epoch changes nothing', { tags: 'long' }, () => {
   const { east, west, world, sever } = watched()
   const away = east.sentinels[3]
