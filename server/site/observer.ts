@@ -73,6 +73,7 @@ export class SiteObserver {
       isBacking,
       isIdle: !isBacking && core.leadership.election === null,
       mayAppend: mayAppend(server),
+      priority: server.settings.replicaPriority,
       link: {
         host: link.host,
         port: link.port,

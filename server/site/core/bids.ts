@@ -14,6 +14,8 @@ import { leaving, roleIn } from './learning.ts'
 
 /** Members stand one after the other, so that votes do not split. */
 const TURN_MS = 200
+/** A server that is drained, or has the priority 0, stands only if no other has done so by then. */
+const LAST_RESORT_MS = 1500
 /** By then the servers that are up have entered a bid, and have begun its election. */
 export const BID_MS = 3000
 
@@ -82,7 +84,7 @@ function isHopeless(facts: Facts, bid: Bid): boolean {
 }
 
 export function campaign(facts: Facts, state: SiteState, bid: Bid): Action | null {
-  const { isIdle, isIntact, isLeader, isWhole, logged, mayAppend, roleMs, self, set } = facts
+  const { isIdle, isIntact, isLeader, isWhole, logged, mayAppend, roleMs, set } = facts
   if (isHopeless(facts, bid))
     return { type: 'leave', state: { ...leaving(facts, state), role: roleIn(state.record, facts.site) } }
   const hasData = hasDataFor(facts, bid)
@@ -90,8 +92,15 @@ export function campaign(facts: Facts, state: SiteState, bid: Bid): Action | nul
   if (set!.leader === '' && !isIntact && isWhole) return { type: 'enter', state, set: set!, hasData }
   if (isLeader && mayAppend && !isSameEpoch(logged, bid.record))
     return { type: 'log', record: isForced(bid.record) ? forcedHere(facts, bid.record) : bid.record }
-  const turn = bid.members.findIndex(({ id }) => id === self.id)
-  return isIdle && hasData && turn >= 0 && roleMs >= turn * TURN_MS ? { type: 'stand' } : null
+  return isIdle && hasData && roleMs >= turnOf(facts, bid) ? { type: 'stand' } : null
+}
+
+/** After how many ms this server stands for election. */
+function turnOf({ priority, self }: Facts, { members, record }: Bid): number {
+  const turn = members.findIndex(({ id }) => id === self.id)
+  if (turn < 0) return Number.POSITIVE_INFINITY
+  const isDrained = record.active.members.some(({ drained, id }) => drained && id === self.id)
+  return turn * TURN_MS + (isDrained || priority === 0 ? LAST_RESORT_MS : 0)
 }
 
 /** The other site finds its lost writes by these branches. */

@@ -72,6 +72,8 @@ export interface Facts {
   /** It does none of that, and does not stand for election. */
   readonly isIdle: boolean
   readonly mayAppend: boolean
+  /** `replica-priority`. */
+  readonly priority: number
 
   /** On a replica. `replid` is the stream for which it was pointed there. */
   readonly link: Address & { readonly isUp: boolean; readonly silentMs: number; readonly replid: string }

@@ -237,3 +237,19 @@ test('a site that cannot take over does not blame a server of the other', () => 
   expect(it.world.trace.join()).toContain('1 of 3 members can answer')
   expect(it.world.trace.filter(line => line.includes('A member refuses'))).toEqual([])
 })
+
+test.each([
+  ['SWITCH', 2],
+  ['PROMOTE', 2],
+  ['SWITCH', 0],
+] as const)('%s takes a drained server, or one of priority 0, only if there is no other (%i)', (verb, n) => {
+  const it = Pair.joined()
+  const { record } = it.west[0].node.deployment
+  const members = record.members.with(0, { ...record.members[0], drained: true })
+  it.insist(it.east[0], `SITE JOIN ${JSON.stringify({ ...record, members, version: record.version + 1 })}`)
+  it.demand(it.west[1], 'CONFIG SET replica-priority 0')
+  it.world.run(500)
+  if (n === 0) it.west[2].kill()
+  it.order(verb === 'SWITCH' ? it.east[0] : it.west[0], verb)
+  expect(it.primary(it.west).host).toBe(it.west[n].host)
+})
