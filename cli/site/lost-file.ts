@@ -2,7 +2,7 @@
 import { LOGGED_BULK_MAX } from '../../server/log/command-log.ts'
 import { upperCase } from '../../shared/bytes/ascii.ts'
 import { lookalikeIn, plainText, saysNothing, unreadableLine } from '../../shared/config/edited-text.ts'
-import { quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
+import { quoteArg, quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
 import { BAD, MORE, RequestParser } from '../../shared/resp/request-parser.ts'
 import { Mistake } from '../mistake.ts'
 import type { OpenFile } from '../tools/rdb-file.ts'
@@ -25,7 +25,7 @@ const TEXT_TITLE = /^(?:[ \t]*(?:#.*)?\r?\n)*[ \t]*ECHO[ \t]+(lost-writes-[\w-]+
 
 /** As redis-cli reads it. */
 export function lineOf(request: Request): string {
-  return request.map(quoteIfNeeded).join(' ')
+  return request.map(word => (word.startsWith('#') ? quoteArg(word) : quoteIfNeeded(word))).join(' ')
 }
 
 /**
@@ -63,8 +63,11 @@ function* editedCommands(file: OpenFile): Generator<string[]> {
   }
 }
 
-/** The printed text is ASCII, so an editor has put these in. They would change a value unnoticed. */
+/** The printed text has none of these, and they would change a value unnoticed. */
 function flawOf(line: string): string | null {
+  // Only outside quotes does a further # add a word.
+  if (/\s#/.test(line) && splitArgs(line.replace(/\s#/g, ' # #'))?.length !== splitArgs(line)?.length)
+    return 'Put a comment on a line of its own, or a value that begins with # in quotes'
   const lookalike = lookalikeIn(line)
   return unreadableLine(line) ?? (lookalike && `${lookalike}. To keep it, write its bytes as "\\xNN"`)
 }

@@ -20,9 +20,9 @@ function keep(lines: string[], end?: number): void {
 }
 
 test('the text can be replayed, and counts as the same writes as the file', async () => {
-  keep(['SELECT 3', 'APPEND k \x1b\n"', 'FT.DICTADD d word'])
+  keep(['SELECT 3', 'APPEND k \x1b\n"', 'FT.DICTADD d #word'])
   const { out } = await holdfast('site', 'lost', FILE)
-  expect(out).toBe('ECHO lost-writes-2-100\nSELECT 3\nAPPEND k "\\x1b\\n\\""\nFT.DICTADD d word\n')
+  expect(out).toBe('ECHO lost-writes-2-100\nSELECT 3\nAPPEND k "\\x1b\\n\\""\nFT.DICTADD d "#word"\n')
   expect(await launch(['site', 'lost', '-', ...TARGET], { input: out }).ended).toMatchObject({ code: 0 })
   expect((await holdfast(...REPLAY)).out).toMatch(
     /^Replayed 0 writes .*; 2 tried or skipped by an earlier run/,
@@ -30,7 +30,7 @@ test('the text can be replayed, and counts as the same writes as the file', asyn
   expect(await ask(server, 'SELECT 3', 'GET k')).toBe('\x1b\n"')
 })
 
-const TEXT = 'ECHO lost-writes-2-100\nAPPEND k "a b"\nAPPEND k c\n'
+const TEXT = 'ECHO lost-writes-2-100\nAPPEND k "a #b"\nAPPEND k c\n'
 
 test.each([
   ['a byte order mark and no last line end', `\ufeff${TEXT.trim()}`],
@@ -39,11 +39,12 @@ test.each([
 ])('text with %s is replayed', async (_, saved) => {
   writeFileSync(FILE, saved)
   expect(await holdfast(...REPLAY)).toMatchObject({ code: 0, err: '' })
-  expect(await ask(server, 'GET k')).toBe('a bc')
+  expect(await ask(server, 'GET k')).toBe('a #bc')
 })
 
 test.each([
   ['SET k \u201cb\u201d', /line 4: Column 7 has a typographic quote/],
+  ['RPUSH list a # keep this', /line 4: Put a comment on a line of its own/],
   ['SET k "b', /line 4: Unbalanced quotes/],
 ])('text with the line %s changes nothing', async (line, message) => {
   writeFileSync(FILE, `${TEXT}${line}\n`)
