@@ -84,8 +84,8 @@ export function detach(venue: Venue, { dryRun, force }: Wishes): Promise<Outcome
       if (primary === null) return `this site has no primary. ${troubleOf(...site.answering)}`
       if (!force && Number(primary.fields!.site_following) > 0)
         throw new Refusal(
-          'the standby still follows, and could return only empty; its proxies would stop serving; ' +
-            '--force detaches it anyway',
+          'the standby still follows; its proxies would stop serving, and it must be emptied before it ' +
+            'can be paired again; --force detaches it anyway',
         )
       isChanged = true
       if (dryRun) return { site, isChanged }

@@ -95,6 +95,7 @@ function problemsOf({ role, servers, answering, primary }: Site, isOwn: boolean)
   if (role === null) return [`${name} has not heard that it is paired.`]
   if (role === 'deposed' && !isOwn)
     return [sentence(`${name} has stopped; aim "site rejoin" at it to make it the standby. ${trouble}`)]
+  if (role === 'sealed' && isOwn && primary !== null) return [`${name} ${STANDING.sealed}.`]
   if (role !== 'active' && role !== 'standby')
     return [sentence(`${name} ${isOwn ? STANDING[role] : STANDING[role].split(/[,;]/)[0]}. ${trouble}`)]
   if (role === 'active' && primary === null) return [sentence(`${name} has no primary. ${trouble}`)]

@@ -6,6 +6,8 @@ import { compareEpochs } from '../../shared/replication/sites.ts'
 import { silenceOf } from '../members/enlist.ts'
 import { Errand } from '../members/errand.ts'
 import { Refusal, type Venue } from '../members/venue.ts'
+import { Mistake } from '../mistake.ts'
+import { attempt, sentence } from '../tools/failure.ts'
 import { clockDifference, differencesOf } from './differences.ts'
 import { follows, mostVoters, otherSite, type PairedSite, pairedSite, type Site, troubleOf } from './look.ts'
 import { command, type Outcome, type Wishes } from './operation.ts'
@@ -14,13 +16,18 @@ import { STANDING, siteName } from './words.ts'
 
 /** The switch is done without the former site, so it is awaited only this long. */
 const FORMER_MS = 10_000
+const STOPPED =
+  'The other site may have stopped for the switch; if this one is gone, aim "site promote" at the other.'
 
 export function switchTo(venue: Venue, wishes: Wishes = {}): Promise<Outcome> {
   return Errand.run(venue, async errand => {
     /** The one that this run ends. */
     let epoch: number | undefined
     const site = await errand.until(async () => {
-      const own = await pairedSite(errand)
+      const own = await attempt(pairedSite(errand))
+      if (own instanceof Refusal) throw own
+      if (own instanceof Mistake)
+        return epoch === undefined ? own.message : `${sentence(own.message)} ${STOPPED}`
       const other = await otherSite(errand, own)
       if (other?.pair?.id === own.pair.id && compareEpochs(other.pair, own.pair) > 0)
         return 'this site has not heard that the other has taken over'

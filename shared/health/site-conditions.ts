@@ -5,7 +5,7 @@ export const OF_SITES = {
   'site-stopped': {
     severity: 'critical',
     cause: 'This site has stopped',
-    remedy: 'If the other was promoted, run "holdfast site rejoin". Otherwise see "holdfast site status".',
+    remedy: 'If it was detached, see "holdfast site status". Otherwise run "holdfast site rejoin".',
     unready: true,
     alert: 'HoldfastSiteStopped',
   },

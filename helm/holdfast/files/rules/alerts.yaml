@@ -170,7 +170,7 @@ groups:
           component: "availability"
         annotations:
           summary: "This site has stopped: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "If the other was promoted, run \"holdfast site rejoin\". Otherwise see \"holdfast site status\"."
+          description: "If it was detached, see \"holdfast site status\". Otherwise run \"holdfast site rejoin\"."
           runbook_url: "docs/runbook.md#holdfastsitestopped"
       - alert: "HoldfastSiteSwitchStuck"
         expr: "holdfast_condition{code=\"site-switching\"} == 1"
