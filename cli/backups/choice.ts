@@ -80,16 +80,19 @@ function expectPast(timeMs: number): void {
 }
 
 async function chooseFlush(
-  { histories }: Source,
+  { hasSwitched, histories }: Source,
   flags: MomentFlags,
   { untilMs, isUndo }: Pin,
   joins: boolean,
 ): Promise<Choice> {
   const { rounds, other, timeMs } = await lastAccident(histories, untilMs, joins, flags.onlyDb)
-  if (untilMs === LATEST) {
-    expectPast(timeMs)
+  if (untilMs === LATEST) expectPast(timeMs)
+  if (untilMs === LATEST || (hasSwitched && untilMs > timeMs)) {
     const gaps = await Promise.all(histories.map(history => history.hasGapAfter(timeMs)))
-    if (gaps.includes(true)) warn(`A gap in the history since ${timeText(timeMs)} may hide a later flush.`)
+    const doubt = `A gap in the history since ${timeText(timeMs)} may hide a later flush`
+    if (gaps.includes(true) && hasSwitched)
+      throw new Mistake(`${doubt} on the other site. To undo this one, use --at ${timeText(timeMs)}.`)
+    if (gaps.includes(true)) warn(`${doubt}.`)
   }
   if (joins && untilMs !== LATEST) await mindLaterFlush(histories, rounds.flat(), flags)
   if (rounds.length > 1)

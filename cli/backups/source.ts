@@ -26,6 +26,9 @@ import { readTime } from './times.ts'
 /** How long a tool waits for the last writes to reach the store. */
 const CATCH_UP_MS = 5000
 const POLL_MS = 100
+const OTHER_SITE =
+  "These are the active site's backups. For a time when the other site was active, name its backups " +
+  'with --from or --history.'
 
 export interface Source {
   readonly location: string
@@ -39,6 +42,8 @@ export interface Source {
   readonly lag: string | null
   /** Whether it is the history of the deployment that was asked, or of the target of the restore. */
   readonly isOwn: boolean
+  /** Whether that deployment was asked, and has taken turns with a second site. */
+  readonly hasSwitched: boolean
 }
 
 /** The target of a restore, which with `--from` is not asked for its backups. */
@@ -49,6 +54,7 @@ export interface Archiving extends Pick<Source, 'lag'> {
 interface Told extends Partial<StoreOptions>, Pick<Source, 'lag'> {
   readonly location: string
   readonly problem?: string | undefined
+  readonly hasSwitched?: boolean
   /** That of one of its shards. */
   readonly folder?: string | undefined
   /** What each primary has archived last. */
@@ -74,7 +80,8 @@ export async function withSource<T>(
     const histories = await ShardHistory.allIn(store, chosen?.folders ?? [])
     const deployment: Partial<Told> = (asked ? told : recipient) ?? {}
     const isOwn = chosen?.folders.some(({ name }) => name === deployment.folder) === true
-    const { heads = [], lag = null, problem } = isOwn ? deployment : {}
+    const { hasSwitched = false, heads = [], lag = null, problem } = isOwn ? deployment : {}
+    if (hasSwitched && !flags.quiet) warn(OTHER_SITE)
     if (chosen === undefined || histories.length === 0)
       throw new Mistake(
         told.lag ?? `There are no backups in ${location}; name the place that backup-to names.`,
@@ -85,7 +92,7 @@ export async function withSource<T>(
     }
     const rest = owners.histories.filter(({ head }) => head !== chosen.head)
     const others = await Promise.all(rest.map(each => owners.describe(each)))
-    return await work({ location, histories, id: chosen.id, others, lag, problem, isOwn })
+    return await work({ location, histories, id: chosen.id, others, lag, problem, isOwn, hasSwitched })
   } catch (error) {
     if (error instanceof Mistake && (flags.from ?? flags.history))
       error.message = error.message.replace('"holdfast backups"', () => listing(flags))
@@ -191,6 +198,7 @@ async function ask(session: Session): Promise<Told> {
     location,
     lag,
     problem: problem && `The backups of ${session.where} fail. ${problem}.`,
+    hasSwitched: Number(info.site_epoch) > 1,
     folder: await folderOf(session, info),
     heads: timeline === undefined ? [] : [{ timeline, timeMs: Number(time) }],
   }

@@ -1,8 +1,9 @@
 /* What each of two sites has for itself, and what they share. */
 import { expect, test } from 'vitest'
+import { choices } from '../../../cli/backups/choice.ts'
 import { Owners } from '../../../cli/backups/owners.ts'
 import { ShardHistory } from '../../../cli/backups/shard-history.ts'
-import { LATEST } from '../../../cli/backups/times.ts'
+import { LATEST, timeText } from '../../../cli/backups/times.ts'
 import { restored } from '../backup/restored.ts'
 import { stringAt } from '../checkers/data.ts'
 import { Pair } from './pair.ts'
@@ -63,7 +64,12 @@ test('after a forced promotion both archive apart, and an undo knows of the time
     (await Owners.of(store)).withFolder(folderOf(it.east)).folders,
   )
   expect((await history.survey()).damage).toEqual([])
-  expect(await history.hasGapAfter((await history.flushes())[0].timeMs)).toBe(true)
+  const [{ timeMs }] = await history.flushes()
+  const source = { histories: [history], lag: null, hasSwitched: true }
+  const undo = (at?: string) => choices(source, { beforeFlush: true, at }).next()
+  for (const at of [undefined, timeText(timeMs + 5000)])
+    await expect(undo(at)).rejects.toThrow('may hide a later flush on the other site')
+  expect((await undo(timeText(timeMs))).value.pin.untilMs).toBe(timeMs)
 })
 
 test('users and shared settings reach both sites from either, and other directives stay', () => {
