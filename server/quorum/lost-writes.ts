@@ -41,7 +41,8 @@ export class LostWrites {
     // Only an epoch that our data has reached is certain to last.
     if (!intact || stream !== replid) return
     const isSame = known?.[1] === dataEpoch && replid.startsWith(known[2])
-    if (known !== undefined && !isSame) this.compare(known, state)
+    // A server may enter a site's first epoch with the stream of the second.
+    if (known !== undefined && !replid.startsWith(known[2])) this.compare(known, state)
     const offset = Math.max(confirmation.commit.offset, isSame ? known[3] : -1)
     if (!isSame || offset > known[3])
       this.seal.noteCommit([setId, dataEpoch, replid.slice(0, ID_CHARS), offset])
