@@ -46,7 +46,8 @@ export class SitePerformer {
     }
   }
 
-  private save(action: Extract<Action, { state: SiteState }>, { isWhole, site, state: before }: Facts): void {
+  private save(action: Extract<Action, { state: SiteState }>, facts: Facts): void {
+    const { isLeader, isWhole, site, state: before } = facts
     const { observer, quorum } = this
     const { replication, server } = quorum
     const { state } = action
@@ -71,13 +72,14 @@ export class SitePerformer {
     const { active, epoch } = state.record
     const text = `Site: role ${state.role}; ${active.id} is the active site of epoch ${epoch}.`
     server.logger[state.role === 'deposed' ? 'warning' : 'notice'](text)
-    if (before === undefined || quorum.leader === null) return
+    if (before === undefined || (quorum.leader === null && !isLeader)) return
+    const who = active.id === site ? 'This' : 'The other'
     const how = isForced(state.record) ? 'a forced promotion' : 'a switch'
     server.journal?.record({
       kind: 'failover',
       topic: 'site',
       severity: isForced(state.record) ? 'warning' : 'info',
-      text: `This site has become the active one by ${how}, in epoch ${epoch}.`,
+      text: `${who} site has become the active one by ${how}, in epoch ${epoch}.`,
     })
   }
 

@@ -67,6 +67,9 @@ test('the drill of the manual', async () => {
   const writers = [ports[17001], ports[17101]].map(startWriter)
   await run(toAndFro)
   for (const finish of writers) await finish()
+  await expect
+    .poll(() => succeed('events --data west'), { interval: 1000 })
+    .toContain('The other site has become the active one by a switch, in epoch 3')
   expect(disaster).toHaveLength(2)
   for (const block of disaster) await run(block)
   for (const port of [ports[17001], ports[17101]])
