@@ -21,7 +21,7 @@ const HEAD_BYTES = 4096
 /** Text is read at once, to convert its encoding. */
 const TEXT_MB_MAX = 256
 const KEPT_TITLE = /^\*2\r\n\$4\r\nECHO\r\n\$\d+\r\n(lost-writes-[\w-]+)\r\n/
-const TEXT_TITLE = /^(?:[ \t]*(?:#.*)?\r?\n)*[ \t]*ECHO[ \t]+(lost-writes-[\w-]+)\s/i
+const TEXT_TITLE = /^(?:[ \t]*(?:#.*)?\r?\n)*[ \t]*ECHO[ \t]+(lost-writes-[\w-]+)[ \t\r\n]/i
 
 /** As redis-cli reads it. */
 export function lineOf(request: Request): string {
@@ -66,7 +66,7 @@ function* editedCommands(file: OpenFile): Generator<string[]> {
 /** The printed text has none of these, and they would change a value unnoticed. */
 function flawOf(line: string): string | null {
   // Only outside quotes does a further # add a word.
-  if (/\s#/.test(line) && splitArgs(line.replace(/\s#/g, ' # #'))?.length !== splitArgs(line)?.length)
+  if (/[ \t]#/.test(line) && splitArgs(line.replace(/[ \t]#/g, ' # #'))?.length !== splitArgs(line)?.length)
     return 'Put a comment on a line of its own, or a value that begins with # in quotes'
   const lookalike = lookalikeIn(line)
   return unreadableLine(line) ?? (lookalike && `${lookalike}. To keep it, write its bytes as "\\xNN"`)
