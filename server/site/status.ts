@@ -42,7 +42,7 @@ const SEALED =
   '"holdfast site promote --force" here'
 const CONTESTED =
   'the other site has taken over, but a forced promotion of this one is unfinished. It takes effect when ' +
-  'most voters are up with their data, and ends when they are up without it'
+  'most voters are up with their data, and ends when all are up and most have lost it'
 
 /** See `SiteRules`. The standby may serve from the moment of the seal, so even a read could be stale. */
 export function holdOf(

@@ -3,6 +3,7 @@
 import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
 import { commonEnd, parseBranches } from '../../log/ancestry.ts'
 import type { SiteState } from '../../quorum/core/site-state.ts'
+import type { SyncSet } from '../../quorum/sync-set.ts'
 import {
   type Action,
   type Facts,
@@ -49,15 +50,21 @@ function laterRecords({ heard, isCommitted, logged, set, site, state }: Facts): 
  * So we stay in it, until so many members have taken the other record that it has no majority.
  */
 function mayOutrank(facts: Facts, record: SiteRecord): boolean {
-  const { isBacking, isIntact, set, site, state } = facts
+  const { set, site, state } = facts
   if (state === undefined || set === null || isSameEpoch(state.record, record)) return false
-  // It has no vote, and the others must be able to count it as gone.
-  if (state.role === 'active' && !isIntact && !isBacking) return false
+  if (isVoteless(facts, set)) return false
   const ours = state.bid?.record ?? latestOf(facts)!
   const lead = set.leader === '' ? ours.epoch - record.epoch : compareEpochs(ours, record)
   const others = serversOf(facts, site).filter(each => isSameEpoch(each.record, record))
   const gone = set.members.filter(each => isHeardIn(others, each))
   return lead > 0 && 2 * gone.length < set.members.length
+}
+
+/** It may have lost writes, and no member is away that could lead it and so give it its vote back. */
+function isVoteless(facts: Facts, { leader, members }: SyncSet): boolean {
+  const { isBacking, isIntact, self, site } = facts
+  if (isIntact || isBacking || leader === '') return false
+  return members.every(each => each.id === self.id || isHeardIn(serversOf(facts, site), each))
 }
 
 /** On a server that knows no record: a deployment that serves data is not stopped by a mistyped address. */

@@ -89,5 +89,9 @@ export const rules: Rule[] = [
     'false',
   ]),
   rule('A contested set elects without sentinels', STUCK, [DECIDE, 'isContested(facts)', 'false']),
-  rule('A member without a vote leaves a contested set', /the roles/, [LEARNING, '!isIntact', 'false']),
+  rule('A member without a vote leaves a contested set', /the roles/, [
+    LEARNING,
+    'isVoteless(facts, set)',
+    'false',
+  ]),
 ]

@@ -251,6 +251,8 @@ test('A member without a vote leaves a contested set', () => {
   member.losePower()
   member.boot()
   it.world.network.heal()
+  it.world.run(2500)
+  expect(it.roles([member, last]), 'while its leader may return').toBe('active')
   it.restartEmpty(primary)
   expect(it.roles([member, last]), 'the roles').toBe('deposed')
   expect(last.disk.text(it.site(last, 'lost_writes').split('/').pop())).toContain('third')
