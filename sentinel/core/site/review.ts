@@ -77,10 +77,11 @@ function isEpochLost(master: Master): boolean {
   // Our primary counts as down while it is of an earlier one.
   const members = serversOf(master).filter(each => each.deployment?.listsItself)
   const witnesses = master.primary.isRemote ? [...members, master.primary] : members
+  // A candidate may have it in its log.
+  const lacksIt = (each: Instance): boolean =>
+    hasCurrentInfo(each) && each.site !== null && each.site.role !== 'candidate' && !isInformed(master, each)
   return (
-    master.record !== null &&
-    members.length >= listed(master, 'server').length &&
-    witnesses.every(each => hasCurrentInfo(each) && each.site !== null && !isInformed(master, each))
+    master.record !== null && members.length >= listed(master, 'server').length && witnesses.every(lacksIt)
   )
 }
 
