@@ -91,7 +91,9 @@ async function chooseFlush(
     const gaps = await Promise.all(histories.map(history => history.hasGapAfter(timeMs)))
     const doubt = `A gap in the history since ${timeText(timeMs)} may hide a later flush`
     if (gaps.includes(true) && hasSwitched)
-      throw new Mistake(`${doubt} on the other site. To undo this one, use --at ${timeText(timeMs)}.`)
+      throw new Mistake(
+        `${doubt} on the other site. To undo one of this site, use ${waysTo([...rounds, other])}.`,
+      )
     if (gaps.includes(true)) warn(`${doubt}.`)
   }
   if (joins && untilMs !== LATEST) await mindLaterFlush(histories, rounds.flat(), flags)
@@ -105,6 +107,13 @@ async function chooseFlush(
   return isUndo
     ? { pin, flushes: rounds.flat() }
     : { pin, moment: await momentBefore(histories, rounds.at(-1)!) }
+}
+
+function waysTo(rounds: readonly (readonly ShardFlush[] | undefined)[]): string {
+  return rounds
+    .filter(round => round !== undefined)
+    .map(round => `--at ${timeText(round[0]!.timeMs)} (${count(keysOf(round), 'key')})`)
+    .join(' or ')
 }
 
 /**
