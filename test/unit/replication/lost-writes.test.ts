@@ -15,7 +15,11 @@ function warningsAfter(replid: string): string[] {
   }
   const seal = { commit: undefined, noteCommit: commit => (seal.commit = commit) }
   const lost = new LostWrites(server, seal)
-  const state = { set: { id: FIRST, mode: 'fsync', founding: false }, intact: true, dataOffset: 600 }
+  const state = {
+    set: { id: FIRST, mode: 'fsync', founding: false, epoch: 2, version: 2 },
+    intact: true,
+    dataOffset: 600,
+  }
   lost.review({ ...state, dataEpoch: 1, replid: OURS })
   lost.hear({ replid, milestones: [{ epoch: 1, offset: 600, replid: FIRST }] })
   lost.review({ ...state, dataEpoch: 2, replid })
