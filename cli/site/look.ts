@@ -10,6 +10,7 @@ import { latestIn, question, type Seen } from '../members/look.ts'
 import { entryOf, Refusal } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
+import type { Fields } from '../tools/connect/fields.ts'
 import { Refused } from '../tools/failure.ts'
 import { type Standing, standingOf } from './standing.ts'
 
@@ -95,6 +96,11 @@ export function mostVoters({ record, answering }: Site, are: (server: Seen) => b
 
 /** Sentences, or ''. */
 export function troubleOf(...servers: readonly Seen[]): string {
-  const trouble = servers.map(({ fields }) => fields?.quorum_trouble || fields?.site_trouble).find(Boolean)
+  const trouble = servers.map(({ fields }) => toldIn(fields ?? {})).find(Boolean)
   return trouble ? `It says: ${trouble}` : ''
+}
+
+function toldIn({ quorum_trouble: ofQuorum = '', site_trouble: ofSite = '' }: Fields): string {
+  if (ofQuorum.includes(ofSite)) return ofQuorum
+  return ofQuorum === '' ? ofSite : `${ofSite}. Also, ${ofQuorum}`
 }
