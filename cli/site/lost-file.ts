@@ -54,7 +54,11 @@ export function* requestsOf(file: OpenFile): Generator<Request> {
 function* editedCommands(file: OpenFile): Generator<string[]> {
   if (file.size > TEXT_MB_MAX * 2 ** 20)
     throw new Mistake(`${file.path} has over ${TEXT_MB_MAX} MiB of text; use the .resp file, with --skip.`)
-  for (const [at, line] of plainText(file.read(0, file.size).latin1Slice()).split('\n').entries()) {
+  const lines = plainText(file.read(0, file.size).latin1Slice()).split('\n')
+  // An editor may leave out the last line end, but a pipe that lacks it may have been cut.
+  if (file.isCopy && !saysNothing(lines.at(-1)!))
+    throw new Mistake(`${file.path} ends within a line; copy it again, or end the line.`)
+  for (const [at, line] of lines.entries()) {
     if (saysNothing(line)) continue
     const flaw = flawOf(line)
     const words = flaw === null ? splitArgs(line) : null

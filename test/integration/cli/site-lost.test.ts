@@ -23,6 +23,8 @@ test('the text can be replayed, and counts as the same writes as the file', asyn
   keep(['SELECT 3', 'APPEND k \x1b\n"', 'FT.DICTADD d #word'])
   const { out } = await holdfast('site', 'lost', FILE)
   expect(out).toBe('ECHO lost-writes-2-100\nSELECT 3\nAPPEND k "\\x1b\\n\\""\nFT.DICTADD d "#word"\n')
+  const cut = await launch(['site', 'lost', '-', ...TARGET], { input: out.slice(0, -1) }).ended
+  expect(cut).toMatchObject({ code: 1, err: expect.stringContaining('ends within a line') })
   expect(await launch(['site', 'lost', '-', ...TARGET], { input: out }).ended).toMatchObject({ code: 0 })
   expect((await holdfast(...REPLAY)).out).toMatch(
     /^Replayed 0 writes .*; 2 tried or skipped by an earlier run/,
