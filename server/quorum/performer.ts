@@ -27,6 +27,7 @@ interface Shell {
   readonly world: { outsideScript(work: () => void): void }
   after(ms: number, work: () => void): void
   handle(event: Event): void
+  keepTicking(): void
   refresh(state: QuorumState, set: SyncSet | null): void
   work(): void
 }
@@ -106,6 +107,7 @@ export class Performer {
     this.shell.file.write(state, failure =>
       this.shell.world.outsideScript(() => {
         this.shell.handle({ type: 'saved', failure })
+        if (failure !== null) this.shell.keepTicking()
         this.shell.work()
       }),
     )

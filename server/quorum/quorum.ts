@@ -307,8 +307,10 @@ export class Quorum {
     this.directiveChanged()
   }
 
-  private keepTicking(): void {
-    if (this.ticking || !this.started || (this.state === 'off' && this.links.size === 0)) return
+  /** A server outside any sync set has records in its state file too, so a failed save is repeated. */
+  keepTicking(): void {
+    const rests = this.state === 'off' && this.links.size === 0 && this.protocol.ctx.failure === null
+    if (this.ticking || !this.started || rests) return
     const ms = Math.min(TICK_MAX_MS, this.leaseMs / TICKS_PER_LEASE)
     this.ticking = true
     this.after(ms, () => {

@@ -108,3 +108,17 @@ test.each(['base', 'incr'])('a standby server whose %s file is damaged gets the 
   it.untilFollowing(it.west)
   expect(it.ask(server, 'MGET k other')).toMatch(/first.*first/s)
 })
+
+test('a standby server that has started with a full disk follows when there is room', () => {
+  const it = Pair.joined()
+  const [server] = it.west
+  server.kill()
+  server.disk.room = 0
+  server.boot()
+  it.world.run(3000)
+  expect(server.node.quorum.status().saveFailure).toContain('No space left')
+  server.disk.room = Number.POSITIVE_INFINITY
+  it.demand(it.east[0], 'SET k second')
+  it.untilFollowing(it.west)
+  expect(it.ask(server, 'GET k')).toContain('second')
+})
