@@ -1,7 +1,7 @@
 /** What an operator's SITE commands do. Each may be repeated, and all that follows from it is in `decide`. */
 
 import { type DeploymentRecord, votersOf } from '../../../shared/replication/deployment.ts'
-import { isForced, type SiteRecord } from '../../../shared/replication/sites.ts'
+import type { SiteRecord } from '../../../shared/replication/sites.ts'
 import { flawOf, isAmong } from '../../deployment/changes.ts'
 import type { Bid, SiteState } from '../../quorum/core/site-state.ts'
 import { BID_MS, enter, forcedHere, foundersOf, mayEnter } from './bids.ts'
@@ -121,7 +121,7 @@ function force(facts: Facts, state: SiteState, takesMinority: boolean, fresh: st
     upAmong(members).some(each => compareRanks(each.rank, rank) >= 0)
   // Its members may be in another bid, or have lost their votes with their power.
   const isStuck = facts.roleMs > BID_MS && !facts.isBacking
-  if (state.bid !== undefined && isForced(state.bid.record) && mayWin(state.bid) && !isStuck) return null
+  if (state.bid !== undefined && mayWin(state.bid) && !isStuck) return null
 
   const active = withPresent(deployment, present)
   const voters = foundersOf(active)

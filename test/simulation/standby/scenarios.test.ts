@@ -253,3 +253,14 @@ test.each([
   it.order(verb === 'SWITCH' ? it.east[0] : it.west[0], verb)
   expect(it.primary(it.west).host).toBe(it.west[n].host)
 })
+
+test('a forced promotion leaves a switch alone that is about to succeed', () => {
+  const it = Pair.joined()
+  for (const [i, each] of it.west.entries()) it.part(each, it.west[(i + 1) % 3])
+  it.order(it.east[0], 'SWITCH')
+  it.eventually(() => it.roles(it.west) === 'candidate')
+  it.order(it.west[1], 'PROMOTE')
+  it.world.network.heal()
+  expect(it.site(it.primary(it.west), 'epoch')).toBe('2')
+  it.untilFollowing(it.east)
+})
