@@ -1,6 +1,7 @@
 /** Which role a server takes when it learns of a later record. */
 
 import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
+import { isAmong } from '../../deployment/changes.ts'
 import { commonEnd, parseBranches } from '../../log/ancestry.ts'
 import type { SiteState } from '../../quorum/core/site-state.ts'
 import type { SyncSet } from '../../quorum/sync-set.ts'
@@ -47,16 +48,18 @@ function laterRecords({ heard, isCommitted, logged, set, site, state }: Facts): 
 
 /**
  * Our sync set may have begun a later epoch than that, and confirmed writes, before we learn of the commit.
- * So we stay in it, until so many members have taken the other record that it has no majority.
+ * So we stay in it, until so many members have taken the other record, or lost their disks, that it has no
+ * majority.
  */
 function mayOutrank(facts: Facts, record: SiteRecord): boolean {
-  const { set, site, state } = facts
+  const { self, set, site, state } = facts
   if (state === undefined || set === null || isSameEpoch(state.record, record)) return false
   if (isVoteless(facts, set)) return false
   const ours = state.bid?.record ?? latestOf(facts)!
   const lead = set.leader === '' ? ours.epoch - record.epoch : compareEpochs(ours, record)
-  const others = serversOf(facts, site).filter(each => isSameEpoch(each.record, record))
-  const gone = set.members.filter(each => isHeardIn(others, each))
+  const peers = serversOf(facts, site)
+  const staying = peers.filter(each => !isSameEpoch(each.record, record)).map(({ from }) => from)
+  const gone = set.members.filter(each => isHeardIn(peers, each) && !isAmong([self, ...staying], each))
   return lead > 0 && 2 * gone.length < set.members.length
 }
 

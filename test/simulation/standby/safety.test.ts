@@ -260,6 +260,16 @@ test('A member without a vote leaves a contested set', () => {
   it.untilFollowing(it.east)
 })
 
+test("a new server at a member's address does not keep a contested set alive", () => {
+  const it = switchedUnheard()
+  const [primary, ...members] = it.east
+  for (const each of members) each.losePower()
+  it.demand(primary, 'SITE PROMOTE 1')
+  it.restartEmpty(...members)
+  it.world.network.heal()
+  it.eventually(() => it.roles(it.east) === 'deposed')
+})
+
 test('it gives up when the set has no majority, and keeps the writes since its own promotion', () => {
   const it = liftedUntold()
   const [primary, member, last] = it.east
