@@ -220,7 +220,9 @@ async function untilPromoted(leader: Session, { target, name, before }: Plan, de
     if (!hasFlag(row, 'failover_in_progress')) {
       if (!isSameServer(row, before.primary)) return { promoted: row, gaveUp }
       gaveUp = true
-      const info = await attempt(Session.with(addressIn(row), 'server', target, each => each.info()))
+      const ask = (): Promise<Fields> => Session.with(addressIn(row), 'server', target, each => each.info())
+      // A sentinel closes the connections of a server that it reconfigures.
+      const info = await attempt(ask().catch(() => sleep(POLL_MS).then(ask)))
       if (info instanceof Mistake || leads(info)) {
         const state = info instanceof Mistake ? 'could not be asked for its role' : 'is still the primary'
         throw new Mistake(
