@@ -54,6 +54,7 @@ export class Backups implements Member {
   readonly name: string
   archiver: Archiver | null = null
   progress: Progress | null = null
+  isMarkOutdated = false
   private readonly parts: Parts & ArchiverParts
   private readonly server: Server
   private readonly held: HeldLog
@@ -219,9 +220,9 @@ export class Backups implements Member {
     const { cluster, identity } = this.parts
     if (this.shard !== undefined) identity.follow(shardOf(this.shard) + suffixOf(note.folder))
     if (cluster !== null) cluster.state.myself.backupSuffix = identity.suffix
-    // After a restart of all, a replica catches up on marks whose log nobody holds any more.
     const { startedAt } = this.server
-    if (note.timeMs >= startedAt || this.nowMs < startedAt) this.troubles.watchForGap(note)
+    this.isMarkOutdated = note.timeMs < startedAt && this.nowMs >= startedAt
+    if (!this.isMarkOutdated) this.troubles.watchForGap(note)
     if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end, this.nowMs)
     if (note.archiver !== this.name) this.relieve()
     if (this.archiver === null) this.progress = note.progress

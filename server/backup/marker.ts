@@ -31,6 +31,8 @@ export interface Member {
   readonly archiver: Archiver | null
   readonly progress: Progress | null
   readonly archived: number | null
+  /** The last mark is older than this process. After a restart of all, nobody holds its log any more. */
+  readonly isMarkOutdated: boolean
   take(mark: Mark, end: number): void
   forget(): void
 }
@@ -40,7 +42,7 @@ const FIRST_MARK_MS = 2000
 
 export class Marker {
   readonly appointment: Appointment
-  /** Of this time as a primary; null before its first mark. */
+  /** Of this time as a primary; null until it may log a mark. */
   tenure: {
     readonly timeline: string
     readonly sinceMs: number
@@ -111,6 +113,10 @@ export class Marker {
     // After a recent full sync, only the replicas hold the log that is not archived, and they report late.
     const defers = archived === null && progress !== null && now - this.tenure.beganAt < SILENCE_MS
     appointment.review({ now, archived: defers ? progress.offset : archived, safeUntil, overdue, isBusy })
+    if (this.isProgressInDoubt) {
+      if (!defers) this.member.forget()
+      return
+    }
     const chosen = appointment.report?.name ?? (defers ? held.last?.archiver : undefined) ?? name
     // The first segment and the first snapshot each wait for a mark.
     const isFailing = Boolean((appointment.report ?? archiver)?.problem)
@@ -120,6 +126,13 @@ export class Marker {
     if (!isDue && !isAwaited) return
     this.tenure.markedAt = now
     this.mark(this.tenure.timeline, chosen)
+  }
+
+  /** No server is known to hold the log since then. A mark would say that the history is whole. */
+  private get isProgressInDoubt(): boolean {
+    const { archived, isMarkOutdated, progress } = this.member
+    if (!isMarkOutdated || progress === null || archived !== null) return false
+    return (this.appointment.report?.heldFrom ?? Infinity) > progress.offset
   }
 
   private claim({ topology }: Cluster): void {
@@ -170,7 +183,7 @@ export class Marker {
     const { held, server, tenure } = this
     if (restore.isEnd) this.restorers.delete(server.clients.current!)
     else this.restorers.add(server.clients.current!)
-    if (tenure === null || held.last === undefined || !this.mayMark()) return 0
+    if (tenure === null || held.last === undefined || !this.mayMark() || this.isProgressInDoubt) return 0
     if (this.parts.cluster !== null) this.claim(this.parts.cluster)
     this.mark(tenure.timeline, held.last.archiver)
     const { timeMs, offset } = held.last
