@@ -27,7 +27,7 @@ check: $(INSTALLED) ## types, format, lint and the style tests, in seconds
 	@$(BIN)/vitest run --project style
 
 test: $(INSTALLED) ## the checks and tests, with the real servers to compare with; SUITE=long runs the rest, SUITE=changed [SINCE=main] what a change touches, SUITE=rules [RULE=quorum] switches each safety rule off
-	@$(if $(filter rules,$(SUITE)),,.ci/prepare $(SUITE))
+	@$(if $(filter rules,$(SUITE)),,.ci/prepare)
 	@$(if $(filter long rules,$(SUITE)),,$(LINT))
 	@$(BIN)/node .ci/test.ts "$(SUITE)" "$(SINCE)"
 

@@ -5,6 +5,8 @@
  * Tests that start processes spend much of their time waiting, so the tests that only compute run beside
  * them at a low priority. Those print only failures and a summary, so that the two outputs hardly mix.
  */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { globSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { bundle } from '../bundle/bundle.ts'
@@ -91,8 +93,17 @@ async function runAll(kind: 'waiting' | 'computing', place: Place, reporter: str
   }
 }
 
+/** Only tests that start processes need these downloads, so the others run meanwhile. */
+async function prepare(): Promise<void> {
+  if (suite !== 'long') return
+  const [code] = await once(spawn(join(root, '.ci/prepare'), [suite], { stdio: 'inherit' }), 'close')
+  if (code === 0) return
+  supervisor.end('SIGKILL')
+  refuse('.ci/prepare long failed; its output is above.')
+}
+
 await Promise.all([
-  runAll('waiting', 'foreground', 'default'),
+  prepare().then(() => runAll('waiting', 'foreground', 'default')),
   runAll('computing', 'background', suite === 'rules' ? 'verbose' : 'minimal'),
 ])
 

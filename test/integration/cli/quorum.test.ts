@@ -87,7 +87,7 @@ test('a replica that is refused is told the way, and so is the operator', async 
 test('status and the API show the sync set', async () => {
   await ask(servers[0], 'SET kept 1')
   await expect
-    .poll(async () => (await holdfast('status', target)).out, PATIENCE)
+    .poll(async () => (await holdfast('status', target)).out, { ...PATIENCE, interval: 1000 })
     .toMatch(
       /healthy.*receipt: serving, commit offset \d+, lease \d+ ms, replies wait [\d.]+ ms.*needs 2\): (\S+ (leader|online),?\s){3} +what can fail/s,
     )

@@ -36,7 +36,7 @@ test("the doctor names a standby's clocks, and a switch to it needs a flag", asy
   await up('east', [...(await flags()), ...patient])
   await up('west', [...(await flags()), ...patient, '--standby-of=east'], AHEAD)
   await expect
-    .poll(async () => JSON.parse((await holdfast('doctor', '--data=west', '--json')).out))
+    .poll(async () => JSON.parse((await holdfast('doctor', '--data=west', '--json')).out), { interval: 2000 })
     .toMatchObject({
       gaps: [],
       servers: new Array(3).fill({ role: 'replica' }),

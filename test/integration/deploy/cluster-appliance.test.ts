@@ -9,7 +9,7 @@ import { freePorts } from '../../support/free-port.ts'
 import { directory, holdfast, launch, mistake } from '../cli/tool.ts'
 
 const root = join(import.meta.dirname, '../../..')
-const PATIENCE = { timeout: 120_000 }
+const PATIENCE = { timeout: 120_000, interval: 1000 }
 const port = await freePorts(6)
 const busPort = await freePorts(6)
 /** The default directory of the tools. */

@@ -17,6 +17,6 @@ export async function up(data: string, args: (string | number)[] = [], env: Reco
 
 export async function untilHealthy(...target: (string | number)[]): Promise<void> {
   await expect
-    .poll(() => holdfast('status', ...target), { interval: 1000 })
+    .poll(() => holdfast('status', ...target), { interval: 2000 })
     .toMatchObject({ code: 0, out: expect.stringContaining('healthy') })
 }

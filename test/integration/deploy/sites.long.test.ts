@@ -52,7 +52,7 @@ test('the drill of the manual', async () => {
       const typed = command.replace(/\d{4,}/g, port => `${ports[port]}`).replace('<file>', file)
       const [, ...words] = typed.split(' ')
       if (words.includes('status')) {
-        await expect.poll(() => succeed(words.join(' ')), { interval: 1000 }).toContain(expected)
+        await expect.poll(() => succeed(words.join(' ')), { interval: 2000 }).toContain(expected)
         continue
       }
       const said =
@@ -68,7 +68,7 @@ test('the drill of the manual', async () => {
   await run(toAndFro)
   for (const finish of writers) await finish()
   await expect
-    .poll(() => succeed('events --data west'), { interval: 1000 })
+    .poll(() => succeed('events --data west'), { interval: 2000 })
     .toContain('The other site has become the active one by a switch, in epoch 3')
   expect(disaster).toHaveLength(2)
   for (const block of disaster) await run(block)

@@ -38,7 +38,7 @@ async function status(data: string) {
 
 async function expectWhole(data: string, value: string, ports = ALL): Promise<void> {
   await expect
-    .poll(() => status(data), { interval: 500 })
+    .poll(() => status(data), { interval: 1500 })
     .toMatchObject({ problems: [], listed: ports.toSorted() })
   expect(await cli(data, 'get', 'k')).toBe(value)
   expect(await cli(data, 'set', 'k', 'v')).toBe('OK')

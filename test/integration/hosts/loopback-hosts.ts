@@ -99,11 +99,11 @@ export class LoopbackHosts {
     return this.shell(`node '${program('cli')}' ${words} --sentinel ${sentinels} ${tls} ${last}`)
   }
 
-  /** Repeats it until it succeeds. */
+  /** Repeats it until it succeeds. Each try takes half a second of processor time. */
   async insist(words: string, last = ''): Promise<string> {
     let said: string | Error
     await until(async () => {
-      said = await this.holdfast(words, `${last} || { sleep 0.5; false; }`).catch(error => error)
+      said = await this.holdfast(words, `${last} || { sleep 2; false; }`).catch(error => error)
       return said instanceof Error ? said.message : undefined
     }, 120_000)
     return String(said)
