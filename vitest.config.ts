@@ -160,7 +160,7 @@ function project(name: string, options: Options) {
   return {
     test: {
       name,
-      tags: [{ name: LONG }],
+      tags: [{ name: LONG }, { name: 'release' }],
       setupFiles: ['test/support/equal-bytes.ts', ...(options.setupFiles ?? [])],
       globalSetup: options.globalSetup ?? [],
       include: options.include ?? [`test/${name}/**/*.test.ts`],
