@@ -90,7 +90,7 @@ const longComputing = [
   'test/simulation/{checkers,finds,verdict}.test.ts',
   'test/simulation/{backup,cluster,cluster-quorum,quorum}/finds.test.ts',
   'test/simulation/full-sync/crashes.test.ts',
-  'test/simulation/quorum/{founding-finds,lost-disks,rules}.test.ts',
+  'test/simulation/quorum/{founding-finds,lost-disks}.test.ts',
   'test/simulation/documents/documents.test.ts',
   'test/unit/keyspace/bucket-claim.test.ts',
 ]
@@ -135,9 +135,6 @@ const collector = [
   '--no-incremental-marking',
   '--single-threaded-gc',
 ]
-
-/** A process for one scenario ends before optimized code pays for its compilation. */
-const compiler = process.env.HOLDFAST_TEST_RULE === undefined ? [] : ['--no-turbofan']
 
 /**
  * Once such a buffer has been freed, glibc would take the next from its heap and clear it, though most of it is
@@ -185,7 +182,7 @@ function withProcesses(name: string, options: Options = {}) {
 function computing(name: string, options: Options) {
   return project(name, {
     timeout: 0,
-    execArgv: [...collector, ...compiler],
+    execArgv: collector,
     ...options,
     env: { ...allocator, ...options.env },
   })
@@ -237,6 +234,9 @@ export const suites = {
         include: ofGranule,
         setupFiles: ['test/support/property-seed.ts', 'test/support/large-granule.ts'],
         isolate: false,
+      }),
+      computing('rules', {
+        execArgv: [...collector, `--import=${new URL('test/rules/hooks.ts', import.meta.url)}`],
       }),
       computing('long-computing', {
         include: longComputing,

@@ -72,7 +72,7 @@ function passesOfSuite(): Pass[] {
   if (suite === '') return shortPasses(map.tests)
   if (suite === 'long') return longPasses(map.tests)
   if (suite === 'changed') return changedPasses()
-  if (suite === 'rules') return longPasses(['test/simulation/rules.long.test.ts'])
+  if (suite === 'rules') return longPasses(['test/rules/scenarios.test.ts'])
   refuse('SUITE must be long, changed or rules, or not set.')
 }
 

@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 
-/** `from` occurs once in that file. White space in it matches any, so formatting does not matter. */
+/** `from` occurs once in that file, within a function. White space in it matches any. */
 export type Edit = readonly [file: string, from: string, to: string]
 
 export interface Rule {
@@ -33,6 +33,8 @@ for (const file of readdirSync(join(import.meta.dirname, 'areas'))) {
   }
 }
 
+export const EDITED_FILES = new Set(RULES.values().flatMap(({ off }) => off.map(([file]) => file)))
+
 /** The text of that file without the rule. Throws if an edit does not apply. */
 export function switchedOff({ name, off }: Rule, file: string, source: string): string {
   let text = source
@@ -43,9 +45,4 @@ export function switchedOff({ name, off }: Rule, file: string, source: string): 
     text = parts.join(to)
   }
   return text
-}
-
-/** The flag with which Node runs the sources without that rule. */
-export function without(id: string): string {
-  return `--import=${new URL(`switch-off.ts?${new URLSearchParams({ id })}`, import.meta.url)}`
 }

@@ -1,15 +1,17 @@
 /* The tables of test/rules/areas fit the code and the manual. `make test SUITE=rules` runs their scenarios. */
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { runInThisContext } from 'node:vm'
 import { expect, test } from 'vitest'
-import { ROOT, RULES, type Rule, switchedOff } from '../rules/rules.ts'
+import { EDITED_FILES, ROOT, RULES, type Rule, switchedOff } from '../rules/rules.ts'
+import { without, withSwitches } from '../rules/switches.ts'
 import { OF_THE_SIMULATOR, SUPERSEDED } from '../rules/unswitched.ts'
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8')
 
 test('every edit applies, and every scenario has its file', () => {
+  for (const file of EDITED_FILES) expect.soft(() => withSwitches(file, read(file))).not.toThrow()
   for (const rule of RULES.values()) {
-    for (const [file] of rule.off) expect.soft(() => switchedOff(rule, file, read(file))).not.toThrow()
     expect.soft(existsSync(join(ROOT, 'test', rule.scenario[0])), rule.scenario[0]).toBe(true)
   }
 })
@@ -19,6 +21,28 @@ test('an edit needs exactly one place, however that is formatted', () => {
   expect(switchedOff(rule, 'f', '(a &&\n  b)')).toBe('($&)')
   expect(() => switchedOff(rule, 'f', 'a || b')).toThrow('f has 0 times')
   expect(() => switchedOff(rule, 'f', 'a && b, a && b')).toThrow('f has 2 times')
+})
+
+test('a switch changes only its own edits, and only while its rule is off', async () => {
+  const [a, b] = RULES.keys()
+  const source = 'const é = 1, f = () => ({ n: 2 }); () => { return [é, f().n, 3, 4] }'
+  const rule = (...numbers: number[]) => ({ name: 'r', off: numbers.map(n => ['f', `${n}`, '0']) })
+  const run = runInThisContext(
+    withSwitches(
+      'f',
+      `{${source}}`,
+      new Map([
+        [a, rule(2, 3)],
+        [b, rule(4)],
+      ]),
+    ),
+  )
+  expect([await without(a, run), await without(b, run), run()].map(String)).toEqual([
+    '1,0,0,4',
+    '1,2,3,0',
+    '1,2,3,4',
+  ])
+  expect(() => withSwitches('f', source, new Map([[a, rule(1)]]))).toThrow('outside the body')
 })
 
 test.each(['quorum', 'proxy', 'members'])('each numbered rule of docs/internals/%s.md has a switch', area => {

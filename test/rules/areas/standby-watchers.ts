@@ -38,7 +38,11 @@ export const rules: Rule[] = [
     '&& !isEpochLost(master)',
     '',
   ]),
-  ofSentinels('a hello of an earlier site epoch changes nothing', /the switches/, [REVIEW, '1_000_000', '0']),
+  ofSentinels('a hello of an earlier site epoch changes nothing', /the switches/, [
+    REVIEW,
+    '* EPOCHS_PER_SITE_EPOCH',
+    '* 0',
+  ]),
   ofProxies('a proxy never goes back to an earlier site epoch', /the proxy's primary/, [
     SITES,
     'compareSites(siteOf(each), site) >= 0',

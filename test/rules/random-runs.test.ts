@@ -1,7 +1,8 @@
 /* Random runs and their checkers can see what each rule of the protocol prevents. */
 import { expect, test } from 'vitest'
-import { breaksWithout } from '../without-rule.ts'
-import { quorumPlanOf } from './plan.ts'
+import { quorumPlanOf } from '../simulation/quorum/plan.ts'
+import { breaks } from '../simulation/scenarios/run-plan.ts'
+import { without } from './switches.ts'
 
 /** Where the search begins, to save time. After a change of the runs' timing it may have to go on. */
 const FIRST_SEEDS = {
@@ -21,5 +22,22 @@ const OF_CLIENTS = ['lost', 'dirty', 'stale', 'writers']
 
 test.each(Object.entries(FIRST_SEEDS))('clients notice without the rule: %s', async (rule, first) => {
   const plans = Array.from({ length: SEEDS_MAX }, (_, i) => quorumPlanOf(first + i))
-  expect(await breaksWithout(`quorum: ${rule}`, plans, OF_CLIENTS)).toBe(true)
+  expect(await without(`quorum: ${rule}`, () => breaks(plans, OF_CLIENTS))).toBe(true)
+})
+
+test('in a cluster, a leader that confirms writes alone loses some', async () => {
+  const directives = ['quorum-lease 300', 'quorum-timeout 300']
+  const plans = Array.from({ length: 20 }, (_, at) => at + 1).map(seed => ({
+    seed,
+    setup: { shards: 2, servers: 6, nodeTimeoutMs: 500, directives },
+    shardMode: 'receipt',
+    faults: [0, 1, 2, 3].map(n => ({
+      atMs: 100 + 200 * n,
+      kind: 'struck leader',
+      ms: 900,
+      dice: 10 * seed + n,
+    })),
+  }))
+  const rule = 'quorum: a write is confirmed when a majority has it'
+  expect(await without(rule, () => breaks(plans, ['lost']))).toBe(true)
 })
