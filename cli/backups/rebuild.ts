@@ -14,6 +14,7 @@ import { count } from '../tools/output.ts'
 import { withProgress } from '../tools/progress.ts'
 import { keyText } from '../tools/rdb-file.ts'
 import { EVERYTHING, type KeyFilter, type Scope } from '../tools/restore/key-filter.ts'
+import { Arrivals } from './arrivals.ts'
 import type { Takes } from './bypass.ts'
 import { Deletions } from './deletions.ts'
 import type { ShardFlush } from './flushes.ts'
@@ -160,6 +161,26 @@ function withIndexesOf(earlier: readonly Entry[], metadata: readonly Entry[]): E
   return [...new Map([...metadata, ...definitions].map(entry => [keyOf(entry), entry])).values()]
 }
 
+/** Loads the shards again, to beyond their points, if the history of one begins after the horizon. */
+async function addArrivals(merge: SlotMerge, points: readonly Point[], options: Options): Promise<void> {
+  const beginningOf = async (point: Point): Promise<number> =>
+    (await point.history.routeTo(point, merge.horizonMs)).snapshot!.timeMs
+  const beginningMs = Math.max(...(await Promise.all(points.map(beginningOf))))
+  if (beginningMs <= merge.horizonMs) return
+  for (const { history, timeMs } of points) {
+    try {
+      const later = await history.pointAt(beginningMs + SKEW_MS)
+      if (later === null || later.damage !== null || later.timeMs <= timeMs) continue
+      // What has arrived during a gap is not in the log.
+      if ((await beginningOf(later)) > timeMs) continue
+      await load(later, timeMs, options, ({ server }) => ({ witness: new Arrivals(merge, server, timeMs) }))
+    } catch (error) {
+      // Damage after the moment does not fail its restore. Slots that stay missing are reported.
+      if (!(error instanceof Mistake)) throw error
+    }
+  }
+}
+
 async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: Options): Promise<Rebuilt> {
   const horizonMs =
     Math.min(...all.filter(({ isCurrent }) => isCurrent).map(({ timeMs }) => timeMs)) - SKEW_MS
@@ -193,6 +214,7 @@ async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: 
     )
   }
   if (metadata === undefined) throw all[0]!.damage
+  if (merge.unseen.length > 0) await addArrivals(merge, points, options)
   const { missing, moving, torn } = merge
   const lack = `No shard has a backup of the slots ${slotsText(missing)} at that moment`
   if (missing.length > 0 && !options.isPartial)

@@ -29,15 +29,19 @@ export interface Witness {
   /** The log between two marks is about to run. */
   interval(fromMs: number, untilMs: number): void
   /** DEL or UNLINK is about to run. */
-  deletion(args: Args): void
+  deletion?(args: Args): void
+  /** RESTORE has run, by which MIGRATE delivers a key. */
+  restored?(args: Args): void
 }
 
 class WitnessedLoader extends AofLoader {
   witness: Witness | null = null
 
   override takeCommand(args: Args, end: number): void {
-    if (this.witness !== null && (args.is(0, 'DEL') || args.is(0, 'UNLINK'))) this.witness.deletion(args)
+    const { witness } = this
+    if (witness?.deletion && (args.is(0, 'DEL') || args.is(0, 'UNLINK'))) witness.deletion(args)
     super.takeCommand(args, end)
+    if (witness?.restored && (args.is(0, 'RESTORE') || args.is(0, 'RESTORE-ASKING'))) witness.restored(args)
   }
 }
 

@@ -4,7 +4,7 @@
  *
  * A slot that some shard owns, and is not giving away, comes from that shard alone. For any other slot, each
  * key comes from the first of: the source; the target; what a shard has deleted or left since the *horizon*,
- * which lies before all points.
+ * which lies before all points; what reaches the target just after its point (`arrivals.ts`).
  */
 import { readClaim, type SlotState } from '../../server/backup/slot-claim.ts'
 import { listMarkers } from '../../server/cluster/migration/marker.ts'
@@ -31,6 +31,13 @@ interface Copy {
   readonly entry: string
 }
 
+/** What has reached a shard of one slot after its point. */
+export interface Arrival {
+  /** When it had all keys; infinite if it has not. */
+  completeMs: number
+  readonly copies: Copy[]
+}
+
 /** What the shards so far have of a slot. */
 class Slot {
   /** Its states at their points. */
@@ -40,9 +47,25 @@ class Slot {
   migratingMs = 0
   isWritten = false
   copies: Map<string, Copy> | null = null
+  readonly arrivals: Arrival[] = []
+
+  get hasArrived(): boolean {
+    return this.arrivals.some(({ completeMs }) => Number.isFinite(completeMs))
+  }
+
+  get isHeld(): boolean {
+    return this.wholeMs + this.migratingMs > 0 || this.hasArrived
+  }
 
   get isCovered(): boolean {
-    return this.wholeMs + this.migratingMs > 0 || this.states.has('unassigned')
+    return this.isHeld || this.states.has('unassigned')
+  }
+
+  /** A slot may move on, so only the first shard that got all of it counts. */
+  keepArrivals(): void {
+    const firstMs = Math.min(...this.arrivals.map(({ completeMs }) => completeMs))
+    for (const { completeMs, copies } of this.arrivals)
+      if (completeMs === firstMs) for (const copy of copies) this.keep(copy)
   }
 
   keep(copy: Copy): void {
@@ -69,18 +92,26 @@ export class SlotMerge {
     return this.where(slot => !slot.isCovered)
   }
 
+  /** No shard has had all their keys between the horizon and its point. */
+  get unseen(): number[] {
+    return this.where(slot => slot.wholeMs === 0 && !slot.states.has('unassigned'))
+  }
+
   /** Their keys may be as old as the horizon. */
   get moving(): number[] {
-    return this.where(slot => slot.wholeMs + slot.migratingMs > 0 && !slot.states.has('owned'))
+    return this.where(slot => slot.isHeld && !slot.states.has('owned'))
   }
 
   /** They have been moving since before the horizon, and the shard that got their keys is not known. */
   get torn(): number[] {
-    return this.where(slot => slot.migratingMs > 0 && slot.wholeMs === 0 && !slot.states.has('importing'))
+    return this.where(
+      slot => slot.migratingMs > 0 && slot.wholeMs === 0 && !slot.states.has('importing') && !slot.hasArrived,
+    )
   }
 
   /** After the last shard: writes the keys of the slots without an owner, and returns their number. */
   finish(writer: RdbWriter): number {
+    for (const slot of this.slots) if (slot.isHeld) slot.keepArrivals()
     const copies = this.slots.flatMap(slot =>
       slot.states.has('owned') ? [] : [...(slot.copies?.values() ?? [])],
     )
@@ -99,8 +130,7 @@ export class ShardPart implements Witness {
   private readonly server: Server
   /** Null for all. A shard whose history had ended counts only for slots that no other has. */
   private readonly only: ReadonlySet<number> | null
-  private readonly image: Image
-  private encoded = ''
+  private readonly copier: Copier
   private claim: readonly SlotState[] = []
   /** The slots whose atomic import is not complete. */
   private incomplete = new Set<number>()
@@ -109,12 +139,11 @@ export class ShardPart implements Witness {
   private deleted: Copy[] | null = null
 
   constructor(merge: SlotMerge, server: Server, isCurrent: boolean) {
-    const { metadata, keyspace } = server
-    const sink = (chunk: Uint8Array, length: number): void => void (this.encoded += latin1(chunk, 0, length))
+    const { metadata } = server
     this.merge = merge
     this.server = server
     this.only = isCurrent ? null : new Set(merge.missing)
-    this.image = rdbForm(new RdbWriter(sink, { dialect: ANY_FEATURES, checksum: false }))(keyspace.values)
+    this.copier = new Copier(server)
     metadata.listen('backup-slots', () => (this.claim = readClaim(metadata)))
     metadata.listen('migration', () => {
       this.incomplete = new Set(listMarkers(metadata).flatMap(({ commit, slots }) => (commit ? [] : slots)))
@@ -131,7 +160,7 @@ export class ShardPart implements Witness {
       if (db.peek(args, i) === 0 || !this.merge.matches(db)) continue
       const slot = slotOf(db)
       if (this.counts(slot) && !this.incomplete.has(slot))
-        this.deleted.push(this.copy(db, slot, this.heldMs[slot]!))
+        this.deleted.push(this.copier.copy(db, slot, this.heldMs[slot]!))
     }
   }
 
@@ -149,7 +178,7 @@ export class ShardPart implements Witness {
       else if (merge.matches(db) && (state !== 'foreign' || !this.incomplete.has(slot))) {
         const rank =
           state === 'migrating' ? AT_SOURCE : state === 'importing' ? AT_TARGET : this.heldMs[slot]!
-        merge.slots[slot]!.keep(this.copy(db, slot, rank))
+        merge.slots[slot]!.keep(this.copier.copy(db, slot, rank))
       }
       return state === 'owned' && merge.matches(db)
     })
@@ -174,8 +203,19 @@ export class ShardPart implements Witness {
       if (state === 'migrating') slot.migratingMs = Math.max(slot.migratingMs, timeMs)
     }
   }
+}
 
-  private copy(db: Database, slot: number, rank: number): Copy {
+/** Copies the key whose record is loaded. */
+export class Copier {
+  private readonly image: Image
+  private encoded = ''
+
+  constructor({ keyspace }: Server) {
+    const sink = (chunk: Uint8Array, length: number): void => void (this.encoded += latin1(chunk, 0, length))
+    this.image = rdbForm(new RdbWriter(sink, { dialect: ANY_FEATURES, checksum: false }))(keyspace.values)
+  }
+
+  copy(db: Database, slot: number, rank: number): Copy {
     const key = latin1(db.records.bytes, db.records.keyAt, db.records.keyLength)
     this.encoded = ''
     writeKey(this.image, db)
@@ -184,6 +224,6 @@ export class ShardPart implements Witness {
   }
 }
 
-function slotOf({ records }: Database): number {
+export function slotOf({ records }: Database): number {
   return keySlot(records.bytes, records.keyAt, records.keyLength)
 }

@@ -1,5 +1,6 @@
 /* Restores of a cluster while its slots move, with clocks that differ. */
 import { expect, test } from 'vitest'
+import { ShardHistory } from '../../../cli/backups/shard-history.ts'
 import { LATEST } from '../../../cli/backups/times.ts'
 import { indexesIn } from '../../../cli/tools/restore/indexes.ts'
 import { stringAt } from '../checkers/data.ts'
@@ -49,6 +50,41 @@ test.each(
     warnings.push(...result.warnings)
   }
   if (ahead === 'b') expect(warnings[0]).toContain(`The slots ${SLOT} were moving`)
+})
+
+test.each(
+  Object.entries({
+    ...MOVES,
+    'in part': scene => {
+      scene.openSlot()
+      scene.world.run(4000)
+      scene.demand(scene.a[0], `MIGRATE ${scene.b[0].host} 6379 ${KEY} 0 1000`)
+    },
+  }),
+)("a slot that has moved %s is in the first moment of its source's history", async (_, move) => {
+  const scene = new Scene(2, ['backup-to s3://bucket', 'backup-snapshot-interval 1s'], 2)
+  const { world, a, b } = scene
+  scene.demand(a[0], `SET ${KEY} 1`)
+  // In its first seconds a primary takes only one snapshot.
+  world.run(6000)
+  b[0].skewMs = 3500
+  move(scene)
+  world.run(200)
+  const movedMs = EPOCH_MS + world.time.now
+  for (let n = 0; n < 20; n++) {
+    scene.demand(a[0], `SET f ${n}`)
+    world.run(100)
+  }
+  scene.ask(b[0], `MSET ${KEY} later {${KEY}}new later`)
+  world.run(2000)
+  // As retention does.
+  const { shardId } = a[0].node.cluster.state.myself
+  for (const name of world.store.names(`${shardId}/snapshots/`))
+    if (Number.parseInt(name.split('/')[2], 10) < movedMs) world.store.objects.delete(name)
+  const source = (await ShardHistory.allIn(world.store.forTools)).find(({ shard }) => shard === shardId)
+  const result = await restored(world, (await source.survey()).periods[0].fromMs - EPOCH_MS)
+  expect([result.keys, stringAt(result, KEY)], 'the keys').toEqual([2, '1'])
+  expect(result.warnings).toEqual([expect.stringContaining(`The slots ${SLOT} were moving`)])
 })
 
 test('the flushes of all shards are undone together, and a later one of one shard alone', async () => {
