@@ -8,6 +8,7 @@ MINUTES = 5
 SEEDS = 1-2000
 MODE = async
 SINCE = main
+TIMES = 5
 
 BIN := $(CURDIR)/node_modules/.bin
 INSTALLED := node_modules/.package-lock.json
@@ -20,16 +21,15 @@ help: ## list the verbs
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' Makefile
 
 # tsc checks the source, Biome all code.
-LINT = $(BIN)/tsc --noEmit && $(BIN)/tsc -p sentinel/control/page && $(BIN)/biome check .
+LINT = echo 'Checking types, format and lint ...' && $(BIN)/tsc --noEmit && $(BIN)/tsc -p sentinel/control/page && $(BIN)/biome check .
 
 check: $(INSTALLED) ## types, format, lint and the style tests, in seconds
 	@$(LINT)
 	@$(BIN)/vitest run --project style
 
-test: $(INSTALLED) ## the checks and tests, with the real servers to compare with; SUITE=long runs the rest, SUITE=changed [SINCE=main] what a change touches, SUITE=rules [RULE=quorum] switches each safety rule off
-	@$(if $(filter rules,$(SUITE)),,.ci/prepare)
-	@$(if $(filter long rules,$(SUITE)),,$(LINT))
-	@$(BIN)/node .ci/test.ts "$(SUITE)" "$(SINCE)"
+test: $(INSTALLED) ## the checks, and tests of every area, in minutes: make test [SUITE=long|release|changed|rules|repeat]; see docs/contributing.md
+	@$(if $(filter-out short changed,$(SUITE)),,$(LINT))
+	@exec $(BIN)/node .ci/test.ts "$(SUITE)" "$(SINCE)" "$(TIMES)" $(FILES)
 
 dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file each
 	@$(BIN)/node bundle/main.ts

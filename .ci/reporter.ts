@@ -1,7 +1,8 @@
 /* A reporter of vitest that tells supervise.ts what happens, as one line of JSON for each event. */
 import { writeSync } from 'node:fs'
 import type { Reporter, SerializedError, TestCase, TestModule, TestSuite } from 'vitest/node'
-import { hasLongTests, LONG } from './long-tag.ts'
+import type { Cost } from './costs.ts'
+import { hasTag } from './suites.ts'
 
 export const EVENTS_DESCRIPTOR = 3
 
@@ -11,6 +12,8 @@ export interface TestEvent {
   file: string
   test: string
   errors: string[]
+  /** Of a file that has closed. */
+  cost: Cost | undefined
 }
 
 type Entity = TestCase | TestSuite | TestModule
@@ -21,6 +24,7 @@ function tell(kind: TestEvent['kind'], entity: Entity, errors: readonly Serializ
     kind,
     file: `${module.relativeModuleId} [${module.project.name}]`,
     test,
+    cost: (entity.meta() as { cost?: Cost }).cost,
     errors: errors.map(({ message, stack, diff }) =>
       [message, diff, ...(stack?.match(/^ +at (?!.*node_modules).*/gm) ?? [])].filter(Boolean).join('\n'),
     ),
@@ -28,10 +32,13 @@ function tell(kind: TestEvent['kind'], entity: Entity, errors: readonly Serializ
   writeSync(EVENTS_DESCRIPTOR, `${JSON.stringify(event)}\n`)
 }
 
-/** vitest calls such a test skipped. It really is if the long suite cannot find its tag. */
+/** vitest calls such a test skipped. It really is if its own suite cannot find its tag. */
 function isOfOtherSuite({ project, tags, module }: TestCase): boolean {
-  const [filter] = project.config.tagsFilter ?? []
-  return tags.includes(LONG) ? filter === `!${LONG}` && hasLongTests(module.moduleId) : filter === LONG
+  const excludes = (filter: string): boolean =>
+    filter.startsWith('!')
+      ? tags.includes(filter.slice(1)) && hasTag(module.moduleId, filter.slice(1))
+      : !tags.includes(filter)
+  return (project.config.tagsFilter ?? []).some(excludes)
 }
 
 export default class EventReporter implements Reporter {

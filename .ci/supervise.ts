@@ -11,6 +11,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
+import type { Cost } from './costs.ts'
 import { EVENTS_DESCRIPTOR, type TestEvent } from './reporter.ts'
 
 const root = join(import.meta.dirname, '..')
@@ -33,6 +34,8 @@ export class Supervisor {
   passed = 0
   readonly skipped: string[] = []
   readonly failures: string[] = []
+  readonly costs: [file: string, cost: Cost][] = []
+  onClosed: (file: string) => void = () => {}
   /** The files that have not ended, with the last event of each. */
   readonly open = new Map<string, TestEvent>()
   /** The process groups of the runs that have not ended. */
@@ -91,10 +94,12 @@ export class Supervisor {
   }
 
   private note(event: TestEvent): void {
-    const { kind, file, test, errors } = event
+    const { kind, file, test, errors, cost } = event
     this.advance()
     if (kind === 'closed') this.open.delete(file)
     else this.open.set(file, event)
+    if (kind === 'closed' && cost) this.costs.push([file, cost])
+    if (kind === 'closed') this.onClosed(file)
     if (kind === 'passed') this.passed++
     if (kind === 'skipped') this.skipped.push(`${file}: ${test}`)
     if (kind === 'failed') this.fail([`${file}: ${test}`, ...errors].join('\n'))

@@ -1,4 +1,4 @@
-# Fresh seeds for every mode of the simulator, and the lab's soak.
+# The release suite, fresh seeds for every mode of the simulator, and the lab's soak.
 # `make sim MODE=<mode> SEEDS=<seed>` repeats a seed that fails.
 name: nightly
 
@@ -11,6 +11,11 @@ permissions:
   contents: read
 
 jobs:
+  release:
+    uses: ./.github/workflows/tests.yaml
+    with:
+      suites: '["release"]'
+
   modes:
     runs-on: ubuntu-24.04
     timeout-minutes: 15

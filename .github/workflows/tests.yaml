@@ -1,4 +1,4 @@
-# The two suites of .ci/run, side by side.
+# The two suites of .ci/run, side by side. The nightly workflow calls this for the release suite.
 name: tests
 
 on:
@@ -6,23 +6,29 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
+  workflow_call:
+    inputs:
+      suites:
+        description: A JSON array of values for SUITE
+        type: string
+        required: true
 
 permissions:
   contents: read
 
 concurrency:
-  group: tests-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   test:
-    name: ${{ matrix.suite || 'short' }}
+    name: ${{ matrix.suite }}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        suite: ['', long]
+        suite: ${{ fromJSON(inputs.suites || '["short", "long"]') }}
     container:
       # The tests compare with the Redis 7.0 and the clients of Debian 12.
       image: node:24-bookworm

@@ -1,5 +1,5 @@
 /*
- * The long suite runs every differential file again with PROXY=quorum, except those named here by reason.
+ * Every differential file runs again with PROXY=quorum, except those named here by reason.
  * Single tests that cannot pass a proxy are declared with `direct` (test/support/servers.ts).
  */
 function files(byReason: Record<string, string>): string[] {
@@ -7,6 +7,12 @@ function files(byReason: Record<string, string>): string[] {
     names.split(' ').map(name => `test/differential/${name}.test.ts`),
   )
 }
+
+/** The others pass the proxy in the release suite. */
+export const inLongSuite = files({
+  'they have every form of request and reply, and the state of a connection':
+    'across-types-commands conversations key-commands later-commands protocol script-debugger scripts peers/accounts',
+})
 
 /** These run with PROXY=yes. */
 export const withoutQuorum = files({

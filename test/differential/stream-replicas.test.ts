@@ -10,12 +10,12 @@ import { hasOracles } from '../support/oracles.ts'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import { startHoldfast, startServer } from '../support/servers.ts'
-import { isLongSuite } from '../support/suite.ts'
+import { isReleaseSuite } from '../support/suite.ts'
 import { Random } from './streams/random.ts'
 
 const KEYS = ['s', 't']
 const FIRST_SEED = Number(process.env.DIFFERENTIAL_SEED ?? 1)
-const LENGTH = Number(process.env.DIFFERENTIAL_LENGTH ?? (isLongSuite ? 1500 : 600))
+const LENGTH = Number(process.env.DIFFERENTIAL_LENGTH ?? (isReleaseSuite ? 1500 : 600))
 
 /** Requests over few keys and groups, with IDs near the last one, and often a new consumer. */
 function requests(seed: number): string[][] {

@@ -1,60 +1,48 @@
 /* Real servers under real sentinels, through random faults. `make sim` runs more seeds, or explains one. */
 
 import { describe, expect, test } from 'vitest'
-import { isLongSuite, seedsOfSuite } from '../support/suite.ts'
 import { Attempts, attemptsOf } from './attempts.ts'
 import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report } from './scenarios/shrink.ts'
 
-const SEEDS = {
-  async: seedsOfSuite(6, 200),
-  quorum: seedsOfSuite(6, 100),
-  cluster: seedsOfSuite(4, 30),
-  'cluster-quorum': seedsOfSuite(1, 6),
-  backup: seedsOfSuite(1, 6),
-  busy: seedsOfSuite(1, 12),
-  proxy: seedsOfSuite(2, 40),
-  damage: seedsOfSuite(6, 60),
-  'cluster-damage': seedsOfSuite(2, 20),
-  members: seedsOfSuite(4, 60),
-  sites: seedsOfSuite(3, 30),
-}
+/** Of the release suite, for the modes that do not end at 30. */
+const LAST_SEEDS = { async: 200, quorum: 100, proxy: 40, damage: 60, members: 60 }
 /** So many plans have even the rarest kind often. Only those run that have one which has not applied yet. */
 const PLANS = 2000
 
-describe.each(Object.entries(SEEDS))('the %s runs keep all rules', (mode, seeds) => {
+describe.each([...FAMILIES])('the %s runs keep all rules', (mode, family) => {
   const attempts = new Attempts()
+  const last = LAST_SEEDS[mode] ?? 30
 
-  async function run(seed: number): Promise<void> {
-    // Runs with documents take longer, and have their own test.
-    const plan = { ...FAMILIES.get(mode)!(seed), documents: undefined }
+  async function run(seed: number, changes = {}) {
+    const plan = { ...family(seed), ...changes }
     const outcome = await runPlan(plan)
     if (outcome.violation !== null)
       expect.fail(`${report(plan, outcome)}\nShrink it with: make sim MODE=${mode} SEEDS=${seed}`)
     expect(outcome.acknowledged).toBeGreaterThan(0)
     attempts.add(attemptsOf(plan, outcome.trace))
+    return outcome
   }
 
-  test.each(seeds)('seed %i', run)
+  // Runs with documents take longer, and have their own test.
+  test('seed 1', () => run(1, { documents: undefined }))
 
-  if (!isLongSuite) return
-  test('and each of their faults, strains and trials applies in some seed', async () => {
-    for (let seed = seeds.at(-1)! + 1; seed <= PLANS; seed++) {
-      const names = attemptsOf(FAMILIES.get(mode)!(seed), []).keys()
-      if (names.some(name => attempts.isOpen(name))) await run(seed)
-    }
-    expect([...attempts.counts].filter(([, { applied }]) => applied === 0)).toEqual([])
+  test('seed 2 replays exactly after seed 3', { tags: 'long' }, async () => {
+    const changes = { documents: mode === 'quorum' ? 'slow' : undefined }
+    const first = await run(2, changes)
+    expect((await run(3, changes)).trace).not.toEqual(first.trace)
+    expect(await run(2, changes)).toEqual(first)
+  })
+
+  describe('with further seeds', { tags: 'release' }, () => {
+    test.each(Array.from({ length: last - 3 }, (_, at) => at + 4))('seed %i', seed => run(seed))
+
+    test('each fault, strain and trial applies in some seed', async () => {
+      for (let seed = last + 1; seed <= PLANS; seed++) {
+        const names = attemptsOf(family(seed), []).keys()
+        if (names.some(name => attempts.isOpen(name))) await run(seed)
+      }
+      expect([...attempts.counts].filter(([, { applied }]) => applied === 0)).toEqual([])
+    })
   })
 })
-
-test.each([...FAMILIES])(
-  'a seed of the %s runs replays exactly, whatever has run in between',
-  { tags: 'long' },
-  async (mode, family) => {
-    const planOf = (seed: number) =>
-      isLongSuite ? family(seed) : { ...family(seed), documents: mode === 'quorum' ? 'slow' : undefined }
-    const first = await runPlan(planOf(7))
-    expect((await runPlan(planOf(8))).trace).not.toEqual(first.trace)
-    expect(await runPlan(planOf(7))).toEqual(first)
-  },
-)

@@ -1,6 +1,5 @@
 // The generated pages are up to date, and all links lead to something that exists.
-import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { built } from '../../docs/build.ts'
@@ -25,7 +24,8 @@ function anchors(page: string): string[] {
 }
 
 test('every link from one page to another leads to a file, and to a heading of it', () => {
-  const files = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' }).trim().split('\n')
+  const files = globSync('**/*.md', { cwd: root, exclude: ['**/node_modules', 'dist*', 'data*'] })
+  expect(files).toContain('docs/internals/quorum.md')
   // The links of a template are relative to the place of the generated page.
   const pages = files.filter(file => !file.endsWith('.template.md'))
   const broken = pages.flatMap(page =>

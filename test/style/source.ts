@@ -88,11 +88,11 @@ export function walk(
   field = '',
 ): void {
   visit(node, parent, field)
-  for (const [key, value] of Object.entries(node)) {
+  for (const key in node) {
+    const value = node[key]
+    if (typeof value !== 'object') continue
     for (const child of Array.isArray(value) ? value : [value]) {
-      if (child && typeof child === 'object' && typeof child.type === 'string') {
-        walk(child as Node, visit, node, key)
-      }
+      if (typeof child?.type === 'string') walk(child as Node, visit, node, key)
     }
   }
 }

@@ -16,7 +16,6 @@ import { type Oracle, oracleProgram } from './oracles.ts'
 import preparePrograms, { ioThreads, ioUring, node, program } from './programs.ts'
 import { RawClient } from './raw-client.ts'
 import { show } from './reply.ts'
-import { countStart } from './starts.ts'
 
 /** `redis` is Debian's Redis 7.0. */
 export type Maker = 'holdfast' | 'redis' | Oracle
@@ -157,7 +156,6 @@ export class ServerProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     this.child = child
-    countStart()
     running.add(this)
     // Its last output may be read only in the event loop's next poll. 'close' would also wait for its forks.
     this.exit = new Promise(resolve => child.once('exit', () => setImmediate(() => setImmediate(resolve))))

@@ -32,22 +32,23 @@ export function lastMillisecond(subject: Subject): void {
     await client.send('SET', 'clock', 'v', 'PXAT', clock)
     await client.pipeline([['MULTI'], ['PTTL', 'clock'], ...times.flatMap(time => give(`k${time}`, time))])
     await client.pipeline([...keys.map(key => ['PTTL', key]), ['KEYS', 'k*'], ['PTTL', 'clock']])
+    const sentAt = Date.now()
     const replies = plain(await client.send('EXEC')) as unknown[]
     const now = clock - (replies[0] as number)
-    // Only redis-server's clock may have advanced between some of its commands.
-    if (replies.at(-1) !== replies[0] || now >= first + before + after - 1) return transaction(give)
+    // Only redis-server's clock may have advanced, before its first command or between two.
+    const mayHaveAdvanced = !subject.isHoldfast && (now !== sentAt || replies.at(-1) !== replies[0])
+    if (mayHaveAdvanced || now >= first + before + after - 1) return transaction(give)
     const left = replies.slice(-2 - keys.length, -2)
     expect((replies.at(-2) as unknown[]).toSorted()).toEqual(keys.filter((_, at) => left[at] !== -2))
     return new Map(times.map((time, at) => [time - now, left[at]]))
   }
 
-  // Sometimes redis-server's clock advances before its first reply.
-  test('a key that has the time', { retry: 3 }, async () => {
+  test('a key that has the time', async () => {
     const left = await transaction((key, time) => [['SET', key, 'v', 'PXAT', String(time)]])
     expect([...left]).toEqual([...left.keys()].map(ms => [ms, ms < 0 ? -2 : ms]))
   })
 
-  test.each(['PEXPIREAT', 'GETEX', 'RESTORE'])('a key that %s gives the time', { retry: 3 }, async name => {
+  test.each(['PEXPIREAT', 'GETEX', 'RESTORE'])('a key that %s gives the time', async name => {
     const left = await transaction((key, time) => {
       if (name === 'RESTORE') return [['RESTORE', key, String(time), dump, 'ABSTTL']]
       const set = ['SET', key, 'v']

@@ -11,7 +11,7 @@ import { Pair } from './pair.ts'
 import { small, smallNodes, type Thresholds, tinyNodes, usual } from './thresholds.ts'
 
 const { DIFFERENTIAL_SEED: seed, DIFFERENTIAL_LENGTH: length } = process.env
-const seeds = seed === undefined ? seedsOfSuite(2, 3) : [Number(seed)]
+const seeds = seed === undefined ? seedsOfSuite(1, 3) : [Number(seed)]
 
 let shared: Promise<Pair> | undefined
 

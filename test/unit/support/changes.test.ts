@@ -15,7 +15,7 @@ test.each([
   ['server/persistence/aof/new.ts', 'integration/persistence/append-only', 'integration/cli/doctor'],
   ['cli/tools/doctor.ts', 'integration/cli/doctor', 'simulation/seeds'],
   ['test/unit/bytes/glob.test.ts', 'unit/bytes/glob', 'unit/bytes/lzf'],
-  ['test/simulation/sentinel-core/network.ts', 'simulation/sentinel-core/seeds', 'unit/bytes/glob'],
+  ['test/simulation/sentinel-core/chaos.ts', 'simulation/sentinel-core/seeds', 'unit/bytes/glob'],
   ['test/integration/helm/golden/new.yaml', 'integration/helm/chart', 'integration/cli/doctor'],
 ])('%s chooses %s, and not %s', (file, chosen, other) => {
   const tests = map.testsOf(file)
@@ -36,7 +36,9 @@ test('every glob of an area finds tests', () => {
   expect(globs.filter(glob => !map.tests.some(test => beginsLike(test, glob)))).toEqual([])
 })
 
-test("a branch's changes are its commits, edits and new files, and not what main has gained", () => {
+test("a branch's changes are its commits, edits and new files, and not what main has gained", {
+  tags: 'long',
+}, () => {
   const cwd = scratchDirectory('holdfast-changes-')
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   const env = { PATH: process.env.PATH }

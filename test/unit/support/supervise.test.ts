@@ -3,7 +3,6 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { LONG } from '../../../.ci/long-tag.ts'
 import { Supervisor } from '../../../.ci/supervise.ts'
 import { scratchDirectory } from '../../support/scratch.ts'
 
@@ -42,7 +41,7 @@ test.each([
   ['!long', 1, ['short skip', 'hidden']],
   ['long', 3, ['long skip']],
 ])('with the filter %s, only what no suite runs counts as skipped', async (filter, passed, skipped) => {
-  const tag = `{ tags: '${LONG}' }`
+  const tag = "{ tags: 'long' }"
   const files = {
     a: `test('a', () => {}); test.skip('short skip', () => {}); test('b', ${tag}, () => {})
         describe('c', ${tag}, () => { test('d', () => {}) }); test.skip('long skip', ${tag}, () => {})`,
@@ -52,6 +51,25 @@ test.each([
   await ended
   expect(supervisor).toMatchObject({ passed, failures: [] })
   expect(supervisor.skipped.sort().map(line => line.split(': ')[1])).toEqual(skipped)
+})
+
+test('the cost of a file includes the processes that its processes start', async () => {
+  const work =
+    'while (process.cpuUsage().user < 1e6); require("node:fs").writeSync(1, "."); process.stdin.resume()'
+  const { supervisor, ended } = start({
+    a: `import ${JSON.stringify(join(import.meta.dirname, '../../support/cost.ts'))}
+        import { spawn } from 'node:child_process'
+        import { once } from 'node:events'
+        test('a', async () => {
+          const shell = spawn('sh', ['-c', '"$0" -e "$1"; exit', process.execPath, '${work}'])
+          await once(shell.stdout, 'data')
+          setTimeout(() => shell.stdin.end(), 300)
+          await once(shell, 'close')
+        })`,
+  })
+  await ended
+  expect(supervisor).toMatchObject({ failures: [], costs: [[expect.any(String), { processes: 2 }]] })
+  expect(supervisor.costs[0][1].cpuSeconds).toBeGreaterThan(0.9)
 })
 
 test('an error that nobody catches is a failure', async () => {
