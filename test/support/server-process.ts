@@ -23,6 +23,8 @@ export type Maker = 'holdfast' | 'redis' | Oracle
 export interface ProcessOptions {
   /** Directives as on the command line: `['--maxclients', '10']`. They override the defaults. */
   args?: readonly string[]
+  /** There are no defaults: `args` is the whole command line. */
+  bare?: boolean
   /** The text of a configuration file; without it a server gets no file, and a sentinel an empty one. */
   config?: string
   /** An existing directory to run in, which is not removed afterwards; a temporary one by default. */
@@ -82,6 +84,9 @@ export class ServerProcess {
   /** What PROXY has added to it; the proxy comes first. */
   readonly companions: ServerProcess[] = []
   private readonly isProxy: boolean
+  /** The two parts of `output`. */
+  stdout = ''
+  stderr = ''
   private said = ''
   private news = ''
 
@@ -104,6 +109,7 @@ export class ServerProcess {
     if (sentinel && maker !== 'holdfast' && maker !== 'redis') own.push('--sentinel')
     this.isProxy = options.program === program('proxy')
     if (this.isProxy) own.length = own.indexOf('--dir')
+    if (options.bare) own.length = 0
     this.args = [...(hasConfig ? [this.configPath] : []), ...own, ...(options.args ?? [])]
   }
 
@@ -143,6 +149,12 @@ export class ServerProcess {
 
   /** Starts it, or restarts it; returns when it is ready. */
   async start(readyWithinMs = 60_000): Promise<this> {
+    await this.spawn().untilReady(performance.now() + readyWithinMs)
+    return this
+  }
+
+  /** Starts it without waiting. */
+  spawn(stdin?: string): this {
     const [command, first] = this.commandLine()
     const limits = Object.entries({ n: this.openFiles, d: this.dataKib })
       .map(([flag, most]) => (most === undefined ? '' : `ulimit -${flag} ${most}; `))
@@ -153,25 +165,39 @@ export class ServerProcess {
     const child = spawn(program, [...before, ...this.args], {
       cwd: this.directory,
       env: { ...process.env, ...this.env },
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: [stdin === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     })
+    child.stdin?.end(stdin)
     this.child = child
     running.add(this)
     // Its last output may be read only in the event loop's next poll. 'close' would also wait for its forks.
     this.exit = new Promise(resolve => child.once('exit', () => setImmediate(() => setImmediate(resolve))))
-    child.once('error', error => this.hear(`${command} did not start: ${error.message}\n`))
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => this.hear(String(chunk)))
-    await this.untilReady(performance.now() + readyWithinMs)
+    child.once('error', error => this.hear('stderr', `${command} did not start: ${error.message}\n`))
+    for (const name of ['stdout', 'stderr'] as const)
+      child[name]!.on('data', data => this.hear(name, `${data}`))
     return this
+  }
+
+  /** Waits until its stdout matches. */
+  async says(pattern: RegExp): Promise<this> {
+    for (let tries = 0; tries < 3000 && this.isRunning && !pattern.test(this.stdout); tries++) await sleep(20)
+    if (!this.isRunning) await this.exit
+    if (!pattern.test(this.stdout)) throw new Error(`it has not said ${pattern}\n${this.said}`)
+    return this
+  }
+
+  /** Goes by the log, so that no connection is made. */
+  ready(): Promise<this> {
+    return this.says(/Ready to accept connections/)
   }
 
   connect(options: { resp3?: boolean; patienceMs?: number } = {}): Promise<RawClient> {
     return RawClient.connect({ port: this.clientPort, ...options })
   }
 
-  /** Resolves when the process has ended in any way. */
-  exited(): Promise<void> {
-    return this.exit
+  /** Resolves when the process has ended in any way, with its exit code; null after a signal. */
+  exited(): Promise<number | null> {
+    return this.exit.then(() => this.exitCode ?? null)
   }
 
   /** Ends it with SIGTERM, with SIGKILL after a few seconds, and removes its directory. */
@@ -214,7 +240,8 @@ export class ServerProcess {
     return [node, [this.program ?? program(this.sentinel ? 'sentinel' : 'server')]]
   }
 
-  private hear(text: string): void {
+  private hear(stream: 'stdout' | 'stderr', text: string): void {
+    this[stream] = (this[stream] + text).slice(-keptOutputChars)
     this.said = (this.said + text).slice(-keptOutputChars)
     this.news = (this.news + text).slice(-keptOutputChars)
   }
@@ -263,6 +290,11 @@ async function launch(maker: Maker, sentinel: boolean, options: ProcessOptions):
       if (!taken || options.port !== undefined || tries === 3) throw error
     }
   }
+}
+
+/** Holdfast with exactly this command line, which need not make it listen, or start at all. */
+export function spawnBare(args: string[], options: ProcessOptions & { stdin?: string } = {}): ServerProcess {
+  return new ServerProcess('holdfast', false, 0, { ...options, args, bare: true }).spawn(options.stdin)
 }
 
 export async function startHoldfast(options: ProcessOptions = {}): Promise<ServerProcess> {

@@ -11,16 +11,15 @@ import { freePort } from '../../support/free-port.ts'
 import { type Form, node, type Program, program } from '../../support/programs.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
-import { Line, ServerProcess } from '../server/server-process.ts'
+import { type ServerProcess, spawnBare, stopAll } from '../../support/server-process.ts'
+import { Line } from '../server/line.ts'
 
-const started: ServerProcess[] = []
-afterEach(() => Promise.all(started.splice(0).map(server => server.stop())))
+afterEach(stopAll)
 
 async function start(form: Form, ...args: string[]): Promise<{ port: number; server: ServerProcess }> {
   const port = await freePort()
   const own = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--warm-up', 'no']
-  const server = new ServerProcess([...own, ...args], '', {}, program('server', form))
-  started.push(server)
+  const server = spawnBare([...own, ...args], { program: program('server', form) })
   return { port, server: await server.ready() }
 }
 
@@ -64,8 +63,7 @@ test("the server's main file stays below 1.82 MB", () => {
 test("a server's start compiles no module of Node anew, and frees the cached code", async () => {
   const args = ['--port', String(await freePort()), '--bind', '127.0.0.1', '--save', '', '--warm-up', 'no']
   const env = { NODE_DEBUG_NATIVE: 'CODE_CACHE,COMPILE_CACHE' }
-  const server = new ServerProcess(args, '', env, program('server', 'bundle'))
-  started.push(server)
+  const server = spawnBare(args, { env, program: program('server', 'bundle') })
   await server.ready()
   const flushed = 'flushCompileCache() finished'
   await expect.poll(() => server.stderr).toContain(flushed)
@@ -124,7 +122,7 @@ describe.each(['sources', 'bundle'] as const)('from %s', form => {
     const { status } = await fetch(`http://127.0.0.1:${controlPort}/readyz?role=primary`)
     expect(status).toBe(200)
     client.send('DEBUG PANIC\r\n')
-    expect(await server.end()).toBe(1)
+    expect(await server.exited()).toBe(1)
     await expect
       .poll(() => server.stdout)
       .toMatch(/ at .*\/server\/commands\/server\/debug\/crash\.ts:\d+:\d+\)?\n/)

@@ -6,7 +6,7 @@ import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { freePort } from '../../support/free-port.ts'
 import { program } from '../../support/programs.ts'
-import { ServerProcess } from '../server/server-process.ts'
+import { spawnBare } from '../../support/server-process.ts'
 
 /** Starts a program from a copy of dist/, and removes its code. */
 async function withoutFiles(name: 'server' | 'sentinel', args: (copy: string) => string[]) {
@@ -15,10 +15,11 @@ async function withoutFiles(name: 'server' | 'sentinel', args: (copy: string) =>
   cpSync(join(program('server', 'bundle'), '../..'), copy, { recursive: true, filter })
   const [port, control] = [await freePort(), await freePort()]
   const addresses = ['--port', `${port}`, '--bind', '127.0.0.1', '--control-port', `${control}`]
-  const server = new ServerProcess([...args(copy), ...addresses], '', {}, join(copy, name, 'main.js'))
+  const server = spawnBare([...args(copy), ...addresses], { program: join(copy, name, 'main.js') })
   const client = new Redis(port, '127.0.0.1', { protocol: 2, lazyConnect: true, retryStrategy: () => null })
   onTestFinished(async () => {
     client.disconnect()
+    await server.kill9()
     await server.stop()
     rmSync(copy, { recursive: true, force: true })
   })

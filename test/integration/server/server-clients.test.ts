@@ -10,17 +10,15 @@ import { createClient } from 'redis'
 import { afterEach, expect, test } from 'vitest'
 import { freePorts } from '../../support/free-port.ts'
 import { ioThreads, ioUring } from '../../support/programs.ts'
-import { Line, ServerProcess } from './server-process.ts'
+import { type ServerProcess, spawnBare, stopAll } from '../../support/server-process.ts'
+import { Line } from './line.ts'
 
 const port = await freePorts(2)
-const started: ServerProcess[] = []
 const lines: Line[] = []
 
 function launch(...more: string[]): Promise<ServerProcess> {
   const own = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--warm-up', 'no']
-  const server = new ServerProcess([...own, ...ioThreads, ...ioUring, ...more])
-  started.push(server)
-  return server.ready()
+  return spawnBare([...own, ...ioThreads, ...ioUring, ...more]).ready()
 }
 
 function open(at: number | string = port): Line {
@@ -31,7 +29,7 @@ function open(at: number | string = port): Line {
 
 afterEach(async () => {
   for (const line of lines.splice(0)) line.close()
-  for (const server of started.splice(0)) await server.stop()
+  await stopAll()
 })
 
 test('maxclients: one too many is told so and dropped, and counted', async () => {
@@ -95,15 +93,14 @@ test('an argument of many megabytes, and one over the limit', async () => {
 })
 
 test('a unix socket with its permissions; CLIENT LIST tells where it is', async () => {
-  const server = new ServerProcess(['--port', '0', '--unixsocket', 's.sock', '--unixsocketperm', '700'])
-  started.push(server)
+  const server = spawnBare(['--port', '0', '--unixsocket', 's.sock', '--unixsocketperm', '700'])
   await server.says(/Ready to accept connections unix/)
   const path = join(server.directory, 's.sock')
   expect(statSync(path).mode & 0o777).toBe(0o700)
   const line = open(path).send('CLIENT INFO\r\n')
   await line.expect(/ addr=s\.sock:0 laddr=s\.sock:0 fd=\d+ .* flags=U /)
-  server.child.kill('SIGTERM')
-  expect(await server.end()).toBe(0)
+  process.kill(server.pid, 'SIGTERM')
+  expect(await server.exited()).toBe(0)
   expect(() => statSync(path)).toThrow()
 })
 
@@ -157,8 +154,7 @@ test('CONFIG SET port moves the door; a taken port is refused and the old one st
   await line.expect('+OK\r\n')
   const there = open(port + 1).send('PING\r\n')
   await there.expect('+PONG\r\n')
-  const other = new ServerProcess(['--port', String(port), '--bind', '127.0.0.1', '--save', ''])
-  started.push(other)
+  const other = spawnBare(['--port', String(port), '--bind', '127.0.0.1', '--save', ''])
   await other.ready()
   line.send(`CONFIG SET port ${port}\r\n`)
   await line.expect(
@@ -184,8 +180,7 @@ test('MONITOR shows what others ask, secrets aside', async () => {
 })
 
 test.each(['1', '0'])('the same with onread %s', async onread => {
-  const server = new ServerProcess(['--port', String(port), '--save', ''], '', { HOLDFAST_ONREAD: onread })
-  started.push(server)
+  const server = spawnBare(['--port', String(port), '--save', ''], { env: { HOLDFAST_ONREAD: onread } })
   await server.ready()
   const redis = new Redis({ port })
   const keys = Array.from({ length: 5000 }, (_, i) => `key:${i}`)

@@ -8,29 +8,21 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
 import { freePorts } from '../../support/free-port.ts'
-import { Line, ServerProcess } from './server-process.ts'
+import { type ServerProcess, spawnBare, stopAll } from '../../support/server-process.ts'
+import { Line } from './line.ts'
 
 const port = await freePorts(2)
-const started: ServerProcess[] = []
-
-function launch(args: string[], stdin = ''): ServerProcess {
-  const server = new ServerProcess(args, stdin)
-  started.push(server)
-  return server
-}
 
 function launchPlain(...more: string[]): Promise<ServerProcess> {
-  return launch(['--port', String(port), '--bind', '127.0.0.1', '--save', '', ...more]).ready()
+  return spawnBare(['--port', String(port), '--bind', '127.0.0.1', '--save', '', ...more]).ready()
 }
 
-afterEach(async () => {
-  for (const server of started.splice(0)) await server.stop()
-})
+afterEach(stopAll)
 
 describe('start', () => {
   test('the log tells of it in the words of Redis 7.2', async () => {
     const server = await launchPlain()
-    const pid = server.child.pid
+    const pid = server.pid
     const words = server.stdout
       .trim()
       .split('\n')
@@ -46,10 +38,9 @@ describe('start', () => {
   })
 
   test('options, a file and stdin configure it; a directive without effect is named', async () => {
-    const server = launch(
-      ['-', '--maxclients', '77'],
-      `port ${port}\nbind 127.0.0.1\ndynamic-hz no\nsave ""\n`,
-    )
+    const server = spawnBare(['-', '--maxclients', '77'], {
+      stdin: `port ${port}\nbind 127.0.0.1\ndynamic-hz no\nsave ""\n`,
+    })
     await server.ready()
     const line = new Line(port).send('CONFIG GET maxclients\r\n')
     await line.expect('*2\r\n$10\r\nmaxclients\r\n$2\r\n77\r\n')
@@ -58,36 +49,36 @@ describe('start', () => {
   })
 
   test('the path of the file is resolved before dir applies, and REWRITE finds it', async () => {
-    const probe = launch(['--version'])
-    await probe.end()
+    const probe = spawnBare(['--version'])
+    await probe.exited()
     const file = join(probe.directory, 'redis.conf')
     writeFileSync(file, `port ${port}\nbind 127.0.0.1\ndir /tmp\nsave ""\n`)
-    const server = await launch([file]).ready()
+    const server = await spawnBare([file]).ready()
     const line = new Line(port).send('CONFIG GET dir\r\n')
     await line.expect('*2\r\n$3\r\ndir\r\n$4\r\n/tmp\r\n')
     line.send('CONFIG SET maxmemory 100mb\r\nCONFIG REWRITE\r\n')
     await line.expect('+OK\r\n+OK\r\n')
     expect(readFileSync(file, 'utf8')).toContain('maxmemory 100mb')
     line.close()
-    expect(server.ended).toBeNull()
+    expect(server.isRunning).toBe(true)
   })
 
   test('--version and --help', async () => {
-    const version = launch(['--version'])
-    expect(await version.end()).toBe(0)
+    const version = spawnBare(['--version'])
+    expect(await version.exited()).toBe(0)
     expect(version.stdout).toMatch(
       /^Redis server v=8\.8\.0 sha=[0-9a-f]{8}:0 malloc=\S+ bits=64 build=\S+\n$/,
     )
-    const help = launch(['--help'])
-    expect(await help.end()).toBe(1)
+    const help = spawnBare(['--help'])
+    expect(await help.exited()).toBe(1)
     expect(help.stderr).toContain('Usage:')
   })
 })
 
 describe('what it refuses to start with', () => {
   test('a bad directive: the block on stderr, exit code 1', async () => {
-    const server = launch(['-'], 'port 7\nnonsense yes\n')
-    expect(await server.end()).toBe(1)
+    const server = spawnBare(['-'], { stdin: 'port 7\nnonsense yes\n' })
+    expect(await server.exited()).toBe(1)
     expect(server.stderr).toBe(
       '\n*** FATAL CONFIG FILE ERROR (Redis 8.8.0) ***\n' +
         "Reading the configuration file, at line 2\n>>> 'nonsense yes'\n" +
@@ -97,8 +88,8 @@ describe('what it refuses to start with', () => {
   })
 
   test('a file that is not there', async () => {
-    const server = launch(['nowhere.conf'])
-    expect(await server.end()).toBe(1)
+    const server = spawnBare(['nowhere.conf'])
+    expect(await server.exited()).toBe(1)
     await expect
       .poll(() => server.stdout)
       .toContain(
@@ -111,15 +102,15 @@ describe('what it refuses to start with', () => {
     ['logfile /nowhere/log', "Can't open the log file: No such file or directory"],
     ['rename-command NOSUCH X', 'No such command in rename-command'],
   ])('%s', async (directive, reason) => {
-    const server = launch(['-'], `${directive}\n`)
-    expect(await server.end()).toBe(1)
+    const server = spawnBare(['-'], { stdin: `${directive}\n` })
+    expect(await server.exited()).toBe(1)
     await expect.poll(() => server.stderr).toContain(`at line 1\n>>> '${directive}'\n${reason}\n`)
   })
 
   test('a port that is taken', async () => {
     const holder = createServer().listen(port, '127.0.0.1')
-    const server = launch(['--port', String(port), '--bind', '127.0.0.1'])
-    expect(await server.end()).toBe(1)
+    const server = spawnBare(['--port', String(port), '--bind', '127.0.0.1'])
+    expect(await server.exited()).toBe(1)
     holder.close()
     await expect
       .poll(() => server.stdout)
@@ -130,9 +121,9 @@ describe('what it refuses to start with', () => {
   })
 
   test('an address that is not ours, unless it may be missing', async () => {
-    const server = launch(['--port', String(port), '--bind', '192.0.2.1'])
-    expect(await server.end()).toBe(1)
-    const other = launch(['--port', String(port), '--bind', '127.0.0.1 -192.0.2.1'])
+    const server = spawnBare(['--port', String(port), '--bind', '192.0.2.1'])
+    expect(await server.exited()).toBe(1)
+    const other = spawnBare(['--port', String(port), '--bind', '127.0.0.1 -192.0.2.1'])
     await other.ready()
     await expect
       .poll(() => other.stdout)
@@ -140,8 +131,8 @@ describe('what it refuses to start with', () => {
   })
 
   test('nowhere to listen', async () => {
-    const server = launch(['--port', '0'])
-    expect(await server.end()).toBe(1)
+    const server = spawnBare(['--port', '0'])
+    expect(await server.exited()).toBe(1)
     await expect.poll(() => server.stdout).toContain('# Configured to not listen anywhere, exiting.')
   })
 })
@@ -162,11 +153,11 @@ describe('the end', () => {
 
   test('SHUTDOWN waits for replicas that lag, and can be called off', async () => {
     const primary = await launchPlain('--repl-diskless-sync-delay', '0', '--repl-ping-replica-period', '1')
-    const replica = launch(['--port', String(port + 1), '--save', '', '--replicaof', `127.0.0.1 ${port}`])
+    const replica = spawnBare(['--port', String(port + 1), '--save', '', '--replicaof', `127.0.0.1 ${port}`])
     await replica.says(/MASTER <-> REPLICA sync: Finished with success/)
     const line = new Line(port).send('WAIT 1 5000\r\n')
     await line.expect(':1\r\n')
-    replica.child.kill('SIGSTOP')
+    replica.pause()
     line.send('SET k v\r\n')
     await line.expect('+OK\r\n')
     line.send('SHUTDOWN NOSAVE\r\n')
@@ -180,8 +171,8 @@ describe('the end', () => {
     for (const one of [line, second]) await one.expect('-ERR Errors trying to SHUTDOWN. Check logs.\r\n')
     line.send('SHUTDOWN NOSAVE\r\n')
     await expect.poll(() => primary.stdout.match(/Waiting for replicas/g)?.length).toBe(2)
-    replica.child.kill('SIGCONT')
-    expect(await primary.end()).toBe(0)
+    replica.resume()
+    expect(await primary.exited()).toBe(0)
     await expect.poll(() => primary.stdout).toMatch(/1 of 1 replicas are in sync when shutting down/)
     for (const open of [line, other, second]) open.close()
   })
@@ -189,13 +180,13 @@ describe('the end', () => {
   test.each(['SIGTERM', 'SIGINT'] as const)('%s', async signal => {
     const server = await launchPlain('--pidfile', 'pid')
     const pidfile = join(server.directory, 'pid')
-    expect(readFileSync(pidfile, 'utf8')).toBe(`${server.child.pid}\n`)
-    server.child.kill('SIGHUP')
+    expect(readFileSync(pidfile, 'utf8')).toBe(`${server.pid}\n`)
+    process.kill(server.pid, 'SIGHUP')
     const line = new Line(port).send('PING\r\n')
     await line.expect('+PONG\r\n')
     line.close()
-    server.child.kill(signal)
-    expect(await server.end()).toBe(0)
+    process.kill(server.pid, signal)
+    expect(await server.exited()).toBe(0)
     await expect
       .poll(() => server.stdout)
       .toMatch(
@@ -212,7 +203,7 @@ describe('the end', () => {
     const line = new Line(port).send(
       'SHUTDOWN ABORT\r\nSHUTDOWN SAVE NOSAVE\r\nPING\r\nSHUTDOWN NOSAVE\r\nPING\r\n',
     )
-    expect(await server.end()).toBe(0)
+    expect(await server.exited()).toBe(0)
     await line.expectClosed()
     await line.expect('-ERR No shutdown in progress.\r\n-ERR syntax error\r\n+PONG\r\n')
   })
@@ -222,8 +213,7 @@ describe('the end', () => {
       const server = await launchPlain()
       const line = new Line(port).send('PING\r\n')
       await line.expect('+PONG\r\n')
-      server.child.kill('SIGKILL')
-      await server.end()
+      await server.kill9()
       line.close()
     }
   })
