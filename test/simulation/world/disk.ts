@@ -24,6 +24,7 @@ const REASONS = {
   EISDIR: 'Is a directory',
   ENOTDIR: 'Not a directory',
   ENOSPC: 'No space left on device',
+  EROFS: 'Read-only file system',
   EIO: 'Input/output error',
 }
 
@@ -73,7 +74,7 @@ export class Directory {
   synced = new Map<string, Inode | Directory>()
 }
 
-type CallKind = 'read' | 'write' | 'sync'
+export type CallKind = 'read' | 'write' | 'sync'
 
 export class VirtualDisk {
   /** The number of bytes that may still be written. */
@@ -89,6 +90,10 @@ export class VirtualDisk {
   blockingSyncs = 0
   /** Whether syncs of files fail. */
   failsSyncs = false
+  /** Why no file or directory gets a name, or null. */
+  refusesNames: 'EROFS' | 'ENOSPC' | null = null
+  /** No space can be reserved, though writes still fit. */
+  isNearlyFull = false
   /** How often it was made full, slow or failing; how often it has lost power. */
   troubles = 0
   powerLosses = 0
@@ -99,16 +104,20 @@ export class VirtualDisk {
   readonly wallMs: () => number
   private readonly hanging: (() => void)[] = []
 
-  constructor(random: Random, wallMs: () => number) {
+  constructor(random: Random, wallMs = (): number => 0) {
     this.random = random
     this.wallMs = wallMs
   }
 
-  /** Of a file, by its path from the root; null if there is none. */
-  text(path: string): string | null {
+  /** A file, by its path from the root; null if there is none. */
+  file(path: string): Inode | null {
     let entry: Inode | Directory | undefined = this.root
     for (const name of path.split('/')) entry = entry instanceof Directory ? entry.names.get(name) : undefined
-    return entry instanceof Inode ? entry.content.toString('latin1') : null
+    return entry instanceof Inode ? entry : null
+  }
+
+  text(path: string): string | null {
+    return this.file(path)?.content.toString('latin1') ?? null
   }
 
   /** Puts a durable file into the root, or into a new directory below it. */
@@ -250,6 +259,7 @@ export class VirtualFiles implements Files {
     const { dir, base } = posix.parse(this.resolve(path))
     const { names } = this.directoryAt(dir)
     this.enter('write')
+    if (entry !== null && this.disk.refusesNames !== null) fail(this.disk.refusesNames)
     const old = names.get(base)
     if (old instanceof Directory) fail('EISDIR')
     if (old !== undefined) old.links--
@@ -442,7 +452,7 @@ class VirtualFile implements OpenFile {
   }
 
   reserveNow(): boolean {
-    return false
+    return this.files.disk.isNearlyFull && fail('ENOSPC')
   }
 
   dropCache(): void {}

@@ -1,5 +1,5 @@
 /**
- * A node without sockets, files or timers, with the families of commands for data, and connections that keep
+ * A node without sockets or timers, with the families of commands for data, and connections that keep
  * what they were sent. Time does not pass until a test advances it. Replies are also available in a short
  * form: `+OK`, `:1`, `"text"`, `(nil)`, `[1 2]`.
  */
@@ -26,6 +26,7 @@ import type { Client } from '../../../shared/client/client.ts'
 import { NullTransport } from '../../../shared/client/null-transport.ts'
 import type { Command } from '../../../shared/command/command.ts'
 import { sharedCommands } from '../../../shared/commands/list.ts'
+import type { Files } from '../../../shared/ports/files.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 
 class Wire extends NullTransport {
@@ -61,8 +62,12 @@ export class ServerRoom {
   private readAt = 0
   private seed = 1
 
-  /** `more` are additional commands that the test defines. */
-  constructor(options: Record<string, string> = {}, more: readonly Command<NodeContext>[] = []) {
+  /** `more` are additional commands that the test defines; without `files` it has no disk. */
+  constructor(
+    options: Record<string, string> = {},
+    more: readonly Command<NodeContext>[] = [],
+    files?: Files,
+  ) {
     const commands = [
       ...sharedCommands,
       ...connectionCommands,
@@ -92,7 +97,7 @@ export class ServerRoom {
       random: { below: bound => this.below(bound), hex: count => '0'.repeat(count) },
     })
     ports.observe.evicted = (policy, keys) => this.evicted.push([policy, keys])
-    this.node = createNode({ ...config, clusterCode: { Routing } }, ports)
+    this.node = createNode({ ...config, clusterCode: { Routing } }, { ...ports, files: files ?? ports.files })
     this.node.turns.soon = step => this.scriptSteps.push(step)
     this.server = this.node.server
     this.engine = this.node.engine

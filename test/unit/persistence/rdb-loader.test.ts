@@ -65,7 +65,7 @@ describe('keys whose time has passed', () => {
 
   test.each([null, PLACE])('are told of by INFO and the log, with the position %j', place => {
     const scene = new SavingScene()
-    scene.disk.files.set('dump.rdb', rdbOf(expiring(), place))
+    scene.disk.install('/dump.rdb', rdbOf(expiring(), place).latin1Slice())
     scene.room.pass(1000)
     expect(scene.room.say('DEBUG RELOAD NOSAVE')).toBe('+OK')
     expect(scene.info('rdb_last_load_keys_expired')).toBe('3')
@@ -153,7 +153,7 @@ test('a file without an end is an error, and a value half built goes', () => {
     const into = new SavingScene()
     const { arena } = into.room.server.keyspace
     const before = arena.used
-    into.disk.files.set('dump.rdb', file.subarray(0, length))
+    into.disk.install('/dump.rdb', file.latin1Slice(0, length))
     expect(into.room.say('DEBUG RELOAD NOSAVE')).toMatch(
       /^-ERR Error trying to load the RDB dump, check server logs$/,
     )

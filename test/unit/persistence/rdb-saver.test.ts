@@ -33,12 +33,12 @@ describe('a background save', () => {
       while (!scene.file.committing) {
         for (let n = random.below(4); n > 0; n--) subject.change()
         const waits = !scene.persistence.slice()
-        if (!scene.file.committing && (waits || random.below(3) === 0)) scene.file.drain()
+        if (!scene.file.committing && (waits || random.below(3) === 0)) scene.drain()
         slices++
       }
       for (let n = 0; n < 20; n++) subject.change()
       expect(scene.saved).toBeUndefined()
-      scene.file.drain()
+      scene.drain()
       expect(slices).toBeGreaterThan(10)
       expect(digest(room)).not.toBe(then)
       expect(digest(roomWith(scene.saved!))).toBe(then)
@@ -60,12 +60,12 @@ describe('a background save', () => {
       const { waiting } = file
       expect(persistence.slice()).toBe(false)
       expect(file.waiting).toBe(waiting)
-      if (!file.committing) file.drain()
+      if (!file.committing) scene.drain()
     }
     expect(most).toBeGreaterThanOrEqual(4 * MIB)
     expect(most).toBeLessThan(5 * MIB)
     expect(scene.wakes).toBeGreaterThan(2)
-    file.drain()
+    scene.drain()
     expect(digest(roomWith(scene.saved!))).toBe(digest(scene.room))
   })
 
@@ -111,7 +111,7 @@ describe('a background save', () => {
     scene.walk()
     room.say('INCR a')
     expect(scene.info('rdb_bgsave_in_progress')).toBe('1')
-    scene.file.drain()
+    scene.drain()
     expect(scene.info('rdb_bgsave_in_progress')).toBe('0')
     expect(scene.info('rdb_changes_since_last_save')).toBe('3')
     expect(scene.info('rdb_last_bgsave_time_sec')).toBe('3')
@@ -160,9 +160,9 @@ describe('a background save', () => {
       if (walked) scene.walk()
       const { file } = scene
       scene.persistence.saver.cancel('the test wants it')
-      expect(file.abandoned).toBe(true)
+      expect(file.givenUp).toBe(true)
       expect(scene.said.at(-1)).toBe('Background saving cancelled: the test wants it')
-      if (walked) file.drain()
+      if (walked) scene.drain()
       expect(scene.saved).toBe(old)
       expect(scene.info('rdb_bgsave_in_progress')).toBe('0')
       expect(scene.info('rdb_last_bgsave_status')).toBe('ok')
@@ -183,7 +183,7 @@ describe('a save that fails', () => {
     for (let n = 0; n < 5; n++) scene.room.say(`SET new${n} 1`)
     scene.room.say('BGSAVE')
     if (atCommit) scene.walk()
-    scene.file.fail()
+    scene.fail()
     expect(scene.persistence.slice()).toBe(false)
     return scene
   }
@@ -193,7 +193,7 @@ describe('a save that fails', () => {
     ['at its end', true],
   ])('%s leaves the old file, and says so', (_, atCommit) => {
     const scene = failed({}, atCommit)
-    expect(scene.file.abandoned).toBe(true)
+    expect(scene.file.givenUp).toBe(true)
     expect(roomWith(scene.saved!).say('KEYS *')).toBe('["old"]')
     expect(scene.info('rdb_last_bgsave_status')).toBe('err')
     expect(scene.info('rdb_bgsave_in_progress')).toBe('0')
@@ -211,10 +211,10 @@ describe('a save that fails', () => {
   test('is tried again by itself after five seconds, and asked for at once', () => {
     const scene = failed({ save: '1 1' }, false)
     scene.tick(4900)
-    expect(scene.disk.made.length).toBe(1)
+    expect(scene.made.length).toBe(1)
     scene.tick(200)
-    expect(scene.disk.made.length).toBe(2)
-    scene.file.fail()
+    expect(scene.made.length).toBe(2)
+    scene.fail()
     scene.persistence.slice()
     expect(scene.room.say('BGSAVE')).toBe('+Background saving started')
     scene.finish()
@@ -259,12 +259,12 @@ describe('a save that fails', () => {
 
   test('SAVE fails with -ERR, changes nothing about the status, and mends it when it ends well', () => {
     const scene = failed({ save: '3600 1' }, false)
-    scene.disk.full = true
+    scene.disk.room = 0
     expect(scene.room.say('SAVE')).toBe('-ERR')
     expect(scene.info('rdb_last_bgsave_status')).toBe('err')
     expect(scene.info('rdb_changes_since_last_save')).toBe('5')
     expect(roomWith(scene.saved!).say('KEYS *')).toBe('["old"]')
-    scene.disk.full = false
+    scene.disk.room = Number.POSITIVE_INFINITY
     expect(scene.room.say('SAVE')).toBe('+OK')
     expect(scene.info('rdb_last_bgsave_status')).toBe('ok')
     expect(scene.room.say('SET a 1')).toBe('+OK')
@@ -286,14 +286,14 @@ describe('save points', () => {
     const scene = new SavingScene({ save })
     for (let n = 0; n < changes; n++) scene.room.say(`SET key${n} 1`)
     scene.tick(after)
-    expect(scene.disk.made.length).toBe(begins ? 1 : 0)
+    expect(scene.made.length).toBe(begins ? 1 : 0)
     if (!begins) return
     expect(scene.said.join('\n')).toMatch(
       /^\d+ changes in \d+ seconds. Saving...\nBackground saving started$/m,
     )
     scene.finish()
     scene.tick(200_000)
-    expect(scene.disk.made.length).toBe(1)
+    expect(scene.made.length).toBe(1)
   })
 
   test('count changes made during a save towards the next one', () => {
@@ -303,9 +303,9 @@ describe('save points', () => {
     scene.room.say('MSET d 1 e 2 f 3')
     scene.finish()
     scene.tick(10_000)
-    expect(scene.disk.made.length).toBe(1)
+    expect(scene.made.length).toBe(1)
     scene.tick(100)
-    expect(scene.disk.made.length).toBe(2)
+    expect(scene.made.length).toBe(2)
   })
 
   test('wait while a snapshot for something else runs, and while the server loads or ends', () => {
@@ -320,10 +320,10 @@ describe('save points', () => {
     server.setLoading(false)
     server.shuttingDown = true
     scene.tick(2000)
-    expect(scene.disk.made.length).toBe(0)
+    expect(scene.made.length).toBe(0)
     server.shuttingDown = false
     scene.tick(100)
-    expect(scene.disk.made.length).toBe(1)
+    expect(scene.made.length).toBe(1)
   })
 })
 
@@ -337,13 +337,13 @@ describe('BGSAVE and SAVE', () => {
     expect(scene.room.say('SAVE')).toBe('-ERR Background save already in progress')
     expect(scene.room.say('BGSAVE SCHEDULE')).toBe('+Background saving scheduled')
     scene.tick(1000)
-    expect(scene.disk.made.length).toBe(0)
+    expect(scene.made.length).toBe(0)
     other.stop()
     scene.tick(100)
-    expect(scene.disk.made.length).toBe(1)
+    expect(scene.made.length).toBe(1)
     scene.finish()
     scene.tick(1000)
-    expect(scene.disk.made.length).toBe(1)
+    expect(scene.made.length).toBe(1)
   })
 
   test('inside a transaction BGSAVE is scheduled, and SAVE refused', () => {
@@ -362,13 +362,13 @@ describe('BGSAVE and SAVE', () => {
   test('a scheduled one waits out the five seconds after a failure', () => {
     const scene = new SavingScene()
     scene.room.say('BGSAVE')
-    scene.file.fail()
+    scene.fail()
     scene.persistence.slice()
     scene.persistence.saver.scheduled = true
     scene.tick(4900)
-    expect(scene.disk.made.length).toBe(1)
+    expect(scene.made.length).toBe(1)
     scene.tick(100)
-    expect(scene.disk.made.length).toBe(2)
+    expect(scene.made.length).toBe(2)
   })
 
   test('nothing else is saved before a background save has its name', () => {
@@ -378,7 +378,7 @@ describe('BGSAVE and SAVE', () => {
     scene.walk()
     const busy = '-ERR Background save already in progress'
     for (const command of ['SAVE', 'BGSAVE', 'DEBUG RELOAD']) expect(scene.room.say(command)).toBe(busy)
-    scene.file.drain()
+    scene.drain()
     scene.room.say('SET b 1')
     expect(scene.room.say('SAVE')).toBe('+OK')
     expect(digest(roomWith(scene.saved!))).toBe(digest(scene.room))
@@ -429,8 +429,8 @@ describe('FLUSHALL', () => {
     scene.walk()
     const { file } = scene
     expect(scene.room.say('FLUSHALL')).toBe('+OK')
-    expect(file.abandoned).toBe(true)
-    file.drain()
+    expect(file.givenUp).toBe(true)
+    scene.drain()
     expect(scene.saved).toBeUndefined()
     expect(scene.info('rdb_last_bgsave_status')).toBe('ok')
   })
@@ -443,7 +443,7 @@ describe('FLUSHALL', () => {
     for (const command of ['SET b 1', 'FLUSHALL', 'SET c 1']) scene.room.say(command)
     expect(scene.room.say('EXEC')).toBe('[+OK +OK +OK]')
     expect(scene.wakes).toBe(1)
-    expect(scene.disk.made.length).toBe(0)
+    expect(scene.made.length).toBe(0)
     expect(scene.persistence.owesSave).toBe(true)
     scene.persistence.slice()
     scene.finish()
@@ -455,7 +455,7 @@ describe('FLUSHALL', () => {
     const scene = new SavingScene()
     scene.room.say('FLUSHALL')
     scene.tick(1000)
-    expect(scene.disk.made.length).toBe(0)
+    expect(scene.made.length).toBe(0)
     expect(scene.persistence.owesSave).toBe(false)
   })
 
@@ -464,9 +464,9 @@ describe('FLUSHALL', () => {
     const other = new Snapshot(scene.room.server.keyspace, rdbForm(new Written().writer), 'noeviction')
     scene.room.say('FLUSHALL')
     expect(scene.persistence.slice()).toBe(false)
-    expect(scene.disk.made.length).toBe(0)
+    expect(scene.made.length).toBe(0)
     other.stop()
     scene.tick(100)
-    expect(scene.disk.made.length).toBe(1)
+    expect(scene.made.length).toBe(1)
   })
 })

@@ -1,118 +1,42 @@
-/**
- * A server without sockets whose disk is a map of names to bytes: nothing is written before the test says so,
- * and writes can fail.
- */
+/** A server without sockets on a simulated disk, which writes in the background only when the test says so. */
 import { bgsave } from '../../../server/commands/server/bgsave.ts'
 import { debug } from '../../../server/commands/server/debug/debug.ts'
 import { lastsave } from '../../../server/commands/server/lastsave.ts'
 import { save } from '../../../server/commands/server/save.ts'
 import { PERSISTENCE } from '../../../server/info/persistence.ts'
 import { Subject } from '../../../server/info/subject.ts'
-import type { Disk, NewFile } from '../../../server/persistence/disk.ts'
+import type { NewFile } from '../../../server/persistence/disk.ts'
 import type { Persistence } from '../../../server/persistence/persistence.ts'
 import { RdbLoader, type RdbLoaderOptions } from '../../../server/persistence/rdb-loader.ts'
 import { beginSnapshot, openRdb, type StreamPlace } from '../../../server/persistence/rdb-start.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { infoLines } from '../../../shared/info/info.ts'
-import { standIn } from '../../support/stand-in.ts'
 import { ServerRoom } from '../commands/server-room.ts'
+import { SteppedFiles } from './stepped-files.ts'
 
 export const FULL = 'No space left on device'
 
-class ModelFile implements NewFile {
-  readonly name: string
-  waiting = 0
-  error: string | null = null
-  abandoned = false
-  /** Called when the file is safe, after `commit` was called. */
-  private done: ((error: string | null) => void) | null = null
-  private readonly disk: ModelDisk
-  private readonly onRoom: () => void
-  readonly chunks: Buffer[] = []
-
-  constructor(disk: ModelDisk, name: string, onRoom: () => void) {
-    this.disk = disk
-    this.name = name
-    this.onRoom = onRoom
+/** Notes what the saver asks of a file. */
+function watched(file: NewFile) {
+  const { commit, abandon } = file
+  const it = Object.assign(file, { committing: false, givenUp: false })
+  it.commit = done => {
+    it.committing = true
+    commit.call(file, done)
   }
-
-  get committing(): boolean {
-    return this.done !== null
+  it.abandon = () => {
+    it.givenUp = true
+    abandon.call(file)
   }
-
-  write(chunk: Uint8Array, length: number): void {
-    if (this.error !== null) return
-    this.chunks.push(Buffer.from(chunk.subarray(0, length)))
-    this.waiting += length
-  }
-
-  commit(done: (error: string | null) => void): void {
-    this.done = done
-  }
-
-  abandon(): void {
-    this.abandoned = true
-  }
-
-  /** The disk has written everything that waits; if that was all, the file is safe. */
-  drain(): void {
-    this.waiting = 0
-    this.onRoom()
-    if (this.done === null || this.abandoned) return
-    this.disk.files.set(this.name, Buffer.concat(this.chunks))
-    this.end(null)
-  }
-
-  /** The next write fails. */
-  fail(): void {
-    this.error = FULL
-    this.waiting = 0
-    if (this.done === null) this.onRoom()
-    else this.end(FULL)
-  }
-
-  private end(error: string | null): void {
-    const done = this.done!
-    this.done = null
-    done(error)
-  }
-}
-
-export class ModelDisk implements Disk {
-  readonly files = new Map<string, Buffer>()
-  /** Files written in the background, the latest last. */
-  readonly made: ModelFile[] = []
-  /** Whether files that are written at once fail. */
-  full = false
-
-  create(_temporary: string, name: string, onRoom: () => void): ModelFile {
-    const file = new ModelFile(this, name, onRoom)
-    this.made.push(file)
-    return file
-  }
-
-  createNow(_temporary: string, name: string): NewFile {
-    const file = new ModelFile(this, name, () => {})
-    if (this.full) file.error = FULL
-    file.commit = done => {
-      const failed = file.error
-      if (failed === null) this.files.set(name, Buffer.concat(file.chunks))
-      done(failed)
-    }
-    return file
-  }
-
-  readNow(name: string, take: (bytes: Uint8Array, length: number) => void): string | null {
-    const bytes = this.files.get(name)
-    if (bytes === undefined) return 'No such file or directory'
-    take(bytes, bytes.length)
-    return null
-  }
+  return it
 }
 
 export class SavingScene {
   readonly room: ServerRoom
-  readonly disk = new ModelDisk()
+  private readonly files = new SteppedFiles()
+  readonly disk = this.files.disk
+  /** Files written in the background, the latest last. */
+  readonly made: ReturnType<typeof watched>[] = []
   readonly persistence: Persistence
   /** The lines of the log. */
   readonly said: string[] = []
@@ -129,7 +53,13 @@ export class SavingScene {
     Object.assign(server, { logger: { debug: note, verbose: note, notice: note, warning: note } })
     this.room = room
     this.persistence = room.node.persistence
-    standIn(room.node.disks.saves, this.disk)
+    const { saves } = room.node.disks
+    const create = saves.create.bind(saves)
+    Object.assign(saves, { files: this.files })
+    saves.create = (...args) => {
+      this.made.push(watched(create(...args)))
+      return this.file
+    }
     // biome-ignore lint/complexity/useLiteralKeys: a private field.
     Object.assign(this.persistence['parts'], {
       place: () => this.place,
@@ -140,12 +70,12 @@ export class SavingScene {
   }
 
   /** The file that is being written in the background. */
-  get file(): ModelFile {
-    return this.disk.made.at(-1)!
+  get file() {
+    return this.made.at(-1)!
   }
 
   get saved(): Buffer | undefined {
-    return this.disk.files.get('dump.rdb')
+    return this.disk.file('dump.rdb')?.content
   }
 
   info(field: string): string | undefined {
@@ -153,10 +83,24 @@ export class SavingScene {
     return lines.find(line => line.startsWith(`${field}:`))?.slice(field.length + 1)
   }
 
+  /** The disk does everything that waits; if that was all, the file is safe. */
+  drain(): void {
+    while (!this.files.idle) this.files.step()
+  }
+
+  /** The same on a full disk. */
+  fail(): void {
+    this.disk.refusesNames = this.file.committing ? null : 'ENOSPC'
+    this.disk.room = 0
+    this.drain()
+    this.disk.refusesNames = null
+    this.disk.room = Number.POSITIVE_INFINITY
+  }
+
   /** Runs slices until the walk has ended. */
   walk(): void {
     for (let n = 0; !this.file.committing; n++) {
-      if (!this.persistence.slice() && !this.file.committing) this.file.drain()
+      if (!this.persistence.slice() && !this.file.committing) this.drain()
       if (n > 1e6) throw new Error('the walk does not end')
     }
   }
@@ -164,7 +108,7 @@ export class SavingScene {
   /** Runs slices until the save has ended. */
   finish(): void {
     this.walk()
-    this.file.drain()
+    this.drain()
   }
 
   /** Advances the time in ticks. */

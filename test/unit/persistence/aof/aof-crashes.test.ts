@@ -2,9 +2,9 @@
  * An append only file on a simulated disk loses power at any moment: everything acknowledged is still there.
  */
 import { describe, expect, test } from 'vitest'
+import { VirtualDisk } from '../../../simulation/world/disk.ts'
 import { SeededRandom } from '../../../simulation/world/random.ts'
-import { AofRoom, loaded } from './aof-room.ts'
-import { ModelDisk } from './model-disk.ts'
+import { AofRoom, DIRECTORY, loaded } from './aof-room.ts'
 
 describe('crashes', () => {
   /**
@@ -19,7 +19,7 @@ describe('crashes', () => {
     more: Record<string, string> = {},
   ): void {
     const random = SeededRandom.fromState(seed)
-    const disk = new ModelDisk(random)
+    const disk = new VirtualDisk(random)
     const it = AofRoom.started(disk, { appendfsync: fsync, ...more })
     const { replicationLog } = it.room.server
     /**
@@ -43,7 +43,7 @@ describe('crashes', () => {
       () => write('SELECT', random.below(3)),
       () => write('PEXPIRE', `k${random.below(5)}`, 1_000_000_000),
       () => it.step(),
-      () => it.step(),
+      () => it.steps(random.below(16)),
       () => it.pass(100 * random.below(13)),
       () => random.below(4) === 0 && it.aof.rewriter.ask(false),
     ]
@@ -52,7 +52,7 @@ describe('crashes', () => {
         disk.room = random.below(3) === 0 ? random.below(200) : Number.POSITIVE_INFINITY
       })
       acts.push(() => {
-        disk.syncError = random.below(3) === 0 ? 'Input/output error' : null
+        disk.failsSyncs = random.below(3) === 0
       })
     }
     for (let i = 20 + random.below(150); i > 0; i--) {
@@ -61,10 +61,11 @@ describe('crashes', () => {
     }
     const safe = fsync === 'always' || killed
     const owed = safe && acknowledged > 0 ? sent[acknowledged - 1]! : 0
-    if (killed) disk.kill()
-    else disk.crash()
+    // The power fails below, and by then the system has written the names that a killed process left.
+    if (killed) it.files.syncDirectoryNow(DIRECTORY)
+    else disk.losePower()
     disk.room = Number.POSITIVE_INFINITY
-    disk.syncError = null
+    disk.failsSyncs = false
     const digest = loaded(disk)
     const found = [...states].filter(([, state]) => state === digest).map(([offset]) => offset)
     expect([seed, found.some(offset => offset >= owed)]).toEqual([seed, true])
@@ -74,7 +75,7 @@ describe('crashes', () => {
     next.say('SET', 'after', 1)
     next.aof.flush(() => {})
     next.settle()
-    disk.crash()
+    disk.losePower()
     expect(loaded(disk)).toBe(next.digest)
   }
 
@@ -96,7 +97,7 @@ describe('crashes', () => {
   test('switched on and off at any moment, it is always the data as it was at one moment', () => {
     for (let seed = 201; seed <= 240; seed++) {
       const random = SeededRandom.fromState(seed)
-      const disk = new ModelDisk(random)
+      const disk = new VirtualDisk(random)
       const it = new AofRoom(disk)
       const states = new Set([it.digest])
       const acts: (() => void)[] = [
@@ -104,7 +105,7 @@ describe('crashes', () => {
         () => it.say('SELECT', random.below(3)),
         () => it.step(),
         () => it.step(),
-        () => it.step(),
+        () => it.steps(random.below(16)),
         () => it.pass(100 * random.below(8)),
         () => it.room.server.store.set([['appendonly', random.below(3) === 0 ? 'no' : 'yes']]),
         () => {
@@ -117,7 +118,7 @@ describe('crashes', () => {
         acts[random.below(acts.length)]!()
         states.add(it.digest)
       }
-      disk.crash()
+      disk.losePower()
       expect([seed, states.has(loaded(disk))]).toEqual([seed, true])
     }
   })

@@ -3,9 +3,9 @@
  * off.
  */
 import { describe, expect, test } from 'vitest'
+import { VirtualDisk } from '../../../simulation/world/disk.ts'
 import { SeededRandom } from '../../../simulation/world/random.ts'
 import { AofRoom, DIRECTORY, loaded } from './aof-room.ts'
-import { ModelDisk } from './model-disk.ts'
 
 describe('rewriting', () => {
   test('what is written meanwhile is in the new incremental file, in its database', () => {
@@ -27,12 +27,12 @@ describe('rewriting', () => {
       'appendonly.aof.2.incr.aof',
       'appendonly.aof.manifest',
     ])
-    expect(it.disk.bytes(`${DIRECTORY}/appendonly.aof.2.incr.aof`).latin1Slice()).toMatch(
+    expect(it.disk.text(`${DIRECTORY}/appendonly.aof.2.incr.aof`)!).toMatch(
       /^\*2\r\n\$6\r\nSELECT\r\n\$1\r\n3\r\n/,
     )
     expect(loaded(it.disk)).toBe(it.digest)
     const files = ['2.base.rdb', '2.incr.aof'].map(
-      name => it.disk.bytes(`${DIRECTORY}/appendonly.aof.${name}`).length,
+      name => it.disk.text(`${DIRECTORY}/appendonly.aof.${name}`)!.length,
     )
     expect(it.aof.size).toBe(files[0]! + files[1]!)
   })
@@ -107,7 +107,7 @@ describe('on and off', () => {
     it.pass(1100)
     it.settle()
     expect(loaded(it.disk)).toBe(it.digest)
-    expect(it.aof.size).toBe(it.disk.bytes(`${DIRECTORY}/appendonly.aof.2.base.rdb`).length)
+    expect(it.aof.size).toBe(it.disk.text(`${DIRECTORY}/appendonly.aof.2.base.rdb`)!.length)
   })
 
   test('while it is off a rewrite makes a base alone', () => {
@@ -124,7 +124,7 @@ describe('on and off', () => {
       "ERR CONFIG SET failed (possibly related to argument 'appendonly') - Unable to turn on AOF. Check server logs."
     const it = new AofRoom()
     const { store } = it.room.server
-    it.disk.refusal = 'Read-only file system'
+    it.disk.refusesNames = 'EROFS'
     expect(
       store.set([
         ['maxmemory', '5mb'],
@@ -132,7 +132,7 @@ describe('on and off', () => {
       ]),
     ).toBe(REFUSED)
     expect([it.aof.state, store.text('appendonly'), store.number('maxmemory')]).toEqual(['off', 'no', 0])
-    it.disk.refusal = null
+    it.disk.refusesNames = null
     expect(store.set([['appendonly', 'yes']])).toBe(null)
     it.pass(100)
     it.settle()
@@ -147,29 +147,27 @@ describe('on and off', () => {
     const { disk } = before
     const old = before.digest
     for (const asked of ['appendonly', 'bgrewriteaof', 'appendonly without a manifest']) {
-      const files = new Map([...disk.files].map(([name, { content }]) => [name, Buffer.from(content)]))
-      const copy = new ModelDisk(SeededRandom.fromState(1))
-      for (const [name, content] of files)
-        if (!asked.includes('without') || !name.includes('manifest')) copy.put(name, content)
+      const paths = before.parts.map(name => `${DIRECTORY}/${name}`)
+      const manifest = `${DIRECTORY}/appendonly.aof.manifest`
+      const copy = new VirtualDisk(SeededRandom.fromState(1))
+      for (const path of paths)
+        if (!asked.includes('without') || path !== manifest) copy.install(`/${path}`, disk.text(path)!)
       const it = new AofRoom(copy)
       it.say('SET', 'new', 1)
       if (asked === 'bgrewriteaof') it.aof.rewriter.ask(false)
       else expect(it.room.server.store.set([['appendonly', 'yes']])).toBe(null)
       it.say('SET', 'new', 2)
-      for (let i = 0; !copy.idle && i < 100; i++) {
-        const manifestIsOld = copy
-          .bytes(`${DIRECTORY}/appendonly.aof.manifest`)
-          .equals(files.get(`${DIRECTORY}/appendonly.aof.manifest`)!)
-        if (manifestIsOld) expect(loaded(copy)).toBe(old)
-        for (const name of [...files.keys()].filter(name => !name.includes('manifest'))) {
-          if (copy.files.has(name)) expect(copy.bytes(name)).toEqual(files.get(name))
+      for (let i = 0; !it.files.idle && i < 100; i++) {
+        if (copy.text(manifest) === disk.text(manifest)) expect(loaded(copy)).toBe(old)
+        for (const path of paths) {
+          if (path !== manifest && copy.file(path) !== null) expect(copy.text(path)).toBe(disk.text(path))
         }
         it.step()
       }
       it.settle()
       expect([asked, loaded(copy)]).toEqual([asked, it.digest])
-      expect(copy.files.has(`${DIRECTORY}/appendonly.aof.2.base.rdb`)).toBe(true)
-      expect(copy.files.has(`${DIRECTORY}/appendonly.aof.1.base.rdb`)).toBe(asked.includes('without'))
+      expect(it.parts.includes('appendonly.aof.2.base.rdb')).toBe(true)
+      expect(it.parts.includes('appendonly.aof.1.base.rdb')).toBe(asked.includes('without'))
     }
   })
 
@@ -179,15 +177,15 @@ describe('on and off', () => {
     store.set([['appendonly', 'no']])
     it.settle()
     const theirs = 'file appendonly.aof.7.base.rdb seq 7 type b\n'
-    it.disk.put(`${DIRECTORY}/appendonly.aof.manifest`, Buffer.from(theirs))
-    it.disk.put(`${DIRECTORY}/appendonly.aof.7.base.rdb`, Buffer.from('theirs'))
-    it.disk.put(`${DIRECTORY}/appendonly.aof.9.base.rdb`, Buffer.from('of nobody'))
+    it.disk.install(`/${DIRECTORY}/appendonly.aof.manifest`, theirs)
+    it.disk.install(`/${DIRECTORY}/appendonly.aof.7.base.rdb`, 'theirs')
+    it.disk.install(`/${DIRECTORY}/appendonly.aof.9.base.rdb`, 'of nobody')
     store.set([['appendonly', 'yes']])
-    expect(it.disk.bytes(`${DIRECTORY}/appendonly.aof.7.base.rdb`).latin1Slice()).toBe('theirs')
+    expect(it.disk.text(`${DIRECTORY}/appendonly.aof.7.base.rdb`)!).toBe('theirs')
     it.pass(100)
     it.settle()
     expect(it.manifest.base?.seq).toBe(10)
-    expect(it.disk.bytes(`${DIRECTORY}/appendonly.aof.9.base.rdb`).latin1Slice()).toBe('of nobody')
+    expect(it.disk.text(`${DIRECTORY}/appendonly.aof.9.base.rdb`)!).toBe('of nobody')
     expect(loaded(it.disk)).toBe(it.digest)
   })
 
@@ -219,7 +217,7 @@ describe('on and off', () => {
       ended = error
     })
     it.settle()
-    it.disk.crash()
+    it.disk.losePower()
     expect([ended, loaded(it.disk)]).toEqual([null, it.digest])
   })
 })

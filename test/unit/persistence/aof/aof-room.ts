@@ -12,10 +12,9 @@ import type { RunningSum } from '../../../../server/persistence/files/running-su
 import { crc32 } from '../../../../shared/bytes/crc32.ts'
 import type { Client } from '../../../../shared/client/client.ts'
 import type { Keeper, ReplyBarrier, Transport } from '../../../../shared/ports/transport.ts'
-import { SeededRandom } from '../../../simulation/world/random.ts'
-import { standIn } from '../../../support/stand-in.ts'
+import type { VirtualDisk } from '../../../simulation/world/disk.ts'
 import { ServerRoom } from '../../commands/server-room.ts'
-import { ModelDisk } from './model-disk.ts'
+import { SteppedFiles } from '../stepped-files.ts'
 
 export const DIRECTORY = 'appendonlydir'
 const MANIFEST = `${DIRECTORY}/appendonly.aof.manifest`
@@ -55,20 +54,21 @@ class KeepingWire implements Transport, Keeper {
 export class AofRoom {
   readonly room: ServerRoom
   readonly aof: Aof
-  readonly disk: ModelDisk
+  readonly files: SteppedFiles
+  readonly disk: VirtualDisk
   private readonly wire: KeepingWire
   private readonly client: Client
   /** The primary that the data comes from. */
   origin: string | null = null
   private slicing = false
 
-  constructor(disk = new ModelDisk(SeededRandom.fromState(1)), options: Record<string, string> = {}) {
-    this.disk = disk
-    this.room = new ServerRoom(options, scriptingCommands)
-    const { engine, server, node } = this.room
+  constructor(disk?: VirtualDisk, options: Record<string, string> = {}) {
+    this.files = new SteppedFiles(disk)
+    this.disk = this.files.disk
+    this.room = new ServerRoom(options, scriptingCommands, this.files)
+    const { server, node } = this.room
     server.replicationLog.mode({ backlog: false })
     this.aof = node.persistence.aof
-    for (const real of Object.values(node.disks)) standIn(real, disk)
     // biome-ignore lint/complexity/useLiteralKeys: a private field.
     Object.assign(this.aof['parts'], {
       origin: () => this.origin,
@@ -77,7 +77,6 @@ export class AofRoom {
       },
     })
     this.room.diskError = () => this.aof.misconf
-    disk.turn = () => engine.turn(this.room.now)
     ;[this.wire, this.client] = this.connected()
   }
 
@@ -89,7 +88,7 @@ export class AofRoom {
   }
 
   /** Loads what the disk contains, and continues with it. */
-  static started(disk?: ModelDisk, options: Record<string, string> = {}): AofRoom {
+  static started(disk?: VirtualDisk, options: Record<string, string> = {}): AofRoom {
     const it = new AofRoom(disk, { appendonly: 'yes', ...options })
     const { manifest, sums } = load(it.room, it.disk)
     let error: string | null = 'not open'
@@ -134,13 +133,18 @@ export class AofRoom {
       this.slicing = this.aof.rewriter.slice()
       this.room.engine.endTurn()
     }
-    this.disk.step()
+    this.room.pass(0)
+    this.files.step()
     this.room.engine.endTurn()
+  }
+
+  steps(count: number): void {
+    for (let i = 0; i < count; i++) this.step()
   }
 
   /** Continues until there is nothing left to do. */
   settle(): void {
-    for (let i = 0; i < 10_000 && (this.slicing || !this.disk.idle); i++) this.step()
+    for (let i = 0; i < 10_000 && (this.slicing || !this.files.idle); i++) this.step()
   }
 
   /** Advances the time, in ticks of a tenth of a second. */
@@ -154,23 +158,15 @@ export class AofRoom {
 
   /** The names of the files, sorted. */
   get parts(): string[] {
-    return [...this.disk.files.keys()].map(name => name.replace(`${DIRECTORY}/`, '')).sort()
+    return this.files.listNow(DIRECTORY)
   }
 
   get manifest(): Manifest {
-    return parseManifest(this.disk.bytes(MANIFEST).latin1Slice())
+    return parseManifest(this.disk.text(MANIFEST)!)
   }
 
   get digest(): string {
     return dataDigest(this.room.server.keyspace)
-  }
-
-  info(): Map<string, string> {
-    return new Map(this.aofLines().map(line => line.split(':') as [string, string]))
-  }
-
-  private aofLines(): string[] {
-    return [`size:${this.aof.size}`, `base:${this.aof.baseSize}`, `error:${this.aof.writeError ?? ''}`]
   }
 }
 
@@ -187,17 +183,17 @@ interface Loaded {
 }
 
 /** Loads the files into `room`; only the last one with content may be truncated. */
-function load(room: ServerRoom, disk: ModelDisk): Loaded {
-  if (!disk.files.has(MANIFEST)) return { manifest: EMPTY_MANIFEST, sums: [], origin: null }
-  const manifest = parseManifest(disk.bytes(MANIFEST).latin1Slice())
+function load(room: ServerRoom, disk: VirtualDisk): Loaded {
+  if (disk.file(MANIFEST) === null) return { manifest: EMPTY_MANIFEST, sums: [], origin: null }
+  const manifest = parseManifest(disk.text(MANIFEST)!)
   const { base, incremental } = manifest
   const sums: RunningSum[] = []
   let torn = false
   let origin: string | null = null
   room.server.setLoading(true)
   for (const { name } of [...(base === null ? [] : [base]), ...incremental]) {
-    const file = disk.files.get(`${DIRECTORY}/${name}`)
-    if (file === undefined) throw new Error(`${name} is missing`)
+    const file = disk.file(`${DIRECTORY}/${name}`)
+    if (file === null) throw new Error(`${name} is missing`)
     if (torn && file.content.length > 0) throw new Error(`what stands before ${name} is torn`)
     const loader = new AofLoader(room.engine)
     loader.push(file.content, 0, file.content.length)
@@ -205,7 +201,7 @@ function load(room: ServerRoom, disk: ModelDisk): Loaded {
     origin = end.origin === undefined ? origin : end.origin
     torn ||= end.torn
     file.content = file.content.subarray(0, end.valid)
-    file.sync()
+    file.synced = file.content
     loader.check.sums.cutTo({ size: end.valid, sum: crc32(file.content) })
     sums.push(loader.check.sums)
   }
@@ -214,12 +210,12 @@ function load(room: ServerRoom, disk: ModelDisk): Loaded {
 }
 
 /** The primary that the data on the disk comes from. */
-export function originOn(disk: ModelDisk): string | null {
+export function originOn(disk: VirtualDisk): string | null {
   return load(new ServerRoom(), disk).origin
 }
 
 /** The digest of the data that a server would load from the disk. */
-export function loaded(disk: ModelDisk): string {
+export function loaded(disk: VirtualDisk): string {
   const room = new ServerRoom()
   load(room, disk)
   return dataDigest(room.server.keyspace)

@@ -3,10 +3,10 @@
  * timestamps.
  */
 import { describe, expect, test } from 'vitest'
+import { VirtualDisk } from '../../../simulation/world/disk.ts'
 import { SeededRandom } from '../../../simulation/world/random.ts'
 import { unframed } from '../../../support/frames.ts'
 import { AofRoom, DIRECTORY, loaded, originOn } from './aof-room.ts'
-import { ModelDisk } from './model-disk.ts'
 
 const OK = '+OK\r\n'
 
@@ -27,7 +27,7 @@ describe('when it is safe', () => {
     it.settle()
     expect(it.room.server.confirmation.synced).toBe(it.room.server.replicationLog.end)
     it.pass(1000)
-    expect(it.disk.idle).toBe(true)
+    expect(it.files.idle).toBe(true)
   })
 
   test('always: one sync covers what came while the disk was busy, and replies keep their order', () => {
@@ -39,7 +39,8 @@ describe('when it is safe', () => {
     it.say('SET', 'b', 1)
     it.say('SET', 'c', 1)
     expect(it.heard()).toBe('')
-    it.step()
+    // The first sync includes the seal.
+    it.steps(2)
     expect(it.heard()).toBe(`${OK}$1\r\n1\r\n`)
     it.step()
     it.step()
@@ -65,7 +66,6 @@ describe('when it is safe', () => {
       expect([it.heard() !== '', it.aof.waiting]).toEqual([true, 0])
     }
     expect(blocked[1]()).toBe('*2\r\n$4\r\nlist\r\n$1\r\n1\r\n')
-    it.disk.kill()
     expect(loaded(it.disk)).toBe(it.digest)
   })
 
@@ -84,14 +84,13 @@ describe('when it is safe', () => {
     it.say('EXEC')
     readerSays('GET', 'b')
     expect([it.heard(), readerHears(), blockedHears()]).toEqual(['', '$1\r\n1\r\n', ''])
-    // The sync ends; then the write that began meanwhile; then later writes.
-    it.step()
+    // The syncs of the file and its seal end; then the write that began meanwhile; then later writes.
+    it.steps(2)
     expect([it.heard(), it.aof.syncsPending]).toEqual(['', 0])
     it.step()
     expect(it.heard()).toBe(`${OK}$1\r\n1\r\n${OK}+QUEUED\r\n*1\r\n:1\r\n`)
     expect(blockedHears()).toBe('*2\r\n$4\r\nlist\r\n$1\r\n1\r\n')
-    expect([it.aof.waiting, it.disk.idle]).toEqual([0, true])
-    it.disk.kill()
+    expect([it.aof.waiting, it.files.idle]).toEqual([0, true])
     expect(loaded(it.disk)).toBe(it.digest)
   })
 
@@ -154,7 +153,7 @@ describe('a disk that fails', () => {
         expect(it.heard()).toBe(OK)
         it.pass(1100)
         it.settle()
-        it.disk.crash()
+        it.disk.losePower()
         expect(loaded(it.disk)).toBe(it.digest)
       }
     }
@@ -162,13 +161,12 @@ describe('a disk that fails', () => {
 
   test('nearly full: what is written then still fits and is confirmed, and more is refused', () => {
     const it = AofRoom.started()
-    it.disk.shortage = 'No space left on device'
+    it.disk.isNearlyFull = true
     it.say('SET', 'a', 1)
     it.say('SET', 'b', 1)
     expect(it.heard()).toBe(OK + MISCONF)
-    it.disk.kill()
     expect(loaded(it.disk)).toBe(it.digest)
-    it.disk.shortage = null
+    it.disk.isNearlyFull = false
     it.pass(100)
     it.say('SET', 'b', 1)
     expect(it.heard()).toBe(OK)
@@ -212,7 +210,7 @@ describe('a disk that fails', () => {
       const it = AofRoom.started(undefined, { appendfsync: fsync })
       it.disk.room = 10
       it.say('SET', 'a', 1)
-      if (fsync === 'always') it.disk.step()
+      if (fsync === 'always') it.files.step()
       it.room.engine.endTurn()
       const [write, heard] = it.another()
       write('SET', 'b', 1)
@@ -223,21 +221,21 @@ describe('a disk that fails', () => {
   test('a sync that failed proves nothing: the bytes are written again, or a new base is made', () => {
     for (const fsync of ['everysec', 'always']) {
       const it = AofRoom.started(undefined, { appendfsync: fsync })
-      it.disk.syncError = 'Input/output error'
+      it.disk.failsSyncs = true
       it.say('SET', 'a', 1)
       it.settle()
       it.pass(1100)
       it.settle()
       expect(it.aof.writeError).toBe('Input/output error')
       expect(it.heard()).toBe(fsync === 'always' ? '' : OK)
-      it.disk.syncError = null
+      it.disk.failsSyncs = false
       it.pass(1100)
       it.settle()
       it.pass(200)
       it.settle()
       expect([it.aof.writeError, it.heard()]).toEqual([null, fsync === 'always' ? OK : ''])
       expect(it.aof.rewriter.history.begun).toBe(fsync === 'always' ? 0 : 1)
-      it.disk.crash()
+      it.disk.losePower()
       expect(loaded(it.disk)).toBe(it.digest)
     }
   })
@@ -247,14 +245,14 @@ describe('a disk that fails', () => {
     it.origin = 'primary 6379'
     it.aof.rewriter.ask(false)
     it.settle()
-    it.disk.syncError = 'Input/output error'
+    it.disk.failsSyncs = true
     it.say('SET', 'a', 1)
     it.settle()
-    it.disk.syncError = null
+    it.disk.failsSyncs = false
     it.pass(1100)
     it.settle()
     expect(it.heard()).toBe(OK)
-    it.disk.crash()
+    it.disk.losePower()
     expect([loaded(it.disk), originOn(it.disk)]).toEqual([it.digest, 'primary 6379'])
   })
 
@@ -262,14 +260,14 @@ describe('a disk that fails', () => {
     const first = AofRoom.started()
     first.say('SET', 'a', 1)
     const { disk, parts } = first
-    disk.syncError = 'Input/output error'
+    disk.failsSyncs = true
     const it = AofRoom.started(disk)
-    disk.syncError = null
+    disk.failsSyncs = false
     it.say('SET', 'b', 1)
     it.pass(200)
     it.settle()
     expect(it.parts.filter(name => parts.includes(name))).toEqual(['appendonly.aof.manifest'])
-    disk.crash()
+    disk.losePower()
     expect(loaded(disk)).toBe(it.digest)
   })
 
@@ -307,10 +305,7 @@ describe('where the data comes from', () => {
 
   test('a killed replica has it in its file, from the first byte on and when it changes', () => {
     const it = AofRoom.started()
-    const onDisk = (): string | null => {
-      it.disk.kill()
-      return originOn(it.disk)
-    }
+    const onDisk = (): string | null => originOn(it.disk)
     it.say('SET', 'a', 1)
     expect(onDisk()).toBeNull()
     it.origin = primary
@@ -340,7 +335,7 @@ describe('times', () => {
     let told = ''
     let lines = 0
     for (const { name } of [base!, ...incremental]) {
-      const text = disk.bytes(`${DIRECTORY}/${name}`).latin1Slice()
+      const text = disk.text(`${DIRECTORY}/${name}`)!
       for (const [, stamp, value] of text.matchAll(/#TS:(\d+)\r\n|SET\r\n\$1\r\nk\r\n\$10\r\n(\d+)/g)) {
         if (stamp === undefined) {
           // The timestamp of a rewrite's own second may be in a file that was deleted.
@@ -361,7 +356,7 @@ describe('times', () => {
     let lines = 0
     for (let seed = 1; seed <= 60; seed++) {
       const random = SeededRandom.fromState(seed)
-      const disk = new ModelDisk(random)
+      const disk = new VirtualDisk(random)
       const appendfsync = ['always', 'everysec', 'no'][seed % 3]!
       const it = AofRoom.started(disk, {
         appendfsync,
@@ -371,17 +366,17 @@ describe('times', () => {
       const acts: (() => void)[] = [
         () => it.say('SET', 'k', Math.floor(it.room.now / 1000)),
         () => it.say('SELECT', random.below(3)),
-        () => it.step(),
+        () => it.steps(2),
         () => it.pass(100 * random.below(13)),
         () => random.below(4) === 0 && it.aof.rewriter.ask(false),
         () => {
           disk.room = random.below(3) === 0 ? random.below(80) : Number.POSITIVE_INFINITY
-          disk.syncError = random.below(4) === 0 ? 'Input/output error' : null
+          disk.failsSyncs = random.below(4) === 0
         },
       ]
       for (let i = 100; i > 0; i--) acts[random.below(acts.length)]!()
       disk.room = Number.POSITIVE_INFINITY
-      disk.syncError = null
+      disk.failsSyncs = false
       it.pass(3000)
       it.say('SET', 'k', Math.floor(it.room.now / 1000))
       it.settle()
@@ -390,7 +385,7 @@ describe('times', () => {
       lines += check(it)
       expect(loaded(disk)).toBe(it.digest)
       const { base, incremental } = it.manifest
-      const named = [base!, ...incremental].map(({ name }) => disk.bytes(`${DIRECTORY}/${name}`).length)
+      const named = [base!, ...incremental].map(({ name }) => disk.text(`${DIRECTORY}/${name}`)!.length)
       expect([seed, it.aof.size]).toEqual([seed, named.reduce((sum, size) => sum + size, 0)])
     }
     expect(lines).toBeGreaterThan(100)
@@ -398,7 +393,7 @@ describe('times', () => {
 
   test('there is one line a second, before the SELECT of a new file, and none when that is switched off', () => {
     const it = AofRoom.started(undefined, { 'aof-timestamp-enabled': 'yes', 'aof-use-rdb-preamble': 'no' })
-    const text = (name: string): string => it.disk.bytes(`${DIRECTORY}/appendonly.aof.${name}`).latin1Slice()
+    const text = (name: string): string => it.disk.text(`${DIRECTORY}/appendonly.aof.${name}`)!
     it.say('SET', 'a', 1)
     it.say('SET', 'b', 1)
     it.settle()

@@ -16,7 +16,7 @@ test('what has waited for the disk is divided between commands and transactions'
     it.say('EXEC')
   }
   it.settle()
-  const text = it.disk.bytes(`${DIRECTORY}/appendonly.aof.1.incr.aof`).latin1Slice()
+  const text = it.disk.text(`${DIRECTORY}/appendonly.aof.1.incr.aof`)!
   const frames = [...text.matchAll(/#W:(\d+)\r\n([^#]*)#CRC:\w{8}\r\n/gy)]
   expect(frames.map(([whole]) => whole).join('').length).toBe(text.length)
   for (const [, length, commands = ''] of frames) {
