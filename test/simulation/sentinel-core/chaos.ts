@@ -67,7 +67,7 @@ function makeCluster(seed: number, overrides: Partial<ClusterOptions>): Cluster 
   )
   const directives = seed % 5 === 0 ? ['parallel-syncs m 2'] : []
   const cluster = new Cluster({ seed, sentinels, servers, priorities, directives, ...overrides })
-  cluster.network.latencyMax = cluster.random.pick([2, 5, 40])
+  cluster.setLatency(1, cluster.random.pick([2, 5, 40]))
   return cluster
 }
 
@@ -150,9 +150,11 @@ const partition: Fault = cluster => {
 
 const resetConnections: Fault = cluster => {
   let count = 0
-  for (const connection of cluster.network.openConnections()) {
-    if (!cluster.random.chance(0.3)) continue
-    cluster.network.reset(connection, 'Connection reset by peer')
+  for (const socket of cluster.network.sockets) {
+    // Each connection has two ends. A peer that is cut off learns of the reset only when it sends again.
+    if (!cluster.random.chance(0.16)) continue
+    if (cluster.network.isCut(socket.life.host, socket.remoteHost)) socket.vanish()
+    else socket.reset()
     count++
   }
   return `reset ${count} connections`
@@ -183,8 +185,9 @@ const jumpClock: Fault = cluster => {
 }
 
 const slowNetwork: Fault = cluster => {
-  cluster.network.latencyMax = cluster.random.pick([2, 5, 40, 150])
-  return `latency up to ${cluster.network.latencyMax}`
+  const ms = cluster.random.pick([2, 5, 40, 150])
+  cluster.setLatency(1, ms)
+  return `latency up to ${ms}`
 }
 
 const forceFailover: Fault = cluster => {
@@ -219,7 +222,7 @@ const FAULTS: readonly Fault[] = [
 function makePeace(cluster: Cluster, disks: DiskTrouble | undefined): void {
   cluster.note('peace')
   cluster.network.heal()
-  cluster.network.latencyMax = 5
+  cluster.setLatency(1, 5)
   for (const server of cluster.servers) {
     server.dropHello = 0
     server.duplicateHello = 0

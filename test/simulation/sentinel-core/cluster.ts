@@ -3,8 +3,8 @@ import { currentAddress } from '../../../sentinel/core/state.ts'
 import { step as realStep } from '../../../sentinel/core/step.ts'
 import { SentinelChecker } from '../checkers/sentinels.ts'
 import { VirtualClock } from '../world/clock.ts'
+import { VirtualNetwork } from '../world/network.ts'
 import { SeededRandom } from '../world/random.ts'
-import { Network } from './network.ts'
 import type { StepFunction } from './sentinel-node.ts'
 import { SentinelNode } from './sentinel-node.ts'
 import { ServerModel } from './server-model.ts'
@@ -30,7 +30,7 @@ const TRACE_LINES = 120
 export class Cluster {
   readonly clock = new VirtualClock()
   readonly random: SeededRandom
-  readonly network: Network
+  readonly network: VirtualNetwork
   readonly checks = new SentinelChecker()
   readonly servers: ServerModel[] = []
   readonly sentinels: SentinelNode[] = []
@@ -38,12 +38,13 @@ export class Cluster {
 
   constructor(options: ClusterOptions) {
     this.random = new SeededRandom(options.seed)
-    this.network = new Network(this.clock, this.random)
+    this.network = new VirtualNetwork(this.clock, this.random)
+    this.setLatency(1, 3)
     const servers = options.servers ?? 3
     for (let i = 0; i < servers; i++) {
       const master = i === 0 ? null : serverHost(0)
       const priority = options.priorities?.[i] ?? 100
-      const server = new ServerModel(serverHost(i), master, priority, this.clock, this.network, this.random)
+      const server = new ServerModel(serverHost(i), master, priority, this.network, this.random)
       server.peers = () => this.servers.filter(each => each !== server)
       server.onPromoted = promoted => {
         this.note(`${promoted.host} becomes a primary`)
@@ -76,18 +77,22 @@ export class Cluster {
     const node = new SentinelNode(
       host,
       file,
-      this.clock,
       this.network,
       this.random,
-      observer as ConstructorParameters<typeof SentinelNode>[5],
+      observer as ConstructorParameters<typeof SentinelNode>[4],
       stepFunction,
     )
     this.sentinels.push(node)
     this.clock.after(this.random.between(0, 300), () => node.start())
   }
 
+  setLatency(leastMs: number, mostMs: number): void {
+    this.network.fastestMs = leastMs
+    this.network.slowestMs = mostMs - leastMs
+  }
+
   note(text: string): void {
-    this.trace.push(`${String(this.clock.now).padStart(8)} ${text}`)
+    this.trace.push(`${this.clock.now.toFixed(0).padStart(8)} ${text}`)
     if (this.trace.length > TRACE_LINES) this.trace.shift()
   }
 
@@ -120,8 +125,8 @@ export class Cluster {
     for (const inside of hosts) {
       for (const outside of this.hosts()) {
         if (hosts.includes(outside)) continue
-        this.network.block(inside, outside)
-        if (!oneWay) this.network.block(outside, inside)
+        this.network.cut(inside, outside)
+        if (!oneWay) this.network.cut(outside, inside)
       }
     }
   }

@@ -14,7 +14,7 @@ type Three = [ServerModel, ServerModel, ServerModel]
 
 function exact(options: Partial<ClusterOptions> = {}): Cluster {
   const cluster = new Cluster({ seed: 1, downAfter: 30_000, ...options })
-  cluster.network.latencyMax = 1
+  cluster.setLatency(1, 1)
   for (const node of cluster.sentinels) {
     node.diskLatencyMax = 1
     node.tickMs = TICK_PERIOD_MS
@@ -131,7 +131,7 @@ describe('down-after applies', () => {
     [
       'where the replicas had lost their links before',
       (cluster, [old, ...replicas]) => {
-        for (const { host } of replicas) cluster.network.block(old.host, host)
+        for (const { host } of replicas) cluster.network.cut(old.host, host)
         cluster.run(3000)
         old.kill()
       },
@@ -148,7 +148,7 @@ describe('down-after applies', () => {
   test('where the replica with the best priority has not seen the crash', () => {
     const cluster = exact({ downAfter: 2000, priorities: [100, 100, 1] })
     const [old, , preferred] = cluster.servers as Three
-    cluster.network.block(old.host, preferred.host)
+    cluster.network.cut(old.host, preferred.host)
     cluster.run(3000)
     old.kill()
     expect(replacedAfter(cluster, 3000)).toBeGreaterThan(1750)

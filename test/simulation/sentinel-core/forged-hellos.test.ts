@@ -110,8 +110,8 @@ describe('a sentinel that missed a failover catches up', () => {
       cluster.run(5000)
       const [leader, , missing] = cluster.sentinels as [SentinelNode, SentinelNode, SentinelNode]
       for (const { host } of cluster.sentinels) {
-        cluster.network.block(host, missing.host)
-        cluster.network.block(missing.host, host)
+        cluster.network.cut(host, missing.host)
+        cluster.network.cut(missing.host, host)
       }
       if (failover === 'kill') cluster.servers[0]!.kill()
       else leader.command('failover', 'm')

@@ -8,7 +8,7 @@ import { Cluster, type ClusterOptions } from './cluster.ts'
 
 function settled(options: Partial<ClusterOptions>): Cluster {
   const cluster = new Cluster({ seed: 1, ...options })
-  cluster.network.latencyMax = 1
+  cluster.setLatency(1, 1)
   for (const node of cluster.sentinels) {
     node.diskLatencyMax = 1
     node.tickMs = TICK_PERIOD_MS

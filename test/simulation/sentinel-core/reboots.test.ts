@@ -108,18 +108,15 @@ describe('no failover', () => {
   test('for a server with data of its own that is attached: it is emptied at once, as by Redis', () => {
     const cluster = settledCluster(8, { downAfter: 30_000 })
     const foreign = cluster.servers[2]!
-    foreign.received(foreignLine, [['SLAVEOF', 'NO', 'ONE']], () => undefined)
+    foreign.slaveof('NO')
     for (let i = 0; i < 40; i++) cluster.run(50)
     foreign.image = { ...foreign.image, id: 'f'.repeat(40), secondOffset: -1, offset: 1e9 }
-    foreign.received(foreignLine, [['SLAVEOF', cluster.servers[0]!.host, '6379']], () => undefined)
+    foreign.slaveof(cluster.servers[0]!.host)
     cluster.run(10_000)
     expect(failovers(cluster)).toBe(0)
     expect(acknowledgedByAll(cluster.servers)).not.toBeNull()
   })
 })
-
-/** A connection of an operator. */
-const foreignLine = { open: true } as Parameters<import('./server-model.ts').ServerModel['received']>[0]
 
 describe('seeds', () => {
   test('what all had acknowledged is never lost, and the rebooted primary becomes a replica', () => {

@@ -120,7 +120,7 @@ function lossCluster(seed: number): Cluster {
     directives: seed % 7 === 0 ? [] : [PATIENT],
     priorities: seed % 5 === 0 ? [100, 50, 100, 0] : [100, 100, 100, 100],
   })
-  cluster.network.latencyMax = cluster.random.pick([2, 5, 40])
+  cluster.setLatency(1, cluster.random.pick([2, 5, 40]))
   return cluster
 }
 

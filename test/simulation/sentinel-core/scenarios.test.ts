@@ -129,8 +129,7 @@ test('a frozen primary is replaced, and demoted when it thaws', () => {
 test('a split vote is retried in a new epoch within two seconds', () => {
   const cluster = settled()
   // Requests travel longer than the candidates wait for each other, so every sentinel votes for itself.
-  cluster.network.latencyMin = 200
-  cluster.network.latencyMax = 200
+  cluster.setLatency(200, 200)
   cluster.run(1000)
   const { now } = cluster.clock
   cluster.servers[0]!.kill()

@@ -10,11 +10,11 @@ import { Pace } from '../../../sentinel/core/pace.ts'
 import { createState } from '../../../sentinel/core/state.ts'
 import type { SentinelState } from '../../../sentinel/core/types.ts'
 import { sign } from '../../../sentinel/io/signatures.ts'
+import { REFUSED } from '../../../shared/ports/dial.ts'
 import type { Reply } from '../../../shared/resp/reply.ts'
-import type { VirtualClock } from '../world/clock.ts'
+import type { Socket, VirtualNetwork } from '../world/network.ts'
 import type { SeededRandom } from '../world/random.ts'
-import type { Connection, Network, Process } from './network.ts'
-import { ServerModel } from './server-model.ts'
+import { type Commands, type Message, Process } from './process.ts'
 
 export type StepFunction = (state: SentinelState, event: Event, now: number) => Action[]
 
@@ -24,12 +24,10 @@ export interface Observer {
   restarted(node: SentinelNode): void
 }
 
-export class SentinelNode implements Process {
-  readonly host: string
+export class SentinelNode extends Process {
   readonly port = 26379
   readonly myid: string
   state: SentinelState
-  alive = false
   diskLatencyMin = 1
   diskLatencyMax = 6
   /** Slower than a process's, which makes long runs cheaper. */
@@ -57,44 +55,32 @@ export class SentinelNode implements Process {
   private file: string[]
   private clockOffset = 0
   private diskFreeAt = 0
-  private life = 0
-  private pausedUntil = 0
-  private inbox: (() => void)[] = []
   private stepping = false
-  private tickQueued = false
   private queue: Event[] = []
   private nextClient = 1
   private readonly replies = new Map<number, (value: unknown) => void>()
-  private readonly links = new Map<number, Connection>()
-  private readonly clock: VirtualClock
-  private readonly network: Network
-  private readonly random: SeededRandom
+  private readonly links = new Map<number, Socket>()
   private readonly observer: Observer
   private readonly stepFunction: StepFunction
 
   constructor(
     host: string,
     file: string[],
-    clock: VirtualClock,
-    network: Network,
+    network: VirtualNetwork,
     random: SeededRandom,
     observer: Observer,
     stepFunction: StepFunction,
   ) {
-    this.host = host
+    super(host, network, random)
     this.myid = random.hex(40)
     this.file = [`sentinel myid ${this.myid}`, ...file]
-    this.clock = clock
-    this.network = network
-    this.random = random
     this.observer = observer
     this.stepFunction = stepFunction
     this.state = this.loaded()
-    network.add(this)
   }
 
   get now(): number {
-    return this.clock.now + this.clockOffset
+    return Math.floor(this.clock.now) + this.clockOffset
   }
 
   private loaded(): SentinelState {
@@ -119,8 +105,7 @@ export class SentinelNode implements Process {
 
   start(): void {
     if (this.alive) return
-    this.alive = true
-    this.life++
+    this.beginLife()
     // A disk on which one process could write nothing also fails at the first write of the next process.
     this.forgot = this.forgetful
     this.refuseOnce = this.forgetful
@@ -129,30 +114,15 @@ export class SentinelNode implements Process {
     this.pace = this.rests ? new Pace() : null
     this.observer.restarted(this)
     this.deliver({ type: 'started' })
-    this.tick(this.life)
+    this.tick()
   }
 
   kill(): void {
     if (!this.alive) return
-    this.alive = false
-    this.life++
-    this.inbox = []
+    this.life.close()
     this.queue = []
-    this.pausedUntil = 0
-    this.tickQueued = false
     this.links.clear()
     this.replies.clear()
-    this.network.processDied(this)
-  }
-
-  pause(ms: number): void {
-    this.pausedUntil = Math.max(this.pausedUntil, this.clock.now + ms)
-    this.clock.after(ms, () => this.wake())
-  }
-
-  wakeNow(): void {
-    this.pausedUntil = this.clock.now
-    this.wake()
   }
 
   /** Its monotonic clock jumps ahead, as after a suspended machine. */
@@ -160,38 +130,14 @@ export class SentinelNode implements Process {
     this.clockOffset += ms
   }
 
-  private get paused(): boolean {
-    return this.clock.now < this.pausedUntil
+  private tick(): void {
+    this.deliver(this.pace?.tick() ?? { type: 'tick' })
+    this.setTimer()
   }
 
-  private wake(): void {
-    while (!this.paused && this.inbox.length > 0) this.inbox.shift()!()
-  }
-
-  whenAwake(work: () => void): void {
-    const { life } = this
-    const guarded = () => {
-      if (this.life === life) work()
-    }
-    if (this.paused || this.inbox.length > 0) this.inbox.push(guarded)
-    else guarded()
-  }
-
-  private tick(life: number): void {
-    if (this.life !== life) return
-    if (!this.tickQueued) {
-      this.tickQueued = true
-      this.whenAwake(() => {
-        this.tickQueued = false
-        this.deliver(this.pace?.tick() ?? { type: 'tick' })
-      })
-    }
-    this.setTimer(life)
-  }
-
-  private setTimer(life: number): void {
+  private setTimer(): void {
     const timer = ++this.timers
-    this.clock.after(this.pace?.periodMs ?? this.tickMs, () => timer === this.timers && this.tick(life))
+    this.life.in(this.pace?.periodMs ?? this.tickMs, () => timer === this.timers && this.tick())
   }
 
   deliver(event: Event): void {
@@ -207,7 +153,7 @@ export class SentinelNode implements Process {
         if (!this.alive) break
       }
       this.observer.stepped(this, next, actions)
-      if (this.pace?.stepped(this.state, next, actions, this.now)) this.setTimer(this.life)
+      if (this.pace?.stepped(this.state, next, actions, this.now)) this.setTimer()
     }
     this.stepping = false
   }
@@ -220,13 +166,7 @@ export class SentinelNode implements Process {
     return client
   }
 
-  accepted(_connection: Connection): void {}
-
-  received(
-    _connection: Connection,
-    commands: readonly (readonly string[])[],
-    reply: (value: unknown) => void,
-  ): void {
+  protected received(commands: Commands, reply: (value: unknown) => void): void {
     const [name, first, ...rest] = commands.at(-1)! as [string, string, ...string[]]
     if (name === 'PING') {
       reply('PONG')
@@ -245,21 +185,14 @@ export class SentinelNode implements Process {
       case 'openLink':
         this.openLink(action)
         break
-      case 'closeLink': {
-        const connection = this.links.get(action.link)
-        if (connection !== undefined) this.network.close(connection)
+      case 'closeLink':
+        this.links.get(action.link)?.destroy()
         this.links.delete(action.link)
         break
-      }
-      case 'send': {
-        const connection = this.links.get(action.link)
-        if (connection === undefined) throw new Error('send on a link that is not open')
-        const { request } = action
-        this.network.request(connection, action.commands, reply => {
-          this.deliver({ type: 'reply', request, reply: reply as Reply })
-        })
+      case 'send':
+        if (!this.links.has(action.link)) throw new Error('send on a link that is not open')
+        this.links.get(action.link)!.post([action.request, action.commands])
         break
-      }
       case 'persist':
         this.persist(action.token)
         break
@@ -281,20 +214,27 @@ export class SentinelNode implements Process {
   }
 
   private openLink(action: Extract<Action, { type: 'openLink' }>): void {
-    const { link, kind, host } = action
-    const connection = this.network.connect(this, host, kind === 'pubsub', action.timeoutMs, () => {
-      const target = this.network.process(host)
-      if (kind === 'pubsub' && target instanceof ServerModel) {
-        target.subscribe(connection, text => this.deliver({ type: 'hello', link, text }))
-      }
-      this.deliver({ type: 'linkUp', link, localAddress: this.host })
-    })
-    connection.onDown = (reason, refused) => {
-      if (this.links.get(link) !== connection) return
-      this.links.delete(link)
-      this.deliver({ type: 'linkDown', link, reason, refused })
+    const { link, kind, host, port } = action
+    const closed = (reason: string | null): void => {
+      if (this.links.get(link) !== socket) return
+      this.perform({ type: 'closeLink', link })
+      this.deliver({
+        type: 'linkDown',
+        link,
+        reason: reason ?? 'Connection closed',
+        refused: reason === REFUSED,
+      })
     }
-    this.links.set(link, connection)
+    const timeout = this.life.after(action.timeoutMs, () => closed('Connection timed out'))
+    const socket = this.network.dial(this.life, host, port, { opened() {}, data() {}, closed })
+    socket.onMessage = ([request, reply]: Message<Reply>) => {
+      if (request !== null) return this.deliver({ type: 'reply', request, reply })
+      if (typeof reply === 'string') return this.deliver({ type: 'hello', link, text: reply })
+      timeout.cancel()
+      if (kind === 'pubsub') socket.post([null, [['SUBSCRIBE']]])
+      this.deliver({ type: 'linkUp', link, localAddress: this.host })
+    }
+    this.links.set(link, socket)
   }
 
   private persist(token: number): void {
@@ -309,9 +249,9 @@ export class SentinelNode implements Process {
       this.clock.now + this.random.between(this.diskLatencyMin, this.diskLatencyMax),
     )
     this.clock.after(this.diskFreeAt - this.clock.now, () => {
-      if (this.life !== life) return
+      if (!life.alive) return
       if (!broken) this.file = lines
-      this.whenAwake(() => {
+      life.now(() => {
         if (!broken) this.forgetful = false
         if (broken) {
           this.forgetful = true

@@ -6,11 +6,11 @@
  */
 import { LineageGuard } from '../../../server/replication/lineage-guard.ts'
 import { ROLE_CHANGED, SHUTTING_DOWN } from '../../../shared/replication/hello.ts'
-import type { VirtualClock } from '../world/clock.ts'
+import type { Socket, VirtualNetwork } from '../world/network.ts'
 import type { SeededRandom } from '../world/random.ts'
 import type { Image, Write } from './data-model.ts'
 import { emptyImage, keysOf, lineageOfImage, mayContinue, renamed, write } from './data-model.ts'
-import type { Connection, Network, Process } from './network.ts'
+import { type Commands, Process } from './process.ts'
 
 const REPLICATION_MS = 100
 /** A replica asks a primary that its guard refused again after this delay. */
@@ -19,11 +19,9 @@ const PUSH_HELLO_DELAY_MAX_MS = 300
 /** How long an up-to-date replica needs to take over. */
 const HANDOVER_MAX_MS = 20
 
-export class ServerModel implements Process {
-  readonly host: string
+export class ServerModel extends Process {
   readonly port = 6379
   readonly priority: number
-  alive = true
   runId: string
   /** null for a primary. */
   masterHost: string | null
@@ -55,32 +53,23 @@ export class ServerModel implements Process {
   private linkedTo = ''
   private askAgainAt = 0
   private rewritten: string | null
-  private pausedUntil = 0
-  private inbox: (() => void)[] = []
-  private subscribers: { connection: Connection; deliver: (text: string) => void }[] = []
+  private readonly subscribers = new WeakSet<Socket>()
   private lastContact = 0
-  private readonly clock: VirtualClock
-  private readonly network: Network
-  private readonly random: SeededRandom
 
   constructor(
     host: string,
     masterHost: string | null,
     priority: number,
-    clock: VirtualClock,
-    network: Network,
+    network: VirtualNetwork,
     random: SeededRandom,
   ) {
-    this.host = host
+    super(host, network, random)
     this.masterHost = masterHost
     this.rewritten = masterHost
     this.priority = priority
-    this.clock = clock
-    this.network = network
-    this.random = random
     this.runId = random.hex(40)
     this.image = emptyImage(random.hex(40))
-    this.startedAt = clock.now
+    this.startedAt = this.clock.now
     const silent = { debug() {}, verbose() {}, notice() {}, warning() {} }
     const guarded = {
       seconds: () => this.guardSeconds,
@@ -90,56 +79,29 @@ export class ServerModel implements Process {
       idleSince: () => false,
     }
     this.guard = new LineageGuard(guarded, silent)
-    network.add(this)
+    this.beginLife()
     this.replicate()
-  }
-
-  get paused(): boolean {
-    return this.clock.now < this.pausedUntil
-  }
-
-  whenAwake(work: () => void): void {
-    if (this.paused || this.inbox.length > 0) this.inbox.push(work)
-    else work()
-  }
-
-  pause(ms: number): void {
-    this.pausedUntil = Math.max(this.pausedUntil, this.clock.now + ms)
-    this.clock.after(ms, () => this.wake())
-  }
-
-  wakeNow(): void {
-    this.pausedUntil = this.clock.now
-    this.wake()
-  }
-
-  private wake(): void {
-    while (!this.paused && this.inbox.length > 0) this.inbox.shift()!()
   }
 
   kill(): void {
     if (!this.alive) return
-    this.alive = false
-    this.inbox = []
-    this.pausedUntil = 0
+    this.life.close()
     this.writesPausedUntil = 0
     this.handingOver = null
-    this.subscribers = []
-    this.network.processDied(this)
     for (const replica of this.connectedReplicas()) replica.readToEnd(this)
   }
 
   /** Ends in an orderly way, which takes a moment. */
   shutDown(): void {
     if (this.isHoldfast) this.publish(SHUTTING_DOWN)
-    this.clock.after(this.network.latencyMax + 1, () => this.kill())
+    this.clock.after(this.network.fastestMs + this.network.slowestMs + 1, () => this.kill())
   }
 
   /** The system delivers what a dead primary has sent, and then the end of the connection. */
   private readToEnd(primary: ServerModel): void {
     const { image, runId } = primary
     if (this.paused || this.linkedTo !== runId || !this.mayTalkTo(primary)) return
-    this.clock.after(this.random.between(this.network.latencyMin, this.network.latencyMax), () => {
+    this.clock.after(this.network.fastestMs + this.random.between(0, this.network.slowestMs), () => {
       if (!this.alive || !this.linkUp || this.linkedTo !== runId) return
       this.image = { ...image }
       this.lastContact = this.clock.now
@@ -180,7 +142,7 @@ export class ServerModel implements Process {
    */
   restart(loadingMs: number, data: 'kept' | 'saved' | 'empty' = 'kept'): void {
     if (this.alive) return
-    this.alive = true
+    this.beginLife()
     const file = data === 'kept' ? this.image : data === 'saved' ? this.saved : null
     this.image = file ?? emptyImage(this.random.hex(40))
     if (file !== null && this.rewritten === null) this.image = renamed(file, this.random.hex(40))
@@ -196,24 +158,14 @@ export class ServerModel implements Process {
     this.linkDownSince = Number.NaN
   }
 
-  subscribe(connection: Connection, deliver: (text: string) => void): void {
-    this.subscribers.push({ connection, deliver })
-  }
-
-  accepted(_connection: Connection): void {}
-
-  received(
-    connection: Connection,
-    commands: readonly (readonly string[])[],
-    reply: (value: unknown) => void,
-  ): void {
-    const replies: unknown[] = []
-    for (const command of commands) replies.push(this.run(connection, command))
+  protected received(commands: Commands, reply: (value: unknown) => void, client: Socket): void {
+    if (commands[0]![0] === 'SUBSCRIBE') return void this.subscribers.add(client)
+    const replies = commands.map(command => this.run(client, command))
     // For a transaction, EXEC contains all commands in between.
-    if (connection.open) reply(commands.at(-1)![0] === 'EXEC' ? replies.slice(1, -1) : replies.at(-1))
+    reply(commands.at(-1)![0] === 'EXEC' ? replies.slice(1, -1) : replies.at(-1))
   }
 
-  private run(connection: Connection, command: readonly string[]): unknown {
+  private run(client: Socket, command: readonly string[]): unknown {
     const loading = this.clock.now < this.loadingUntil
     const name = command[0]!.toUpperCase()
     if (name === 'INFO') return this.infoText(loading)
@@ -236,7 +188,7 @@ export class ServerModel implements Process {
       case 'FAILOVER':
         return this.failover(command[2]!, Number(command[5]))
       case 'CLIENT':
-        if (command[1] === 'KILL') return this.killClients(connection, command[3] === 'pubsub')
+        if (command[1] === 'KILL') return this.killClients(client, command[3] === 'pubsub')
         this.writesPausedUntil = command[1] === 'PAUSE' ? this.clock.now + Number(command[2]) : 0
         return 'OK'
       default:
@@ -244,7 +196,7 @@ export class ServerModel implements Process {
     }
   }
 
-  private slaveof(target: string): void {
+  slaveof(target: string): void {
     if (target === 'NO') {
       if (this.masterHost !== null) {
         this.onPromoted(this)
@@ -302,28 +254,21 @@ export class ServerModel implements Process {
     this.connect(target)
   }
 
-  private killClients(mine: Connection, pubsub: boolean): number {
-    let killed = 0
-    for (const connection of this.network.openConnections()) {
-      if (connection.to !== this || connection === mine || connection.pubsub !== pubsub) continue
-      this.network.reset(connection, 'Connection closed by foreign host')
-      killed++
-    }
-    if (pubsub) this.subscribers = []
-    return killed
+  private killClients(mine: Socket, pubsub: boolean): number {
+    const killed = [...this.clients].filter(each => each !== mine && this.subscribers.has(each) === pubsub)
+    for (const client of killed) client.destroy()
+    return killed.length
   }
 
   publish(text: string): number {
-    this.subscribers = this.subscribers.filter(each => each.connection.open)
-    for (const { connection, deliver } of this.subscribers) {
+    const subscribers = [...this.clients].filter(each => this.subscribers.has(each))
+    for (const client of subscribers) {
       if (this.random.chance(this.dropHello)) continue
-      this.network.push(connection, () => deliver(text))
+      client.post([null, text])
       if (!this.random.chance(this.duplicateHello)) continue
-      this.clock.after(this.random.between(0, PUSH_HELLO_DELAY_MAX_MS), () => {
-        this.network.push(connection, () => deliver(text))
-      })
+      this.clock.after(this.random.between(0, PUSH_HELLO_DELAY_MAX_MS), () => client.post([null, text]))
     }
-    return this.subscribers.length
+    return subscribers.length
   }
 
   private infoText(loading: boolean): string {
@@ -373,7 +318,7 @@ export class ServerModel implements Process {
     this.clock.after(REPLICATION_MS, () => this.replicate())
     if (!this.alive || this.paused) return
     if (this.masterHost === null) this.takeWrites()
-    else this.followPrimary(this.network.process(this.masterHost))
+    else this.followPrimary(this.peers().find(each => each.host === this.masterHost))
   }
 
   private takeWrites(): void {
@@ -383,8 +328,8 @@ export class ServerModel implements Process {
     this.written = this.data
   }
 
-  private followPrimary(primary: Process | undefined): void {
-    if (!(primary instanceof ServerModel)) return
+  private followPrimary(primary: ServerModel | undefined): void {
+    if (primary === undefined) return
     const { now } = this.clock
     const gone = !primary.alive || (this.linkUp && primary.runId !== this.linkedTo)
     if (gone && this.linkUp) this.loseLink()
@@ -398,7 +343,7 @@ export class ServerModel implements Process {
   }
 
   private mayTalkTo(primary: ServerModel): boolean {
-    return this.network.reaches(this.host, primary.host) && this.network.reaches(primary.host, this.host)
+    return !this.network.isCut(this.host, primary.host) && !this.network.isCut(primary.host, this.host)
   }
 
   private loseLink(): void {

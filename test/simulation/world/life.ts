@@ -76,12 +76,15 @@ export class Life implements Timers {
   private holdEvents(ms: number): void {
     this.inbox ??= []
     this.pausedUntil = Math.max(this.pausedUntil, this.time.now + ms)
-    this.time.after(ms, () => {
-      if (this.time.now < this.pausedUntil) return
-      const { inbox } = this
-      this.inbox = null
-      for (const run of inbox ?? []) this.now(run)
-    })
+    this.time.after(ms, () => this.time.now >= this.pausedUntil && this.resume())
+  }
+
+  /** Ends the pause of this thread. */
+  resume(): void {
+    const { inbox } = this
+    this.inbox = null
+    this.pausedUntil = 0
+    for (const run of inbox ?? []) this.now(run)
   }
 
   /**

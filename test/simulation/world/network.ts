@@ -8,22 +8,22 @@ import { HoldingConnection } from '../../../shared/net/holding-connection.ts'
 import { type DialEvents, REFUSED } from '../../../shared/ports/dial.ts'
 import type { Accepted, ConnectionEvents } from '../../../shared/ports/network.ts'
 import type { Random } from '../../../shared/ports/random.ts'
-import type { Transport } from '../../../shared/ports/transport.ts'
 import type { VirtualClock } from './clock.ts'
 import type { Life } from './life.ts'
 
-/** How many bytes the system accepts before a sender has to wait; also the size of a read. */
-const WINDOW = 16 * 1024
 const RETRANSMIT_MS = 200
 const RESET = 'Connection reset by peer'
-const READ_BUFFER = Buffer.alloc(WINDOW)
+const READ_BUFFER = Buffer.alloc(16 * 1024)
 
 export class VirtualNetwork {
   readonly time: VirtualClock
   readonly random: Random
   /** The ends of all open connections. */
   readonly sockets = new Set<Socket>()
-  /** The longest time that a packet takes, and how many of a thousand are lost. */
+  /** How many bytes the system accepts before a sender has to wait; also the size of a read. */
+  window = READ_BUFFER.length
+  /** The least time that a packet takes, how much longer it may take, and how many of a thousand are lost. */
+  fastestMs = 0.05
   slowestMs = 0.5
   lostPerMille = 0
   /** Whether a read may get only a part of what has arrived. */
@@ -34,9 +34,11 @@ export class VirtualNetwork {
   readonly places = new Map<string, number>()
   /** Host names, with their addresses. */
   readonly names = new Map<string, string>()
-  private readonly listening = new Map<string, { life: Life; accept: (connection: Accepted) => void }>()
+  private readonly listening = new Map<string, { life: Life; accept: (connection: Socket) => void }>()
   /** `from>to` for each direction that loses everything. */
   private readonly lossy = new Set<string>()
+  /** By `from>to`: the error of each attempt to connect. */
+  private readonly rejected = new Map<string, string>()
   /** The hosts without power. */
   private readonly unplugged = new Set<string>()
   /** By host: what it may send in a millisecond, over all its connections, and until when that is used up. */
@@ -57,7 +59,15 @@ export class VirtualNetwork {
     return this.lossy.has(`${from}>${to}`)
   }
 
+  /** A firewall resets the connections between two hosts, and rejects new ones from the first, until `heal`. */
+  reject(from: string, to: string, reason = REFUSED): void {
+    this.rejected.set(`${from}>${to}`, reason)
+    for (const socket of this.sockets)
+      if (socket.life.host === from && socket.remoteHost === to) socket.reset()
+  }
+
   heal(): void {
+    this.rejected.clear()
     this.lossy.clear()
   }
 
@@ -79,7 +89,8 @@ export class VirtualNetwork {
       return
     }
     const distanceMs = Math.abs(this.places.get(from)! - this.places.get(to)!) || 0
-    time.after(distanceMs + this.queueMs(from) + 0.05 + (this.slowestMs * random.below(1000)) / 1000, arrive)
+    const jitterMs = (this.slowestMs * random.below(1000)) / 1000
+    time.after(distanceMs + this.queueMs(from) + this.fastestMs + jitterMs, arrive)
   }
 
   private queueMs(from: string): number {
@@ -95,7 +106,7 @@ export class VirtualNetwork {
   }
 
   /** Returns the function that stops listening; null if the address is in use. */
-  listen(life: Life, port: number, accept: (connection: Accepted) => void): (() => void) | null {
+  listen(life: Life, port: number, accept: (connection: Socket) => void): (() => void) | null {
     const address = `${life.host}:${port}`
     if (this.listening.has(address)) return null
     this.listening.set(address, { life, accept })
@@ -106,12 +117,13 @@ export class VirtualNetwork {
     return stop
   }
 
-  dial(life: Life, name: string, port: number, events: DialEvents): Transport {
+  dial(life: Life, name: string, port: number, events: DialEvents): Socket {
     const host = this.names.get(name) ?? name
     const near = new Socket(this, life, `${life.host}:${this.nextPort++}`, host, port)
     const wanted = (): boolean => !near.isClosed
+    const rejection = this.rejected.get(`${life.host}>${host}`)
     const answered = (): void => {
-      if (near.peer === null) near.fail(REFUSED)
+      if (near.peer === null) near.fail(rejection ?? REFUSED)
       if (near.isClosed) return
       near.open({ data: events.data, closed() {} })
       events.opened(near, near.addr, near.laddr)
@@ -119,7 +131,7 @@ export class VirtualNetwork {
     const asked = (): void => {
       if (near.isClosed) return
       const listener = this.listening.get(near.addr)
-      if (listener !== undefined) {
+      if (listener !== undefined && rejection === undefined) {
         const far = new Socket(this, listener.life, near.addr, life.host, Number(near.laddr.split(':')[1]))
         far.peer = near
         near.peer = far
@@ -134,7 +146,7 @@ export class VirtualNetwork {
 }
 
 /** One end of a connection. */
-class Socket extends HoldingConnection implements Accepted {
+export class Socket extends HoldingConnection implements Accepted {
   readonly fd = -1
   readonly remoteHost: string
   readonly addr: string
@@ -149,11 +161,14 @@ class Socket extends HoldingConnection implements Accepted {
   private readonly network: VirtualNetwork
   private events: ConnectionEvents | null = null
   private paused = false
-  /** Sent and not read yet, as Latin-1. The first `WINDOW` bytes are the system's, and outlive the process. */
+  /** Sent and not read yet, as Latin-1. The first `window` bytes are the system's, and outlive the process. */
   private underWay = ''
   /** Sent by a thread that is still working (`Life.work`), so that it is not under way yet. */
   private unsent = ''
   private carrying = false
+  /** Takes what the peer has posted. */
+  onMessage: (message: never) => void = () => {}
+  private readonly posted: unknown[] = []
   /** Whether the end of the stream follows `underWay`. */
   private ended = false
   private readonly onDrained: (() => void)[] = []
@@ -203,7 +218,7 @@ class Socket extends HoldingConnection implements Accepted {
     }
     this.underWay += text
     this.transmit()
-    if (taken === undefined || this.underWay.length <= WINDOW) return true
+    if (taken === undefined || this.underWay.length <= this.network.window) return true
     this.onDrained.push(taken)
     return false
   }
@@ -214,12 +229,31 @@ class Socket extends HoldingConnection implements Accepted {
     this.transmit()
   }
 
+  /** For models, which need no bytes: a value in a packet of its own. It is lost if either end closes first. */
+  post(message: unknown): void {
+    this.posted.push(message)
+    this.network.carry(this.life.host, this.remoteHost, this.arrivePosted, this.isOpen)
+  }
+
+  private readonly isOpen = (): boolean => !this.isClosed
+
+  private readonly arrivePosted = (): void => {
+    const peer = this.peer!
+    const message = this.posted.shift() as never
+    if (peer.vanished) this.bounce()
+    else peer.life.now(() => this.isClosed || peer.isClosed || peer.onMessage(message))
+  }
+
+  private bounce(): void {
+    this.network.carry(this.remoteHost, this.life.host, () => this.fail(RESET), this.wantsToSend)
+  }
+
   pending(): number {
-    return Math.max(0, this.underWay.length - WINDOW) + this.keptBytes
+    return Math.max(0, this.underWay.length - this.network.window) + this.keptBytes
   }
 
   protected whenSent(callback: () => void): void {
-    if (this.underWay.length <= WINDOW) callback()
+    if (this.underWay.length <= this.network.window) callback()
     else this.onDrained.push(callback)
   }
 
@@ -246,7 +280,7 @@ class Socket extends HoldingConnection implements Accepted {
     this.ended = true
     this.events = null
     this.onDrained.length = 0
-    this.underWay = this.underWay.slice(0, WINDOW)
+    this.underWay = this.underWay.slice(0, this.network.window)
     this.life.atEnd.delete(this.destroy)
     this.network.sockets.delete(this)
     this.transmit()
@@ -304,16 +338,14 @@ class Socket extends HoldingConnection implements Accepted {
       return this.network.time.after(Math.min(this.life.blockedMs, 50), this.arrive)
     this.carrying = false
     if (this.vanished) return
-    if (peer.vanished) {
-      this.network.carry(this.remoteHost, this.life.host, () => this.fail(RESET), this.wantsToSend)
-    }
+    if (peer.vanished) this.bounce()
     if (peer.isClosed || peer.paused || peer.events === null) return
     const isPassedOver = this.metWork && peer.life.isWorking
     this.metWork = peer.life.isWorking
     if (peer.life.isPaused) return peer.life.now(isPassedOver ? this.arriveAtOnce : this.transmit)
     if (this.underWay.length === 0) return this.unsent !== '' && this.life.alive ? undefined : peer.destroy()
     const { random, splitsPackets } = this.network
-    const most = Math.min(this.underWay.length, WINDOW)
+    const most = Math.min(this.underWay.length, this.network.window)
     const n = splitsPackets && random.below(4) === 0 ? 1 + random.below(most) : most
     // The slice flattens the string. If latin1Write has to, and that collects garbage, V8 may abort.
     const { underWay } = this
@@ -322,7 +354,7 @@ class Socket extends HoldingConnection implements Accepted {
     this.network.carried(this.life.host, n)
     this.transmit()
     peer.events.data(READ_BUFFER, n)
-    if (this.onDrained.length === 0 || this.underWay.length > WINDOW) return
+    if (this.onDrained.length === 0 || this.underWay.length > this.network.window) return
     for (const callback of this.onDrained.splice(0)) this.life.now(callback)
   }
 }

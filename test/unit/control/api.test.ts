@@ -36,11 +36,11 @@ test('topology: each process as it sees the others', async () => {
     role: 'master',
     offset: primary.server.replicationLog.end,
     master: null,
-    replicas: [{ ip: 'node', state: 'online', lag_bytes: 0 }],
+    replicas: [{ ip: 'node1', state: 'online', lag_bytes: 0 }],
   })
   expect((await get(onReplica, '/topology')).json).toMatchObject({
     role: 'slave',
-    master: { host: 'node', link_up: true },
+    master: { host: 'node0', link_up: true },
   })
   expect((await get(onSentinel, '/topology')).json).toMatchObject({
     role: 'sentinel',
@@ -124,7 +124,7 @@ test('actions do what the command does, and say no in its words', async () => {
 })
 
 test('a server that sentinels watch leaves the failover to them', async () => {
-  const { network, primary: watched } = replicatedPair()
+  const { world, primary: watched } = replicatedPair()
   const heard: Uint8Array[] = []
   watched.server.pubsub.listen('__sentinel__:hello', message => heard.push(message))
   const control = serverControl(watched, options)
@@ -134,7 +134,7 @@ test('a server that sentinels watch leaves the failover to them', async () => {
     status: 409,
     json: { detail: expect.stringContaining('POST /api/v1/actions/failover with {"master":"shop"}') },
   })
-  network.run(31_000)
+  world.run(31_000)
   expect((await post(control, 'failover')).status).toBe(202)
   await control.close()
 })

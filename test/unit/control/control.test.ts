@@ -136,7 +136,7 @@ test('servingz: a sentinel gets clients without a quorum, in TILT and with its p
 })
 
 test('servingz: a replica gets clients while it answers reads with the data of its primary', async () => {
-  const { network, primary, replica } = replicatedPair()
+  const { world, primary, replica } = replicatedPair()
   const [onPrimary, onReplica] = [primary, replica].map(node => opened(serverControl(node)))
   const probes = async (control = onReplica) => [
     (await get(control, '/readyz')).status,
@@ -145,8 +145,8 @@ test('servingz: a replica gets clients while it answers reads with the data of i
   expect(await probes()).toEqual([200, 200])
   expect((await get(onReplica, '/servingz?role=primary')).status).toBe(503)
 
-  network.unplug(0)
-  network.run(70_000)
+  world.isolate(0)
+  world.run(70_000)
   const reason = async () => (await get(onReplica, '/readyz')).json.reason
   expect([await probes(), await reason()]).toEqual([[503, 200], 'link with MASTER is down'])
   replica.ask('CONFIG SET replica-serve-stale-data no')
@@ -161,7 +161,7 @@ test('servingz: a replica gets clients while it answers reads with the data of i
   expect(await probes(onPrimary)).toEqual([503, 503])
   primary.server.shuttingDown = false
   // It has never had the data of this primary.
-  primary.ask('REPLICAOF node 1')
+  primary.ask('REPLICAOF node1 6379')
   expect(await probes(onPrimary)).toEqual([503, 503])
 })
 

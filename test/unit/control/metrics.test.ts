@@ -6,7 +6,7 @@ import type { Control } from '../../../shared/control/control.ts'
 import { type Exposition, parseExposition } from './exposition.ts'
 import { ask, replicatedPair, sentinelControl, serverControl, watchingCore } from './scenes.ts'
 
-const { network, primary, replica } = replicatedPair()
+const { world, primary, replica } = replicatedPair()
 const onPrimary = serverControl(primary)
 const onReplica = serverControl(replica)
 const core = watchingCore()
@@ -64,7 +64,7 @@ test('how long commands took is a summary and a histogram, spikes are gauges', a
 
 test('a primary exports what happened to it', async () => {
   const { samples } = await scrape(onPrimary)
-  const peer = 'slave_ip="node",slave_port="6379"'
+  const peer = 'slave_ip="node1",slave_port="6379"'
   const expected: Record<string, number> = {
     redis_up: 1,
     redis_connected_clients: 1,
@@ -99,12 +99,12 @@ test('a primary exports what happened to it', async () => {
 
 test('a replica exports its view of the primary', async () => {
   const { samples } = await scrape(onReplica)
-  const of = '{master_host="node",master_port="0"}'
+  const of = '{master_host="node0",master_port="6379"}'
   expect(samples.get(`redis_master_link_up${of}`)).toBe(1)
   expect(samples.get(`redis_master_last_io_seconds_ago${of}`)).toBeLessThan(10)
   expect(samples.get(`redis_master_sync_in_progress${of}`)).toBe(0)
   expect(samples.get(`redis_slave_repl_offset${of}`)).toBe(replica.server.replicationLog.end)
-  expect(samples.get('redis_slave_info{master_host="node",master_port="0",read_only="1"}')).toBe(1)
+  expect(samples.get('redis_slave_info{master_host="node0",master_port="6379",read_only="1"}')).toBe(1)
 })
 
 test('what is observed lands in histograms and counters', async () => {
@@ -138,13 +138,13 @@ test('the lag of a replica is a histogram, until the replica leaves', async () =
   pair.primary.ask('SET late 1')
   sample()
   const name = 'holdfast_replication_lag_sampled'
-  const peer = 'slave_ip="node",slave_port="6379"'
+  const peer = 'slave_ip="node1",slave_port="6379"'
   const { samples } = await scrape(control)
   expect(samples.get(`${name}_bytes_bucket{le="0",${peer}}`)).toBe(1)
   expect(samples.get(`${name}_bytes_sum{${peer}}`)).toBe(replicationLog.end - acknowledged)
   expect(samples.get(`${name}_seconds_count{${peer}}`)).toBe(2)
   pair.replica.ask('REPLICAOF NO ONE')
-  pair.network.run(1000)
+  pair.world.run(1000)
   sample()
   expect([...(await scrape(control)).samples.keys()].filter(key => key.startsWith(name))).toEqual([])
   await control.close()
@@ -178,7 +178,7 @@ test('event-loop lag and garbage collection are seen', async () => {
 test('totals never fall between scrapes, and grow with what happens', async () => {
   const before = await scrape(onPrimary)
   primary.ask('SET c 1', 'SET c 2')
-  network.run(100)
+  world.run(100)
   const after = await scrape(onPrimary)
   expect(totals(before).length).toBeGreaterThan(50)
   for (const [key, value] of totals(before)) expect(after.samples.get(key), key).toBeGreaterThanOrEqual(value)

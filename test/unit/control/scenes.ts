@@ -11,19 +11,19 @@ import { Connections } from '../../../shared/control/connections.ts'
 import type { Control } from '../../../shared/control/control.ts'
 import { EventLog } from '../../../shared/control/event-log.ts'
 import type { InternalClient } from '../../../shared/control/internal-client.ts'
-import { Network, type SimNode } from '../replication/network.ts'
+import { Servers, type SimNode } from '../replication/servers.ts'
 import { TestPort } from '../sentinel/commands/fixture.ts'
 import { Core } from '../sentinel/core/harness.ts'
 import { lookAt } from '../sentinel/look.ts'
 
 /** A primary and its replica, in sync. */
-export function replicatedPair(): { network: Network; primary: SimNode; replica: SimNode } {
-  const network = new Network(1, 2)
-  const [primary, replica] = network.nodes as [SimNode, SimNode]
+export function replicatedPair(): { world: Servers; primary: SimNode; replica: SimNode } {
+  const world = new Servers(1, 2)
+  const [primary, replica] = world.nodes as [SimNode, SimNode]
   primary.ask('SET a 1', 'SET b 1 EX 100', 'GET a', 'GET nokey', 'LPUSH a x')
-  replica.ask('REPLICAOF node 0')
-  network.run(3000)
-  return { network, primary, replica }
+  replica.ask('REPLICAOF node0 6379')
+  world.run(3000)
+  return { world, primary, replica }
 }
 
 /** A sentinel that receives messages from its master, a replica and two peers. */

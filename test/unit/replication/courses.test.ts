@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest'
 import type { SeededRandom } from '../../simulation/world/random.ts'
-import { Network, type SimNode } from './network.ts'
+import { Servers, type SimNode } from './servers.ts'
 
 const KEYS = 2000
 
@@ -26,57 +26,56 @@ const COMMANDS: ((r: SeededRandom) => string[])[] = [
 ]
 
 /** Two servers diverge from a common past, then one follows the other. */
-function part(network: Network, a: SimNode, b: SimNode): void {
-  b.ask(`REPLICAOF node ${a.index}`)
-  network.run(600)
+function part(world: Servers, a: SimNode, b: SimNode): void {
+  b.ask(`REPLICAOF ${a.host} 6379`)
+  world.run(600)
   b.ask('REPLICAOF NO ONE')
-  for (let n = network.random.below(4); n >= 0; n--) a.ask(`INCR a${n}`)
-  for (let n = network.random.below(8); n >= 0; n--) b.ask(`INCR b${n}`)
-  a.ask(`REPLICAOF node ${b.index}`)
-  network.run(100)
+  for (let n = world.random.below(4); n >= 0; n--) a.ask(`INCR a${n}`)
+  for (let n = world.random.below(8); n >= 0; n--) b.ask(`INCR b${n}`)
+  a.ask(`REPLICAOF ${b.host} 6379`)
+  world.run(100)
 }
 
 /** The run of a seed: faults, then none; true when it had partial and full syncs. */
 function course(seed: number): { partial: number; full: number } {
   const backlog = seed % 3 === 0 ? '1mb' : `${500 + (seed % 7) * 1000}`
-  const network = new Network(seed, 4, {
+  const world = new Servers(seed, 4, {
     'repl-backlog-size': backlog,
     'repl-diskless-load': seed % 4 === 0 ? 'flush-before-load' : 'disabled',
     'repl-ping-replica-period': '1',
   })
-  const { nodes, random } = network
+  const { nodes, random } = world
   nodes[0]!.ask(...Array.from({ length: KEYS }, (_, i) => `SET k${i} value-${i}`))
-  nodes[1]!.ask('REPLICAOF node 0')
-  nodes[2]!.ask('REPLICAOF node 0')
-  nodes[3]!.ask('REPLICAOF node 1')
+  nodes[1]!.ask('REPLICAOF node0 6379')
+  nodes[2]!.ask('REPLICAOF node0 6379')
+  nodes[3]!.ask('REPLICAOF node1 6379')
   for (let i = 0; i < 150; i++) {
-    network.run(random.below(60))
+    world.run(random.below(60))
     const node = nodes[random.below(4)]!
     for (let n = random.below(6); n > 0; n--) node.ask(...COMMANDS[random.below(COMMANDS.length)]!(random))
     const event = random.below(30)
-    if (event < 3) network.cut(random.below(8))
+    if (event < 3) world.cut(random.below(8))
     else if (event === 3) node.ask('REPLICAOF NO ONE')
     else if (event === 4) {
       const target = random.below(4)
-      if (target !== node.index) node.ask(`REPLICAOF node ${target}`)
+      if (nodes[target] !== node) node.ask(`REPLICAOF node${target} 6379`)
     } else if (event === 5) node.ask('FAILOVER TIMEOUT 300')
     else if (event === 6) node.ask('FAILOVER ABORT')
-    else if (event === 7) part(network, node, nodes[(node.index + 1) % 4]!)
+    else if (event === 7) part(world, node, nodes[(nodes.indexOf(node) + 1) % 4]!)
   }
-  network.run(1000)
+  world.run(1000)
   nodes[0]!.ask('REPLICAOF NO ONE')
-  for (const i of [1, 2, 3]) nodes[i]!.ask(`REPLICAOF node ${i === 3 ? 1 : 0}`)
+  for (const i of [1, 2, 3]) nodes[i]!.ask(`REPLICAOF node${i === 3 ? 1 : 0} 6379`)
   // A refused payload or a failed failover may be waiting for its next attempt.
-  network.run(15_000)
+  world.run(15_000)
   nodes[0]!.ask('SELECT 1', 'SET last word')
-  network.run(3_000)
+  world.run(3_000)
   const [primary, ...replicas] = nodes
   const offset = (node: SimNode) => node.server.replicationLog.end
   // A PING may be on its way.
-  for (let i = 0; i < 200 && replicas.some(replica => offset(replica) !== offset(primary!)); i++)
-    network.run(3)
+  for (let i = 0; i < 200 && replicas.some(replica => offset(replica) !== offset(primary!)); i++) world.run(3)
   for (const replica of replicas) {
-    const where = `seed ${seed}, node ${replica.index}`
+    const where = `seed ${seed}, ${replica.host}`
     expect(replica.replication.linkUp(), `${where}: ${replica.log.slice(-8).join('\n')}`).toBe(true)
     expect(replica.dump(), where).toEqual(primary!.dump())
     expect(offset(replica), where).toBe(offset(primary!))

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { History, NO_ID } from '../../../server/replication/history.ts'
 import { SeededRandom } from '../../simulation/world/random.ts'
-import { Network } from './network.ts'
+import { Servers } from './servers.ts'
 
 const random = SeededRandom.fromState(1)
 
@@ -37,7 +37,7 @@ test('a history taken over has no past', () => {
 })
 
 test('a replica that asks for no number is refused, and the log says so', () => {
-  const [primary] = new Network(1, 1).nodes
+  const [primary] = new Servers(1, 1).nodes
   expect(primary!.ask('PSYNC ? offset')).toBe('-ERR value is not an integer or out of range\r\n')
   expect(primary!.log.at(-1)).toBe(
     'Replica test:<unknown-replica-port> asks for synchronization but with a wrong offset',

@@ -3,14 +3,14 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { LineageGuard } from '../../../server/replication/lineage-guard.ts'
 import { unknownLineage } from '../../../shared/replication/lineage.ts'
-import { Network, type SimNode } from './network.ts'
+import { Servers, type SimNode } from './servers.ts'
 
 const KEYS = 100
 const VALUES = Array.from({ length: KEYS }, (_, i) => `SET k${i} v`)
 const DIRECTIVES = { 'repl-ping-replica-period': '1', 'replica-lineage-guard-seconds': '20' }
 
-let network: Network
-const node = (index: number): SimNode => network.nodes[index]!
+let world: Servers
+const node = (index: number): SimNode => world.nodes[index]!
 const keys = (index: number): number => node(index).dump().length
 const info = (index: number, field: string): string | undefined =>
   new RegExp(`^${field}:(.*)\r$`, 'm').exec(node(index).ask('INFO replication'))?.[1]
@@ -18,18 +18,18 @@ const warnings = (index: number): string[] => node(index).log.filter(text => tex
 
 /** Node 0 is a primary with keys, node 1 its replica. */
 function pair(count = 3, directives: Record<string, string> = {}): void {
-  network = new Network(1, count, { ...DIRECTIVES, ...directives })
+  world = new Servers(1, count, { ...DIRECTIVES, ...directives })
   node(0).ask(...VALUES)
-  node(1).ask('REPLICAOF node 0')
-  network.run(1000)
+  node(1).ask('REPLICAOF node0 6379')
+  world.run(1000)
   node(0).ask('SET last one')
-  network.run(500)
+  world.run(500)
   expect(keys(1)).toBe(KEYS + 1)
 }
 
 /** The process ends and another one starts at its address, without data or with what it `has`. */
 function restart(index: number, has: string[] = []): void {
-  network.reboot(index, { ...DIRECTIVES })
+  world.reboot(index, { ...DIRECTIVES })
   if (has.length > 0) node(index).ask(...has)
 }
 
@@ -46,7 +46,7 @@ describe('a primary that restarted without data', () => {
     const offset = info(1, 'slave_repl_offset')
     const id = info(1, 'master_replid')
     restart(0)
-    network.run(5000)
+    world.run(5000)
     expect(keys(1)).toBe(KEYS + 1)
     expect(node(1).ask('GET last')).toBe('$3\r\none\r\n')
     expect(info(1, 'master_lineage_guard')).toBe('1')
@@ -59,16 +59,16 @@ describe('a primary that restarted without data', () => {
     expect(node(0).server.stats.syncFull).toBe(0)
     expect(warnings(1)).toEqual([
       expect.stringMatching(
-        /^Lineage guard: MASTER node:0 came back .*, 0 keys, we are at [0-9a-f]{40}:\d+, 101 keys\. .*REPLICAOF node 0 takes/,
+        /^Lineage guard: MASTER node0:6379 came back .*, 0 keys, we are at [0-9a-f]{40}:\d+, 101 keys\. .*REPLICAOF node0 6379 takes/,
       ),
     ])
   })
 
   test('is followed when nobody decided in time', () => {
     restart(0, ['SET new data'])
-    network.run(19_000)
+    world.run(19_000)
     expect(keys(1)).toBe(KEYS + 1)
-    network.run(4000)
+    world.run(4000)
     expect(node(1).dump()).toEqual(node(0).dump())
     expect(info(1, 'master_link_status')).toBe('up')
     expect(info(1, 'master_lineage_guard')).toBeUndefined()
@@ -78,35 +78,35 @@ describe('a primary that restarted without data', () => {
   test('is followed at once when the directive is 0, before or meanwhile', () => {
     pair(2, { 'replica-lineage-guard-seconds': '0' })
     restart(0, ['SET new data'])
-    network.run(3000)
+    world.run(3000)
     expect(keys(1)).toBe(1)
     pair()
     restart(0, ['SET new data'])
-    network.run(3000)
+    world.run(3000)
     node(1).server.store.set([['replica-lineage-guard-seconds', '0']])
-    network.run(3000)
+    world.run(3000)
     expect(keys(1)).toBe(1)
   })
 
   test('is followed at once when REPLICAOF names it again', () => {
     restart(0, ['SET new data'])
-    network.run(3000)
+    world.run(3000)
     expect(keys(1)).toBe(KEYS + 1)
-    expect(node(1).ask('REPLICAOF node 0')).toMatch(/^\+OK/)
-    network.run(3000)
+    expect(node(1).ask('REPLICAOF node0 6379')).toMatch(/^\+OK/)
+    world.run(3000)
     expect(node(1).dump()).toEqual(node(0).dump())
     expect(warnings(1).at(-1)).toBe('Lineage guard: ended by REPLICAOF.')
   })
 
   test('follows the replica that was promoted, as do the others, by a partial sync', () => {
-    node(2).ask('REPLICAOF node 0')
-    network.run(1000)
+    node(2).ask('REPLICAOF node0 6379')
+    world.run(1000)
     restart(0)
-    network.run(3000)
+    world.run(3000)
     node(1).ask('REPLICAOF NO ONE')
-    node(0).ask('REPLICAOF node 1')
-    node(2).ask('REPLICAOF node 1')
-    network.run(3000)
+    node(0).ask('REPLICAOF node1 6379')
+    node(2).ask('REPLICAOF node1 6379')
+    world.run(3000)
     expect([0, 1, 2].map(keys)).toEqual([KEYS + 1, KEYS + 1, KEYS + 1])
     expect(node(1).server.stats.syncPartialOk).toBe(1)
   })
@@ -116,27 +116,27 @@ describe('a primary that restarted without data', () => {
       0,
       Array.from({ length: 3 * KEYS }, (_, i) => `SET n${i} ${'long'.repeat(50)}`),
     )
-    network.run(10_000)
+    world.run(10_000)
     expect(keys(1)).toBe(KEYS + 1)
   })
 
   test('and once more: the time begins anew', () => {
     restart(0)
-    network.run(15_000)
+    world.run(15_000)
     restart(0)
-    network.run(15_000)
+    world.run(15_000)
     expect(keys(1)).toBe(KEYS + 1)
-    network.run(8000)
+    world.run(8000)
     expect(keys(1)).toBe(0)
   })
 
   test('a replica of the replica keeps its data as long, and not longer', () => {
-    node(2).ask('REPLICAOF node 1')
-    network.run(1000)
+    node(2).ask('REPLICAOF node1 6379')
+    world.run(1000)
     restart(0, ['SET new data'])
-    network.run(15_000)
+    world.run(15_000)
     expect([1, 2].map(keys)).toEqual([KEYS + 1, KEYS + 1])
-    network.run(9000)
+    world.run(9000)
     expect([1, 2].map(keys)).toEqual([1, 1])
   })
 
@@ -145,10 +145,10 @@ describe('a primary that restarted without data', () => {
     const { end } = node(1).server.replicationLog
     restart(0)
     restart(1, VALUES)
-    node(1).server.store.put('replicaof', ['node', '0'])
+    node(1).server.store.put('replicaof', ['node0', '6379'])
     node(1).replication.takeRole()
-    restored(1, id, end, 'node 0')
-    network.run(5000)
+    restored(1, id, end, 'node0 6379')
+    world.run(5000)
     expect(keys(1)).toBe(KEYS)
     expect(info(1, 'master_lineage_guard')).toBe('1')
   })
@@ -156,10 +156,10 @@ describe('a primary that restarted without data', () => {
   test('and a replica that was killed too, whose file says only where the data comes from', () => {
     restart(0)
     restart(1, VALUES)
-    node(1).server.store.put('replicaof', ['node', '0'])
+    node(1).server.store.put('replicaof', ['node0', '6379'])
     node(1).replication.takeRole()
-    node(1).replication.comesFrom('node 0')
-    network.run(5000)
+    node(1).replication.comesFrom('node0 6379')
+    world.run(5000)
     expect(keys(1)).toBe(KEYS)
     expect(info(1, 'master_lineage_guard')).toBe('1')
   })
@@ -167,10 +167,10 @@ describe('a primary that restarted without data', () => {
   test('not a replica that restarted from a file of another primary', () => {
     restart(0)
     restart(1, VALUES)
-    node(1).server.store.put('replicaof', ['node', '0'])
+    node(1).server.store.put('replicaof', ['node0', '6379'])
     node(1).replication.takeRole()
-    restored(1, 'e'.repeat(40), 5000, 'node 2')
-    network.run(5000)
+    restored(1, 'e'.repeat(40), 5000, 'node2 6379')
+    world.run(5000)
     expect(keys(1)).toBe(0)
   })
 })
@@ -181,7 +181,7 @@ describe('a primary that restarted from a file', () => {
     const { end } = node(0).server.replicationLog
     restart(0, VALUES)
     restored(0, id, end)
-    network.run(3000)
+    world.run(3000)
     expect(info(1, 'master_link_status')).toBe('up')
     expect(node(0).server.stats.syncPartialOk).toBe(1)
     expect(warnings(1)).toEqual([])
@@ -190,11 +190,11 @@ describe('a primary that restarted from a file', () => {
   test('that lacks only keepalives is followed at once', () => {
     const { id } = node(0).replication.history
     const { end } = node(0).server.replicationLog
-    network.run(10_000)
+    world.run(10_000)
     expect(node(1).server.replicationLog.end).toBeGreaterThan(end)
     restart(0, ['SET k v'])
     restored(0, id, end)
-    network.run(3000)
+    world.run(3000)
     expect(info(1, 'master_link_status')).toBe('up')
     expect(warnings(1)).toEqual([])
   })
@@ -203,13 +203,13 @@ describe('a primary that restarted from a file', () => {
     const { id } = node(0).replication.history
     const { end } = node(0).server.replicationLog
     node(0).ask('SET after save')
-    network.run(10_000)
+    world.run(10_000)
     restart(
       0,
       Array.from({ length: KEYS + 1 }, (_, i) => `SET k${i} v`),
     )
     restored(0, id, end)
-    network.run(3000)
+    world.run(3000)
     expect(node(1).ask('GET after')).toBe('$4\r\nsave\r\n')
     expect(info(1, 'master_lineage_guard')).toBe('1')
   })
@@ -218,40 +218,40 @@ describe('a primary that restarted from a file', () => {
 describe('no guard', () => {
   test('for a primary that was emptied and lives, nor one that lives under a new name', () => {
     node(0).ask('FLUSHALL')
-    network.cut(0)
-    network.run(1000)
+    world.cut(0)
+    world.run(1000)
     expect(keys(1)).toBe(0)
     node(0).ask('SET a b')
-    network.run(5000)
+    world.run(5000)
     node(0).replication.history.renew()
-    network.cut(0)
-    network.run(2000)
+    world.cut(0)
+    world.run(2000)
     expect(info(1, 'master_replid')).toBe(node(0).replication.history.id)
     expect(warnings(1)).toEqual([])
   })
 
   test('for another primary that REPLICAOF names, whatever it holds', () => {
-    node(1).ask('REPLICAOF node 2')
-    network.run(3000)
+    node(1).ask('REPLICAOF node2 6379')
+    world.run(3000)
     expect(keys(1)).toBe(0)
     expect(warnings(1)).toEqual([])
   })
 
   test('for a replica without keys', () => {
     node(0).ask('FLUSHALL')
-    network.run(1000)
+    world.run(1000)
     restart(0, ['SET a b'])
-    network.run(3000)
+    world.run(3000)
     expect(keys(1)).toBe(1)
     expect(warnings(1)).toEqual([])
   })
 
   test('for a primary that has served for longer than the guard lasts', () => {
-    network.unplug(1)
+    world.isolate(1)
     restart(0, ['SET worth more'])
-    network.run(30_000)
-    network.plug(1)
-    network.run(5000)
+    world.run(30_000)
+    world.network.heal()
+    world.run(5000)
     expect(node(1).dump()).toEqual(node(0).dump())
   })
 })

@@ -1,17 +1,16 @@
 /* Clients that follow a replica's redirection (CLIENT CAPA); the replies are those of Valkey 9.1. */
 import { expect, test } from 'vitest'
-import { Network, type SimNode } from './network.ts'
+import { Servers, type SimNode } from './servers.ts'
 
-const ELSEWHERE = '-REDIRECT node:0\r\n'
+const ELSEWHERE = '-REDIRECT node0:6379\r\n'
 
-function pair(): [primary: SimNode, replica: SimNode, network: Network] {
-  // A replica announces its port, which is a node's number here.
-  const network = new Network(1, 2, { port: '1' })
-  const [primary, replica] = network.nodes as [SimNode, SimNode]
+function pair(): [primary: SimNode, replica: SimNode, world: Servers] {
+  const world = new Servers(1, 2)
+  const [primary, replica] = world.nodes as [SimNode, SimNode]
   primary.ask('SET x 1')
-  replica.ask('REPLICAOF node 0')
-  network.run(1000)
-  return [primary, replica, network]
+  replica.ask('REPLICAOF node0 6379')
+  world.run(1000)
+  return [primary, replica, world]
 }
 
 test('a replica sends requests for keys to its primary, and answers the others', () => {
@@ -30,11 +29,11 @@ test('a replica sends requests for keys to its primary, and answers the others',
 })
 
 test('a transaction that was begun on the primary is sent elsewhere as a whole', () => {
-  const [, replica, network] = pair()
+  const [, replica, world] = pair()
   replica.ask('REPLICAOF NO ONE')
   expect(replica.ask('CLIENT CAPA redirect', 'MULTI', 'SET x 2')).toBe('+OK\r\n+OK\r\n+QUEUED\r\n')
-  replica.turn(() => replica.replication.follow('node', 0))
-  network.run(1000)
+  replica.turn(() => replica.replication.follow('node0', 6379))
+  world.run(1000)
   expect(replica.ask('EXEC', 'EXEC')).toBe(`${ELSEWHERE}-ERR EXEC without MULTI\r\n`)
 })
 
@@ -48,13 +47,13 @@ test('after READONLY it reads there, until READWRITE or RESET', () => {
 })
 
 test('while a failover runs it lets them wait: the other one may not have its new role yet', () => {
-  const [primary, replica, network] = pair()
+  const [primary, replica, world] = pair()
   primary.ask('CLIENT CAPA redirect')
   expect(primary.ask('FAILOVER')).toBe('+OK\r\n')
-  for (let ms = 0; ms < 1000 && !primary.replication.isReplica(); ms++) network.run(1)
+  for (let ms = 0; ms < 1000 && !primary.replication.isReplica(); ms++) world.run(1)
   expect(primary.server.pauses.has('failover')).toBe(true)
   expect(primary.ask('GET x')).toBe('')
-  network.run(1000)
+  world.run(1000)
   expect(replica.replication.isReplica()).toBe(false)
-  expect(primary.heard()).toBe('-REDIRECT node:1\r\n')
+  expect(primary.heard()).toBe('-REDIRECT node1:6379\r\n')
 })

@@ -2,8 +2,9 @@
  * Peers that accept a connection and then send nothing, at each stage: repl-timeout ends the link with
  * Redis's log lines.
  */
-import { expect, test } from 'vitest'
-import { Network } from './network.ts'
+import { expect, test, vi } from 'vitest'
+import { Life } from '../../simulation/world/life.ts'
+import { Servers } from './servers.ts'
 
 const CONNECTING = 'Timeout connecting to the MASTER...'
 const PAYLOAD = 'Timeout receiving bulk data from MASTER...'
@@ -22,47 +23,36 @@ const STAGES: [stage: string, says: string[], words: string][] = [
 ]
 
 test.each(STAGES)('a primary that is silent at %s', (_, says, words) => {
-  const network = new Network(1, 1, { 'repl-timeout': '5', masterauth: 'secret' })
-  const node = network.nodes[0]!
-  let connections = 0
-  node.dial = (_port, events) => {
-    connections++
+  const world = new Servers(1, 1, { 'repl-timeout': '5', masterauth: 'secret' })
+  const node = world.nodes[0]!
+  const dial = vi.spyOn(world.network, 'dial')
+  if (says.length === 0) world.network.unplug('node9')
+  world.network.splitsPackets = false
+  world.network.listen(new Life(world.time, 'node9'), 6379, connection => {
     const left = [...says]
-    const speak = (): void => {
+    const data = (): void => {
       const bytes = Buffer.from(left.shift() ?? '')
-      if (bytes.length > 0) network.after(1, () => node.turn(() => events.data(bytes, bytes.length)))
+      connection.send(bytes, 0, bytes.length)
     }
-    const transport = {
-      send() {
-        speak()
-        return true
-      },
-      pending: () => 0,
-      drained() {},
-      end() {},
-      destroy() {},
-      pause() {},
-    }
-    if (says.length > 0) network.after(1, () => node.turn(() => events.opened(transport, 'a:1', 'b:2')))
-    return transport
-  }
-  node.ask('REPLICAOF node 9')
-  network.run(4000)
+    connection.open({ data, closed() {} })
+  })
+  node.ask('REPLICAOF node9 6379')
+  world.run(4000)
   expect(node.log.join('\n')).not.toContain('Timeout')
-  expect(connections).toBe(1)
-  network.run(4000)
+  expect(dial).toHaveBeenCalledTimes(1)
+  world.run(4000)
   expect(node.log.join('\n')).toContain(words)
-  expect(connections).toBe(2)
+  expect(dial).toHaveBeenCalledTimes(2)
 })
 
 test('a replica that is silent', () => {
-  const network = new Network(1, 2, { 'repl-timeout': '5', 'repl-ping-replica-period': '1' })
-  const [primary, replica] = network.nodes as [(typeof network.nodes)[0], (typeof network.nodes)[0]]
-  replica.ask('REPLICAOF node 0')
-  network.run(1000)
+  const world = new Servers(1, 2, { 'repl-timeout': '5', 'repl-ping-replica-period': '1' })
+  const [primary, replica] = world.nodes as [(typeof world.nodes)[0], (typeof world.nodes)[0]]
+  replica.ask('REPLICAOF node0 6379')
+  world.run(1000)
   expect(primary.replication.primary.peers.size).toBe(1)
   // It receives, but sends nothing.
   replica.replication.link.acknowledge = () => {}
-  network.run(8000)
+  world.run(8000)
   expect(primary.log.join('\n')).toContain('Disconnecting timedout replica (streaming sync)')
 })

@@ -4,7 +4,7 @@ import { scriptingCommands } from '../../../server/commands/scripting/index.ts'
 import { clientState } from '../../../shared/client/client.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 import { AofRoom, loaded } from '../persistence/aof/aof-room.ts'
-import { Network, type SimNode } from '../replication/network.ts'
+import { Servers, type SimNode } from '../replication/servers.ts'
 import { SLOW, SPIN, Stepper } from './stepper.ts'
 
 function scene(options: Record<string, string> = {}) {
@@ -53,16 +53,16 @@ test('a disk that fails does not stop it half-way', () => {
 
 /** A primary and a replica that has asked for a sync. */
 function pair(delaySeconds = 0) {
-  const network = new Network(1, 2, { port: '1' })
-  const [primary, replica] = network.nodes as [SimNode, SimNode]
+  const world = new Servers(1, 2)
+  const [primary, replica] = world.nodes as [SimNode, SimNode]
   primary.server.store.set([['repl-diskless-sync-delay', String(delaySeconds)]])
-  replica.ask('REPLICAOF node 0')
-  network.run(500)
+  replica.ask('REPLICAOF node0 6379')
+  world.run(500)
   /** Some two seconds without ticks, as during a script. */
   const wait = (): void => {
     for (let i = 0; i < 2000; i++) {
       primary.replication.wake()
-      network.step()
+      world.run(1)
     }
   }
   return { primary, replica, wait, script: new Stepper(primary) }
