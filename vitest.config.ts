@@ -20,8 +20,9 @@ export const stallMs = hungMs + 2 * minute
 const ofProcess = [
   'test/unit/{control,io,support,warm-up}/**/*.test.ts',
   'test/unit/{appliance/targets,backup/directory-store,backup/identity,backup/s3-store,log/log}.test.ts',
-  'test/unit/{cli/attention,cli/init,cli/quantities,memory/granule,scripting/costs}.test.ts',
+  'test/unit/{cli/attention,cli/init,cli/quantities,memory/granule}.test.ts',
   'test/unit/kubernetes/{former-primary,role-label}.test.ts',
+  'test/unit/scripting/{costs,kept-scripts}.test.ts',
 ]
 
 /** The tests that run again as on a server with more than 16 GiB, where references are negative. */
