@@ -37,11 +37,13 @@ const ofArena = [
 /** Those that run again with the largest granule. */
 const ofGranule = [
   'test/unit/commands/keys/*.test.ts',
-  'test/unit/engine/{every-write-room,full-arena}.test.ts',
   'test/unit/keyspace/{collection-claim,freeing,snapshot}.test.ts',
   'test/property/{memory/compaction,keyspace/arena,keyspace/slot-table}.test.ts',
   'test/property/values/{hash,set,sorted-set,rdb-values}.test.ts',
 ]
+
+/** These limit the arena to a few segments, which leaves no room above 16 GiB. */
+const ofFullArena = 'test/unit/engine/{every-write-room,full-arena}.test.ts'
 
 /** The tests that only render the chart. */
 const ofChart = 'test/integration/helm/{chart,objects,cluster-objects,proxy-objects,site-objects}.test.ts'
@@ -200,7 +202,7 @@ export const variants: Record<Suite, Projects> = {
     computing: [
       computing('further-seeds', { include: seededSimulations, env: ofReleaseSuite }),
       inArena('high-references', ['high-references'], ofArena),
-      inArena('large-granule', ['large-granule'], ofGranule),
+      inArena('large-granule', ['large-granule'], [...ofGranule, ofFullArena]),
     ],
   },
 }

@@ -22,21 +22,21 @@ export const LISTED: Partial<Record<Suite, readonly string[]>> = {
     'released/backups',
     'simulation/{all-types,attempts,clock-skew,excuses,mends,seeds}',
     'simulation/{backup/spool,restore/choices,damage/double-damage,disks/rewrite,full-sync/base}',
-    'simulation/cluster/{bus,markers,mends,tools}',
-    'simulation/{proxy/safety,quorum/safety,quorum/record,sentinel-core/scenarios}',
-    'simulation/{sharing/shard,sites/silent-proxy,standby/lost-writes,verify/commands}',
+    'simulation/cluster/{bus,mends,tools}',
+    'simulation/{proxy/safety,quorum/safety,sentinel-core/scenarios}',
+    'simulation/{sharing/shard,membership/pinned,sites/silent-proxy,standby/lost-writes,verify/commands}',
   ],
   long: [
     // These need openssl, Redis or Prometheus.
     'unit/{cli/init,grafana/rules,health/renewal,io/handshake-pace,log/log}',
     // These take more than four seconds of CPU time, or gigabytes.
     'property/{keyspace/database,memory/compaction,scripting/suspension,search/model}',
-    'property/values/{array-data,sketches-data,stream,time-series,time-series-data,vector-set-data}',
+    'property/values/{array-data,json,sketches-data,stream,time-series,time-series-data,vector-set-data}',
     'unit/commands/{search/large-documents,search/memory,stream/payloads,time-series/keys,work-limit}',
     'unit/engine/{defrag,draws,every-write-room,full-arena,large-replies,too-long}',
     'unit/{control/cluster-metrics,digest/digests,health/server,support/supervise}',
     'unit/{keyspace/bucket-claim,keyspace/snapshot-values,node/out-of-room,node/saved-graphs}',
-    'unit/persistence/{aof/aof-crashes,aof/aof-loader,rdb-saver}',
+    'unit/persistence/{aof/aof,aof/aof-crashes,aof/aof-loader,rdb-saver}',
   ],
 }
 

@@ -58,7 +58,7 @@ describe('a snapshot of big values', () => {
   test.each([5])('lent to a worker, part by part, is the same (seed %i)', lendToWorker)
   test.each([6, 7, 8])(
     'lent to a worker, part by part, is the same (seed %i)',
-    { tags: 'long' },
+    { tags: 'release' },
     lendToWorker,
   )
 
