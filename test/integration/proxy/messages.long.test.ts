@@ -29,9 +29,9 @@ test('each message arrives once through a handover, a frozen primary and a kille
   const heard = new Map([byName, byPattern].map(client => [client, 0]))
   const heardByAll = (): number => Math.min(...heard.values())
   const publish = async (): Promise<void> => {
-    while (!isOver) {
-      if (published - heardByAll() > LEAD_MAX) await sleep(10)
-      else await publisher.pipeline([1, 2, 3, 4].map(() => ['PUBLISH', 'news', textOf(published++)]))
+    for (; !isOver; await sleep(5)) {
+      if (published - heardByAll() > LEAD_MAX) continue
+      await publisher.pipeline([1, 2, 3, 4].map(() => ['PUBLISH', 'news', textOf(published++)]))
     }
     await publisher.send('PUBLISH', 'news', 'end')
   }

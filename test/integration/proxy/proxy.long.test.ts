@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { handOver, replaceSilent, startAppliance, untilWhole } from '../../support/appliance.ts'
@@ -49,6 +50,7 @@ test('each write counts once through a handover, a frozen primary and a killed o
     for (let n = 0; !isOver; n += 2) {
       const replies = await writer.pipeline([['INCR', 'n'], ['GET', 'n'], ['MULTI'], ['INCR', 'n'], ['EXEC']])
       expect(replies.map(plain)).toEqual([n + 1, `${n + 1}`, 'OK', 'QUEUED', [n + 2]])
+      await sleep(5)
     }
   }
   const strike = async (): Promise<void> => {
