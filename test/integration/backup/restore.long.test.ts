@@ -244,12 +244,7 @@ test('keys that do not fit change nothing, whatever the policy and the server', 
     }
 })
 
-test.each([
-  "'SET', i, string.rep('x', 20), 'EX', 9000",
-  "'HSET', 'a-long-name-of-a-key:' .. i, 'f', i",
-  "'ZADD', i % 9, i, i",
-  "'HSET', 'indexed:' .. i, 't', 'word' .. i % 5000 .. ' and ' .. i % 77, 'n', i",
-])('the memory of %s is known within 5 percent', async call => {
+async function expectMemoryKnown(call: string): Promise<void> {
   const server = await startHoldfast({ config: 'maxmemory-policy allkeys-lru' })
   const isIndexed = call.includes('indexed')
   if (isIndexed) await ask(server, 'FT.CREATE i SCHEMA t TEXT n NUMERIC')
@@ -266,7 +261,18 @@ test.each([
     for (const how of isIndexed ? ['--replace', '--merge'] : ['--replace'])
       expect(await holdfast('restore', ...flags.with(2, how), '--dry-run')).toMatchObject({ code })
   }
-})
+}
+
+test.each([
+  "'SET', i, string.rep('x', 20), 'EX', 9000",
+  "'HSET', 'indexed:' .. i, 't', 'word' .. i % 5000 .. ' and ' .. i % 77, 'n', i",
+])('the memory of %s is known within 5 percent', expectMemoryKnown)
+
+test.each(["'HSET', 'a-long-name-of-a-key:' .. i, 'f', i", "'ZADD', i % 9, i, i"])(
+  'the memory of %s is known within 5 percent',
+  { tags: 'release' },
+  expectMemoryKnown,
+)
 
 test.each(['noeviction', 'allkeys-lru'])(
   'a server that was full under %s undoes its flush, twice',

@@ -230,7 +230,7 @@ test.skipIf(!hasOracles)("Valkey's coordinated failover is a handover too", asyn
   await expectLastWords(waiting, '')
 })
 
-describe.concurrent.each(['holdfast', ...peers] as Maker[])('%s', maker => {
+function testPlainFailovers(maker: Maker): void {
   test("a failover by a peer's sentinel closes the connections without a word", async () => {
     const pair = await startPair(maker, maker === 'holdfast' ? 'redis' : maker)
     const waiting = await waitingClients(pair.primary, IDLE)
@@ -253,4 +253,7 @@ describe.concurrent.each(['holdfast', ...peers] as Maker[])('%s', maker => {
       expect(await writer.send('SET', 'k', 'v')).toMatchObject({ text: expect.stringMatching(/^READONLY/) })
     }
   })
-})
+}
+
+describe.concurrent('holdfast', () => testPlainFailovers('holdfast'))
+describe.concurrent.each(peers)('%s', { tags: 'release' }, testPlainFailovers)

@@ -14,7 +14,7 @@ import { realLines } from '../../support/words.ts'
 const count = 40_000
 const late = 500
 
-test('a primary frozen in the middle of a load', async () => {
+test('a primary frozen in the middle of a load', { tags: 'release' }, async () => {
   const appliance = await startAppliance()
   const primary = appliance.servers[0]!
   const load = new WordLoad(appliance, [...realLines(count)], { failoverDetector: true })

@@ -10,7 +10,7 @@ import { realLines } from '../../support/words.ts'
 
 const count = 60_000
 
-test('a planned failover in the middle of a load', async () => {
+test('a planned failover in the middle of a load', { tags: 'release' }, async () => {
   const appliance = await startAppliance()
   const primary = appliance.servers[0]!
   const load = new WordLoad(appliance, [...realLines(count)])

@@ -95,7 +95,8 @@ class Machines {
 
 for (const peer of ['redis', 'valkey-9.1'] as const) {
   const run = test.skipIf(peer !== 'redis' && !hasOracles).concurrent
-  run(`from ${peer}: no request fails, and no write is lost`, async ({ onTestFinished }) => {
+  const suite = peer === 'redis' ? {} : { tags: 'release' }
+  run(`from ${peer}: no request fails, and no write is lost`, suite, async ({ onTestFinished }) => {
     const machines = new Machines(peer, await freePorts(2 * NAMES.length))
     onTestFinished(() => machines.stop())
     await machines.start()

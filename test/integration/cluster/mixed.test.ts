@@ -98,6 +98,6 @@ async function liveWith(peer: Maker): Promise<void> {
   await Promise.all(servers.map(({ process }) => process.stop()))
 }
 
-test.concurrent('with Redis 7.0', () => liveWith('redis'))
-test.skipIf(!hasOracles).concurrent('with Redis 8.8', () => liveWith('redis-8.8'))
+test.concurrent('with Redis 7.0', { tags: 'release' }, () => liveWith('redis'))
+test.skipIf(!hasOracles).concurrent('with Redis 8.8', { tags: 'release' }, () => liveWith('redis-8.8'))
 test.skipIf(!hasOracles).concurrent('with Valkey 9.1', () => liveWith('valkey-9.1'))

@@ -195,7 +195,8 @@ class Application {
 
 for (const peer of ['redis', 'redis-8.8', 'valkey-9.1'] as const) {
   const run = test.skipIf(peer !== 'redis' && !hasOracles).concurrent
-  run(`from ${peer} and back: no acknowledged write is lost`, async context => {
+  const suite = peer === 'redis-8.8' ? {} : { tags: 'release' }
+  run(`from ${peer} and back: no acknowledged write is lost`, suite, async context => {
     const { expect, onTestFinished } = context
     const machines = new Machines(peer, await freePorts(10))
     onTestFinished(() => machines.stop())

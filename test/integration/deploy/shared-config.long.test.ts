@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { freePorts } from '../../support/free-port.ts'
 import { directory, holdfast, launch, mistake } from '../cli/tool.ts'
@@ -72,7 +72,7 @@ test('the same line takes nothing back, and a new one evicts nothing', async () 
   expect((await holdfast('status', '--data', 'again')).out).toMatch(/primary .* 1 key.*quorum writes fsync/s)
 })
 
-test.each(['yes', 'no'])('an interrupted rotation fails no request (shared-config %s)', async mode => {
+async function interruptRotation(mode: string): Promise<void> {
   const [port, sentinel, data] = [await freePorts(3), await freePorts(3), `rotated-${mode}`]
   const ports = [0, 1, 2].flatMap(n => [port + n, sentinel + n])
   const flags = ['-p', port, '-s', sentinel, '--set', `shared-config=${mode}`, ...QUICK]
@@ -112,49 +112,56 @@ test.each(['yes', 'no'])('an interrupted rotation fails no request (shared-confi
   }
   expect(await ask(port, 'new one', 'CONFIG', 'SET', 'requirepass', 'third')).toBe('OK')
   await untilHealthy('--data', data)
+}
+
+describe('an interrupted rotation fails no request', () => {
+  test('with shared-config yes', () => interruptRotation('yes'))
+  test('with shared-config no', { tags: 'release' }, () => interruptRotation('no'))
 })
 
-test.each([['sentinels'], ['cluster']])(
-  '%s with TLS: the tools find everything by the directory',
-  async data => {
-    const kind =
-      data === 'cluster' ? ['--shards', 2, '--bus-port', await freePorts(6)] : ['-s', await freePorts(3)]
-    const port = await freePorts(6)
-    const stop = await up(data, ['-p', port, ...kind, '--tls', ...QUICK], { HOLDFAST_PASSWORD: 'old' })
-    const made = await holdfast(
-      'user',
-      'set',
-      '--data',
-      data,
-      '--generate-password',
-      'shop',
-      'on',
-      '+@all',
-      '-keys',
-    )
-    const tiny = ['maxmemory-clients', 10, 'client-output-buffer-limit', 'normal 1 0 0', '--force']
-    expect(await holdfast('config', 'set', ...tiny, '--data', data)).toMatchObject({ code: 0 })
-    expect(await holdfast('config', 'set', 'maxmemory', '1gb', '--data', data)).toMatchObject({ code: 0 })
-    expect((await rotate(data, '--finish').ended).err).toContain('does not take this password yet')
-    await rotate(data).ended
-    expect(await rotate(data, '--finish').ended).toMatchObject({ code: 0, err: '' })
-    await stop()
-    await up(data)
-    await untilHealthy('--data', data)
-    const login = [
-      '--cacert',
-      `${data}/tls/ca.crt`,
-      '--sni',
-      'localhost',
-      '--user',
-      'shop',
-      '-a',
-      made.out.slice(0, -1),
-    ]
-    expect((await holdfast('config', 'get', 'maxmemory', '-p', port + 2, ...login)).out).toMatch(
-      /all +1073741824/,
-    )
-    expect((await holdfast('cli', '--data', data, 'set', 'k', 'v')).out).toBe('OK\n')
-    expect(await mistake('cli', '-p', port, 'ping')).toContain('TLS')
-  },
-)
+async function useToolsWithTls(data: 'sentinels' | 'cluster'): Promise<void> {
+  const kind =
+    data === 'cluster' ? ['--shards', 2, '--bus-port', await freePorts(6)] : ['-s', await freePorts(3)]
+  const port = await freePorts(6)
+  const stop = await up(data, ['-p', port, ...kind, '--tls', ...QUICK], { HOLDFAST_PASSWORD: 'old' })
+  const made = await holdfast(
+    'user',
+    'set',
+    '--data',
+    data,
+    '--generate-password',
+    'shop',
+    'on',
+    '+@all',
+    '-keys',
+  )
+  const tiny = ['maxmemory-clients', 10, 'client-output-buffer-limit', 'normal 1 0 0', '--force']
+  expect(await holdfast('config', 'set', ...tiny, '--data', data)).toMatchObject({ code: 0 })
+  expect(await holdfast('config', 'set', 'maxmemory', '1gb', '--data', data)).toMatchObject({ code: 0 })
+  expect((await rotate(data, '--finish').ended).err).toContain('does not take this password yet')
+  await rotate(data).ended
+  expect(await rotate(data, '--finish').ended).toMatchObject({ code: 0, err: '' })
+  await stop()
+  await up(data)
+  await untilHealthy('--data', data)
+  const login = [
+    '--cacert',
+    `${data}/tls/ca.crt`,
+    '--sni',
+    'localhost',
+    '--user',
+    'shop',
+    '-a',
+    made.out.slice(0, -1),
+  ]
+  expect((await holdfast('config', 'get', 'maxmemory', '-p', port + 2, ...login)).out).toMatch(
+    /all +1073741824/,
+  )
+  expect((await holdfast('cli', '--data', data, 'set', 'k', 'v')).out).toBe('OK\n')
+  expect(await mistake('cli', '-p', port, 'ping')).toContain('TLS')
+}
+
+describe('with TLS, the tools find everything by the directory', () => {
+  test('of a cluster', () => useToolsWithTls('cluster'))
+  test('with sentinels', { tags: 'release' }, () => useToolsWithTls('sentinels'))
+})

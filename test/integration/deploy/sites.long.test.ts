@@ -128,7 +128,7 @@ test('a standby gets TLS, passwords, users, settings, functions and indexes, and
   expect(await succeed('site detach --data b')).toContain('is detached')
 })
 
-test('the library pairs, switches, promotes and rejoins', async () => {
+test('the library pairs, switches, promotes and rejoins', { tags: 'release' }, async () => {
   await using east = await startAppliance({ quorumWrites: 'receipt', password: 'p', sentinels: 1 })
   await expect(startAppliance({ standbyOf: east, quorumWrites: 'no' })).rejects.toThrow('needs quorumWrites')
   await using west = await startAppliance({ standbyOf: east })

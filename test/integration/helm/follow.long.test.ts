@@ -15,10 +15,7 @@ const SERVERS = [0, 1, 2]
 const SENTINELS = [3, 4, 5]
 const ALL = [...SERVERS, ...SENTINELS]
 
-describe.each([
-  ['the defaults, and a takeover that was interrupted', false],
-  ['TLS of two authorities, quorum writes and backups', true],
-])('%s', (_, hasAll) => {
+function testTakeover(hasAll: boolean): void {
   const pods = new Pods()
   const { files, logs } = pods
   const secure = hasAll ? files.shown('client') : null
@@ -186,4 +183,7 @@ describe.each([
     await expect.poll(() => ask(portOf(2), 'GET key:9999')).toBe('value:9999')
     expect(await ask(redis.port, 'INFO stats')).toMatch(/sync_full:0\s+sync_partial_ok:0/)
   })
-})
+}
+
+describe('the defaults, and a takeover that was interrupted', () => testTakeover(false))
+describe('TLS of two authorities, quorum writes and backups', { tags: 'release' }, () => testTakeover(true))

@@ -8,7 +8,7 @@ import { createServer } from 'node:https'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { promisify } from 'node:util'
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { parseInfo } from '../../../shared/health/fields.ts'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { readRecord } from '../../../shared/replication/deployment.ts'
@@ -187,7 +187,7 @@ test('a cache keeps its data while a copy is left, and otherwise comes back by i
   await expectRecord(2)
 })
 
-test.each(['no', 'receipt'])('the last release is adopted, and rolls back: quorum-writes %s', async mode => {
+async function rollToAndFro(mode: string): Promise<void> {
   const build = join(import.meta.dirname, '../../released/build-last.sh')
   const released = join(execFileSync(build, { encoding: 'utf8' }).trim(), 'dist')
   const keys: string[] = []
@@ -224,4 +224,9 @@ test.each(['no', 'receipt'])('the last release is adopted, and rolls back: quoru
   await roll(released)
   await roll(DIST)
   await expectRecord(1)
+}
+
+describe('the last release is adopted, and rolls back', () => {
+  test('with quorum-writes receipt', () => rollToAndFro('receipt'))
+  test('with quorum-writes no', { tags: 'release' }, () => rollToAndFro('no'))
 })

@@ -4,17 +4,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { env, isolation, obstacle } from '../../lab/sandbox.ts'
 
 const ADDRESSES = '10.0.1.2,10.0.2.2,10.0.3.2'
 
-test.skipIf(obstacle() !== undefined).each([
-  ['a,b,c --tls', 3],
-  [ADDRESSES, 3],
-  ['a,b,c --tls --shards 2', 6],
-  [`${ADDRESSES} --shards 1`, 3],
-])('%s outlasts the loss of a host, takes a new one, and restarts', async (args, servers) => {
+async function operate(args: string, servers: number): Promise<void> {
   const cwd = mkdtempSync(join(tmpdir(), 'holdfast-test-hosts-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   const program = [process.execPath, join(import.meta.dirname, 'operator.ts'), ...args.split(' ')]
@@ -30,4 +25,14 @@ test.skipIf(obstacle() !== undefined).each([
     sampled: servers,
     status: expect.stringMatching(/healthy.*quorum writes receipt: serving/s),
   })
+}
+
+describe.skipIf(obstacle() !== undefined)('a deployment loses a host, takes a new one, and restarts', () => {
+  test('a,b,c --tls', () => operate('a,b,c --tls', 3))
+
+  test.each([
+    [ADDRESSES, 3],
+    ['a,b,c --tls --shards 2', 6],
+    [`${ADDRESSES} --shards 1`, 3],
+  ])('%s', { tags: 'release' }, operate)
 })

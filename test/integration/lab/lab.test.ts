@@ -73,7 +73,7 @@ describe.skipIf(obstacle() !== undefined)('the lab', () => {
     expect(processesIn(directory)).toEqual([])
   })
 
-  test('quorum writes lose nothing, and never have two primaries', async () => {
+  test('quorum writes lose nothing, and never have two primaries', { tags: 'release' }, async () => {
     await using sandbox = new Sandbox()
     await start(sandbox, 'quorum')
     for (const fault of ['partition', 'kill', 'lost-disk'] as const) {

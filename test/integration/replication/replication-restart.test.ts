@@ -169,7 +169,7 @@ function testPairing(first: Kind, second: Kind): void {
 }
 
 describe.each([['holdfast', 'holdfast']])('%s with %s as its replica', testPairing)
-describe.each(mixedPairings)('%s with %s as its replica', { tags: 'long' }, testPairing)
+describe.each(mixedPairings)('%s with %s as its replica', { tags: 'release' }, testPairing)
 
 test('a primary killed in another database than 0 goes on there as a replica', async () => {
   const port = await freePort()

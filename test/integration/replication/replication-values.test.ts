@@ -90,13 +90,12 @@ class Changing {
   }
 }
 
-const pairings: [Kind, Kind][] = [
+const mixedPairings: [Kind, Kind][] = [
   ['holdfast', 'redis'],
   ['redis', 'holdfast'],
-  ['holdfast', 'holdfast'],
 ]
 
-describe.each(pairings)('%s with %s as its replica', (first, second) => {
+function testPairing(first: Kind, second: Kind): void {
   test('collections that change while they are synced arrive as they are', async () => {
     const primary = await start(first, base)
     const replica = await start(second, base + 1)
@@ -124,7 +123,10 @@ describe.each(pairings)('%s with %s as its replica', (first, second) => {
       expect(await replica.ask(length, key)).toBe(await primary.ask(length, key))
     }
   })
-})
+}
+
+describe('holdfast with holdfast as its replica', () => testPairing('holdfast', 'holdfast'))
+describe.each(mixedPairings)('%s with %s as its replica', { tags: 'release' }, testPairing)
 
 test('fields that expire go to a replica of ours, with their times', async () => {
   const primary = await start('holdfast', base)
