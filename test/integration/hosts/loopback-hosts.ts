@@ -33,7 +33,7 @@ export class LoopbackHosts {
   static async create(flags = ''): Promise<LoopbackHosts> {
     const it = new LoopbackHosts()
     it.port = await freePorts(3)
-    it.flags = flags
+    it.flags = `${flags} --set warm-up=no`
     onTestFinished(async ({ task }) => {
       await endTogether([...it.running.values()], 'SIGKILL')
       if (task.result.state === 'fail') printLogs(it.directory)

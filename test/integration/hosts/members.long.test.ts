@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'
-import { expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { until } from '../../lab/clock.ts'
 import { program } from '../../support/programs.ts'
 import { startRedis } from '../../support/server-process.ts'
@@ -26,13 +26,13 @@ async function founded(flags = ''): Promise<LoopbackHosts> {
 }
 
 /** Appends numbers on one connection, through a proxy beside it whose file names only the first sentinels. */
-async function startApplication(it: LoopbackHosts) {
+async function startApplication(it: LoopbackHosts, hasTls: boolean) {
   it.install(APPLICATION, 1)
   it.start(APPLICATION, ['proxy'])
   const ready = `http://${address(APPLICATION)}:${it.port + 3002}/readyz`
   await until(async () => ((await fetch(ready).catch(() => null))?.ok ? undefined : 'the proxy is unready'))
-  const redis = new Redis(`rediss://:${PASSWORD}@${address(APPLICATION)}:${it.port + 2}`, {
-    tls: { ca: readFileSync(it.path('out/ca.crt')), checkServerIdentity: () => undefined },
+  const redis = new Redis(`redis://:${PASSWORD}@${address(APPLICATION)}:${it.port + 2}`, {
+    ...(hasTls && { tls: { ca: readFileSync(it.path('out/ca.crt')), checkServerIdentity: () => undefined } }),
     retryStrategy: null,
   })
   onTestFinished(() => redis.disconnect())
@@ -54,10 +54,11 @@ async function startApplication(it: LoopbackHosts) {
   }
 }
 
-test('under writes each host is replaced, then three become five and three, and any may die', async () => {
-  const it = await founded('--tls')
-  const expectWrites = await startApplication(it)
-  for (const list of ['423', '453', '456', '45678', '678']) {
+/** Goes through these lists of hosts. After each change, hosts die and return one by one. */
+async function changeUnderWrites(lists: string[], dying: 'primary' | 'all', hasTls = false): Promise<void> {
+  const it = await founded(hasTls ? '--tls' : '')
+  const expectWrites = await startApplication(it, hasTls)
+  for (const list of lists) {
     const [before, hosts] = [it.hosts, [...list].map(Number)]
     const change = await it.init(...hosts)
     it.launch(...hosts.filter(n => !before.includes(n)))
@@ -68,7 +69,7 @@ test('under writes each host is replaced, then three become five and three, and 
       undefined,
       'SIGTERM',
     )
-    for (const n of new Set([await it.primary(), ...hosts])) {
+    for (const n of new Set([await it.primary(), ...(dying === 'all' ? hosts : [])])) {
       await it.stop([n])
       await expectWrites()
       it.start(n)
@@ -76,7 +77,16 @@ test('under writes each host is replaced, then three become five and three, and 
     }
   }
   await expectWrites()
-}, 900_000)
+}
+
+test('under writes the primary is replaced, and its successor may die', () =>
+  changeUnderWrites(['423'], 'primary'))
+
+test(
+  'under writes each host is replaced, then three become five and three, and any may die',
+  { tags: 'release', timeout: 900_000 },
+  () => changeUnderWrites(['423', '453', '456', '45678', '678'], 'all', true),
+)
 
 test('a dead host that is replaced counts no longer, and a new first host is no second primary', async () => {
   const it = await founded()
@@ -106,7 +116,7 @@ test('a dead host that is replaced counts no longer, and a new first host is no 
   await it.insist('status')
 })
 
-test.each(['receipt', 'no'])('the tools for disasters keep the record, with quorum-writes %s', async mode => {
+async function goThroughDisasters(mode: string): Promise<void> {
   const it = await founded(`--quorum-writes ${mode === 'no' ? 'receipt' : 'no'}`)
   await it.holdfast(`quorum-writes ${mode}`)
   await it.holdfast('backup saved.rdb')
@@ -138,6 +148,11 @@ test.each(['receipt', 'no'])('the tools for disasters keep the record, with quor
   await it.insist('status')
   await expect.poll(() => it.holdfast('members')).toMatch(/(server +127\.0\.0\.1[345]:.*\s+){3}sentinel/)
   expect(await it.holdfast('cli', 'get k')).toBe('v')
+}
+
+describe('the tools for disasters keep the record', () => {
+  test('with quorum-writes receipt', () => goThroughDisasters('receipt'))
+  test('with quorum-writes no', { tags: 'release' }, () => goThroughDisasters('no'))
 })
 
 test('a host of a cluster is replaced by the same command', async () => {
@@ -173,7 +188,7 @@ test('a failover leads back to Redis, but not to a learner', async () => {
   expect(await it.holdfast('cli', 'append k w')).toBe('2')
 })
 
-test('the hosts and the output of 0.4.0 are upgraded, adopted and changed', async () => {
+test('the hosts and the output of 0.4.0 are upgraded, adopted and changed', { tags: 'release' }, async () => {
   const it = await LoopbackHosts.create()
   const release = execFileSync(join(import.meta.dirname, '../../released/build-last.sh'), ['44e9611d'])
   it.main = join(String(release).trim(), 'dist/cli/main.js')

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { address, LoopbackHosts } from './loopback-hosts.ts'
 
 /** A primary must keep its lease on a busy machine. */
-const FLAGS = '--proxy-port 0 --set warm-up=no --set quorum-lease=5000'
+const FLAGS = '--proxy-port 0 --set quorum-lease=5000'
 
 test('the printed steps pair two sites, and a standby that has replaced a host takes over', async () => {
   const east = await LoopbackHosts.create(FLAGS)
