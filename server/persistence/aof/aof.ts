@@ -189,16 +189,18 @@ export class Aof implements LogFile, Rewritten {
         done(null)
       }
       if (!known) return files.save(next, named)
-      if (part.sums.size === 0) return named(null)
-      // A killed process leaves bytes that are not synced. If they are lost, nothing may follow the hole.
-      file.sync(failure => {
+      const synced = (failure: string | null): void => {
         if (failure === null) return named(null)
         logger.warning(`Fail to fsync the AOF file: ${failure}. It is made anew.`)
         file.close()
         this.state = 'starting'
         this.rewriter.scheduled = true
         done(null)
-      })
+      }
+      // A killed process leaves names and bytes that are not synced. Each new write depends on them.
+      const failure = this.parts.appendDisk.syncNamesNow(files.directory.path)
+      if (failure !== null || part.sums.size === 0) synced(failure)
+      else file.sync(synced)
     }
     const path = files.directory.file(name)
     if (known) this.parts.appendDisk.open(path, opened)

@@ -69,6 +69,8 @@ export interface AppendDisk {
   makeNow(name: string): AppendFile | Refused
   /** The names in a directory; empty if it does not exist. */
   namesNow(directory: string): readonly string[] | Refused
+  /** Makes those names durable, and that of the directory. Returns the reason if it cannot. */
+  syncNamesNow(directory: string): string | null
   /** The content of a file as latin1; null when it does not exist. */
   textNow(name: string): string | null | Refused
   /** Replaces a small file completely and durably, and makes the name of its directory durable too. */

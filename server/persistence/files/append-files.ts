@@ -93,6 +93,13 @@ export class AppendFiles implements AppendDisk {
     return orRefused(() => orMissing(() => this.files.listNow(directory), []))
   }
 
+  syncNamesNow(directory: string): string | null {
+    const path = this.files.resolve(directory)
+    return failureOf(() => {
+      for (const each of [path, directoryOf(path)]) this.files.syncDirectoryNow(each)
+    })
+  }
+
   textNow(name: string): string | null | Refused {
     return orRefused(() => orMissing(() => latin1(this.files.readNow(name)), null))
   }

@@ -63,6 +63,15 @@ export const rules: Rule[] = [
     scenario: ['unit/persistence/aof/aof-loader.test.ts', 'are a torn end; zeros before more bytes are data'],
     fails: /neither a command nor an annotation/,
   },
+  {
+    name: 'a start makes durable the names that a killed process has left',
+    off: [[FILES, 'this.files.syncDirectoryNow(each)', '{}']],
+    scenario: [
+      'unit/node/damage.test.ts',
+      'manifest 1 of a rewrite, and then a loss of power, are no damage',
+    ],
+    fails: /it starts/,
+  },
   mend(
     'a write is not confirmed when the file was cut after a failed sync and that cut failed too',
     /the writes in the file: expected 3/,

@@ -250,3 +250,26 @@ describe('the scrub', () => {
     expect(it.a.disk.text('appendonlydir/appendonly.aof.incr.damaged')).toContain('EUR-9000')
   })
 })
+
+test.each([1, 2])(
+  'a kill just after manifest %i of a rewrite, and then a loss of power, are no damage',
+  nth => {
+    for (let luck = 0; luck < 4; luck++) {
+      const it = new NodeGroup('appendonly yes\nappendfsync always')
+      const { a, world } = it
+      const manifest = () => a.disk.root.names.get('appendonlydir').names.get('appendonly.aof.manifest')
+      it.ask(a, 'SET', 'a', '1')
+      const seen = new Set([manifest()])
+      it.ask(a, 'BGREWRITEAOF')
+      for (let step = 0; step < 100_000 && seen.add(manifest()).size <= nth; step++) world.run(0.01)
+      it.restart(a)
+      it.ask(a, 'SET', 'b', '1')
+      for (let n = 0; n < luck; n++) world.random.unit()
+      a.losePower()
+      a.boot()
+      world.run(1000)
+      expect(a.isReady, 'it starts').toBe(true)
+      expect(it.ask(a, 'EXISTS', 'a', 'b')).toContain(':2')
+    }
+  },
+)

@@ -4,7 +4,7 @@
 import { describe, expect, test } from 'vitest'
 import { VirtualDisk } from '../../../simulation/world/disk.ts'
 import { SeededRandom } from '../../../simulation/world/random.ts'
-import { AofRoom, DIRECTORY, loaded } from './aof-room.ts'
+import { AofRoom, loaded } from './aof-room.ts'
 
 describe('crashes', () => {
   /**
@@ -61,9 +61,7 @@ describe('crashes', () => {
     }
     const safe = fsync === 'always' || killed
     const owed = safe && acknowledged > 0 ? sent[acknowledged - 1]! : 0
-    // The power fails below, and by then the system has written the names that a killed process left.
-    if (killed) it.files.syncDirectoryNow(DIRECTORY)
-    else disk.losePower()
+    if (!killed) disk.losePower()
     disk.room = Number.POSITIVE_INFINITY
     disk.failsSyncs = false
     const digest = loaded(disk)
