@@ -5,7 +5,7 @@ import { holdfast } from '../cli/tool.ts'
 import { up } from '../deploy/running-up.ts'
 
 test("a newcomer's FLUSHALL is undone with one command, also after a failover", async () => {
-  await up('data', ['--port', await freePorts(3), '--sentinel-port', await freePorts(3)])
+  await up('data', ['--port', await freePorts(3), '--sentinel-port', await freePorts(3), '--set=warm-up=no'])
   await holdfast('cli', 'set', 'greeting', 'hello')
   await holdfast('cli', 'flushall')
   expect((await holdfast('failover')).code).toBe(0)

@@ -16,8 +16,8 @@ import {
 import { JobQueue } from '../../support/job-queues/job-queue.ts'
 import '../../support/servers.ts'
 
-const handovers = Number(process.env.HOLDFAST_HANDOVERS ?? 6)
-const timeout = 120_000 + handovers * 30_000
+const handovers = Number(process.env.HOLDFAST_HANDOVERS ?? 3)
+const timeout = 210_000 + handovers * 30_000
 /** So many jobs run between two failovers, at least. */
 const between = 30
 

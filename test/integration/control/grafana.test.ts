@@ -3,6 +3,8 @@
  * sentinels during many evictions and a failover, and a cluster of one node. It evaluates every expression of
  * every panel and rule. promtool checks what each kind of process exports.
  */
+
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, recordings } from '../../../grafana/source/build.ts'
 import { until } from '../../support/appliance.ts'
@@ -14,6 +16,9 @@ import { Prometheus, type Series } from '../../support/prometheus.ts'
 import type { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast, startProxy, startSentinel } from '../../support/servers.ts'
+
+/** Between two looks at metrics, which are costly to make and to query. */
+const PAUSE_MS = 500
 
 let prometheus: Prometheus
 const began = Date.now() / 1000
@@ -35,6 +40,7 @@ const scrapes = new Map<keyof typeof KINDS, string>()
 async function keepMetrics(ports: number[], ...kinds: (keyof typeof KINDS)[]): Promise<void> {
   const scrape = async (port: number) => (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
   const missing = async () => {
+    await sleep(PAUSE_MS)
     for (const text of await Promise.all(ports.map(scrape))) {
       for (const kind of kinds) if (KINDS[kind].test(text)) scrapes.set(kind, text)
     }
@@ -78,6 +84,7 @@ async function storm(server: ServerProcess): Promise<void> {
 async function joinQuorum(servers: ServerProcess[]): Promise<void> {
   const requests = ['CONFIG SET quorum-min-servers 2', 'CONFIG SET quorum-writes receipt', 'INCR n']
   const written = async () => {
+    await sleep(PAUSE_MS)
     for (const server of servers) {
       const client = await server.connect()
       // A sentinel that changes the role of a server closes its clients.
@@ -222,6 +229,7 @@ async function empty(expressions: Iterable<string>): Promise<string[]> {
   const ask = async () => {
     const found = await Promise.all(left.map(expr => prometheus.range(interpolated(expr), began)))
     left = left.filter((_, at) => !hasNumber(found[at]!))
+    if (left.length > 0) await sleep(PAUSE_MS)
     return left
   }
   const patience = performance.now() + 45_000

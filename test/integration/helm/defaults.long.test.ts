@@ -98,17 +98,16 @@ describe('a new release', () => {
     [{ ...NEITHER, 'server.quorumWrites': false }, 'no', 'receipt switches them on'],
   ]
 
-  test.each(sets)(
-    'with %j gets: %s; one of 0.4.0 upgrades and gets nothing',
-    async (values, wanted, note) => {
-      expect(await install(values)).toContain(note)
-      expect(modes()).toBe(wanted)
-      api = new ApiServer()
-      await install(values, OLD)
-      await upgrade(values)
-      expect(modes()).toBe('no')
-    },
-  )
+  test.each(sets)('with %j gets: %s', async (values, wanted, note) => {
+    expect(await install(values)).toContain(note)
+    expect(modes()).toBe(wanted)
+  })
+
+  test.each(sets)('of 0.4.0 with %j upgrades and gets nothing', { tags: 'release' }, async values => {
+    await install(values, OLD)
+    await upgrade(values)
+    expect(modes()).toBe('no')
+  })
 
   test.each([
     ['*', 'receipt proxy'],
@@ -164,12 +163,7 @@ describe('a new release', () => {
   })
 })
 
-describe.each<[string, Values, string, string]>([
-  ['0.4.0', {}, 'no', OLD],
-  ['0.4.0', { ...BOTH, 'server.quorumWrites': 'fsync' }, 'fsync proxy', OLD],
-  ['this chart', {}, 'receipt proxy', NEW],
-  ['this chart', NEITHER, 'no', NEW],
-])('a release of %s with %j keeps: %s', (_, values, wanted, chart) => {
+function testKeeping(values: Values, wanted: string, chart: string): void {
   test.each(['--reset-values', '--reuse-values'])('with %s', async flag => {
     await install(values, chart)
     const before = request()
@@ -193,6 +187,15 @@ describe.each<[string, Values, string, string]>([
     await install()
     expect(modes()).toBe(wanted)
   })
+}
+
+describe('a release keeps its modes', () => {
+  describe('of 0.4.0', () => testKeeping({}, 'no', OLD))
+  describe('of this chart', () => testKeeping({}, 'receipt proxy', NEW))
+  describe('of 0.4.0 with both', { tags: 'release' }, () =>
+    testKeeping({ ...BOTH, 'server.quorumWrites': 'fsync' }, 'fsync proxy', OLD),
+  )
+  describe('of this chart with neither', { tags: 'release' }, () => testKeeping(NEITHER, 'no', NEW))
 })
 
 test.each<[string, string, object]>([

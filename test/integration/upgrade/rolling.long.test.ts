@@ -25,9 +25,10 @@ import { expectMoment, type Moment, Writer } from './writer.ts'
 
 const built = (...commit: string[]) =>
   execFileSync(join(here, 'test/released/build-last.sh'), commit, { encoding: 'utf8' }).trim()
+const [LAST, OLDER] = [built(), built('039cc481')]
 const RELEASES = [
-  ['the last release', built()],
-  ['0.3.0', built('039cc481')],
+  ['the last release', LAST],
+  ['0.3.0', OLDER],
 ]
 const LOGIN = { username: 'app', password: 'pw' }
 
@@ -96,13 +97,15 @@ async function restoreAll(
   }
 }
 
-test.each(RELEASES)('sentinels with quorum writes, from %s', async (_, released) => {
+async function upgradeAppliance(released: string): Promise<void> {
   const store = `sentinels-${basename(released)}`
   const old = { server: programOf(released, 'server'), sentinel: programOf(released, 'sentinel') }
   onTestFinished(stopAll)
   const appliance = await startAppliance([...directives(store), 'quorum-writes receipt'].join('\n'), old)
   const { servers, sentinels } = appliance
   const settle = async () => {
+    // Over sockets first, which costs less than to start the tool again and again.
+    await untilWhole(appliance)
     await untilHealthy(at(sentinels[0]))
     return untilWhole(appliance)
   }
@@ -137,9 +140,12 @@ test.each(RELEASES)('sentinels with quorum writes, from %s', async (_, released)
   await expectUsers(servers, 'app', 'by-old', 'by-new')
   await untilArchived([primary])
   await restoreAll(store, sentinels[0], client, moments)
-})
+}
 
-test.each(RELEASES)('a cluster, from %s', async (_, released) => {
+test('sentinels with quorum writes, from the last release', () => upgradeAppliance(LAST))
+test('sentinels with quorum writes, from 0.3.0', { tags: 'release' }, () => upgradeAppliance(OLDER))
+
+async function upgradeCluster(released: string): Promise<void> {
   const store = `cluster-${basename(released)}`
   onTestFinished(stopAll)
   const options = { program: programOf(released, 'server'), config: directives(store).join('\n') }
@@ -183,7 +189,10 @@ test.each(RELEASES)('a cluster, from %s', async (_, released) => {
   await untilHealthy(at(processes[0]))
   await untilArchived(processes.slice(3))
   await restoreAll(store, processes[3], client, moments)
-})
+}
+
+test('a cluster, from the last release', () => upgradeCluster(LAST))
+test('a cluster, from 0.3.0', { tags: 'release' }, () => upgradeCluster(OLDER))
 
 test.each(RELEASES)('%s reads the small files, and what it writes is no damage', async (_, released) => {
   onTestFinished(stopAll)
