@@ -14,7 +14,7 @@ interface Login {
   readonly password: string
 }
 
-const PAUSE_MS = 10
+const PAUSE_MS = 25
 
 class Counting {
   readonly library: string
