@@ -17,6 +17,7 @@ const [port, sentinelPort, otherPort, proxyPort] = [
   await freePorts(2),
 ]
 const PORTS = ['--port', port, '--sentinel-port', sentinelPort, '--proxy-port', proxyPort]
+const QUICK = '--set=warm-up=no'
 const three = (first: number) => [first, first + 1, first + 2]
 const ALL = [...three(port), ...three(sentinelPort), proxyPort]
 
@@ -26,8 +27,8 @@ async function cli(data: string, ...words: string[]): Promise<string> {
   return (await until(words.join(' '), request, ({ code }) => code === 0)).out.trim()
 }
 
-async function status(data: string) {
-  const { code, out } = await holdfast('status', '--data', data, '--json')
+async function status(data: string, ...flags: string[]) {
+  const { code, out } = await holdfast('status', '--data', data, '--json', ...flags)
   const { deployments, cluster = deployments[0] } = JSON.parse(out)
   const listed = cluster.members
     .filter(each => each.listed)
@@ -44,40 +45,37 @@ async function expectWhole(data: string, value: string, ports = ALL): Promise<vo
   expect(await cli(data, 'set', 'k', 'v')).toBe('OK')
 }
 
-describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
+async function expectHungProxyNoticed(data: string): Promise<void> {
+  await expect
+    .poll(async () => (await holdfast('status', '--data', data)).out, { interval: 1000 })
+    .toMatch(new RegExp(`proxy +127.0.0.1:${proxyPort} +up\n.*what can fail now: no host`, 's'))
+  const pid = Number(readFileSync(join(directory, data, 'proxy/pid'), 'utf8'))
+  process.kill(pid, 'SIGSTOP')
+  try {
+    await expect
+      .poll(() => status(data, '--timeout=5'), { interval: 1000 })
+      .toMatchObject({ code: 2, problems: [{ code: 'no-proxy' }, { code: 'proxy-down' }] })
+  } finally {
+    process.kill(pid, 'SIGCONT')
+  }
+}
+
+function testChanges(mode: string): void {
   const path = (...names: string[]) => join(directory, mode, ...names)
   const wipe = (kind: string, numbers = [1, 2, 3]) => {
     for (const n of numbers) rmSync(path(`${kind}-${n}`), { recursive: true })
   }
-  const flags = [...PORTS, '--quorum-writes', mode]
+  const flags = [...PORTS, '--quorum-writes', mode, QUICK]
 
-  test('a first start that was interrupted is finished by the next', async () => {
+  test('a first start that was interrupted is finished by the next; status fails while its proxy hangs', async () => {
     const { child, ended } = launch(['up', '--data', mode, ...flags])
     await expect.poll(() => existsSync(path('sentinel-3', 'pid')), { interval: 10 }).toBe(true)
     child.kill()
     await ended
     await up(mode)
+    await expectHungProxyNoticed(mode)
     await expectWhole(mode, '')
     expect((await holdfast('backup', `${mode}.rdb`, '--data', mode)).code).toBe(0)
-  })
-
-  test('the proxy and the sentinels move to other ports', async () => {
-    wipe('sentinel')
-    await up(mode, ['--sentinel-port', otherPort, '--proxy-port', proxyPort + 1])
-    await expectWhole(mode, 'v', [...three(port), ...three(otherPort), proxyPort + 1])
-  })
-
-  test('the proxy is left out', async () => {
-    wipe('sentinel')
-    await up(mode, ['--sentinel-port', sentinelPort, '--proxy-port', 0])
-    await expectWhole(mode, 'v', ALL.slice(0, 6))
-  })
-
-  test('the primary and a sentinel have lost their directories', async () => {
-    wipe('server', [1])
-    wipe('sentinel', [1])
-    await up(mode, flags)
-    await expectWhole(mode, 'v')
   })
 
   test('all servers have lost their directories', async () => {
@@ -94,6 +92,19 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     await expectWhole(mode, 'v')
   })
 
+  test('the proxy and the sentinels move to other ports', async () => {
+    wipe('sentinel')
+    await up(mode, ['--sentinel-port', otherPort, '--proxy-port', proxyPort + 1])
+    await expectWhole(mode, 'v', [...three(port), ...three(otherPort), proxyPort + 1])
+  })
+
+  test('the primary and a sentinel have lost their directories, and the proxy is left out', async () => {
+    wipe('server', [1])
+    wipe('sentinel', [1])
+    await up(mode, ['--proxy-port', 0, QUICK])
+    await expectWhole(mode, 'v', [...three(port), ...three(otherPort)])
+  })
+
   test('a new appliance begins with that backup', async () => {
     rmSync(path(), { recursive: true })
     mkdirSync(path('server-1'), { recursive: true })
@@ -101,36 +112,22 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     await up(mode, flags)
     await expectWhole(mode, 'v')
   })
-})
+}
 
-test('status fails while the proxy hangs', async () => {
-  await up('frozen', PORTS)
-  await expect
-    .poll(async () => (await holdfast('status', '--data', 'frozen')).out)
-    .toMatch(new RegExp(`proxy +127.0.0.1:${proxyPort} +up\n.*what can fail now: no host`, 's'))
-  const pid = Number(readFileSync(join(directory, 'frozen/proxy/pid'), 'utf8'))
-  process.kill(pid, 'SIGSTOP')
-  try {
-    await expect
-      .poll(() => status('frozen'), { interval: 1000 })
-      .toMatchObject({ code: 2, problems: [{ code: 'no-proxy' }, { code: 'proxy-down' }] })
-  } finally {
-    process.kill(pid, 'SIGCONT')
-  }
-  await expectWhole('frozen', '')
-})
+describe('with quorum-writes receipt', () => testChanges('receipt'))
+describe('with quorum-writes no', { tags: 'release' }, () => testChanges('no'))
 
-test.each([
-  ['0.3.0', '039cc481', [...PORTS.slice(0, 4), '--quorum-writes', 'no'], ALL],
-  ['0.4.0', '44e9611d', PORTS, ALL],
-  ['0.4.0-shards', '44e9611d', ['--port', port, '--shards', 1, '--bus-port', otherPort], three(port)],
-])('a directory of %s is adopted', async (data, commit, flags, ports) => {
+async function expectAdoption(data: string, commit: string, flags: unknown[], ports: number[]) {
   const built = String(
     execFileSync(join(import.meta.dirname, '../../released/build-last.sh'), [commit]),
   ).trim()
-  const old = spawn(node, [join(built, 'dist/cli/main.js'), 'up', '--data', data, ...flags.map(String)], {
-    cwd: directory,
-  })
+  const old = spawn(
+    node,
+    [join(built, 'dist/cli/main.js'), 'up', '--data', data, ...flags.map(String), QUICK],
+    {
+      cwd: directory,
+    },
+  )
   onTestFinished(() => void old.kill())
   let said = ''
   old.stdout.on('data', text => {
@@ -146,4 +143,11 @@ test.each([
     await expectWhole(data, 'v', ports)
     await stop()
   }
-})
+}
+
+test('a directory of 0.4.0 is adopted', () => expectAdoption('0.4.0', '44e9611d', PORTS, ALL))
+
+test.each([
+  ['0.3.0', '039cc481', [...PORTS.slice(0, 4), '--quorum-writes', 'no'], ALL],
+  ['0.4.0-shards', '44e9611d', ['--port', port, '--shards', 1, '--bus-port', otherPort], three(port)],
+])('a directory of %s is adopted', { tags: 'release' }, expectAdoption)
