@@ -3,10 +3,10 @@
  * outside world and starts monitoring. Log lines and exit codes are those of redis-sentinel.
  */
 
+import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
 import { type CommandLine, parseCommandLine, sentinelUsage } from '../shared/config/command-line.ts'
 import { ConfigError, formatConfigError } from '../shared/config/error.ts'
-import { keepsJournal } from '../shared/config/journal.ts'
 import { type ConfigSource, readConfig } from '../shared/config/parse.ts'
 import { fromUtf8 } from '../shared/config/split-args.ts'
 import { type ConfigStore, withoutEffect } from '../shared/config/store.ts'
@@ -40,6 +40,7 @@ import { makeClientRoom } from './io/client-room.ts'
 import { ConfigFile, findSaved, isReadOnly, refuseConfigFile, repairConfigFile } from './io/config-file.ts'
 import { restoreConfigFile } from './io/damage.ts'
 import { systemEnvironment } from './io/environment.ts'
+import type * as JournalCode from './io/journal.ts'
 import { Names } from './io/names.ts'
 import { Scripts } from './io/scripts.ts'
 import { SystemProcess } from './io/system-process.ts'
@@ -122,15 +123,14 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
       scripts: new Scripts(),
       files: { readFile: readFileNow, writeFile: writeFileNow },
       process: system,
+      journal: () => (createRequire(import.meta.url)('./io/journal.ts') as typeof JournalCode).journalPort,
     },
   )
   const { engine, sessions } = node
   const problemOfUsers = node.loadUsers()
   if (problemOfUsers !== null) return fail(log, problemOfUsers)
   if (!tls.renew()) return fail(log, 'Failed to configure TLS. Check logs for more info.')
-  const isMember = state.masters.values().some(master => master.deploymentId !== '')
-  if (keepsJournal(store, isMember, log))
-    (await import('./io/journal.ts')).attachJournals(engine.ctx, timers, tls)
+  node.openJournals()
   const sockets = new ListeningSockets({
     store,
     log,

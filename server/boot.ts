@@ -8,7 +8,6 @@ import './io/process/v8-flags.ts'
 import { createRequire, flushCompileCache } from 'node:module'
 import { seedHash } from '../shared/bytes/hash.ts'
 import { parseCommandLine, usage } from '../shared/config/command-line.ts'
-import { keepsJournal } from '../shared/config/journal.ts'
 import { type ConfigStore, withoutEffect } from '../shared/config/store.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { readStdin } from '../shared/io/disk/config-files.ts'
@@ -33,7 +32,7 @@ import type { StorePort } from './backup/store.ts'
 import { idleBackupDirectives } from './config/directives/backup.ts'
 import { notObserved } from './control/no-metrics.ts'
 import { lazyCode } from './io/command-modules.ts'
-import type * as JournalCode from './io/journal/server-journal.ts'
+import type * as JournalCode from './io/journal.ts'
 import { luaWorld } from './io/lua-module.ts'
 import { makeClientRoom } from './io/net/client-room.ts'
 import { SystemServerNetwork } from './io/net/system-network.ts'
@@ -160,6 +159,8 @@ async function run(given: Given, build: Build): Promise<void> {
     threads: systemThreads,
     watchdog,
     backupStore,
+    // Loaded at once, because clients are served during a wait.
+    journal: () => (createRequire(import.meta.url)('./io/journal.ts') as typeof JournalCode).journalPort,
   })
   const { engine, turns, replication } = node
   role = () => (node.server.keyspace.state.isReplica ? 'S' : 'M')
@@ -168,12 +169,6 @@ async function run(given: Given, build: Build): Promise<void> {
   async function beforeLoad(): Promise<string | null> {
     sizeArena(node)
     tellRoles(replication)
-    // Loaded at once, because clients are served during a wait.
-    if (keepsJournal(store, node.deployment.id !== '' || node.sharing !== null, log))
-      (createRequire(import.meta.url)('./io/journal/server-journal.ts') as typeof JournalCode).attachJournal(
-        node,
-        tls,
-      )
     if (control !== null && metrics !== undefined && events !== null) {
       const failure = await control.openControlPlane({
         log,

@@ -4,6 +4,7 @@
  */
 import { loadUsers } from '../../shared/acl/load-users.ts'
 import { CommandTable } from '../../shared/command/table.ts'
+import { keepsJournal } from '../../shared/config/journal.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { LogLevel } from '../../shared/ports/log.ts'
 import { sentinelCommands } from '../commands/list.ts'
@@ -30,6 +31,8 @@ export interface SentinelNode {
   readonly sessions: Sessions
   /** Loads the configured users; returns why that failed, or null. */
   loadUsers(): string | null
+  /** Before the first client, if the configuration asks for them. */
+  openJournals(): void
   /** Begins to monitor. */
   start(watch: StepWatch): void
   /** Ends links and timers. There is nothing to save: whatever others could have heard of is on disk. */
@@ -54,6 +57,11 @@ export function createSentinel(
       const { host } = engine.ctx
       const refusals = store.fileLines('user').map(words => host.users.refusal(words))
       return refusals.find(reason => reason !== null) ?? loadUsers(host, store, log)
+    },
+    openJournals() {
+      const isMember = state.masters.values().some(master => master.deploymentId !== '')
+      const port = keepsJournal(store, isMember, log) ? ports.journal?.() : undefined
+      port?.attachJournals(engine.ctx, { ...ports, ...port })
     },
     start(watch) {
       timers.every(SECOND_MS, () => {

@@ -1,5 +1,6 @@
 /** Everything that a sentinel gets from the outside. `sentinel/boot.ts` passes the ports of the system. */
 import type { Files } from '../../shared/acl/user-file.ts'
+import type { JournalHost, JournalPorts } from '../../shared/journal/keeper/ports.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Log, LogLevel } from '../../shared/ports/log.ts'
 import type { Network } from '../../shared/ports/network.ts'
@@ -7,6 +8,7 @@ import type { Random } from '../../shared/ports/random.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Event, RunScript } from '../core/events.ts'
 import type { ProcessInfo } from '../engine/sentinel.ts'
+import type { attachJournals } from './journal.ts'
 
 export interface SentinelPorts {
   readonly clock: Clock
@@ -22,6 +24,12 @@ export interface SentinelPorts {
   /** For the ACL file. */
   readonly files: Files
   readonly process: SentinelProcess
+  /** Called if the configuration asks for a journal; without it there is none. */
+  readonly journal?: (() => JournalPort) | undefined
+}
+
+export interface JournalPort extends JournalHost, Pick<JournalPorts, 'files'> {
+  readonly attachJournals: typeof attachJournals
 }
 
 export interface Resolver {

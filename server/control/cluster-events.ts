@@ -5,6 +5,7 @@
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import type { Member } from '../cluster/core/state.ts'
+import { addressOf, nameOf } from '../cluster/shown-names.ts'
 
 export const CLUSTER_LOOK_MS = 200
 const KEPT = 100
@@ -29,16 +30,6 @@ interface Known {
   slots: number
   toldSlots: number
   steadyLooks: number
-}
-
-/** With its host name, if it announces one; '' if unknown. */
-export function addressOf({ hostname, ip, tcpPort, tlsPort }: Member): string {
-  const host = hostname || (ip.includes(':') ? `[${ip}]` : ip)
-  return host === '' ? '' : `${host}:${tcpPort || tlsPort}`
-}
-
-export function nameOf(node: Member): string {
-  return addressOf(node) || node.id.slice(0, 8)
 }
 
 export class ClusterEvents {

@@ -22,8 +22,8 @@ import { httpActor } from '../../shared/journal/entry.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import type { Member } from '../cluster/core/state.ts'
+import { nameOf } from '../cluster/shown-names.ts'
 import type { ServerJournal } from '../engine/journal.ts'
-import { nameOf } from './cluster-events.ts'
 import { clusterVerdict } from './cluster-verdict.ts'
 
 /** Less than the page waits. */

@@ -5,8 +5,9 @@ import { STATE } from '../../shared/control/api.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import type { Member } from '../cluster/core/state.ts'
+import { addressOf } from '../cluster/shown-names.ts'
 import type { Subject } from '../info/subject.ts'
-import { addressOf, type ClusterEvents, EVENT_KINDS } from './cluster-events.ts'
+import { type ClusterEvents, EVENT_KINDS } from './cluster-events.ts'
 
 const NODE = shape({
   id: text,

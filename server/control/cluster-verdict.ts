@@ -15,7 +15,7 @@ import { NodeFlag } from '../cluster/cluster-node.ts'
 import { isEmptied, whereIs } from '../cluster/core/advice.ts'
 import { isBusy } from '../cluster/core/detection.ts'
 import type { Member } from '../cluster/core/state.ts'
-import { nameOf } from './cluster-events.ts'
+import { nameOf } from '../cluster/shown-names.ts'
 
 export function clusterVerdict(
   { state, topology }: Cluster,

@@ -1,4 +1,4 @@
-/** What a server tells its journal (server/io/journal). */
+/** What a server tells its journal (server/node/journal). */
 import type { Client } from '../../shared/client/client.ts'
 import type { Draft } from '../../shared/journal/entry.ts'
 import type { KeptJournal } from '../../shared/journal/recorder.ts'

@@ -134,7 +134,7 @@ export class Server {
   router: Router | null = null
   /** The client that has last announced a restore. */
   restorer: Client | null = null
-  /** Only a process attaches one, by the directive `journal`. */
+  /** Attached at the start, by the directive `journal`. */
   journal: ServerJournal | null = null
   /** Set by the engine. */
   host!: CommandHost & { checkOutput(client: Client): void }

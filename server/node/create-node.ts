@@ -6,6 +6,7 @@
  * interface, which is implemented here.
  */
 
+import { keepsJournal } from '../../shared/config/journal.ts'
 import { replaceFile } from '../../shared/disk/atomic-file.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
 import { Deployment } from '../deployment/deployment.ts'
@@ -279,10 +280,14 @@ export function createNode(
   applyConfig({ engine, gates, upkeep, cron, files })
 
   const parts = { ...subsystems, server, engine, gates, turns, background, cron, sessions, disks }
+  const openJournal = (): void => {
+    const port = keepsJournal(store, deployment.id !== '' || isSharing, log) ? ports.journal?.() : undefined
+    port?.attachJournal(parts, { ...ports, ...port })
+  }
   return {
     ...parts,
     start: (hooks = {}) =>
-      runTask(startUp({ ...parts, shutdown, listeners, clusterMode, graphFile }, ports, hooks)),
+      runTask(startUp({ ...parts, shutdown, listeners, clusterMode, graphFile, openJournal }, ports, hooks)),
     close() {
       timers.close()
       files.close()

@@ -3,6 +3,7 @@
  * `server/boot.ts` passes those of the system, `offline-node.ts` ones that lead nowhere.
  */
 
+import type { JournalHost } from '../../shared/journal/keeper/ports.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Files, OpenFile } from '../../shared/ports/files.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -24,6 +25,7 @@ import type { SearchPort } from '../search/search.ts'
 import type { LazyCode, Serving } from '../subsystems.ts'
 import type { LoadRe2 } from '../values/load-re2.ts'
 import type { WatchdogPort } from './busy/watchdog.ts'
+import type { attachJournal } from './journal/server-journal.ts'
 import type { makeTrunk } from './served-trunk.ts'
 import type { Sessions } from './sessions.ts'
 
@@ -46,6 +48,12 @@ export interface NodePorts {
   readonly watchdog?: WatchdogPort
   /** Where `backup-to` leads; without it there are no backups. */
   readonly backupStore?: StorePort | undefined
+  /** Called at the start if the configuration asks for a journal; without it there is none. */
+  readonly journal?: (() => JournalPort) | undefined
+}
+
+export interface JournalPort extends JournalHost {
+  readonly attachJournal: typeof attachJournal
 }
 
 export interface ServerNetwork extends Network {

@@ -16,6 +16,13 @@ export function inOrder(steps: readonly Step[], done: Done, goesOn: () => boolea
   next(null)
 }
 
+export function writeAll(file: OpenFile, bytes: Uint8Array, done: Done, from = 0): void {
+  file.write(bytes, from, bytes.length, (error, n) => {
+    if (error === null && from + n < bytes.length) writeAll(file, bytes, done, from + n)
+    else done(error)
+  })
+}
+
 export class BackgroundFile {
   /** The temporary file, while it is open. */
   file: OpenFile | null = null
@@ -40,12 +47,9 @@ export class BackgroundFile {
     )
   }
 
-  write(bytes: Uint8Array, done: Done, from = 0): void {
+  write(bytes: Uint8Array, done: Done): void {
     this.isSynced = false
-    this.file!.write(bytes, from, bytes.length, (error, n) => {
-      if (error === null && from + n < bytes.length) this.write(bytes, done, from + n)
-      else done(error)
-    })
+    writeAll(this.file!, bytes, done)
   }
 
   /** The first step of `commit`, which may be taken ahead. */

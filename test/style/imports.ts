@@ -16,6 +16,7 @@ const floors: Record<string, string[][]> = {
     ['acl', 'client', 'command', 'info', 'pubsub', 'tracking'],
     ['commands'],
     ['disk', 'net'],
+    ['journal/keeper'],
     ['io'],
     ['control'],
   ],

@@ -38,6 +38,7 @@ interface Parts extends Omit<LoadContext, 'files' | 'threads'> {
   readonly listeners: Listeners
   readonly shutdown: Shutdown
   readonly clusterMode: ClusterMode | null
+  openJournal(): void
 }
 
 export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Task {
@@ -51,6 +52,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
     // With little data to load, the first clients need not get a LOADING error.
     const patience = ports.timers.after(FIRST_CLIENTS_WAIT_MS, () => sessions.welcome())
     tellOfUnloaded(server, parts.persistence.aof.files, ports.files)
+    parts.openJournal()
     if (hooks.beforeLoad !== undefined) check(yield* waitFor(hooks.beforeLoad))
     yield* askVoters(parts, ports)
     parts.graphFile.load()

@@ -5,9 +5,7 @@
  */
 import { entryText, type JournalEntry } from '../../journal/entry.ts'
 import type { Journal } from '../../journal/journal.ts'
-import type { Clock } from '../../ports/clock.ts'
-import type { Log } from '../../ports/log.ts'
-import type { Random } from '../../ports/random.ts'
+import type { WebhookParts, WebhookPort } from '../../journal/keeper/ports.ts'
 
 const ANSWER_MS = 10_000
 const PAUSE_MAX_MS = 30_000
@@ -17,28 +15,19 @@ const GIVE_UP_MS = 24 * 3_600_000
 /** After so many tries later entries may pass, in case the receiver refuses only this one. */
 const TRIES_IN_ORDER = 5
 
-interface Parts {
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Log
-  node(): string
-  /** Fetches the marks of the peers. */
-  refresh(): Promise<void>
-}
-
-export class Webhook {
+export class Webhook implements WebhookPort {
   /** Why the last request failed; '' if it did not. */
   problem = ''
   private readonly url: URL
   private readonly journal: Journal
-  private readonly parts: Parts
+  private readonly parts: WebhookParts
   private readonly takeOverMs: number
   private readonly owed = new Map<string, { readonly since: number; tries: number }>()
   private isSending = false
   private failures = 0
   private notBefore = 0
 
-  constructor(url: string, journal: Journal, parts: Parts) {
+  constructor(url: string, journal: Journal, parts: WebhookParts) {
     this.url = new URL(url)
     this.journal = journal
     this.parts = parts
@@ -54,7 +43,7 @@ export class Webhook {
     const first = this.isSending ? undefined : this.next()
     if (first === undefined) return
     this.isSending = true
-    if (this.failures > 0 || first.node !== this.parts.node()) await this.parts.refresh()
+    if (this.failures > 0 || first.node !== this.parts.node()) await new Promise<void>(this.parts.refresh)
     for (let entry = this.next(); entry !== undefined; entry = this.next()) await this.send(entry)
     this.isSending = false
   }

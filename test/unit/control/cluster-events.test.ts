@@ -1,6 +1,7 @@
 /** The events of a cluster's page, from nodes that run on virtual time. */
 import { expect, test } from 'vitest'
-import { CLUSTER_LOOK_MS, ClusterEvents, nameOf } from '../../../server/control/cluster-events.ts'
+import { nameOf } from '../../../server/cluster/shown-names.ts'
+import { CLUSTER_LOOK_MS, ClusterEvents } from '../../../server/control/cluster-events.ts'
 import { clusterOf, idOf, Shards } from '../../simulation/cluster/shards.ts'
 
 test('a node tells of handovers, reshards, deaths and departures in other shards, each once', () => {

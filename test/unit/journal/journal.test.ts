@@ -30,7 +30,7 @@ function member(name: string, skewMs = 0, deployment = 'shop') {
       for (let step = exchange.next(); !step.done; )
         step = exchange.next(other.journal.answer(step.value) ?? '')
     },
-    webhook: (url: string) => new Webhook(url, journal, { ...parts, log, refresh: async () => {} }),
+    webhook: (url: string) => new Webhook(url, journal, { ...parts, log, refresh: done => done() }),
     sees(isDown: boolean, looks = 1) {
       const down = { code: 'replica-down', address: 'r:1', severity: 'warning', text: '', holdMs: 0 } as const
       const look = { self: name, sightings: isDown ? [down] : [], turnMs: 0, delayOf: () => 10_000 }

@@ -1,12 +1,6 @@
 /** Attaches the journal to a server: its peers, its conditions and its promotions. */
-import { hostname } from 'node:os'
-import { utf8 } from '../../../shared/config/split-args.ts'
 import { SERVER_CODES } from '../../../shared/health/conditions.ts'
 import { CAUSES } from '../../../shared/health/failovers.ts'
-import type { JournalPeer } from '../../../shared/io/journal/gossip.ts'
-import { Keeper, TICK_MS } from '../../../shared/io/journal/keeper.ts'
-import { Conversation } from '../../../shared/io/net/conversation.ts'
-import type { Tls } from '../../../shared/io/tls/tls.ts'
 import {
   headline,
   isOwn,
@@ -16,35 +10,35 @@ import {
   type Sighting,
 } from '../../../shared/journal/condition-watch.ts'
 import { failoverDraft } from '../../../shared/journal/fingerprint.ts'
+import type { JournalPeer } from '../../../shared/journal/keeper/exchange.ts'
+import { Keeper, TICK_MS } from '../../../shared/journal/keeper/keeper.ts'
+import type { JournalPorts } from '../../../shared/journal/keeper/ports.ts'
 import { hostAndPort } from '../../../shared/replication/remedies.ts'
 import { NodeFlag } from '../../cluster/cluster-node.ts'
 import type { Member } from '../../cluster/core/state.ts'
-import { addressOf, nameOf } from '../../control/cluster-events.ts'
+import { addressOf, nameOf } from '../../cluster/shown-names.ts'
 import { Subject } from '../../info/subject.ts'
-import type { Node } from '../../node/create-node.ts'
-import { workers } from '../threads/workers.ts'
-import { Changes } from './changes.ts'
+import { Changes, type Node } from './changes.ts'
 
 const COMMAND = ['REPLCONF', 'JOURNAL']
 
-export function attachJournal(node: Node, tls: Tls): void {
+export function attachJournal(node: Node, ports: JournalPorts): void {
   const { deployment, replication, server } = node
-  const self = (): string => ownAddress(node)
+  const self = (): string => ownAddress(node, ports.hostName)
   const own = ownSightings(() => new Subject(node.engine.ctx).checkup)
   const keeper = new Keeper({
     program: 'server',
     path: server.store.path('journal-file'),
     store: server.store,
-    log: server.logger,
-    syncs: workers.syncs,
+    ports,
     deployment: () => deployment.id,
     node: self,
-    peers: () => peersOf(node, tls),
-    look: () => lookAt(node, own(self())),
+    peers: () => peersOf(node),
+    look: () => lookAt(node, self(), own(self())),
   })
   server.journal = new Changes(node, keeper, self)
-  node.turns.timers.every(TICK_MS, () => keeper.tick())
-  process.on('exit', () => keeper.finish())
+  ports.timers.every(TICK_MS, () => keeper.tick())
+  ports.atExit(() => keeper.finish())
   let followed = ''
   replication.onRole.push(() => {
     const { history, link, wiring } = replication
@@ -59,12 +53,12 @@ export function attachJournal(node: Node, tls: Tls): void {
   })
 }
 
-function ownAddress({ cluster, deployment, quorum: { self }, server }: Node): string {
+function ownAddress({ cluster, deployment, quorum: { self }, server }: Node, hostName: string): string {
   const host =
     self.host ||
     deployment.record?.members.find(({ id }) => id === self.id)?.host ||
     server.store.list('bind').find(each => /^[1-9a-z]/.test(each)) ||
-    hostname()
+    hostName
   return (cluster && addressOf(cluster.state.myself)) || hostAndPort(host, self.port)
 }
 
@@ -78,17 +72,13 @@ function ringOf({ cluster }: Node): Member[] {
 }
 
 /** The primary and the replicas; in a cluster also the nodes 1, 2, 4... places further in the ring. */
-function peersOf(node: Node, tls: Tls): JournalPeer[] {
+function peersOf(node: Node): JournalPeer[] {
   const { cluster, replication, server } = node
   const { store } = server
   const peers = new Map<string, JournalPeer>()
   const add = (host: string, port: number, link: unknown): void => {
-    const address = hostAndPort(host, port)
-    const open = (answerMs: number): Promise<Conversation> => {
-      const login = [utf8(store.text('masteruser')), utf8(store.text('masterauth'))] as const
-      return Conversation.open({ host, port }, answerMs, login, tls.peers())
-    }
-    peers.getOrInsert(address, { address, link, command: COMMAND, open })
+    const login = [store.text('masteruser'), store.text('masterauth')] as const
+    peers.getOrInsert(hostAndPort(host, port), { host, port, login, link, command: COMMAND })
   }
   if (replication.isReplica() && replication.linkUp())
     add(replication.link.host, replication.link.port, replication.history.id)
@@ -102,9 +92,8 @@ function peersOf(node: Node, tls: Tls): JournalPeer[] {
   return [...peers.values()]
 }
 
-function lookAt(node: Node, own: readonly Sighting[]): Look {
+function lookAt(node: Node, self: string, own: readonly Sighting[]): Look {
   const { cluster, deployment, quorum } = node
-  const self = ownAddress(node)
   const failed = [...(cluster?.state.members.values() ?? [])].filter(each => each.has(NodeFlag.fail))
   const rank = cluster
     ? ringOf(node).indexOf(cluster.state.myself)

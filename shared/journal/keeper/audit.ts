@@ -8,8 +8,8 @@ import type { Client } from '../../client/client.ts'
 import { CONTROL_PLANE } from '../../client/local.ts'
 import type { CommandContext } from '../../command/context.ts'
 import { utf8 } from '../../config/split-args.ts'
-import { type Actor, type Draft, httpActor, tidy } from '../../journal/entry.ts'
 import type { Args } from '../../resp/args.ts'
+import { type Actor, type Draft, httpActor, tidy } from '../entry.ts'
 
 const NAME_MAX = 100
 const WORDS_MAX = 32

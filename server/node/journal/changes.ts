@@ -4,6 +4,7 @@ import { latin1 } from '../../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { isSentinel } from '../../../shared/client/peers.ts'
 import { count } from '../../../shared/health/words.ts'
+import type { Actor, Draft } from '../../../shared/journal/entry.ts'
 import {
   actorOf,
   audit,
@@ -11,8 +12,7 @@ import {
   USER_COMMANDS,
   watchUsers,
   wordsFrom,
-} from '../../../shared/io/journal/audit.ts'
-import type { Actor, Draft } from '../../../shared/journal/entry.ts'
+} from '../../../shared/journal/keeper/audit.ts'
 import type { KeptJournal } from '../../../shared/journal/recorder.ts'
 import type { DeploymentRecord } from '../../../shared/replication/deployment.ts'
 import { SENTINEL_LIBRARY } from '../../../shared/replication/hello.ts'
@@ -20,9 +20,17 @@ import { hostAndPort } from '../../../shared/replication/remedies.ts'
 import * as schema from '../../../shared/replication/schema.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { directiveName, isShared } from '../../config/shared-directives.ts'
+import type { Engine } from '../../engine/engine.ts'
 import type { ServerJournal } from '../../engine/journal.ts'
+import type { Server } from '../../engine/server.ts'
 import { controlRecord } from '../../log/control-records.ts'
-import type { Node } from '../../node/create-node.ts'
+import type { Subsystems } from '../../subsystems.ts'
+
+/** As far as its journal knows it. */
+export interface Node extends Subsystems {
+  readonly server: Server
+  readonly engine: Engine<Subsystems>
+}
 
 /** Commands that are recorded with their arguments, none of which is a secret. */
 const QUOTED: readonly [kind: Draft['kind'], ...names: string[]][] = [

@@ -1,0 +1,213 @@
+/** Attaches a journal to each master of a sentinel: its peers, its conditions, and what clients change. */
+import { upperCase } from '../../shared/bytes/ascii.ts'
+import { withClock } from '../../shared/health/clocks.ts'
+import { SENTINEL_CODES, SERVER_CODES } from '../../shared/health/conditions.ts'
+import { deploymentVerdict } from '../../shared/health/deployment.ts'
+import { parseInfo } from '../../shared/health/fields.ts'
+import {
+  headline,
+  isOwn,
+  type Look,
+  ownSightings,
+  SETTLE_MS,
+  type Sighting,
+} from '../../shared/journal/condition-watch.ts'
+import type { Draft } from '../../shared/journal/entry.ts'
+import { failoverDraft, fingerprint } from '../../shared/journal/fingerprint.ts'
+import { actorOf, audit, USER_COMMANDS, watchUsers, wordsFrom } from '../../shared/journal/keeper/audit.ts'
+import type { JournalPeer } from '../../shared/journal/keeper/exchange.ts'
+import { Keeper, TICK_MS } from '../../shared/journal/keeper/keeper.ts'
+import type { JournalPorts } from '../../shared/journal/keeper/ports.ts'
+import { hostAndPort } from '../../shared/replication/remedies.ts'
+import { peerPassword } from '../core/state.ts'
+import type { Instance, Master } from '../core/types.ts'
+import type { SentinelContext } from '../engine/context.ts'
+import type { Sentinel } from '../engine/sentinel.ts'
+import { checkupOf, observe } from '../info/health.ts'
+
+/** The servers' INFO is up to ten seconds old, so what comparing it shows must show twice. */
+const COMPARE_MS = 20_000
+const DOWN = ['primary-down', 'replica-down', 'sentinel-down']
+/** What a process tells itself, what `DOWN` says sooner, and what old INFO cannot show. */
+const NOT_COMPARED = new Set([
+  ...SERVER_CODES,
+  ...SENTINEL_CODES,
+  ...DOWN,
+  ...['primary-suspected', 'replica-suspected', 'unreachable', 'failover', 'lag'],
+])
+
+const SUBCOMMANDS: Readonly<Record<string, Draft['kind']>> = {
+  failover: 'failover',
+  relocate: 'member',
+  remove: 'member',
+  reset: 'member',
+  set: 'setting',
+  config: 'setting',
+}
+
+const addressOf = ({ host, port }: Instance): string => hostAndPort(host, port)
+const digestOf = ({ info }: Instance): string | undefined => /\njournal_digest:(\w+)/.exec(info)?.[1]
+
+export function attachJournals(ctx: SentinelContext, ports: JournalPorts): void {
+  const { sentinel } = ctx
+  const { journals, state } = sentinel
+  const witnesses = new Map<string, Witness>()
+  const review = (): void => {
+    for (const name of witnesses.keys()) if (!state.masters.has(name)) witnesses.delete(name)
+    journals.clear()
+    for (const [name, master] of state.masters) {
+      const witness = witnesses.getOrInsertComputed(name, () => new Witness(sentinel, master, ports))
+      witness.master = master
+      journals.set(name, witness.keeper)
+    }
+  }
+  review()
+  ports.timers.every(TICK_MS, () => {
+    review()
+    for (const witness of witnesses.values()) witness.tick()
+  })
+  ports.atExit(() => {
+    for (const { keeper } of witnesses.values()) keeper.finish()
+  })
+  const tell = (draft: Draft, name?: string): void => {
+    for (const { keeper, master, self } of witnesses.values()) {
+      const text = `At the sentinel ${self}: ${draft.text}`
+      if (master.name === (name ?? master.name)) keeper.record({ ...draft, text, by: actorOf(ctx.client) })
+    }
+  }
+  audit(ctx, USER_COMMANDS, () => {
+    const changes = watchUsers(ctx.host.users)
+    return () => {
+      for (const draft of changes()) tell(draft)
+    }
+  })
+  for (const [name, kind] of Object.entries(SUBCOMMANDS))
+    audit(ctx, [`sentinel|${name}`], args => () => {
+      if (name === 'config' && !args.is(2, 'SET')) return
+      const words = wordsFrom(args, 2)
+      // These options differ in their number of values, so all that follows one is hidden.
+      const secret = words.findIndex((word, at) => at > 0 && /-(pass|user|command|script)$/i.test(word))
+      if (secret > 0) words.splice(secret + 1, Infinity, '(hidden)')
+      const text = `SENTINEL ${upperCase(name)} ${words.join(' ')} was sent.`
+      const master = name !== 'config' && witnesses.has(args.text(2)) ? args.text(2) : undefined
+      tell({ kind, topic: `sentinel|${name}`, severity: 'info', text }, master)
+    })
+}
+
+class Witness {
+  readonly keeper: Keeper
+  master: Master
+  private readonly sentinel: Sentinel
+  private readonly ports: JournalPorts
+  private primary: string
+  private localHost = ''
+  private compared: Sighting[] = []
+  private comparedAt: number
+  private readonly own = ownSightings(() => {
+    const { clock, shortages, state, world } = this.sentinel
+    const masters = new Map([[this.master.name, this.master]])
+    return checkupOf({ shortages, state: { ...state, masters } }, world.process(), clock.wallMs())
+  })
+
+  constructor(sentinel: Sentinel, master: Master, ports: JournalPorts) {
+    const { state, store } = sentinel
+    this.sentinel = sentinel
+    this.master = master
+    this.ports = ports
+    this.primary = addressOf(master.primary)
+    this.comparedAt = sentinel.now()
+    this.keeper = new Keeper({
+      program: 'sentinel',
+      // Sentinels often share a directory.
+      path: `journal-${fingerprint(`${state.myid} ${master.name}`)}.events`,
+      store,
+      ports,
+      deployment: () => this.master.deploymentId,
+      node: () => this.self,
+      peers: () => this.peers(),
+      look: () => this.look(),
+    })
+  }
+
+  private get servers(): Instance[] {
+    return [this.master.primary, ...this.master.replicas.values()].filter(each => !each.isRemote)
+  }
+
+  get self(): string {
+    const { announceIp, announcePort, port } = this.sentinel.state
+    this.localHost ||= this.servers.find(each => each.localAddress)?.localAddress ?? ''
+    return hostAndPort(announceIp || this.localHost || this.ports.hostName, announcePort || port)
+  }
+
+  /** A primary with a journal tells its promotion itself, and knows the cause. */
+  tick(): void {
+    const { primary } = this.master
+    const { id, role } = primary.lineage
+    if (addressOf(primary) !== this.primary && role === 'master') {
+      if (!digestOf(primary)) this.keeper.record(failoverDraft(id, this.primary, addressOf(primary)))
+      this.primary = addressOf(primary)
+    }
+    this.keeper.tick()
+  }
+
+  private peers(): JournalPeer[] {
+    const { master } = this
+    const { state } = this.sentinel
+    return [...this.servers, ...master.sentinels.values()].flatMap((instance): JournalPeer[] => {
+      const isServer = instance.kind !== 'sentinel'
+      const digest = digestOf(instance)
+      if (!instance.command.connected || (isServer && digest === undefined)) return []
+      const [user, password] = isServer
+        ? [master.authUser, master.authPass]
+        : [state.sentinelUser, peerPassword(state)]
+      const { host, port } = instance
+      const login = [user ?? '', password ?? ''] as const
+      const command = isServer ? ['REPLCONF', 'JOURNAL'] : ['SENTINEL', 'JOURNAL', master.name]
+      return [{ host, port, login, link: instance.command.id, digest, command }]
+    })
+  }
+
+  private look(): Look {
+    const { master, self, sentinel } = this
+    const { state } = sentinel
+    const peers = [...master.sentinels.values()]
+    const down = [...this.servers, ...peers]
+      .filter(each => each.sdown)
+      .map((each): Sighting => {
+        const [code, address] = [DOWN[['master', 'slave', 'sentinel'].indexOf(each.kind)]!, addressOf(each)]
+        const text = `${headline(code, address)}, as the sentinel ${self} sees it.`
+        return { code, address, text, severity: each === master.primary ? 'critical' : 'warning', holdMs: 0 }
+      })
+    if (sentinel.now() - this.comparedAt >= COMPARE_MS) this.compare()
+    return {
+      self,
+      sightings: [...down, ...this.own(self), ...this.compared],
+      turnMs: peers.filter(each => !each.sdown && each.runId < state.myid).length * TICK_MS,
+      delayOf(code, address) {
+        if (!NOT_COMPARED.has(code)) return 2 * COMPARE_MS + master.downAfter
+        const isOurs = isOwn(code, address, self) && SENTINEL_CODES.some(each => each === code)
+        return isOurs || (DOWN.includes(code) && address !== self) ? SETTLE_MS + master.downAfter : null
+      },
+    }
+  }
+
+  private compare(): void {
+    this.comparedAt = this.sentinel.now()
+    const seen = observe(this.sentinel.state, this.master, {
+      where: this.self,
+      info: {},
+      now: this.comparedAt,
+      infoOf: ({ clock, info, sdown }) =>
+        sdown || info === '' ? new Error('It does not answer.') : withClock(parseInfo(info), clock),
+    })
+    this.compared = deploymentVerdict(seen)
+      .problems.filter(({ code }) => !NOT_COMPARED.has(code))
+      .map(({ code, address, severity, message }) => ({
+        code,
+        address: address ?? '',
+        severity,
+        text: message,
+        holdMs: COMPARE_MS + TICK_MS,
+      }))
+  }
+}
