@@ -106,9 +106,9 @@ export class SentinelChecker {
 
   private sent(node: SentinelNode, command: readonly string[], early: boolean): void {
     if (command[0] === 'PUBLISH') {
-      // A proof ends with a hello; a challenge has none.
+      // A proof ends with a hello; a challenge and a badge have none.
       const fields = command[2]!.split(',').slice(-8)
-      if (fields.length < 8) return
+      if (fields.length < 8 || command[2]!.startsWith('deployment,')) return
       const [epoch, master, host, port, config] = fields.slice(3) as [string, string, string, string, string]
       this.show(node, Number(epoch), early ? 0 : Number(config))
       if (!this.forced.has(Number(config)) && Number(config) > this.forgottenUpTo)

@@ -2,13 +2,12 @@
  * A cluster with quorum writes serves clients through faults and migrations. Their history is judged at the
  * end.
  */
-import { noteFault } from '../attempts.ts'
 import { listAt } from '../checkers/data.ts'
-import { count, type Tally } from '../checkers/excuses.ts'
+import { count } from '../checkers/excuses.ts'
 import { checkLists, costOf } from '../checkers/lists.ts'
 import { Losses } from '../checkers/losses.ts'
 import { byNodes, VerdictChecker } from '../checkers/verdict.ts'
-import { demand, type Violation, violationOf } from '../checkers/violation.ts'
+import { demand, type Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
 import { commandsWith } from '../cluster/commands.ts'
 import { migrationsAt, movementAmong, OUTCOMES } from '../cluster/observer.ts'
@@ -24,20 +23,17 @@ import { Workload } from '../documents/workload.ts'
 import { Damage } from '../quorum/damage.ts'
 import { elementsOf } from '../quorum/list-client.ts'
 import { checkCalm } from '../scenarios/long-commands.ts'
-import type { Hooks, Outcome } from '../scenarios/run.ts'
+import { type Hooks, RESTART_MS, Run } from '../scenarios/run.ts'
 import { isStrain } from '../scenarios/strains.ts'
 import type { Machine } from '../world/machine.ts'
-import { SeededRandom } from '../world/random.ts'
 import { longKeysAt } from '../world/work.ts'
 import { AMBUSH_MAX_MS, SHARD_FAULTS } from './faults.ts'
 import type { ShardPlan } from './plan.ts'
 import { QuorumShards } from './quorum-shards.ts'
 import { type Habits, Journal, largeListOf, SlotClient } from './slot-client.ts'
 
-const HEALING_MAX_MS = 60_000
 /** After this long the operator gives up on a shard that has no leader and has lost its majority. */
 const LEADERLESS_MS = 1500
-const STEP_MS = 250
 const KEY_LIST = 'moved'
 
 const CLIENTS: Record<string, Habits> = {
@@ -46,13 +42,12 @@ const CLIENTS: Record<string, Habits> = {
   c: { appends: 0, pauseMs: 400, readsReplicas: true },
 }
 
-export class ShardRun {
-  private readonly plan: ShardPlan
-  private readonly hooks: Hooks
+export class ShardRun extends Run<ShardPlan> {
+  protected override stepMs = 250
+  protected override healingMaxMs = 60_000
   private readonly shards: QuorumShards
   private readonly lists: string[]
   private readonly journal = new Journal()
-  private readonly tally: Tally = {}
   private readonly operator: Operator
   private readonly losses: Losses
   /** By shard. */
@@ -60,7 +55,6 @@ export class ShardRun {
   /** By list. */
   private readonly verdicts: VerdictChecker[]
   private clients: SlotClient[] = []
-  private healedAfterMs = 0
 
   constructor(plan: ShardPlan, hooks: Hooks) {
     const directives = [
@@ -70,8 +64,7 @@ export class ShardRun {
       ...plan.setup.directives,
     ]
     const shards = new QuorumShards(plan.seed, { ...plan.setup, directives })
-    this.plan = plan
-    this.hooks = hooks
+    super(shards.world, plan, hooks)
     this.shards = shards
     this.lists = [...shards.keys.slice(0, 2), KEY_LIST]
     this.losses = new Losses(this.allLists)
@@ -98,26 +91,15 @@ export class ShardRun {
     for (const server of shards.servers) {
       server.commands = commands
       server.onCreate = node => hooks.created?.(node, server)
-      server.onExit = () => shards.bootIn(server, 300)
+      server.onExit = () => shards.bootIn(server, RESTART_MS)
       server.onReady = () => this.damageAt(server).started(server)
       server.onEnd = () => this.damageAt(server).ended(server)
       server.onPowerLoss = () => this.damageAt(server).lostPower(server)
     }
   }
 
-  async outcome(): Promise<Outcome> {
-    const { trace, time } = this.shards.world
-    const violations = await this.toTheEnd().catch(error => [violationOf(error)])
-    const appends = this.journal.operations.filter(each => each.kind === 'append')
-    return {
-      violation: violations[0] ?? null,
-      broken: [...new Set(violations.map(({ rule }) => rule))],
-      trace,
-      virtualMs: time.now,
-      healedAfterMs: this.healedAfterMs,
-      acknowledged: appends.filter(({ outcome }) => outcome === 'acknowledged').length,
-      tally: this.tally,
-    }
+  protected acknowledged(): number {
+    return this.journal.operations.filter(({ outcome }) => outcome === 'acknowledged').length
   }
 
   private get allLists(): string[] {
@@ -142,7 +124,7 @@ export class ShardRun {
     }
   }
 
-  private async toTheEnd(): Promise<Violation[]> {
+  protected async toTheEnd(): Promise<Violation[]> {
     const { shards, journal, lists, operator, plan } = this
     const { world } = shards
     await formAndFound(shards)
@@ -156,17 +138,11 @@ export class ShardRun {
       ),
     )
     const scene = { shards, journal, lists: lists.slice(0, -1), keyList: KEY_LIST, operator }
-    for (const { atMs, kind, ms, dice } of plan.faults) {
-      world.time.after(atMs, () => {
-        const random = new SeededRandom(dice)
-        const done = isStrain(kind)
-          ? shards.strain(kind, random, ms)
-          : SHARD_FAULTS[kind]({ ...scene, dice: random, ms })
-        noteFault(world, kind, done, ms)
-      })
-    }
-    const end = world.time.now + Math.max(0, ...plan.faults.map(({ atMs, ms }) => atMs + ms)) + AMBUSH_MAX_MS
-    while (world.time.now <= end) await this.step(0)
+    const lastEnd = this.schedule(plan.faults, (kind, dice, ms) =>
+      isStrain(kind) ? shards.strain(kind, dice, ms) : SHARD_FAULTS[kind]({ ...scene, dice, ms }),
+    )
+    const end = lastEnd + AMBUSH_MAX_MS
+    for (; world.time.now <= end; await this.step()) this.attend(0)
     world.note('*', 'the faults have ended')
     await this.until(() => this.unrest() ?? this.silenceSince(end))
     this.healedAfterMs = world.time.now - end
@@ -210,21 +186,15 @@ export class ShardRun {
     demand(job.state === 'success' || isReplaced, 'healing', () => `the last migration fails: ${job.message}`)
   }
 
-  private async step(waitedMs: number): Promise<void> {
+  protected look(): void {
     const { shards } = this
-    this.operator.attend(waitedMs)
-    await shards.world.pass(STEP_MS)
     for (const each of this.verdicts) each.check(shards.world.time.now)
     for (const [shard, damage] of this.damage.entries()) damage.look(shards.leaderOf(shard) ?? null)
   }
 
-  /** Lets time pass until there is no problem any more. */
-  private async until(problem: () => string | null): Promise<void> {
-    for (let waited = 0, wrong = problem(); wrong !== null; waited += STEP_MS, wrong = problem()) {
-      demand(waited < HEALING_MAX_MS, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
-      if (waited > PATIENCE_MS) for (const client of this.clients) client.slowdown = 4
-      await this.step(waited)
-    }
+  protected override attend(waitedMs: number): void {
+    if (waitedMs > PATIENCE_MS) for (const client of this.clients) client.slowdown = 4
+    this.operator.attend(waitedMs)
   }
 
   private unrest(): string | null {

@@ -3,14 +3,11 @@
  * again.
  */
 
-import { noteFault } from '../attempts.ts'
-import type { Tally } from '../checkers/excuses.ts'
-import { demand, type Violation, violationOf } from '../checkers/violation.ts'
+import { demand, type Violation } from '../checkers/violation.ts'
 import { ledgerKeeper } from '../documents/keepers.ts'
 import { Workload } from '../documents/workload.ts'
-import type { Hooks, Outcome } from '../scenarios/run.ts'
+import { type Hooks, RESTART_MS, Run } from '../scenarios/run.ts'
 import { isStrain, type Strain } from '../scenarios/strains.ts'
-import { SeededRandom } from '../world/random.ts'
 import { commandsWith } from './commands.ts'
 import { Judge } from './judge.ts'
 import { ghostsAmong, hasSlots, migrationsAt, movementAmong, OUTCOMES, primaryIdOf } from './observer.ts'
@@ -25,8 +22,6 @@ import { Wiretap } from './wiretap.ts'
 type Kind = ClusterFaultKind | Strain
 
 const HEALING_MAX_MS = 40_000
-const STEP_MS = 100
-const RESTART_MS = 300
 
 /** In proportion to the node timeouts of the plans. */
 const TIMEOUTS = [
@@ -46,22 +41,20 @@ const DAMAGING: readonly Kind[] = [
   'config change',
 ]
 
-export class ClusterRun {
-  private readonly plan: ClusterPlan
+export class ClusterRun extends Run<ClusterPlan> {
+  protected override healingMaxMs = HEALING_MAX_MS
   private readonly shards: Shards
   private readonly judge: Judge
   private readonly operator: Operator
   private readonly clients = new Map<string, Traffic>()
   private readonly emptied: Scene['emptied'] = []
-  private readonly tally: Tally = {}
-  private healedAfterMs = 0
 
   constructor(plan: ClusterPlan, hooks: Hooks) {
     const { seed, setup } = plan
     const shards = new Shards(seed, { ...setup, directives: [...TIMEOUTS, ...setup.directives] })
+    super(shards.world, plan, hooks)
     const wiretap = new Wiretap()
     const commands = commandsWith('string', plan)
-    this.plan = plan
     this.shards = shards
     this.judge = new Judge(shards)
     this.operator = new Operator(shards, this.grounds(), this.tally)
@@ -78,18 +71,8 @@ export class ClusterRun {
     }
   }
 
-  async outcome(): Promise<Outcome> {
-    const { trace, time } = this.shards.world
-    const violation: Violation | null = await this.toTheEnd().then(() => null, violationOf)
-    return {
-      violation,
-      broken: violation === null ? [] : [violation.rule],
-      trace,
-      virtualMs: time.now,
-      healedAfterMs: this.healedAfterMs,
-      acknowledged: this.clients.values().reduce((sum, { acknowledged }) => sum + acknowledged, 0),
-      tally: this.tally,
-    }
+  protected acknowledged(): number {
+    return this.clients.values().reduce((sum, { acknowledged }) => sum + acknowledged, 0)
   }
 
   private grounds(): Grounds {
@@ -112,7 +95,7 @@ export class ClusterRun {
     return this.plan.faults.some(({ kind }) => kinds.includes(kind))
   }
 
-  private async toTheEnd(): Promise<void> {
+  protected async toTheEnd(): Promise<Violation[]> {
     const { shards, judge, operator, clients, emptied, plan } = this
     const { world } = shards
     await formAndFound(shards)
@@ -121,16 +104,14 @@ export class ClusterRun {
     const mayDelete = !this.has(['moved keys']) || !plan.faults.some(({ kind }) => isAccident(kind))
     const documents = plan.documents && new Workload(ledgerKeeper(shards, judge), plan, () => mayDelete)
     for (const tag of shards.keys) clients.set(tag, new Traffic(shards, judge, tag))
-    for (const { atMs, kind, ms, dice } of plan.faults) {
-      world.time.after(atMs, () => {
-        const scene = { shards, operator, clients, emptied, dice: new SeededRandom(dice), ms }
-        judge.reigns.hasAccident ||= isAccident(kind)
-        const done = isStrain(kind) ? shards.strain(kind, scene.dice, ms) : RUN_FAULTS[kind](scene)
-        if (isStrain(kind)) for (const client of clients.values()) client.hurry()
-        noteFault(world, kind, done, ms)
-      })
-    }
-    const end = world.time.now + Math.max(0, ...plan.faults.map(({ atMs, ms }) => atMs + ms)) + STRIKE_MS + 1
+    const lastEnd = this.schedule(plan.faults, (kind, dice, ms) => {
+      const scene = { shards, operator, clients, emptied, dice, ms }
+      judge.reigns.hasAccident ||= isAccident(kind)
+      const done = isStrain(kind) ? shards.strain(kind, scene.dice, ms) : RUN_FAULTS[kind](scene)
+      if (isStrain(kind)) for (const client of clients.values()) client.hurry()
+      return done
+    })
+    const end = lastEnd + STRIKE_MS + 1
     while (world.time.now < end) await this.step()
     world.note('*', 'the faults have ended')
     const before = new Map(clients.entries().map(([tag, { acknowledged }]) => [tag, acknowledged]))
@@ -147,6 +128,7 @@ export class ClusterRun {
     judge.verdict(plan.setup.directives.includes('appendfsync always') && !this.has(DAMAGING), this.tally)
     documents?.check(this.tally)
     this.moveOnceMore()
+    return []
   }
 
   /** Nothing that the faults have left stands in the way of a migration. */
@@ -178,18 +160,12 @@ export class ClusterRun {
     shards.world.run(20)
   }
 
-  private async step(): Promise<void> {
-    await this.shards.world.pass(STEP_MS)
+  protected look(): void {
     this.judge.moves.look(this.operator.isBusy)
   }
 
-  /** Lets time pass until there is no problem any more. */
-  private async until(problem: () => string | null): Promise<void> {
-    for (let waited = 0, wrong = problem(); wrong !== null; waited += STEP_MS, wrong = problem()) {
-      demand(waited < HEALING_MAX_MS, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
-      this.operator.attend(waited)
-      await this.step()
-    }
+  protected override attend(waitedMs: number): void {
+    this.operator.attend(waitedMs)
   }
 
   /** Null if the cluster is whole, no slot is moving, and the replicas have everything. */

@@ -5,14 +5,14 @@
 import { ALARM, type Harm, type Image, imageOf, inflict } from '../../support/harms.ts'
 import { HARMED } from '../checkers/alarms.ts'
 import { listAt } from '../checkers/data.ts'
-import { count, type Tally } from '../checkers/excuses.ts'
+import { count } from '../checkers/excuses.ts'
 import { difference } from '../checkers/health.ts'
 import { checkLists, costOf } from '../checkers/lists.ts'
 import type { Append } from '../checkers/operation.ts'
-import { demand, Violation, violationOf } from '../checkers/violation.ts'
+import { demand, Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
 import { infoAt, statusOf } from '../quorum/status.ts'
-import type { Hooks, Outcome } from '../scenarios/run.ts'
+import { type Hooks, RESTART_MS, Run } from '../scenarios/run.ts'
 import type { Machine } from '../world/machine.ts'
 import { VirtualMedium } from '../world/medium.ts'
 import { SeededRandom } from '../world/random.ts'
@@ -22,14 +22,10 @@ import type { DamageFault, DamagePlan } from './plan.ts'
 import { Rollback } from './rollback.ts'
 import { Auditor, toldList } from './values.ts'
 
-const STEP_MS = 100
-const HEALING_MAX_MS = 90_000
 /** A deployment that may stop, and says why, counts as stopped after this long. */
 const STOPPED_MS = 8000
 /** A longer wait is no reason for a long history. */
 const PATIENCE_MS = 2000
-/** The init system doubles it with each start that fails. */
-const RESTART_MS = 300
 /** The longest that a client waits for a reply. */
 const REPLY_MS = 1300
 /** More than two passes at `scrub-interval 1`. */
@@ -39,24 +35,22 @@ const isUnrepaired = (server: Machine): boolean =>
   infoAt(server, 'persistence').includes('damage_unrepaired:1')
 const alarmOf = ({ log }: Machine): string | undefined => log.find(line => line.includes(ALARM))
 
-export class DamageRun {
-  private readonly plan: DamagePlan
+export class DamageRun extends Run<DamagePlan> {
   private readonly group: Group
   private readonly auditor: Auditor
   private readonly past = new Map<Machine, Image[]>()
   private readonly harmed = new Set<Machine>()
   private readonly rollback: Rollback | null
-  private readonly tally: Tally = {}
   private clients: Client[] = []
   /** The writes that all members had on their disks before the first fault. */
   private early: Append[] = []
   private unfinishedFaults = 0
   private faultsEndedAt = 0
-  private healedAfterMs = 0
 
   constructor(plan: DamagePlan, hooks: Hooks) {
-    this.plan = plan
-    this.group = groupOf(plan)
+    const group = groupOf(plan)
+    super(group.world, plan, hooks)
+    this.group = group
     this.auditor = new Auditor(this.group)
     const { extent, victim } = plan.damage
     this.rollback = extent === 'rollback' ? new Rollback(this.group, this.group.members[victim]!) : null
@@ -68,49 +62,36 @@ export class DamageRun {
     }
   }
 
-  outcome(): Outcome {
-    const { trace, time } = this.group.world
-    let violations: Violation[]
-    try {
-      violations = this.toTheEnd()
-    } catch (error) {
-      violations = [violationOf(error)]
-    }
-    return {
-      violation: violations[0] ?? null,
-      broken: [...new Set(violations.map(({ rule }) => rule))],
-      trace,
-      virtualMs: time.now,
-      healedAfterMs: this.healedAfterMs,
-      acknowledged: this.acknowledged().length,
-      tally: this.tally,
-    }
+  protected acknowledged(): number {
+    return this.confirmed().length
   }
 
-  private toTheEnd(): Violation[] {
+  protected async toTheEnd(): Promise<Violation[]> {
     const { group, plan } = this
     const { world } = group
-    this.prepare()
+    await this.prepare()
     this.unfinishedFaults = plan.faults.length
     for (const fault of plan.faults) world.time.after(fault.atMs, () => this.play(this.scriptOf(fault)))
-    while (this.unfinishedFaults > 0) this.step()
+    while (this.unfinishedFaults > 0) await this.step()
     world.note('*', 'the faults have ended')
     const end = world.time.now
     this.faultsEndedAt = end
-    let wrong = this.await(() => this.illness() ?? (this.isServed() ? null : 'no write is acknowledged'))
+    let wrong = await this.outlast(
+      () => this.illness() ?? (this.isServed() ? null : 'no write is acknowledged'),
+    )
     this.healedAfterMs = world.time.now - end
     for (const client of this.clients) client.stop()
-    this.pass(wrong === null ? STEP_MS : REPLY_MS)
+    await this.pass(wrong === null ? this.stepMs : REPLY_MS)
     const scrubs = plan.setup.directives.includes('scrub-interval 1')
-    if (scrubs) this.pass(end + SCRUBBED_MS - world.time.now)
-    wrong ??= this.settle()
+    if (scrubs) await this.pass(end + SCRUBBED_MS - world.time.now)
+    wrong ??= await this.settle()
     const overlooked: Violation[] = []
     for (const server of this.harmed.keys()) {
       if (wrong !== null) break
       world.note('*', `${server.host} is killed, to show its files`)
       server.kill()
       group.bootIn(server, 0)
-      wrong = this.settle()
+      wrong = await this.settle()
       const alarm = alarmOf(server)
       if (scrubs && alarm)
         overlooked.push(new Violation('scrub', `only a restart of ${server.host} says: ${alarm}`))
@@ -124,18 +105,18 @@ export class DamageRun {
   }
 
   /** Leaves data in a snapshot, in a base and in the log behind it, and earlier versions of all. */
-  private prepare(): void {
+  private async prepare(): Promise<void> {
     const { group } = this
-    group.start()
-    const wrong = this.await(() => this.illness())
+    await group.start()
+    const wrong = await this.outlast(() => this.illness())
     demand(wrong === null, 'healing', () => `before the first fault: ${wrong}`)
     this.clients = group.startClients()
-    this.await(() => (this.acknowledged().length > 2 ? null : 'no write is acknowledged'))
-    this.early = this.acknowledged()
+    await this.outlast(() => (this.confirmed().length > 2 ? null : 'no write is acknowledged'))
+    this.early = this.confirmed()
     for (const line of ['BGSAVE', 'BGREWRITEAOF']) {
       for (const server of group.members) group.command(server, line)
       group.manners.sizes.push(3000)
-      this.pass(2 * STEP_MS)
+      await this.pass(2 * this.stepMs)
     }
   }
 
@@ -193,7 +174,7 @@ export class DamageRun {
   }
 
   private isServed(): boolean {
-    return this.acknowledged().at(-1)!.invokedAt >= this.faultsEndedAt
+    return this.confirmed().at(-1)!.invokedAt >= this.faultsEndedAt
   }
 
   /** Several members are damaged, and one that is still out of order has said so. */
@@ -205,7 +186,7 @@ export class DamageRun {
     return this.harmed.size > 1 && this.harmed.keys().some(explains)
   }
 
-  private acknowledged(): Append[] {
+  private confirmed(): Append[] {
     const appends = this.group.operations.filter(each => each.kind === 'append')
     return appends.filter(({ outcome }) => outcome === 'acknowledged')
   }
@@ -218,32 +199,30 @@ export class DamageRun {
     return unrepaired ? `${unrepaired.host} has unrepaired damage` : this.group.illness()
   }
 
-  private settle(): string | null {
-    return this.await(() => this.illness() ?? difference({ servers: this.group.members }))
+  private settle(): Promise<string | null> {
+    return this.outlast(() => this.illness() ?? difference({ servers: this.group.members }))
   }
 
   /** Lets time pass until there is no problem any more. Returns one that stays. */
-  private await(problem: () => string | null): string | null {
-    for (let waitedMs = 0; ; waitedMs += STEP_MS) {
+  private async outlast(problem: () => string | null): Promise<string | null> {
+    for (let waitedMs = 0; ; waitedMs += this.stepMs) {
       const wrong = problem()
-      if (wrong === null || waitedMs >= HEALING_MAX_MS) return wrong
+      if (wrong === null || waitedMs >= this.healingMaxMs) return wrong
       if (waitedMs > 0 && waitedMs % STOPPED_MS === 0 && this.mayStop()) return wrong
       if (waitedMs === PATIENCE_MS) for (const client of this.clients) client.slowdown = 10
-      if (waitedMs < PATIENCE_MS || waitedMs % PATIENCE_MS === 0) this.step()
-      else this.group.world.run(STEP_MS)
+      if (waitedMs < PATIENCE_MS || waitedMs % PATIENCE_MS === 0) await this.step()
+      else this.group.world.run(this.stepMs)
     }
   }
 
-  private pass(ms: number): void {
-    for (let passedMs = 0; passedMs < ms; passedMs += STEP_MS) this.step()
+  private async pass(ms: number): Promise<void> {
+    for (let passedMs = 0; passedMs < ms; passedMs += this.stepMs) await this.step()
   }
 
-  private step(): void {
-    const { members, world } = this.group
-    world.run(STEP_MS)
+  protected look(): void {
     this.auditor.look()
     this.rollback?.look()
-    for (const server of members)
+    for (const server of this.group.members)
       this.past.getOrInsert(server, []).push(imageOf(new VirtualMedium(server.disk)))
   }
 }

@@ -2,7 +2,8 @@
 import { illness } from '../checkers/health.ts'
 import type { Operation } from '../checkers/operation.ts'
 import { commandsWith } from '../cluster/commands.ts'
-import { type ClusterSetup, PORT, RECORDED } from '../cluster/shards.ts'
+import type { ClusterSetup } from '../cluster/shards.ts'
+import { formAndFound } from '../cluster/tool.ts'
 import { QuorumShards } from '../cluster-quorum/quorum-shards.ts'
 import { Journal, largeListOf, SlotClient } from '../cluster-quorum/slot-client.ts'
 import { Deployment } from '../quorum/deployment.ts'
@@ -26,7 +27,7 @@ export interface Group {
   readonly members: readonly Machine[]
   readonly lists: readonly string[]
   readonly operations: readonly Operation[]
-  start(): void
+  start(): Promise<void>
   startClients(): Client[]
   primary(): Machine | undefined
   /** What is wrong with the deployment, or null. */
@@ -57,7 +58,7 @@ function underSentinels({ seed, damage: { mode } }: DamagePlan, setup: Setup): G
     members: servers,
     lists: LISTS,
     operations: history.operations,
-    start() {
+    async start() {
       for (const [at, host] of deployment.hosts.entries()) deployment.bootIn(host, 10 * at)
     },
     startClients: () => [
@@ -92,10 +93,7 @@ function firstShard(plan: DamagePlan, setup: ClusterSetup): Group {
     members: shards.nodesOf(0),
     lists: [list, largeListOf(list)],
     operations: journal.operations,
-    start() {
-      shards.form()
-      if (directives.includes(RECORDED)) for (const shard of shards.keys.keys()) found(shards, shard)
-    },
+    start: () => formAndFound(shards),
     startClients: () => [
       new SlotClient(shards, 'a', list, { appends: 0.9, pauseMs: 80 }, journal),
       new SlotClient(shards, 'b', list, { appends: 0, pauseMs: 200, readsReplicas: true }, journal),
@@ -106,22 +104,4 @@ function firstShard(plan: DamagePlan, setup: ClusterSetup): Group {
     command: (server, line) => shards.command([server, line]),
     promote: server => shards.command([server, 'CLUSTER FAILOVER']),
   }
-}
-
-/** As the tool does, which these runs cannot await. */
-function found(shards: QuorumShards, shard: number): void {
-  const nodes = shards.nodesOf(shard)
-  const members = nodes.map(({ host, node }) => ({
-    kind: 'server',
-    host,
-    port: PORT,
-    role: 'voter',
-    id: node.quorum.memberId,
-  }))
-  const record = JSON.stringify({ id: 'd', generation: 1, version: 1, members })
-  const primary = nodes[0]!
-  shards.until(
-    () =>
-      primary.node.deployment.record !== null || shards.ask(primary, `DEPLOYMENT FOUND ${record}`) === '+OK',
-  )
 }

@@ -3,69 +3,32 @@
  * serve unless the operator has accepted a loss, and it must end whole, with the voters as its sync set. Without
  * quorum writes it must only end whole.
  */
-import { parseInfo } from '../../../cli/tools/connect/fields.ts'
-import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
-import { type Done, names, noteFault } from '../attempts.ts'
-import { listAt } from '../checkers/data.ts'
-import { count, type Tally } from '../checkers/excuses.ts'
-import { difference, illness } from '../checkers/health.ts'
-import { checkLists, costOf } from '../checkers/lists.ts'
-import { Losses } from '../checkers/losses.ts'
-import { demand, type Violation, violationOf } from '../checkers/violation.ts'
-import { checkWriters } from '../checkers/writers.ts'
-import { Damage } from '../quorum/damage.ts'
-import { Deployment } from '../quorum/deployment.ts'
-import { beginFault, cutOff } from '../quorum/faults.ts'
-import { History, LISTS, ListClient } from '../quorum/list-client.ts'
-import { infoAt } from '../quorum/status.ts'
+import { type Done, names } from '../attempts.ts'
+import { count } from '../checkers/excuses.ts'
+import { illness } from '../checkers/health.ts'
+import { demand } from '../checkers/violation.ts'
+import { cutOff } from '../quorum/faults.ts'
+import { ListClient } from '../quorum/list-client.ts'
+import { PATIENCE_MS, QuorumRun } from '../quorum/quorum-run.ts'
 import { SERVER_PORT } from '../scenarios/appliance.ts'
-import type { Outcome } from '../scenarios/run.ts'
+import type { Hooks } from '../scenarios/run.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
-import { SeededRandom } from '../world/random.ts'
+import type { SeededRandom } from '../world/random.ts'
 import { Operator } from './operator.ts'
 import { ERRANDS, type MembersFaultKind, type MembersPlan } from './plan.ts'
 
-const STEP_MS = 25
-/** A replica whose primary loses its power in the handshake waits for `repl-timeout`. */
-const HEALING_MAX_MS = 90_000
-/** How long the operator watches a deployment that takes no write before each step. */
-const PATIENCE_MS = 1500
-
-class RecordedDeployment extends Deployment {
-  override sentinelConfig(): string {
-    return `${super.sentinelConfig()}sentinel deployment-id m one\n`
-  }
-}
-
-export class MembersRun {
-  private readonly plan: MembersPlan
-  private readonly deployment: Deployment
-  private readonly operator: Operator
-  private readonly damage: Damage
-  private readonly history = new History()
-  private readonly losses = new Losses(LISTS)
-  private readonly tally: Tally = {}
-  /** Also those that were removed, which may still run. */
-  private readonly everyServer: Machine[] = []
+export class MembersRun extends QuorumRun<MembersPlan> {
+  private readonly operator = new Operator(this.deployment, this.plan.voters)
   /** The IDs of the sets that have served, in order, and the disks of the members that had the last. */
   private readonly served: string[] = []
   private readonly holders = new Set<VirtualDisk>()
   private hasFounded = false
   private acceptedLosses = 0
-  private healedAfterMs = 0
 
-  constructor(plan: MembersPlan) {
-    const setup = { ...plan.setup, directives: [...plan.setup.directives, 'deployment-id one'] }
-    const deployment = new RecordedDeployment(plan.seed, setup, plan.quorum)
-    const group = {
-      servers: () => deployment.servers,
-      syncedSince: () => (deployment.mode === 'fsync' ? deployment.modeSince : null),
-    }
-    this.plan = plan
-    this.deployment = deployment
-    this.operator = new Operator(deployment, plan.voters)
-    this.damage = new Damage(group, deployment.world.time, this.losses)
+  constructor(plan: MembersPlan, hooks: Hooks) {
+    super({ ...plan, setup: { id: 'one', ...plan.setup } }, hooks)
+    const { deployment } = this
     this.history.isPromised = true
     // A founding that is typed when no member's disk is left begins a new deployment.
     this.operator.onFounding = () => {
@@ -73,76 +36,38 @@ export class MembersRun {
       if (isGone && this.hasFounded) this.accept()
       this.hasFounded = true
     }
-    deployment.onNewServer = server => {
-      this.everyServer.push(server)
-      server.onReady = () => this.damage.started(server)
-      server.onEnd = () => this.damage.ended(server)
-      server.onPowerLoss = () => this.damage.lostPower(server)
-    }
-    for (const server of deployment.servers) deployment.onNewServer(server)
   }
 
-  async outcome(): Promise<Outcome> {
-    const { time, trace } = this.deployment.world
-    const violations = await this.toTheEnd().catch(error => [violationOf(error)])
-    return {
-      violation: violations[0] ?? null,
-      broken: [...new Set(violations.map(({ rule }) => rule))],
-      trace,
-      virtualMs: time.now,
-      healedAfterMs: this.healedAfterMs,
-      acknowledged: this.history.operations.filter(({ outcome }) => outcome === 'acknowledged').length,
-      tally: this.tally,
-    }
-  }
-
-  private async toTheEnd(): Promise<Violation[]> {
+  protected override async start(): Promise<ListClient[]> {
     const { deployment, history, operator, plan } = this
-    const { time } = deployment.world
     for (const host of deployment.hosts) host.boot()
     await deployment.world.pass(100)
     operator.found()
     const clients = (['sentinels', 'sticky', 'any'] as const).map(
       finds => new ListClient(deployment, finds, { finds, appends: 0.7, pauseMs: 150 }, history),
     )
-    if (!plan.isEarly) await this.await(() => operator.work)
-    for (const { atMs, kind, ms, dice } of plan.faults)
-      time.after(atMs, () =>
-        noteFault(deployment.world, kind, this.begin(kind, new SeededRandom(dice), ms), ms),
-      )
-    const end = time.now + Math.max(0, ...plan.faults.map(({ atMs, ms }) => atMs + ms))
-    await this.await(() => (time.now > end ? null : 'the faults go on'))
-    deployment.world.note('*', 'the faults have ended')
-    let actedAt = end
-    await this.await(() => {
-      const servedAt = this.isKnown ? (history.latest?.completedAt ?? 0) : 0
-      if (time.now - Math.max(actedAt, servedAt) > PATIENCE_MS) {
-        actedAt = time.now
-        this.considerLoss()
-      }
-      const confirmed = deployment.primaries.find(({ node }) => node.deployment.state === 'confirmed')
-      if (time.now - end > PATIENCE_MS && confirmed && operator.addMissing(confirmed.node.deployment.record))
-        count(this.tally, 'members add')
-      if (confirmed && operator.emptyRefused(confirmed.node.deployment.record))
-        count(this.tally, 'empty directory')
-      return (
-        this.illness() ?? ((history.latest?.invokedAt ?? 0) > actedAt ? null : 'no write is acknowledged')
-      )
-    })
-    this.healedAfterMs = time.now - end
-    const loss = this.losses.loss(time.now)
-    for (const client of clients) client.stop()
-    await this.await(() => this.illness() ?? difference(deployment))
-    if (deployment.mode === 'no') return []
-    count(this.tally, 'accepted loss', costOf(history.operations, loss))
-    const lists = new Map(LISTS.map(list => [list, listAt(deployment.primaries[0].node, list)]))
-    return [...checkLists(history.operations, lists, loss), ...checkWriters(history.operations)]
+    if (!plan.isEarly) await this.until(() => operator.work)
+    return clients
   }
 
-  private begin(kind: MembersFaultKind, dice: SeededRandom, ms: number): Done {
+  protected override repair(end: number): string | null {
+    const { deployment, history, operator, tally, world } = this
+    if (this.isOutOfPatience(this.isKnown ? history.latest?.completedAt : 0)) this.considerLoss()
+    const confirmed = deployment.primaries.find(({ node }) => node.deployment.state === 'confirmed')
+    const record = confirmed?.node.deployment.record
+    if (record && world.time.now - end > PATIENCE_MS && operator.addMissing(record))
+      count(tally, 'members add')
+    if (record && operator.emptyRefused(record)) count(tally, 'empty directory')
+    return this.illness() ?? this.silenceSince(this.actedAt)
+  }
+
+  /** The sentinels know all servers from the record. */
+  protected override attend(): void {}
+
+  protected override begin(kind: MembersFaultKind, dice: SeededRandom, ms: number): Done {
     const { deployment } = this
     if (ERRANDS.includes(kind)) return this.operator.begin(kind, dice)
-    if (kind !== 'wiped disks' && kind !== 'halves') return beginFault(deployment, kind, dice, ms)
+    if (kind !== 'wiped disks' && kind !== 'halves') return super.begin(kind, dice, ms)
     const share = kind === 'halves' ? 0.5 : dice.pick([0.2, 0.5, 0.8])
     const hosts = deployment.hosts.filter(() => dice.chance(share))
     const [first, ...others] = deployment.servers.filter(server => hosts.includes(server))
@@ -162,21 +87,12 @@ export class MembersRun {
     return names(hosts)
   }
 
-  private async await(problem: () => string | null): Promise<void> {
-    const { deployment, history, operator } = this
-    const { time } = deployment.world
-    const deadline = time.now + HEALING_MAX_MS
-    for (let wrong = problem(); wrong !== null; wrong = problem()) {
-      demand(time.now < deadline, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
-      await deployment.world.pass(STEP_MS)
-      if (operator.crash !== null) throw operator.crash
-      this.checkSets()
-      const serving = time.now - (history.latest?.completedAt ?? 0) < 200 ? history.latest?.server : null
-      this.damage.look(deployment.servers.find(({ host }) => host === serving) ?? null)
-    }
+  protected override look(): void {
+    if (this.operator.crash !== null) throw this.operator.crash
+    super.look()
   }
 
-  private checkSets(): void {
+  protected override checkSets(): void {
     const { holders, served } = this
     for (const { disk, host, isReady, node } of this.everyServer) {
       const set = isReady ? node.quorum.core.ctx.saved.set : null
@@ -191,19 +107,18 @@ export class MembersRun {
     }
   }
 
-  private accept(): void {
+  protected override accept(): void {
     this.acceptedLosses++
-    this.damage.accepted()
+    super.accept()
   }
 
   private get isKnown(): boolean {
     return this.deployment.sentinels.some(({ state }) => state.masters.get('m').record !== null)
   }
 
-  private considerLoss(): void {
+  protected override considerLoss(): void {
     const { deployment, isKnown, operator } = this
     const { servers } = deployment
-    if (!servers.every(({ isReady }) => isReady)) return
     const isAsync = deployment.mode === 'no'
     if (!servers.some(({ node }) => (isAsync ? node.deployment.record : node.quorum.governs))) {
       count(this.tally, 'members found --accept-loss')
@@ -223,19 +138,14 @@ export class MembersRun {
       count(this.tally, 'failover --accept-loss, relocate')
       operator.appoint(holders.find(votes) ?? holders[0])
     } else if (this.damage.hasNoMajority()) {
-      const infos = servers.map(server => {
-        return { server, address: server.host, info: parseInfo(infoAt(server, 'replication', 'quorum')) }
-      })
-      count(this.tally, 'QUORUM ACCEPT-LOSS')
-      this.accept()
-      deployment.command(byLatestData(infos)[0].server, 'QUORUM ACCEPT-LOSS')
+      super.considerLoss()
     } else if (!isKnown) {
       count(this.tally, 'failover --accept-loss, relocate')
       operator.appoint(servers.find(({ node }) => node.quorum.governs))
     }
   }
 
-  private illness(): string | null {
+  protected override illness(): string | null {
     const { deployment, operator } = this
     const wrong = (operator.work && `the tool: ${operator.work}`) ?? illness(deployment)
     if (wrong !== null) return wrong

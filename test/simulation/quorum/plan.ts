@@ -12,6 +12,7 @@ export interface QuorumPlan extends DocumentPlan, DiskPlan {
   readonly seed: number
   readonly setup: Setup
   readonly quorum: QuorumSetup
+  readonly proxies?: true
   readonly faults: readonly Fault<QuorumFaultKind | Strain>[]
 }
 

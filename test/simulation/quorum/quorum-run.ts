@@ -5,6 +5,7 @@
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
 import type { Action } from '../../../sentinel/core/events.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
+import type { Done } from '../attempts.ts'
 import { count } from '../checkers/excuses.ts'
 import { difference, illness } from '../checkers/health.ts'
 import { type AcceptedLoss, checkLists, costOf } from '../checkers/lists.ts'
@@ -17,8 +18,12 @@ import { sentinelSite } from '../disks/sites.ts'
 import { tryTrial } from '../disks/trial.ts'
 import { applianceSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
 import { Workload } from '../documents/workload.ts'
+import { Proxies } from '../proxy/proxies.ts'
+import { ApplianceRun } from '../scenarios/appliance-run.ts'
 import { checkCalm } from '../scenarios/long-commands.ts'
-import { type Hooks, Run } from '../scenarios/run.ts'
+import { intervene } from '../scenarios/operator.ts'
+import type { Hooks } from '../scenarios/run.ts'
+import { beginStrain, isStrain } from '../scenarios/strains.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
@@ -31,7 +36,7 @@ import { infoAt, setIllness } from './status.ts'
 
 const STEP_MS = 25
 /** How long the operator watches a set that takes no write before each QUORUM ACCEPT-LOSS. */
-const PATIENCE_MS = 1500
+export const PATIENCE_MS = 1500
 /** A primary that has acknowledged a write this recently counts as serving. */
 const SERVING_MS = 200
 
@@ -44,27 +49,29 @@ const CLIENTS: Record<string, Habits> = {
 /** In every second run. */
 const OPTED_OUT: Habits = { finds: 'sticky', appends: 1, pauseMs: 150, optsOut: true }
 
-export class QuorumRun extends Run {
-  private readonly plan: QuorumPlan
-  private readonly deployment: Deployment
-  private readonly damage: Damage
+export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRun<Plan> {
+  protected override stepMs = STEP_MS
+  protected readonly deployment: Deployment
+  protected readonly damage: Damage
   protected readonly history = new History()
   private readonly lists: readonly string[]
   protected readonly losses: Losses
   private readonly verdicts: VerdictChecker
   /** Also those that were scaled down, which may still run. */
-  private readonly everyServer: Machine[] = []
-  private lastAcceptAt = 0
+  protected readonly everyServer: Machine[] = []
+  private readonly proxies: Proxies | undefined
+  /** When the faults have ended, or the operator has last considered a loss. */
+  protected actedAt = 0
   /** The ID of the first set that has had a leader. */
   private servingSet: string | null = null
 
-  constructor(plan: QuorumPlan, hooks: Hooks) {
+  constructor(plan: Plan, hooks: Hooks) {
     const deployment = new Deployment(plan.seed, plan.setup, plan.quorum)
-    super(deployment, hooks)
-    this.plan = plan
+    super(deployment, plan, hooks)
     this.deployment = deployment
     this.lists = plan.documents ? [...LISTS, ...applianceSite(deployment).tags.map(witnessKeyOf)] : LISTS
     this.losses = new Losses(this.lists)
+    this.proxies = plan.proxies && new Proxies(deployment, this.tally, () => this.losses.isAccepted)
     this.verdicts = new VerdictChecker(() => bySentinels(deployment), this.history.operations)
     const group = {
       servers: () => deployment.servers,
@@ -84,12 +91,12 @@ export class QuorumRun extends Run {
     }
   }
 
-  protected toTheEnd(): Violation[] {
+  protected async toTheEnd(): Promise<Violation[]> {
     const { deployment, history, plan } = this
     const { world } = deployment
     const { ambush } = plan.quorum
     const endAmbush = ambush === undefined ? null : ambushFounding(deployment, new SeededRandom(ambush))
-    const clients = this.start()
+    const clients = await this.start()
     const keeper = listKeeper(
       applianceSite(deployment),
       history.operations,
@@ -97,27 +104,31 @@ export class QuorumRun extends Run {
       () => history.isPromised,
     )
     const documents = plan.documents && new Workload(keeper, plan)
-    const end = this.schedule<QuorumFaultKind>(plan.faults, (kind, dice, ms) =>
-      beginFault(deployment, kind, dice, ms),
+    const end = this.schedule(plan.faults, (kind, dice, ms) =>
+      isStrain(kind) ? beginStrain(deployment, kind, dice, ms) : this.begin(kind, dice, ms),
     )
-    while (world.time.now <= Math.max(end, deployment.troubledUntil)) this.step()
+    while (world.time.now <= Math.max(end, deployment.troubledUntil)) await this.step()
     deployment.onElection.clear()
     endAmbush?.()
     world.note('*', 'the faults have ended')
-    const loss = this.heal(clients)
+    const loss = await this.heal(clients)
     if (plan.trial) {
-      const site = sentinelSite(deployment, () => this.step())
+      const site = sentinelSite(deployment, () => {
+        world.run(STEP_MS)
+        this.look()
+      })
       tryTrial(site, plan.trial, TRIAL_SYNC_MS)
       const repairedAt = world.time.now
-      this.await(() => this.illness() ?? this.silenceSince(repairedAt))
+      await this.until(() => this.illness() ?? this.silenceSince(repairedAt))
     }
-    this.stopOthers()
+    await this.proxies?.stop(() => this.step())
     for (const client of clients) client.stop()
     documents?.stop()
-    this.await(() => this.illness() ?? difference(deployment) ?? documents?.unrest() ?? null)
+    await this.until(() => this.illness() ?? difference(deployment) ?? documents?.unrest() ?? null)
     documents?.check(this.tally)
+    if (deployment.mode === 'no' && 'voters' in plan) return []
     count(this.tally, 'accepted loss', costOf(history.operations, loss))
-    const [{ operations }, lists] = [history, this.finalLists()]
+    const [{ operations }, lists] = [history, await this.finalLists()]
     this.hooks.ended?.({ world, servers: deployment.servers, operations, lists, hasLoss: loss !== null })
     return [
       ...checkLists(operations, lists, loss),
@@ -126,12 +137,15 @@ export class QuorumRun extends Run {
     ]
   }
 
-  /** Ends the work of further clients, when the appliance has healed. */
-  protected stopOthers(): void {}
+  protected begin(kind: QuorumFaultKind, dice: SeededRandom, ms: number): Done {
+    return beginFault(this.deployment, kind, dice, ms)
+  }
 
   protected acknowledged(): number {
-    return this.history.operations.filter(each => each.kind === 'append' && each.outcome === 'acknowledged')
-      .length
+    return (
+      this.proxies?.answered ??
+      this.history.operations.filter(({ outcome }) => outcome === 'acknowledged').length
+    )
   }
 
   private watch(server: Machine): void {
@@ -140,23 +154,27 @@ export class QuorumRun extends Run {
     server.onPowerLoss = () => this.damage.lostPower(server)
   }
 
-  protected started(server: Machine): void {
+  protected override started(server: Machine): void {
     this.damage.started(server)
   }
 
-  protected override isOperatorsTurn(waitedMs: number): boolean {
-    return waitedMs > PATIENCE_MS && waitedMs % PATIENCE_MS < STEP_MS
+  protected override attend(waitedMs: number): void {
+    if (waitedMs > PATIENCE_MS && waitedMs % PATIENCE_MS === 0) intervene(this.deployment, this.tally)
   }
 
-  protected step(): void {
-    const { deployment, history } = this
-    const { world } = deployment
-    world.run(STEP_MS)
+  protected look(): void {
+    const { deployment, history, world } = this
     this.verdicts.check(world.time.now)
     this.checkSets()
     const { latest } = history
     const serving = latest !== null && world.time.now - latest.completedAt < SERVING_MS ? latest.server : null
     this.damage.look(deployment.servers.find(({ host }) => host === serving) ?? null)
+    this.reviewPromise()
+    this.proxies?.look(history.isPromised)
+  }
+
+  private reviewPromise(): void {
+    const { deployment, history, world } = this
     const isOn = deployment.mode !== 'no' || !this.plan.quorum.late
     if (history.isPromised || !isOn || this.illness() !== null) return
     // The operator's change of the mode may have missed a server that is on its way out.
@@ -166,7 +184,7 @@ export class QuorumRun extends Run {
   }
 
   /** This holds before the promise does, by which the clients' history is judged. */
-  private checkSets(): void {
+  protected checkSets(): void {
     for (const { host, isReady, node } of this.everyServer) {
       if (!isReady || node.quorum.state !== 'leader' || this.losses.isAccepted) continue
       const { id } = node.quorum.set!
@@ -175,32 +193,31 @@ export class QuorumRun extends Run {
     }
   }
 
-  private start(): ListClient[] {
+  protected async start(): Promise<ListClient[]> {
     const { deployment, history } = this
     const { random } = deployment.world
     const { ambush, late, mode } = this.plan.quorum
     for (const [i, server] of deployment.servers.entries())
       deployment.bootIn(server, i && random.between(0, 20))
     for (const sentinel of deployment.sentinels) deployment.bootIn(sentinel, random.between(25, 50))
-    this.await(() => this.illness())
+    await this.until(() => this.illness())
     if (late && mode !== 'no') deployment.switchTo(mode)
     const habits = Object.entries(random.chance(0.5) ? { ...CLIENTS, e: OPTED_OUT } : CLIENTS)
     const clients = habits.map(([name, each]) => new ListClient(deployment, name, each, history))
     // Otherwise the faults meet the change of mode.
     if (random.chance(0.5) && ambush === undefined)
-      this.await(() => (history.isPromised ? null : this.illness()))
+      await this.until(() => (history.isPromised ? null : this.illness()))
     if (!late) history.isPromised = true
     return clients
   }
 
   /** Returns the time for which the operator has excused losses, if any. */
-  private heal(clients: readonly ListClient[]): AcceptedLoss | null {
+  private async heal(clients: readonly ListClient[]): Promise<AcceptedLoss | null> {
     const { time } = this.deployment.world
     const start = time.now
-    this.lastAcceptAt = start
-    this.await(() => {
-      const wrong = this.illness() ?? this.silenceSince(start)
-      if (wrong !== null) this.considerLoss()
+    this.actedAt = start
+    await this.until(() => {
+      const wrong = this.repair(start)
       // A long wait is no reason for a long history. The first client is the one that notices its end.
       if (time.now - start > PATIENCE_MS)
         for (const [i, client] of clients.entries()) client.slowdown = i === 0 ? 2 : 10
@@ -208,20 +225,34 @@ export class QuorumRun extends Run {
     })
     const until = time.now
     this.healedAfterMs = until - start
-    if (this.losses.isAccepted) this.await(() => this.silenceSince(until))
+    if (this.losses.isAccepted) await this.until(() => this.silenceSince(until))
     return this.losses.loss(until)
   }
 
-  private considerLoss(): void {
-    const { deployment, history } = this
-    const { now } = deployment.world.time
-    if (now - Math.max(this.lastAcceptAt, history.latest?.completedAt ?? 0) < PATIENCE_MS) return
-    this.lastAcceptAt = now
-    const survivor = deployment.servers.every(({ isReady }) => isReady) ? this.survivor() : undefined
+  /** The operator takes the steps that are due. Returns what is still wrong after the faults' `end`. */
+  protected repair(end: number): string | null {
+    const wrong = this.illness() ?? this.silenceSince(end)
+    if (wrong !== null && this.isOutOfPatience(this.history.latest?.completedAt)) this.considerLoss()
+    return wrong
+  }
+
+  protected isOutOfPatience(servedAt = 0): boolean {
+    const { now } = this.world.time
+    if (now - Math.max(this.actedAt, servedAt) < PATIENCE_MS) return false
+    this.actedAt = now
+    return this.deployment.servers.every(({ isReady }) => isReady)
+  }
+
+  protected accept(): void {
+    this.damage.accepted()
+  }
+
+  protected considerLoss(): void {
+    const survivor = this.survivor()
     if (survivor === undefined) return
     count(this.tally, 'QUORUM ACCEPT-LOSS')
-    this.damage.accepted()
-    deployment.command(survivor, 'QUORUM ACCEPT-LOSS')
+    this.accept()
+    this.deployment.command(survivor, 'QUORUM ACCEPT-LOSS')
   }
 
   /** The server to go on with, if the faults have left no majority. */
@@ -238,11 +269,11 @@ export class QuorumRun extends Run {
     return byLatestData(infos)[0]!.server
   }
 
-  private illness(): string | null {
+  protected illness(): string | null {
     return illness(this.deployment) ?? setIllness(this.deployment)
   }
 
-  private silenceSince(moment: number): string | null {
+  protected silenceSince(moment: number): string | null {
     return (this.history.latest?.invokedAt ?? -1) >= moment ? null : 'no write is acknowledged'
   }
 
@@ -255,22 +286,23 @@ export class QuorumRun extends Run {
     }
   }
 
-  private finalLists(): Map<string, string[]> {
+  private async finalLists(): Promise<Map<string, string[]>> {
     const { deployment } = this
     const connect = (): VirtualClient => new VirtualClient(deployment.world, deployment.primaries[0]!.host)
     let client = connect()
-    const read = (list: string): [string, string[]] => {
+    const lists = new Map<string, string[]>()
+    for (const list of this.lists) {
       const request = `LRANGE ${list} 0 -1`
       let reply = client.ask(request)
       // An operator's command that the network has held up may cause one more election.
       if (reply === null) {
-        this.await(() => this.illness())
+        await this.until(() => this.illness())
         client = connect()
         reply = client.ask(request) ?? 'a closed connection'
       }
       demand(reply.startsWith('*'), 'healing', () => `the last read of ${list} gets ${reply}`)
-      return [list, elementsOf(reply)]
+      lists.set(list, elementsOf(reply))
     }
-    return new Map(this.lists.map(read))
+    return lists
   }
 }

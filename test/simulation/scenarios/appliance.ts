@@ -100,19 +100,21 @@ export class Appliance {
   }
 
   private serverConfig(index: number): string {
-    const { directives, lastNeverPromoted, servers } = this.setup
+    const { directives, id, lastNeverPromoted, servers } = this.setup
     const lines = ['repl-diskless-sync-delay 0', ...directives]
+    if (id) lines.push(`deployment-id ${id}`)
     if (index > 0) lines.push(`replicaof ${serverHost(0)} ${SERVER_PORT}`)
     if (lastNeverPromoted && index === servers - 1) lines.push('replica-priority 0')
     return [...lines, ...this.moreDirectives(index), ''].join('\n')
   }
 
   sentinelConfig(): string {
-    const { sentinels, downAfterMs, failoverTimeoutMs = 6000 } = this.setup
+    const { id, sentinels, downAfterMs, failoverTimeoutMs = 6000 } = this.setup
     return [
       `sentinel monitor m ${serverHost(0)} ${SERVER_PORT} ${Math.floor(sentinels / 2) + 1}`,
       `sentinel down-after-milliseconds m ${downAfterMs}`,
       `sentinel failover-timeout m ${failoverTimeoutMs}`,
+      ...(id ? [`sentinel deployment-id m ${id}`] : []),
       '',
     ].join('\n')
   }

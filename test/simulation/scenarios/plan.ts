@@ -14,6 +14,8 @@ export interface Setup {
   readonly failoverTimeoutMs?: number
   /** Lines of every server's configuration file. */
   readonly directives: readonly string[]
+  /** The `deployment-id` of servers and sentinels. */
+  readonly id?: string
   /** Whether the last server has `replica-priority 0`. */
   readonly lastNeverPromoted: boolean
 }

@@ -11,7 +11,6 @@ import { withDisks, withSlowFiles } from '../disks/plan.ts'
 import { slowDown, withDocuments } from '../documents/workload.ts'
 import { MembersRun } from '../membership/members-run.ts'
 import { type MembersPlan, membersPlanOf } from '../membership/plan.ts'
-import { type ProxyPlan, ProxyRun } from '../proxy/proxy-run.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
 import { type SitesPlan, sitesPlanOf } from '../standby/plan.ts'
@@ -27,7 +26,6 @@ export type AnyPlan =
   | ClusterPlan
   | ShardPlan
   | BackupPlan
-  | ProxyPlan
   | DamagePlan
   | MembersPlan
   | SitesPlan
@@ -58,11 +56,10 @@ export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome
   return alarm === null ? outcome : { ...outcome, violation: alarm, broken: [alarm.rule, ...outcome.broken] }
 }
 
-function outcomeOf(plan: AnyPlan, hooks: Hooks): Outcome | Promise<Outcome> {
+function outcomeOf(plan: AnyPlan, hooks: Hooks): Promise<Outcome> {
   if ('damage' in plan) return new DamageRun(plan, hooks).outcome()
   if ('sites' in plan) return new SitesRun(plan, hooks).outcome()
-  if ('voters' in plan) return new MembersRun(plan).outcome()
-  if ('proxies' in plan) return new ProxyRun(plan, hooks).outcome()
+  if ('voters' in plan) return new MembersRun(plan, hooks).outcome()
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()
   return ('quorum' in plan ? new QuorumRun(plan, hooks) : new AsyncRun(plan, hooks)).outcome()

@@ -1,5 +1,5 @@
 /*
- * What all runs have in common: an appliance starts, serves clients through the faults of a plan, and must
+ * What all runs have in common: a deployment starts, serves clients through the faults of a plan, and must
  * then heal within a bound. The checkers watch it all the time.
  */
 
@@ -7,21 +7,17 @@ import type { Node } from '../../../server/node/create-node.ts'
 import { type Done, noteFault } from '../attempts.ts'
 import type { Tally } from '../checkers/excuses.ts'
 import type { Operation } from '../checkers/operation.ts'
-import { SentinelChecker } from '../checkers/sentinels.ts'
 import { demand, type Violation, violationOf } from '../checkers/violation.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
-import { SentinelMachine } from '../world/sentinel-machine.ts'
 import type { World } from '../world/world.ts'
 import type { Appliance } from './appliance.ts'
-import { intervene } from './operator.ts'
 import type { Fault } from './plan.ts'
-import { beginStrain, isStrain, type Strain } from './strains.ts'
 
 /** The longest case: the lineage guard's 20 s, TILT, a failover that times out, and a repair after it. */
 const HEALING_MAX_MS = 90_000
 /** The init system's delay before it starts a process again. */
-const RESTART_MS = 300
+export const RESTART_MS = 300
 
 export interface Outcome {
   /** Null if all rules held. A crash of the code breaks the rule `crash`. */
@@ -54,33 +50,24 @@ export interface Hooks {
   ended?(ending: Ending): void
 }
 
-export abstract class Run {
-  readonly appliance: Appliance
-  protected readonly votes = new SentinelChecker()
-  protected readonly tally: Tally = {}
-  protected healedAfterMs = 0
+export abstract class Run<Plan> {
+  protected readonly world: World
+  protected readonly plan: Plan
   protected readonly hooks: Hooks
+  protected readonly tally: Tally = {}
+  protected stepMs = 100
+  protected healingMaxMs = HEALING_MAX_MS
+  protected healedAfterMs = 0
 
-  constructor(appliance: Appliance, hooks: Hooks) {
-    const { votes } = this
-    this.appliance = appliance
+  constructor(world: World, plan: Plan, hooks: Hooks) {
+    this.world = world
+    this.plan = plan
     this.hooks = hooks
-    for (const sentinel of appliance.sentinels) {
-      sentinel.onStart = () => votes.restarted(sentinel)
-      sentinel.onStep = actions => votes.stepped(sentinel, actions)
-    }
-    appliance.onWipe = host => host instanceof SentinelMachine && votes.replaced(host)
-    for (const server of appliance.servers) this.supervise(server)
   }
 
-  outcome(): Outcome {
-    const { trace, time } = this.appliance.world
-    let violations: Violation[]
-    try {
-      violations = this.toTheEnd()
-    } catch (error) {
-      violations = [violationOf(error)]
-    }
+  async outcome(): Promise<Outcome> {
+    const { trace, time } = this.world
+    const violations = await this.toTheEnd().catch(error => [violationOf(error)])
     return {
       violation: violations[0] ?? null,
       broken: [...new Set(violations.map(({ rule }) => rule))],
@@ -93,52 +80,36 @@ export abstract class Run {
   }
 
   /** Throws a violation that ends the run; returns those that are found after it. */
-  protected abstract toTheEnd(): Violation[]
+  protected abstract toTheEnd(): Promise<Violation[]>
   protected abstract acknowledged(): number
-  /** A server has loaded its data. */
-  protected abstract started(server: Machine): void
-  /** Lets a little time pass. */
-  protected abstract step(): void
+  /** The checkers' turn, after each step. */
+  protected abstract look(): void
 
-  /** Whether the operator looks for a reason to step in, at a step after a problem has lasted this long. */
-  protected isOperatorsTurn(waitedMs: number): boolean {
-    return waitedMs > HEALING_MAX_MS / 2
-  }
+  /** The operator's turn, when a problem has lasted this long. */
+  protected attend(_waitedMs: number): void {}
 
-  protected supervise(server: Machine): void {
-    const { appliance, hooks } = this
-    server.onCreate = node => hooks.created?.(node, server)
-    server.onReady = () => {
-      this.started(server)
-      hooks.ready?.(server, appliance)
-    }
-    server.onExit = () => appliance.bootIn(server, RESTART_MS)
+  protected async step(): Promise<void> {
+    await this.world.pass(this.stepMs)
+    this.look()
   }
 
   /** `begin` says what a fault has done. Returns when the last one will have ended. */
   protected schedule<Kind extends string>(
-    faults: readonly Fault<Kind | Strain>[],
+    faults: readonly Fault<Kind>[],
     begin: (kind: Kind, dice: SeededRandom, ms: number) => Done,
   ): number {
-    const { world } = this.appliance
-    for (const { atMs, kind, ms, dice } of faults) {
-      world.time.after(atMs, () => {
-        const random = new SeededRandom(dice)
-        const done = isStrain(kind) ? beginStrain(this.appliance, kind, random, ms) : begin(kind, random, ms)
-        noteFault(world, kind, done, ms)
-      })
-    }
+    const { world } = this
+    for (const { atMs, kind, ms, dice } of faults)
+      world.time.after(atMs, () => noteFault(world, kind, begin(kind, new SeededRandom(dice), ms), ms))
     return world.time.now + Math.max(0, ...faults.map(({ atMs, ms }) => atMs + ms))
   }
 
   /** Lets time pass until there is no problem any more. */
-  protected await(problem: () => string | null): void {
-    const { time } = this.appliance.world
-    const start = time.now
-    for (let wrong = problem(); wrong !== null; wrong = problem()) {
-      demand(time.now < start + HEALING_MAX_MS, 'healing', () => `after ${HEALING_MAX_MS / 1000} s: ${wrong}`)
-      if (this.isOperatorsTurn(time.now - start)) intervene(this.appliance, this.tally)
-      this.step()
+  protected async until(problem: () => string | null): Promise<void> {
+    for (let waitedMs = 0, wrong = problem(); wrong !== null; waitedMs += this.stepMs, wrong = problem()) {
+      demand(waitedMs < this.healingMaxMs, 'healing', () => `after ${waitedMs / 1000} s: ${wrong}`)
+      this.attend(waitedMs)
+      await this.step()
     }
   }
 }

@@ -5,16 +5,15 @@ import { demand, type Violation } from '../checkers/violation.ts'
 import { Application } from '../proxy/application.ts'
 import { Complaints } from '../proxy/complaints.ts'
 import { type Habits, History, ListClient, type Reach } from '../quorum/list-client.ts'
-import { type Hooks, Run } from '../scenarios/run.ts'
+import { ApplianceRun } from '../scenarios/appliance-run.ts'
+import type { Hooks } from '../scenarios/run.ts'
 import type { ProxyMachine } from '../world/proxy-machine.ts'
 import { beginSiteFault, type SiteFaultKind } from './faults.ts'
 import { isConfirmed, Judge } from './judge.ts'
 import { Operator } from './operator.ts'
 import type { SitesPlan } from './plan.ts'
-import { leaderOf, roleOf, TwoSites } from './two-sites.ts'
+import { leaderOf, TwoSites } from './two-sites.ts'
 
-const STEP_MS = 20
-const HEALING_MAX_MS = 30_000
 const PAUSES_MS = [1, 20, 100, 300]
 const CLIENTS: Record<string, Habits> = {
   a: { finds: 'sentinels', appends: 0.8, pauseMs: 200 },
@@ -22,8 +21,9 @@ const CLIENTS: Record<string, Habits> = {
   c: { finds: 'any', appends: 0.1, pauseMs: 120 },
 }
 
-export class SitesRun extends Run {
-  private readonly plan: SitesPlan
+export class SitesRun extends ApplianceRun<SitesPlan> {
+  protected override stepMs = 20
+  protected override healingMaxMs = 30_000
   private readonly sites: TwoSites
   private readonly operator: Operator
   private readonly judge: Judge
@@ -35,9 +35,8 @@ export class SitesRun extends Run {
 
   constructor(plan: SitesPlan, hooks: Hooks) {
     const sites = new TwoSites(plan)
-    super(sites, hooks)
+    super(sites, plan, hooks)
     const { east, manners, world } = sites
-    this.plan = plan
     this.sites = sites
     this.operator = new Operator(sites, this.tally)
     this.judge = new Judge(sites, this.operator, this.history.operations)
@@ -47,32 +46,32 @@ export class SitesRun extends Run {
     for (const sentinel of sites.sentinels) sentinel.onStart = sentinel.onStep = () => {}
   }
 
-  protected toTheEnd(): Violation[] {
+  protected async toTheEnd(): Promise<Violation[]> {
     const { applications, history, operator, plan, sites } = this
     const { world } = sites
-    this.found()
+    await this.found()
     history.isPromised = true
     const clients = Object.entries(CLIENTS).map(
       ([name, each]) => new ListClient(this.reach, name, each, history),
     )
     this.launch(sites.east.proxy)
     if (plan.faults[0]?.kind === 'struck pairing') operator.repeat(300, () => operator.pair())
-    else this.repairUntil(() => sites.illness())
+    else await this.until(() => sites.illness())
     const end = this.schedule<SiteFaultKind>(plan.faults, (kind, dice, ms) =>
       beginSiteFault(kind, { sites, operator, dice, ms }),
     )
-    while (world.time.now <= Math.max(end, sites.troubledUntil)) this.step()
+    while (world.time.now <= Math.max(end, sites.troubledUntil)) await this.step()
     world.note('*', 'the faults have ended')
     const start = world.time.now
     const silence = (): string | null =>
       (history.latest?.invokedAt ?? 0) >= start ? null : 'no write is confirmed'
     for (const client of clients.slice(1)) client.slowdown = 3
-    this.repairUntil(() => sites.illness() ?? silence())
+    await this.until(() => sites.illness() ?? silence())
     this.healedAfterMs = world.time.now - start
     for (const each of [...clients, ...applications]) each.stop()
     const unrest = (): string | null =>
       applications.every(({ isDone }) => isDone) ? null : 'a reply never comes'
-    this.repairUntil(() => sites.illness() ?? unrest() ?? difference(sites))
+    await this.until(() => sites.illness() ?? unrest() ?? difference(sites))
     this.judge.look()
     // A full sync would hide this from all other checks.
     const diverged = world.trace.find(line => /== CRITICAL ==|has diverged/.test(line))
@@ -80,12 +79,12 @@ export class SitesRun extends Run {
     return this.judge.verdict(this.tally)
   }
 
-  private found(): void {
+  private async found(): Promise<void> {
     const { east, hosts, servers, west } = this.sites
     for (const host of [east.servers[0]!, west.servers[0]!]) host.boot()
-    this.step()
+    await this.step()
     for (const host of hosts) if (!host.isRunning) host.boot()
-    this.await(() => {
+    await this.until(() => {
       const isLinked = servers.every(({ node }) => node.replication.linkUp() || !node.replication.isReplica())
       const unfounded = [east, west].filter(side => leaderOf(side)?.node.deployment.state !== 'confirmed')
       if (isLinked) for (const side of unfounded) this.operator.found(side)
@@ -95,21 +94,12 @@ export class SitesRun extends Run {
     for (const { proxy } of [east, west]) proxy.boot()
   }
 
-  private repairUntil(problem: () => string | null): void {
-    for (let ms = 0, wrong = problem(); wrong !== null; ms += STEP_MS, wrong = problem()) {
-      demand(
-        ms < HEALING_MAX_MS,
-        'healing',
-        () => `${wrong}; the roles are ${this.sites.servers.map(roleOf)}`,
-      )
-      if (ms % 100 === 0) this.operator.repair(ms)
-      this.step()
-    }
+  protected override attend(waitedMs: number): void {
+    if (this.history.isPromised && waitedMs % 100 === 0) this.operator.repair(waitedMs)
   }
 
-  protected step(): void {
+  protected look(): void {
     const { reach, sites } = this
-    sites.world.run(STEP_MS)
     this.judge.look()
     this.complaints.look()
     if (sites.isPaired || !this.history.isPromised || sites.illness() !== null) return
@@ -135,6 +125,4 @@ export class SitesRun extends Run {
   protected acknowledged(): number {
     return this.history.operations.filter(isConfirmed).length
   }
-
-  protected started(): void {}
 }
