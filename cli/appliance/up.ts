@@ -127,7 +127,8 @@ export async function up(given: Given, words: Words): Promise<void> {
   console.log('Stopped.')
 }
 
-async function writeNodeFiles(
+/** The simulation configures its nodes with what this writes. */
+export async function writeNodeFiles(
   plan: Layout,
   given: Given,
   wishes: { lines: Line[]; pems: Pems | null; model: Layout | undefined },

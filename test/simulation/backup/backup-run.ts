@@ -1,15 +1,17 @@
 /*
- * A run with quorum writes, with or without a cluster, whose servers archive to a store that fails at times.
+ * The part of a run in which the servers archive to a store that fails at times.
  * Afterwards random moments are restored, and compared with what the clients were told.
  */
+import { Owners } from '../../../cli/backups/owners.ts'
 import { ShardHistory } from '../../../cli/backups/shard-history.ts'
+import { LATEST } from '../../../cli/backups/times.ts'
 import { Mistake } from '../../../cli/mistake.ts'
-import { listAt } from '../checkers/data.ts'
+import { listAt, stringAt } from '../checkers/data.ts'
 import { describe } from '../checkers/operation.ts'
-import { demand, violationOf } from '../checkers/violation.ts'
+import { demand } from '../checkers/violation.ts'
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
-import type { Ending, Hooks, Outcome } from '../scenarios/run.ts'
+import type { Ending, Hooks } from '../scenarios/run.ts'
 import { EPOCH_MS } from '../world/host.ts'
 import { SeededRandom } from '../world/random.ts'
 import { restored } from './restored.ts'
@@ -24,6 +26,8 @@ export type BackupPlan = (QuorumPlan | ShardPlan) & {
   readonly backups: {
     /** The most by which a clock is wrong. */
     readonly skewMs: number
+    /** How many are restored, besides the latest. */
+    readonly moments?: number
     readonly slowestMs: number
     /** It begins that long after the first server. */
     readonly outage: { readonly atMs: number; readonly ms: number; readonly kind: 'down' | 'unanswered' }
@@ -36,11 +40,6 @@ export function backupPlanOf(seed: number): BackupPlan {
   const more = ['backup-to s3://bucket', `backup-snapshot-interval ${random.pick(['1s', '1h'])}`]
   // Mostly the first snapshot is in the store when the faults begin.
   const calmMs = random.pick([0, 1200, 1200])
-  const outage = {
-    atMs: random.between(1500, 4000),
-    ms: random.pick([0, 300, 2000]),
-    kind: random.pick(['down', 'unanswered']),
-  }
   return {
     ...plan,
     ...('quorum' in plan && { quorum: { ...plan.quorum, late: false } }),
@@ -48,18 +47,25 @@ export function backupPlanOf(seed: number): BackupPlan {
     faults: plan.faults
       .filter(({ kind }) => kind !== 'clock jump')
       .map(fault => ({ ...fault, atMs: fault.atMs + calmMs })),
-    backups: { skewMs: random.pick([0, 300]), slowestMs: random.pick([5, 30, 200]), outage },
+    backups: storeOf(random),
   }
 }
 
-export async function runWithBackups(
-  plan: BackupPlan,
-  run: (hooks: Hooks) => Promise<Outcome>,
-): Promise<Outcome> {
-  const { skewMs, slowestMs, outage } = plan.backups
-  const random = new SeededRandom(plan.seed)
-  let ending: Ending | undefined
-  const outcome = await run({
+export function storeOf(random: SeededRandom): BackupPlan['backups'] {
+  const outage = {
+    atMs: random.between(1500, 4000),
+    ms: random.pick([0, 300, 2000]),
+    kind: random.pick(['down', 'unanswered']),
+  }
+  return { skewMs: random.pick([0, 300]), slowestMs: random.pick([5, 30, 200]), outage }
+}
+
+export function backupHooks({ backups, faults, seed }: BackupPlan): Hooks {
+  const { skewMs, slowestMs, outage, moments = MOMENTS } = backups
+  const random = new SeededRandom(seed)
+  // After a jump, the times in a history are not those of the clients.
+  const hasTimes = faults.every(({ kind }) => kind !== 'clock jump')
+  return {
     created(_, server) {
       const { store, time } = server.world
       server.skewMs ||= random.between(-skewMs, skewMs)
@@ -67,20 +73,18 @@ export async function runWithBackups(
       store.faultFor = () =>
         time.now > outage.atMs && time.now < outage.atMs + outage.ms ? outage.kind : null
     },
-    ended: seen => (ending = seen),
-  })
-  if (outcome.violation !== null) return outcome
-  const violation = await judge(settled(ending!), skewMs, random).then(() => null, violationOf)
-  return { ...outcome, violation, broken: violation === null ? [] : [violation.rule] }
+    ended: ending => judge(settled(ending), hasTimes ? moments : 0, skewMs, random),
+  }
 }
 
 /** The last request of a client that has hung up may reach the server after the last read. */
 function settled(ending: Ending): Ending {
-  const { operations, servers, world } = ending
+  const { operations = [], servers } = ending
+  const { world } = servers[0]
   const lists = new Map(ending.lists)
   const open = new Set(operations.filter(({ outcome }) => outcome === 'unknown').map(each => each.element))
   world.run(SETTLE_MS)
-  for (const [list, read] of ending.lists)
+  for (const [list, read] of ending.lists ?? [])
     for (const { node } of servers.filter(({ node }) => !node.replication.isReplica())) {
       const late = [...new Set(listAt(node, list))].filter(each => open.has(each) && !read.includes(each))
       if (late.length === 0) continue
@@ -90,21 +94,32 @@ function settled(ending: Ending): Ending {
   return { ...ending, lists }
 }
 
-async function judge(ending: Ending, skewMs: number, random: SeededRandom): Promise<void> {
-  const { world, servers, lists, operations, hasLoss } = ending
+async function judge(ending: Ending, moments: number, skewMs: number, random: SeededRandom): Promise<void> {
+  const { servers, lists, operations, hasLoss } = ending
+  const { world } = servers[0]
   const endMs = world.time.now
   const isArchived = ({ node, skewMs }) =>
     (node.backups.status().shard?.restorableMs ?? Infinity) > EPOCH_MS + skewMs + endMs
   world.runUntil(() => servers.every(isArchived), CATCH_UP_MAX_MS)
-  const latest = await restored(world)
+  const { folder } = servers.find(({ node }) => !node.replication.isReplica()).node.backups.status()
+  const latest = await restored(world, LATEST, { folder }).catch(error =>
+    demand(false, 'backup', () => `the latest moment: ${error.stack}`),
+  )
+  for (const [key, final] of ending.strings ?? [])
+    demand(
+      stringAt(latest, key) === final,
+      'backup',
+      () => `the latest moment has ${key} as ${stringAt(latest, key)}, not ${final}`,
+    )
   for (const [list, final] of lists)
     demand(
       `${listAt(latest, list)}` === `${final}`,
       'backup',
       () => `the latest moment has ${list} as ${listAt(latest, list)}, not ${final}`,
     )
+  const own = (await Owners.of(world.store.forTools)).withFolder(folder)
   const surveys = await Promise.all(
-    (await ShardHistory.allIn(world.store.forTools)).map(each => each.survey()),
+    (await ShardHistory.allIn(world.store.forTools, own?.folders)).map(each => each.survey()),
   )
   for (const { damage } of surveys) demand(damage.length === 0, 'backup', () => damage[0])
   // The history has what the operator has given up.
@@ -115,9 +130,9 @@ async function judge(ending: Ending, skewMs: number, random: SeededRandom): Prom
     )
   const times = operations.map(({ completedAt }) => Math.floor(completedAt))
   const listed = times.filter(isListed)
-  for (let n = 0; n < MOMENTS; n++) {
-    const atMs = random.pick(n > 0 && listed.length > 0 ? listed : times)
-    const result = await restored(world, atMs).catch(error => {
+  for (let n = 0; n < moments; n++) {
+    const atMs = random.pick((n > 0 || moments === 1) && listed.length > 0 ? listed : times)
+    const result = await restored(world, atMs, { folder }).catch(error => {
       demand(
         error instanceof Mistake && !isListed(atMs),
         'backup',

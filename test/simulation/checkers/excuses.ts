@@ -18,6 +18,9 @@ export const EXCUSES = {
   'reply in a snapshot':
     'A primary that has a write only from a snapshot cannot repeat its reply or messages.',
   'two deaths': 'A request that was in flight when two servers ended gets an error.',
+  'ended proxy': 'A proxy that ends takes its connections with it.',
+  'closed without a quorum':
+    'Without quorum writes, an accident closes those that may have lost writes or messages.',
   evicted: 'Keys still expire and are evicted',
   'damaged majority': 'or starts on damaged files | what only they had | it **stops** |',
   rollback: 'writes that only one other member has can be lost while that member is away',

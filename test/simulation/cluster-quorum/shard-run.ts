@@ -160,7 +160,7 @@ export class ShardRun extends Run<ShardPlan> {
     const writers = lists.flatMap(list => checkWriters(journal.operations.filter(each => each.list === list)))
     count(this.tally, 'accepted loss', costOf(journal.operations, loss))
     const [{ operations }, final] = [journal, new Map(this.allLists.map(list => [list, this.read(list)]))]
-    this.hooks.ended?.({ world, servers: shards.servers, operations, lists: final, hasLoss: loss !== null })
+    this.ending = { servers: shards.servers, operations, lists: final, hasLoss: loss !== null }
     return [
       ...checkLists(operations, final, loss),
       ...writers,

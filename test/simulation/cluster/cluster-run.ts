@@ -3,6 +3,7 @@
  * again.
  */
 
+import { stringAt } from '../checkers/data.ts'
 import { demand, type Violation } from '../checkers/violation.ts'
 import { ledgerKeeper } from '../documents/keepers.ts'
 import { Workload } from '../documents/workload.ts'
@@ -127,7 +128,9 @@ export class ClusterRun extends Run<ClusterPlan> {
     await this.until(() => busy() ?? this.unrest() ?? documents?.unrest() ?? null)
     judge.verdict(plan.setup.directives.includes('appendfsync always') && !this.has(DAMAGING), this.tally)
     documents?.check(this.tally)
+    const strings = [...judge.ledger.keys].map(key => [key, stringAt(shards.owner(key)!.node, key)])
     this.moveOnceMore()
+    this.ending = { servers: shards.servers, strings, hasLoss: true }
     return []
   }
 

@@ -8,6 +8,7 @@ import type { Done } from '../attempts.ts'
 import { beginStrain, isLimited, Manners, type Strain } from '../scenarios/strains.ts'
 import { Caller } from '../world/caller.ts'
 import { VirtualClient } from '../world/client.ts'
+import type { Written } from '../world/host.ts'
 import { Life } from '../world/life.ts'
 import { Machine } from '../world/machine.ts'
 import type { SeededRandom } from '../world/random.ts'
@@ -39,6 +40,7 @@ export interface ClusterSetup {
   readonly hasNames?: boolean
   /** Whether each passes for a release without the registers, so that Redis's rule holds. */
   readonly isMixed?: boolean
+  readonly written?: Written
   readonly nodeTimeoutMs: number
   /** Lines of every configuration file. */
   readonly directives: readonly string[]
@@ -71,7 +73,7 @@ export class Shards {
 
   /** No process runs yet. */
   constructor(seed: number, setup: ClusterSetup) {
-    this.world = new World(seed)
+    this.world = new World(seed, setup.written)
     this.setup = setup
     this.manners = new Manners(this.world)
     this.operator = new Life(this.world.time, 'operator')

@@ -3,7 +3,7 @@ import { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
 import { adopt } from '../../../cli/cluster/records.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
 import { toolPorts } from '../world/tool-ports.ts'
-import { PORT, RECORDED, type Shards } from './shards.ts'
+import { PORT, type Shards } from './shards.ts'
 
 /** `--timeout` and `--wait`, in proportion to the node timeouts. */
 const TIMEOUT_MS = 1000
@@ -48,5 +48,5 @@ export async function useTool<T>(shards: Shards, work: Work<T>): Promise<T> {
 /** Forms the cluster, and founds its shards if its nodes have a `deployment-id`. */
 export async function formAndFound(shards: Shards): Promise<void> {
   shards.form()
-  if (shards.setup.directives.includes(RECORDED)) await useTool(shards, adopt)
+  if (shards.servers[0]!.node.deployment.id !== '') await useTool(shards, adopt)
 }

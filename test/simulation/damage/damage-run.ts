@@ -11,8 +11,10 @@ import { checkLists, costOf } from '../checkers/lists.ts'
 import type { Append } from '../checkers/operation.ts'
 import { demand, Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
+import { Proxies } from '../proxy/proxies.ts'
 import { infoAt, statusOf } from '../quorum/status.ts'
 import { type Hooks, RESTART_MS, Run } from '../scenarios/run.ts'
+import { beginStrain, isStrain } from '../scenarios/strains.ts'
 import type { Machine } from '../world/machine.ts'
 import { VirtualMedium } from '../world/medium.ts'
 import { SeededRandom } from '../world/random.ts'
@@ -41,6 +43,7 @@ export class DamageRun extends Run<DamagePlan> {
   private readonly past = new Map<Machine, Image[]>()
   private readonly harmed = new Set<Machine>()
   private readonly rollback: Rollback | null
+  private readonly proxies: Proxies | undefined
   private clients: Client[] = []
   /** The writes that all members had on their disks before the first fault. */
   private early: Append[] = []
@@ -52,7 +55,10 @@ export class DamageRun extends Run<DamagePlan> {
     super(group.world, plan, hooks)
     this.group = group
     this.auditor = new Auditor(this.group)
-    const { extent, victim } = plan.damage
+    const { extent, mode, victim } = plan.damage
+    const grounds = (isUnsure: boolean) =>
+      this.rollback?.at ? 'rollback' : isUnsure && mode === 'no' && 'closed without a quorum'
+    this.proxies = plan.proxies && new Proxies(group.deployment!, plan, this.tally, grounds)
     this.rollback = extent === 'rollback' ? new Rollback(this.group, this.group.members[victim]!) : null
     for (const server of this.group.members) {
       let failures = 0
@@ -70,8 +76,11 @@ export class DamageRun extends Run<DamagePlan> {
     const { group, plan } = this
     const { world } = group
     await this.prepare()
-    this.unfinishedFaults = plan.faults.length
-    for (const fault of plan.faults) world.time.after(fault.atMs, () => this.play(this.scriptOf(fault)))
+    const strains = plan.faults.filter(({ kind }) => isStrain(kind))
+    const faults = plan.faults.filter(({ kind }) => !isStrain(kind))
+    this.schedule(strains, (kind, dice, ms) => beginStrain(group.deployment!, kind, dice, ms))
+    this.unfinishedFaults = faults.length
+    for (const fault of faults) world.time.after(fault.atMs, () => this.play(this.scriptOf(fault)))
     while (this.unfinishedFaults > 0) await this.step()
     world.note('*', 'the faults have ended')
     const end = world.time.now
@@ -80,6 +89,7 @@ export class DamageRun extends Run<DamagePlan> {
       () => this.illness() ?? (this.isServed() ? null : 'no write is acknowledged'),
     )
     this.healedAfterMs = world.time.now - end
+    if (wrong === null) await this.proxies?.stop(() => this.step())
     for (const client of this.clients) client.stop()
     await this.pass(wrong === null ? this.stepMs : REPLY_MS)
     const scrubs = plan.setup.directives.includes('scrub-interval 1')
@@ -155,6 +165,8 @@ export class DamageRun extends Run<DamagePlan> {
     const finalOf = (list: string) =>
       isWhole ? listAt(group.primary()!.node, list) : toldList(operations, list)
     const lists = new Map(group.lists.map(list => [list, finalOf(list)]))
+    const hasLoss = this.plan.damage.mode === 'no' || this.rollback !== null
+    if (isWhole) this.ending = { servers: group.servers, operations, lists, hasLoss }
     if (this.plan.damage.mode === 'no')
       return checkLists(this.early, lists).filter(({ rule }) => rule === 'lost')
     const isOfHoles = ({ rule }: Violation): boolean => !isWhole && ['invented', 'duplicated'].includes(rule)
@@ -211,7 +223,7 @@ export class DamageRun extends Run<DamagePlan> {
       if (waitedMs > 0 && waitedMs % STOPPED_MS === 0 && this.mayStop()) return wrong
       if (waitedMs === PATIENCE_MS) for (const client of this.clients) client.slowdown = 10
       if (waitedMs < PATIENCE_MS || waitedMs % PATIENCE_MS === 0) await this.step()
-      else this.group.world.run(this.stepMs)
+      else await this.world.pass(this.stepMs)
     }
   }
 
@@ -220,6 +232,7 @@ export class DamageRun extends Run<DamagePlan> {
   }
 
   protected look(): void {
+    this.proxies?.look(this.clients.length > 0)
     this.auditor.look()
     this.rollback?.look()
     for (const server of this.group.members)

@@ -6,6 +6,7 @@ import type { ClusterSetup } from '../cluster/shards.ts'
 import { formAndFound } from '../cluster/tool.ts'
 import { QuorumShards } from '../cluster-quorum/quorum-shards.ts'
 import { Journal, largeListOf, SlotClient } from '../cluster-quorum/slot-client.ts'
+import { Operator } from '../membership/operator.ts'
 import { Deployment } from '../quorum/deployment.ts'
 import { History, LISTS, ListClient } from '../quorum/list-client.ts'
 import { setIllness } from '../quorum/status.ts'
@@ -23,6 +24,9 @@ export interface Client {
 
 export interface Group {
   readonly world: World
+  /** Under sentinels. */
+  readonly deployment?: Deployment
+  readonly servers: readonly Machine[]
   readonly manners: Manners
   readonly members: readonly Machine[]
   readonly lists: readonly string[]
@@ -50,23 +54,28 @@ function underSentinels({ seed, damage: { mode } }: DamagePlan, setup: Setup): G
   const quorum = { mode, late: false, leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS, priorities: [] }
   const deployment = new Deployment(seed, setup, quorum)
   const { world, manners, servers, sentinels } = deployment
+  let operator: Operator | undefined
   const history = new History()
   history.isPromised = true
   return {
     world,
     manners,
+    deployment,
+    servers,
     members: servers,
     lists: LISTS,
     operations: history.operations,
     async start() {
       for (const [at, host] of deployment.hosts.entries()) deployment.bootIn(host, 10 * at)
+      operator = setup.written && new Operator(deployment, {})
+      operator?.found()
     },
     startClients: () => [
       new ListClient(deployment, 'a', { finds: 'sentinels', appends: 0.9, pauseMs: 80 }, history),
       new ListClient(deployment, 'b', { finds: 'any', appends: 0.3, pauseMs: 150 }, history),
     ],
     primary: () => deployment.primaries[0],
-    illness: () => illness(deployment) ?? setIllness(deployment),
+    illness: () => operator?.work ?? illness(deployment) ?? setIllness(deployment),
     bootIn: (server, ms) => deployment.bootIn(server, ms),
     command: (server, line) => deployment.command(server, line),
     promote: ({ host }) => deployment.command(sentinels[0]!, `SENTINEL FAILOVER m TO ${host} ${SERVER_PORT}`),
@@ -90,6 +99,7 @@ function firstShard(plan: DamagePlan, setup: ClusterSetup): Group {
   return {
     world: shards.world,
     manners: shards.manners,
+    servers: shards.servers,
     members: shards.nodesOf(0),
     lists: [list, largeListOf(list)],
     operations: journal.operations,

@@ -4,7 +4,6 @@
  * quorum writes it must only end whole.
  */
 import { type Done, names } from '../attempts.ts'
-import { count } from '../checkers/excuses.ts'
 import { illness } from '../checkers/health.ts'
 import { demand } from '../checkers/violation.ts'
 import { cutOff } from '../quorum/faults.ts'
@@ -13,13 +12,12 @@ import { PATIENCE_MS, QuorumRun } from '../quorum/quorum-run.ts'
 import { SERVER_PORT } from '../scenarios/appliance.ts'
 import type { Hooks } from '../scenarios/run.ts'
 import type { VirtualDisk } from '../world/disk.ts'
-import type { Machine } from '../world/machine.ts'
 import type { SeededRandom } from '../world/random.ts'
 import { Operator } from './operator.ts'
 import { ERRANDS, type MembersFaultKind, type MembersPlan } from './plan.ts'
 
 export class MembersRun extends QuorumRun<MembersPlan> {
-  private readonly operator = new Operator(this.deployment, this.plan.voters)
+  private readonly operator = new Operator(this.deployment, this.tally, this.plan.voters)
   /** The IDs of the sets that have served, in order, and the disks of the members that had the last. */
   private readonly served: string[] = []
   private readonly holders = new Set<VirtualDisk>()
@@ -27,7 +25,7 @@ export class MembersRun extends QuorumRun<MembersPlan> {
   private acceptedLosses = 0
 
   constructor(plan: MembersPlan, hooks: Hooks) {
-    super({ ...plan, setup: { id: 'one', ...plan.setup } }, hooks)
+    super({ ...plan, setup: { ...plan.setup, id: plan.up ? undefined : 'one' } }, hooks)
     const { deployment } = this
     this.history.isPromised = true
     // A founding that is typed when no member's disk is left begins a new deployment.
@@ -51,13 +49,9 @@ export class MembersRun extends QuorumRun<MembersPlan> {
   }
 
   protected override repair(end: number): string | null {
-    const { deployment, history, operator, tally, world } = this
-    if (this.isOutOfPatience(this.isKnown ? history.latest?.completedAt : 0)) this.considerLoss()
-    const confirmed = deployment.primaries.find(({ node }) => node.deployment.state === 'confirmed')
-    const record = confirmed?.node.deployment.record
-    if (record && world.time.now - end > PATIENCE_MS && operator.addMissing(record))
-      count(tally, 'members add')
-    if (record && operator.emptyRefused(record)) count(tally, 'empty directory')
+    const { history, operator, world } = this
+    if (this.isOutOfPatience(operator.isKnown ? history.latest?.completedAt : 0)) this.considerLoss()
+    operator.complete(world.time.now - end > PATIENCE_MS)
     return this.illness() ?? this.silenceSince(this.actedAt)
   }
 
@@ -87,11 +81,6 @@ export class MembersRun extends QuorumRun<MembersPlan> {
     return names(hosts)
   }
 
-  protected override look(): void {
-    if (this.operator.crash !== null) throw this.operator.crash
-    super.look()
-  }
-
   protected override checkSets(): void {
     const { holders, served } = this
     for (const { disk, host, isReady, node } of this.everyServer) {
@@ -112,37 +101,16 @@ export class MembersRun extends QuorumRun<MembersPlan> {
     super.accept()
   }
 
-  private get isKnown(): boolean {
-    return this.deployment.sentinels.some(({ state }) => state.masters.get('m').record !== null)
-  }
-
   protected override considerLoss(): void {
-    const { deployment, isKnown, operator } = this
-    const { servers } = deployment
-    const isAsync = deployment.mode === 'no'
-    if (!servers.some(({ node }) => (isAsync ? node.deployment.record : node.quorum.governs))) {
-      count(this.tally, 'members found --accept-loss')
+    const { deployment, operator } = this
+    const { mode, servers } = deployment
+    if (!servers.some(({ node }) => (mode === 'no' ? node.deployment.record : node.quorum.governs))) {
       this.accept()
       for (const server of this.everyServer) if (!servers.includes(server)) server.kill()
-      // It has refused, because a server has the record but no sync set.
-      const holder = operator.hasLostAll && servers.find(({ node }) => node.deployment.record !== null)
-      if (holder) operator.appoint(holder)
-      if (holder) deployment.world.time.after(100, () => deployment.command(holder, 'QUORUM ACCEPT-LOSS'))
-      operator.hasLostAll = true
-      if (operator.work === null) operator.found()
-    } else if (isAsync) {
-      const holders = servers.filter(({ node }) => node.deployment.record !== null)
-      const votes = ({ node }: Machine): boolean =>
-        node.deployment.voters?.some(({ id }) => id === node.quorum.memberId)
-      if (isKnown && holders.some(votes)) return
-      count(this.tally, 'failover --accept-loss, relocate')
-      operator.appoint(holders.find(votes) ?? holders[0])
-    } else if (this.damage.hasNoMajority()) {
-      super.considerLoss()
-    } else if (!isKnown) {
-      count(this.tally, 'failover --accept-loss, relocate')
-      operator.appoint(servers.find(({ node }) => node.quorum.governs))
-    }
+      operator.foundAnew()
+    } else if (mode === 'no') operator.appointHolder()
+    else if (this.damage.hasNoMajority()) super.considerLoss()
+    else if (!operator.isKnown) operator.appoint(servers.find(({ node }) => node.quorum.governs))
   }
 
   protected override illness(): string | null {

@@ -1,11 +1,13 @@
 /* An operator who runs the real `holdfast members`, one command at a time, and repeats it until it is done. */
+import assert from 'node:assert'
 import { changeMembers } from '../../../cli/members/change.ts'
 import { found } from '../../../cli/members/found.ts'
 import type { Venue } from '../../../cli/members/venue.ts'
 import { Mistake } from '../../../cli/mistake.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
-import type { DeploymentMember, DeploymentRecord } from '../../../shared/replication/deployment.ts'
+import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
 import type { Done } from '../attempts.ts'
+import { count, type Tally } from '../checkers/excuses.ts'
 import type { Deployment } from '../quorum/deployment.ts'
 import { SERVER_PORT } from '../scenarios/appliance.ts'
 import type { Host } from '../world/host.ts'
@@ -20,50 +22,72 @@ const SERVERS_MAX = 9
 export class Operator {
   /** What the command that is under way has last said; null if there is none. */
   work: string | null = null
-  /** An error of the tool that is no Mistake. */
-  crash: unknown = null
   /** Whether the next attempt founds again, with --accept-loss. */
-  hasLostAll = false
+  private hasLostAll = false
   onFounding: () => void = () => {}
   private wanted: DeploymentMember[]
   private sentinelsBuilt = 3
   private readonly deployment: Deployment
+  private readonly tally: Tally
 
-  constructor(deployment: Deployment, voters: number) {
+  constructor(deployment: Deployment, tally: Tally, voters = deployment.servers.length) {
     this.deployment = deployment
-    this.wanted = deployment.hosts.map((host, i) => entryOf(host, i < voters))
+    this.tally = tally
+    this.wanted = [...deployment.hosts, ...deployment.proxies].map((host, i) => entryOf(host, i < voters))
+  }
+
+  /** Whether a sentinel has the record. */
+  get isKnown(): boolean {
+    return this.deployment.sentinels.some(({ state }) => state.masters.get('m').record !== null)
   }
 
   found(): void {
     this.repeat(venue => found(venue, { members: this.wanted }))
   }
 
-  /** Returns whether a wanted host was missing: its entry has moved away with its disk. */
-  addMissing({ members }: DeploymentRecord): boolean {
-    const isMissing =
-      this.work === null && this.wanted.some(({ host }) => !members.some(each => each.host === host))
-    if (isMissing) this.repeat(venue => changeMembers(venue, this.wanted))
-    return isMissing
+  /** No server has the deployment's data any more. */
+  foundAnew(): void {
+    const { deployment } = this
+    count(this.tally, 'members found --accept-loss')
+    // It has refused, because a server has the record but no sync set.
+    const holder = this.hasLostAll && deployment.servers.find(({ node }) => node.deployment.record !== null)
+    if (holder) this.appoint(holder)
+    if (holder) deployment.world.time.after(100, () => deployment.command(holder, 'QUORUM ACCEPT-LOSS'))
+    this.hasLostAll = true
+    if (this.work === null) this.found()
   }
 
-  /** Returns whether the tool has refused a server that is no member, and has taken writes by itself. */
-  emptyRefused({ members }: DeploymentRecord): boolean {
-    const { deployment } = this
-    const refused = deployment.primaries.find(
-      ({ host }) =>
-        this.work?.includes(`${host}:${SERVER_PORT} has other data`) &&
-        !members.some(each => each.host === host),
+  /** Without quorum writes, if no sentinel or no voter has the record. */
+  appointHolder(): void {
+    const holders = this.deployment.servers.filter(({ node }) => node.deployment.record !== null)
+    const voter = holders.find(({ node }) =>
+      node.deployment.voters?.some(({ id }) => id === node.quorum.memberId),
     )
-    if (refused?.node.deployment.state !== 'confirmed') return false
+    if (!this.isKnown || voter === undefined) this.appoint(voter ?? holders[0])
+  }
+
+  /** Adds a host whose entry has moved away with its disk, and empties one that the tool has refused. */
+  complete(adds: boolean): void {
+    const { deployment } = this
+    const confirmed = deployment.primaries.filter(({ node }) => node.deployment.state === 'confirmed')
+    const isMissing = ({ host }): boolean =>
+      confirmed[0]?.node.deployment.record.members.every(each => each.host !== host)
+    if (adds && this.work === null && this.wanted.some(isMissing)) {
+      count(this.tally, 'members add')
+      this.repeat(venue => changeMembers(venue, this.wanted))
+    }
+    const refused = confirmed.find(each => this.work?.includes(`${each.host}:${SERVER_PORT} has other data`))
+    if (refused === undefined || !isMissing(refused)) return
+    count(this.tally, 'empty directory')
     refused.kill()
     deployment.wipe(refused)
     refused.boot()
-    return true
   }
 
   /** The commands of `failover --accept-loss` without a sync set, and of `relocate`. */
   appoint(primary: Machine): void {
     const { deployment } = this
+    count(this.tally, 'failover --accept-loss, relocate')
     const place = `${primary.host} ${SERVER_PORT}`
     for (const server of deployment.servers)
       deployment.command(server, `REPLICAOF ${server === primary ? 'NO ONE' : place}`)
@@ -124,7 +148,7 @@ export class Operator {
     const target = { ...bareTarget([]), timeoutMs: 500 }
     const venue = { ports, target, name: 'm', seeds: this.wanted, waitMs: 2000, tell: ports.warn }
     this.work = 'it has begun'
-    for (let pauseMs = 0; this.work !== null && this.crash === null; pauseMs = 300) {
+    for (let pauseMs = 0; this.work !== null; pauseMs = 300) {
       await ports.sleep(pauseMs)
       try {
         if (this.hasLostAll) await found(venue, { members: this.wanted, acceptLoss: true })
@@ -133,7 +157,8 @@ export class Operator {
         this.work = null
       } catch (error) {
         if (error instanceof Mistake) ports.warn((this.work = error.message))
-        else this.crash = error
+        // Only an event can end the run.
+        else return this.deployment.world.time.after(0, () => assert.ifError(error))
       }
     }
   }
@@ -142,5 +167,6 @@ export class Operator {
 function entryOf(member: Host, votes = true): DeploymentMember {
   const { host } = member
   if (member instanceof SentinelMachine) return { kind: 'sentinel', host, port: SENTINEL_PORT }
+  if (!(member instanceof Machine)) return { kind: 'proxy', host, port: SERVER_PORT }
   return { kind: 'server', host, port: SERVER_PORT, role: votes ? 'voter' : 'learner' }
 }

@@ -31,10 +31,9 @@ export class Complaints {
     for (const { life } of this.appliance.servers) this.lives.add(life)
   }
 
-  judge(proxy: ProxyMachine, name: string, { text, addr, sentAt }: Complaint, isLossAccepted = false): void {
+  judge(proxy: ProxyMachine, name: string, { text, addr, sentAt }: Complaint): void {
     // The fault `reset` has struck between the application and its proxy.
     if (addr !== null && text !== 'closed') return
-    if (isLossAccepted) return count(this.tally, 'accepted loss')
     const ended = [...this.lives].filter(life => life?.alive === false).length
     if (ended >= 2 && text.includes('may have hung or ended a server')) return count(this.tally, 'two deaths')
     demand(addr !== null, 'exactly once', () => `${name}: ${text}`)

@@ -1,8 +1,8 @@
 /*
- * The part of a run in which applications go through two proxies: one that reaches every host, and one that a
- * partition treats like a server.
+ * The part of a run in which applications go through proxies. The first reaches every host, and a partition
+ * treats the second like a server.
  */
-import type { Tally } from '../checkers/excuses.ts'
+import { count, type Excuse, type Tally } from '../checkers/excuses.ts'
 import type { Appliance } from '../scenarios/appliance.ts'
 import { ProxyMachine } from '../world/proxy-machine.ts'
 import { Application, type Complaint } from './application.ts'
@@ -13,17 +13,34 @@ import { Subscriber } from './subscriber.ts'
 const CONFIG = 'hold-timeout 200000'
 /** The time that the applications have for their last replies, when the appliance has healed. */
 const LAST_REPLIES_MS = 10_000
+const LONG_PAUSES_MS = [1, 20, 100, 300]
+const RECONNECT_MS = 100
+
+export interface ProxyPlan {
+  /** Two with busy applications, or one with applications that pause. */
+  readonly proxies?: true | 'one' | undefined
+}
+
+/** What the faults of a run excuse. `isUnsure`: a proxy has closed the connection for what it may have lost. */
+type Grounds = (isUnsure: boolean) => Excuse | false
 
 export class Proxies {
   private readonly appliance: Appliance
   private readonly applications: (Application | Subscriber)[] = []
   private readonly complaints: Complaints
-  private readonly isLossAccepted: () => boolean
+  private readonly grounds: Grounds
+  private readonly tally: Tally
+  private readonly areBusy: boolean
 
-  constructor(appliance: Appliance, tally: Tally, isLossAccepted: () => boolean) {
+  constructor(appliance: Appliance, plan: ProxyPlan, tally: Tally, grounds: Grounds) {
+    const { proxies, sentinels, world } = appliance
     this.appliance = appliance
     this.complaints = new Complaints(appliance, tally)
-    this.isLossAccepted = isLossAccepted
+    this.grounds = grounds
+    this.tally = tally
+    this.areBusy = plan.proxies === true
+    while (proxies.length < (this.areBusy ? 2 : 1))
+      proxies.push(new ProxyMachine(world, `10.0.3.${proxies.length + 1}`, sentinels, CONFIG))
   }
 
   get answered(): number {
@@ -34,15 +51,14 @@ export class Proxies {
   look(serves: boolean): void {
     this.complaints.look()
     if (!serves || this.applications.length > 0) return
-    const { world, sentinels, servers } = this.appliance
+    const { world, proxies, servers } = this.appliance
     world.network.beside.set('10.0.3.2', world.random.pick(servers).host)
-    const proxies = ['10.0.3.1', '10.0.3.2'].map(host => new ProxyMachine(world, host, sentinels, CONFIG))
     for (const proxy of proxies) {
       proxy.boot()
-      this.launch(Application, [proxy])
+      this.launch([proxy])
     }
-    this.launch(Subscriber, proxies)
-    this.launch(Subscriber, proxies.toReversed())
+    this.launch(proxies, Subscriber)
+    if (this.areBusy) this.launch(proxies.toReversed(), Subscriber)
   }
 
   async stop(step: () => Promise<void>): Promise<void> {
@@ -55,15 +71,28 @@ export class Proxies {
   }
 
   /** Another one takes its place after a complaint. */
-  private launch(Kind: typeof Application | typeof Subscriber, proxies: ProxyMachine[]): void {
+  launch(proxies: ProxyMachine[], Kind: typeof Application | typeof Subscriber = Application): void {
+    const { world } = this.appliance
     const name = `${Kind === Subscriber ? 'sub' : 'app'}${this.applications.length}`
     const hosts = proxies.map(({ host }) => host)
+    const again = (): unknown => application.isStopping || this.launch(proxies, Kind)
     const complain = (complaint: Complaint): void => {
-      const proxy = proxies.find(({ reasons }) => reasons.has(complaint.addr!)) ?? proxies[0]!
-      this.complaints.judge(proxy, name, complaint, this.isLossAccepted())
-      if (!application.isStopping) this.launch(Kind, proxies)
+      const { addr } = complaint
+      const proxy = proxies.find(({ reasons }) => reasons.has(addr!)) ?? proxies[0]!
+      const reason = `${proxy.reasons.get(addr!)}`
+      const hasEnded = addr !== null && proxies.some(({ isRunning, node }) => !isRunning || node.isDraining)
+      const excuse = hasEnded
+        ? 'ended proxy'
+        : this.grounds(/lost-writes|unknown-outcome|missed-mess/.test(reason))
+      if (excuse) count(this.tally, excuse)
+      else this.complaints.judge(proxy, name, complaint)
+      if (hasEnded) world.time.after(RECONNECT_MS, again)
+      else again()
     }
-    const application = new Kind(this.appliance.world, Kind === Subscriber ? hosts : hosts[0], name, complain)
+    const application = new Kind(world, Kind === Subscriber ? hosts : hosts[0], name, complain)
+    if (!this.areBusy) application.pausesMs = LONG_PAUSES_MS
+    // A host without power closes nothing.
+    for (const { life } of proxies) life.atEnd.add(() => application.complain('its proxy has ended', ''))
     this.applications.push(application)
   }
 }

@@ -31,6 +31,7 @@ interface Published {
 export class Subscriber {
   answered = 0
   isStopping = false
+  pausesMs = [0, 1, 2, 30]
   private readonly published: Published[] = []
   /** The number of the last message that has arrived, and of the first that is not judged yet. */
   private latest = 0
@@ -113,7 +114,7 @@ export class Subscriber {
     if (this.isStopping) return
     if (this.toggled !== 'changing' && random.below(8) === 0) this.toggle()
     else if (this.publishing!.inFlight.length < IN_FLIGHT_MAX) this.publish()
-    this.life.after(random.pick([0, 1, 2, 30]), () => this.act())
+    this.life.after(random.pick(this.pausesMs), () => this.act())
   }
 
   private toggle(): void {

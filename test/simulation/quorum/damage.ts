@@ -4,7 +4,7 @@
  */
 import type { Losses } from '../checkers/losses.ts'
 import { demand } from '../checkers/violation.ts'
-import { isLimited } from '../scenarios/strains.ts'
+import { harmedDisks, isLimited } from '../scenarios/strains.ts'
 import type { VirtualClock } from '../world/clock.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
@@ -67,7 +67,7 @@ export class Damage {
   started(server: Machine): void {
     const { bootId, disk, node } = server
     const ignoresFile = this.used.has(disk) && !node.server.store.bool('appendonly')
-    if (ignoresFile || this.damaged.has(disk)) this.strike(disk)
+    if (ignoresFile || harmedDisks.has(disk) || this.damaged.has(disk)) this.strike(disk)
     // Another machine has not what the system had not written yet.
     if ((this.used.get(disk) ?? bootId) !== bootId) this.lostPower(server)
     this.used.set(disk, bootId)

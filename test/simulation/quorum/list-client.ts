@@ -231,7 +231,7 @@ export class ListClient {
   }
 }
 
-/** A promotion begins a new replication ID. */
-export function termOf({ node }: Machine): string {
-  return `${node.server.runId} ${node.replication.history.id}`
+/** A promotion begins a new replication ID. A proxy has none. */
+export function termOf({ node }: Machine): string | null {
+  return node?.replication ? `${node.server.runId} ${node.replication.history.id}` : null
 }

@@ -1,6 +1,7 @@
 /* What a seed stands for in the family of quorum runs. They are short and dense, because many have to run. */
 import type { DiskPlan } from '../disks/plan.ts'
 import type { DocumentPlan } from '../documents/workload.ts'
+import type { ProxyPlan } from '../proxy/proxies.ts'
 import { FAULTS } from '../scenarios/faults.ts'
 import type { Fault, Setup } from '../scenarios/plan.ts'
 import { QUORUM_STRAINS, type Strain, strained } from '../scenarios/strains.ts'
@@ -8,11 +9,10 @@ import { SeededRandom } from '../world/random.ts'
 import type { QuorumSetup } from './deployment.ts'
 import { QUORUM_FAULTS, type QuorumFaultKind } from './faults.ts'
 
-export interface QuorumPlan extends DocumentPlan, DiskPlan {
+export interface QuorumPlan extends DocumentPlan, DiskPlan, ProxyPlan {
   readonly seed: number
   readonly setup: Setup
   readonly quorum: QuorumSetup
-  readonly proxies?: true
   readonly faults: readonly Fault<QuorumFaultKind | Strain>[]
 }
 

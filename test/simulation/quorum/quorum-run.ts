@@ -71,7 +71,13 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
     this.deployment = deployment
     this.lists = plan.documents ? [...LISTS, ...applianceSite(deployment).tags.map(witnessKeyOf)] : LISTS
     this.losses = new Losses(this.lists)
-    this.proxies = plan.proxies && new Proxies(deployment, this.tally, () => this.losses.isAccepted)
+    this.proxies =
+      plan.proxies &&
+      new Proxies(deployment, plan, this.tally, isUnsure =>
+        this.losses.isAccepted
+          ? 'accepted loss'
+          : isUnsure && deployment.mode === 'no' && 'closed without a quorum',
+      )
     this.verdicts = new VerdictChecker(() => bySentinels(deployment), this.history.operations)
     const group = {
       servers: () => deployment.servers,
@@ -97,6 +103,11 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
     const { ambush } = plan.quorum
     const endAmbush = ambush === undefined ? null : ambushFounding(deployment, new SeededRandom(ambush))
     const clients = await this.start()
+    if (world.written && plan.proxies) {
+      // These writes are judged like the others, also those that a proxy has had in flight at its end.
+      const reach = { ...deployment, servers: deployment.proxies }
+      clients.push(new ListClient(reach, 'p', { ...CLIENTS.d!, appends: 1 }, { ...history }))
+    }
     const keeper = listKeeper(
       applianceSite(deployment),
       history.operations,
@@ -126,10 +137,11 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
     documents?.stop()
     await this.until(() => this.illness() ?? difference(deployment) ?? documents?.unrest() ?? null)
     documents?.check(this.tally)
-    if (deployment.mode === 'no' && 'voters' in plan) return []
+    const isAsync = deployment.mode === 'no' && 'voters' in plan
     count(this.tally, 'accepted loss', costOf(history.operations, loss))
     const [{ operations }, lists] = [history, await this.finalLists()]
-    this.hooks.ended?.({ world, servers: deployment.servers, operations, lists, hasLoss: loss !== null })
+    this.ending = { servers: deployment.servers, operations, lists, hasLoss: isAsync || loss !== null }
+    if (isAsync) return []
     return [
       ...checkLists(operations, lists, loss),
       ...checkWriters(operations),
@@ -170,7 +182,7 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
     const serving = latest !== null && world.time.now - latest.completedAt < SERVING_MS ? latest.server : null
     this.damage.look(deployment.servers.find(({ host }) => host === serving) ?? null)
     this.reviewPromise()
-    this.proxies?.look(history.isPromised)
+    this.proxies?.look(world.written ? history.latest !== null : history.isPromised)
   }
 
   private reviewPromise(): void {

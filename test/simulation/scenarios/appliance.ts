@@ -4,6 +4,7 @@ import { Caller } from '../world/caller.ts'
 import type { Host } from '../world/host.ts'
 import { Life } from '../world/life.ts'
 import { Machine } from '../world/machine.ts'
+import type { ProxyMachine } from '../world/proxy-machine.ts'
 import { SENTINEL_PORT, SentinelMachine } from '../world/sentinel-machine.ts'
 import { World } from '../world/world.ts'
 import type { Setup } from './plan.ts'
@@ -18,6 +19,7 @@ export class Appliance {
   readonly manners: Manners
   readonly servers: Machine[] = []
   readonly sentinels: SentinelMachine[]
+  readonly proxies: ProxyMachine[] = []
   /** The lines that a server's new disk has after those of the setup; `index` counts the servers from 0. */
   moreDirectives: (index: number) => string[] = () => []
   /** Called before a host gets an empty disk. */
@@ -28,7 +30,7 @@ export class Appliance {
   private readonly operator: Life
 
   constructor(seed: number, setup: Setup) {
-    const world = new World(seed)
+    const world = new World(seed, setup.written)
     this.world = world
     this.setup = setup
     this.manners = new Manners(world)
@@ -112,6 +114,7 @@ export class Appliance {
     const { id, sentinels, downAfterMs, failoverTimeoutMs = 6000 } = this.setup
     return [
       `sentinel monitor m ${serverHost(0)} ${SERVER_PORT} ${Math.floor(sentinels / 2) + 1}`,
+      ...(this.setup.written?.sentinel ?? []),
       `sentinel down-after-milliseconds m ${downAfterMs}`,
       `sentinel failover-timeout m ${failoverTimeoutMs}`,
       ...(id ? [`sentinel deployment-id m ${id}`] : []),

@@ -6,6 +6,8 @@ import { PromiseChecker } from '../checkers/promises.ts'
 import type { Violation } from '../checkers/violation.ts'
 import { journalKeeper } from '../documents/keepers.ts'
 import { Workload } from '../documents/workload.ts'
+import { Operator } from '../membership/operator.ts'
+import { Proxies } from '../proxy/proxies.ts'
 import type { Machine } from '../world/machine.ts'
 import { Appliance } from './appliance.ts'
 import { ApplianceRun } from './appliance-run.ts'
@@ -16,11 +18,22 @@ import { isAccident, type Plan } from './plan.ts'
 import type { Hooks } from './run.ts'
 import { beginStrain, isStrain } from './strains.ts'
 
+const PATIENCE_MS = 5000
 const STEPS_PER_DIGEST = 10
 
 export class AsyncRun extends ApplianceRun<Plan> {
   private readonly promises = new PromiseChecker(this.appliance)
   private readonly histories = new HistoryChecker()
+  private readonly proxies =
+    this.plan.proxies &&
+    new Proxies(
+      this.appliance,
+      this.plan,
+      this.tally,
+      isUnsure =>
+        isUnsure && this.world.time.now >= this.promises.successions.accidentAt && 'closed without a quorum',
+    )
+  private readonly operator = this.world.written && new Operator(this.appliance, this.tally)
   private steps = 0
 
   constructor(plan: Plan, hooks: Hooks) {
@@ -32,7 +45,8 @@ export class AsyncRun extends ApplianceRun<Plan> {
     const { world } = appliance
     for (const server of appliance.servers) appliance.bootIn(server, world.random.between(0, 20))
     for (const sentinel of appliance.sentinels) appliance.bootIn(sentinel, world.random.between(200, 250))
-    await this.until(() => illness(appliance))
+    this.operator?.found()
+    await this.until(() => this.operator?.work ?? illness(appliance))
     const documents = plan.documents && new Workload(journalKeeper(appliance, promises), plan)
     const applications = ['a', 'b'].map(name => new Application(appliance, name, promises))
     promises.successions.accidentAt =
@@ -47,13 +61,16 @@ export class AsyncRun extends ApplianceRun<Plan> {
       promises.writes.slice(before).some(({ outcome }) => outcome === 'acknowledged')
     await this.until(() => illness(appliance) ?? (served() ? null : 'no write is acknowledged'))
     this.healedAfterMs = world.time.now - end
+    await this.proxies?.stop(() => this.step())
     for (const application of applications) application.stopping = true
     documents?.stop()
     const busy = (): string | null => (applications.every(({ stopped }) => stopped) ? null : 'a client hangs')
     await this.until(
       () => busy() ?? illness(appliance) ?? difference(appliance) ?? documents?.unrest() ?? null,
     )
-    promises.finish(journalOf(appliance.primaries[0]!), this.tally)
+    const journal = journalOf(appliance.primaries[0]!)
+    this.ending = { servers: appliance.servers, strings: [['journal', journal]], hasLoss: true }
+    promises.finish(journal, this.tally)
     documents?.check(this.tally)
     return []
   }
@@ -73,10 +90,16 @@ export class AsyncRun extends ApplianceRun<Plan> {
   }
 
   protected override attend(waitedMs: number): void {
-    if (waitedMs > this.healingMaxMs / 2) intervene(this.appliance, this.tally)
+    const { appliance, operator } = this
+    if (waitedMs > this.healingMaxMs / 2) intervene(appliance, this.tally)
+    if (!operator || waitedMs === 0 || waitedMs % PATIENCE_MS > 0) return
+    if (appliance.servers.some(({ node }) => node.deployment.record)) operator.appointHolder()
+    else operator.foundAnew()
+    operator.complete(true)
   }
 
   protected look(): void {
+    this.proxies?.look(this.promises.writes.length > 0)
     const thorough = ++this.steps % STEPS_PER_DIGEST === 0
     for (const server of this.appliance.servers) {
       this.histories.look(server, thorough)

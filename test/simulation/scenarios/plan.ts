@@ -3,6 +3,8 @@
  * can be shrunk, printed, and kept as a test.
  */
 import type { DocumentPlan } from '../documents/workload.ts'
+import type { ProxyPlan } from '../proxy/proxies.ts'
+import type { Written } from '../world/host.ts'
 import { SeededRandom } from '../world/random.ts'
 import { FAULTS, type FaultKind } from './faults.ts'
 import { isStrain, type Strain, strained } from './strains.ts'
@@ -14,6 +16,7 @@ export interface Setup {
   readonly failoverTimeoutMs?: number
   /** Lines of every server's configuration file. */
   readonly directives: readonly string[]
+  readonly written?: Written
   /** The `deployment-id` of servers and sentinels. */
   readonly id?: string
   /** Whether the last server has `replica-priority 0`. */
@@ -30,7 +33,7 @@ export interface Fault<Kind extends string = FaultKind | Strain> {
   readonly dice: number
 }
 
-export interface Plan extends DocumentPlan {
+export interface Plan extends DocumentPlan, ProxyPlan {
   /** Seeds everything else: delays, and what the clients do. */
   readonly seed: number
   readonly setup: Setup
@@ -89,5 +92,5 @@ export function planOf(seed: number): Plan {
 
 /** Whether it is more than what an operator does on purpose, so that writes may be lost from then on. */
 export function isAccident({ kind }: Fault): boolean {
-  return isStrain(kind) ? kind !== 'scripts' : !FAULTS[kind].planned
+  return isStrain(kind) ? !['scripts', 'proxy crash'].includes(kind) : !FAULTS[kind].planned
 }

@@ -1,6 +1,6 @@
 /* The families of plans, and how a plan of any of them is run. */
-import { type BackupPlan, backupPlanOf, runWithBackups } from '../backup/backup-run.ts'
-import { falseAlarmIn } from '../checkers/alarms.ts'
+import { type BackupPlan, backupHooks, backupPlanOf } from '../backup/backup-run.ts'
+import { falseAlarmIn, HARMED } from '../checkers/alarms.ts'
 import { ClusterRun } from '../cluster/cluster-run.ts'
 import { type ClusterPlan, clusterPlanOf } from '../cluster/plan.ts'
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
@@ -15,45 +15,59 @@ import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
 import { type SitesPlan, sitesPlanOf } from '../standby/plan.ts'
 import { SitesRun } from '../standby/sites-run.ts'
+import { likeUp } from '../up/plan.ts'
 import { AsyncRun } from './async-run.ts'
 import { busyPlanOf, withLongCommands } from './long-commands.ts'
 import { type Plan, planOf } from './plan.ts'
 import type { Hooks, Outcome } from './run.ts'
+import { harmedDisks } from './strains.ts'
 
-export type AnyPlan =
-  | Plan
-  | QuorumPlan
-  | ClusterPlan
-  | ShardPlan
-  | BackupPlan
-  | DamagePlan
-  | MembersPlan
-  | SitesPlan
+export type AnyPlan = (Plan | QuorumPlan | ClusterPlan | ShardPlan | DamagePlan | MembersPlan | SitesPlan) &
+  Partial<Pick<BackupPlan, 'backups'>> & {
+    /** Its directives follow those that `holdfast up` writes, like those of `--set`. */
+    readonly up?: true
+  }
+
+const withAll = (plan: QuorumPlan | ShardPlan) =>
+  withSlowFiles(withDisks(withDocuments(withLongCommands(plan))))
+
+const BARE: Record<string, (seed: number) => AnyPlan> = {
+  async: seed => withDocuments(planOf(seed)),
+  quorum: seed => withAll(quorumPlanOf(seed)),
+  cluster: seed => withDocuments(clusterPlanOf(seed)),
+  'cluster-quorum': seed => withAll(shardPlanOf(seed)),
+  backup: backupPlanOf,
+  busy: busyPlanOf,
+  proxy: seed => ({ ...withAll(quorumPlanOf(seed)), proxies: true }),
+  damage: seed => damagePlanOf(seed, 'sentinels'),
+  'cluster-damage': seed => damagePlanOf(seed, 'cluster'),
+  members: membersPlanOf,
+  sites: sitesPlanOf,
+}
 
 /** By the `MODE` of `make sim`. */
-export const FAMILIES = new Map<string, (seed: number) => AnyPlan>([
-  ['async', seed => withDocuments(planOf(seed))],
-  ['quorum', seed => withSlowFiles(withDisks(withDocuments(withLongCommands(quorumPlanOf(seed)))))],
-  ['cluster', seed => withDocuments(clusterPlanOf(seed))],
-  ['cluster-quorum', seed => withSlowFiles(withDisks(withDocuments(withLongCommands(shardPlanOf(seed)))))],
-  ['backup', backupPlanOf],
-  ['busy', busyPlanOf],
-  ['proxy', seed => ({ ...withSlowFiles(withDisks(withLongCommands(quorumPlanOf(seed)))), proxies: true })],
-  ['damage', seed => damagePlanOf(seed, 'sentinels')],
-  ['cluster-damage', seed => damagePlanOf(seed, 'cluster')],
-  ['members', membersPlanOf],
-  ['sites', sitesPlanOf],
-])
+export const FAMILIES = new Map(
+  Object.entries(BARE).map(([mode, bare]) => [mode, (seed: number) => likeUp(bare(seed))]),
+)
 
 export async function runPlan(plan: AnyPlan, given: Hooks = {}): Promise<Outcome> {
-  if ('backups' in plan && !given.ended) return runWithBackups(plan, own => runPlan(plan, own))
+  const backups = plan.backups && backupHooks(plan)
   const created: Hooks['created'] = (node, server) => {
     if (plan.documents === 'slow') slowDown(node)
-    given.created?.(node, server)
+    // The disk may have changed its host.
+    if (harmedDisks.has(server.disk)) server.world.note('*', `${HARMED} ${server.host} earlier`)
+    for (const hooks of [backups, given]) hooks?.created?.(node, server)
   }
-  const outcome = await outcomeOf(plan, { ...given, created })
+  const outcome = await outcomeOf(plan.up ? await configured(plan) : plan, { ...backups, ...given, created })
   const alarm = falseAlarmIn(outcome.trace)
   return alarm === null ? outcome : { ...outcome, violation: alarm, broken: [alarm.rule, ...outcome.broken] }
+}
+
+/** Only such plans pay for loading the code of `up`. */
+async function configured(plan: AnyPlan): Promise<AnyPlan> {
+  const { writtenByUp } = await import('../up/configuration.ts')
+  const mode = (plan.quorum ?? plan.damage ?? plan.sites)?.mode ?? plan.shardMode ?? 'no'
+  return { ...plan, setup: { ...plan.setup, written: await writtenByUp(mode, plan.setup.shards ?? 0) } }
 }
 
 function outcomeOf(plan: AnyPlan, hooks: Hooks): Promise<Outcome> {

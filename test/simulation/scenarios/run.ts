@@ -32,12 +32,14 @@ export interface Outcome {
   readonly tally: Tally
 }
 
-/** What the clients of a run with quorum writes were told, and what the lists are when it has healed. */
+/** What the clients of a run were told, and what the lists are when it has healed. */
 export interface Ending {
-  readonly world: World
+  /** Those that share a history in the backups. */
   readonly servers: readonly Machine[]
-  readonly operations: readonly Operation[]
-  readonly lists: ReadonlyMap<string, readonly string[]>
+  readonly operations?: readonly Operation[]
+  readonly lists?: ReadonlyMap<string, readonly string[]>
+  readonly strings?: readonly [key: string, value: string][]
+  /** Whether an earlier moment may have writes that are gone. */
   readonly hasLoss: boolean
 }
 
@@ -47,7 +49,8 @@ export interface Hooks {
   created?(node: Node, server: Machine): void
   /** It has loaded its data. */
   ready?(server: Machine, appliance: Appliance): void
-  ended?(ending: Ending): void
+  /** All other rules have held. It may throw a violation. */
+  ended?(ending: Ending): Promise<void>
 }
 
 export abstract class Run<Plan> {
@@ -58,6 +61,8 @@ export abstract class Run<Plan> {
   protected stepMs = 100
   protected healingMaxMs = HEALING_MAX_MS
   protected healedAfterMs = 0
+  /** Null unless the deployment has healed. */
+  protected ending: Ending | null = null
 
   constructor(world: World, plan: Plan, hooks: Hooks) {
     this.world = world
@@ -68,6 +73,8 @@ export abstract class Run<Plan> {
   async outcome(): Promise<Outcome> {
     const { trace, time } = this.world
     const violations = await this.toTheEnd().catch(error => [violationOf(error)])
+    if (violations.length === 0 && this.ending !== null)
+      await this.hooks.ended?.(this.ending).catch(error => violations.push(violationOf(error)))
     return {
       violation: violations[0] ?? null,
       broken: [...new Set(violations.map(({ rule }) => rule))],

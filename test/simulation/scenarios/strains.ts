@@ -5,8 +5,13 @@
  */
 
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { FILE_HARMS, inflict } from '../../support/harms.ts'
 import { type Done, names } from '../attempts.ts'
+import { HARMED } from '../checkers/alarms.ts'
+import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
+import { VirtualMedium } from '../world/medium.ts'
+import type { ProxyMachine } from '../world/proxy-machine.ts'
 import { SeededRandom } from '../world/random.ts'
 import { longKey } from '../world/work.ts'
 import type { World } from '../world/world.ts'
@@ -15,6 +20,8 @@ import type { Fault } from './plan.ts'
 /** The share of the runs that have each strain. */
 const CHANCE = 0.15
 const DURATIONS_MS = [50, 300, 900]
+/** The `maxmemory` of the plans that have one all the time. Only a strain sets a lower one. */
+export const USUAL_LIMIT = 64 * 2 ** 20
 const LIFT_EVERY_MS = 100
 const TAGS = [...'abcdefgh']
 /** A large value is an ID and these. */
@@ -73,12 +80,13 @@ export function unpadded(value: string): string {
 interface Subject {
   readonly world: World
   readonly servers: readonly Machine[]
+  readonly proxies?: readonly ProxyMachine[]
   readonly manners: Manners
   command(server: Machine, line: string): void
 }
 
 export function isLimited({ isReady, node }: Machine): boolean {
-  return isReady && node.server.settings.maxmemoryBytes > 0
+  return isReady && ![0, USUAL_LIMIT].includes(node.server.settings.maxmemoryBytes)
 }
 
 /** Below what the servers use, or so little above that a large value or a full sync does not fit. */
@@ -91,7 +99,8 @@ function limit(subject: Subject, dice: SeededRandom, ms: number, policy: string)
   }
   // A request may come late, and a rewritten configuration brings the limit back after a restart.
   const lift = (): void => {
-    for (const server of servers.filter(isLimited)) subject.command(server, 'CONFIG SET maxmemory 0')
+    for (const server of servers.filter(isLimited))
+      subject.command(server, `CONFIG SET maxmemory ${world.written ? USUAL_LIMIT : 0}`)
     world.time.after(LIFT_EVERY_MS, lift)
   }
   world.time.after(ms, lift)
@@ -104,6 +113,9 @@ function tagAt({ node: { cluster } }: Machine): string {
     cluster?.topology.owner(keySlot(Buffer.from(tag), 0, tag.length)) === cluster?.topology.myself
   return TAGS.find(isOurs) ?? TAGS[0]!
 }
+
+/** Damage may come to light at any later start. */
+export const harmedDisks = new WeakSet<VirtualDisk>()
 
 const STRAINS = {
   'memory limit': (subject, dice, ms) => limit(subject, dice, ms, dice.pick(['noeviction', 'volatile-lru'])),
@@ -143,6 +155,28 @@ const STRAINS = {
       world.time.after(ms, () => disk.repair())
     }
     return names(some) && `${syncMs} ms at ${names(some)}`
+  },
+  'proxy crash'({ proxies, world }, dice, ms) {
+    const proxy = dice.pick(proxies!)
+    const how = dice.pick(['kill', 'kill', 'losePower', 'pause', 'drain'] as const)
+    if (!proxy.isRunning) return null
+    if (how !== 'pause')
+      proxy.life.atEnd.add(() => world.time.after(ms, () => proxy.isRunning || proxy.boot()))
+    if (how === 'drain') proxy.life.soon(() => proxy.node.drain())
+    else proxy[how](ms)
+    return `${how} at ${proxy.host}`
+  },
+  /** Only one disk of a run is bad. Half of the time its process ends, and the init system starts the next. */
+  'damaged file'({ servers, world }, dice) {
+    const server = servers.find(({ disk }) => harmedDisks.has(disk)) ?? dice.pick(servers)
+    const done = inflict(dice.pick(FILE_HARMS), new VirtualMedium(server.disk), [], dice)
+    if (done === null) return null
+    harmedDisks.add(server.disk)
+    world.note('*', `${HARMED} ${server.host} ${done}`)
+    if (dice.chance(0.5)) return server.host
+    server.kill()
+    server.onExit(1)
+    return `${server.host}, which is killed`
   },
   'long commands'(subject, dice, ms) {
     const some = subject.servers.filter(({ isReady }) => isReady && dice.chance(0.6))

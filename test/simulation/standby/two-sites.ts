@@ -74,6 +74,7 @@ export class TwoSites extends Appliance {
     const sentinels = half(this.sentinels)
     const config = `deployment-id ${id}\nhold-timeout 200000`
     const proxy = new ProxyMachine(this.world, `10.0.3.${n + 1}`, sentinels, config)
+    this.proxies.push(proxy)
     return { id, servers: half(this.servers), sentinels, proxy, forgotAt: new Map() }
   }
 
@@ -85,6 +86,7 @@ export class TwoSites extends Appliance {
     if (host !== servers[0]) server.push(`replicaof ${first}`)
     const sentinel = [
       `sentinel monitor m ${first} 2`,
+      ...(setup.written?.sentinel ?? []),
       `sentinel deployment-id m ${id}`,
       `sentinel down-after-milliseconds m ${setup.downAfterMs}`,
       'sentinel failover-timeout m 1000',

@@ -1,5 +1,6 @@
 /* What the machines of servers and sentinels have in common: a process at a time, clocks, a log, power. */
 import { type ConfigLine, readConfig } from '../../../shared/config/parse.ts'
+import type { JournalHost } from '../../../shared/journal/keeper/ports.ts'
 import type { Clock } from '../../../shared/ports/clock.ts'
 import type { Log } from '../../../shared/ports/log.ts'
 import type { ProcessInfo } from '../../../shared/ports/process.ts'
@@ -34,7 +35,12 @@ export const PROCESS: ProcessInfo = {
   buildId: '0.0.0+00000000',
 }
 
+/** The lines that `holdfast up` writes for each program. */
+export type Written = Readonly<Record<'server' | 'sentinel' | 'proxy', readonly string[]>>
+
 export interface Surroundings {
+  /** Each configuration begins with these. Without them the nodes keep no journal, like those of 0.4.0. */
+  readonly written?: Written | undefined
   readonly time: VirtualClock
   readonly random: SeededRandom
   readonly network: VirtualNetwork
@@ -111,6 +117,13 @@ export abstract class Host {
 
   protected wallUs(): number {
     return Math.floor((EPOCH_MS + this.skewMs) * 1000 + this.clockMs * 1000)
+  }
+
+  protected journalHost(atExit: (() => void)[]): JournalHost {
+    const webhook = (): never => {
+      throw new Error('The simulation has no webhook.')
+    }
+    return { hostName: this.host, webhook, atExit: run => atExit.push(run) }
   }
 
   protected configLines(text: string): Iterable<ConfigLine> {

@@ -6,6 +6,7 @@ import { offlineParts } from '../../../server/io/offline-parts.ts'
 import { clusterCode } from '../../../server/node/cluster/cluster-code.ts'
 import { defaultConfig, loadConfig } from '../../../server/node/config.ts'
 import { createNode, type Node } from '../../../server/node/create-node.ts'
+import { attachJournal } from '../../../server/node/journal/server-journal.ts'
 import { offlinePorts } from '../../../server/node/offline-node.ts'
 import type { BusPort, Listeners, NodePorts } from '../../../server/node/ports.ts'
 import type { Sessions } from '../../../server/node/sessions.ts'
@@ -50,7 +51,8 @@ export class Machine extends Host {
   /** The new disk has nothing but this configuration file. The process must have ended. */
   replaceDisk(config: string): void {
     this.disk = new VirtualDisk(this.world.random, () => this.wallUs() / 1000)
-    this.disk.install(PROCESS.configFile, `protected-mode no\n${config}`)
+    const lines = ['protected-mode no', ...(this.world.written?.server ?? []), config]
+    this.disk.install(PROCESS.configFile, lines.join('\n'))
   }
 
   boot(): void {
@@ -104,6 +106,7 @@ export class Machine extends Host {
       if (!common.log.avoidsDisk) files.enter('write')
       notice(text)
     }
+    const atExit: (() => void)[] = []
     const offline = offlinePorts({
       ...common,
       lua,
@@ -116,6 +119,7 @@ export class Machine extends Host {
       ...offline,
       ...common,
       files,
+      journal: this.world.written && (() => ({ ...this.journalHost(atExit), attachJournal })),
       watchdog: watchdogOf(this.world, life, common.log),
       network: {
         ...offline.network,
@@ -130,6 +134,7 @@ export class Machine extends Host {
         hostName: this.host,
         exit: code => {
           if (!life.alive) return
+          for (const run of atExit) run()
           this.exitCode = code
           life.close()
           this.onExit(code)

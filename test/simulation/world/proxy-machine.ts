@@ -16,7 +16,9 @@ export class ProxyMachine extends Host {
 
   constructor(world: Surroundings, host: string, sentinels: readonly Pick<Host, 'host'>[], config = '') {
     super(world, host)
-    this.config = `sentinels ${sentinels.map(each => each.host).join(' ')}\n${config}\n`
+    const named = `sentinels ${sentinels.map(each => each.host).join(' ')}`
+    this.config = [...(world.written?.proxy ?? []), named, config, ''].join('\n')
+    if (this.config.includes('logins-from')) this.neighbour = sentinels[0]
   }
 
   boot(): void {

@@ -6,7 +6,9 @@ import { createState } from '../../../sentinel/core/state.ts'
 import type { SentinelState } from '../../../sentinel/core/types.ts'
 import { coreTime } from '../../../sentinel/engine/sentinel.ts'
 import { createSentinel } from '../../../sentinel/node/create-sentinel.ts'
+import { attachJournals } from '../../../sentinel/node/journal.ts'
 import type { SentinelPorts } from '../../../sentinel/node/ports.ts'
+import { VirtualDisk, VirtualFiles } from './disk.ts'
 import { Host, NO_DESCRIPTOR_LIMIT, PROCESS, type Surroundings } from './host.ts'
 import type { Life } from './life.ts'
 
@@ -27,11 +29,13 @@ export class SentinelMachine extends Host {
   readonly forgot = false
   onStart: () => void = () => {}
   onStep: (actions: readonly Action[]) => void = () => {}
-  file: string
+  file!: string
+  /** It has only the journal. */
+  disk!: VirtualDisk
 
   constructor(world: Surroundings, host: string, file: string) {
     super(world, host)
-    this.file = file
+    this.replaceDisk(file)
   }
 
   get myid(): string {
@@ -41,6 +45,12 @@ export class SentinelMachine extends Host {
   /** The process must have ended. */
   replaceDisk(file: string): void {
     this.file = file
+    this.disk = new VirtualDisk(this.world.random, () => this.wallUs() / 1000)
+  }
+
+  override losePower(): void {
+    super.losePower()
+    if (this.world.written) this.disk.losePower()
   }
 
   boot(): void {
@@ -64,16 +74,21 @@ export class SentinelMachine extends Host {
     Object.assign(this.state.periods, this.periods)
     config.apply(this.state, now)
     const node = createSentinel({ store: config.store, state: this.state, loglevel: null }, ports)
+    node.openJournals()
     this.world.network.listen(life, SENTINEL_PORT, connection => node.sessions.accept(connection, null))
     this.onStart()
     node.start({ stepped: (_state, actions) => this.onStep(actions) })
   }
 
   private ports(life: Life): SentinelPorts {
-    const { network, random } = this.world
+    const { network, random, written } = this.world
     const delayMs = (): number => (this.slowestDiskMs * random.below(500)) / 1000
     return {
       ...this.commonPorts(life),
+      rests: written !== undefined,
+      journal:
+        written &&
+        (() => ({ ...this.journalHost([]), files: new VirtualFiles(this.disk, life), attachJournals })),
       network: {
         descriptors: NO_DESCRIPTOR_LIMIT,
         dial: ({ host, port }, events) => network.dial(life, host, port, events),

@@ -4,6 +4,7 @@
  */
 
 import { VirtualClock } from './clock.ts'
+import type { Written } from './host.ts'
 import { Machine } from './machine.ts'
 import { VirtualNetwork } from './network.ts'
 import { SeededRandom } from './random.ts'
@@ -18,8 +19,10 @@ export class World {
   readonly trace: string[] = []
   /** Called with each of them. */
   readonly onNote = new Set<(who: string, text: string) => void>()
+  readonly written: Written | undefined
 
-  constructor(seed: number) {
+  constructor(seed: number, written?: Written) {
+    this.written = written
     this.random = new SeededRandom(seed)
     this.network = new VirtualNetwork(this.time, this.random)
     this.store = new VirtualStore(this.time, this.random)

@@ -1,0 +1,67 @@
+/* What `holdfast up` configures is in force in the random runs. */
+import { expect, test } from 'vitest'
+import { layout } from '../../../cli/appliance/layout.ts'
+import { USUAL } from '../../../cli/appliance/wording.ts'
+import type { Appliance } from '../scenarios/appliance.ts'
+import { FAMILIES, runPlan } from '../scenarios/run-plan.ts'
+import { USUAL_LIMIT } from '../scenarios/strains.ts'
+import { PROCESS } from '../world/host.ts'
+
+const planOf = (mode: string, faults = []) => ({
+  ...FAMILIES.get(mode)!(1),
+  documents: undefined,
+  trial: undefined,
+  faults,
+})
+
+test.each([...FAMILIES])('most %s seeds have the form of up, and the others are bare', (_, family) => {
+  const { length } = Array.from({ length: 100 }, (_, n) => family(n + 1)).filter(({ up }) => up)
+  expect(length).toBeGreaterThan(60)
+  expect(length).toBeLessThan(90)
+})
+
+test.each(['quorum', 'cluster-quorum'])(
+  'the servers of a %s run have each line that up writes',
+  async mode => {
+    const plan = planOf(mode)
+    const files = new Map()
+    const created = (_, server) => files.getOrInsert(server, server.disk.text(PROCESS.configFile.slice(1)))
+    expect((await runPlan(plan, { created })).violation).toBe(null)
+    const [{ firstConfig }] = layout(
+      { ...USUAL, shards: plan.setup.shards ?? 0 },
+      '',
+      plan.shardMode ?? plan.quorum.mode,
+    ).nodes
+    const lines = firstConfig.split('\n').filter(line => !/^(#|bind|control-token|$)/.test(line))
+    expect(files.size).toBe(plan.setup.servers)
+    for (const [{ node }, file] of files) {
+      expect(file.split('\n')).toEqual(expect.arrayContaining(lines))
+      expect(node.server.store.number('busy-reply-threshold')).toBe(25_000)
+      expect(node.server.settings.maxmemoryBytes).toBe(USUAL_LIMIT)
+      expect([node.sharing, node.backups, node.server.journal, node.deployment.record]).not.toContain(null)
+    }
+  },
+)
+
+test('so have sentinels and the proxy, and each journal learns of a failover', async () => {
+  const plan = planOf('quorum', [{ atMs: 300, kind: 'failover', ms: 2500, dice: 1 }])
+  let appliance: Appliance
+  expect((await runPlan(plan, { ready: (_, seen) => (appliance = seen) })).violation).toBe(null)
+  const { proxies, sentinels, servers } = appliance
+  expect(proxies[0].node.store.number('drain-timeout')).toBe(1000)
+  expect(servers[0].node.deployment.record.members.at(-1)).toMatchObject({ kind: 'proxy' })
+  for (const { state } of sentinels) expect(state.masters.get('m').authUser).toBe('holdfast-node')
+  for (const { disk, host } of [...servers, ...sentinels]) {
+    const name = disk.root.names.keys().find(each => each.endsWith('.events'))
+    expect(disk.text(name), host).toContain('has become the primary')
+  }
+})
+
+test('the restore notices a store that loses the log', async () => {
+  const created = (_, { world: { store } }) => {
+    store.objects.set = (name, bytes) =>
+      name.includes('/log/') || Map.prototype.set.call(store.objects, name, bytes)
+  }
+  const plan = planOf('quorum', [{ atMs: 1500, kind: 'save', ms: 5, dice: 1 }])
+  expect((await runPlan(plan, { created })).broken).toEqual(['backup'])
+})

@@ -1,0 +1,36 @@
+/* Gives a plan of any family the form of `holdfast up`, and the faults of other families that fit it. */
+import { storeOf } from '../backup/backup-run.ts'
+import { ERRANDS } from '../membership/plan.ts'
+import type { AnyPlan } from '../scenarios/run-plan.ts'
+import { strained } from '../scenarios/strains.ts'
+import { SeededRandom } from '../world/random.ts'
+
+/** A deployment with a record changes its size by `holdfast members`. */
+const BY_THE_TOOL = { 'scale up': 'add', 'scale down': 'remove' }
+const PERSISTENCE = /^(appendonly|appendfsync|save) /
+
+/** Every fifth seed stays as it is, and so does a plan that attacks the founding without a record. */
+export function likeUp(plan: AnyPlan): AnyPlan {
+  const { seed, setup, quorum } = plan
+  if (seed % 5 === 0 || quorum?.ambush !== undefined) return plan
+  const random = new SeededRandom(seed ^ 0x0b0b0000)
+  const hasProxy = !('shards' in setup)
+  const keepsOwn = random.chance(0.5) && setup.directives.includes('appendonly yes')
+  const directives = setup.directives.filter(line => keepsOwn || 'damage' in plan || !PERSISTENCE.test(line))
+  const kinds = [
+    ...(hasProxy ? ['proxy crash', 'proxy crash', 'proxy crash'] : []),
+    ...(quorum ? [random.pick(ERRANDS), random.pick(ERRANDS)] : []),
+    ...((quorum?.mode ?? plan.shardMode ?? 'no') === 'no' ? [] : ['damaged file', 'damaged file']),
+  ]
+  const isCalm = plan.faults.every(({ kind }) => kind === 'long commands')
+  const faults = plan.faults.map(fault => ({ ...fault, kind: BY_THE_TOOL[fault.kind] ?? fault.kind }))
+  return {
+    backups: { ...storeOf(random), skewMs: 0, moments: 1 },
+    ...(hasProxy && { proxies: 'one' }),
+    ...plan,
+    ...(quorum && { quorum: { ...quorum, late: false }, voters: plan.voters ?? setup.servers }),
+    up: true,
+    setup: { ...setup, directives },
+    faults: isCalm ? faults : strained(random.below(2 ** 31), faults, kinds),
+  }
+}
