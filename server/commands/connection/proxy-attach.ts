@@ -93,6 +93,7 @@ function refusal({ client, host, node, server }: NodeContext, wish: Attachment):
   if (wish.lacksCertificate && store.text('tls-auth-clients') === 'yes')
     return 'DENIED The server demands a client certificate (tls-auth-clients)'
   if (server.loading || node.replication.isReplica()) return 'TRYAGAIN It is loading, or is no primary'
+  if (server.damage.withholdsData) return 'TRYAGAIN It has started on damaged files'
   if (node.pairing.site?.hold) return 'TRYAGAIN Its site is not serving'
   if (server.busy !== null) return hasDoubts(wish) ? 'TRYAGAIN A script is running' : null
   const isStuck = node.replication.wiring.gates.quorum?.writesRefused()

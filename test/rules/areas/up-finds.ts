@@ -1,0 +1,13 @@
+/* The mends of what the runs in the form of `holdfast up` have found. */
+import { rowsIn } from '../rows.ts'
+import type { Rule } from '../rules.ts'
+
+const mend = rowsIn('simulation/up/mends.test.ts')
+
+export const rules: Rule[] = [
+  mend(
+    'a proxy waits for the successor of a primary that has started on damaged files',
+    /the read: expected '-MASTERDOWN/,
+    ['server/commands/connection/proxy-attach.ts', 'server.damage.withholdsData', 'false'],
+  ),
+]
