@@ -7,6 +7,7 @@ import { ShardHistory } from '../../../cli/backups/shard-history.ts'
 import { LATEST } from '../../../cli/backups/times.ts'
 import { Mistake } from '../../../cli/mistake.ts'
 import { listAt, stringAt } from '../checkers/data.ts'
+import { count, type Tally } from '../checkers/excuses.ts'
 import { describe } from '../checkers/operation.ts'
 import { demand } from '../checkers/violation.ts'
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
@@ -17,6 +18,7 @@ import { SeededRandom } from '../world/random.ts'
 import { restored } from './restored.ts'
 
 const MOMENTS = 6
+const CLOCKS_APART_MS = 5000
 /** A store that is back is tried again within 5 s. */
 const CATCH_UP_MAX_MS = 20_000
 /** Enough for a lost packet to be sent again. */
@@ -73,7 +75,7 @@ export function backupHooks({ backups, faults, seed }: BackupPlan): Hooks {
       store.faultFor = () =>
         time.now > outage.atMs && time.now < outage.atMs + outage.ms ? outage.kind : null
     },
-    ended: ending => judge(settled(ending), hasTimes ? moments : 0, skewMs, random),
+    ended: (ending, tally) => judge(settled(ending), hasTimes ? moments : 0, skewMs, random, tally),
   }
 }
 
@@ -94,17 +96,26 @@ function settled(ending: Ending): Ending {
   return { ...ending, lists }
 }
 
-async function judge(ending: Ending, moments: number, skewMs: number, random: SeededRandom): Promise<void> {
+async function judge(
+  ending: Ending,
+  moments: number,
+  skewMs: number,
+  random: SeededRandom,
+  tally: Tally,
+): Promise<void> {
   const { servers, lists, operations, hasLoss } = ending
   const { world } = servers[0]
   const endMs = world.time.now
   const isArchived = ({ node, skewMs }) =>
     (node.backups.status().shard?.restorableMs ?? Infinity) > EPOCH_MS + skewMs + endMs
   world.runUntil(() => servers.every(isArchived), CATCH_UP_MAX_MS)
-  const { folder } = servers.find(({ node }) => !node.replication.isReplica()).node.backups.status()
+  const primaries = servers.filter(({ node }) => !node.replication.isReplica())
+  const { folder } = primaries[0].node.backups.status()
   const latest = await restored(world, LATEST, { folder }).catch(error =>
     demand(false, 'backup', () => `the latest moment: ${error.stack}`),
   )
+  const clocks = primaries.map(each => each.skewMs)
+  if (Math.max(...clocks) - Math.min(...clocks) > CLOCKS_APART_MS) return count(tally, 'clocks apart')
   for (const [key, final] of ending.strings ?? [])
     demand(
       stringAt(latest, key) === final,

@@ -11,8 +11,8 @@ import type { World } from '../world/world.ts'
 
 const SCRIPT = "redis.call('INCR',KEYS[1]);return(redis.call('INCR',KEYS[1]))"
 const SHA = createHash('sha1').update(SCRIPT).digest('hex')
-/** A direct client gets these too, from a primary without memory or disk. */
-const REFUSAL = /^-(OOM|MISCONF|EXECABORT)/
+/** A direct client gets these too, from a primary without memory, disk or `min-replicas-to-write`. */
+const REFUSAL = /^-(OOM|MISCONF|EXECABORT|NOREPLICAS Not enough)/
 const IN_FLIGHT_MAX = 12
 /** The lengths of elements and texts. Replies of the last two are not logged as they are. */
 const LENGTHS = [1, 1, 1, 1, 300, 700]

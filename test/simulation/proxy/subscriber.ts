@@ -10,7 +10,7 @@ import type { World } from '../world/world.ts'
 import type { Complaint } from './application.ts'
 
 const PUBLISH = "return(redis.call('PUBLISH',ARGV[1],ARGV[2]))"
-const REFUSAL = /^-(OOM|MISCONF|EXECABORT)/
+const REFUSAL = /^-(OOM|MISCONF|EXECABORT|NOREPLICAS Not enough)/
 const IN_FLIGHT_MAX = 12
 const MARK_MS = 100
 /** The subscriptions through which a message on each channel arrives. */

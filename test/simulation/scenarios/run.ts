@@ -50,7 +50,7 @@ export interface Hooks {
   /** It has loaded its data. */
   ready?(server: Machine, appliance: Appliance): void
   /** All other rules have held. It may throw a violation. */
-  ended?(ending: Ending): Promise<void>
+  ended?(ending: Ending, tally: Tally): Promise<void>
 }
 
 export abstract class Run<Plan> {
@@ -74,7 +74,7 @@ export abstract class Run<Plan> {
     const { trace, time } = this.world
     const violations = await this.toTheEnd().catch(error => [violationOf(error)])
     if (violations.length === 0 && this.ending !== null)
-      await this.hooks.ended?.(this.ending).catch(error => violations.push(violationOf(error)))
+      await this.hooks.ended?.(this.ending, this.tally).catch(error => violations.push(violationOf(error)))
     return {
       violation: violations[0] ?? null,
       broken: [...new Set(violations.map(({ rule }) => rule))],
