@@ -3,9 +3,10 @@
  * that it touches, which peers bring back. Nobody waits for a write, and at most one is under way.
  */
 
-import { failureOf, orNull } from '../../disk/attempt.ts'
+import { attempt, failureOf } from '../../disk/attempt.ts'
 import { inOrder, replaceFileLater, type Step, writeAll } from '../../disk/background-file.ts'
 import type { Done, OpenFile, OpenMode, Result } from '../../ports/files.ts'
+import { FileError } from '../../ports/files.ts'
 import { parsed } from '../../replication/schema.ts'
 import type { JournalEntry } from '../entry.ts'
 import { fingerprint } from '../fingerprint.ts'
@@ -41,7 +42,11 @@ export class JournalFile {
     this.path = path
     this.journal = journal
     this.ports = ports
-    const bytes = orNull(() => files.readNow(path))
+    const read = attempt(() => files.readNow(path))
+    const bytes = read instanceof FileError ? null : read
+    // What is appended behind a bad sector could never be read.
+    const isUnreadable = read instanceof FileError && read.code === 'EIO'
+    if (isUnreadable) log.warning(`Journal: cannot read ${path}: ${read.message}. It is written anew.`)
     const lines = Buffer.from(bytes ?? [])
       .toString()
       .split('\n')
@@ -50,9 +55,9 @@ export class JournalFile {
     journal.merge(sound.map(line => parsed(line.slice(17), Boolean)))
     const damaged = lines.length - sound.length
     if (damaged > 0) log.warning(`Journal: left out ${damaged} damaged of ${lines.length} lines in ${path}.`)
-    this.existed = bytes !== null
-    this.lines = damaged > 0 ? Infinity : lines.length
-    if (damaged > 0 || !this.existed) this.add([])
+    this.existed = bytes !== null || isUnreadable
+    this.lines = damaged > 0 || isUnreadable ? Infinity : lines.length
+    if (damaged > 0 || bytes === null) this.add([])
   }
 
   add(entries: readonly JournalEntry[]): void {

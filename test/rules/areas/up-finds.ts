@@ -10,4 +10,9 @@ export const rules: Rule[] = [
     /the read: expected '-MASTERDOWN/,
     ['server/commands/connection/proxy-attach.ts', 'server.damage.withholdsData', 'false'],
   ),
+  mend('a journal that cannot be read is written anew', /the events/, [
+    'shared/journal/keeper/journal-file.ts',
+    "read.code === 'EIO'",
+    'false',
+  ]),
 ]

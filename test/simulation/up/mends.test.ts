@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { start } from '../proxy/start.ts'
 import { VirtualClient } from '../world/client.ts'
 import { VirtualMedium } from '../world/medium.ts'
+import { World } from '../world/world.ts'
 
 test('a proxy waits for the successor of a primary that has started on damaged files', () => {
   const { ask, deployment, proxy, servers, world } = start('no')
@@ -22,4 +23,25 @@ test('a proxy waits for the successor of a primary that has started on damaged f
   world.run(50)
   expect(ask('GET k', servers[0])).toContain('damaged files')
   expect(new VirtualClient(world, proxy.host).ask('GET k'), 'the read').toBe('$1\r\nv')
+})
+
+test('a journal that cannot be read is written anew', () => {
+  const world = new World(1, { server: ['journal yes'], sentinel: [], proxy: [] })
+  const server = world.boot('10.0.1.1')
+  const ask = (line: string) => {
+    world.run(100)
+    const reply = new VirtualClient(world, server.host).ask(line)
+    world.run(100)
+    return reply
+  }
+  const restart = () => {
+    server.kill()
+    server.boot()
+  }
+  ask('CONFIG SET hz 20')
+  new VirtualMedium(server.disk).spoil('journal.events', 0, 10)
+  restart()
+  ask('CONFIG SET timeout 77')
+  restart()
+  expect(ask('DEPLOYMENT EVENTS'), 'the events').toContain('timeout was changed')
 })
