@@ -57,7 +57,7 @@ keepFinds([
         ],
         lastNeverPromoted: false,
       },
-      quorum: { mode: 'fsync', late: true, leaseMs: 300, timeoutMs: 600, priorities: [10, 0, 10] },
+      quorum: { mode: 'fsync', late: true, ambush: 9, leaseMs: 300, timeoutMs: 600, priorities: [10, 0, 10] },
       faults: [
         { atMs: 45, kind: 'scripts', ms: 300, dice: 9261 },
         { atMs: 45, kind: 'SIGTERM', ms: 900, dice: 6557 },
@@ -74,7 +74,6 @@ keepFinds([
         { atMs: 1392, kind: 'kill', ms: 50, dice: 9764 },
         { atMs: 1417, kind: 'election', ms: 50, dice: 8350 },
       ],
-      documents: 'slow',
     },
   ],
   [
