@@ -68,6 +68,9 @@ export class ServerHost implements CommandHost {
     // A sentinel means applications, which should ask it again. This would cost the new primary its lease.
     if (client.name === MEMBER_NAME && isBySentinel) return
     const fed = client.class() === 'master' || client.class() === 'replica'
+    // The end of the handover dismisses it. Only then can its last mark name the successor's history.
+    const isHandingOver = dismissals.replaceKills && this.server.keyspace.state.isReplica
+    if (client.link !== null && isBySentinel && isHandingOver) return
     const dismisses = client.link === null ? dismissals.replaceKills : isBySentinel
     if (now && dismisses && !fed) dismissals.add(client)
     else this.server.close(client, now)

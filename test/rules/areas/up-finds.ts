@@ -15,4 +15,9 @@ export const rules: Rule[] = [
     "read.code === 'EIO'",
     'false',
   ]),
+  mend(
+    "a proxy's subscriber outlasts a handover of whose end the sentinel hears first",
+    /the closed connections: .*missed-messages/,
+    ['server/engine/host.ts', 'isBySentinel && isHandingOver', 'false'],
+  ),
 ]

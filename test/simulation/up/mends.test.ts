@@ -45,3 +45,21 @@ test('a journal that cannot be read is written anew', () => {
   restart()
   expect(ask('DEPLOYMENT EVENTS'), 'the events').toContain('timeout was changed')
 })
+
+test("a proxy's subscriber outlasts a handover of whose end the sentinel hears first", () => {
+  const { ask, connect, deployment, reasons, servers, world } = start('no')
+  const client = connect('SUBSCRIBE a')
+  world.run(500)
+  world.onNote.add((who, text) => {
+    if (!text.startsWith('Failover request received')) return
+    world.network.cut(who, servers[0].host)
+    world.time.after(30, () => world.network.heal())
+  })
+  deployment.command(deployment.sentinels[0], 'SENTINEL FAILOVER m')
+  world.run(1500)
+  expect(deployment.primaries[0]).not.toBe(servers[0])
+  expect(reasons(), 'the closed connections').toEqual([])
+  ask('PUBLISH a later')
+  world.run(50)
+  expect(client.replies.join()).toContain('later')
+})
