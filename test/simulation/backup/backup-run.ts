@@ -111,7 +111,9 @@ async function judge(
   world.runUntil(() => servers.every(isArchived), CATCH_UP_MAX_MS)
   const primaries = servers.filter(({ node }) => !node.replication.isReplica())
   const { folder } = primaries[0].node.backups.status()
-  const latest = await restored(world, LATEST, { folder }).catch(error =>
+  // After a jump of a clock the store alone cannot tell the latest timeline. The tool asks the primaries.
+  const heads = moments > 0 ? [] : primaries.flatMap(({ node }) => node.backups.status().shard ?? [])
+  const latest = await restored(world, LATEST, { folder, heads }).catch(error =>
     demand(false, 'backup', () => `the latest moment: ${error.stack}`),
   )
   const clocks = primaries.map(each => each.skewMs)

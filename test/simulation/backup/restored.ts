@@ -15,11 +15,12 @@ import type { World } from '../world/world.ts'
 export async function restored(
   world: World,
   atMs = LATEST,
-  { beforeFlush = false, isPartial = false, timeline = '', folder = '', db = undefined } = {},
+  { beforeFlush = false, isPartial = false, timeline = '', folder = '', db = undefined, heads = [] } = {},
 ) {
   const own = (await Owners.of(world.store.forTools)).withFolder(folder)
   const histories = await ShardHistory.allIn(world.store.forTools, own?.folders)
   if (timeline) await histories[0].prefer(timeline, EPOCH_MS + atMs)
+  for (const head of heads) for (const each of histories) await each.prefer(head.timeline, head.restorableMs)
   const untilMs = EPOCH_MS + Math.floor(atMs)
   const moment = await (beforeFlush
     ? momentBefore(histories, (await lastAccident(histories, untilMs, true, db)).rounds.at(-1))
