@@ -26,7 +26,7 @@ export function passesOver(files: string[], filters: string[], projects: Project
   })
 }
 
-/** Its own files, its tagged tests in the files of earlier suites, and its variants. */
+/** Its variants, its tagged tests in the files of earlier suites, and its own files. */
 export function passesOf(suite: Suite, files: string[]): Pass[] {
   const at = SUITES.indexOf(suite)
   const notLater = SUITES.slice(at + 1).map(later => `!${later}`)
@@ -34,9 +34,9 @@ export function passesOf(suite: Suite, files: string[]): Pass[] {
   const earlier = SUITES.slice(0, at).flatMap(each => bySuite[each] ?? [])
   const tagged = earlier.filter(file => hasTag(join(root, file), suite))
   return [
-    ...passesOver(bySuite[suite] ?? [], notLater),
-    ...passesOver(tagged, [suite, ...notLater]),
     ...passesOver(files, notLater, variants[suite]),
+    ...passesOver(tagged, [suite, ...notLater]),
+    ...passesOver(bySuite[suite] ?? [], notLater),
   ]
 }
 
