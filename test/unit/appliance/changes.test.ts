@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { Access, hashRule } from '../../../cli/appliance/access.ts'
 import { changesOf } from '../../../cli/appliance/changes.ts'
 import { applyDirectives, givenDirectives, statementsOf } from '../../../cli/appliance/directives.ts'
@@ -86,7 +86,10 @@ test('an append only file that is switched on again does not replace a later sna
     utimesSync(path(older), 1, 1)
     return path('appendonlydir')
   })
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  onTestFinished(() => write.mockRestore())
   await up(['appendonly=yes'])
+  expect(write.mock.calls.join()).toContain('server-1 starts from its snapshot')
   expect(logs.map(existsSync)).toEqual([false, true])
 })
 

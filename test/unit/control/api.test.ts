@@ -185,6 +185,7 @@ test('OpenAPI describes every route', async () => {
 
 test('one address cannot ask without end', async () => {
   const busy = serverControl(replica, options)
+  await portOf(busy)
   const rewrite = () =>
     ask(busy, { method: 'POST', url: '/api/v1/actions/rewrite', headers: { authorization } })
   const answers = await Promise.all(Array.from({ length: 40 }, rewrite))
