@@ -24,6 +24,7 @@ import { readEdited, systemReason } from '../../shared/io/disk/config-files.ts'
 import { realPath } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { count } from '../tools/output.ts'
+import { Access } from './access.ts'
 import {
   busSetting,
   host,
@@ -93,6 +94,18 @@ export function keptMode(dataDirectory: string): string | undefined {
     .nodes.filter(({ kind, configPath }) => kind === 'server' && existsSync(configPath))
     .map(({ configPath }) => /^quorum-writes[ \t]+(\w+)/m.exec(readEdited(configPath))?.[1] ?? 'no')
   return modes.find(mode => mode !== 'no') ?? modes[0]
+}
+
+/** The port of the primary of an earlier run, by most of the servers that still have their configuration. */
+export function keptPrimary({ nodes }: Layout): number | undefined {
+  const servers = nodes.filter(({ kind }) => kind === 'server')
+  const named = servers
+    .filter(({ configPath }) => existsSync(configPath))
+    .map(node => Number(new Access(node).value('replicaof') || node.port))
+    // One server of a standby follows the other site.
+    .filter(port => servers.some(node => node.port === port))
+  const votes = (port: number): number => named.filter(each => each === port).length
+  return named.toSorted((a, b) => votes(b) - votes(a))[0]
 }
 
 /** Whether `holdfast up` has run in this directory, even if the files of its nodes cannot be read. */

@@ -69,9 +69,18 @@ export interface Layout {
   nodes: Node[]
 }
 
-/** @param mode `quorum-writes` in the first configuration */
-export function layout(settings: Omit<Settings, 'data'>, dataDirectory: string, mode = 'no'): Layout {
+/**
+ * @param mode `quorum-writes` in the first configuration
+ * @param keptPrimary the port of the primary of an earlier run, for nodes that have lost their files
+ */
+export function layout(
+  settings: Omit<Settings, 'data'>,
+  dataDirectory: string,
+  mode = 'no',
+  keptPrimary?: number,
+): Layout {
   const { port: firstPort, sentinelPort, shards } = settings
+  const primaryPort = keptPrimary ?? firstPort
   const token = randomBytes(9).toString('base64url')
   const nodeOf = (kind: Node['kind'], name: string, port: number, config: string): Node => {
     const directory = join(dataDirectory, name)
@@ -95,13 +104,15 @@ export function layout(settings: Omit<Settings, 'data'>, dataDirectory: string, 
       const node = nodeOf('server', `node-${at + 1}`, port, serverConfig(port, mode, clusterLines(busPort)))
       nodes.push({ ...node, busPort, shard: Math.floor(at / nodesPerKind) + 1 })
     } else {
-      const follows = at === 0 ? [] : [`replicaof ${host} ${firstPort}`]
+      const follows = port === primaryPort ? [] : [`replicaof ${host} ${primaryPort}`]
       nodes.push(nodeOf('server', `server-${at + 1}`, port, serverConfig(port, mode, follows)))
     }
   }
+  // A primary that has lost its files too cannot tell new sentinels of its replicas.
+  const replicas = nodes.filter(({ port }) => keptPrimary !== undefined && port !== keptPrimary)
   for (let at = 0; shards === 0 && at < nodesPerKind; at++) {
     const port = sentinelPort + at
-    nodes.push(nodeOf('sentinel', `sentinel-${at + 1}`, port, sentinelConfig(port, firstPort)))
+    nodes.push(nodeOf('sentinel', `sentinel-${at + 1}`, port, sentinelConfig(port, primaryPort, replicas)))
   }
   return { dataDirectory, pidPath: join(dataDirectory, 'appliance.pid'), shards, nodes }
 }
@@ -181,7 +192,7 @@ function controlConfig(port: number, token: string): string {
   return `${lines.join('\n')}\n`
 }
 
-function sentinelConfig(port: number, primaryPort: number): string {
+function sentinelConfig(port: number, primaryPort: number, replicas: readonly Node[]): string {
   const lines = [
     '# Written by the first `holdfast up` and kept from then on: the sentinel saves its state here.',
     `bind ${host}`,
@@ -193,6 +204,7 @@ function sentinelConfig(port: number, primaryPort: number): string {
     '# A failed attempt is repeated after twice this time. Redis takes 180 s, for replicas that need minutes',
     '# to copy their data; here they need moments.',
     `sentinel failover-timeout ${masterName} 10000`,
+    ...replicas.map(replica => `sentinel known-replica ${masterName} ${host} ${replica.port}`),
   ]
   return `${lines.join('\n')}\n`
 }

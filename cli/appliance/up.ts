@@ -20,6 +20,7 @@ import {
   keptConfigProblem,
   keptMode,
   keptPorts,
+  keptPrimary,
   keptShards,
   orphans,
   pageLink,
@@ -72,7 +73,8 @@ export async function up(given: Given, words: Words): Promise<void> {
   if (!QUORUM_MODES.some(known => known === mode)) {
     throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
   }
-  const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode)
+  const primaryPort = keptPrimary(layout(settings, dataDirectory))
+  const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode, primaryPort)
   const wishes = { lines: await givenDirectives(given), pems: wishedTls(given, model ?? plan), model }
   checkProxyFlag(given.proxyPort, plan, words)
   const problem = await obstacle(plan, settings, words, given)

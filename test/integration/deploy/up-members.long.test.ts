@@ -92,16 +92,16 @@ function testChanges(mode: string): void {
     await expectWhole(mode, 'v')
   })
 
-  test('the proxy and the sentinels move to other ports', async () => {
-    wipe('sentinel')
-    await up(mode, ['--sentinel-port', otherPort, '--proxy-port', proxyPort + 1])
-    await expectWhole(mode, 'v', [...three(port), ...three(otherPort), proxyPort + 1])
-  })
-
-  test('the primary and a sentinel have lost their directories, and the proxy is left out', async () => {
+  test('the primary and a sentinel have lost their directories, and the proxy moves', async () => {
     wipe('server', [1])
     wipe('sentinel', [1])
-    await up(mode, ['--proxy-port', 0, QUICK])
+    await up(mode, ['--proxy-port', proxyPort + 1, QUICK])
+    await expectWhole(mode, 'v', [...three(port), ...three(sentinelPort), proxyPort + 1])
+  })
+
+  test('after that failover, new sentinels take other ports, and the proxy is left out', async () => {
+    wipe('sentinel')
+    await up(mode, ['--sentinel-port', otherPort, '--proxy-port', 0])
     await expectWhole(mode, 'v', [...three(port), ...three(otherPort)])
   })
 
