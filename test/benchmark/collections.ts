@@ -9,7 +9,7 @@
  */
 import { encodeRequest } from '../support/raw-client.ts'
 import type { ServerProcess } from '../support/server-process.ts'
-import { flushAll, info, purge, startBoth, stopBoth, untilFreed } from './contestants.ts'
+import { info, startBoth, stopBoth, untilFreed } from './contestants.ts'
 import { type Growth, mib, since, state } from './growth.ts'
 import type { Options } from './options.ts'
 import { pour, pourPending, pourSmall, pourStream, send, type Type } from './pour.ts'
@@ -77,9 +77,9 @@ async function measure(server: ServerProcess, { fill, count }: Shape): Promise<M
   const empty = await info(server, 'used_memory')
   await fill(server.port, count / 10)
   const some = await info(server, 'used_memory')
-  await flushAll(server)
+  await server.send('FLUSHALL')
   await untilFreed(server, empty + (some - empty) / 2)
-  await purge(server)
+  await server.send('MEMORY', 'PURGE')
   const start = await state(server)
   await fill(server.port, count)
   const end = await state(server)

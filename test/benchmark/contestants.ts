@@ -25,32 +25,15 @@ export function inTurn({ redis, holdfast }: Contestants, round: number): ServerP
 
 /** One request on a connection of its own; an error reply is thrown. */
 export async function ask(server: ServerProcess, ...request: Arg[]): Promise<string> {
-  const client = await server.connect()
-  const reply = plain(await client.send(...request))
-  client.close()
+  const reply = plain(await server.send(...request))
   if (reply instanceof Error) throw reply
   return String(reply)
 }
 
 /** A numeric field of INFO, such as used_memory. */
 export async function info(server: ServerProcess, field: string): Promise<number> {
-  const client = await server.connect()
-  const text = String(plain(await client.send('INFO')))
-  client.close()
+  const text = String(plain(await server.send('INFO')))
   return Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(text)?.[1])
-}
-
-export async function flushAll(server: ServerProcess): Promise<void> {
-  const client = await server.connect()
-  await client.send('FLUSHALL')
-  client.close()
-}
-
-/** Makes the server release memory that it keeps for later. */
-export async function purge(server: ServerProcess): Promise<void> {
-  const client = await server.connect()
-  await client.send('MEMORY', 'PURGE')
-  client.close()
 }
 
 const patienceMs = 60_000

@@ -3,6 +3,7 @@
  * replicas, three sentinels, down-after 1000 ms, all of the same kind. Each run starts a new appliance.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { fields, until } from '../support/appliance.ts'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import { type Maker, type ServerProcess, startSentinel, startServer } from '../support/server-process.ts'
@@ -19,32 +20,17 @@ export interface Appliance {
   sentinels: ServerProcess[]
 }
 
-export async function until(what: string, check: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + patienceMs
-  while (!(await check())) {
-    if (performance.now() > deadline) throw new Error(`${what}: not within ${patienceMs} ms`)
-    await sleep(100)
-  }
-}
-
-/** The fields of a reply that is a flat list or a map of names and values. */
-export async function fields(server: ServerProcess, ...request: string[]): Promise<Map<string, string>> {
-  const client = await server.connect()
-  const reply = plain(await client.send(...request))
-  client.close()
-  if (!Array.isArray(reply)) return new Map()
-  return new Map(reply.flatMap((name, at) => (at % 2 === 0 ? [[String(name), String(reply[at + 1])]] : [])))
+/** What a sentinel knows of the primary. */
+export async function primaryAt(sentinel: ServerProcess): Promise<Map<string, string>> {
+  return fields(plain(await sentinel.send('SENTINEL', 'MASTER', 'mymaster')))
 }
 
 async function linked(replica: ServerProcess): Promise<boolean> {
-  const client = await replica.connect()
-  const info = String(plain(await client.send('INFO', 'replication')))
-  client.close()
-  return /^master_link_status:up/m.test(info)
+  return /^master_link_status:up/m.test(String(plain(await replica.send('INFO', 'replication'))))
 }
 
 async function knowsAll(sentinel: ServerProcess): Promise<boolean> {
-  const known = await fields(sentinel, 'SENTINEL', 'MASTER', 'mymaster')
+  const known = await primaryAt(sentinel)
   return known.get('num-slaves') === '2' && known.get('num-other-sentinels') === '2'
 }
 

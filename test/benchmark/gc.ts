@@ -4,7 +4,6 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type ServerProcess, startHoldfast } from '../support/server-process.ts'
-import { flushAll } from './contestants.ts'
 import { fill } from './load.ts'
 import type { Options } from './options.ts'
 import { pour, pourPending, pourStream, types } from './pour.ts'
@@ -71,14 +70,14 @@ export async function gc({ quick }: Options): Promise<Row[]> {
   await fill(server.port, elements)
   await measure(`${elements / 1e6}M strings`)
   for (const type of types) {
-    await flushAll(server)
+    await server.send('FLUSHALL')
     await pour(server.port, type, type, elements)
     await measure(`a ${type} of ${elements / 1e6}M`)
   }
-  await flushAll(server)
+  await server.send('FLUSHALL')
   await pourStream(server.port, 'stream', elements)
   await measure(`a stream of ${elements / 1e6}M`)
-  await flushAll(server)
+  await server.send('FLUSHALL')
   await pourPending(server.port, 'stream', elements / 5)
   await measure(`${elements / 5e6}M pending entries`)
   await server.stop()

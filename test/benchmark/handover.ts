@@ -4,8 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'
+import { until } from '../support/appliance.ts'
 import type { Maker, ServerProcess } from '../support/server-process.ts'
-import { type Appliance, build, fields, until } from './failover.ts'
+import { type Appliance, build, primaryAt } from './failover.ts'
 import type { Options } from './options.ts'
 import { median, type Row } from './table.ts'
 
@@ -82,13 +83,11 @@ function logged(server: ServerProcess, words: string): number {
 async function handOverOnce(appliance: Appliance, load: Load): Promise<Course> {
   const servers = [appliance.primary, ...appliance.replicas]
   const [sentinel] = appliance.sentinels as [ServerProcess]
-  const port = async () => Number((await fields(sentinel, 'SENTINEL', 'MASTER', name)).get('port'))
+  const port = async () => Number((await primaryAt(sentinel)).get('port'))
   const old = servers.find(({ port }) => port === appliance.primary.port)!
   load.forget()
   await sleep(500)
-  const client = await sentinel.connect()
-  await client.send('SENTINEL', 'FAILOVER', name)
-  client.close()
+  await sentinel.send('SENTINEL', 'FAILOVER', name)
   await until('another primary', async () => (await port()) !== old.port)
   await sleep(500)
   const now = await port()
@@ -119,7 +118,7 @@ async function settled({ sentinels, replicas }: Appliance): Promise<void> {
   const wanted = String(replicas.length)
   for (const sentinel of sentinels) {
     await until('the failover is over', async () => {
-      const master = await fields(sentinel, 'SENTINEL', 'MASTER', name)
+      const master = await primaryAt(sentinel)
       return master.get('flags') === 'master' && master.get('num-slaves') === wanted
     })
   }

@@ -3,7 +3,7 @@
  * whether filling and flushing repeatedly needs no more memory than doing it once.
  */
 import type { ServerProcess } from '../support/server-process.ts'
-import { flushAll, startBoth, stopBoth } from './contestants.ts'
+import { startBoth, stopBoth } from './contestants.ts'
 import { type Growth, mib, since, state } from './growth.ts'
 import { fill } from './load.ts'
 import type { Options } from './options.ts'
@@ -26,11 +26,11 @@ async function measure(server: ServerProcess, keys: number, expirySeconds: numbe
   await fill(server.port, keys, expirySeconds)
   const filledOnce = since(start, await state(server))
   for (let round = 1; round < cycles; round++) {
-    await flushAll(server)
+    await server.send('FLUSHALL')
     await fill(server.port, keys, expirySeconds)
   }
   const filledAgain = since(start, await state(server))
-  await flushAll(server)
+  await server.send('FLUSHALL')
   return { filledOnce, filledAgain, flushed: since(start, await state(server)) }
 }
 

@@ -49,15 +49,9 @@ interface Flooded {
   kept: number
 }
 
-async function ask(server: ServerProcess, ...words: string[]): Promise<void> {
-  const client = await server.connect()
-  await client.send(...words)
-  client.close()
-}
-
 async function save(server: ServerProcess): Promise<number> {
   const start = performance.now()
-  await ask(server, 'BGSAVE')
+  await server.send('BGSAVE')
   await untilInfo(server, 'rdb_bgsave_in_progress', running => running === 0)
   return (performance.now() - start) / 1000
 }

@@ -12,8 +12,13 @@ import { ConfigError, formatConfigError } from '../../shared/config/error.ts'
 import { type ConfigReader, readConfig } from '../../shared/config/parse.ts'
 import { fromUtf8 } from '../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
+import { Servers } from '../integration/replication/replication-fixture.ts'
+import type { Node } from '../integration/sentinel/sentinel-fixture.ts'
+import { freePort } from '../support/free-port.ts'
 import { BAD, REWRITES, SETS } from './config-cases.ts'
-import { type RealRedis, startRedis } from './real-redis.ts'
+
+const servers = new Servers()
+afterAll(() => servers.close())
 
 const VERSION = '7.0.15'
 
@@ -39,16 +44,15 @@ function load(argv: readonly string[]): ConfigStore {
 }
 
 describe('against one server', () => {
-  let real: RealRedis
+  let real: Node
   let ours: ConfigStore
 
   beforeAll(async () => {
-    real = await startRedis()
+    real = await servers.start('redis', await freePort(), '--repl-diskless-sync-delay', '5')
     const port = String(real.client.options.port)
     ours = load(['--port', port, '--bind', '127.0.0.1', '--save', '', '--enable-debug-command', 'yes'])
-    ours.put('dir', [real.dir])
+    ours.put('dir', [real.directory])
   })
-  afterAll(() => real.stop())
 
   async function realGet(pattern: string): Promise<Map<string, string>> {
     const flat = (await real.client.config('GET', pattern)) as string[]

@@ -3,7 +3,7 @@
  * without an error, and both end with the same data.
  */
 import { expect, test } from 'vitest'
-import { until } from '../integration/sentinel/sentinel-fixture.ts'
+import { until } from '../support/appliance.ts'
 import { splitWords } from '../support/conversation.ts'
 import { hasOracles } from '../support/oracles.ts'
 import type { RawClient } from '../support/raw-client.ts'

@@ -13,7 +13,7 @@ import {
   saved,
   shutDown,
 } from '../integration/persistence/saving-fixture.ts'
-import { until } from '../integration/sentinel/sentinel-fixture.ts'
+import { until } from '../support/appliance.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
 import { small } from './streams/thresholds.ts'
 

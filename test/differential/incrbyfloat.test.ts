@@ -3,7 +3,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { formatDouble17g, parseDouble } from '../../shared/bytes/double.ts'
 import { addLongDouble, formatLongDouble, parseLongDouble } from '../../shared/bytes/long-double.ts'
-import { type RealRedis, startRedis } from './real-redis.ts'
+import { Servers } from '../integration/replication/replication-fixture.ts'
+import type { Node } from '../integration/sentinel/sentinel-fixture.ts'
+import { freePort } from '../support/free-port.ts'
+
+const servers = new Servers()
+afterAll(() => servers.close())
 
 const SEED = 20261121
 let state = SEED
@@ -63,11 +68,10 @@ function expected(value: string, increment: string): string {
 }
 
 describe('against a real Redis', () => {
-  let redis: RealRedis
+  let redis: Node
   beforeAll(async () => {
-    redis = await startRedis()
+    redis = await servers.start('redis', await freePort())
   })
-  afterAll(() => redis.stop())
 
   it('INCRBYFLOAT answers the same, digit by digit', async () => {
     for (let round = 0; round < 10; round++) {

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { until } from '../integration/sentinel/sentinel-fixture.ts'
+import { until } from '../support/appliance.ts'
 import { splitWords } from '../support/conversation.ts'
 import { hasOracles, type Oracle, oracles } from '../support/oracles.ts'
 import type { RawClient } from '../support/raw-client.ts'

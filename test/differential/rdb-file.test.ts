@@ -4,8 +4,13 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { readDumpString, verifyDumpPayload } from '../../server/rdb/dump-payload.ts'
 import { matchGlob } from '../../shared/bytes/glob.ts'
+import { Servers } from '../integration/replication/replication-fixture.ts'
+import type { Node } from '../integration/sentinel/sentinel-fixture.ts'
+import { freePort } from '../support/free-port.ts'
 import { dumpString, put, read, stream } from '../unit/rdb/recorder.ts'
-import { type RealRedis, startRedis } from './real-redis.ts'
+
+const servers = new Servers()
+afterAll(() => servers.close())
 
 const FAR = 4_000_000_000_123 // an expiry, unix ms
 const LIBRARY = "#!lua name=lib\nredis.register_function('f', function() return 1 end)"
@@ -47,11 +52,11 @@ const bytes = (text: string) => Buffer.from(text, 'latin1')
 
 describe('files and payloads against a real Redis', () => {
   const values = sampleValues()
-  let redis: RealRedis
+  let redis: Node
   beforeEach(async () => {
-    redis = await startRedis()
+    redis = await servers.start('redis', await freePort())
   })
-  afterEach(() => redis.stop())
+  afterEach(() => redis.close())
 
   async function fill(client = redis.client): Promise<void> {
     for (const [key, value] of values) await client.set(bytes(key), value)
@@ -76,8 +81,9 @@ describe('files and payloads against a real Redis', () => {
         put(writer, key, value)
       }
     }, options)
-    await writeFile(join(redis.dir, 'dump.rdb'), file)
-    redis = await redis.restart()
+    await writeFile(join(redis.directory, 'dump.rdb'), file)
+    await redis.kill()
+    await redis.start()
     expect(await redis.client.debug('DIGEST')).toBe(digest)
     expect(await redis.client.pexpiretime('v:0')).toBe(FAR)
     for (const [key, value] of values) expect(await redis.client.getBuffer(bytes(key))).toEqual(value)
@@ -91,7 +97,7 @@ describe('files and payloads against a real Redis', () => {
     await redis.client.select(3)
     await redis.client.set('in-three', '3')
     await redis.client.save()
-    const file = await readFile(join(redis.dir, 'dump.rdb'))
+    const file = await readFile(join(redis.directory, 'dump.rdb'))
     for (const sizes of [[file.length], [1, 9, 100, 4096], [65_536]]) {
       const { events, values: got } = read(file, sizes)
       for (const [key, value] of values) expect(got.get(key), key).toEqual(value)
@@ -116,13 +122,16 @@ describe('files and payloads against a real Redis', () => {
         else writer.freq(200)
         put(writer, 'k', 'v')
       })
-      await writeFile(join(redis.dir, 'dump.rdb'), file)
-      redis = await redis.restart(['--maxmemory-policy', policy])
+      await writeFile(join(redis.directory, 'dump.rdb'), file)
+      await redis.client.config('SET', 'maxmemory-policy', policy)
+      await redis.client.debug('RELOAD', 'NOSAVE')
       const shown = Number(await redis.client.call('object', attribute === 'idle' ? 'idletime' : 'freq', 'k'))
       expect(shown).toBeGreaterThanOrEqual(attribute === 'idle' ? 100_000 : 190)
       expect(shown).toBeLessThanOrEqual(attribute === 'idle' ? 100_060 : 200)
       await redis.client.save()
-      const saved = read(await readFile(join(redis.dir, 'dump.rdb'))).events.find(e => e.startsWith('k='))!
+      const saved = read(await readFile(join(redis.directory, 'dump.rdb'))).events.find(e =>
+        e.startsWith('k='),
+      )!
       const [, , idle, freq] = saved.split(' ').map(Number)
       expect(attribute === 'idle' ? idle : freq).toBeGreaterThanOrEqual(attribute === 'idle' ? 100_000 : 190)
       expect(attribute === 'idle' ? freq : idle).toBe(-1)
@@ -132,7 +141,7 @@ describe('files and payloads against a real Redis', () => {
   it('a file of other types is refused with type, key and offset', async () => {
     await redis.client.rpush('numbers', '1', '2')
     await redis.client.save()
-    const file = await readFile(join(redis.dir, 'dump.rdb'))
+    const file = await readFile(join(redis.directory, 'dump.rdb'))
     expect(() => read(file)).toThrow(
       /^values of type list-quicklist-2 \(18\) are not supported, key 'numbers', at byte offset \d+$/,
     )
@@ -157,11 +166,10 @@ describe('files and payloads against a real Redis', () => {
 const PIECE = 1024 * 1024
 
 describe('patterns against a real Redis', () => {
-  let redis: RealRedis
+  let redis: Node
   beforeAll(async () => {
-    redis = await startRedis()
+    redis = await servers.start('redis', await freePort())
   })
-  afterAll(() => redis.stop())
 
   it('KEYS answers the same for random patterns', async () => {
     let state = 7

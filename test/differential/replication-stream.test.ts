@@ -5,8 +5,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from 'vitest'
-import { Servers, Wire } from '../integration/replication/replication-fixture.ts'
+import { Servers } from '../integration/replication/replication-fixture.ts'
 import type { Node } from '../integration/sentinel/sentinel-fixture.ts'
+import { Line } from '../integration/server/line.ts'
 import {
   collectionConversations,
   scriptConversations,
@@ -17,12 +18,12 @@ import {
 /** A server with a simulated replica. */
 class Watched {
   readonly node: Node
-  private readonly wire: Wire
+  private readonly wire: Line
   private marks = 0
 
   constructor(node: Node) {
     this.node = node
-    this.wire = new Wire(node.port)
+    this.wire = new Line(node.port)
   }
 
   async join(): Promise<void> {
@@ -38,7 +39,7 @@ class Watched {
   /** The stream when one client waits and another one wakes it. */
   async wakeUp(waits: string, does: string[], before: string[] = []): Promise<string[]> {
     await this.stream(['del w1 w2 w3', ...before])
-    const waiting = new Wire(this.node.port)
+    const waiting = new Line(this.node.port)
     waiting.send(`ECHO waiting\r\n${waits}\r\n`)
     await waiting.sees(/waiting\r\n/)
     await sleep(30)
@@ -50,7 +51,7 @@ class Watched {
   /** Runs inline commands on one connection; returns the stream that follows, one command per line. */
   async stream(commands: string[]): Promise<string[]> {
     const mark = `mark-${++this.marks}`
-    const client = new Wire(this.node.port)
+    const client = new Line(this.node.port)
     for (const [i, command] of commands.entries()) {
       client.send(command === PAUSE ? `ECHO pause-${i}\r\n` : `${command}\r\n`)
       if (command !== PAUSE) continue

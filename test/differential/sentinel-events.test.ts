@@ -15,8 +15,8 @@ import {
   type Node,
   primaryPort,
   settled,
-  until,
 } from '../integration/sentinel/sentinel-fixture.ts'
+import { until } from '../support/appliance.ts'
 import { freePort } from '../support/free-port.ts'
 
 class World {
@@ -39,7 +39,13 @@ class World {
     for (const name of ['primary', 'first', 'second']) {
       const primary = this.servers[0]?.port
       const priority = name === 'first' ? '10' : '100'
-      const node = this.cluster.redis(await this.port(name), primary, '--replica-priority', priority)
+      const node = this.cluster.server(
+        'redis',
+        await this.port(name),
+        primary,
+        '--replica-priority',
+        priority,
+      )
       await node.start()
       this.servers.push(node)
     }

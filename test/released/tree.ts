@@ -1,12 +1,11 @@
 /* Runs the programs of a checkout: this one, or that of a release with node_modules in it. */
-import { execFileSync, spawn } from 'node:child_process'
-import { once } from 'node:events'
+import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { node } from '../support/programs.ts'
-import { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
+import { ServerProcess } from '../support/server-process.ts'
 
 export const here = join(import.meta.dirname, '../..')
 
@@ -43,19 +42,9 @@ export function asker(client) {
 
 /** Starts a server or a sentinel in `directory`, and connects to it. */
 export async function run(root, name, { directory, port, args }) {
-  const child = spawn(node, [programOf(root, name), ...args], { cwd: directory, stdio: 'ignore' })
-  const kill = () => child.kill('SIGKILL')
-  process.once('exit', kill)
-  const ended = once(child, 'exit').then(() => process.off('exit', kill))
-  const client = await until(`the ${name} of ${root} listens`, () => RawClient.connect({ port }))
-  const ask = asker(client)
-  await until(`the ${name} has loaded`, () => ask('PING'))
-  const stop = async () => {
-    client.close()
-    kill()
-    await ended
-  }
-  return { port, ask, stop }
+  const options = { directory, args, bare: true, program: programOf(root, name) }
+  const started = await new ServerProcess('holdfast', false, port, options).start()
+  return { port, ask: asker(await started.connect()), stop: () => started.kill9() }
 }
 
 /** The pairs of a flat reply, as an object. */

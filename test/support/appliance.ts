@@ -10,7 +10,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from 'vitest'
 import { type Fields, parseInfo } from '../../shared/health/fields.ts'
-import type { RawClient } from './raw-client.ts'
 import { plain } from './reply.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from './server-process.ts'
 
@@ -30,7 +29,7 @@ export interface Appliance {
 export async function until<T>(
   what: string,
   read: () => T | Promise<T>,
-  accept: (value: T) => boolean,
+  accept: (value: T) => boolean = Boolean,
 ): Promise<T> {
   const deadline = performance.now() + patienceMs
   for (;;) {
@@ -42,16 +41,8 @@ export async function until<T>(
 }
 
 /** Sends one request on a new connection; null without a reply. */
-async function ask(server: ServerProcess, ...request: string[]): Promise<unknown> {
-  let client: RawClient | undefined
-  try {
-    client = await server.connect()
-    return plain(await client.send(...request))
-  } catch {
-    return null
-  } finally {
-    client?.close()
-  }
+function ask(server: ServerProcess, ...request: string[]): Promise<unknown> {
+  return server.send(...request).then(plain, () => null)
 }
 
 /** The fields of INFO. There are none without a reply, as when a sentinel has the server close its clients. */
@@ -59,7 +50,8 @@ async function infoOf(server: ServerProcess, section: string): Promise<Fields> {
   return parseInfo(String((await ask(server, 'INFO', section)) ?? ''))
 }
 
-function fields(reply: unknown): Map<string, string> {
+/** A reply that is a flat list of names and values. */
+export function fields(reply: unknown): Map<string, string> {
   if (!Array.isArray(reply)) return new Map()
   return new Map(reply.flatMap((name, at) => (at % 2 === 0 ? [[String(name), String(reply[at + 1])]] : [])))
 }

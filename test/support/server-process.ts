@@ -14,8 +14,8 @@ import { fixedSentinel } from './fixed-sentinel.ts'
 import { freePort } from './free-port.ts'
 import { type Oracle, oracleProgram } from './oracles.ts'
 import preparePrograms, { ioThreads, ioUring, node, program } from './programs.ts'
-import { RawClient } from './raw-client.ts'
-import { show } from './reply.ts'
+import { type Arg, RawClient } from './raw-client.ts'
+import { type Reply, show } from './reply.ts'
 
 /** `redis` is Debian's Redis 7.0. */
 export type Maker = 'holdfast' | 'redis' | Oracle
@@ -37,6 +37,8 @@ export interface ProcessOptions {
   env?: Readonly<Record<string, string>>
   /** The file that Node runs as Holdfast; this tree's by default. */
   program?: string
+  /** What is started in place of the maker's program. */
+  command?: string
   /** An error reply to PING such as NOAUTH or MASTERDOWN also counts as ready, LOADING does not. */
   readyWithinMs?: number
 }
@@ -70,8 +72,7 @@ export class ServerProcess {
   readonly directory: string
   readonly configPath: string
   readonly args: readonly string[]
-  private readonly openFiles: number | undefined
-  private readonly env: Readonly<Record<string, string>>
+  private readonly options: ProcessOptions
   /** As in the options; a change counts from the next start. */
   program: string | undefined
   /** `ulimit -d`, likewise. */
@@ -94,8 +95,7 @@ export class ServerProcess {
     this.maker = maker
     this.sentinel = sentinel
     this.port = port
-    this.openFiles = options.openFiles
-    this.env = options.env ?? {}
+    this.options = options
     this.program = options.program
     this.ownsDirectory = options.directory === undefined
     this.directory = options.directory ?? mkdtempSync(join(tmpdir(), `holdfast-test-${maker}-`))
@@ -156,7 +156,7 @@ export class ServerProcess {
   /** Starts it without waiting. */
   spawn(stdin?: string): this {
     const [command, first] = this.commandLine()
-    const limits = Object.entries({ n: this.openFiles, d: this.dataKib })
+    const limits = Object.entries({ n: this.options.openFiles, d: this.dataKib })
       .map(([flag, most]) => (most === undefined ? '' : `ulimit -${flag} ${most}; `))
       .join('')
     const [program, before] =
@@ -164,7 +164,7 @@ export class ServerProcess {
     this.spawnedAt = Date.now()
     const child = spawn(program, [...before, ...this.args], {
       cwd: this.directory,
-      env: { ...process.env, ...this.env },
+      env: { ...process.env, ...this.options.env },
       stdio: [stdin === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     })
     child.stdin?.end(stdin)
@@ -193,6 +193,12 @@ export class ServerProcess {
 
   connect(options: { resp3?: boolean; patienceMs?: number } = {}): Promise<RawClient> {
     return RawClient.connect({ port: this.clientPort, ...options })
+  }
+
+  /** Sends one request on a connection of its own. */
+  async send(...argv: Arg[]): Promise<Reply> {
+    const client = await this.connect()
+    return client.send(...argv).finally(() => client.close())
   }
 
   /** Resolves when the process has ended in any way, with its exit code; null after a signal. */
@@ -235,6 +241,7 @@ export class ServerProcess {
   }
 
   private commandLine(): [string, string[]] {
+    if (this.options.command !== undefined) return [this.options.command, []]
     if (this.maker === 'redis') return [this.sentinel ? 'redis-sentinel' : 'redis-server', []]
     if (this.maker !== 'holdfast') return [oracleProgram(this.maker), []]
     return [node, [this.program ?? program(this.sentinel ? 'sentinel' : 'server')]]

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, beforeEach } from 'vitest'
+import { until as untilSeen } from '../../support/appliance.ts'
 import { plain } from '../../support/reply.ts'
 import { removeDirectory, type ServerProcess } from '../../support/servers.ts'
-import { until as untilSeen } from '../sentinel/sentinel-fixture.ts'
 import { info } from './saving-fixture.ts'
 
 export const ON = ['--appendonly', 'yes']
@@ -31,10 +31,7 @@ export function parts(): string[] {
 export const part = (name: string): string => join(directory, 'appendonlydir', name)
 
 export async function ask(server: ServerProcess, ...words: (string | number)[]): Promise<unknown> {
-  const client = await server.connect()
-  const reply = await client.send(...words)
-  client.close()
-  return plain(reply)
+  return plain(await server.send(...words))
 }
 
 /** Waits until INFO reports it. */

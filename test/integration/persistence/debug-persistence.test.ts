@@ -5,8 +5,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { ServerProcess, startHoldfast } from '../../support/servers.ts'
-import { until } from '../sentinel/sentinel-fixture.ts'
 import { ask, digest, info, saved } from './saving-fixture.ts'
 
 const KEYS = 1000

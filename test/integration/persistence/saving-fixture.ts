@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach } from 'vitest'
 import { streamState } from '../../differential/streams/stream-replies.ts'
+import { until } from '../../support/appliance.ts'
 import { type Arg, encodeRequest } from '../../support/raw-client.ts'
 import { type Reply, show } from '../../support/reply.ts'
 import { removeDirectory, type ServerProcess } from '../../support/server-process.ts'
-import { until } from '../sentinel/sentinel-fixture.ts'
 import { fillStreams } from './stream-fixture.ts'
 
 const FAR = 4_102_444_800_000
@@ -25,19 +25,12 @@ function short(reply: Reply): string {
 
 /** Sends a request over a separate connection; returns the reply in short form. */
 export async function ask(server: ServerProcess, ...argv: Arg[]): Promise<string> {
-  const client = await server.connect()
-  try {
-    return short(await client.send(...argv))
-  } finally {
-    client.close()
-  }
+  return short(await server.send(...argv))
 }
 
 /** A field of INFO. */
 export async function info(server: ServerProcess, field: string): Promise<string | undefined> {
-  const client = await server.connect()
-  const reply = await client.send('INFO', 'everything')
-  client.close()
+  const reply = await server.send('INFO', 'everything')
   return reply.kind === 'bulk' ? new RegExp(`^${field}:(.*)\r$`, 'm').exec(reply.text)?.[1] : undefined
 }
 

@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../../support/servers.ts'
-import { until } from '../sentinel/sentinel-fixture.ts'
 import {
   ask,
   contents,

@@ -1,7 +1,7 @@
 /* The end of the process while a script is suspended: all of its writes are kept, or none. */
 import { expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
-import { until } from '../sentinel/sentinel-fixture.ts'
 import { ask, ON } from './append-only-fixture.ts'
 import { shutDown } from './saving-fixture.ts'
 

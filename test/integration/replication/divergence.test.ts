@@ -5,6 +5,7 @@
 import { appendFileSync, mkdirSync, readFileSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePort } from '../../support/free-port.ts'
 import {
   madeUpEntry,
@@ -18,7 +19,6 @@ import { type Arg, encodeRequest } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { stopAll } from '../../support/server-process.ts'
 import { type ServerProcess, startHoldfast, startSentinel, startServer } from '../../support/servers.ts'
-import { until } from '../sentinel/sentinel-fixture.ts'
 
 const AT_ONCE = ['--repl-diskless-sync-delay', '0']
 

@@ -5,9 +5,9 @@ import { readdirSync, statSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
+import { until } from '../../support/appliance.ts'
 import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
 import { askForFullSync } from '../persistence/saving-fixture.ts'
-import { until } from '../sentinel/sentinel-fixture.ts'
 
 /** Enough data that a worker is used and that the sockets are full without a reader; hard to compress. */
 const strings = 1200

@@ -4,6 +4,7 @@
  * some time.
  */
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePort } from '../../support/free-port.ts'
 import {
   agreed,
@@ -13,7 +14,6 @@ import {
   type Node,
   primaryPort,
   settled,
-  until,
 } from '../sentinel/sentinel-fixture.ts'
 import { counter, info, linked, serversOfEachTest } from './replication-fixture.ts'
 
@@ -30,7 +30,7 @@ describe('three servers and three sentinels with down-after 30 s', () => {
   beforeAll(async () => {
     cluster = new Cluster()
     const ports = await Promise.all([0, 1, 2].map(() => freePort()))
-    servers = ports.map((port, i) => cluster.holdfast(port, i === 0 ? undefined : ports[0]))
+    servers = ports.map((port, i) => cluster.server('holdfast', port, i === 0 ? undefined : ports[0]))
     for (const server of servers) await server.start()
     for (const replica of servers.slice(1)) await linked(replica)
     const sentinelPorts = await Promise.all([0, 1, 2].map(() => freePort()))

@@ -2,71 +2,24 @@
  * Local servers that replicate, ours and real ones, and the questions that the replication tests ask them.
  * Ports are chosen as in sentinel-fixture.ts.
  */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { connect, type Socket } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { afterEach, beforeEach, onTestFailed } from 'vitest'
-import { program } from '../../support/programs.ts'
-import { host, Node, until } from '../sentinel/sentinel-fixture.ts'
+import { until } from '../../support/appliance.ts'
+import { Cluster, host, type Kind, type Node, serverCommand } from '../sentinel/sentinel-fixture.ts'
 
-const MAIN = program('server')
-const COMMON = [
-  '--bind',
-  host,
-  '--save',
-  '',
-  '--enable-debug-command',
-  'yes',
-  '--repl-diskless-sync-delay',
-  '0',
-]
+export type { Kind }
 
-export type Kind = 'holdfast' | 'redis'
+const COMMON = `--bind ${host} --enable-debug-command yes --repl-diskless-sync-delay 0`.split(' ')
 
-const shownChars = 4000
-
-export class Servers {
-  readonly directory: string
-  private readonly nodes: Node[]
-
-  constructor() {
-    this.directory = mkdtempSync(join(tmpdir(), 'holdfast-replication-'))
-    this.nodes = []
-  }
-
+export class Servers extends Cluster {
   /** Starts a server; the options are those of the command line. */
-  async start(kind: Kind, port: number, ...options: string[]): Promise<Node> {
-    const program = kind === 'redis' ? ['redis-server'] : [process.execPath, MAIN, '--warm-up', 'no']
-    const directory = join(this.directory, `${kind}-${port}-${this.nodes.length}`)
-    const node = new Node(port, directory, [...program, '--port', String(port), ...COMMON, ...options])
-    this.nodes.push(node)
-    await node.start()
-    return node
+  start(kind: Kind, port: number, ...options: string[]): Promise<Node> {
+    const argv = serverCommand(kind, '--port', String(port), '--save', '', ...COMMON, ...options)
+    return this.add(port, `${kind}-${port}-${this.nodes.length}`, argv).start()
   }
 
   /** Starts Holdfast with a configuration file. */
-  async startOn(file: string, port: number): Promise<Node> {
-    const node = new Node(port, join(this.directory, `on-file-${this.nodes.length}`), [
-      process.execPath,
-      MAIN,
-      file,
-      '--warm-up',
-      'no',
-    ])
-    this.nodes.push(node)
-    await node.start()
-    return node
-  }
-
-  /** Prints the end of their output. */
-  show(): void {
-    for (const node of this.nodes) console.log(`--- ${node.port}\n${node.output.slice(-shownChars)}`)
-  }
-
-  async close(): Promise<void> {
-    await Promise.all(this.nodes.map(node => node.close()))
-    rmSync(this.directory, { recursive: true, force: true })
+  startOn(file: string, port: number): Promise<Node> {
+    return this.add(port, `on-file-${this.nodes.length}`, serverCommand('holdfast', file)).start()
   }
 }
 
@@ -101,7 +54,7 @@ export async function follow(replica: Node, primary: Node): Promise<void> {
 
 export async function linked(replica: Node): Promise<void> {
   const status = () => info(replica, 'master_link_status')
-  await until(`${replica.port} follows`, status, up => up === 'up', 60_000)
+  await until(`${replica.port} follows`, status, up => up === 'up')
 }
 
 /** Waits until all have the same offset, and the same data: something may expire between two digests. */
@@ -111,7 +64,7 @@ export async function same(primary: Node, ...replicas: Node[]): Promise<void> {
     const theirs = await Promise.all(replicas.map(replica => info(replica, 'slave_repl_offset')))
     return theirs.every(offset => offset === own)
   }
-  await until('the replicas have everything', offsets, equal => equal, 60_000)
+  await until('the replicas have everything', offsets, equal => equal)
   const digests = () => Promise.all([primary, ...replicas].map(node => node.ask('DEBUG', 'DIGEST')))
   await until('all have the same data', digests, all => new Set(all).size === 1)
 }
@@ -175,35 +128,6 @@ export class Writing {
   async stop(): Promise<void> {
     this.wanted = false
     await this.running
-  }
-}
-
-/** A simulated peer that sends and receives bytes as latin1. */
-export class Wire {
-  readonly socket: Socket
-  received = ''
-  closed = false
-
-  constructor(port: number) {
-    this.socket = connect(port, host)
-    this.socket.setEncoding('latin1')
-    this.socket.on('data', text => {
-      this.received += text
-    })
-    this.socket.on('error', () => {})
-    this.socket.on('close', () => {
-      this.closed = true
-    })
-  }
-
-  send(text: string): void {
-    this.socket.write(text, 'latin1')
-  }
-
-  /** Waits for output that matches the pattern; returns the match. */
-  async sees(pattern: RegExp, timeoutMs = 20_000): Promise<RegExpExecArray> {
-    const found = () => pattern.exec(this.received)
-    return (await until(`bytes like ${pattern}`, found, match => match !== null, timeoutMs))!
   }
 }
 

@@ -3,10 +3,10 @@
  * redis-server: a server that has lost nothing continues where it was, and one that has receives everything.
  */
 import { beforeEach, describe, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePort } from '../../support/free-port.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../../support/servers.ts'
 import { ask, digest, directoriesOfEachTest, info, saved, shutDown } from '../persistence/saving-fixture.ts'
-import { until } from '../sentinel/sentinel-fixture.ts'
 import { NO_PINGS } from './replication-fixture.ts'
 
 type Kind = 'holdfast' | 'redis'

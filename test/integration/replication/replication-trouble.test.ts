@@ -7,8 +7,10 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
-import { host, type Node, until } from '../sentinel/sentinel-fixture.ts'
+import { host, type Node } from '../sentinel/sentinel-fixture.ts'
+import { Line } from '../server/line.ts'
 import {
   counter,
   fill,
@@ -18,7 +20,6 @@ import {
   linked,
   same,
   serversOfEachTest,
-  Wire,
   Writing,
 } from './replication-fixture.ts'
 
@@ -107,7 +108,7 @@ describe('a replica made by hand', () => {
   test('by SYNC, without capabilities, gets a payload of announced length and the stream', async () => {
     const primary = await start('holdfast', base)
     await primary.ask('SET', 'k', 'v')
-    const wire = new Wire(base)
+    const wire = new Line(base)
     wire.send('SYNC\r\n')
     const [, length] = await wire.sees(/^\n*\$(\d+)\r\nREDIS0010/)
     await primary.ask('SET', 'k', 'next')
@@ -131,7 +132,7 @@ describe('a replica made by hand', () => {
     await follow(good, primary)
     const id = await info(primary, 'master_replid')
     const offset = await counter(primary, 'master_repl_offset')
-    const wire = new Wire(base)
+    const wire = new Line(base)
     wire.send(`REPLCONF capa psync2\r\nPSYNC ${id} ${offset + 1}\r\n`)
     await wire.sees(new RegExp(`\\+CONTINUE ${id}\r\n`))
     wire.socket.pause()
@@ -159,7 +160,7 @@ describe('a replica made by hand', () => {
 
   test('that sends nonsense after PSYNC disturbs only itself', async () => {
     const primary = await start('holdfast', base)
-    const wire = new Wire(base)
+    const wire = new Line(base)
     wire.send('REPLCONF capa eof capa psync2\r\nPSYNC ? -1\r\n')
     await wire.sees(/\$EOF:/)
     wire.send('REPLCONF ACK nonsense\r\nREPLCONF ACK\r\nGET k\r\nWHAT\r\n')
@@ -184,7 +185,7 @@ describe('a replica made by hand', () => {
   test('that sends a wrong request is told what is wrong', async () => {
     await start('holdfast', base)
     for (const [sent, answer] of REFUSALS) {
-      const wire = new Wire(base)
+      const wire = new Line(base)
       wire.send(sent)
       await wire.sees(/\r\n$/)
       expect(wire.received, sent).toBe(answer)
@@ -196,7 +197,7 @@ describe('a replica made by hand', () => {
 describe('WAIT', () => {
   test('blocks until a replica comes, a timeout passes, or somebody unblocks it', async () => {
     const primary = await start('holdfast', base)
-    const waiting = new Wire(base)
+    const waiting = new Line(base)
     waiting.send('CLIENT ID\r\n')
     const [, id] = await waiting.sees(/:(\d+)\r\n/)
     waiting.received = ''

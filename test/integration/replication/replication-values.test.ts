@@ -3,8 +3,9 @@
  * itself and with a real redis-server.
  */
 import { describe, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
-import { host, type Node, until } from '../sentinel/sentinel-fixture.ts'
+import { host, type Node } from '../sentinel/sentinel-fixture.ts'
 import { counter, follow, info, type Kind, linked, same, serversOfEachTest } from './replication-fixture.ts'
 
 /** The first of ten ports. */

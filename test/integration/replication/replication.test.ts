@@ -3,8 +3,9 @@
  * sync under writes, broken links, changes of role, chains.
  */
 import { describe, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
-import { host, until } from '../sentinel/sentinel-fixture.ts'
+import { host } from '../sentinel/sentinel-fixture.ts'
 import {
   counter,
   fill,

@@ -7,8 +7,9 @@ import { join } from 'node:path'
 import { Redis } from 'ioredis'
 import { createClient } from 'redis'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
-import { Cluster, host, masterName, type Node, raw, settled, until } from './sentinel-fixture.ts'
+import { Cluster, host, masterName, type Node, raw, settled } from './sentinel-fixture.ts'
 
 /** The first of ten ports. */
 const base = await freePorts(10)
@@ -19,8 +20,8 @@ let real: Node
 
 beforeAll(async () => {
   cluster = new Cluster()
-  const primary = cluster.redis(base)
-  const replica = cluster.redis(base + 1, base)
+  const primary = cluster.server('redis', base)
+  const replica = cluster.server('redis', base + 1, base)
   const lines = ['sentinel deny-scripts-reconfig no', `sentinel down-after-milliseconds ${masterName} 600000`]
   ours = cluster.sentinel(base + 3, base, lines)
   real = cluster.sentinel(base + 4, base, lines, true)

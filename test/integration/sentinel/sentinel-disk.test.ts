@@ -18,9 +18,10 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
 import { program } from '../../support/programs.ts'
-import { Cluster, host, masterName, Node, until } from './sentinel-fixture.ts'
+import { Cluster, host, masterName, Node } from './sentinel-fixture.ts'
 
 /** The first of ten ports. */
 const base = await freePorts(10)
@@ -125,8 +126,8 @@ test('the state goes where there is a place for it, and into memory where there 
   // Without any place it does not start, like redis-sentinel.
   await sentinel.kill()
   chmodSync(dir, 0o555)
-  await sentinel.start(false)
-  expect(await sentinel.ended()).toBe(1)
+  sentinel.spawn()
+  expect(await sentinel.exited()).toBe(1)
   await expect
     .poll(() => sentinel.output)
     .toContain(`Sentinel config file ${file} is not writable: Permission denied. Exiting...`)

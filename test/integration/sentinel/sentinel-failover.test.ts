@@ -7,17 +7,9 @@ import { createServer } from 'node:net'
 import { Redis } from 'ioredis'
 import { createSentinel } from 'redis'
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFailed, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
-import {
-  agreed,
-  Cluster,
-  host,
-  masterName,
-  type Node,
-  primaryPort,
-  settled,
-  until,
-} from './sentinel-fixture.ts'
+import { agreed, Cluster, host, masterName, type Node, primaryPort, settled } from './sentinel-fixture.ts'
 
 describe.each([
   ['redis', await freePorts(7)],
@@ -33,7 +25,7 @@ describe.each([
 
   beforeAll(async () => {
     cluster = new Cluster()
-    servers = ports.map((port, i) => cluster[kind](port, i === 0 ? undefined : ports[0]))
+    servers = ports.map((port, i) => cluster.server(kind, port, i === 0 ? undefined : ports[0]))
     for (const server of servers) await server.start()
     // A busy machine must not cause a failover that the test did not ask for.
     const patient = `sentinel down-after-milliseconds ${masterName} 10000`
@@ -42,7 +34,7 @@ describe.each([
     await settled(sentinels, 2)
   })
 
-  beforeEach(() => onTestFailed(() => console.log(cluster.sentinelLogs())))
+  beforeEach(() => onTestFailed(() => cluster.show()))
 
   afterAll(async () => {
     for (const client of clients) await client.close()

@@ -3,69 +3,46 @@
  * takes its ports from `freePorts`, below the ephemeral range; otherwise a client that keeps reconnecting to
  * the port of a killed server could get this port as its own.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { Redis } from 'ioredis'
+import { fields, until } from '../../support/appliance.ts'
 import { program } from '../../support/programs.ts'
+import { ServerProcess } from '../../support/server-process.ts'
 
 export const host = '127.0.0.1'
 export const masterName = 'mymaster'
 
-/** A process that speaks the protocol on a port. */
-export class Node {
-  readonly port: number
-  readonly directory: string
-  private readonly argv: string[]
-  private process: ChildProcess | undefined
+export type Kind = 'holdfast' | 'redis'
+
+export function serverCommand(kind: Kind, ...args: string[]): string[] {
+  if (kind === 'redis') return ['redis-server', ...args]
+  return [process.execPath, program('server'), ...args, '--warm-up', 'no']
+}
+
+/** A process with any command line, and a client that stays connected to its port. */
+export class Node extends ServerProcess {
   private connection: Redis | undefined
-  output = ''
   /** The credentials for its clients, if needed. */
   password: string | undefined
 
-  constructor(port: number, directory: string, argv: string[]) {
-    this.port = port
-    this.directory = directory
-    this.argv = argv
+  constructor(port: number, directory: string, [command, ...args]: string[]) {
+    super('holdfast', false, port, { directory, command, args, bare: true })
     mkdirSync(directory, { recursive: true })
   }
 
-  /** Starts it; with `answers` false, it may refuse to start. */
-  async start(answers = true): Promise<void> {
-    const [program = '', ...args] = this.argv
-    const child = spawn(program, args, { cwd: this.directory })
-    this.process = child
-    for (const stream of [child.stdout, child.stderr]) {
-      stream?.on('data', chunk => {
-        this.output += chunk
-      })
-    }
-    await once(child, 'spawn')
-    if (answers)
-      await until(
-        `${this.port} answers`,
-        () => this.ask('PING'),
-        reply => reply === 'PONG',
-      )
+  override async start(): Promise<this> {
+    await super.start()
+    await until(`${this.port} answers`, async () => (await this.ask('PING')) === 'PONG')
+    return this
   }
 
-  get pid(): number {
-    return this.process?.pid ?? 0
-  }
-
-  /** Resolves with its exit code (null after a signal) when it has ended. */
-  async ended(): Promise<number | null> {
-    const child = this.process
-    if (child !== undefined && child.exitCode === null && child.signalCode === null) await once(child, 'exit')
-    return child?.exitCode ?? null
-  }
-
-  async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<number | null> {
-    this.process?.kill(signal)
-    return this.ended()
+  kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<number | null> {
+    if (this.isRunning) process.kill(this.pid, signal)
+    return this.exited()
   }
 
   get client(): Redis {
@@ -79,19 +56,13 @@ export class Node {
   }
 
   /** The reply; an error reply or a failure as text. */
-  async ask(command: string, ...args: (string | number | Buffer)[]): Promise<unknown> {
-    try {
-      return await this.client.call(command, ...args)
-    } catch (error) {
-      return (error as Error).message
-    }
+  ask(command: string, ...args: (string | number | Buffer)[]): Promise<unknown> {
+    return this.client.call(command, ...args).catch(error => error.message)
   }
 
   /** One field of SENTINEL MASTER or a similar reply. */
   async field(name: string, ...command: string[]): Promise<string | undefined> {
-    const reply = await this.ask('SENTINEL', ...command)
-    const fields = (Array.isArray(reply) ? reply : []) as string[]
-    return fields[fields.indexOf(name) + 1]
+    return fields(await this.ask('SENTINEL', ...command)).get(name)
   }
 
   async close(): Promise<void> {
@@ -101,36 +72,21 @@ export class Node {
 }
 
 export class Cluster {
-  readonly directory: string
-  readonly nodes: Node[]
+  readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-nodes-'))
+  readonly nodes: Node[] = []
 
-  constructor() {
-    this.directory = mkdtempSync(join(tmpdir(), 'holdfast-sentinel-'))
-    this.nodes = []
-  }
-
-  private add(port: number, name: string, argv: string[]): Node {
+  protected add(port: number, name: string, argv: string[]): Node {
     const node = new Node(port, join(this.directory, name), argv)
     this.nodes.push(node)
     return node
   }
 
-  /** A redis-server, which is not started yet. */
-  redis(port: number, primary?: number, ...options: string[]): Node {
-    const name = `redis-${port}`
-    const file = join(this.directory, `${name}.conf`)
+  /** A server with a configuration file, which is not started yet. */
+  server(kind: Kind, port: number, primary?: number, ...options: string[]): Node {
+    const file = join(this.directory, `${kind}-${port}.conf`)
     const follow = primary === undefined ? '' : `replicaof ${host} ${primary}\n`
     writeFileSync(file, `port ${port}\nbind ${host}\nsave ""\nrepl-diskless-sync-delay 0\n${follow}`)
-    return this.add(port, name, ['redis-server', file, ...options])
-  }
-
-  /** A Holdfast, which is not started yet. */
-  holdfast(port: number, primary?: number): Node {
-    const name = `holdfast-${port}`
-    const file = join(this.directory, `${name}.conf`)
-    const follow = primary === undefined ? '' : `replicaof ${host} ${primary}\n`
-    writeFileSync(file, `port ${port}\nbind ${host}\nsave ""\nrepl-diskless-sync-delay 0\n${follow}`)
-    return this.add(port, name, [process.execPath, program('server'), file, '--warm-up', 'no'])
+    return this.add(port, `${kind}-${port}`, serverCommand(kind, file, ...options))
   }
 
   /** One of our sentinels or (`real`) a redis-sentinel, which watches the primary on that port. */
@@ -164,31 +120,14 @@ export class Cluster {
     return readFileSync(this.configPath(node), 'utf8')
   }
 
-  /** The output of the sentinels, for a test that failed. */
-  sentinelLogs(): string {
-    const said = this.nodes.filter(node => node.directory.includes('/sentinel-')).map(node => node.output)
-    return said.map(text => text.replaceAll(/^.*saved on disk\n/gm, '')).join('\n')
+  /** Prints the end of their output, for a test that has failed. */
+  show(): void {
+    for (const node of this.nodes) console.log(`--- ${node.port}\n${node.output.slice(-6000)}`)
   }
 
   async close(): Promise<void> {
     await Promise.all(this.nodes.map(node => node.close()))
     rmSync(this.directory, { recursive: true, force: true })
-  }
-}
-
-/** Reads until the value is accepted, and returns it; otherwise fails with the last value. */
-export async function until<T>(
-  what: string,
-  read: () => T | Promise<T>,
-  accept: (value: T) => boolean,
-  timeoutMs = 60_000,
-): Promise<T> {
-  const end = performance.now() + timeoutMs
-  for (;;) {
-    const value = await read()
-    if (accept(value)) return value
-    if (performance.now() > end) throw new Error(`${what}: in the end it was ${JSON.stringify(value)}`)
-    await new Promise(resolve => setTimeout(resolve, 30))
   }
 }
 
@@ -209,11 +148,8 @@ export async function settled(sentinels: Node[], replicas: number): Promise<void
 /** The number of replicas that a sentinel considers healthy. */
 async function linkedReplicas(sentinel: Node): Promise<number> {
   const reply = await sentinel.ask('SENTINEL', 'REPLICAS', masterName)
-  const replicas = (Array.isArray(reply) ? reply : []) as string[][]
-  return replicas.filter(fields => {
-    const field = (name: string) => fields[fields.indexOf(name) + 1]
-    return field('flags') === 'slave' && field('master-link-status') === 'ok'
-  }).length
+  const replicas = (Array.isArray(reply) ? reply : []).map(fields)
+  return replicas.filter(it => it.get('flags') === 'slave' && it.get('master-link-status') === 'ok').length
 }
 
 /** The primary's port as a sentinel reports it. */
@@ -233,14 +169,6 @@ export async function agreed(sentinels: Node[], not: number): Promise<number> {
 }
 
 /** The raw bytes of the reply. */
-export function raw(node: Node, text: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const socket = connect(node.port, host, () => socket.end(text))
-    let said = ''
-    socket.on('data', chunk => {
-      said += chunk.toString('latin1')
-    })
-    socket.on('end', () => resolve(said))
-    socket.on('error', reject)
-  })
+export async function raw(node: Node, request: string): Promise<string> {
+  return (await buffer(connect(node.port, host).end(request))).toString('latin1')
 }

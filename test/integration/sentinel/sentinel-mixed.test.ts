@@ -3,17 +3,9 @@
  * failover whichever one leads it, and each program accepts the other's configuration file.
  */
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
-import {
-  agreed,
-  Cluster,
-  host,
-  masterName,
-  type Node,
-  primaryPort,
-  settled,
-  until,
-} from './sentinel-fixture.ts'
+import { agreed, Cluster, host, masterName, type Node, primaryPort, settled } from './sentinel-fixture.ts'
 
 /** The first of ten ports. */
 const base = await freePorts(10)
@@ -26,7 +18,9 @@ let all: Node[]
 
 beforeAll(async () => {
   cluster = new Cluster()
-  servers = [base, base + 1, base + 2].map((port, i) => cluster.redis(port, i === 0 ? undefined : base))
+  servers = [base, base + 1, base + 2].map((port, i) =>
+    cluster.server('redis', port, i === 0 ? undefined : base),
+  )
   for (const server of servers) await server.start()
   ours = [base + 3, base + 4].map(port => cluster.sentinel(port, base))
   // After a switch, Redis's sentinel sends its first PING to the new primary a second later. At down-after
@@ -39,7 +33,7 @@ beforeAll(async () => {
   await settled(all, 2)
 })
 
-beforeEach(() => onTestFailed(() => console.log(cluster.sentinelLogs())))
+beforeEach(() => onTestFailed(() => cluster.show()))
 
 afterAll(() => cluster.close())
 

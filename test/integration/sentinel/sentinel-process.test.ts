@@ -8,9 +8,10 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
+import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
 import { program } from '../../support/programs.ts'
-import { Cluster, host, masterName, type Node, raw, until } from './sentinel-fixture.ts'
+import { Cluster, host, masterName, type Node, raw } from './sentinel-fixture.ts'
 
 /** The first of ten ports. */
 const base = await freePorts(10)
@@ -160,11 +161,11 @@ test('SHUTDOWN ends it, too', async () => {
   const sentinel = cluster.sentinel(base + 3, base + 2)
   await sentinel.start()
   await sentinel.ask('SHUTDOWN')
-  expect(await sentinel.ended()).toBe(0)
+  expect(await sentinel.exited()).toBe(0)
 })
 
 test('sentinels that share a requirepass find each other, nobody else gets in', async () => {
-  const primary = cluster.redis(base)
+  const primary = cluster.server('redis', base)
   await primary.start()
   const pair = [base + 3, base + 4].map(port => cluster.sentinel(port, base, ['requirepass secret']))
   for (const sentinel of pair) {
@@ -232,7 +233,7 @@ test('a file that cannot be written is said, and what needed it is refused until
 })
 
 test('host names are looked up when that is allowed, and the control plane tells what is seen', async () => {
-  const primary = cluster.redis(base)
+  const primary = cluster.server('redis', base)
   await primary.start()
   const lines = ['sentinel resolve-hostnames yes', `control-port ${base + 9}`, 'control-bind 127.0.0.1']
   const sentinel = cluster.sentinel(base + 3, base, lines)

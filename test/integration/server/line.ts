@@ -1,6 +1,7 @@
 /* A connection that sends and receives plain bytes, as Latin-1. */
 import { connect, type Socket } from 'node:net'
 import { expect } from 'vitest'
+import { until } from '../../support/appliance.ts'
 
 export class Line {
   readonly socket: Socket
@@ -29,6 +30,11 @@ export class Line {
     const settled = expect.poll(() => this.received, { interval: 10 })
     await (typeof text === 'string' ? settled.toBe(text) : settled.toMatch(text))
     this.received = ''
+  }
+
+  /** Waits for a match, and discards nothing. */
+  sees(pattern: RegExp): Promise<RegExpExecArray> {
+    return until(`bytes like ${pattern}`, () => pattern.exec(this.received)!)
   }
 
   async expectClosed(): Promise<void> {
