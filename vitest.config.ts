@@ -49,11 +49,17 @@ const ofFullArena = 'test/unit/engine/{every-write-room,full-arena}.test.ts'
 const ofChart = 'test/integration/helm/{chart,objects,cluster-objects,proxy-objects,site-objects}.test.ts'
 
 /** These run again with further seeds (test/support/suite.ts). */
-const seededSimulations = ['test/simulation/sentinel-core/{pace,reboots,seeds}.test.ts']
+const seededComputations = [
+  'test/simulation/sentinel-core/{pace,reboots,seeds}.test.ts',
+  'test/property/{keyspace/database,values/json,values/stream,values/time-series}.test.ts',
+  'test/unit/persistence/aof/aof-crashes.test.ts',
+]
 const seededComparisons = [
   'test/differential/{across-types,collection,geo,key,stream,string}-commands.test.ts',
   'test/differential/{stream-replicas,sync-under-load}.test.ts',
 ]
+/** In CI these have fewer rounds, or use the checkout's packages. */
+const abridged = ['test/integration/{clients/job-queues,helm/image}.test.ts']
 const ofReleaseSuite = { HOLDFAST_TEST_SUITE: 'release' }
 
 /** The tests of sockets, which run again with I/O threads, and without io_uring. */
@@ -197,10 +203,15 @@ export const variants: Record<Suite, Projects> = {
         exclude: inLongSuite,
         env: { PROXY: 'yes' },
       }),
+      withProcesses('unabridged', { include: abridged, env: ofReleaseSuite }),
       withProcesses('further-comparisons', { include: seededComparisons, env: ofReleaseSuite }),
     ],
     computing: [
-      computing('further-seeds', { include: seededSimulations, env: ofReleaseSuite }),
+      computing('further-seeds', {
+        include: seededComputations,
+        setupFiles: ['test/support/property-seed.ts'],
+        env: ofReleaseSuite,
+      }),
       inArena('high-references', ['high-references'], ofArena),
       inArena('large-granule', ['large-granule'], [...ofGranule, ofFullArena]),
     ],

@@ -51,5 +51,6 @@ export function suiteOf(file: string): Suite {
 
 /** A suite looks for its tagged tests only in these files, because loading all would take minutes. */
 export function hasTag(file: string, tag: string): boolean {
-  return readFileSync(file, 'utf8').includes(`tags: '${tag}'`)
+  const text = readFileSync(file, 'utf8')
+  return text.includes(`tags: '${tag}'`) || (tag === 'release' && text.includes('withRepeats'))
 }

@@ -35,7 +35,7 @@ export class Supervisor {
   readonly skipped: string[] = []
   readonly failures: string[] = []
   readonly costs: [file: string, cost: Cost][] = []
-  onClosed: (file: string) => void = () => {}
+  onClosed: (file: string, cost?: Cost) => void = () => {}
   /** The files that have not ended, with the last event of each. */
   readonly open = new Map<string, TestEvent>()
   /** The process groups of the runs that have not ended. */
@@ -99,7 +99,7 @@ export class Supervisor {
     if (kind === 'closed') this.open.delete(file)
     else this.open.set(file, event)
     if (kind === 'closed' && cost) this.costs.push([file, cost])
-    if (kind === 'closed') this.onClosed(file)
+    if (kind === 'closed') this.onClosed(file, cost)
     if (kind === 'passed') this.passed++
     if (kind === 'skipped') this.skipped.push(`${file}: ${test}`)
     if (kind === 'failed') this.fail([`${file}: ${test}`, ...errors].join('\n'))

@@ -110,16 +110,20 @@ const isWhole = suite === 'long' || suite === 'release'
 if (isWhole || (suite === 'changed' && files.some(file => suiteOf(file) !== 'short'))) await prepare()
 console.log(`Building dist/, and running ${files.length} test files ...`)
 await bundle()
+if (suite === 'rules') process.env.RULE ??= ''
 if (suite === 'short') hideOtherPrograms()
 if (suite === 'repeat')
   for (let n = 0; n < availableParallelism(); n++) new Worker('for (;;);', { eval: true }).unref()
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => supervisor.end(signal))
 let closed = 0
-supervisor.onClosed = file => console.log(`${++closed}/${files.length} ${file}`)
+supervisor.onClosed = (file, cost) => {
+  const spent = cost ? ` ${cost.cpuSeconds.toFixed(1)} CPU s in ${cost.seconds.toFixed(1)} s` : ''
+  console.log(`${++closed}/${files.length} ${file}${spent}`)
+}
 
 await Promise.all([
   // Only tests that start processes need the further downloads, so the others run meanwhile.
-  (isWhole ? prepare('long') : Promise.resolve()).then(() => runAll('waiting', 'foreground')),
+  (isWhole ? prepare(suite) : Promise.resolve()).then(() => runAll('waiting', 'foreground')),
   runAll('computing', suite === 'repeat' ? 'foreground' : 'background'),
 ])
 

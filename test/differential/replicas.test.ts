@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { type Reply, show } from '../support/reply.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../support/servers.ts'
+import { withRepeats } from '../support/suite.ts'
 import { compareData } from './streams/data.ts'
 import { makeStream, type Request } from './streams/generate.ts'
 import { exchange } from './streams/pair.ts'
@@ -122,12 +123,17 @@ async function caughtUp(primary: ServerProcess): Promise<void> {
   client.close()
 }
 
-test.each([
-  { primary: 'Holdfast', seed: 1 },
-  { primary: 'Holdfast', seed: 2 },
-  { primary: 'redis-server', seed: 3 },
-  { primary: 'redis-server', seed: 4 },
-])('$primary is the primary, seed $seed', async ({ primary: name, seed }) => {
+withRepeats(
+  test,
+  [
+    { primary: 'Holdfast', seed: 1 },
+    { primary: 'redis-server', seed: 3 },
+  ],
+  [
+    { primary: 'Holdfast', seed: 2 },
+    { primary: 'redis-server', seed: 4 },
+  ],
+)('$primary is the primary, seed $seed', async ({ primary: name, seed }) => {
   const args = ['--repl-diskless-sync-delay', '0']
   const [redis, holdfast] = await Promise.all([startRedis({ args }), startHoldfast({ args })])
   servers = [redis, holdfast]

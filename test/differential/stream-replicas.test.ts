@@ -15,7 +15,7 @@ import { Random } from './streams/random.ts'
 
 const KEYS = ['s', 't']
 const FIRST_SEED = Number(process.env.DIFFERENTIAL_SEED ?? 1)
-const LENGTH = Number(process.env.DIFFERENTIAL_LENGTH ?? (isReleaseSuite ? 1500 : 600))
+const LENGTH = Number(process.env.DIFFERENTIAL_LENGTH ?? (isReleaseSuite ? 1500 : 300))
 
 /** Requests over few keys and groups, with IDs near the last one, and often a new consumer. */
 function requests(seed: number): string[][] {

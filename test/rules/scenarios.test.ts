@@ -1,9 +1,11 @@
 /*
  * `make test SUITE=rules`: each scenario of areas/ passes with the code as it is, and fails in the stated way
- * without its rule. `RULE=<text>` chooses the rules whose area or name has that text.
+ * without its rule. `RULE=<text>` chooses the rules whose area or name has that text. CI sees a scenario pass
+ * in its own file.
  */
 import { join } from 'node:path'
 import { describe, expect, TestRunner, test } from 'vitest'
+import { suiteOf } from '../../.ci/suites.ts'
 import { ROOT, RULES } from './rules.ts'
 import { without } from './switches.ts'
 
@@ -14,7 +16,7 @@ async function testsOf(file: string) {
   parent.tasks.pop()
   const flatten = (task, name: string) =>
     task.type === 'test'
-      ? [{ name, run: TestRunner.getTestFn(task) }]
+      ? [{ name, tags: task.tags ?? [], run: TestRunner.getTestFn(task) }]
       : task.tasks.flatMap(child => flatten(child, `${name} ${child.name}`))
   return flatten(await group.collect(parent.file), '')
 }
@@ -26,13 +28,11 @@ for (const [file, rules] of Map.groupBy(chosen, ([, { scenario }]) => scenario[0
   for (const [id, { scenario, fails }] of rules) {
     const found = tests.filter(({ name }) => name.endsWith(scenario[1]))
 
-    // This also shows that the failure before it has left nothing behind.
-    test(`with ${id}`, async () => {
-      expect(found.length, `the number of tests called "${scenario[1]}" in ${file}`).toBe(1)
-      await found[0].run()
-    })
+    if (process.env.RULE !== undefined) test(`with ${id}`, () => found[0].run())
 
     test(`without ${id}`, async () => {
+      expect(found.length, `the number of tests called "${scenario[1]}" in ${file}`).toBe(1)
+      expect([suiteOf(`test/${file}`), ...found[0].tags], 'CI must run the scenario').not.toContain('release')
       const failure = await without(id, found[0].run).then(
         () => expect.fail('the scenario passes'),
         error => String(error).split('\n')[0],
@@ -40,4 +40,7 @@ for (const [file, rules] of Map.groupBy(chosen, ([, { scenario }]) => scenario[0
       expect(failure, failure).toMatch(fails)
     })
   }
+
+  test(`the failures in ${file} have left nothing behind`, () =>
+    tests.find(({ name }) => name.endsWith(rules[0][1].scenario[1])).run())
 }

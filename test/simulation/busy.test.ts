@@ -5,6 +5,7 @@ import { clusterVerdict } from '../../server/control/cluster-verdict.ts'
 import { deploymentVerdict } from '../../shared/health/deployment.ts'
 import { parseInfo } from '../../shared/health/fields.ts'
 import { servingOf } from '../../shared/health/verdict.ts'
+import { withRepeats } from '../support/suite.ts'
 import { formed } from './cluster/formed.ts'
 import { Scene } from './cluster-quorum/scene.ts'
 import { Deployment } from './quorum/deployment.ts'
@@ -246,8 +247,7 @@ function testStage(_: string, begin: Begin): void {
   })
 }
 
-describe.each(STAGES.slice(0, 1))('with %s', testStage)
-describe.each(STAGES.slice(1))('with %s', { tags: 'long' }, testStage)
+withRepeats(describe, [STAGES[0], STAGES[3]], [STAGES[1], STAGES[2]])('with %s', testStage)
 
 test('a replica that has applied a long write does not suspect the primary that it had waited for', () => {
   // With two shards, that would put it in a minority.

@@ -18,7 +18,6 @@ const host = '127.0.0.1'
 const patienceMs = 60_000
 /** Longer than any test. */
 const neverMs = 600_000
-const pollMs = 25
 
 export interface Appliance {
   servers: ServerProcess[]
@@ -32,7 +31,7 @@ export async function until<T>(
   accept: (value: T) => boolean = Boolean,
 ): Promise<T> {
   const deadline = performance.now() + patienceMs
-  for (;;) {
+  for (let pollMs = 25; ; pollMs = Math.min(1.2 * pollMs, 200)) {
     const value = await read()
     if (accept(value)) return value
     if (performance.now() > deadline) throw new Error(`${what}: in the end ${JSON.stringify(value)}`)

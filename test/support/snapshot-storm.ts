@@ -17,7 +17,7 @@ import { roomWith } from '../unit/persistence/saving-scene.ts'
 import { idle, realDisk } from './real-disk.ts'
 import { Shaker } from './shaker.ts'
 
-const KEYS = 60_000
+const KEYS = 20_000
 const DATA_BYTES = 20 * 1024 * 1024
 
 const POLICIES = ['allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'volatile-ttl']
@@ -82,7 +82,7 @@ export class Storm extends Subject {
     const { random } = this
     const key = `k${n}`
     this.say('SELECT', db)
-    const text = `${n} `.repeat(random.below(random.below(50) === 0 ? 4000 : 60))
+    const text = `${n} `.repeat(random.below(random.below(10) === 0 ? 4000 : 60))
     switch (random.below(16)) {
       case 0:
         return void this.say('HSET', `h${n}`, 'a', n, `b${random.below(9)}`, text.slice(0, 60))

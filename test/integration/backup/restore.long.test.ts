@@ -7,6 +7,7 @@ import { ClusterServer, formCluster } from '../../support/cluster.ts'
 import { freePort } from '../../support/free-port.ts'
 import { stopAll } from '../../support/server-process.ts'
 import { startHoldfast, startRedis } from '../../support/servers.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { ask, at, directory, holdfast, mistake } from '../cli/tool.ts'
 
 // Before their stores are removed.
@@ -100,13 +101,11 @@ test('FLUSHALL typed twice is undone after two wrong restores, and so is that un
   expect(await digestOf(server)).toBe(wrong)
 })
 
-test.each([
-  ['--before-flush'],
-  ['--before-flush --replace'],
-  ['--at latest --replace'],
-  ['--at 0s-ago --replace'],
-  ['--from STORE --replace'],
-])('an interrupted restore %s is typed again', async line => {
+withRepeats(
+  test,
+  ['--before-flush', '--at latest --replace', '--from STORE --replace'],
+  ['--before-flush --replace', '--at 0s-ago --replace'],
+)('an interrupted restore %s is typed again', async line => {
   const store = newStore()
   const server = await archiving('', store)
   const digest = await digestOf(server, fill(2000), 'SADD refused 1')
@@ -228,7 +227,7 @@ test('the indexes of a cluster outlast the second undo of the flush of one shard
 
 test('keys that do not fit change nothing, whatever the policy and the server', async () => {
   const source = await startHoldfast()
-  await ask(source, fill(400_000), 'SAVE')
+  await ask(source, lua(30_000, "'SET', i, string.rep('x', 1000)"), 'SAVE')
   const file = join(source.directory, 'dump.rdb')
   for (const [server, limit] of [
     [await startHoldfast(), '10mb'],
@@ -274,20 +273,21 @@ test.each(["'HSET', 'a-long-name-of-a-key:' .. i, 'f', i", "'ZADD', i % 9, i, i"
   expectMemoryKnown,
 )
 
-test.each(['noeviction', 'allkeys-lru'])(
-  'a server that was full under %s undoes its flush, twice',
-  async policy => {
-    const server = await archiving(`maxmemory-policy ${policy}`)
-    await ask(server, lua(40_000, "'SET', i, string.rep('x', 100)"), lua(10_000, "'HSET', 'h' .. i, 'f', i"))
-    await archived(server)
-    const info = await ask(server, 'INFO memory')
-    const [used, uncounted] = [/used_memory:(\d+)/, /for_evict:(\d+)/].map(form => Number(form.exec(info)[1]))
-    await ask(server, 'MULTI', `CONFIG SET maxmemory ${used - uncounted - 1000}`, 'FLUSHDB', 'EXEC')
-    expect((await restore(server, '--before-flush')).out).toContain('Restored 50,000 keys')
-    await restore(server, '--before-flush', '--merge')
-    await restore(server, '--before-flush', '--replace')
-    expect(Number(await ask(server, 'DBSIZE'))).toBeGreaterThanOrEqual(
-      policy === 'noeviction' ? 50_000 : 48_000,
-    )
-  },
-)
+withRepeats(
+  test,
+  ['noeviction'],
+  ['allkeys-lru'],
+)('a server that was full under %s undoes its flush, twice', async policy => {
+  const server = await archiving(`maxmemory-policy ${policy}`)
+  await ask(server, lua(40_000, "'SET', i, string.rep('x', 100)"), lua(10_000, "'HSET', 'h' .. i, 'f', i"))
+  await archived(server)
+  const info = await ask(server, 'INFO memory')
+  const [used, uncounted] = [/used_memory:(\d+)/, /for_evict:(\d+)/].map(form => Number(form.exec(info)[1]))
+  await ask(server, 'MULTI', `CONFIG SET maxmemory ${used - uncounted - 1000}`, 'FLUSHDB', 'EXEC')
+  expect((await restore(server, '--before-flush')).out).toContain('Restored 50,000 keys')
+  await restore(server, '--before-flush', '--merge')
+  await restore(server, '--before-flush', '--replace')
+  expect(Number(await ask(server, 'DBSIZE'))).toBeGreaterThanOrEqual(
+    policy === 'noeviction' ? 50_000 : 48_000,
+  )
+})

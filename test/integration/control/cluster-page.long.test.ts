@@ -12,7 +12,12 @@ const { startAppliance } = createRequire(import.meta.url)(join(root, 'dist/libra
 const at = ({ port }) => `127.0.0.1:${port}`
 
 test('the page shows the figures of all nodes and earlier events, and fails over', async () => {
-  await using cluster = await startAppliance({ shards: 3, password: 'wörd', quorumWrites: 'receipt' })
+  await using cluster = await startAppliance({
+    shards: 3,
+    password: 'wörd',
+    quorumWrites: 'receipt',
+    config: { 'warm-up': false },
+  })
   const [own, middle, last] = cluster.shards
   const port = await freePort()
   appendFileSync(join(own.servers[2].dir, 'server.conf'), `control-port ${port}\ncontrol-token s3cret\n`)
@@ -29,7 +34,7 @@ test('the page shows the figures of all nodes and earlier events, and fails over
   const page = await browser.context.newPage()
   const errors: Error[] = []
   page.on('pageerror', error => errors.push(error))
-  const shown = (selector: string) => expect.poll(() => unfoldedText(page, selector))
+  const shown = (selector: string) => expect.poll(() => unfoldedText(page, selector), { interval: 300 })
   const shoot = (name: string) => page.screenshot({ path: `screenshots/cluster-${name}.png`, fullPage: true })
   await page.goto(`http://127.0.0.1:${port}/ui/#token=s3cret`)
   await shown('.slots h2').toContain('3,000 keys')

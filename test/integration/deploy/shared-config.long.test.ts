@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { freePorts } from '../../support/free-port.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { directory, holdfast, launch, mistake } from '../cli/tool.ts'
 import { untilHealthy, up } from './running-up.ts'
 
@@ -119,9 +120,9 @@ describe('an interrupted rotation fails no request', () => {
   test('with shared-config no', { tags: 'release' }, () => interruptRotation('no'))
 })
 
-async function useToolsWithTls(data: 'sentinels' | 'cluster'): Promise<void> {
+async function useToolsWithTls(data: string, shards = 0): Promise<void> {
   const kind =
-    data === 'cluster' ? ['--shards', 2, '--bus-port', await freePorts(6)] : ['-s', await freePorts(3)]
+    shards > 0 ? ['--shards', shards, '--bus-port', await freePorts(6)] : ['-s', await freePorts(3)]
   const port = await freePorts(6)
   const stop = await up(data, ['-p', port, ...kind, '--tls', ...QUICK], { HOLDFAST_PASSWORD: 'old' })
   const made = await holdfast(
@@ -162,6 +163,6 @@ async function useToolsWithTls(data: 'sentinels' | 'cluster'): Promise<void> {
 }
 
 describe('with TLS, the tools find everything by the directory', () => {
-  test('of a cluster', () => useToolsWithTls('cluster'))
+  withRepeats(test, [1], [2])('of a cluster with %i shards', n => useToolsWithTls(`cluster-${n}`, n))
   test('with sentinels', { tags: 'release' }, () => useToolsWithTls('sentinels'))
 })

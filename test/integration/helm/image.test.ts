@@ -4,12 +4,22 @@
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync, cpSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs'
+import {
+  copyFileSync,
+  cpSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+} from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { freePort } from '../../support/free-port.ts'
 import { node } from '../../support/programs.ts'
 import { scratchDirectory } from '../../support/scratch.ts'
+import { isReleaseSuite } from '../../support/suite.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const image = scratchDirectory('holdfast-image-')
@@ -100,6 +110,11 @@ function build(): string {
       if (word === 'WORKDIR') mkdirSync((cwd = join(directory, rest)), { recursive: true })
       if (word === 'COPY') copy(rest, cwd, directories)
       if (word !== 'RUN') continue
+      // The checkout's packages come from the same command and lock file.
+      if (rest.startsWith('npm ci --ignore-scripts') && !isReleaseSuite) {
+        symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'))
+        continue
+      }
       // Only root can set the owner of the volume's directory.
       const own = isRoot ? rest : rest.replace(/-[og] \d+ /g, '')
       const command = own.replace(/ \/(?=\w)/g, ` ${directory}/`)
@@ -190,7 +205,7 @@ test(
         const [code] = await once(run(check, { HOLDFAST_PORT: String(port) }), 'exit')
         return code === 0
       }
-      await expect.poll(healthy, { interval: 100, message: said }).toBe(true)
+      await expect.poll(healthy, { interval: 500, message: said }).toBe(true)
       child.kill('SIGTERM')
       const [code] = await once(child, 'exit')
       expect(code, said).toBe(0)

@@ -30,12 +30,12 @@ async function undoAll(target: string): Promise<void> {
   const { out } = await holdfast('events', target, '--kind', 'flush')
   // The flush reaches the store a moment later.
   for (const [, command] of out.matchAll(/undo: holdfast (.*)/g))
-    await expect.poll(() => holdfast(...command!.split(' '))).toMatchObject({ code: 0 })
+    await expect.poll(() => holdfast(...command!.split(' ')), { interval: 1000 }).toMatchObject({ code: 0 })
 }
 
 function options(webhook: string) {
   const backups = mkdtempSync(join(directory, 'backups-'))
-  const config = { 'journal-webhook': webhook, 'backup-to': backups, 'shared-config': true }
+  const config = { 'journal-webhook': webhook, 'backup-to': backups, 'shared-config': true, 'warm-up': false }
   return { config, quorumWrites: 'receipt', timeoutMs: 240_000 } as const
 }
 

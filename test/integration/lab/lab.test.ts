@@ -60,7 +60,9 @@ describe.skipIf(obstacle() !== undefined)('the lab', () => {
     })
   })
 
-  test('it sees that asynchronous replication loses writes in a partition, and leaves no process', async () => {
+  test('it sees that asynchronous replication loses writes in a partition, and leaves no process', {
+    tags: 'release',
+  }, async () => {
     let directory: string
     {
       await using sandbox = new Sandbox()

@@ -115,9 +115,11 @@ test('nothing is left when the process group of a test is killed, or its thread'
   await expect.poll(alive).toEqual([false, false])
 })
 
+const config = { 'warm-up': false }
+
 test('an appliance hands over, replaces a dead and a hanging primary, and takes them back', async () => {
   const options = { name: 'orders', password: 'one two', sentinelPassword: 'three', downAfterMs: 600_000 }
-  await using appliance = await startAppliance(options)
+  await using appliance = await startAppliance({ ...options, config })
   const redis = new Redis(appliance.options).on('error', () => {})
   onTestFinished(() => redis.disconnect())
   const role = async server => (await ask(server.options, 'ROLE'))[0]
@@ -170,7 +172,7 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
   await using appliance = await startAppliance({
     quorumWrites: 'receipt',
     sentinels: 1,
-    config: { user: ['default', 'on', 'nopass', '~*', '&*', '+@all', '-deployment'] },
+    config: { ...config, user: ['default', 'on', 'nopass', '~*', '&*', '+@all', '-deployment'] },
   })
   const [first] = appliance.servers
   expect(await ask(first.url, 'INFO', 'quorum')).toContain('quorum_members_online:3')
@@ -187,7 +189,7 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
 test('a cluster hands a shard over, replaces its dead primary, and takes it back', {
   tags: 'long',
 }, async () => {
-  await using cluster = await startAppliance({ shards: 3, replicas: 1, password: 'one two' })
+  await using cluster = await startAppliance({ shards: 3, replicas: 1, password: 'one two', config })
   const redis = new Cluster(cluster.seeds, cluster.options).on('error', () => {})
   onTestFinished(() => redis.disconnect())
   await redis.set('{é}1', 'value')

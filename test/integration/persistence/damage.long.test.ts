@@ -13,6 +13,7 @@ import {
 import { ALARM, EVIDENCE } from '../../support/harms.ts'
 import { stopAll } from '../../support/server-process.ts'
 import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { ask, launch } from '../cli/tool.ts'
 
 beforeEach(stopAll)
@@ -98,10 +99,11 @@ test('a flipped bit in the file of a running primary does not reach a replica th
   await expectMended(appliance, a)
 })
 
-test.each([
-  { mode: 'receipt', where: 'that check-aof --fix has seen', fromEnd: 800_000, isFixed: true },
-  { mode: 'fsync', where: 'near the end of a file', fromEnd: 60_000, isFixed: false },
-])('zeros $where cost no write that one other member has', async ({ mode, fromEnd, isFixed }) => {
+withRepeats(
+  test,
+  [{ mode: 'receipt', where: 'that check-aof --fix has seen', fromEnd: 800_000, isFixed: true }],
+  [{ mode: 'fsync', where: 'near the end of a file', fromEnd: 60_000, isFixed: false }],
+)('zeros $where cost no write that one other member has', async ({ mode, fromEnd, isFixed }) => {
   const { appliance, a, b, c } = await startTrio(mode)
   await ask(a, 'SET key:0 1', 'WAITAOF 1 2 0')
   await c.kill9()

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { until } from '../../support/appliance.ts'
 import { type ServerProcess, startHoldfast, startRedis } from '../../support/servers.ts'
+import { withRepeats } from '../../support/suite.ts'
 import {
   ask,
   contents,
@@ -29,7 +30,11 @@ async function populate(server: ServerProcess, count: number, size = 100): Promi
 }
 
 describe('an orderly end', () => {
-  test.each(['', 'SAVE'])('SHUTDOWN %s, and the next start has everything', async how => {
+  withRepeats(
+    test,
+    [''],
+    ['SAVE'],
+  )('SHUTDOWN %s, and the next start has everything', async how => {
     const server = await start()
     await fillAll(server, true)
     const before = await contents(server)

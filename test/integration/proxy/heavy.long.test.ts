@@ -4,6 +4,7 @@ import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { agreedPrimary, replaceSilent, startAppliance } from '../../support/appliance.ts'
 import { startProxy } from '../../support/servers.ts'
+import { withRepeats } from '../../support/suite.ts'
 
 async function start(config = '') {
   const appliance = await startAppliance(`quorum-writes receipt\nappendonly yes\n${config}`)
@@ -55,7 +56,11 @@ test('handlers that read a large value and then count are exact through kill -9'
   expect([await client.get('n'), it.closed(), logged < 2 << 20]).toEqual(['600', 0, true])
 })
 
-test.each([100, 0])('a script without end costs one server (busy-reply-threshold %i)', async threshold => {
+withRepeats(
+  test,
+  [100],
+  [0],
+)('a script without end costs one server (busy-reply-threshold %i)', async threshold => {
   const it = await start(`busy-limit 3000\nbusy-reply-threshold ${threshold}`)
   // The request is named only for a second, which one sentinel may miss.
   const listeners = it.appliance.sentinels.map(sentinel => it.connect(sentinel))

@@ -2,6 +2,7 @@
  * Local servers that replicate, ours and real ones, and the questions that the replication tests ask them.
  * Ports are chosen as in sentinel-fixture.ts.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, beforeEach, onTestFailed } from 'vitest'
 import { until } from '../../support/appliance.ts'
 import { Cluster, host, type Kind, type Node, serverCommand } from '../sentinel/sentinel-fixture.ts'
@@ -119,8 +120,7 @@ export class Writing {
       }
       this.commands += 200
       await pipeline.exec()
-      // Without a server each pipeline fails at once, and no other code would ever run.
-      await new Promise(setImmediate)
+      await sleep(10)
       if (node.client.status === 'end') return
     }
   }

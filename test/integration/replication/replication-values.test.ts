@@ -2,6 +2,7 @@
  * Full sync of collections of every type, small and big, while they change, in each pairing of Holdfast with
  * itself and with a real redis-server.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
@@ -82,6 +83,7 @@ class Changing {
       if (n % 50 === 0) pipeline.copy('zset', `copy${n % 3}`, 'REPLACE').sunionstore('union', 'set', `s:${i}`)
       await pipeline.exec()
       this.rounds++
+      await sleep(10)
     }
   }
 

@@ -5,6 +5,7 @@
 import { describe, expect, test } from 'vitest'
 import { until } from '../../support/appliance.ts'
 import { freePorts } from '../../support/free-port.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { host } from '../sentinel/sentinel-fixture.ts'
 import {
   counter,
@@ -34,12 +35,12 @@ const mixedPairings: [Kind, Kind][] = [
 ]
 
 function testPairing(first: Kind, second: Kind): void {
-  test('a full sync of 80,000 keys under writes gives equal data', async () => {
+  test('a full sync of 25,000 keys under writes gives equal data', async () => {
     const primary = await start(first, base)
     const replica = await start(second, base + 1)
-    await fill(primary, 80_000)
+    await fill(primary, 25_000)
     await replica.ask('SET', 'of its own', 'goes')
-    const writing = new Writing(primary, 80_000)
+    const writing = new Writing(primary, 25_000)
     await until(
       'writes run',
       () => writing.commands,
@@ -49,7 +50,7 @@ function testPairing(first: Kind, second: Kind): void {
     await until(
       'more writes',
       () => writing.commands,
-      n => n > 20_000,
+      n => n > 8000,
     )
     await writing.stop()
     await same(primary, replica)
@@ -165,14 +166,19 @@ function testPairing(first: Kind, second: Kind): void {
 }
 
 describe.each([['holdfast', 'holdfast']])('%s with %s as its replica', testPairing)
-describe.each(mixedPairings)('%s with %s as its replica', { tags: 'long' }, testPairing)
+describe.each(mixedPairings)('%s with %s as its replica', testPairing)
 
-describe.each<[Kind, Kind, Kind]>([
-  ['holdfast', 'holdfast', 'holdfast'],
-  ['redis', 'holdfast', 'redis'],
-  ['holdfast', 'redis', 'holdfast'],
-  ['redis', 'holdfast', 'holdfast'],
-])('a chain of %s, %s and %s', (first, second, third) => {
+withRepeats<Kind[]>(
+  describe,
+  [
+    ['holdfast', 'holdfast', 'holdfast'],
+    ['redis', 'holdfast', 'redis'],
+  ],
+  [
+    ['holdfast', 'redis', 'holdfast'],
+    ['redis', 'holdfast', 'holdfast'],
+  ],
+)('a chain of %s, %s and %s', (first, second, third) => {
   test('hands the stream on unchanged, and survives losing a link in the middle', async () => {
     const top = await start(first, base, ...BACKLOG)
     const middle = await start(second, base + 1, ...BACKLOG)

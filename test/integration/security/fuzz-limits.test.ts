@@ -7,6 +7,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { encodeRequest, type RawClient } from '../../support/raw-client.ts'
 import { show } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
+import { withRepeats } from '../../support/suite.ts'
 
 const mib = 1024 * 1024
 
@@ -92,7 +93,11 @@ describe('limits', () => {
 
 describe('large values', () => {
   // If all received data were copied again with every chunk, the larger size would take minutes.
-  test.each([64, 200])('a value of %i MiB in chunks', async sizeMib => {
+  withRepeats(
+    test,
+    [64],
+    [200],
+  )('a value of %i MiB in chunks', async sizeMib => {
     const server = await startHoldfast()
     const client = await server.connect()
     const before = await statistic(client, 'total_net_input_bytes')

@@ -6,6 +6,7 @@ import { beforeAll, expect, test } from 'vitest'
 import { encodeRequest } from '../../../shared/resp/request.ts'
 import { node, program } from '../../support/programs.ts'
 import { type ProcessOptions, type ServerProcess, startHoldfast } from '../../support/servers.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { ask, at, directory, holdfast, launch, mistake } from '../cli/tool.ts'
 import { info, saved, shutDown } from '../persistence/saving-fixture.ts'
 
@@ -39,12 +40,16 @@ beforeAll(async () => {
   await server.kill9()
 })
 
-test('a server holds 128 GiB, and a small one reads what it saves from beyond them', async () => {
+withRepeats(
+  test,
+  [5],
+  [129],
+)('a small server reads what one saves beyond %i GiB', async gib => {
   const large = await start({ args: ['--maxmemory', '130gb'] })
-  await ask(large, ...sketches(129))
-  expect(Number(await info(large, 'used_memory'))).toBeGreaterThan(129 * GIB)
+  await ask(large, `CONFIG SET maxmemory ${gib + 1}gb`, ...sketches(gib))
+  expect(Number(await info(large, 'used_memory'))).toBeGreaterThan(gib * GIB)
   await expect(ask(large, ...sketches(1, 'more'))).rejects.toThrow(/OOM.*maxmemory/)
-  expect(await ask(large, 'CMS.INCRBY sketch:128 a 7', 'CMS.QUERY sketch:128 a')).toEqual([7])
+  expect(await ask(large, `CMS.INCRBY sketch:${gib - 1} a 7`, `CMS.QUERY sketch:${gib - 1} a`)).toEqual([7])
 
   const pairs = Array.from({ length: 3000 }, (_, n) => [n, `member:${n}`]).flat()
   const digest = await ask(
@@ -53,7 +58,7 @@ test('a server holds 128 GiB, and a small one reads what it saves from beyond th
     ...['HSET', 'ZADD', 'SADD', 'RPUSH'].map(command => [command, command, ...pairs]),
     ['XADD', 'stream', '*', ...pairs],
     ...[2e3, 2e4, 2e5, 2e6, 4e7].map(size => `SETRANGE string:${size} ${size} x`),
-    ...sketches(129).map(([, key]) => `DEL ${key}`),
+    ...sketches(gib).map(([, key]) => `DEL ${key}`),
     'BGSAVE',
     'DEBUG DIGEST',
   )

@@ -19,17 +19,15 @@ import {
 import { ClusterServer, formCluster, untilAgreed } from '../../support/cluster.ts'
 import { stopAll } from '../../support/server-process.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { ask, at, directory, holdfast } from '../cli/tool.ts'
 import { untilHealthy } from '../deploy/running-up.ts'
 import { expectMoment, type Moment, Writer } from './writer.ts'
 
 const built = (...commit: string[]) =>
   execFileSync(join(here, 'test/released/build-last.sh'), commit, { encoding: 'utf8' }).trim()
-const [LAST, OLDER] = [built(), built('039cc481')]
-const RELEASES = [
-  ['the last release', LAST],
-  ['0.3.0', OLDER],
-]
+const LAST = built()
+const OLDER = '039cc481'
 const LOGIN = { username: 'app', password: 'pw' }
 
 const directives = (store: string) => [
@@ -122,8 +120,8 @@ async function upgradeAppliance(released: string): Promise<void> {
     await settle()
     moments.push(await writer.moment())
   }
-  await addUser(await settle(), 'by-old')
-  if ((await settle()) === first) await handOver(appliance)
+  await addUser(await untilWhole(appliance), 'by-old')
+  if ((await untilWhole(appliance)) === first) await handOver(appliance)
   await addUser(await settle(), 'by-new')
   await expectUsers(servers, 'by-old', 'by-new')
   moments.push(await writer.moment())
@@ -143,7 +141,7 @@ async function upgradeAppliance(released: string): Promise<void> {
 }
 
 test('sentinels with quorum writes, from the last release', () => upgradeAppliance(LAST))
-test('sentinels with quorum writes, from 0.3.0', { tags: 'release' }, () => upgradeAppliance(OLDER))
+test('sentinels with quorum writes, from 0.3.0', { tags: 'release' }, () => upgradeAppliance(built(OLDER)))
 
 async function upgradeCluster(released: string): Promise<void> {
   const store = `cluster-${basename(released)}`
@@ -192,9 +190,14 @@ async function upgradeCluster(released: string): Promise<void> {
 }
 
 test('a cluster, from the last release', () => upgradeCluster(LAST))
-test('a cluster, from 0.3.0', { tags: 'release' }, () => upgradeCluster(OLDER))
+test('a cluster, from 0.3.0', { tags: 'release' }, () => upgradeCluster(built(OLDER)))
 
-test.each(RELEASES)('%s reads the small files, and what it writes is no damage', async (_, released) => {
+withRepeats(
+  test,
+  [['the last release', []]],
+  [['0.3.0', [OLDER]]],
+)('%s reads the small files, and what it writes is no damage', async (_, commit) => {
+  const released = built(...commit)
   onTestFinished(stopAll)
   const config = directives(`files-${basename(released)}`).join('\n')
   const { process: server, id } = await ClusterServer.start('holdfast', [], { config })

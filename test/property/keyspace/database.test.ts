@@ -3,6 +3,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { expectSame } from '../../support/expect-same.ts'
+import { runsOfSuite } from '../../support/suite.ts'
 import { keyText, World } from './world.ts'
 
 /**
@@ -33,7 +34,7 @@ describe('a database', () => {
         world.verify()
         world.flush()
       }),
-      { numRuns: 25 },
+      { numRuns: runsOfSuite(25) },
     )
   })
 
@@ -87,7 +88,7 @@ describe('SCAN', () => {
         } while (cursor !== 0)
         for (const key of steady) if (!seen.has(key)) throw new Error(`unseen: ${key.slice(0, 60)}`)
       }),
-      { numRuns: 25 },
+      { numRuns: runsOfSuite(25) },
     )
   })
 
@@ -145,7 +146,7 @@ describe('a snapshot', () => {
         }
         world.flush()
       }),
-      { numRuns: 20 },
+      { numRuns: runsOfSuite(20) },
     )
   })
 })

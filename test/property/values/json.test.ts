@@ -6,6 +6,7 @@ import { JsonError } from '../../../server/values/json/limits.ts'
 import { JsonParser } from '../../../server/values/json/parse.ts'
 import { SeededRandom } from '../../simulation/world/random.ts'
 import { expectSame } from '../../support/expect-same.ts'
+import { runsOfSuite } from '../../support/suite.ts'
 import { ServerRoom } from '../../unit/commands/server-room.ts'
 
 const random = SeededRandom.fromState(Number(process.env.HOLDFAST_SEED ?? 1))
@@ -119,7 +120,7 @@ it('the parser takes what JSON.parse takes, with the same meaning', () => {
       // JSON.parse also takes numbers beyond the largest double.
       if (!/e\+?\d{3}/.test(text)) expect(ours).toEqual(tried(() => text, SyntaxError))
     }),
-    { numRuns: 3000 },
+    { numRuns: runsOfSuite(3000) },
   )
 })
 

@@ -4,6 +4,7 @@
 import type { Arbitrary } from 'fast-check'
 import { array, assert, constantFrom, integer, oneof, option, property, record, tuple } from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { runsOfSuite } from '../../support/suite.ts'
 import { ServerRoom } from '../../unit/commands/server-room.ts'
 import { idOf, idText, StreamModel } from './stream-model.ts'
 
@@ -215,7 +216,7 @@ describe.each([
         }
         expect(clear()).toBe(empty)
       }),
-      { numRuns: 60 },
+      { numRuns: runsOfSuite(60) },
     )
   })
 })
@@ -268,6 +269,6 @@ it('what is logged makes the same stream and groups, in words of Redis 7.2', () 
         expect(replicated(replica), line).toBe(replicated(primary))
       }
     }),
-    { numRuns: 60 },
+    { numRuns: runsOfSuite(60) },
   )
 })

@@ -6,6 +6,7 @@ import { NO_VALUE, parseValue, writeValue } from '../../../server/values/time-se
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { SeededRandom } from '../../simulation/world/random.ts'
 import { expectSame } from '../../support/expect-same.ts'
+import { runsOfSuite } from '../../support/suite.ts'
 import { ServerRoom } from '../../unit/commands/server-room.ts'
 import { leaked } from '../../unit/keyspace/snapshot-scene.ts'
 
@@ -187,7 +188,7 @@ it('a value is written with the fewest digits, and read back', () => {
       expectSame(Object.is(parseValue(bytes, 0, length), value), true)
       expectSame(digitsOf(bytes.latin1Slice(0, length)), digitsOf(String(value)))
     }),
-    { seed, numRuns: 2000 },
+    { seed, numRuns: runsOfSuite(2000) },
   )
   for (const text of ['', '-', '01', '1.', '.5', '+1', '1e', '1.2.3', '0x10', 'inf', '1e400', ' 1'])
     expect(parseValue(Buffer.from(text), 0, text.length), text).toBe(NO_VALUE)

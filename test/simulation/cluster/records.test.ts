@@ -7,6 +7,7 @@ import { adopt, type Role } from '../../../cli/cluster/records.ts'
 import { recover } from '../../../cli/cluster/recover.ts'
 import { removeNodes } from '../../../cli/cluster/shrink.ts'
 import { readNames } from '../../../cli/members/names.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { statusOf } from '../quorum/status.ts'
 import type { Machine } from '../world/machine.ts'
 import { expectWhole } from './formed.ts'
@@ -117,7 +118,11 @@ class Scene extends Shards {
   }
 }
 
-describe.each(['receipt', 'no'])('with quorum-writes %s', { tags: 'long' }, mode => {
+withRepeats(
+  describe,
+  ['receipt'],
+  ['no'],
+)('with quorum-writes %s', mode => {
   test('a primary, alive and then dead, is replaced under writes', async () => {
     const it = await new Scene(mode).create()
     for (const group of it.groups) it.expectVoters(group)

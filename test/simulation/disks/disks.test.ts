@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { runTask } from '../../../server/scheduler/task.ts'
 import { FileError } from '../../../shared/ports/files.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
 import { Appliance, SERVER_PORT } from '../scenarios/appliance.ts'
@@ -42,14 +43,22 @@ function testSite(kind: string): void {
     expect(() => holdTrial(SITES[kind](directives), trial, syncMs)).not.toThrow()
 
   test.each(Object.keys(TRIALS))('%s', trial => passes(['quorum-writes receipt'], trial))
-  test.each([HANGS, SLOW, DIES])('%s, in the mode fsync', trial =>
-    passes(['quorum-writes fsync'], trial, 300),
-  )
+  withRepeats(
+    test,
+    [DIES],
+    [HANGS, SLOW],
+  )('%s, in the mode fsync', trial => passes(['quorum-writes fsync'], trial, 300))
   test.each([HANGS, SLOW, DIES])('%s, without quorum writes', trial => passes([], trial))
-  test.each([HANGS, SLOW, DIES])('%s, with appendfsync always', trial =>
-    passes(['quorum-writes receipt', 'appendfsync always'], trial),
-  )
-  test.each([SLOW, DIES])('%s: 3 s for a sync', trial => passes(['quorum-writes receipt'], trial, 3000))
+  withRepeats(
+    test,
+    [HANGS],
+    [SLOW, DIES],
+  )('%s, with appendfsync always', trial => passes(['quorum-writes receipt', 'appendfsync always'], trial))
+  withRepeats(
+    test,
+    [DIES],
+    [SLOW],
+  )('%s: 3 s for a sync', trial => passes(['quorum-writes receipt'], trial, 3000))
 
   test.each([
     ['appendonly no', 'no'],
@@ -94,8 +103,7 @@ function testSite(kind: string): void {
   })
 }
 
-describe.each(Object.keys(SITES).slice(0, 1))('with %s', testSite)
-describe.each(Object.keys(SITES).slice(1))('with %s', { tags: 'long' }, testSite)
+describe.each(Object.keys(SITES))('with %s', testSite)
 
 test('with the timeouts of holdfast init, a hung disk costs no more', () => {
   expect(holdTrial(sentinelSite(appliance(['quorum-writes receipt'], 5000)), HANGS, 0)).toBeLessThan(3000)

@@ -1,15 +1,21 @@
 /* A few plans of each family with documents and indexes. `make sim` gives them to one seed in four. */
 import { expect, test } from 'vitest'
+import { withRepeats } from '../../support/suite.ts'
 import { FAMILIES, runPlan } from '../scenarios/run-plan.ts'
 import { report } from '../scenarios/shrink.ts'
 
-test.each<[mode: string, seed: number, 'quick' | 'slow']>([
-  ['async', 1, 'slow'],
-  ['quorum', 1, 'slow'],
-  ['quorum', 2, 'quick'],
-  ['cluster', 3, 'slow'],
-  ['cluster-quorum', 2, 'quick'],
-])('the %s seed %i keeps all rules with %s queries', async (mode, seed, documents) => {
+withRepeats(
+  test,
+  [
+    ['async', 1, 'slow'],
+    ['cluster-quorum', 2, 'quick'],
+  ],
+  [
+    ['quorum', 1, 'slow'],
+    ['quorum', 2, 'quick'],
+    ['cluster', 3, 'slow'],
+  ],
+)('the %s seed %i keeps all rules with %s queries', async (mode, seed, documents) => {
   const plan = { ...FAMILIES.get(mode)!(seed), documents }
   const outcome = await runPlan(plan)
   expect(outcome.violation, report(plan, outcome)).toBe(null)

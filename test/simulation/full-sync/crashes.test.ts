@@ -3,6 +3,7 @@
  * append only file. The primary takes writes all the time.
  */
 import { describe, expect, test } from 'vitest'
+import { withRepeats } from '../../support/suite.ts'
 import { stringAt } from '../checkers/data.ts'
 import { Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
@@ -32,7 +33,11 @@ describe.each([
   ['with quorum writes', trio('quorum-writes fsync', 3)],
   ['in a cluster', () => new Scene(1, [...LINES, 'quorum-writes receipt'])],
 ])('a replica %s', (_, deploy) => {
-  test.each(['kill', 'losePower'])('starts with data of the offset that it reports: %s', crash => {
+  withRepeats(
+    test,
+    ['losePower'],
+    ['kill'],
+  )('starts with data of the offset that it reports: %s', crash => {
     const { world, servers } = deploy()
     const [primary, replica] = servers
     const client = new VirtualClient(world, primary.host)

@@ -1,6 +1,7 @@
 /* The two operations of cli/members on real servers and sentinels. */
 import { describe, expect, test } from 'vitest'
 import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { PROCESS } from '../world/host.ts'
 import { Estate, hosts, sentinel, server } from './estate.ts'
 
@@ -102,23 +103,23 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     expectWhole(it, 4, 5, 6)
   })
 
-  test.each([2, 3, 4, 5, 6, 7])(
-    'a change outlasts a restart of the primary at order %i',
-    { tags: 'long' },
-    async at => {
-      const it = await Estate.founded(mode, at)
-      it.start(4)
-      it.beforeOrder = () => {
-        if (it.orders.length !== at) return
-        const primary = [...it.servers.values()].find(({ node }) => node.deployment.state === 'confirmed')
-        it.world.time.after(it.world.random.below(3), () => primary.kill())
-        it.world.time.after(4000, () => primary.boot())
-      }
-      await it.change(hosts(2, 3, 4))
-      it.world.run(20_000)
-      expectWhole(it, 2, 3, 4)
-    },
-  )
+  withRepeats(
+    test,
+    [3, 6],
+    [2, 4, 5, 7],
+  )('a change outlasts a restart of the primary at order %i', async at => {
+    const it = await Estate.founded(mode, at)
+    it.start(4)
+    it.beforeOrder = () => {
+      if (it.orders.length !== at) return
+      const primary = [...it.servers.values()].find(({ node }) => node.deployment.state === 'confirmed')
+      it.world.time.after(it.world.random.below(3), () => primary.kill())
+      it.world.time.after(4000, () => primary.boot())
+    }
+    await it.change(hosts(2, 3, 4))
+    it.world.run(20_000)
+    expectWhole(it, 2, 3, 4)
+  })
 
   test('servers that have only a backup from before the last founding go on with it, after consent', async () => {
     const it = await Estate.founded(mode)

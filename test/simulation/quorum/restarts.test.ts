@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { encodeRequest } from '../../../shared/resp/request.ts'
 import { unframed } from '../../support/frames.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { World } from '../world/world.ts'
@@ -255,35 +256,35 @@ describe('an uncommitted tail', () => {
     expect(it.settle(b)).toBe(1)
   })
 
-  test.each(['kill', 'losePower'])(
-    'nothing is lost by %s at any call to the disk during the return',
-    { tags: 'long' },
-    fault => {
-      let step = 0
-      for (let isReached = true; isReached && step < 200; step++) {
-        const it = new Scene('fsync')
-        const [a, b] = it.servers
-        it.leaveTail()
-        const stops = a.disk.stops.bind(a.disk)
-        let calls = 0
-        a.disk.stops = kind => {
-          if (calls++ !== step) return stops(kind)
-          a[fault]()
-          it.world.time.after(10, () => a.boot())
-          return false
-        }
-        a.boot()
-        it.world.run(500)
-        isReached = calls > step
-        a.disk.stops = stops
-        expect(it.settle(b), `step ${step}`).toBe(0)
-        expect(it.files(a, /\.cut-/).some(({ text }) => text.includes('uncommitted'))).toBe(true)
-        expect(it.count('may have lost writes that')).toBe(0)
+  withRepeats(
+    test,
+    ['losePower'],
+    ['kill'],
+  )('nothing is lost by %s at any call to the disk during the return', fault => {
+    let step = 0
+    for (let isReached = true; isReached && step < 200; step++) {
+      const it = new Scene('fsync')
+      const [a, b] = it.servers
+      it.leaveTail()
+      const stops = a.disk.stops.bind(a.disk)
+      let calls = 0
+      a.disk.stops = kind => {
+        if (calls++ !== step) return stops(kind)
+        a[fault]()
+        it.world.time.after(10, () => a.boot())
+        return false
       }
-      expect(step).toBeGreaterThan(20)
-      expect(step).toBeLessThan(200)
-    },
-  )
+      a.boot()
+      it.world.run(500)
+      isReached = calls > step
+      a.disk.stops = stops
+      expect(it.settle(b), `step ${step}`).toBe(0)
+      expect(it.files(a, /\.cut-/).some(({ text }) => text.includes('uncommitted'))).toBe(true)
+      expect(it.count('may have lost writes that')).toBe(0)
+    }
+    expect(step).toBeGreaterThan(20)
+    expect(step).toBeLessThan(200)
+  })
 })
 
 test('an append only file that gets its base between two leaders counts after a kill', () => {

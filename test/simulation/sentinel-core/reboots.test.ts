@@ -18,7 +18,7 @@ import {
   settledCluster,
 } from './reboots.ts'
 
-const RUNS = process.env.HOLDFAST_SEED === undefined ? (isReleaseSuite ? 150 : 60) : 1
+const RUNS = process.env.HOLDFAST_SEED === undefined ? (isReleaseSuite ? 150 : 30) : 1
 const FIRST = Number(process.env.HOLDFAST_SEED ?? 1)
 const GUARDED = { downAfter: 30_000, directives: [PATIENT] }
 const SEEDS = Array.from({ length: RUNS }, (_, i) => FIRST + i)

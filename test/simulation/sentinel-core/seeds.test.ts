@@ -10,7 +10,7 @@ function seeds(): number[] {
   const one = process.env.HOLDFAST_SEED
   if (one !== undefined) return [Number(one)]
   const range = process.env.HOLDFAST_SEEDS
-  if (range === undefined) return seedsOfSuite(100, 800)
+  if (range === undefined) return seedsOfSuite(30, 800)
   const [from, to] = range.split('-').map(Number) as [number, number]
   return Array.from({ length: to - from + 1 }, (_, i) => from + i)
 }

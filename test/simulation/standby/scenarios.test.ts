@@ -1,8 +1,13 @@
 /* A standby site follows, takes over as planned or by force, and the other comes back. */
 import { describe, expect, test } from 'vitest'
+import { withRepeats } from '../../support/suite.ts'
 import { Pair } from './pair.ts'
 
-describe.each(['optional', 'receipt', 'fsync'])('with quorum-writes %s', mode => {
+withRepeats(
+  describe,
+  ['optional', 'receipt'],
+  ['fsync'],
+)('with quorum-writes %s', mode => {
   test('the sites switch to and fro with every write, and without a full sync', () => {
     const it = Pair.joined(`quorum-writes ${mode}`)
     const { fullSyncs } = it

@@ -72,7 +72,12 @@ function install(): void {
 /** The output of helm and its exit code. */
 export function helm(...args: string[]): { code: number | null; text: string } {
   const cwd = root
-  const env = { ...process.env, HELM_CACHE_HOME: join(directory, 'cache'), KUBECONFIG: '/dev/null' }
+  const env = {
+    ...process.env,
+    HELM_CACHE_HOME: join(directory, 'cache'),
+    KUBECONFIG: '/dev/null',
+    GOGC: 'off',
+  }
   const { status, stdout, stderr, error } = spawnSync(tool('helm'), args, { cwd, env, encoding: 'utf8' })
   if (error) throw error
   return { code: status, text: stdout + stderr }

@@ -5,6 +5,7 @@ import { digestForm } from '../../../server/digest/digest-image.ts'
 import { ALL_KEYS, differingKeys, differingPrefixes, Tally } from '../../../server/digest/tally.ts'
 import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import { changesOfValues, NEW_VALUES } from '../../support/all-types.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 import { leaked, Subject } from '../keyspace/snapshot-scene.ts'
 
@@ -98,7 +99,11 @@ test.each([
   expect(one).toBe(other)
 })
 
-test.each([1, 2, 3])('they are those of the first moment, while large values change: seed %i', seed => {
+withRepeats(
+  test,
+  [1],
+  [2, 3],
+)('they are those of the first moment, while large values change: seed %i', seed => {
   const subject = new Subject(seed, MORE)
   subject.fill(1, 1500)
   subject.fill(0, 1500)

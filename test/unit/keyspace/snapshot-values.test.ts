@@ -4,11 +4,16 @@
 import { describe, expect, test } from 'vitest'
 import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { contents, leaked, PIECE, Subject, takeSnapshot, Written, WrittenCommands } from './snapshot-scene.ts'
 import { WorkerWritten } from './worker-written.ts'
 
 describe('a snapshot of big values', () => {
-  test.each([1, 2])('that change under it is what was there (seed %i)', seed => {
+  withRepeats(
+    test,
+    [1],
+    [2],
+  )('that change under it is what was there (seed %i)', seed => {
     const subject = new Subject(seed)
     const { keyspace } = subject
     subject.fill(0)
@@ -22,7 +27,11 @@ describe('a snapshot of big values', () => {
     expect(leaked(keyspace)).toBe(0)
   })
 
-  test.each([3, 4])('as commands is the same (seed %i)', seed => {
+  withRepeats(
+    test,
+    [3],
+    [4],
+  )('as commands is the same (seed %i)', seed => {
     const subject = new Subject(seed)
     const { keyspace } = subject
     subject.fill(0)

@@ -8,6 +8,7 @@ import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import type { StreamPlace } from '../../../server/persistence/rdb-start.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 import { contents, Subject, Written } from '../keyspace/snapshot-scene.ts'
 import { FULL, load, roomWith, SavingScene } from './saving-scene.ts'
@@ -16,34 +17,35 @@ const MIB = 1024 * 1024
 const digest = (room: ServerRoom): string => contents(room.server.keyspace)
 
 describe('a background save', () => {
-  test.each([1, 2, 3, 4])(
-    'holds the data as it was at its start, whatever changes meanwhile, seed %i',
-    seed => {
-      const subject = new Subject(seed)
-      const { random, room } = subject
-      room.usPerLook = 300
-      subject.fill(0)
-      subject.fill(1)
-      const scene = new SavingScene(room)
-      // A FLUSHALL among the changes would cancel the save.
-      scene.persistence.replaced = () => {}
-      const then = digest(room)
-      scene.persistence.saver.begin()
-      let slices = 0
-      while (!scene.file.committing) {
-        for (let n = random.below(4); n > 0; n--) subject.change()
-        const waits = !scene.persistence.slice()
-        if (!scene.file.committing && (waits || random.below(3) === 0)) scene.drain()
-        slices++
-      }
-      for (let n = 0; n < 20; n++) subject.change()
-      expect(scene.saved).toBeUndefined()
-      scene.drain()
-      expect(slices).toBeGreaterThan(10)
-      expect(digest(room)).not.toBe(then)
-      expect(digest(roomWith(scene.saved!))).toBe(then)
-    },
-  )
+  withRepeats(
+    test,
+    [1],
+    [2, 3, 4],
+  )('holds the data as it was at its start, whatever changes meanwhile, seed %i', seed => {
+    const subject = new Subject(seed)
+    const { random, room } = subject
+    room.usPerLook = 300
+    subject.fill(0)
+    subject.fill(1)
+    const scene = new SavingScene(room)
+    // A FLUSHALL among the changes would cancel the save.
+    scene.persistence.replaced = () => {}
+    const then = digest(room)
+    scene.persistence.saver.begin()
+    let slices = 0
+    while (!scene.file.committing) {
+      for (let n = random.below(4); n > 0; n--) subject.change()
+      const waits = !scene.persistence.slice()
+      if (!scene.file.committing && (waits || random.below(3) === 0)) scene.drain()
+      slices++
+    }
+    for (let n = 0; n < 20; n++) subject.change()
+    expect(scene.saved).toBeUndefined()
+    scene.drain()
+    expect(slices).toBeGreaterThan(10)
+    expect(digest(room)).not.toBe(then)
+    expect(digest(roomWith(scene.saved!))).toBe(then)
+  })
 
   test('pauses while the disk is behind, and goes on when there is room', () => {
     const scene = new SavingScene()

@@ -4,6 +4,7 @@
 import { describe, expect, test } from 'vitest'
 import { VirtualDisk } from '../../../simulation/world/disk.ts'
 import { SeededRandom } from '../../../simulation/world/random.ts'
+import { runsOfSuite } from '../../../support/suite.ts'
 import { AofRoom, loaded } from './aof-room.ts'
 
 describe('crashes', () => {
@@ -78,22 +79,22 @@ describe('crashes', () => {
   }
 
   test('always: every acknowledged write is there, and all before it', () => {
-    for (let seed = 1; seed <= 60; seed++) course(seed, 'always')
+    for (let seed = 1; seed <= runsOfSuite(60); seed++) course(seed, 'always')
   })
 
   test('always: so it is when the disk is full now and then, and fails to sync', { tags: 'long' }, () => {
-    for (let seed = 101; seed <= 160; seed++) course(seed, 'always', true)
+    for (let seed = 101; seed <= 100 + runsOfSuite(60); seed++) course(seed, 'always', true)
   })
 
   test('so it is where times are told and bases are commands', { tags: 'long' }, () => {
     const more = { 'aof-timestamp-enabled': 'yes', 'aof-use-rdb-preamble': 'no' }
-    for (let seed = 301; seed <= 340; seed++) {
+    for (let seed = 301; seed <= 300 + runsOfSuite(40); seed++) {
       course(seed, seed % 3 === 0 ? 'everysec' : 'always', seed % 3 !== 0, seed % 3 === 0, more)
     }
   })
 
   test('switched on and off at any moment, it is always the data as it was at one moment', () => {
-    for (let seed = 201; seed <= 240; seed++) {
+    for (let seed = 201; seed <= 200 + runsOfSuite(40); seed++) {
       const random = SeededRandom.fromState(seed)
       const disk = new VirtualDisk(random)
       const it = new AofRoom(disk)
@@ -124,10 +125,11 @@ describe('crashes', () => {
   test('everysec and no: when only the process is killed every acknowledged write is there', {
     tags: 'long',
   }, () => {
-    for (let seed = 301; seed <= 400; seed++) course(seed, seed % 2 === 0 ? 'everysec' : 'no', false, true)
+    for (let seed = 301; seed <= 300 + runsOfSuite(100); seed++)
+      course(seed, seed % 2 === 0 ? 'everysec' : 'no', false, true)
   })
 
   test('everysec and no: what is there is the data as it was at one moment', () => {
-    for (let seed = 1; seed <= 30; seed++) course(seed, seed % 2 === 0 ? 'everysec' : 'no')
+    for (let seed = 1; seed <= runsOfSuite(30); seed++) course(seed, seed % 2 === 0 ? 'everysec' : 'no')
   })
 })
