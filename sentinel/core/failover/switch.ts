@@ -68,7 +68,10 @@ export function replacePrimary(step: Step, master: Master, host: string, port: n
   }
   if (!old.isRemote && !sameAddress(state, old.host, old.port, host, port)) {
     const oldKey = addressKey(old.host, old.port)
+    // It may have become a replica during the failover, and be promoted by another before its next INFO.
+    const replicaRunId = old.roleReported === 'slave' ? old.replicaRunId : ''
     resetInstance(old, 'slave', oldKey, step.now)
+    old.replicaRunId = replicaRunId
     if (ours) old.demotedAt = step.now
     master.replicas.set(oldKey, old)
   } else {

@@ -3,6 +3,8 @@
  * confirms the configuration, but not when it was our replica until somebody else promoted it.
  */
 import { beforeEach, expect, test } from 'vitest'
+import { Step } from '../../../../sentinel/core/context.ts'
+import { replacePrimary } from '../../../../sentinel/core/failover/switch.ts'
 import { createInstance } from '../../../../sentinel/core/state.ts'
 import type { Instance } from '../../../../sentinel/core/types.ts'
 import { Core } from './harness.ts'
@@ -50,6 +52,21 @@ test('one that was our replica in this life waits for 8 s, as in Redis', () => {
   rogue.roleReportedTime = core.now - 8001
   core.tick()
   expect(demoted()).toBe(true)
+})
+
+test('so does a former primary that was a replica before our failover ended', () => {
+  const { master } = core
+  const former = master.primary
+  Object.assign(former, { roleReported: 'slave', replicaRunId: former.runId })
+  master.configIsOurs = true
+  replacePrimary(new Step(core.state, core.now), master, rogue.host, rogue.port)
+  rogue.infoRefresh = core.now
+  former.roleReported = 'master'
+  core.tick()
+  expect(core.told().join()).not.toContain('+convert-to-slave')
+  former.roleReportedTime = core.now - 8001
+  core.tick()
+  expect(core.told().join()).toContain('+convert-to-slave slave 10.0.0.1:6379')
 })
 
 test('our primary under another address is left alone', () => {
