@@ -157,7 +157,12 @@ export class ShardHistory {
   async survey(): Promise<{ periods: Period[]; damage: string[] }> {
     await this.list(this.hours)
     const { periods, orphans } = this.timelines.survey(this.snapshots, this.holes)
-    return { periods, damage: orphans.map(orphan => `${this.lackBefore(orphan)}.`) }
+    // Retention deletes the log before the first snapshot. After a clock was set back, another seems the first.
+    const firsts = this.facts
+      .filter(({ kind }) => kind === 'start')
+      .flatMap(start => this.snapshots.find(({ timeMs }) => timeMs >= start.timeMs) ?? [])
+    const damaged = orphans.filter(orphan => snapshotsWithin(orphan, firsts).length === 0)
+    return { periods, damage: damaged.map(orphan => `${this.lackBefore(orphan)}.`) }
   }
 
   async read(segment: Segment): Promise<{ index: SegmentIndex; log: Uint8Array }> {

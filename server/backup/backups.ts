@@ -195,6 +195,7 @@ export class Backups implements Member {
     const isReplica = this.parts.replication.isReplica()
     this.isClosed &&= server.shuttingDown
     if (server.loading || this.isClosed) return
+    this.parts.identity.renew()
     if (server.divergence.command !== null) return this.forget()
     if (this.held.spool.isDamaged) this.giveUp()
     this.bound()

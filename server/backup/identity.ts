@@ -13,10 +13,20 @@ import { isShardFolder, isUnsharded, suffixOf, UNSHARDED } from './layout.ts'
 
 export const STATE_FILE = 'backup.state'
 
+interface State {
+  readonly folder: string
+  readonly place: string
+  readonly origin: string | null
+}
+
 /** The file is one line: the folder, the hash of the place, the origin or `-`, and the checksum. */
-export function parseState(text: string): { folder: string; place: string; origin: string | null } | null {
+export function parseState(text: string): State | null {
   const [folder = '', place = '', origin = ''] = text.match(/[\w.]+/g) ?? []
   return isShardFolder(folder) ? { folder, place, origin: isShardFolder(origin) ? origin : null } : null
+}
+
+function formatState({ folder, place, origin }: State): string {
+  return `${folder} ${place} ${origin ?? '-'} `
 }
 
 function hashOf(text: string): string {
@@ -37,8 +47,9 @@ export class Identity {
   origin: string | null
   private readonly server: Server
   private readonly file: CheckedFile
-  /** The folder that this process has saved. */
-  private saved: string | null = null
+  /** What the file says or is to say, before its checksum; null if there is no file. */
+  private line: string | null = null
+  private hasSaved = false
 
   /** Before the server has written any file. */
   constructor(server: Server, files: Files, hostName: string, isCluster: boolean) {
@@ -47,11 +58,10 @@ export class Identity {
     const port = store.number('port') || store.number('tls-port')
     const path = (): string => files.resolve(STATE_FILE)
     this.server = server
-    this.file = new CheckedFile(server, files, {
-      path,
-      around: () => [`${this.saved} ${this.place} ${this.origin ?? '-'} `],
-    })
-    const state = parseState(this.read(path()) ?? '')
+    this.file = new CheckedFile(server, files, { path, around: () => [this.line!] })
+    const text = this.read(path())
+    const state = parseState(text ?? '')
+    if (text !== null) this.line = state === null ? '- ' : formatState(state)
     this.placeText = `${hostName}:${port}${announced && ` (${announced})`} in ${files.resolve('.')}`
     this.place = hashOf(this.placeText)
     this.ownSuffix = `.${server.runId.slice(-8)}`
@@ -76,7 +86,7 @@ export class Identity {
         'neither it nor its twin is sound',
         "The server takes its primary's folder, or begins one.",
       )
-      return null
+      return ''
     }
   }
 
@@ -84,8 +94,18 @@ export class Identity {
   follow(folder: string): void {
     if (this.suffix === '' && isUnsharded(folder)) this.origin = UNSHARDED
     this.suffix = suffixOf(folder)
-    if (folder === this.saved) return
-    this.saved = folder
+    this.save(formatState({ folder, place: this.place, origin: this.origin }))
+  }
+
+  /** A server that gets no mark, as in a standby, saves what it has read: only that repairs damage. */
+  renew(): void {
+    if (this.line !== null) this.save(this.line)
+  }
+
+  private save(line: string): void {
+    if (this.hasSaved && line === this.line) return
+    this.hasSaved = true
+    this.line = line
     this.file.save(failure => {
       if (failure !== null) this.server.logger.warning(`Backup: can't write ${STATE_FILE}: ${failure}.`)
     })

@@ -20,4 +20,14 @@ export const rules: Rule[] = [
     /the closed connections: .*missed-messages/,
     ['server/engine/host.ts', 'isBySentinel && isHandingOver', 'false'],
   ),
+  mend('a server that gets no backup mark repairs its backup.state', /the damage/, [
+    'server/backup/backups.ts',
+    'this.parts.identity.renew()',
+    '',
+  ]),
+  mend('a clock that is set back does not make the beginning of a history look damaged', /the damage/, [
+    'cli/backups/shard-history.ts',
+    'snapshotsWithin(orphan, firsts).length === 0',
+    'true',
+  ]),
 ]

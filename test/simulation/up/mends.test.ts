@@ -1,5 +1,7 @@
 /* For each rule in test/rules/areas/up-finds.ts, the events that need it. */
 import { expect, test } from 'vitest'
+import { parseState } from '../../../server/backup/identity.ts'
+import { deployment as withBackups } from '../backup/deployment.ts'
 import { start } from '../proxy/start.ts'
 import { VirtualClient } from '../world/client.ts'
 import { VirtualMedium } from '../world/medium.ts'
@@ -62,4 +64,24 @@ test("a proxy's subscriber outlasts a handover of whose end the sentinel hears f
   ask('PUBLISH a later')
   world.run(50)
   expect(client.replies.join()).toContain('later')
+})
+
+test('a server that gets no backup mark repairs its backup.state', () => {
+  const { info, servers, world } = withBackups('', 2)
+  const { disk } = servers[1]
+  const before = parseState(disk.text('backup.state'))
+  for (const server of servers) server.kill()
+  new VirtualMedium(disk).truncate('backup.state', 19)
+  servers[1].boot()
+  world.run(2500)
+  expect(info(servers[1]), 'the damage').toMatchObject({ damage_found: '1', damage_unrepaired: '0' })
+  expect(parseState(disk.text('backup.state'))).toEqual(before)
+})
+
+test('a clock that is set back does not make the beginning of a history look damaged', async () => {
+  const { churn, history, primary } = withBackups('backup-snapshot-interval 1s', 3)
+  churn(4)
+  primary.skewMs = -3_600_000
+  churn(4)
+  expect((await (await history()).survey()).damage, 'the damage').toEqual([])
 })
