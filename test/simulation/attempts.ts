@@ -45,6 +45,8 @@ const SIGNS: Record<string, RegExp> = {
   eviction: /maxmemory-policy allkeys.*: \+OK/,
   'long commands': /(LPUSH|LLEN) .*: :\d|SAVE: \+OK/,
   'hung disk': /a call has hung/,
+  users: /ACL DELUSER.*: :1/,
+  'replace node': /has left the cluster/,
   scripts: /a client sends a script/,
   'CLIENT QUORUM': /a client switches/,
   'large values': /a client sends a large value/,

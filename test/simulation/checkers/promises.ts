@@ -7,10 +7,12 @@
  *   a server that had lost it in a crash was a primary.
  * - A write that was refused is nowhere, and none is there twice.
  *
- * A disk owes nothing from before a full sync, or from before its append only file was switched off or on.
+ * A disk owes nothing from before a full sync, or from before its append only file was switched off or on. A
+ * damaged one owes nothing at all.
  */
 import type { Appliance } from '../scenarios/appliance.ts'
 import type { HistoryWatch, Write } from '../scenarios/application.ts'
+import { harmedDisks } from '../scenarios/strains.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
 import { count, type Tally } from './excuses.ts'
@@ -43,6 +45,7 @@ interface Debt {
 
 export class PromiseChecker implements HistoryWatch {
   readonly writes: Write[] = []
+  readonly attempts: HistoryWatch['attempts'] = []
   readonly successions: Successions
   private readonly appliance: Appliance
   private readonly sent = new Map<Write, Before[]>()
@@ -64,7 +67,7 @@ export class PromiseChecker implements HistoryWatch {
     const journal = journalOf(server)
     this.successions.started(server)
     const newEra = (): void => void this.eras.set(disk, this.era(disk) + 1)
-    if (!store.bool('appendonly')) newEra()
+    if (!store.bool('appendonly') || harmedDisks.has(disk)) newEra()
     for (const { id, era, powerLosses, why, survivesPowerLoss } of this.debts.get(disk) ?? []) {
       if (era !== this.era(disk) || (powerLosses !== disk.powerLosses && !survivesPowerLoss)) continue
       demand(
@@ -131,6 +134,8 @@ export class PromiseChecker implements HistoryWatch {
 
   /** With the journal that all servers have at the end. */
   finish(journal: string, tally: Tally): void {
+    const rest = this.writes.reduce((text, { id }) => text.replaceAll(id, ''), journal)
+    demand(rest === '', 'wrong value', () => `nobody has written ${tail(rest)}`)
     for (const write of this.writes) {
       const { id, outcome, server } = write
       const at = journal.indexOf(id)

@@ -16,15 +16,35 @@ import { demand } from './violation.ts'
 const FAILED_MS = 3000
 /** A verdict that has only just become healthy may be right: the clients have yet to notice. */
 const NOTICE_MS = 1000
+/** A look takes the whole INFO of each server. */
+const LOOK_EVERY_MS = 200
 
 /** The hosts that are primaries by some observer's healthy verdict. */
 type Look = () => string[]
+
+/** For clients that keep no history of lists: a write has just ended. */
+export function attemptAt(
+  { host, world }: Machine,
+  list: string,
+  invokedAt: number,
+  isDone: boolean,
+): Operation {
+  const request = { client: 'a client', server: host, list, invokedAt, completedAt: world.time.now }
+  return {
+    ...request,
+    kind: 'append',
+    element: 'an ID',
+    promised: true,
+    outcome: isDone ? 'acknowledged' : 'unknown',
+  }
+}
 
 export class VerdictChecker {
   private readonly look: Look
   private readonly operations: readonly Operation[]
   private readonly isWatched: (operation: Operation) => boolean
   private read = 0
+  private restsUntil = 0
   private servedAt: number | null = null
   /** By host: since when it has been the primary of a healthy verdict at each look. */
   private healthySince = new Map<string, number>()
@@ -38,6 +58,8 @@ export class VerdictChecker {
 
   /** At each step of the run. */
   check(now: number): void {
+    if (now < this.restsUntil) return
+    this.restsUntil = now + LOOK_EVERY_MS
     for (const each of this.operations.slice(this.read)) {
       if (each.kind !== 'append' || !each.promised || !this.isWatched(each)) continue
       this.servedAt ??= each.invokedAt
@@ -46,7 +68,7 @@ export class VerdictChecker {
     }
     this.read = this.operations.length
     const silentMs = now - (this.servedAt ?? now)
-    const primaries = silentMs >= FAILED_MS - NOTICE_MS ? this.look() : []
+    const primaries = this.failed.length > 0 && silentMs >= FAILED_MS - NOTICE_MS ? this.look() : []
     this.healthySince = new Map(primaries.map(host => [host, this.healthySince.get(host) ?? now]))
     for (const [host, since] of this.healthySince) {
       const write = this.failed.findLast(each => each.server === host && each.invokedAt >= since)

@@ -6,7 +6,7 @@ import type { Machine } from '../world/machine.ts'
 
 export class QuorumShards extends Shards {
   /** The shard to which each disk belongs; disks may change their machines. */
-  private readonly homes = new Map<VirtualDisk, number>()
+  readonly homes = new Map<VirtualDisk, number>()
 
   constructor(seed: number, setup: ClusterSetup) {
     super(seed, setup)

@@ -2,6 +2,7 @@
  * A cluster with quorum writes serves clients through faults and migrations. Their history is judged at the
  * end.
  */
+import type { Done } from '../attempts.ts'
 import { listAt } from '../checkers/data.ts'
 import { count } from '../checkers/excuses.ts'
 import { checkLists, costOf } from '../checkers/lists.ts'
@@ -12,6 +13,7 @@ import { checkWriters } from '../checkers/writers.ts'
 import { commandsWith } from '../cluster/commands.ts'
 import { migrationsAt, movementAmong, OUTCOMES } from '../cluster/observer.ts'
 import { type Grounds, Operator, PATIENCE_MS } from '../cluster/operator.ts'
+import { RUN_FAULTS } from '../cluster/run-faults.ts'
 import { idOf, slotOf } from '../cluster/shards.ts'
 import { formAndFound } from '../cluster/tool.ts'
 import { TRIAL_SYNC_MS } from '../disks/plan.ts'
@@ -24,7 +26,6 @@ import { Damage } from '../quorum/damage.ts'
 import { elementsOf } from '../quorum/list-client.ts'
 import { checkCalm } from '../scenarios/long-commands.ts'
 import { type Hooks, RESTART_MS, Run } from '../scenarios/run.ts'
-import { isStrain } from '../scenarios/strains.ts'
 import type { Machine } from '../world/machine.ts'
 import { longKeysAt } from '../world/work.ts'
 import { AMBUSH_MAX_MS, SHARD_FAULTS } from './faults.ts'
@@ -64,7 +65,7 @@ export class ShardRun extends Run<ShardPlan> {
       ...plan.setup.directives,
     ]
     const shards = new QuorumShards(plan.seed, { ...plan.setup, directives })
-    super(shards.world, plan, hooks)
+    super(shards.subject, plan, hooks)
     this.shards = shards
     this.lists = [...shards.keys.slice(0, 2), KEY_LIST]
     this.losses = new Losses(this.allLists)
@@ -87,15 +88,24 @@ export class ShardRun extends Run<ShardPlan> {
       if (subcommand === 'ACCEPT-LOSS') this.damageAt(server).accepted()
       if (subcommand === 'SETSLOT') this.journal.moves++
     }
-    const commands = commandsWith('list', plan)
-    for (const server of shards.servers) {
-      server.commands = commands
-      server.onCreate = node => hooks.created?.(node, server)
-      server.onExit = () => shards.bootIn(server, RESTART_MS)
-      server.onReady = () => this.damageAt(server).started(server)
-      server.onEnd = () => this.damageAt(server).ended(server)
-      server.onPowerLoss = () => this.damageAt(server).lostPower(server)
-    }
+    for (const server of shards.servers) this.supervise(server)
+    this.audit([...this.lists, ...this.lists.map(largeListOf)], this.journal.operations)
+  }
+
+  private supervise(server: Machine): void {
+    server.commands = commandsWith('list', this.plan)
+    server.onCreate = node => this.hooks.created?.(node, server)
+    server.onExit = () => this.shards.bootIn(server, RESTART_MS)
+    server.onReady = () => this.damageAt(server).started(server)
+    server.onEnd = () => this.damageAt(server).ended(server)
+    server.onPowerLoss = () => this.damageAt(server).lostPower(server)
+  }
+
+  private replace(old: Machine): Done {
+    return this.operator.replace(old, server => {
+      this.shards.homes.set(server.disk, this.shards.shardOf(old))
+      this.supervise(server)
+    })
   }
 
   protected acknowledged(): number {
@@ -139,7 +149,9 @@ export class ShardRun extends Run<ShardPlan> {
     )
     const scene = { shards, journal, lists: lists.slice(0, -1), keyList: KEY_LIST, operator }
     const lastEnd = this.schedule(plan.faults, (kind, dice, ms) =>
-      isStrain(kind) ? shards.strain(kind, dice, ms) : SHARD_FAULTS[kind]({ ...scene, dice, ms }),
+      kind === 'replace node'
+        ? this.replace(dice.pick(shards.servers))
+        : (SHARD_FAULTS[kind] ?? RUN_FAULTS[kind])({ ...scene, dice, ms }),
     )
     const end = lastEnd + AMBUSH_MAX_MS
     for (; world.time.now <= end; await this.step()) this.attend(0)
@@ -155,7 +167,7 @@ export class ShardRun extends Run<ShardPlan> {
     for (const client of this.clients) client.stop()
     documents?.stop()
     await this.until(() => (this.clients.every(({ isStopped }) => isStopped) ? null : 'a client hangs'))
-    await this.until(() => this.unrest() ?? this.strayKeys() ?? documents?.unrest() ?? null)
+    await this.settle(() => this.unrest() ?? this.strayKeys() ?? documents?.unrest() ?? null)
     documents?.check(this.tally)
     const writers = lists.flatMap(list => checkWriters(journal.operations.filter(each => each.list === list)))
     count(this.tally, 'accepted loss', costOf(journal.operations, loss))

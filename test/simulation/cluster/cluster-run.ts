@@ -3,12 +3,15 @@
  * again.
  */
 
+import type { Done } from '../attempts.ts'
 import { stringAt } from '../checkers/data.ts'
 import { demand, type Violation } from '../checkers/violation.ts'
 import { ledgerKeeper } from '../documents/keepers.ts'
 import { Workload } from '../documents/workload.ts'
 import { type Hooks, RESTART_MS, Run } from '../scenarios/run.ts'
-import { isStrain, type Strain } from '../scenarios/strains.ts'
+import type { Strain } from '../scenarios/strains.ts'
+import type { Machine } from '../world/machine.ts'
+import type { SeededRandom } from '../world/random.ts'
 import { commandsWith } from './commands.ts'
 import { Judge } from './judge.ts'
 import { ghostsAmong, hasSlots, migrationsAt, movementAmong, OUTCOMES, primaryIdOf } from './observer.ts'
@@ -37,6 +40,7 @@ const DAMAGING: readonly Kind[] = [
   'eviction',
   'empty disk',
   'lost data',
+  'damaged file',
   'full disk',
   'failing fsync',
   'config change',
@@ -48,28 +52,29 @@ export class ClusterRun extends Run<ClusterPlan> {
   private readonly judge: Judge
   private readonly operator: Operator
   private readonly clients = new Map<string, Traffic>()
+  private readonly wiretap = new Wiretap()
   private readonly emptied: Scene['emptied'] = []
 
   constructor(plan: ClusterPlan, hooks: Hooks) {
     const { seed, setup } = plan
     const shards = new Shards(seed, { ...setup, directives: [...TIMEOUTS, ...setup.directives] })
-    super(shards.world, plan, hooks)
-    const wiretap = new Wiretap()
-    const commands = commandsWith('string', plan)
+    super(shards.subject, plan, hooks)
     this.shards = shards
     this.judge = new Judge(shards)
     this.operator = new Operator(shards, this.grounds(), this.tally)
-    for (const server of shards.servers) {
-      server.commands = commands
-      server.onCreate = node => {
-        hooks.created?.(node, server)
-        wiretap.listenTo(server)
-        if (this.has(['eviction'])) this.judge.hearEvictions(server)
-      }
-      this.judge.watch(server)
-      // A node that cannot write its file does not start.
-      server.onExit = () => shards.bootIn(server, RESTART_MS)
+    for (const server of shards.servers) this.supervise(server)
+  }
+
+  private supervise(server: Machine): void {
+    server.commands = commandsWith('string', this.plan)
+    server.onCreate = node => {
+      this.hooks.created?.(node, server)
+      this.wiretap.listenTo(server)
+      if (this.has(['eviction'])) this.judge.hearEvictions(server)
     }
+    this.judge.watch(server)
+    // A node that cannot write its file does not start.
+    server.onExit = () => this.shards.bootIn(server, RESTART_MS)
   }
 
   protected acknowledged(): number {
@@ -106,11 +111,10 @@ export class ClusterRun extends Run<ClusterPlan> {
     const documents = plan.documents && new Workload(ledgerKeeper(shards, judge), plan, () => mayDelete)
     for (const tag of shards.keys) clients.set(tag, new Traffic(shards, judge, tag))
     const lastEnd = this.schedule(plan.faults, (kind, dice, ms) => {
-      const scene = { shards, operator, clients, emptied, dice, ms }
       judge.reigns.hasAccident ||= isAccident(kind)
-      const done = isStrain(kind) ? shards.strain(kind, scene.dice, ms) : RUN_FAULTS[kind](scene)
-      if (isStrain(kind)) for (const client of clients.values()) client.hurry()
-      return done
+      if (kind !== 'replace node') return RUN_FAULTS[kind]({ shards, operator, clients, emptied, dice, ms })
+      const old = dice.pick(shards.servers)
+      return hasSlots(shards.primaryOf(old)) ? operator.replace(old, server => this.supervise(server)) : null
     })
     const end = lastEnd + STRIKE_MS + 1
     while (world.time.now < end) await this.step()
@@ -125,13 +129,20 @@ export class ClusterRun extends Run<ClusterPlan> {
     for (const client of clients.values()) client.stop()
     documents?.stop()
     const busy = () => (clients.values().every(({ isStopped }) => isStopped) ? null : 'a client hangs')
-    await this.until(() => busy() ?? this.unrest() ?? documents?.unrest() ?? null)
+    await this.settle(() => busy() ?? this.unrest() ?? documents?.unrest() ?? null)
     judge.verdict(plan.setup.directives.includes('appendfsync always') && !this.has(DAMAGING), this.tally)
     documents?.check(this.tally)
     const strings = [...judge.ledger.keys].map(key => [key, stringAt(shards.owner(key)!.node, key)])
     this.moveOnceMore()
     this.ending = { servers: shards.servers, strings, hasLoss: true }
     return []
+  }
+
+  protected override strain(kind: Strain, dice: SeededRandom, ms: number): Done {
+    this.judge.reigns.hasAccident ||= isAccident(kind)
+    const done = super.strain(kind, dice, ms)
+    for (const client of this.clients.values()) client.hurry()
+    return done
   }
 
   /** Nothing that the faults have left stands in the way of a migration. */
@@ -164,6 +175,7 @@ export class ClusterRun extends Run<ClusterPlan> {
   }
 
   protected look(): void {
+    for (const { verdicts } of this.clients.values()) verdicts.check(this.world.time.now)
     this.judge.moves.look(this.operator.isBusy)
   }
 

@@ -50,7 +50,10 @@ export class Ledger {
   /** The writes in the data of a server's current or last process. */
   heldBy(server: Machine): Set<Write> {
     const ids = [...this.keys].flatMap(key => idsAt(server, key))
-    return new Set(ids.map(id => this.writes[Number(id.slice(1))]!))
+    const held = ids.map(id => this.writes[Number(id.slice(1))]!)
+    const odd = ids.find((id, at) => held[at]?.id !== id)
+    demand(odd === undefined, 'wrong value', () => `${server.host} has ${odd}, which nobody has written`)
+    return new Set(held)
   }
 
   /** At the end. `mustSurvive`: nothing excuses the loss of this write. */

@@ -12,6 +12,7 @@ import { removeNodes } from '../../../cli/cluster/shrink.ts'
 import { stoppedShards, UNASSIGNED } from '../../../cli/cluster/stops.ts'
 import { heardFrom, membersOf, shardOf } from '../../../cli/cluster/view.ts'
 import { Mistake } from '../../../cli/mistake.ts'
+import type { Done } from '../attempts.ts'
 import { count, type Step, type Tally } from '../checkers/excuses.ts'
 import { demand } from '../checkers/violation.ts'
 import type { VirtualDisk } from '../world/disk.ts'
@@ -31,6 +32,7 @@ import { startTool } from './tool.ts'
 /** For this long the operator waits for the cluster to help itself. */
 export const PATIENCE_MS = 5000
 const BETWEEN_STEPS_MS = 500
+const START_MS = 50
 
 /** What the faults of a run have done, as far as the operator needs to know. */
 export interface Grounds {
@@ -57,6 +59,8 @@ export class Operator {
   private crash: unknown = null
   /** Whether `fix` has had its turn with the blank nodes. */
   private hasTriedFix = false
+  /** It is repeated until it has succeeded, and is null then. A run has at most one. */
+  private replacement: ((cluster: LiveCluster) => Promise<void>) | null | undefined
   private ownerlessSince: number | null = null
 
   constructor(shards: Shards, grounds: Grounds, tally: Tally) {
@@ -72,6 +76,7 @@ export class Operator {
   /** Null if nothing is left to do. */
   get unfinished(): string | null {
     if (this.isBusy) return 'a tool is running'
+    if (this.replacement) return 'a node is not replaced yet'
     const [ghost] = ghostsAmong(this.shards.servers)
     if (ghost !== undefined) return `${ghost} is not forgotten`
     return this.homeless().length > 0 ? `${this.homeless()[0]!.host} is in no shard` : null
@@ -107,6 +112,29 @@ export class Operator {
     })
   }
 
+  /** Adds a new node, which `equip` prepares, to the shard of `old`, and removes that. */
+  replace(old: Machine, equip: (server: Machine) => void): Done {
+    if (this.isBusy || this.replacement !== undefined || !old.isReady || this.blank.has(old.disk)) return null
+    const { servers } = this.shards
+    const [server, id, oldDisk] = [this.shards.addServer(), idOf(old), old.disk]
+    let newDisk: VirtualDisk | null = server.disk
+    equip(server)
+    server.boot()
+    this.replacement = async cluster => {
+      await cluster.ports.sleep(START_MS)
+      const [comer, leaver] = [newDisk, oldDisk].map(disk => servers.find(each => each.disk === disk))
+      const home = comer && (leaver ?? this.grounds.homeOf(comer) ?? old)
+      if (home) await addReplica(cluster, { host: comer.host, port: PORT }, idOf(home))
+      newDisk = null
+      if (leaver) await removeNodes(cluster, [id])
+      const at = servers.findIndex(each => each.disk === oldDisk)
+      if (at >= 0) servers.splice(at, 1)[0]!.kill()
+      this.replacement = null
+    }
+    this.run(this.replacement)
+    return `${old.host} by ${server.host}`
+  }
+
   /** Called a few times a second. `waitedMs`: since the faults have ended; 0 before. */
   attend(waitedMs: number): void {
     const { grounds, shards } = this
@@ -121,6 +149,7 @@ export class Operator {
     else if (ghosts.length + this.homeless().length > 0) this.readmit(ghosts)
     else if (isLate && this.hasOwnerlessSlots())
       this.take('fix --accept-loss unassigned', cluster => recover(cluster, [UNASSIGNED]))
+    else if (this.replacement) this.run(this.replacement)
     else if (servers.some(server => openSlotsAt(server).length > 0) && grounds.mayLeaveSlotsOpen()) {
       if (shards.illness() === null) this.take('fix: open slots', cluster => recover(cluster, []))
     }

@@ -24,7 +24,7 @@ const HARMLESS = ['reshard', 'memory limit', 'eviction', 'scripts'] as const
 
 /** Until the first such fault, no acknowledged write may be lost but by eviction. */
 export function isAccident(kind: ClusterFaultKind | Strain): boolean {
-  return ![...PLANNED, ...HARMLESS].some(each => each === kind)
+  return ![...PLANNED, ...HARMLESS, 'users', 'replace node'].some(each => each === kind)
 }
 
 const SHAPES: readonly Pick<ClusterSetup, 'shards' | 'servers' | 'spares'>[] = [

@@ -11,7 +11,7 @@ import type { Excuse } from '../checkers/excuses.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Ledger, Write } from './ledger.ts'
 import { imports, onChange, owns, primaryIdOf } from './observer.ts'
-import { idOf } from './shards.ts'
+import { clusterOf, idOf } from './shards.ts'
 
 export class Reign {
   readonly server: Machine
@@ -78,7 +78,9 @@ export class Reigns {
     onChange(server, () => {
       const before = primaryId
       primaryId = primaryIdOf(server)
-      if (before !== null && primaryId === null) this.promoted(server, before)
+      // A replica that is reset becomes a primary too, but in no shard.
+      const isAlone = clusterOf(server).state.members.size === 1
+      if (before !== null && primaryId === null) this.promoted(server, isAlone ? '' : before)
       if (before === null && primaryId !== null) {
         this.ended(server)
         if (this.of(server)!.replacedWith === null) this.yieldTo(this.of(server)!, primaryId)

@@ -4,14 +4,12 @@ import { Digest } from '../../../server/cluster/bus/packet.ts'
 import type { Cluster } from '../../../server/cluster/cluster.ts'
 import { runTask, type Task } from '../../../server/scheduler/task.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import type { Done } from '../attempts.ts'
-import { beginStrain, isLimited, Manners, type Strain } from '../scenarios/strains.ts'
+import { isLimited, Manners, type Subject } from '../scenarios/strains.ts'
 import { Caller } from '../world/caller.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Written } from '../world/host.ts'
 import { Life } from '../world/life.ts'
 import { Machine } from '../world/machine.ts'
-import type { SeededRandom } from '../world/random.ts'
 import { World } from '../world/world.ts'
 
 export const PORT = 6379
@@ -200,19 +198,22 @@ export class Shards {
     return true
   }
 
-  strain(kind: Strain, dice: SeededRandom, ms: number): Done {
+  get subject(): Subject {
     const { manners, servers, world } = this
-    return beginStrain(
-      { manners, servers, world, command: (...request) => this.command(request) },
-      kind,
-      dice,
-      ms,
-    )
+    return {
+      manners,
+      servers,
+      world,
+      command: (...request) => this.command(request),
+      bootIn: (server, ms) => this.bootIn(server, ms),
+      // A damaged server that is alone in its shard exits (docs/damage.md).
+      mayForget: server => servers.filter(each => this.primaryOf(each) === this.primaryOf(server)).length > 1,
+    }
   }
 
   bootIn(server: Machine, ms: number): void {
     this.world.time.after(ms, () => {
-      if (server.isRunning) return
+      if (server.isRunning || !this.servers.includes(server)) return
       this.world.note('*', `${server.host} starts`)
       server.boot()
     })

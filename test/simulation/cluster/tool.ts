@@ -1,4 +1,5 @@
 /* Runs the code of `holdfast cluster` against simulated nodes, all of which are named to it. */
+import { addShard, create } from '../../../cli/cluster/grow.ts'
 import { LiveCluster } from '../../../cli/cluster/live-cluster.ts'
 import { adopt } from '../../../cli/cluster/records.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
@@ -47,6 +48,21 @@ export async function useTool<T>(shards: Shards, work: Work<T>): Promise<T> {
 
 /** Forms the cluster, and founds its shards if its nodes have a `deployment-id`. */
 export async function formAndFound(shards: Shards): Promise<void> {
+  if (shards.world.written) return createLikeUp(shards)
   shards.form()
   if (shards.servers[0]!.node.deployment.id !== '') await useTool(shards, adopt)
+}
+
+async function createLikeUp(shards: Shards): Promise<void> {
+  const { servers, setup } = shards
+  for (const server of servers) server.boot()
+  shards.until(() => servers.every(({ isReady }) => isReady))
+  const nodes = servers.map(({ host }) => ({ host, port: PORT }))
+  const spares = nodes.splice(nodes.length - (setup.spares ?? 0))
+  const groups = [...Map.groupBy(nodes, (_, at) => at % setup.shards).values()]
+  await useTool(shards, async cluster => {
+    await create(cluster, groups)
+    if (spares.length > 0) await addShard(cluster, spares)
+  })
+  shards.settle()
 }

@@ -3,11 +3,13 @@
  * node.
  */
 import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
+import type { Operation } from '../checkers/operation.ts'
+import { attemptAt, byNodes, VerdictChecker } from '../checkers/verdict.ts'
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Judge } from './judge.ts'
-import { PORT, type Shards } from './shards.ts'
+import { PORT, type Shards, slotOf } from './shards.ts'
 
 const TIMEOUT_MS = 400
 const PAUSE_MS = 250
@@ -18,6 +20,8 @@ const BURST_PAUSE_MS = 3
 export class Traffic {
   acknowledged = 0
   isStopped = false
+  readonly verdicts: VerdictChecker
+  private readonly attempts: Operation[] = []
   private stops = false
   private burst = 0
   private resume: () => void = () => {}
@@ -28,6 +32,7 @@ export class Traffic {
   constructor(shards: Shards, judge: Judge, tag: string) {
     this.shards = shards
     this.life = new Life(shards.world.time, 'client')
+    this.verdicts = new VerdictChecker(() => byNodes(shards.servers, slotOf(tag)), this.attempts)
     runTask(this.write(judge, tag))
   }
 
@@ -57,7 +62,9 @@ export class Traffic {
         ...(asked === null ? [] : ['ASKING']),
         manners.phrase(`APPEND ${key} ${write.id},${padding}`),
       ]
+      const { now } = world.time
       const reply: string = (yield* this.callerOf(to).ask(lines, TIMEOUT_MS))[lines.length - 1] ?? ''
+      this.attempts.push(attemptAt(to, key, now, reply.startsWith(':')))
       const [, redirect, host] = /^-(MOVED|ASK) \d+ (.*):/.exec(reply) ?? []
       const named = servers.find(each => each.host === host)
       if (reply.startsWith(':')) {

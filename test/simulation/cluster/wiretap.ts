@@ -12,12 +12,13 @@ export class Wiretap {
   private readonly epochs = new Map<string, bigint>()
 
   listenTo(server: Machine): void {
-    const { bus } = clusterOf(server)
+    const { bus, state } = clusterOf(server)
     const send = bus.send.bind(bus)
     bus.send = (link: Link, packet: Packet): void => {
       const { header } = packet
       if (packet.type === 'auth-ack') this.voted(packet.header, link.node?.id ?? '')
-      // Nothing that is announced is taken back, unless the disk has refused it.
+      // Nothing that is announced is taken back, unless the disk has refused it or the node was reset.
+      if (state.members.size === 1) this.epochs.delete(state.myself.id)
       if (server.disk.refusals === 0 && header?.primary === null && 'gossip' in packet) this.announced(header)
       send(link, packet)
     }

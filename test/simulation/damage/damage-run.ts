@@ -1,7 +1,4 @@
-/*
- * A run in which files are damaged. It has no operator. When the members have healed, each damaged one starts
- * once more, so that what is still wrong in its files comes to light.
- */
+/* A run in which files are damaged at chosen moments. It has no operator. */
 import { ALARM, type Harm, type Image, imageOf, inflict } from '../../support/harms.ts'
 import { HARMED } from '../checkers/alarms.ts'
 import { listAt } from '../checkers/data.ts'
@@ -9,12 +6,13 @@ import { count } from '../checkers/excuses.ts'
 import { difference } from '../checkers/health.ts'
 import { checkLists, costOf } from '../checkers/lists.ts'
 import type { Append } from '../checkers/operation.ts'
+import { toldList } from '../checkers/values.ts'
 import { demand, Violation } from '../checkers/violation.ts'
 import { checkWriters } from '../checkers/writers.ts'
 import { Proxies } from '../proxy/proxies.ts'
 import { infoAt, statusOf } from '../quorum/status.ts'
 import { type Hooks, RESTART_MS, Run } from '../scenarios/run.ts'
-import { beginStrain, isStrain } from '../scenarios/strains.ts'
+import { harmedDisks, isStrain } from '../scenarios/strains.ts'
 import type { Machine } from '../world/machine.ts'
 import { VirtualMedium } from '../world/medium.ts'
 import { SeededRandom } from '../world/random.ts'
@@ -22,7 +20,6 @@ import { ACCIDENTS, DAMAGES, type Script } from './faults.ts'
 import { type Client, type Group, groupOf } from './groups.ts'
 import type { DamageFault, DamagePlan } from './plan.ts'
 import { Rollback } from './rollback.ts'
-import { Auditor, toldList } from './values.ts'
 
 /** A deployment that may stop, and says why, counts as stopped after this long. */
 const STOPPED_MS = 8000
@@ -30,16 +27,12 @@ const STOPPED_MS = 8000
 const PATIENCE_MS = 2000
 /** The longest that a client waits for a reply. */
 const REPLY_MS = 1300
-/** More than two passes at `scrub-interval 1`. */
-const SCRUBBED_MS = 3000
 
 const isUnrepaired = (server: Machine): boolean =>
   infoAt(server, 'persistence').includes('damage_unrepaired:1')
-const alarmOf = ({ log }: Machine): string | undefined => log.find(line => line.includes(ALARM))
 
 export class DamageRun extends Run<DamagePlan> {
   private readonly group: Group
-  private readonly auditor: Auditor
   private readonly past = new Map<Machine, Image[]>()
   private readonly harmed = new Set<Machine>()
   private readonly rollback: Rollback | null
@@ -52,9 +45,9 @@ export class DamageRun extends Run<DamagePlan> {
 
   constructor(plan: DamagePlan, hooks: Hooks) {
     const group = groupOf(plan)
-    super(group.world, plan, hooks)
+    super(group.deployment ?? group, plan, hooks)
     this.group = group
-    this.auditor = new Auditor(this.group)
+    this.audit(group.lists, group.operations)
     const { extent, mode, victim } = plan.damage
     const grounds = (isUnsure: boolean) =>
       this.rollback?.at ? 'rollback' : isUnsure && mode === 'no' && 'closed without a quorum'
@@ -78,50 +71,32 @@ export class DamageRun extends Run<DamagePlan> {
     await this.prepare()
     const strains = plan.faults.filter(({ kind }) => isStrain(kind))
     const faults = plan.faults.filter(({ kind }) => !isStrain(kind))
-    this.schedule(strains, (kind, dice, ms) => beginStrain(group.deployment!, kind, dice, ms))
+    this.schedule(strains, () => null)
     this.unfinishedFaults = faults.length
     for (const fault of faults) world.time.after(fault.atMs, () => this.play(this.scriptOf(fault)))
     while (this.unfinishedFaults > 0) await this.step()
     world.note('*', 'the faults have ended')
     const end = world.time.now
     this.faultsEndedAt = end
-    let wrong = await this.outlast(
+    let wrong = await this.until(
       () => this.illness() ?? (this.isServed() ? null : 'no write is acknowledged'),
     )
     this.healedAfterMs = world.time.now - end
     if (wrong === null) await this.proxies?.stop(() => this.step())
     for (const client of this.clients) client.stop()
     await this.pass(wrong === null ? this.stepMs : REPLY_MS)
-    const scrubs = plan.setup.directives.includes('scrub-interval 1')
-    if (scrubs) await this.pass(end + SCRUBBED_MS - world.time.now)
-    wrong ??= await this.settle()
-    const overlooked: Violation[] = []
-    for (const server of this.harmed.keys()) {
-      if (wrong !== null) break
-      world.note('*', `${server.host} is killed, to show its files`)
-      server.kill()
-      group.bootIn(server, 0)
-      wrong = await this.settle()
-      const alarm = alarmOf(server)
-      if (scrubs && alarm)
-        overlooked.push(new Violation('scrub', `only a restart of ${server.host} says: ${alarm}`))
-    }
-    return [
-      ...this.auditor.check(),
-      ...this.checkHistory(wrong === null),
-      ...this.checkStop(wrong),
-      ...overlooked,
-    ]
+    wrong ??= await this.settle(() => this.illness() ?? difference({ servers: group.members }))
+    return [...this.checkHistory(wrong === null), ...this.checkStop(wrong)]
   }
 
   /** Leaves data in a snapshot, in a base and in the log behind it, and earlier versions of all. */
   private async prepare(): Promise<void> {
     const { group } = this
     await group.start()
-    const wrong = await this.outlast(() => this.illness())
+    const wrong = await this.until(() => this.illness())
     demand(wrong === null, 'healing', () => `before the first fault: ${wrong}`)
     this.clients = group.startClients()
-    await this.outlast(() => (this.confirmed().length > 2 ? null : 'no write is acknowledged'))
+    await this.until(() => (this.confirmed().length > 2 ? null : 'no write is acknowledged'))
     this.early = this.confirmed()
     for (const line of ['BGSAVE', 'BGREWRITEAOF']) {
       for (const server of group.members) group.command(server, line)
@@ -155,6 +130,7 @@ export class DamageRun extends Run<DamagePlan> {
     const done = inflict(harm, new VirtualMedium(server.disk), this.past.get(server)!, dice, atLog)
     if (done === null) return
     this.harmed.add(server)
+    harmedDisks.add(server.disk)
     if (this.rollback !== null) this.rollback.at ??= this.group.world.time.now
     this.group.world.note('*', `${HARMED} ${server.host} ${done}`)
   }
@@ -211,12 +187,7 @@ export class DamageRun extends Run<DamagePlan> {
     return unrepaired ? `${unrepaired.host} has unrepaired damage` : this.group.illness()
   }
 
-  private settle(): Promise<string | null> {
-    return this.outlast(() => this.illness() ?? difference({ servers: this.group.members }))
-  }
-
-  /** Lets time pass until there is no problem any more. Returns one that stays. */
-  private async outlast(problem: () => string | null): Promise<string | null> {
+  protected override async until(problem: () => string | null): Promise<string | null> {
     for (let waitedMs = 0; ; waitedMs += this.stepMs) {
       const wrong = problem()
       if (wrong === null || waitedMs >= this.healingMaxMs) return wrong
@@ -227,13 +198,8 @@ export class DamageRun extends Run<DamagePlan> {
     }
   }
 
-  private async pass(ms: number): Promise<void> {
-    for (let passedMs = 0; passedMs < ms; passedMs += this.stepMs) await this.step()
-  }
-
   protected look(): void {
     this.proxies?.look(this.clients.length > 0)
-    this.auditor.look()
     this.rollback?.look()
     for (const server of this.group.members)
       this.past.getOrInsert(server, []).push(imageOf(new VirtualMedium(server.disk)))

@@ -12,9 +12,8 @@ import { History, LISTS, ListClient } from '../quorum/list-client.ts'
 import { setIllness } from '../quorum/status.ts'
 import { SERVER_PORT } from '../scenarios/appliance.ts'
 import type { Setup } from '../scenarios/plan.ts'
-import type { Manners } from '../scenarios/strains.ts'
+import type { Subject } from '../scenarios/strains.ts'
 import type { Machine } from '../world/machine.ts'
-import type { World } from '../world/world.ts'
 import type { DamagePlan } from './plan.ts'
 
 export interface Client {
@@ -22,12 +21,9 @@ export interface Client {
   stop(): void
 }
 
-export interface Group {
-  readonly world: World
+export interface Group extends Subject {
   /** Under sentinels. */
   readonly deployment?: Deployment
-  readonly servers: readonly Machine[]
-  readonly manners: Manners
   readonly members: readonly Machine[]
   readonly lists: readonly string[]
   readonly operations: readonly Operation[]
@@ -36,8 +32,6 @@ export interface Group {
   primary(): Machine | undefined
   /** What is wrong with the deployment, or null. */
   illness(): string | null
-  bootIn(server: Machine, ms: number): void
-  command(server: Machine, line: string): void
   /** Asks for a planned failover. */
   promote(server: Machine): void
 }
@@ -97,9 +91,7 @@ function firstShard(plan: DamagePlan, setup: ClusterSetup): Group {
   const commands = commandsWith('list', plan)
   for (const server of shards.servers) server.commands = commands
   return {
-    world: shards.world,
-    manners: shards.manners,
-    servers: shards.servers,
+    ...shards.subject,
     members: shards.nodesOf(0),
     lists: [list, largeListOf(list)],
     operations: journal.operations,
@@ -110,8 +102,6 @@ function firstShard(plan: DamagePlan, setup: ClusterSetup): Group {
     ],
     primary: () => shards.owner(list),
     illness: () => (mode === 'no' ? shards.illness() : shards.setIllness()),
-    bootIn: (server, ms) => shards.bootIn(server, ms),
-    command: (server, line) => shards.command([server, line]),
     promote: server => shards.command([server, 'CLUSTER FAILOVER']),
   }
 }

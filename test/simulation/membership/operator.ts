@@ -26,13 +26,14 @@ export class Operator {
   private hasLostAll = false
   onFounding: () => void = () => {}
   private wanted: DeploymentMember[]
-  private sentinelsBuilt = 3
+  private sentinelsBuilt: number
   private readonly deployment: Deployment
   private readonly tally: Tally
 
   constructor(deployment: Deployment, tally: Tally, voters = deployment.servers.length) {
     this.deployment = deployment
     this.tally = tally
+    this.sentinelsBuilt = deployment.hosts.length - deployment.servers.length
     this.wanted = [...deployment.hosts, ...deployment.proxies].map((host, i) => entryOf(host, i < voters))
   }
 

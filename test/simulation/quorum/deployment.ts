@@ -44,7 +44,6 @@ export class Deployment extends Appliance {
   troubledUntil = 0
   /** Each is called once, when the next server is chosen to become the primary. */
   readonly onElection = new Set<(candidate: Machine) => void>()
-  onNewServer: (server: Machine) => void = () => {}
   private readonly quorum: QuorumSetup
   /** The disks whose configuration has `mode`. */
   private switched = new Set<VirtualDisk>()
@@ -69,11 +68,9 @@ export class Deployment extends Appliance {
     this.switchNext(this.switched)
   }
 
-  scaleUp(): Machine {
-    const server = this.addServer()
+  override scaleUp(): Machine {
+    const server = super.scaleUp()
     this.equip(server)
-    this.onNewServer(server)
-    this.bootIn(server, 0)
     // The sentinels' next INFO, from which they learn of the server, would come after the run.
     this.world.time.after(DISCOVERY_MS, () => {
       for (const { state } of this.sentinels) state.periods.info = DISCOVERY_MS

@@ -23,7 +23,6 @@ import { ApplianceRun } from '../scenarios/appliance-run.ts'
 import { checkCalm } from '../scenarios/long-commands.ts'
 import { intervene } from '../scenarios/operator.ts'
 import type { Hooks } from '../scenarios/run.ts'
-import { beginStrain, isStrain } from '../scenarios/strains.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
@@ -71,6 +70,7 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
     this.deployment = deployment
     this.lists = plan.documents ? [...LISTS, ...applianceSite(deployment).tags.map(witnessKeyOf)] : LISTS
     this.losses = new Losses(this.lists)
+    this.audit(LISTS, this.history.operations)
     this.proxies =
       plan.proxies &&
       new Proxies(deployment, plan, this.tally, isUnsure =>
@@ -115,9 +115,7 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
       () => history.isPromised,
     )
     const documents = plan.documents && new Workload(keeper, plan)
-    const end = this.schedule(plan.faults, (kind, dice, ms) =>
-      isStrain(kind) ? beginStrain(deployment, kind, dice, ms) : this.begin(kind, dice, ms),
-    )
+    const end = this.schedule(plan.faults, (kind, dice, ms) => this.begin(kind, dice, ms))
     while (world.time.now <= Math.max(end, deployment.troubledUntil)) await this.step()
     deployment.onElection.clear()
     endAmbush?.()
@@ -135,7 +133,7 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
     await this.proxies?.stop(() => this.step())
     for (const client of clients) client.stop()
     documents?.stop()
-    await this.until(() => this.illness() ?? difference(deployment) ?? documents?.unrest() ?? null)
+    await this.settle(() => this.illness() ?? difference(deployment) ?? documents?.unrest() ?? null)
     documents?.check(this.tally)
     const isAsync = deployment.mode === 'no' && 'voters' in plan
     count(this.tally, 'accepted loss', costOf(history.operations, loss))

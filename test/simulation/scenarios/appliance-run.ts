@@ -10,7 +10,7 @@ export abstract class ApplianceRun<Plan> extends Run<Plan> {
   protected readonly votes = new SentinelChecker()
 
   constructor(appliance: Appliance, plan: Plan, hooks: Hooks) {
-    super(appliance.world, plan, hooks)
+    super(appliance, plan, hooks)
     const { votes } = this
     this.appliance = appliance
     for (const sentinel of appliance.sentinels) {
@@ -18,6 +18,7 @@ export abstract class ApplianceRun<Plan> extends Run<Plan> {
       sentinel.onStep = actions => votes.stepped(sentinel, actions)
     }
     appliance.onWipe = host => host instanceof SentinelMachine && votes.replaced(host)
+    appliance.onNewServer = server => this.supervise(server)
     for (const server of appliance.servers) this.supervise(server)
   }
 

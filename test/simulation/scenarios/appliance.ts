@@ -24,6 +24,7 @@ export class Appliance {
   moreDirectives: (index: number) => string[] = () => []
   /** Called before a host gets an empty disk. */
   onWipe: (host: Host) => void = () => {}
+  onNewServer: (server: Machine) => void = () => {}
   /** The number of servers that there have been, and where each of those that are left came in. */
   private built = 0
   private readonly indexes = new Map<Machine, number>()
@@ -56,6 +57,13 @@ export class Appliance {
     const server = new Machine(this.world, serverHost(index), this.serverConfig(index))
     this.indexes.set(server, index)
     this.servers.push(server)
+    return server
+  }
+
+  scaleUp(): Machine {
+    const server = this.addServer()
+    this.onNewServer(server)
+    this.bootIn(server, 0)
     return server
   }
 

@@ -4,6 +4,8 @@
  * which writes it has, and in which order.
  */
 import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
+import type { Operation } from '../checkers/operation.ts'
+import { attemptAt } from '../checkers/verdict.ts'
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'
 import type { Machine } from '../world/machine.ts'
@@ -27,6 +29,7 @@ export function newWrite(id: string, server: Machine): Write {
 }
 
 export interface HistoryWatch {
+  readonly attempts: Operation[]
   sending(write: Write): void
   /** The client has learned all that it ever will about the write. */
   ended(write: Write): void
@@ -108,9 +111,11 @@ export class Application {
     const changes =
       padding === '' ? random.pick(CHANGES)(random.below(4), id) : [`SET large:0 ${id}${padding}`]
     const lines = ['MULTI', manners.phrase(`APPEND journal ${id}`), ...changes, 'EXEC']
+    const { now } = server.world.time
     this.watch.sending(write)
     const reply = (yield* caller.ask(lines, TIMEOUT_MS))[lines.length - 1]
     if (reply !== undefined) write.outcome = reply.startsWith('-') ? 'refused' : 'acknowledged'
+    this.watch.attempts.push(attemptAt(server, 'journal', now, write.outcome === 'acknowledged'))
     if (write.outcome === 'acknowledged' && random.chance(0.25)) yield* this.wait(caller, write)
     this.watch.ended(write)
     return write.outcome === 'acknowledged' && !caller.isClosed

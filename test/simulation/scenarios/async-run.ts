@@ -1,8 +1,8 @@
 /* A run with asynchronous replication: two clients write, and the checkers look into the servers. */
 import { difference, illness } from '../checkers/health.ts'
-import { HistoryChecker } from '../checkers/histories.ts'
 import { journalOf } from '../checkers/journal.ts'
 import { PromiseChecker } from '../checkers/promises.ts'
+import { bySentinels, VerdictChecker } from '../checkers/verdict.ts'
 import type { Violation } from '../checkers/violation.ts'
 import { journalKeeper } from '../documents/keepers.ts'
 import { Workload } from '../documents/workload.ts'
@@ -16,14 +16,12 @@ import { FAULTS } from './faults.ts'
 import { intervene } from './operator.ts'
 import { isAccident, type Plan } from './plan.ts'
 import type { Hooks } from './run.ts'
-import { beginStrain, isStrain } from './strains.ts'
 
 const PATIENCE_MS = 5000
-const STEPS_PER_DIGEST = 10
 
 export class AsyncRun extends ApplianceRun<Plan> {
   private readonly promises = new PromiseChecker(this.appliance)
-  private readonly histories = new HistoryChecker()
+  private readonly verdicts = new VerdictChecker(() => bySentinels(this.appliance), this.promises.attempts)
   private readonly proxies =
     this.plan.proxies &&
     new Proxies(
@@ -34,7 +32,6 @@ export class AsyncRun extends ApplianceRun<Plan> {
         isUnsure && this.world.time.now >= this.promises.successions.accidentAt && 'closed without a quorum',
     )
   private readonly operator = this.world.written && new Operator(this.appliance, this.tally)
-  private steps = 0
 
   constructor(plan: Plan, hooks: Hooks) {
     super(new Appliance(plan.seed, plan.setup), plan, hooks)
@@ -52,20 +49,22 @@ export class AsyncRun extends ApplianceRun<Plan> {
     promises.successions.accidentAt =
       world.time.now + Math.min(...plan.faults.filter(isAccident).map(({ atMs }) => atMs))
     const end = this.schedule(plan.faults, (kind, dice, ms) =>
-      isStrain(kind) ? beginStrain(appliance, kind, dice, ms) : FAULTS[kind].begin(appliance, dice, ms),
+      kind in FAULTS ? FAULTS[kind].begin(appliance, dice, ms) : this.operator!.begin(kind, dice),
     )
     while (world.time.now <= end) await this.step()
     world.note('*', 'the faults have ended')
     const before = promises.writes.length
     const served = (): boolean =>
       promises.writes.slice(before).some(({ outcome }) => outcome === 'acknowledged')
-    await this.until(() => illness(appliance) ?? (served() ? null : 'no write is acknowledged'))
+    await this.until(
+      () => this.operator?.work ?? illness(appliance) ?? (served() ? null : 'no write is acknowledged'),
+    )
     this.healedAfterMs = world.time.now - end
     await this.proxies?.stop(() => this.step())
     for (const application of applications) application.stopping = true
     documents?.stop()
     const busy = (): string | null => (applications.every(({ stopped }) => stopped) ? null : 'a client hangs')
-    await this.until(
+    await this.settle(
       () => busy() ?? illness(appliance) ?? difference(appliance) ?? documents?.unrest() ?? null,
     )
     const journal = journalOf(appliance.primaries[0]!)
@@ -99,11 +98,8 @@ export class AsyncRun extends ApplianceRun<Plan> {
   }
 
   protected look(): void {
+    this.verdicts.check(this.world.time.now)
     this.proxies?.look(this.promises.writes.length > 0)
-    const thorough = ++this.steps % STEPS_PER_DIGEST === 0
-    for (const server of this.appliance.servers) {
-      this.histories.look(server, thorough)
-      this.promises.look(server)
-    }
+    for (const server of this.appliance.servers) this.promises.look(server)
   }
 }

@@ -92,5 +92,7 @@ export function planOf(seed: number): Plan {
 
 /** Whether it is more than what an operator does on purpose, so that writes may be lost from then on. */
 export function isAccident({ kind }: Fault): boolean {
-  return isStrain(kind) ? !['scripts', 'proxy crash'].includes(kind) : !FAULTS[kind].planned
+  return isStrain(kind)
+    ? !['scripts', 'proxy crash', 'users'].includes(kind)
+    : FAULTS[kind]?.planned === false
 }

@@ -77,12 +77,15 @@ export function unpadded(value: string): string {
 }
 
 /** An appliance or a cluster. */
-interface Subject {
+export interface Subject {
   readonly world: World
   readonly servers: readonly Machine[]
   readonly proxies?: readonly ProxyMachine[]
   readonly manners: Manners
   command(server: Machine, line: string): void
+  bootIn(server: Machine, ms: number): void
+  /** Whether the run allows that this server loses its files now. Most allow it always. */
+  mayForget?(server: Machine): boolean
 }
 
 export function isLimited({ isReady, node }: Machine): boolean {
@@ -167,8 +170,10 @@ const STRAINS = {
     return `${how} at ${proxy.host}`
   },
   /** Only one disk of a run is bad. Half of the time its process ends, and the init system starts the next. */
-  'damaged file'({ servers, world }, dice) {
+  'damaged file'(subject, dice) {
+    const { servers, world } = subject
     const server = servers.find(({ disk }) => harmedDisks.has(disk)) ?? dice.pick(servers)
+    if (subject.mayForget?.(server) === false) return null
     const done = inflict(dice.pick(FILE_HARMS), new VirtualMedium(server.disk), [], dice)
     if (done === null) return null
     harmedDisks.add(server.disk)
@@ -177,6 +182,15 @@ const STRAINS = {
     server.kill()
     server.onExit(1)
     return `${server.host}, which is killed`
+  },
+  /** Each request goes to any server. */
+  users(subject, dice, ms) {
+    const n = dice.below(10_000)
+    const send = (line: string): void => subject.command(dice.pick(subject.servers), `ACL ${line}${n}`)
+    send('SETUSER passing')
+    for (const line of ['SETUSER lasting', 'DELUSER passing'])
+      subject.world.time.after(dice.below(ms), () => send(line))
+    return `lasting${n} and passing${n}`
   },
   'long commands'(subject, dice, ms) {
     const some = subject.servers.filter(({ isReady }) => isReady && dice.chance(0.6))

@@ -1,8 +1,6 @@
 /* The operator of two sites, who repeats each command for a while, and then abandons it. */
 import { count, type Tally } from '../checkers/excuses.ts'
-import { entryOf } from '../quorum/recorded.ts'
 import type { Machine } from '../world/machine.ts'
-import { SENTINEL_PORT } from '../world/sentinel-machine.ts'
 import { epochOf, leaderOf, roleOf, type Side, type TwoSites } from './two-sites.ts'
 
 const TIMEOUT_MS = 300
@@ -20,16 +18,6 @@ export class Operator {
   constructor(sites: TwoSites, tally: Tally) {
     this.sites = sites
     this.tally = tally
-  }
-
-  found({ id, proxy, sentinels, servers }: Side): void {
-    if (servers[0]!.node.deployment.record !== null) return
-    const members = [
-      ...servers.map(each => entryOf(each)),
-      ...sentinels.map(({ host, myid }) => ({ kind: 'sentinel', host, port: SENTINEL_PORT, id: myid })),
-      { kind: 'proxy', host: proxy.host, port: 6379 },
-    ]
-    this.send(servers[0], `DEPLOYMENT FOUND ${JSON.stringify({ id, generation: 1, version: 1, members })}`)
   }
 
   pair(): void {

@@ -1,12 +1,13 @@
 /* A run with two sites: direct clients keep a history, and an application works behind each site's proxy. */
 import { listAt } from '../checkers/data.ts'
 import { difference } from '../checkers/health.ts'
-import { demand, type Violation } from '../checkers/violation.ts'
+import { bySentinels, VerdictChecker } from '../checkers/verdict.ts'
+import type { Violation } from '../checkers/violation.ts'
+import { Operator as MembersOperator } from '../membership/operator.ts'
 import { Proxies } from '../proxy/proxies.ts'
 import { type Habits, History, LISTS, ListClient, type Reach } from '../quorum/list-client.ts'
 import { ApplianceRun } from '../scenarios/appliance-run.ts'
 import type { Hooks } from '../scenarios/run.ts'
-import { beginStrain, isStrain } from '../scenarios/strains.ts'
 import { beginSiteFault, type SiteFaultKind } from './faults.ts'
 import { isConfirmed, Judge } from './judge.ts'
 import { Operator } from './operator.ts'
@@ -27,6 +28,7 @@ export class SitesRun extends ApplianceRun<SitesPlan> {
   private readonly judge: Judge
   private readonly proxies: Proxies
   private readonly history = new History()
+  private readonly verdicts = new VerdictChecker(() => bySentinels(this.sites), this.history.operations)
   /** Until it is the standby, west is a deployment of its own, and clients stay away. */
   private readonly reach: Reach
 
@@ -44,6 +46,7 @@ export class SitesRun extends ApplianceRun<SitesPlan> {
       isUnsure => isUnsure && this.operator.forced.size > 0 && 'closed by a promotion',
     )
     this.reach = { manners, world, servers: [...east.servers], sentinels: [...east.sentinels] }
+    this.audit(LISTS, this.history.operations)
     // The checker of votes knows one group of sentinels, whose epochs all come from elections.
     for (const sentinel of sites.sentinels) sentinel.onStart = sentinel.onStep = () => {}
   }
@@ -60,9 +63,7 @@ export class SitesRun extends ApplianceRun<SitesPlan> {
     if (plan.faults.some(({ kind }) => kind === 'struck pairing')) operator.repeat(300, () => operator.pair())
     else await this.until(() => sites.illness())
     const end = this.schedule<SiteFaultKind>(plan.faults, (kind, dice, ms) =>
-      isStrain(kind)
-        ? beginStrain(sites, kind, dice, ms)
-        : beginSiteFault(kind, { sites, operator, dice, ms }),
+      beginSiteFault(kind, { sites, operator, dice, ms }),
     )
     while (world.time.now <= Math.max(end, sites.troubledUntil)) await this.step()
     world.note('*', 'the faults have ended')
@@ -74,28 +75,24 @@ export class SitesRun extends ApplianceRun<SitesPlan> {
     this.healedAfterMs = world.time.now - start
     for (const client of clients) client.stop()
     await this.proxies.stop(() => this.step().then(() => this.until(() => sites.illness())))
-    await this.until(() => sites.illness() ?? difference(sites))
+    await this.settle(() => sites.illness() ?? difference(sites))
     this.judge.look()
-    // A full sync would hide this from all other checks.
-    const diverged = world.trace.find(line => /== CRITICAL ==|has diverged/.test(line))
-    demand(diverged === undefined, 'digest', () => diverged!)
     const lists = new Map(LISTS.map(list => [list, listAt(leaderOf(sites)!.node, list)]))
     this.ending = { servers: sites.active.servers, operations: history.operations, lists, hasLoss: true }
     return this.judge.verdict(this.tally)
   }
 
   private async found(): Promise<void> {
-    const { east, hosts, servers, west } = this.sites
+    const { east, hosts, west, world } = this.sites
     for (const host of [east.servers[0]!, west.servers[0]!]) host.boot()
     await this.step()
     for (const host of hosts) if (!host.isRunning) host.boot()
-    await this.until(() => {
-      const isLinked = servers.every(({ node }) => node.replication.linkUp() || !node.replication.isReplica())
-      const unfounded = [east, west].filter(side => leaderOf(side)?.node.deployment.state !== 'confirmed')
-      if (isLinked) for (const side of unfounded) this.operator.found(side)
-      const isKnown = this.sites.sentinels.every(({ file }) => file.includes('known-deployment'))
-      return unfounded.length === 0 && isKnown ? null : 'a site is not founded'
+    const founders = [east, west].map(({ proxy, sentinels, servers }) => {
+      const site = { world, servers, hosts: [...servers, ...sentinels], proxies: [proxy] }
+      return new MembersOperator(site, this.tally)
     })
+    for (const founder of founders) founder.found()
+    await this.until(() => founders[0]!.work ?? founders[1]!.work)
     for (const { proxy } of [east, west]) proxy.boot()
   }
 
@@ -106,6 +103,7 @@ export class SitesRun extends ApplianceRun<SitesPlan> {
   protected look(): void {
     const { reach, sites } = this
     this.judge.look()
+    this.verdicts.check(sites.world.time.now)
     this.proxies.look(false)
     if (sites.isPaired || !this.history.isPromised || sites.illness() !== null) return
     sites.isPaired = true

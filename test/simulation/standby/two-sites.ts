@@ -127,7 +127,7 @@ export class TwoSites extends Appliance {
   }
 
   /** One site always keeps a majority with data, so that no run needs an accepted loss. */
-  private mayForget(host: Host): boolean {
+  mayForget(host: Host): boolean {
     if (!(host instanceof Machine)) return true
     const side = this.sideOf(host)
     const { forgotAt } = side

@@ -65,3 +65,41 @@ test('the restore notices a store that loses the log', async () => {
   const plan = planOf('quorum', [{ atMs: 1500, kind: 'save', ms: 5, dice: 1 }])
   expect((await runPlan(plan, { created })).broken).toEqual(['backup'])
 })
+
+const faultOf = (kind: string) => ({ atMs: 100, kind, ms: 300, dice: 1 })
+
+test.each([...FAMILIES].filter(([mode]) => mode !== 'busy'))(
+  '%s plans mix in damage and users',
+  (_, family) => {
+    const kinds = Array.from({ length: 100 }, (_, n) => `${family(n + 1).faults.map(({ kind }) => kind)}`)
+    expect(kinds.filter(each => /damage/.test(each) && /users/.test(each))).not.toEqual([])
+  },
+)
+
+test.each([
+  ['async', 'replace'],
+  ['cluster', 'replace node'],
+])('in a run of the mode %s, the operator can %s', async (mode, kind) => {
+  const servers = new Set()
+  const plan = planOf(mode, [faultOf(kind)])
+  let left = []
+  const hooks = {
+    created: (_, server) => servers.add(server),
+    ended: async ending => (left = ending.servers),
+  }
+  expect((await runPlan(plan, hooks)).violation).toBe(null)
+  expect([servers.size, left.length]).toEqual([plan.setup.servers + 1, plan.setup.servers])
+})
+
+test.each([
+  ['users', 'one server lacks a user', ([{ node }]) => node.server.host.users.delete([lastingAt(node)])],
+  ['users', 'all lack one', all => all.map(({ node }) => node.server.host.users.delete([lastingAt(node)]))],
+  ['events', 'no journal has a logged event', ([{ log }]) => log.push('Event 1: It has happened.')],
+])('the rule %s notices that %s', async (rule, _, spoil) => {
+  const ended = async ({ servers }) => spoil(servers)
+  expect((await runPlan(planOf('quorum', [faultOf('users')]), { ended })).broken).toEqual([rule])
+})
+
+function lastingAt({ server }) {
+  return server.host.users.all().find(({ name }) => name.startsWith('lasting')).name
+}

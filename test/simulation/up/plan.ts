@@ -1,13 +1,29 @@
 /* Gives a plan of any family the form of `holdfast up`, and the faults of other families that fit it. */
 import { storeOf } from '../backup/backup-run.ts'
 import { ERRANDS } from '../membership/plan.ts'
+import { QUICK_SCRUB } from '../scenarios/run.ts'
 import type { AnyPlan } from '../scenarios/run-plan.ts'
-import { strained } from '../scenarios/strains.ts'
+import { QUORUM_STRAINS, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 
 /** A deployment with a record changes its size by `holdfast members`. */
 const BY_THE_TOOL = { 'scale up': 'add', 'scale down': 'remove' }
 const PERSISTENCE = /^(appendonly|appendfsync|save) /
+
+/** Each mention of a kind is one chance. */
+const thrice = (kind: string): string[] => [kind, kind, kind]
+
+/** The kinds that a plan's own family does not draw. */
+function foreignTo(plan: AnyPlan, random: SeededRandom): string[] {
+  const damage = ['damaged file', 'damaged file']
+  const changes = [random.pick(ERRANDS), random.pick(ERRANDS)]
+  if ('damage' in plan) return ['scripts', 'large values', 'long commands']
+  if ('sites' in plan) return [...damage, 'scripts', 'long commands', 'slow syncs', 'hung disk']
+  if ('voters' in plan) return [...damage, ...QUORUM_STRAINS, 'long commands', 'slow syncs', 'hung disk']
+  if ('shardMode' in plan) return [...damage, 'replace node', 'replace node', 'save', 'full disk']
+  if ('cluster' in plan) return [...damage, 'replace node', 'replace node', 'slow syncs']
+  return [...damage, ...changes, ...('quorum' in plan ? [] : ['long commands', 'slow syncs'])]
+}
 
 /** Every fifth seed stays as it is, and so does a plan that attacks the founding without a record. */
 export function likeUp(plan: AnyPlan): AnyPlan {
@@ -17,11 +33,8 @@ export function likeUp(plan: AnyPlan): AnyPlan {
   const hasProxy = !('shards' in setup)
   const keepsOwn = random.chance(0.5) && setup.directives.includes('appendonly yes')
   const directives = setup.directives.filter(line => keepsOwn || 'damage' in plan || !PERSISTENCE.test(line))
-  const kinds = [
-    ...(hasProxy ? ['proxy crash', 'proxy crash', 'proxy crash'] : []),
-    ...(quorum ? [random.pick(ERRANDS), random.pick(ERRANDS)] : []),
-    ...((quorum?.mode ?? plan.shardMode ?? 'no') === 'no' ? [] : ['damaged file', 'damaged file']),
-  ]
+  if (!('damage' in plan) && random.chance(0.5)) directives.push(QUICK_SCRUB)
+  const kinds = [...(hasProxy ? thrice('proxy crash') : []), ...thrice('users'), ...foreignTo(plan, random)]
   const isCalm = plan.faults.every(({ kind }) => kind === 'long commands')
   const faults = plan.faults.map(fault => ({ ...fault, kind: BY_THE_TOOL[fault.kind] ?? fault.kind }))
   return {

@@ -3,14 +3,22 @@
  * client has sent, each at the index that its acknowledgement has named.
  */
 import { runTask, type Task } from '../../../server/scheduler/task.ts'
-import { listAt } from '../checkers/data.ts'
-import type { Append, Operation, Read } from '../checkers/operation.ts'
-import { Violation } from '../checkers/violation.ts'
 import { elementsOf } from '../quorum/list-client.ts'
 import { SERVER_PORT } from '../scenarios/appliance.ts'
 import { Caller } from '../world/caller.ts'
 import { Life } from '../world/life.ts'
-import type { Group } from './groups.ts'
+import type { Machine } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
+import { listAt } from './data.ts'
+import type { Append, Operation, Read } from './operation.ts'
+import { Violation } from './violation.ts'
+
+export interface Audited {
+  readonly world: World
+  readonly servers: readonly Machine[]
+  readonly lists: readonly string[]
+  readonly operations: readonly Operation[]
+}
 
 type Shown = Pick<Read, 'server' | 'list' | 'elements' | 'completedAt'>
 
@@ -18,21 +26,21 @@ const TIMEOUT_MS = 500
 
 /** Clients seldom meet a wrong value by chance. This one looks into the servers, and asks for what seems odd. */
 export class Auditor {
-  private readonly group: Group
+  private readonly group: Audited
   private readonly life: Life
   private readonly shown: Shown[] = []
   private readonly appends = new Map<string, Append>()
   private known = 0
 
-  constructor(group: Group) {
+  constructor(group: Audited) {
     this.group = group
     this.life = new Life(group.world.time, 'auditor')
   }
 
   look(): void {
-    const { lists, members } = this.group
+    const { lists, servers } = this.group
     this.learn()
-    for (const { host, node } of members.filter(({ isReady }) => isReady)) {
+    for (const { host, node } of servers.filter(({ isReady }) => isReady)) {
       for (const list of lists)
         if (this.oddIndex(list, listAt(node, list)) >= 0) runTask(this.read(host, list))
     }
@@ -54,10 +62,10 @@ export class Auditor {
   }
 
   private learn(): void {
-    const { operations } = this.group
+    const { lists, operations } = this.group
     for (const each of operations.slice(this.known)) {
       if (each.kind === 'append') this.appends.set(each.element, each)
-      else this.shown.push(each)
+      else if (lists.includes(each.list)) this.shown.push(each)
     }
     this.known = operations.length
   }
