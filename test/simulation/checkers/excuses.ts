@@ -47,6 +47,8 @@ export const STEPS = {
   'fix --accept-loss unassigned': '| Slots have no owner. |',
   'QUORUM ACCEPT-LOSS': '| Most members of the sync set are gone, or may have lost writes. |',
   'members found --accept-loss': '`holdfast members found --accept-loss`',
+  'replica-promote-diverged':
+    '| A primary has started on damaged files, and no server belongs to a founded deployment. |',
   'members add': 'holdfast members add',
   'empty directory': 'start it with an empty directory, and repeat the command',
   'failover --accept-loss, relocate': '| The primary is gone, and no replica is fit:',

@@ -48,6 +48,8 @@ export class PromiseChecker implements HistoryWatch {
   readonly attempts: HistoryWatch['attempts'] = []
   readonly successions: Successions
   private readonly appliance: Appliance
+  /** Also those that were removed, which may go on replicating. */
+  private readonly servers = new Set<Machine>()
   private readonly sent = new Map<Write, Before[]>()
   private readonly debts = new Map<VirtualDisk, Debt[]>()
   /** Counts the events after which a disk owes nothing from before. */
@@ -65,6 +67,8 @@ export class PromiseChecker implements HistoryWatch {
     const { disk, node } = server
     const { store } = node.server
     const journal = journalOf(server)
+    if (!this.servers.has(server)) for (const all of this.sent.values()) all.push(this.before(server))
+    this.servers.add(server)
     this.successions.started(server)
     const newEra = (): void => void this.eras.set(disk, this.era(disk) + 1)
     if (!store.bool('appendonly') || harmedDisks.has(disk)) newEra()
@@ -91,7 +95,7 @@ export class PromiseChecker implements HistoryWatch {
     this.successions.sending(write)
     this.sent.set(
       write,
-      this.appliance.servers.map(server => this.before(server)),
+      [...this.servers].map(server => this.before(server)),
     )
   }
 
@@ -122,7 +126,7 @@ export class PromiseChecker implements HistoryWatch {
     const journal = journalOf(server)
     for (const [write, all] of this.everywhere) {
       if (journal.includes(write.id)) continue
-      const crashed = all.find(before => before.server === server)!.node !== server.node
+      const crashed = all.find(before => before.server === server)?.node !== server.node
       demand(
         crashed,
         'WAIT',

@@ -54,6 +54,11 @@ export class Operator {
     const holder = this.hasLostAll && deployment.servers.find(({ node }) => node.deployment.record !== null)
     if (holder) this.appoint(holder)
     if (holder) deployment.world.time.after(100, () => deployment.command(holder, 'QUORUM ACCEPT-LOSS'))
+    for (const primary of deployment.primaries.filter(({ node }) => node.server.damage.withholdsData)) {
+      count(this.tally, 'replica-promote-diverged')
+      const allow = 'CONFIG SET replica-promote-diverged'
+      deployment.commands(primary, [`${allow} yes`, 'REPLICAOF NO ONE', `${allow} no`], 1000, () => {})
+    }
     this.hasLostAll = true
     if (this.work === null) this.found()
   }

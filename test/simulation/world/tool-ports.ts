@@ -12,6 +12,9 @@ import type { World } from './world.ts'
 /** Called before a request is sent, which waits for the promise that it may return. */
 export type Witness = (host: string, words: readonly string[]) => Promise<void> | undefined
 
+/** These stay out of the trace. */
+const QUESTION = /^(INFO|CONFIG GET|CLUSTER (NODES|INFO|GET|COUNT)|SENTINEL (MASTER|MYID|DEPLOYMENT))/
+
 export function toolPorts(world: World, witness: Witness): ToolPorts {
   const { time } = world
   const life = new Life(time, 'operator')
@@ -91,7 +94,7 @@ class VirtualSession extends Questioner {
     const bytes = Buffer.from(request(words), 'latin1')
     this.socket.send(bytes, 0, bytes.length)
     const reply = await this.next(timeoutMs)
-    if (!/^INFO|^CLUSTER (NODES|INFO|GET|COUNT)/.test(words.slice(0, 2).join(' '))) {
+    if (!QUESTION.test(words.slice(0, 2).join(' '))) {
       const told = reply instanceof Declined ? `-${reply.text}` : decoded(reply)
       this.world.note('operator', `${this.remoteIp} ${words.join(' ').slice(0, 120)}: ${told}`)
     }
