@@ -5,7 +5,7 @@
 import { DIGITS } from '../catalog/stamp.ts'
 import { directives } from '../config/table.ts'
 import type { Server } from '../engine/server.ts'
-import { type Fact, keyOf, type SharedKind, type Topic, topicOf } from './entry.ts'
+import { type Entry, type Fact, keyOf, type SharedKind, type Topic, topicOf } from './entry.ts'
 import { digestOf, userOf, valueOfUser, valuesInForce } from './in-force.ts'
 import { passwordEditOf, rightsOf } from './password-edit.ts'
 import { NEW_PASSWORDS, type SavedState } from './state-file.ts'
@@ -21,6 +21,8 @@ export class OwnFiles {
   private readonly lasting = new Map<string, string[]>()
   /** The values that the next start may find without an edit: the lasting ones, then rewritten ones. */
   private unedited = new Map<string, string[]>()
+  /** What counts in place of the files, into which a rewrite has put a change that was then undone. */
+  private restored = new Map<string, string>()
   private allChannels = false
 
   constructor(server: Server) {
@@ -34,7 +36,25 @@ export class OwnFiles {
     this.unedited = new Map(saved?.unedited)
     if (saved?.allChannels === !allChannels) this.followChannelDefault()
     const edits = this.take(['setting', 'user'], this.atStart, allChannels)
+    this.restored = new Map(saved?.restored)
+    for (const edit of edits) this.restored.delete(keyOf(edit))
+    for (const [key, value] of this.restored) this.atStart.set(key, value)
     return saved === null ? [] : edits
+  }
+
+  get restoredTopics(): Topic[] {
+    return [...this.restored.keys()].map(topicOf<SharedKind>)
+  }
+
+  /** No entry is left of this one's topic. Sentinels have a deposed primary rewrite its file just before. */
+  undo(entry: Entry): void {
+    const key = keyOf(entry)
+    const [written, ...rewritten] = this.unedited.get(key) ?? []
+    if (rewritten.length === 0) return
+    // This process may have started from the rewritten file.
+    if (this.editSince(entry, entry.basis) !== null)
+      this.atStart.set(key, written === USUAL ? defaultOf(entry.name)! : written!)
+    this.restored.set(key, this.value(entry))
   }
 
   /** The files were read, and have these values for all topics of these kinds. Returns the edits. */
@@ -98,8 +118,8 @@ export class OwnFiles {
     return editOf(topic, this.value(topic), basis.endsWith(own.slice(HALF)))
   }
 
-  saved(): Pick<SavedState, 'unedited' | 'allChannels'> {
-    return { unedited: [...this.unedited], allChannels: this.allChannels }
+  saved(): Pick<SavedState, 'unedited' | 'restored' | 'allChannels'> {
+    return { unedited: [...this.unedited], restored: [...this.restored], allChannels: this.allChannels }
   }
 
   /**
@@ -119,17 +139,22 @@ export class OwnFiles {
       next.set(key, left)
     }
     if (next.size === 0) return null
+    const corrected = [...next.keys()].filter(key => this.restored.has(key))
     return () => {
       for (const [key, left] of next) this.unedited.set(key, left)
+      for (const key of corrected) this.restored.delete(key)
     }
   }
 
   private normal({ kind, name }: Topic, value: string): string {
-    if (kind === 'setting')
-      return value === directives.find(each => each.name === name)?.initial.join(' ') ? USUAL : value
+    if (kind === 'setting') return value === defaultOf(name) ? USUAL : value
     const user = userOf(this.server.host.users, name, value)
     return typeof user === 'string' ? value : valueOfUser(user)
   }
+}
+
+function defaultOf(name: string): string | undefined {
+  return directives.find(each => each.name === name)?.initial.join(' ')
 }
 
 function editOf(topic: Topic, value: string, hasSameRights: boolean): Fact {

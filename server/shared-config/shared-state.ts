@@ -88,7 +88,7 @@ export class SharedState {
     for (const entry of saved?.entries ?? []) ledger.merge(entry)
     for (const edit of saved?.edits ?? []) edits.merge(edit)
     for (const edit of this.own.read(saved)) this.noteEdit(edit, this.nextTime(edit))
-    this.changed(ledger.all())
+    this.changed([...this.own.restoredTopics, ...ledger.all()])
     const overruled = ledger.all().filter(entry => this.latest(entry)!.value !== this.own.value(entry))
     if (overruled.length > 0) {
       const names = shown(overruled.map(keyOf).join(', '))
@@ -205,7 +205,10 @@ export class SharedState {
       this.isSuperseded && metadata.entries('user').length + metadata.entries('setting').length > 0
     const undone = undoes ? ledger.all().filter(entry => entry.stamp !== stored(entry)?.stamp) : []
     if (undoes) this.isSuperseded = false
-    for (const entry of undone) ledger.put(entry, undefined)
+    for (const entry of undone) {
+      ledger.put(entry, undefined)
+      if (stored(entry) === null) this.own.undo(entry)
+    }
     const found = [...topics, ...undone].flatMap(topic => stored(topic) ?? [])
     this.changed([...undone, ...found.flatMap(entry => ledger.merge(entry))], isWhole)
     for (const topic of topics) {

@@ -30,4 +30,9 @@ export const rules: Rule[] = [
     'snapshotsWithin(orphan, firsts).length === 0',
     'true',
   ]),
+  mend('an undone change does not return from a rewritten configuration', /the undone changes/, [
+    'server/shared-config/shared-state.ts',
+    'stored(entry) === null',
+    'false',
+  ]),
 ]

@@ -3,6 +3,8 @@ import { expect, test } from 'vitest'
 import { parseState } from '../../../server/backup/identity.ts'
 import { deployment as withBackups } from '../backup/deployment.ts'
 import { start } from '../proxy/start.ts'
+import { Trio } from '../quorum/trio.ts'
+import { admin, knows, restart, SHARED, settingOf } from '../sharing/shared.ts'
 import { VirtualClient } from '../world/client.ts'
 import { VirtualMedium } from '../world/medium.ts'
 import { World } from '../world/world.ts'
@@ -84,4 +86,24 @@ test('a clock that is set back does not make the beginning of a history look dam
   primary.skewMs = -3_600_000
   churn(4)
   expect((await (await history()).survey()).damage, 'the damage').toEqual([])
+})
+
+test('an undone change does not return from a rewritten configuration', () => {
+  for (const restartsFirst of [false, true]) {
+    const { servers, world } = new Trio(SHARED, 2)
+    const [a, b] = servers
+    const inForce = () => [...knows([a], 'ghost'), ...settingOf([a], 'maxmemory')]
+    world.run(500)
+    admin(world, b, 'REPLICAOF NO ONE', 'SET k v')
+    admin(world, a, 'ACL SETUSER ghost on nopass +@all', 'CONFIG SET maxmemory 1gb', 'CONFIG REWRITE')
+    if (restartsFirst) restart(world, a)
+    admin(world, a, `REPLICAOF ${b.host} 6379`, 'CONFIG REWRITE')
+    world.runUntil(() => a.node.replication.linkUp())
+    world.run(500)
+    expect(inForce(), 'the undone changes').toEqual([false, '0'])
+    restart(world, a)
+    expect(inForce(), 'the undone changes').toEqual([false, '0'])
+    restart(world, a, config => `${config}\nmaxmemory 2gb`)
+    expect(inForce()).toEqual([false, `${2 ** 31}`])
+  }
 })
