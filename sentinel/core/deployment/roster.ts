@@ -90,11 +90,15 @@ function seatServers(step: Step, master: Master): void {
 function occupantOf(step: Step, master: Master, entry: DeploymentMember): Instance {
   const { host, port, id } = entry
   const isThere = (server: Instance): boolean => server.host === host && server.port === port
-  const hasId = (server: Instance): boolean => !!id && server.deployment?.memberId === id
+  const isListed = (server: Instance): boolean =>
+    listed(master, 'server').some(each => each.host === server.host && each.port === server.port)
+  // A member at another's address may have left its own to that one, so both addresses stay watched.
+  const hasMoved = (server: Instance): boolean =>
+    !!id && server.deployment?.memberId === id && !server.sdown && !isListed(server)
   // Two listed names stay two servers, even if an old lookup gives them one address.
   const isAlias = (server: Instance): boolean =>
     samePlace(step.state, server, entry) && !listed(master, 'server').some(each => each.host === server.host)
-  const found = serversOf(master).find(each => isThere(each) || isAlias(each) || (hasId(each) && !each.sdown))
+  const found = serversOf(master).find(each => isThere(each) || isAlias(each) || hasMoved(each))
   if (found !== undefined) return found
   const replica = addReplica(step, master, host, port)
   step.persist()

@@ -35,4 +35,9 @@ export const rules: Rule[] = [
     'stored(entry) === null',
     'false',
   ]),
+  mend(
+    'sentinels find a primary that has exchanged its address with a replica, and starts late',
+    /the watched servers/,
+    ['sentinel/core/deployment/roster.ts', '!isListed(server)', 'true'],
+  ),
 ]

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { parseState } from '../../../server/backup/identity.ts'
 import { deployment as withBackups } from '../backup/deployment.ts'
+import { Estate } from '../members-tool/estate.ts'
 import { start } from '../proxy/start.ts'
 import { Trio } from '../quorum/trio.ts'
 import { admin, knows, restart, SHARED, settingOf } from '../sharing/shared.ts'
@@ -106,4 +107,17 @@ test('an undone change does not return from a rewritten configuration', () => {
     restart(world, a, config => `${config}\nmaxmemory 2gb`)
     expect(inForce()).toEqual([false, `${2 ** 31}`])
   }
+})
+
+test('sentinels find a primary that has exchanged its address with a replica, and starts late', async () => {
+  const estate = await Estate.founded('no')
+  const [a, b, c] = estate.servers.values()
+  for (const server of [a, b, c]) server.kill()
+  ;[a.disk, c.disk] = [c.disk, a.disk]
+  a.boot()
+  estate.world.run(3000)
+  const { replicas } = estate.sentinels.get(1).state.masters.get('m')
+  expect([...replicas.keys()], 'the watched servers').toContain(`${c.host}:6379`)
+  c.boot()
+  expect(estate.primary()).toBe(3)
 })
