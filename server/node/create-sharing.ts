@@ -27,6 +27,7 @@ export function createSharing(
   cron.listeners.push(() => {
     peers.tick(SILENCE_MS + server.settings.quorumTimeoutMillis)
     drift.cron()
+    sharing?.correctFiles(configFile)
     sharing?.cron()
   })
   return { sharing, drift }

@@ -2,6 +2,7 @@
  * What this server's configuration says about the shared topics, and which of them a person has edited. What
  * CONFIG REWRITE and ACL SAVE write is no edit, and neither is putting back what they have replaced.
  */
+import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { DIGITS } from '../catalog/stamp.ts'
 import { directives } from '../config/table.ts'
 import type { Server } from '../engine/server.ts'
@@ -15,14 +16,14 @@ export const USUAL = '(default)'
 const HALF = DIGITS / 2
 
 export class OwnFiles {
+  /** The kinds of which a rewrite has put a change into the files that was then undone. */
+  readonly outdated = new Set<SharedKind>()
   private readonly server: Server
   private atStart = new Map<string, string>()
   /** What a person last wrote, and then what was last read if that differs. A rewrite keeps these. */
   private readonly lasting = new Map<string, string[]>()
   /** The values that the next start may find without an edit: the lasting ones, then rewritten ones. */
   private unedited = new Map<string, string[]>()
-  /** What counts in place of the files, into which a rewrite has put a change that was then undone. */
-  private restored = new Map<string, string>()
   private allChannels = false
 
   constructor(server: Server) {
@@ -36,25 +37,7 @@ export class OwnFiles {
     this.unedited = new Map(saved?.unedited)
     if (saved?.allChannels === !allChannels) this.followChannelDefault()
     const edits = this.take(['setting', 'user'], this.atStart, allChannels)
-    this.restored = new Map(saved?.restored)
-    for (const edit of edits) this.restored.delete(keyOf(edit))
-    for (const [key, value] of this.restored) this.atStart.set(key, value)
     return saved === null ? [] : edits
-  }
-
-  get restoredTopics(): Topic[] {
-    return [...this.restored.keys()].map(topicOf<SharedKind>)
-  }
-
-  /** No entry is left of this one's topic. Sentinels have a deposed primary rewrite its file just before. */
-  undo(entry: Entry): void {
-    const key = keyOf(entry)
-    const [written, ...rewritten] = this.unedited.get(key) ?? []
-    if (rewritten.length === 0) return
-    // This process may have started from the rewritten file.
-    if (this.editSince(entry, entry.basis) !== null)
-      this.atStart.set(key, written === USUAL ? defaultOf(entry.name)! : written!)
-    this.restored.set(key, this.value(entry))
   }
 
   /** The files were read, and have these values for all topics of these kinds. Returns the edits. */
@@ -104,6 +87,18 @@ export class OwnFiles {
     return this.atStart.get(keyOf(topic)) ?? ''
   }
 
+  /** No entry is left of this one's topic. Sentinels have a deposed primary rewrite its file just before. */
+  undo(entry: Entry): void {
+    const key = keyOf(entry)
+    const [written, ...rewritten] = this.unedited.get(key) ?? []
+    if (rewritten.length === 0) return
+    // This process may have started from the rewritten file. The password stays then: a site that has become a
+    // standby may have rotated it to that of the other site's files.
+    if (entry.name !== DEFAULT_USER && this.editSince(entry, entry.basis) !== null)
+      this.atStart.set(key, written === USUAL ? defaultOf(entry.name)! : written!)
+    this.outdated.add(entry.kind)
+  }
+
   /** Half of it stands for the whole value, and half for a user's rules other than passwords. */
   basis(topic: Topic): string {
     if (topic.kind === 'script') return ''
@@ -118,8 +113,8 @@ export class OwnFiles {
     return editOf(topic, this.value(topic), basis.endsWith(own.slice(HALF)))
   }
 
-  saved(): Pick<SavedState, 'unedited' | 'restored' | 'allChannels'> {
-    return { unedited: [...this.unedited], restored: [...this.restored], allChannels: this.allChannels }
+  saved(): Pick<SavedState, 'unedited' | 'allChannels'> {
+    return { unedited: [...this.unedited], allChannels: this.allChannels }
   }
 
   /**
@@ -139,10 +134,8 @@ export class OwnFiles {
       next.set(key, left)
     }
     if (next.size === 0) return null
-    const corrected = [...next.keys()].filter(key => this.restored.has(key))
     return () => {
       for (const [key, left] of next) this.unedited.set(key, left)
-      for (const key of corrected) this.restored.delete(key)
     }
   }
 

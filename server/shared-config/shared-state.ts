@@ -36,12 +36,12 @@ const PROMOTED = '(promoted)'
 export class SharedState {
   readonly ledger = new Ledger()
   readonly file: StateFile
+  readonly own: OwnFiles
   /** Each user before its last change, which shows that a command has had its effect already. */
   readonly formerUsers = new Map<string, User | undefined>()
   private readonly server: Server
   private readonly local: Local
   private readonly scripting: Scripting
-  private readonly own: OwnFiles
   /** Edits of this server's files. They count only here, until it is a primary. */
   private readonly edits = new Ledger()
   /** The topics on which the metadata may differ from the ledger. */
@@ -88,7 +88,7 @@ export class SharedState {
     for (const entry of saved?.entries ?? []) ledger.merge(entry)
     for (const edit of saved?.edits ?? []) edits.merge(edit)
     for (const edit of this.own.read(saved)) this.noteEdit(edit, this.nextTime(edit))
-    this.changed([...this.own.restoredTopics, ...ledger.all()])
+    this.changed(ledger.all())
     const overruled = ledger.all().filter(entry => this.latest(entry)!.value !== this.own.value(entry))
     if (overruled.length > 0) {
       const names = shown(overruled.map(keyOf).join(', '))
@@ -204,11 +204,14 @@ export class SharedState {
     const undoes =
       this.isSuperseded && metadata.entries('user').length + metadata.entries('setting').length > 0
     const undone = undoes ? ledger.all().filter(entry => entry.stamp !== stored(entry)?.stamp) : []
-    if (undoes) this.isSuperseded = false
-    for (const entry of undone) {
-      ledger.put(entry, undefined)
-      if (stored(entry) === null) this.own.undo(entry)
+    if (undoes) {
+      this.isSuperseded = false
+      // A primary that has lost its disk is no successor, and may have confirmed changes in its own files.
+      const isSuccessor =
+        metadata.get('setting', PROMOTED) !== undefined || undone.length < ledger.all().length
+      for (const entry of undone) if (isSuccessor && stored(entry) === null) this.own.undo(entry)
     }
+    for (const entry of undone) ledger.put(entry, undefined)
     const found = [...topics, ...undone].flatMap(topic => stored(topic) ?? [])
     this.changed([...undone, ...found.flatMap(entry => ledger.merge(entry))], isWhole)
     for (const topic of topics) {

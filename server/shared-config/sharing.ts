@@ -70,6 +70,22 @@ export class Sharing implements SharedUsers {
     this.shards.cron()
   }
 
+  /** Takes undone changes out of the files, from which the next start would bring them back. */
+  correctFiles(configFile: { rewrite(done: Done): void }): void {
+    const { outdated } = this.state.own
+    if (outdated.size === 0) return
+    const { host, logger } = this.server
+    const report: Done = failure => {
+      if (failure === null) logger.notice('Shared config: a file is rewritten without an undone change.')
+      else logger.warning(`Shared config: an undone change is still in this server's files: ${failure}.`)
+    }
+    const userFile = host.userFile()
+    if (userFile !== null && outdated.delete('user'))
+      report(this.saveUsers(userFile) ? null : 'ACL SAVE has failed')
+    if (outdated.size > 0) configFile.rewrite(report)
+    outdated.clear()
+  }
+
   /** CONFIG REWRITE begins. Returns what to call when the file is replaced. */
   rewrites(): () => void {
     return this.state.expectFile(this.server.host.userFile() === null ? ['setting', 'user'] : ['setting'])

@@ -5,7 +5,7 @@
 import { plainText } from '../../shared/config/edited-text.ts'
 import { type Around, BeyondRepair, HOW_TO_EDIT } from '../../shared/disk/checked-text.ts'
 import type { Files } from '../../shared/ports/files.ts'
-import { listOf, optional, pairsOf, parsed, record, text } from '../../shared/replication/schema.ts'
+import { listOf, pairsOf, parsed, record, text } from '../../shared/replication/schema.ts'
 import type { Server } from '../engine/server.ts'
 import { CheckedFile } from '../persistence/files/checked-file.ts'
 import { type Entry, entries } from './entry.ts'
@@ -15,7 +15,6 @@ export interface SavedState {
   /** See `OwnFiles`. */
   readonly edits: readonly Entry[]
   readonly unedited: readonly [key: string, values: string[]][]
-  readonly restored?: readonly [key: string, value: string][]
   /** `acl-pubsub-default` when the files' users were last read. */
   readonly allChannels?: boolean
 }
@@ -23,12 +22,7 @@ export interface SavedState {
 /** Among a user's unedited values: the passwords in the files count as edited, whatever they are. */
 export const NEW_PASSWORDS = '(new passwords)'
 
-const STATE = record({
-  entries,
-  edits: entries,
-  unedited: pairsOf(listOf(text)),
-  restored: optional(pairsOf(text)),
-})
+const STATE = record({ entries, edits: entries, unedited: pairsOf(listOf(text)) })
 
 /** Null if it is damaged. */
 export function parseState(content: string): SavedState | null {

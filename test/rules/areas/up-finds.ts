@@ -35,6 +35,11 @@ export const rules: Rule[] = [
     'stored(entry) === null',
     'false',
   ]),
+  mend('a primary that has lost its data takes no password out of the files', /the replica/, [
+    'server/shared-config/shared-state.ts',
+    'isSuccessor && ',
+    '',
+  ]),
   mend(
     'sentinels find a primary that has exchanged its address with a replica, and starts late',
     /the watched servers/,

@@ -109,6 +109,22 @@ test('an undone change does not return from a rewritten configuration', () => {
   }
 })
 
+test('a primary that has lost its data takes no password out of the files', () => {
+  const { servers, world } = new Trio(`${SHARED}\nreplica-lineage-guard-seconds 0`, 2)
+  const [a, b] = servers
+  admin(world, a, 'CONFIG SET requirepass secret', 'CONFIG REWRITE')
+  world.run(500)
+  admin(world, b, 'CONFIG REWRITE')
+  a.kill()
+  a.replaceDisk(a.disk.text('etc/holdfast.conf'))
+  restart(world, a)
+  admin(world, a, 'CONFIG SET maxmemory 1gb')
+  world.runUntil(() => b.node.server.settings.maxmemoryBytes > 0)
+  world.run(500)
+  restart(world, b)
+  expect(new VirtualClient(world, b.host).ask('DBSIZE'), 'the replica').toMatch(/^-NOAUTH/)
+})
+
 test('sentinels find a primary that has exchanged its address with a replica, and starts late', async () => {
   const estate = await Estate.founded('no')
   const [a, b, c] = estate.servers.values()
