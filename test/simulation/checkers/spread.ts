@@ -6,6 +6,8 @@ import { demand } from './violation.ts'
 
 /** Longer than the pauses between exchanges that the faults of a run can cause. */
 const SPREAD_MAX_MS = 20_000
+/** The state file is saved only a moment after a change. */
+const LOSS_OF_FILES = /disk|lost data|damage|kill|crash|power|swapped|new addresses/
 const USER_CHANGE = /ACL (SET|DEL)USER (\w+): (\+OK|:1)?/
 
 const usersOf = ({ node }: Machine): string[] =>
@@ -27,7 +29,9 @@ export function checkSpread(servers: readonly Machine[], hasLoss: boolean, tally
     )
   }
   const hasNone = ({ node }: Machine): boolean => node.sharing!.state.ledger.all().length === 0
-  const isBlank = hasLoss && servers.every(each => each.node.replication.isReplica() || hasNone(each))
+  const hasLostFiles = world.trace.some(line => /FAULT|STRIKE/.test(line) && LOSS_OF_FILES.test(line))
+  const isBlank =
+    hasLoss && hasLostFiles && servers.every(each => each.node.replication.isReplica() || hasNone(each))
   if (isBlank) count(tally, 'primary without users', servers.filter(each => !hasNone(each)).length)
   else agree('users', server => `${usersOf(server)}`)
   agree('events', server => eventsOf(server).digest)

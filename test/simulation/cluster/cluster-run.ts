@@ -134,7 +134,7 @@ export class ClusterRun extends Run<ClusterPlan> {
     documents?.check(this.tally)
     const strings = [...judge.ledger.keys].map(key => [key, stringAt(shards.owner(key)!.node, key)])
     this.moveOnceMore()
-    this.ending = { servers: shards.servers, strings, hasLoss: true }
+    this.ending = { servers: shards.servers, strings, hasLoss: true, mayUndo: judge.reigns.hasAccident }
     return []
   }
 

@@ -68,7 +68,12 @@ export class AsyncRun extends ApplianceRun<Plan> {
       () => busy() ?? illness(appliance) ?? difference(appliance) ?? documents?.unrest() ?? null,
     )
     const journal = journalOf(appliance.primaries[0]!)
-    this.ending = { servers: appliance.servers, strings: [['journal', journal]], hasLoss: true }
+    this.ending = {
+      servers: appliance.servers,
+      strings: [['journal', journal]],
+      hasLoss: true,
+      mayUndo: plan.faults.some(isAccident),
+    }
     promises.finish(journal, this.tally)
     documents?.check(this.tally)
     return []

@@ -50,6 +50,8 @@ export interface Ending {
   readonly strings?: readonly [key: string, value: string][]
   /** Whether an earlier moment may have writes that are gone. */
   readonly hasLoss: boolean
+  /** Whether the faults may have undone a confirmed change; by default `hasLoss`. */
+  readonly mayUndo?: boolean
 }
 
 /** Called with each process of each server, so that a test can break it or switch one of its rules off. */
@@ -108,7 +110,8 @@ export abstract class Run<Plan> {
     const diverged = this.world.trace.find(line => /== CRITICAL ==|has diverged/.test(line))
     demand(diverged === undefined, 'digest', () => diverged!)
     await this.hooks.ended?.(this.ending, this.tally)
-    if (this.world.written) checkSpread(this.ending.servers, this.ending.hasLoss, this.tally)
+    if (this.world.written)
+      checkSpread(this.ending.servers, this.ending.mayUndo ?? this.ending.hasLoss, this.tally)
     return []
   }
 

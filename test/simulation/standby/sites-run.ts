@@ -60,7 +60,8 @@ export class SitesRun extends ApplianceRun<SitesPlan> {
       ([name, each]) => new ListClient(this.reach, name, each, history),
     )
     this.proxies.launch([sites.east.proxy])
-    if (plan.faults.some(({ kind }) => kind === 'struck pairing')) operator.repeat(300, () => operator.pair())
+    const isPairingStruck = plan.faults.some(({ kind }) => kind === 'struck pairing')
+    if (isPairingStruck) operator.repeat(300, () => operator.pair())
     else await this.until(() => sites.illness())
     const end = this.schedule<SiteFaultKind>(plan.faults, (kind, dice, ms) =>
       beginSiteFault(kind, { sites, operator, dice, ms }),
@@ -78,7 +79,13 @@ export class SitesRun extends ApplianceRun<SitesPlan> {
     await this.settle(() => sites.illness() ?? difference(sites))
     this.judge.look()
     const lists = new Map(LISTS.map(list => [list, listAt(leaderOf(sites)!.node, list)]))
-    this.ending = { servers: sites.active.servers, operations: history.operations, lists, hasLoss: true }
+    this.ending = {
+      servers: sites.active.servers,
+      operations: history.operations,
+      lists,
+      hasLoss: true,
+      mayUndo: operator.forced.size > 0 || isPairingStruck,
+    }
     return this.judge.verdict(this.tally)
   }
 
