@@ -6,7 +6,7 @@ keepFinds([
     'keys that an accepted loss brings back to the source of a migration are not left there',
     'I have keys for 1 slots of other nodes',
     {
-      seed: 92,
+      seed: 99,
       setup: {
         shards: 3,
         servers: 9,
@@ -227,7 +227,7 @@ keepFinds([
     'a slot whose move fails after a failover of its source is still served',
     'It stays open, and is served by both',
     {
-      seed: 900741,
+      seed: 900747,
       setup: {
         shards: 3,
         servers: 9,

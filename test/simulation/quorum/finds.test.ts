@@ -73,7 +73,7 @@ keepFinds([
     'a replica of an unfinished founding follows its restarted primary',
     'MASTER is not the leader',
     {
-      seed: 410496,
+      seed: 410506,
       setup: {
         servers: 3,
         sentinels: 3,
