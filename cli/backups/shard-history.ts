@@ -157,7 +157,7 @@ export class ShardHistory {
   async survey(): Promise<{ periods: Period[]; damage: string[] }> {
     await this.list(this.hours)
     const { periods, orphans } = this.timelines.survey(this.snapshots, this.holes)
-    // Retention deletes the log before the first snapshot. After a clock was set back, another seems the first.
+    // Retention deletes the log before the first snapshot. A clock that is set back makes another first.
     const firsts = this.facts
       .filter(({ kind }) => kind === 'start')
       .flatMap(start => this.snapshots.find(({ timeMs }) => timeMs >= start.timeMs) ?? [])

@@ -92,8 +92,8 @@ export class OwnFiles {
     const key = keyOf(entry)
     const [written, ...rewritten] = this.unedited.get(key) ?? []
     if (rewritten.length === 0) return
-    // This process may have started from the rewritten file. The password stays then: a site that has become a
-    // standby may have rotated it to that of the other site's files.
+    // This process may have started from the rewritten file. The password stays then: a site that has
+    // become a standby may have rotated it to that of the other site's files.
     if (entry.name !== DEFAULT_USER && this.editSince(entry, entry.basis) !== null)
       this.atStart.set(key, written === USUAL ? defaultOf(entry.name)! : written!)
     this.outdated.add(entry.kind)
