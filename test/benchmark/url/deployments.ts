@@ -3,10 +3,11 @@ import { spawn } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { until } from '../../support/appliance.ts'
 import { freePort, freePorts } from '../../support/free-port.ts'
 import { startHaproxy } from '../../support/haproxy.ts'
 import { node } from '../../support/programs.ts'
-import { build, until } from '../failover.ts'
+import { build } from '../failover.ts'
 
 export const kinds = ['proxy', 'primary', 'replicas', 'the rest'] as const
 type Kind = (typeof kinds)[number]
