@@ -20,6 +20,7 @@ import type { Hooks } from './run.ts'
 const PATIENCE_MS = 5000
 
 export class AsyncRun extends ApplianceRun<Plan> {
+  protected override endsAtDivergence = true
   private readonly promises = new PromiseChecker(this.appliance)
   private readonly verdicts = new VerdictChecker(() => bySentinels(this.appliance), this.promises.attempts)
   private readonly proxies =

@@ -71,6 +71,8 @@ export abstract class Run<Plan> {
   protected readonly tally: Tally = {}
   protected stepMs = 100
   protected healingMaxMs = HEALING_MAX_MS
+  /** Otherwise the run goes on, so that its own rules show what the clients have suffered. */
+  protected endsAtDivergence = false
   protected healedAfterMs = 0
   /** Null unless the deployment has healed. */
   protected ending: Ending | null = null
@@ -127,7 +129,12 @@ export abstract class Run<Plan> {
   protected async step(): Promise<void> {
     await this.world.pass(this.stepMs)
     const isThorough = (++this.steps * this.stepMs) % DIGEST_EVERY_MS === 0
-    for (const server of this.subject.servers) this.histories.look(server, isThorough)
+    try {
+      for (const server of this.subject.servers) this.histories.look(server, isThorough)
+    } catch (error) {
+      if (this.endsAtDivergence) throw error
+      this.overlooked.push(violationOf(error))
+    }
     this.look()
     this.auditor?.look()
   }
