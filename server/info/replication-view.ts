@@ -53,7 +53,8 @@ export function primaryInfo({ link, wiring }: Replication): PrimaryInfo | null {
     linkUp: link.phase === 'connected',
     lastIoSecondsAgo: link.phase === 'connected' ? wholeSeconds(wiring.now() - link.lastIo) : -1,
     syncInProgress: link.phase === 'transfer',
-    offset: replicationLog.end,
+    // Sentinels choose by this.
+    offset: link.former.isAway ? 0 : replicationLog.end,
     readOnly: settings.replicaReadOnly,
     divergedAt: divergence.command,
     syncRefused: link.payloadRefused,

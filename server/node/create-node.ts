@@ -57,6 +57,7 @@ import { finalSave } from './shutdown/final-save.ts'
 import { awaitFirstBase, flushAof } from './shutdown/flush-aof.ts'
 import { Shutdown } from './shutdown/shutdown.ts'
 import { waitForReplicas } from './shutdown/wait-for-replicas.ts'
+import { Reload } from './startup/reload.ts'
 import { type StartHooks, startUp } from './startup/startup.ts'
 
 export interface Node extends Subsystems {
@@ -122,7 +123,9 @@ export function createNode(
   const newDisk = (): FileDisk => new FileDisk(turns, files, ports.threads, () => true)
   replication.attach(engine, gates, links, {
     snapshots,
-    cancel: why => persistence.saver.cancel(why),
+    get ownFiles() {
+      return reload
+    },
     replaced(why) {
       verifier.loaded?.member.forget()
       persistence.replaced(why)
@@ -140,6 +143,17 @@ export function createNode(
     ports,
   )
   const { aof } = persistence
+  const { threads } = ports
+  const reload: Reload = new Reload({
+    server,
+    engine,
+    gates,
+    persistence,
+    replication,
+    turns,
+    files,
+    threads,
+  })
   const after = (ms: number, work: () => void): void => void turns.after(ms, work)
   const outsideScript = (work: () => void): void => turns.outsideScript(work)
   const quorum = new Quorum(replication, {

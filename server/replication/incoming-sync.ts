@@ -2,6 +2,7 @@
  * A full sync as the replica receives it: from the primary's offer, through the payload, to the moment when
  * the primary's data and history are ours.
  */
+import type { FormerData } from './former-data.ts'
 import { type Framing, Payload } from './payload.ts'
 import { SyncLoader } from './sync-loader.ts'
 import type { Wiring } from './wiring.ts'
@@ -10,7 +11,7 @@ import type { Wiring } from './wiring.ts'
 interface SyncEvents {
   /** The data is about to be replaced: our replicas must reconnect. */
   historyChanged(): void
-  /** The old data is gone before the new is complete. */
+  /** The old data is gone, and the new has not come. */
   emptied(): void
 }
 
@@ -18,15 +19,22 @@ export class IncomingSync {
   /** Null until the primary has said how the payload ends. */
   payload: Payload | null
   private readonly wiring: Wiring
+  private readonly former: FormerData
   private readonly events: SyncEvents
   /** The position of the payload in the primary's history. */
   private readonly offer: { replid: string; offset: number }
   private readonly startedAt: number
 
-  constructor(wiring: Wiring, offer: { replid: string; offset: number }, events: SyncEvents) {
+  constructor(
+    wiring: Wiring,
+    former: FormerData,
+    offer: { replid: string; offset: number },
+    events: SyncEvents,
+  ) {
     const { logger } = wiring.server
     this.payload = null
     this.wiring = wiring
+    this.former = former
     this.events = events
     this.offer = offer
     this.startedAt = wiring.now()
@@ -40,23 +48,16 @@ export class IncomingSync {
     const what =
       'mark' in framing ? 'streamed RDB from master with EOF' : `${framing.length} bytes from master`
     server.logger.notice(`MASTER <-> REPLICA sync: receiving ${what} to parser`)
-    const cancelSave = (): void => this.wiring.saves.cancel('a full sync')
-    const loader = new SyncLoader(server, () => this.oldDataGone(), cancelSave)
+    const loader = new SyncLoader(server, () => this.release())
     this.payload = new Payload(framing, loader, this.wiring.saves.receive())
     server.logger.notice('MASTER <-> REPLICA sync: Loading DB in memory')
   }
 
-  /** The old data goes before the new is complete: until then we have no history at all. */
-  private oldDataGone(): void {
-    const { gates, history, server } = this.wiring
-    server.logger.notice('MASTER <-> REPLICA sync: Flushing old data')
+  private release(): boolean {
+    if (!this.former.release()) return false
+    this.wiring.server.logger.notice('MASTER <-> REPLICA sync: Flushing old data')
     this.events.historyChanged()
-    this.events.emptied()
-    history.renew()
-    history.known = false
-    this.wiring.consensus.dataReplaced()
-    server.replicationLog.reset(0)
-    gates.refresh()
+    return true
   }
 
   /** The payload is complete: its data and history are ours now. Returns the database of the stream. */
@@ -64,6 +65,7 @@ export class IncomingSync {
     const { history, server } = this.wiring
     const { replicationLog, logger, parts } = server
     this.events.historyChanged()
+    this.former.forget()
     loader.commit()
     server.divergence.end()
     history.adopt(this.offer.replid)
@@ -76,11 +78,11 @@ export class IncomingSync {
     return loader.streamDb
   }
 
-  /** Frees what was built of the new data. */
+  /** Frees what was built of the new data, and goes back to the old. */
   abandon(): void {
     if (this.payload === null) return
     this.payload.loader.abort()
     this.payload.copy?.drop()
-    this.wiring.gates.refresh()
+    this.former.bringBack(() => this.events.emptied())
   }
 }

@@ -7,3 +7,9 @@ export const NOT_THE_LEADER = 'MASTER is not the leader that the sync set has el
 export const BULK_TIMEOUT =
   "Timeout receiving bulk data from MASTER... If the problem persists try to set the 'repl-timeout' " +
   'parameter in redis.conf to a larger value.'
+
+const NO_ROOM = 'MASTER <-> REPLICA sync: The old data has to leave the memory, so the sync is put off until'
+export const PUT_OFF: Readonly<Record<'files' | 'turn', string>> = {
+  files: `${NO_ROOM} the files have all of it.`,
+  turn: `${NO_ROOM} it is this server's turn in its site.`,
+}

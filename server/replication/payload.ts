@@ -67,7 +67,7 @@ export class Payload {
       if (!(error instanceof RdbError)) throw error
       this.wrong =
         `Failed trying to load the MASTER synchronization DB from socket: ${shown(error.message)}. Our own ` +
-        'data stays as it was unless it had to be emptied first. Trying again later.'
+        'data stays as it was unless it had to be emptied and has no files. Trying again later.'
       return end
     }
   }

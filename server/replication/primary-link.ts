@@ -13,6 +13,7 @@ import type { OutsidePrimary } from '../../shared/replication/outside-primary.ts
 import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
+import { FormerData } from './former-data.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
 import { BULK_TIMEOUT, TOO_MUCH_DEFERRED } from './link-failures.ts'
 import { LinkRecord } from './link-record.ts'
@@ -57,6 +58,7 @@ export class PrimaryLink {
   record: LinkRecord
   /** Protects our data from a primary that came back without it. */
   readonly guard: LineageGuard
+  readonly former: FormerData
   /** The payload of the last full sync could not be loaded. */
   payloadRefused: boolean
   private readonly resyncPace: ResyncPace
@@ -88,6 +90,7 @@ export class PrimaryLink {
     this.downSince = 0
     this.record = new LinkRecord()
     this.guard = new LineageGuard(guarded(wiring), wiring.server.logger)
+    this.former = new FormerData(wiring)
     this.payloadRefused = false
     this.resyncPace = new ResyncPace()
     this.wiring = wiring
@@ -150,6 +153,7 @@ export class PrimaryLink {
   leave(): void {
     this.hangUp()
     this.guard.released()
+    this.former.forget()
     this.outside = null
     this.phase = 'none'
     this.host = ''
@@ -163,7 +167,7 @@ export class PrimaryLink {
   /** At the end of a turn: connects when it is time and the data is loaded, or goes on after a pause. */
   work(): void {
     const due = this.phase === 'connect' && this.wiring.now() >= this.retryAt && this.wiring.mayConnect()
-    if (due && !this.wiring.server.loading && !this.waitsForDisk) this.connect()
+    if (due && !this.wiring.server.loading && !this.waitsForDisk && !this.isPutOff) this.connect()
     else if (this.applier?.deferredBytes) this.stream(Buffer.alloc(0), 0, 0)
     this.pace()
   }
@@ -179,6 +183,10 @@ export class PrimaryLink {
   /** The stream is not taken until our disk accepts writes again. A failover has to be completed anyway. */
   get waitsForDisk(): boolean {
     return !this.failover && this.wiring.gates.diskStopsReplica()
+  }
+
+  private get isPutOff(): boolean {
+    return !this.failover && this.former.delaysLink
   }
 
   private connect(): void {
@@ -419,7 +427,7 @@ export class PrimaryLink {
 
   /** Called once a second. */
   second(now: number): void {
-    const limit = this.wiring.server.settings.replTimeoutSeconds * 1000
+    const limit = Math.min(this.wiring.server.settings.replTimeoutSeconds * 1000, this.former.patienceMs)
     const silent = this.wiring.server.busyTime.exceeds(limit, this.silentSince, now)
     switch (this.phase) {
       case 'connecting':
@@ -429,9 +437,9 @@ export class PrimaryLink {
         this.announcement = ANNOUNCED.failed
         return
       case 'transfer':
-        if (silent) this.fail(BULK_TIMEOUT)
-        else this.send(NEWLINE)
-        return
+        if (!silent) return this.send(NEWLINE)
+        this.former.timedOut()
+        return this.fail(BULK_TIMEOUT)
       case 'connected':
         if (silent) this.fail('MASTER timeout: no data nor PING received...')
         else if (!this.stops()) this.acknowledge()

@@ -15,6 +15,7 @@
  * `work` does the work at the end of turns, when replies have left: the engine's propagation calls it when
  * the log has grown, or after `wake`.
  */
+import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Client } from '../../shared/client/client.ts'
 import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
@@ -258,6 +259,7 @@ export class Replication {
   promote(): void {
     const { history, replicationLog, server } = this
     if (!this.isReplica()) return
+    assert(!this.link.former.isAway, 'a server is promoted only with its keys')
     const hasLog = this.wiring.hasPlace
     this.link.leave()
     server.divergence.end()

@@ -7,11 +7,12 @@ import type { Lineage } from '../../shared/replication/lineage.ts'
 import type { OutsidePrimary } from '../../shared/replication/outside-primary.ts'
 import { WITHHELD } from '../engine/damage.ts'
 import { Comparison } from './comparison.ts'
+import type { FormerData } from './former-data.ts'
 import { Handshake, shown, type Verdict } from './handshake.ts'
 import { IncomingSync } from './incoming-sync.ts'
 import { LineReader } from './line-reader.ts'
 import type { LineageGuard } from './lineage-guard.ts'
-import { ENDLESS_LINE, NOT_THE_LEADER } from './link-failures.ts'
+import { ENDLESS_LINE, NOT_THE_LEADER, PUT_OFF } from './link-failures.ts'
 import { type Payload, readFraming } from './payload.ts'
 import { RETRY } from './retry.ts'
 import type { Wiring } from './wiring.ts'
@@ -24,6 +25,7 @@ interface LinkFacts {
   readonly address: string
   readonly failover: boolean
   readonly guard: LineageGuard
+  readonly former: FormerData
 }
 
 interface ResyncEvents {
@@ -149,6 +151,7 @@ export class Resync {
     }
     if (branches[0]?.id === history.id) replicationLog.ancestry.inherit(branches)
     logger.notice('MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.')
+    this.link.former.forget()
     this.events.continued()
   }
 
@@ -160,7 +163,7 @@ export class Resync {
       return events.failed(null, RETRY.offered)
     }
     events.transfers()
-    this.sync = new IncomingSync(this.wiring, offer, {
+    this.sync = new IncomingSync(this.wiring, this.link.former, offer, {
       historyChanged: () => events.historyChanged(),
       emptied: () => guard.restored(null, 0),
     })
@@ -180,7 +183,7 @@ export class Resync {
       const sync = this.sync!
       this.sync = null
       this.events.loaded(sync.commit(payload))
-    }
+    } else if (payload.loader.isPutOff) this.events.failed(PUT_OFF[this.link.former.awaits!], 0)
     return next
   }
 }

@@ -2,7 +2,7 @@
  * Loads the payload of a full sync. The new data is built next to the old, which remains available as stale
  * data until the new is complete and its checksum right: so an empty or dying primary, a damaged payload or a
  * lost link destroys nothing. That needs memory for both. `repl-diskless-load` says when the old data is
- * removed earlier, after which clients get LOADING errors:
+ * removed from the memory earlier (`former-data.ts`):
  *
  *   disabled, on-empty-db   when both together exceed maxmemory
  *   flush-before-load       when the payload begins
@@ -19,21 +19,19 @@ import { RdbError } from '../rdb/rdb-error.ts'
 
 export class SyncLoader {
   readonly image: RdbLoader
+  /** The old data had to be removed and may not be yet, so the load must be aborted. */
+  isPutOff = false
   private readonly server: Server
   /** The value of repl-diskless-load. */
   private readonly mode: string
-  /** Called when the old data is removed before the new is complete. */
-  private readonly onFlush: () => void
-  private readonly beforeFlush: () => void
-  private flushed: boolean
+  /** See `FormerData.release`. */
+  private readonly release: () => boolean
   private readonly fresh: Database[]
 
-  constructor(server: Server, onFlush: () => void, beforeFlush: () => void = () => {}) {
+  constructor(server: Server, release: () => boolean) {
     this.server = server
     this.mode = server.store.text('repl-diskless-load')
-    this.onFlush = onFlush
-    this.beforeFlush = beforeFlush
-    this.flushed = false
+    this.release = release
     this.fresh = freshDatabases(server)
     const onHeader = (): void => {
       if (this.mode === 'flush-before-load' || this.mode === 'flushdb') this.flush()
@@ -83,7 +81,6 @@ export class SyncLoader {
         'This replica lacks the skipped keys. If it is promoted, servers that sync from it lose them too.',
       )
     }
-    if (this.flushed) server.setLoading(false)
     replaceData(server, this.fresh)
     server.metadata.replace(this.image.metadata)
     server.sessionTable.replace(this.image.auxiliary.get(SESSIONS_FIELD))
@@ -93,7 +90,6 @@ export class SyncLoader {
   abort(): void {
     this.image.discard()
     dropDatabases(this.server, this.fresh)
-    if (this.flushed) this.server.setLoading(false)
   }
 
   /** Above maxmemory, or near the end of the arena: frees what was removed before, and then the old data. */
@@ -103,12 +99,11 @@ export class SyncLoader {
     // At once and completely: slices would not keep pace with the payload, and only empty pages can take
     // values of other sizes.
     while (keyspace.reclaim());
-    if (this.fits() || keyspace.keys() === 0) return
+    if (this.fits() || keyspace.keys() === 0 || !this.flush()) return
     logger.warning(
       'MASTER <-> REPLICA sync: The old and the new data together exceed the room for data, so the old ' +
-        'data is removed now. repl-diskless-load swapdb would keep it.',
+        'data is removed from the memory now. repl-diskless-load swapdb would keep it there.',
     )
-    this.flush()
     while (keyspace.reclaim());
   }
 
@@ -120,15 +115,10 @@ export class SyncLoader {
     return maxmemoryBytes === 0 || this.server.usedMemory() <= maxmemoryBytes
   }
 
-  private flush(): void {
-    const { server } = this
-    server.setLoading(true)
-    this.flushed = true
-    // A running snapshot would keep the old data in memory. This ends a save, and `onFlush` the others.
-    this.beforeFlush()
-    server.keyspace.state.events.asOneFlush(() => server.keyspace.flushAll())
-    server.metadata.forgetShard()
-    server.sessionTable.replace()
-    this.onFlush()
+  private flush(): boolean {
+    const { keyspace } = this.server
+    this.isPutOff ||= !this.release()
+    if (!this.isPutOff) keyspace.state.events.asOneFlush(() => keyspace.flushAll())
+    return !this.isPutOff
   }
 }

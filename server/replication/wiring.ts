@@ -63,11 +63,28 @@ export interface ReplicationWorld {
   later(ms: number): void
 }
 
+/**
+ * `edited`: the files differ from the log, as after `redis.set_repl`. `none`: the server keeps no files.
+ * `unusable`: they are damaged, or lack some of the data.
+ */
+export type Reloaded = 'same' | 'edited' | 'none' | 'unusable'
+
+/** The files as `FormerData` needs them; implemented in server/node/startup/reload.ts. */
+export interface OwnFiles {
+  /** Has the present data written. True when that is done, or is not to be waited for. */
+  prepare(): boolean
+  /** A running snapshot would keep removed keys in memory. */
+  stopWalks(): void
+  /** Calls `done` at once or in a turn. */
+  load(done: (outcome: Reloaded) => void): void
+  /** Nothing is served or saved until a full sync. */
+  protect(): void
+}
+
 /** What a full sync tells persistence; `why` is for the log. */
 export interface Saves {
   readonly snapshots: SnapshotQueue
-  /** The data set is about to be removed for another that is not complete yet. */
-  cancel(why: string): void
+  readonly ownFiles: OwnFiles
   replaced(why: string): void
   /** A payload begins: returns what writes it to the disk, if anything does. */
   receive(): ReceivedBase | null

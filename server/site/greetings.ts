@@ -33,6 +33,7 @@ const GREETING = record({
   rank,
   offset: count,
   isLinkUp: flag,
+  claimsTurn: optional(flag),
   lead: optional(
     record({
       generation: count,

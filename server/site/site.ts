@@ -24,6 +24,7 @@ import { SiteObserver } from './observer.ts'
 import { SitePerformer } from './performer.ts'
 import { type Need, StandbyFeed } from './standby-feed.ts'
 import { holdOf, refusalOf, type SiteStatus, statusOf } from './status.ts'
+import { SyncTurn } from './sync-turn.ts'
 
 /** After its start a server waits at most this long for news of the other site, before it serves. */
 const ASKING_MS = 2000
@@ -43,6 +44,7 @@ export class Site implements SiteRules {
   private readonly performer: SitePerformer
   private readonly feed: StandbyFeed
   private readonly meter = new LagMeter()
+  private readonly turn = new SyncTurn()
   private isSure: boolean
   /** Monotonic ms: of the first review with the data loaded, and of the last step. */
   private startedAt = -1
@@ -66,6 +68,7 @@ export class Site implements SiteRules {
       heard: () => this.changed(),
     })
     this.isSure = this.observer.state === undefined
+    quorum.replication.link.former.hasTurn = () => this.hasTurn()
   }
 
   facts(now: number = this.quorum.now()): Facts {
@@ -166,6 +169,7 @@ export class Site implements SiteRules {
     this.leads = isActivePrimary(facts)
     this.refusal = refusalOf(facts)
     this.objection = state?.bid && !hasDataFor(facts, state.bid) ? "it lacks the site's latest data" : null
+    this.turn.review(state?.role === 'standby' && primary !== undefined && this.mayNeedTurn, now)
     this.meter.sample(now, end)
     this.feed.review(this.needs(facts), this.isSealed)
     if (primary !== undefined)
@@ -189,6 +193,7 @@ export class Site implements SiteRules {
         rankOf(facts),
         link.isUp,
         replication.linkUp(),
+        this.turn.isClaimed,
       ].join(),
       sentinels: [own, primary?.lead.replid, this.isSealed, this.isSure, this.refusal].join(),
     }
@@ -232,6 +237,20 @@ export class Site implements SiteRules {
 
   // The other servers ---------------------------------------------------------------------------------------
 
+  private get mayNeedTurn(): boolean {
+    const { replication, server } = this.quorum
+    const { former, phase, waitsForDisk } = replication.link
+    const isSyncing = phase === 'handshake' || phase === 'transfer'
+    return !waitsForDisk && (former.awaits === 'turn' || (isSyncing && server.keyspace.keys() > 0))
+  }
+
+  private hasTurn(): boolean {
+    const { deployment, id, site } = this.quorum.memberState
+    const now = this.quorum.now()
+    const peers = this.greetings.current(now).filter(each => each.deployment === deployment?.id)
+    return site?.role !== 'standby' || this.turn.isOurs(id, peers, now)
+  }
+
   private others(): DeploymentMember[] {
     const { deployment, id, site } = this.quorum.memberState
     if (site === undefined) return []
@@ -258,6 +277,7 @@ export class Site implements SiteRules {
       rank: rankOf(facts),
       offset: leads ? server.confirmation.commit.offset : end,
       isLinkUp: replication.linkUp(),
+      claimsTurn: this.turn.isClaimed || undefined,
       lead: leads
         ? { generation: set!.generation, epoch: set!.epoch, replid, lag: this.lag, preparedKeys }
         : undefined,

@@ -50,6 +50,8 @@ export class Metadata {
   host!: MetadataHost
   /** The memory that the entries count for. */
   bytes = 0
+  /** While files are loaded that end with the present entries: no change has an effect. */
+  isFrozen = false
   private readonly groups = new Map<string, Group>()
   private readonly listeners = new Map<string, Listener[]>()
   private knownDigest: string | null = null
@@ -158,6 +160,7 @@ export class Metadata {
   }
 
   private change(changes: readonly Change[]): void {
+    if (this.isFrozen) return
     const touched = new Map<string, Set<string>>()
     const put = (kind: string, name: string, entry: Entry | undefined): void => {
       touched.set(kind, (touched.get(kind) ?? new Set<string>()).add(name))

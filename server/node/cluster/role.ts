@@ -147,6 +147,8 @@ export class Role implements Facts {
     const hasMoved = primary === this.followed && replication.origin !== null
     this.followed = primary
     if (this.syncSet.governs) return
+    // A full sync may have begun during the election. This is repeated until the keys are back.
+    if (primary === null && replication.link.former.isAway) return replication.link.suspend()
     if (primary === null) return replication.promote()
     const [host, port] = this.placeOf(primary)
     replication.follow(host, port)

@@ -8,7 +8,7 @@ import { PlainPieces, STEP } from '../../persistence/files/file-pieces.ts'
 import type { LoadProgress } from '../../persistence/persistence.ts'
 import { perKeyUs } from '../../rdb/key-delay.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
-import type { LoadContext } from './load-context.ts'
+import type { ReadContext } from './load-context.ts'
 
 /** The longest time that other clients wait for their LOADING error, ms. */
 const SLICE_MS = 4
@@ -32,7 +32,7 @@ interface Feeding {
   readonly limit?: number
 }
 
-export function openToRead({ files }: LoadContext, path: string): Task<OpenFile | FileError> {
+export function openToRead({ files }: ReadContext, path: string): Task<OpenFile | FileError> {
   return waitFor(resume => files.open(path, 'read', (error, file) => resume(error ?? file)))
 }
 
@@ -41,7 +41,7 @@ export function openToRead({ files }: LoadContext, path: string): Task<OpenFile 
  * @throws FileError, or what `taker` throws
  */
 export function* feedFile(
-  context: LoadContext,
+  context: ReadContext,
   file: OpenFile,
   taker: FileTaker,
   progress: LoadProgress,
@@ -83,7 +83,7 @@ export function* feedFile(
 }
 
 /** Waits for the delay of `keys` keys; returns the remainder that is too short to wait for. */
-function* payDelay({ server: { store }, turns }: LoadContext, keys: number, owedUs: number): Task<number> {
+function* payDelay({ server: { store }, turns }: ReadContext, keys: number, owedUs: number): Task<number> {
   let owed = owedUs + keys * perKeyUs(store.number('key-load-delay'))
   while (owed >= 1000 && store.number('key-load-delay') !== 0) {
     const before = turns.nowMs()

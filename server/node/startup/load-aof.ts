@@ -250,7 +250,11 @@ export class AofLoad {
     server.replicationLog.reset(isLoaded ? load.offset : 0)
     server.divergence.withhold()
     if (isLoaded) server.replicationLog.ancestry.inherit(upTo(load.log.branches, load.offset))
-    aof.awaitData(manifest)
+    const verified = Array.from(load.sums, ([name, { size, sum }]) => {
+      const path = files.resolve(finder.pathOf({ name, seq: 0 }))
+      return { path, size, sum, isCurrent: () => true, mend: () => aof.files.repair.add(name, path) }
+    })
+    aof.awaitData(manifest, isLoaded ? verified : null)
   }
 
   /** Without a seal: whether anything else says that this server was not alone. */

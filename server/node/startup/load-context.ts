@@ -25,6 +25,9 @@ export interface LoadContext {
   readonly threads: Threads | null
 }
 
+/** What it takes to read files into the memory. */
+export type ReadContext = Omit<LoadContext, 'quorum' | 'deployment' | 'cluster'>
+
 /** The server cannot start. The details are already in the log, or in `reason`. */
 export class Fatal extends Error {
   readonly reason: string | null
@@ -36,6 +39,6 @@ export class Fatal extends Error {
 }
 
 /** The seconds since a time in wall-clock ms, for the log. */
-export function secondsSince({ turns }: LoadContext, since: number): string {
+export function secondsSince({ turns }: ReadContext, since: number): string {
   return ((turns.clock.wallMs() - since) / 1000).toFixed(3)
 }

@@ -1,6 +1,7 @@
 /** The append only file as a whole: whether it is on, its files, its writer, its rewriter. */
 
 import type { Objection, Prepared } from '../../../shared/config/change.ts'
+import type { KeptFile } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
 import type { LogFile } from '../../log/confirmation.ts'
 import type { RunningSum } from '../files/running-sum.ts'
@@ -13,7 +14,7 @@ import { AofRewriter, type AofState, type RewriterParts, type Rewritten } from '
 import { AofWriter } from './aof-writer.ts'
 import type { Opened } from './append-disk.ts'
 import { FlushDelay } from './flush-delay.ts'
-import { EMPTY_MANIFEST, type Manifest, withIncremental } from './manifest.ts'
+import { EMPTY_MANIFEST, type Manifest, partsOf, withIncremental } from './manifest.ts'
 import { placeLine } from './place-line.ts'
 import { continuing, type Segment } from './segment.ts'
 
@@ -42,6 +43,8 @@ export class Aof implements LogFile, Rewritten {
   private repairing = false
   /** The offset that damaged files reach. */
   private withheldAt = 0
+  /** What was loaded of them, while the memory has that. */
+  private verified: readonly KeptFile[] | null = null
   /** The files were complete until the data was replaced, and have no new base yet. */
   private hasFormerData = false
   private onStarted: ((error: string | null) => void) | null
@@ -149,6 +152,16 @@ export class Aof implements LogFile, Rewritten {
     return positionOf(this.files, this.state === 'on' ? this.writer : null, this.server.replicationLog.end)
   }
 
+  /** The parts that have all the data of the memory; null while none do. */
+  wholeParts(): readonly KeptFile[] | null {
+    if (this.awaitsData) return this.verified
+    const { files } = this
+    const { length } = partsOf(files.manifest)
+    // The manifest comes last.
+    const kept = this.waiting > 0 ? [] : files.repair.kept(() => this.state === 'on')
+    return kept.length > length ? kept.slice(0, length) : null
+  }
+
   // On and off ----------------------------------------------------------------------------------------------
 
   /**
@@ -208,7 +221,8 @@ export class Aof implements LogFile, Rewritten {
   }
 
   /** Starts with damaged parts. They stay as they are until the server has data that it may serve. */
-  awaitData(manifest: Manifest): void {
+  awaitData(manifest: Manifest, verified: readonly KeptFile[] | null = null): void {
+    this.verified = verified
     this.files.found(manifest)
     this.files.repair.keepsAll = true
     this.withheldAt = this.server.replicationLog.end
@@ -283,6 +297,7 @@ export class Aof implements LogFile, Rewritten {
     for (const client of this.server.clients.byId.values()) client.logged = 0
     for (const writer of this.retiring) writer.abandon()
     this.retiring.clear()
+    this.verified = null
     this.files.repair.keepsAll &&= this.awaitsData || this.server.replicationLog.end < this.withheldAt
     if (this.state === 'off') return
     this.hasFormerData ||= this.state === 'on'

@@ -35,11 +35,12 @@ export class LoadedLog {
   /** Their length according to that annotation, or 0. */
   private framed = 0
   /** The data is not what the log gives, whatever later lines say. */
-  private differs = false
+  differs = false
   /** The offset at the end of the parts before this one, if they say. */
   private continues: number | null = 0
 
-  enter(part: LogPart): void {
+  /** Without a part, no extents are noted. */
+  enter(part: LogPart | null): void {
     this.part = part
     this.runAt = -1
     this.db = 0
@@ -93,8 +94,8 @@ export class LoadedLog {
   reach(position: number, offset: number): void {
     const { extents, part, runAt } = this
     const length = position - runAt
-    if (runAt < 0 || length <= 0) return
-    addRun(extents, part!, runAt, offset - length, length, length === this.framed)
+    if (part === null || runAt < 0 || length <= 0) return
+    addRun(extents, part, runAt, offset - length, length, length === this.framed)
   }
 
   private name(branches: readonly Branch[]): void {

@@ -27,6 +27,8 @@ export interface Greeting {
   /** The end of its log; of the primary, the commit offset. */
   readonly offset: number
   readonly isLinkUp: boolean
+  /** See `SyncTurn`. */
+  readonly claimsTurn?: boolean | undefined
   /** Only of the active site's primary. */
   readonly lead?: Lead | undefined
 }

@@ -6,6 +6,7 @@
 import type { Node } from '../../../server/node/create-node.ts'
 import { ALARM } from '../../support/harms.ts'
 import { type Done, noteFault } from '../attempts.ts'
+import { CopyChecker } from '../checkers/copies.ts'
 import type { Tally } from '../checkers/excuses.ts'
 import { HistoryChecker } from '../checkers/histories.ts'
 import type { Operation } from '../checkers/operation.ts'
@@ -78,6 +79,7 @@ export abstract class Run<Plan> {
   protected ending: Ending | null = null
   private readonly subject: Subject
   private readonly histories = new HistoryChecker()
+  private readonly copies: CopyChecker
   private readonly overlooked: Violation[] = []
   private auditor: Auditor | undefined
   private steps = 0
@@ -85,13 +87,15 @@ export abstract class Run<Plan> {
   constructor(subject: Subject, plan: Plan, hooks: Hooks) {
     this.subject = subject
     this.world = subject.world
+    this.copies = new CopyChecker(subject)
     this.plan = plan
     this.hooks = hooks
   }
 
   async outcome(): Promise<Outcome> {
     const { trace, time } = this.world
-    const violations = await this.violations().catch(error => [violationOf(error)])
+    const found = await this.violations().catch(error => [violationOf(error)])
+    const violations = [...this.copies.violations, ...found]
     return {
       violation: violations[0] ?? null,
       broken: [...new Set(violations.map(({ rule }) => rule))],
@@ -135,6 +139,7 @@ export abstract class Run<Plan> {
       if (this.endsAtDivergence) throw error
       this.overlooked.push(violationOf(error))
     }
+    this.copies.look()
     this.look()
     this.auditor?.look()
   }

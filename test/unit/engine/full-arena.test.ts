@@ -221,7 +221,7 @@ describe('a replica', () => {
   function sync(mode: string) {
     const room = roomWith(16, { 'repl-diskless-load': mode })
     fill(room, MIB, 14)
-    const loader = new SyncLoader(room.server, () => {})
+    const loader = new SyncLoader(room.server, () => true)
     const load = () => {
       for (let at = 0; at < payload.length; )
         at += loader.push(payload, at, Math.min(MIB, payload.length - at))

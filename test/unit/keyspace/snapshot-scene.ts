@@ -308,7 +308,7 @@ export class Written implements Result {
 /** A server with the data of an RDB stream. */
 export function roomOfRdb(rdb: Uint8Array): ServerRoom {
   const room = new ServerRoom()
-  const loader = new SyncLoader(room.server, () => {})
+  const loader = new SyncLoader(room.server, () => true)
   let at = 0
   while (!loader.done) at += loader.push(rdb, at, Math.min(50_000, rdb.length - at))
   loader.commit()

@@ -38,7 +38,7 @@ function room(mode = 'disabled'): ServerRoom {
 }
 
 function load(into: ServerRoom, bytes: Uint8Array, size: number): SyncLoader {
-  const loader = new SyncLoader(into.server, () => {})
+  const loader = new SyncLoader(into.server, () => true)
   for (let at = 0; at < bytes.length; ) {
     at += loader.push(bytes, at, Math.min(size, bytes.length - at))
     // A client reads meanwhile, through the same flyweights.
@@ -81,12 +81,11 @@ describe.each(['disabled', 'flush-before-load', 'flushdb'])('a full sync, repl-d
     for (let cut = 1; cut < payload.length; cut += 41) {
       const replica = room(mode)
       const before = dataDigest(replica.server.keyspace)
-      const loader = new SyncLoader(replica.server, () => {})
+      const loader = new SyncLoader(replica.server, () => true)
       loader.push(payload, 0, cut)
       loader.abort()
       if (mode === 'disabled' || cut < 9) expect(dataDigest(replica.server.keyspace)).toBe(before)
       else expect(replica.server.keyspace.keys()).toBe(0)
-      expect(replica.server.loading).toBe(false)
       expect(leaked(replica)).toBe(0)
     }
   })
@@ -96,7 +95,7 @@ describe.each(['disabled', 'flush-before-load', 'flushdb'])('a full sync, repl-d
     const at = broken.indexOf('element number 58')
     broken[at - 1] = 0xff
     const replica = room(mode)
-    const loader = new SyncLoader(replica.server, () => {})
+    const loader = new SyncLoader(replica.server, () => true)
     expect(() => loader.push(broken, 0, broken.length)).toThrow(RdbError)
     expect(() => loader.push(broken, 0, broken.length)).toThrow(`already refused at byte offset ${at - 1}`)
     loader.abort()
@@ -126,7 +125,7 @@ describe('a full sync under maxmemory', () => {
     for (let i = 0; i < KEYS; i++) replica.say(`HSET hash field:${i} ${text}`)
     const maxmemory = server.usedMemory() + spare
     server.store.set([['maxmemory', String(maxmemory)]])
-    const flushed = vi.fn()
+    const flushed = vi.fn(() => true)
     const loader = new SyncLoader(server, flushed)
     let peak = 0
     for (let at = 0; at < bytes.length; ) {
@@ -138,10 +137,10 @@ describe('a full sync under maxmemory', () => {
 
   test.each(['commit', 'abort'] as const)('removes the old data when both do not fit; %s', end => {
     const { replica, server, loader, flushes, excess } = sync('disabled', 400_000)
-    expect([flushes, server.loading]).toEqual([1, true])
+    expect(flushes).toBe(1)
     expect(excess).toBeLessThanOrEqual(0)
     loader[end]()
-    expect([server.keyspace.keys(), server.loading]).toEqual([end === 'commit' ? KEYS : 0, false])
+    expect(server.keyspace.keys()).toBe(end === 'commit' ? KEYS : 0)
     expect(leaked(replica)).toBe(0)
   })
 

@@ -73,7 +73,7 @@ describe.each([
     while (snapshot.step());
     writer.eof()
     const file = Buffer.concat(chunks)
-    const loader = new SyncLoader(to.server, () => {})
+    const loader = new SyncLoader(to.server, () => true)
     for (let at = 0; !loader.done; ) at += loader.push(file, at, Math.min(7, file.length - at))
     loader.commit()
     expect(dump(to).equals(dump(from))).toBe(true)
