@@ -1,5 +1,6 @@
 /** Makes a cluster of blank nodes, and adds nodes to one. */
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { isLoopback } from '../../shared/client/local.ts'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
 import { keyCount, parseRows } from '../tools/connect/fields.ts'
@@ -205,10 +206,6 @@ async function questionAll(cluster: LiveCluster, addresses: readonly Address[]):
     if (twin !== node) throw new Mistake(`${twin.where} and ${node.where} are the same node, ${node.id}.`)
   }
   return nodes
-}
-
-function isLoopback(ip: string): boolean {
-  return ip === '::1' || ip.startsWith('127.')
 }
 
 function refuseStranger({ where, answer }: Named, known: readonly NodeView[]): void {

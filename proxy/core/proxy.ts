@@ -1,4 +1,6 @@
 /** A whole proxy over ports: its sessions, and when those without a server try again. */
+
+import { isLoopback } from '../../shared/client/local.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { Address } from '../config/directives.ts'
@@ -98,7 +100,7 @@ export class ProxyNode implements Hub {
     const session = new Session(this, client, {
       addr: unixPath === null ? client.addr : `${unixPath}:0`,
       names: { CN: client.certificateNames('CN'), URI: client.certificateNames('URI') },
-      isRemote: unixPath === null && client.remoteHost !== '127.0.0.1' && client.remoteHost !== '::1',
+      isRemote: unixPath === null && !isLoopback(client.remoteHost ?? ''),
       lacksCertificate: this.usesTls && !isCertified,
     })
     const keepaliveS = this.store.number('tcp-keepalive')

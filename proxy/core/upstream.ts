@@ -3,6 +3,7 @@ import { copyBytes } from '../../shared/bytes/copy.ts'
 import { digits, writeInteger } from '../../shared/bytes/integer.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
+import { isLoopback } from '../../shared/client/local.ts'
 import type { DialEvents } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { type Attachment, PROXY_VERSION, recoveredBytesMax } from '../../shared/resp/proxy-protocol.ts'
@@ -15,7 +16,6 @@ import { NO_TRUNK, type Trunks } from './trunks.ts'
 
 const SCRATCH = viewedBuffer(128 * 1024)
 const ACK_BYTES = SCRATCH.write('*2\r\n$5\r\nPROXY\r\n$')
-const LOOPBACK = /^(127\.|\[::1\]|\[::ffff:127\.)/
 const WOULD_BE_LOCAL =
   'DENIED This server cannot be told who a client is, and would take a remote one for local, like the proxy'
 
@@ -83,7 +83,7 @@ export class Upstream {
     const events: DialEvents = {
       opened: (_transport, _addr, laddr) => {
         this.isOpen = true
-        this.isLoopback = LOOPBACK.test(laddr)
+        this.isLoopback = isLoopback(laddr)
         this.ask([['PROXY', 'ATTACH', JSON.stringify(this.wish)]])
       },
       data: (chunk, n) => {

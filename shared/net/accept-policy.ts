@@ -6,6 +6,7 @@ import { logInByCertificate, logOut } from '../acl/log-in.ts'
 import type { Users } from '../acl/users.ts'
 import type { Client } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
+import { isLoopback } from '../client/local.ts'
 import type { ConfigStore } from '../config/store.ts'
 import type { Accepted, DescriptorLimit } from '../ports/network.ts'
 import type { Timers } from '../ports/timers.ts'
@@ -49,7 +50,7 @@ export class AcceptPolicy {
   private protects(remoteHost: string | undefined): boolean {
     const { store, users } = this.parts
     if (!store.bool('protected-mode') || !users.default.noPassword) return false
-    return remoteHost !== undefined && remoteHost !== '127.0.0.1' && remoteHost !== '::1'
+    return remoteHost !== undefined && !isLoopback(remoteHost)
   }
 
   /**

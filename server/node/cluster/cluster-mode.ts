@@ -1,5 +1,6 @@
 /** Cluster mode as a part of a node. */
 import { copyOf } from '../../../shared/bytes/text.ts'
+import { isLoopback } from '../../../shared/client/local.ts'
 import { BeyondRepair, HOW_TO_EDIT } from '../../../shared/disk/checked-text.ts'
 import { FileError } from '../../../shared/ports/files.ts'
 import type { Accepted } from '../../../shared/ports/network.ts'
@@ -205,8 +206,7 @@ export class ClusterMode implements BusPort {
     const { store, host } = this.server
     if (this.ports.network.descriptors.scarce(fd)) return 'too many open files'
     const isOpen = !store.bool('protected-mode') || !host.users.default.noPassword
-    if (isOpen || hasTlsOrSecret(this.server) || remoteHost === '127.0.0.1' || remoteHost === '::1')
-      return null
+    if (isOpen || hasTlsOrSecret(this.server) || isLoopback(remoteHost ?? '')) return null
     return 'protected mode is enabled, and there is neither a password nor a cluster-secret'
   }
 

@@ -10,6 +10,7 @@ import { handOver, replaceSilent, startAppliance, untilWhole } from '../../suppo
 import { asArguments, Certificates } from '../../support/certificates.ts'
 import { fixedSentinel } from '../../support/fixed-sentinel.ts'
 import { freePort } from '../../support/free-port.ts'
+import { outsideAddress } from '../../support/outside-address.ts'
 import { node, program } from '../../support/programs.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
@@ -31,8 +32,7 @@ async function ask(to: ServerProcess | Socket, ...words: string[]): Promise<stri
   return reply.kind === 'error' ? reply.text : String(plain(reply))
 }
 
-/** For a server, only 127.0.0.1 is local. */
-const remote = ({ port }: ServerProcess): Socket => connect({ host, port, localAddress: '127.0.0.9' })
+const remote = ({ port }: ServerProcess): Socket => connect({ host, port, localAddress: outsideAddress() })
 
 test('each write counts once through a handover, a frozen primary and a killed one', async () => {
   const appliance = await startAppliance('quorum-writes receipt\nappendonly yes\nbusy-reply-threshold 1')
@@ -83,10 +83,15 @@ describe('before one server', () => {
       (await (await fetch(`${control}/metrics`)).text()).split(`\nholdfast_proxy_${name} `)[1].split('\n')[0],
     )
 
+  test('every address of loopback is local', async () => {
+    for (const { port } of [server, proxy])
+      expect(await ask(connect({ host, port, localAddress: '127.0.0.7' }), 'DEBUG', 'SLEEP', '0')).toBe('OK')
+  })
+
   test('a remote client stays remote, and is shown with its address', async () => {
     expect(await ask(remote(proxy), 'PING')).toMatch(/^DENIED .*protected mode/)
     await ask(proxy, 'CONFIG', 'SET', 'protected-mode', 'no')
-    expect(await ask(remote(proxy), 'CLIENT', 'INFO')).toContain(' addr=127.0.0.9:')
+    expect(await ask(remote(proxy), 'CLIENT', 'INFO')).toContain(` addr=${outsideAddress()}:`)
     expect(await ask(remote(proxy), 'DEBUG', 'SLEEP', '0')).toContain('not allowed')
     expect(await ask(proxy, 'DEBUG', 'SLEEP', '0')).toBe('OK')
   })

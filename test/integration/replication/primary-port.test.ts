@@ -8,6 +8,7 @@ import { afterAll, expect, test } from 'vitest'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { dial } from '../../../shared/io/net/dial.ts'
 import { freePort } from '../../support/free-port.ts'
+import { outsideAddress } from '../../support/outside-address.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { startHoldfast, stopAll } from '../../support/server-process.ts'
@@ -118,6 +119,6 @@ test.concurrent('a relay ends together with a reply, so that no request is lost'
 
 test('a relay is no way around protected mode', async () => {
   const { port } = await startRelay('--protected-mode', 'yes')
-  const outsider = dial({ host, port, source: '127.0.0.2' }, null, () => {})
+  const outsider = dial({ host, port, source: outsideAddress() }, null, () => {})
   expect(String(await outsider.toArray())).toMatch(/^-DENIED/)
 })
