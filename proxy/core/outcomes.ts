@@ -1,5 +1,6 @@
 /** What a session asks the next server about its requests in flight, and what follows from the answer. */
-import type { Attachment } from '../../shared/resp/proxy-protocol.ts'
+import { type Attachment, MAY_WRITE_VERSION } from '../../shared/resp/proxy-protocol.ts'
+import type { Replies } from './replies.ts'
 import type { Requests } from './requests.ts'
 import type { Welcome } from './upstream.ts'
 
@@ -12,9 +13,13 @@ export class Outcomes {
   private mayHaveLost = false
   /** Its last server confirmed writes unless the client chose otherwise. */
   private confirmsByDefault = false
+  /** That of its last server's protocol. */
+  private version = 0
   private readonly requests: Requests
+  private readonly replies: Replies
 
-  constructor(requests: Requests) {
+  constructor(requests: Requests, replies: Replies) {
+    this.replies = replies
     this.requests = requests
   }
 
@@ -44,15 +49,32 @@ export class Outcomes {
    */
   followsLoss(welcome: Welcome | null, hasOptedIn: boolean): boolean {
     if (!(this.confirmsByDefault || hasOptedIn) || this.ticket === '' || !welcome?.ticket) return false
-    return welcome.ticket.split(':')[0] !== this.ticket.split(':')[0]
+    return setOf(welcome.ticket) !== setOf(this.ticket)
+  }
+
+  /**
+   * Whether the welcome proves that its server has the writes that we know of. It has checked the last one
+   * without a quorum, and the same sync set has the others.
+   */
+  private provesWrites(welcome: Welcome | null): boolean {
+    if (this.version < MAY_WRITE_VERSION || welcome === null || welcome.version < 2) return false
+    return this.ticket === '' || setOf(this.ticket) === setOf(welcome.ticket)
   }
 
   /** @param wasServed an earlier server has answered requests */
   goOn(welcome: Welcome | null, wasServed: boolean, hasOptedOut: boolean): void {
+    const set = welcome?.confirms && !hasOptedOut ? setOf(welcome.ticket) : ''
+    this.mayHaveLost ||= wasServed && (set === '' || set !== this.confirmedBy) && !this.provesWrites(welcome)
+    // The note of the last write has not arrived.
+    this.mayHaveLost ||= this.requests.answered > this.replies.notedTo
+    this.replies.notedTo = Number.POSITIVE_INFINITY
     this.ticket = welcome?.ticket ?? ''
-    const set = welcome?.confirms && !hasOptedOut ? this.ticket.split(':')[0]! : ''
-    this.mayHaveLost ||= wasServed && (set === '' || set !== this.confirmedBy)
+    this.version = welcome?.version ?? 0
     this.confirmedBy = set
     this.confirmsByDefault = welcome?.confirms === true
   }
+}
+
+function setOf(ticket: string): string {
+  return ticket.split(':')[0]!
 }

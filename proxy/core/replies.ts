@@ -7,7 +7,7 @@ import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { NOTES } from '../../shared/resp/proxy-messages.ts'
-import { FAREWELL, READS_AFTER, WANTS_ACK, WROTE } from '../../shared/resp/proxy-protocol.ts'
+import { FAREWELL, MAY_WRITE, READS_AFTER, WANTS_ACK, WROTE } from '../../shared/resp/proxy-protocol.ts'
 import { ReplyFramer } from '../../shared/resp/reply-framer.ts'
 import type { ClientState } from './client-state.ts'
 import { Listener } from './listener.ts'
@@ -33,6 +33,8 @@ export class Replies {
   readonly bytes: ByteQueue = new ByteQueue()
   /** See `Attachment`. */
   readonly lastWrite = { wroteIn: '', wroteTo: 0 }
+  /** The replies after so many may be those of later writes. */
+  notedTo: number = Number.POSITIVE_INFINITY
   readonly listener: Listener
   /** So many of the next replies answer the proxy's own requests; they go to `own`. */
   awaitedOwn = 0
@@ -100,6 +102,8 @@ export class Replies {
     while (this.scanned < bytes.length) {
       const isNote = this.head === null && bytes.buf[bytes.start + this.valueAt] === AT
       this.scanned = framer.scan(bytes.buf, bytes.start + this.scanned, bytes.end) - bytes.start
+      if (isNote) this.ready = this.valueAt
+      if (isNote && !framer.isComplete) return null
       if (!framer.isComplete) break
       if (isNote && this.text(HEAD_BYTES).startsWith(NOTES.gap)) return this.takeNote()
       if (isNote) this.remove()
@@ -159,6 +163,11 @@ export class Replies {
       const colon = line.indexOf(':')
       if (colon > WROTE.length) this.lastWrite.wroteIn = line.slice(WROTE.length, colon)
       this.lastWrite.wroteTo = Number(line.slice(colon + 1, -2))
+      this.notedTo = Number.POSITIVE_INFINITY
+      return this.remove()
+    }
+    if (line === MAY_WRITE) {
+      this.notedTo = this.requests.answered
       return this.remove()
     }
     if (line === WANTS_ACK) {

@@ -76,7 +76,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private readonly state = new ClientState(() => this.hub.now())
   private readonly requests = new Requests(this.state, () => this.hub.now())
   private readonly replies = new Replies(this.requests, this.state)
-  private readonly outcomes = new Outcomes(this.requests)
+  private readonly outcomes = new Outcomes(this.requests, this.replies)
   private readonly restoration: Restoration
   private readonly flow: Flow
   private upstream: Upstream | null = null

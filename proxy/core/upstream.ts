@@ -21,6 +21,7 @@ const WOULD_BE_LOCAL =
 
 /** The reply to PROXY ATTACH. */
 export interface Welcome {
+  readonly version: number
   /** `sync set:log offset`; '' if the server does not record. */
   readonly ticket: string
   readonly isBelieved: boolean
@@ -124,6 +125,7 @@ export class Upstream {
       this.version = Number(version)
       if (this.version > 1) this.hub.trunks.areKnown()
       return events.attached({
+        version: this.version,
         ticket: String(ticket),
         isBelieved: isBelieved === 1,
         mayGoOn: mayGoOn === 1,

@@ -1,7 +1,7 @@
 /** What a proxy and a server agree on; docs/internals/proxy.md describes the conversation. */
 
 /** Each side names its version, and uses only what the other has too. Release 0.4.0 names none, and is 1. */
-export const PROXY_VERSION = 2
+export const PROXY_VERSION = 3
 
 /** The largest reply that a primary records, and that a proxy holds back until it is complete. Bytes. */
 export const RECORDED_REPLY_MAX: number = 32 << 20
@@ -56,6 +56,9 @@ export const FAREWELL = '@holdfast-proxy moved\r\n'
 export const WANTS_ACK = '@ack\r\n'
 /** Begins a line with `<wroteIn>:<wroteTo>`. The first is left out if it is as before. */
 export const WROTE = '@wrote '
+/** From that version: the replies between this line and the next `WROTE` may be those of such writes. */
+export const MAY_WRITE = '@w\r\n'
+export const MAY_WRITE_VERSION = 3
 /** Begins a line that is no reply. It has the IDs after which a blocked XREAD reads, `$` resolved. */
 export const READS_AFTER = '@after '
 /** After these commands a server's bytes may not be RESP, so that such a line could not be found. */

@@ -47,7 +47,7 @@ export class ProxyLink implements ProxiedClient {
   private readonly tag: number
   /** Null while the proxy sets the connection up, and without quorum writes. */
   private recorder: Recorder | null = null
-  private readonly lastWrite: LastWrite | null
+  private lastWrite: LastWrite | null
   private readonly held = new HeldRequests()
   /** That of the client's latest request. */
   private number = 0
@@ -67,7 +67,7 @@ export class ProxyLink implements ProxiedClient {
     this.attempt = attempt
     this.version = version
     this.tag = tag
-    this.lastWrite = version > 1 ? new LastWrite(links, client, wroteTo) : null
+    this.lastWrite = version > 1 ? new LastWrite(links, client, wroteTo, version) : null
     this.isLocal = isLocal
     this.feed = version >= MARKS_VERSION ? new Feed(links, client) : null
     this.links = links
@@ -103,6 +103,8 @@ export class ProxyLink implements ProxiedClient {
       this.server.reply.raw(ACK_NOTE)
       return true
     }
+    // Such a session never moves, and its EXEC may lack elements, among which a note could not be found.
+    if (entry?.name === 'client|reply' && args.argc === 3 && !args.is(2, 'ON')) this.lastWrite = null
     this.number++
     this.sentAt = this.nextSentAt
     this.nextSentAt = 0
@@ -176,6 +178,7 @@ export class ProxyLink implements ProxiedClient {
     if (this.server.busy === null) this.links.running.begin(this.tag, this.number)
     // A record lacks the messages before a mark, so the next write has to wait until the proxy has them.
     if (this.feed?.marksReply(entry) && this.client.has(subscribed)) this.recorder?.omit()
+    if (this.isStarted && !this.isRaw && this.lastWrite?.runs(entry)) this.beginPart()
     this.recorder?.runs(entry)
   }
 
@@ -201,6 +204,7 @@ export class ProxyLink implements ProxiedClient {
     if (this.isRaw) this.feed?.stopNotes()
     if (!this.client.has(postponed)) this.feed?.requestEnds()
     this.recorder?.endPart()
+    this.lastWrite?.ran()
     if (this.server.busy === null) this.links.running.end()
   }
 

@@ -82,4 +82,9 @@ export const rules: Rule[] = [
     /the loss shows/,
     ['server/commands/connection/proxy-attach.ts', 'if (lacksWrites(ctx, wish))', 'if (false)'],
   ),
+  rule('WAIT vouches for no write whose place is unknown', 'wait', 'without its note', /what WAIT says/, [
+    'proxy/core/outcomes.ts',
+    'this.requests.answered > this.replies.notedTo',
+    'false',
+  ]),
 ]

@@ -101,7 +101,6 @@ test.each([
   ['a secret with a write', 'receipt', ['MULTI', 'ACL GENPASS', 'INCR n'], ['EXEC'], 'unknown-outcome'],
   ['an asynchronous write', 'no', [], ['GET n', 'INCR n'], 'unknown-outcome'],
   ['an asynchronous transaction', 'no', ['MULTI', 'INCR n'], ['EXEC'], 'unknown-outcome'],
-  ['WAIT for an asynchronous write', 'no', ['INCR n'], ['WAIT 1 0'], 'unknown-outcome'],
   ['replies that are off', 'receipt', [], ['CLIENT REPLY OFF', 'INCR n'], 'state'],
 ] as const)('it closes instead of guessing: %s', (_, mode, before, inFlight, reason) => {
   const it = start(mode)
