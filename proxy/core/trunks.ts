@@ -16,6 +16,8 @@ const REQUEST = encodeRequest(['PROXY', 'TRUNK'])
 /** A trunk is retired after so many seconds without a circuit, or without any answer to a new one. */
 const IDLE_MAX_S = 30
 const SILENCE_MAX_S = 3
+/** How long sessions wait for a login of another, which makes room on the trunk. */
+const CROWDED_MAX_US = 1e6
 const ID_MAX = 2 ** 30 - 1
 
 /** The reason of `closed` when the server has refused the trunk; the next `dial` makes a socket. */
@@ -49,6 +51,14 @@ export class Trunks {
     if (this.latest?.state === 'refused') this.latest = null
   }
 
+  /** The server has answered `CROWDED`. Returns whether the session had better take a socket. */
+  staysCrowded(): boolean {
+    const now = this.ports.clock.monotonicUs()
+    if (this.latest === null) return false
+    this.latest.crowdedAt ??= now
+    return now - this.latest.crowdedAt >= CROWDED_MAX_US
+  }
+
   /** Every second. */
   tick(): void {
     for (const each of this.all) if (!each.tick()) this.all.delete(each)
@@ -58,6 +68,7 @@ export class Trunks {
 class DialledTrunk {
   readonly address: Address
   state: 'asking' | 'open' | 'retired' | 'refused' = 'asking'
+  crowdedAt: number | null = null
   private readonly ports: ProxyPorts
   private readonly transport: Transport
   private readonly trunk: Trunk

@@ -6,7 +6,12 @@ import { viewedBuffer } from '../../shared/bytes/view.ts'
 import { isLoopback } from '../../shared/client/local.ts'
 import type { DialEvents } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
-import { type Attachment, PROXY_VERSION, recoveredBytesMax } from '../../shared/resp/proxy-protocol.ts'
+import {
+  type Attachment,
+  CROWDED,
+  PROXY_VERSION,
+  recoveredBytesMax,
+} from '../../shared/resp/proxy-protocol.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { ReplyParser, ReplyProtocolError } from '../../shared/resp/reply-parser.ts'
 import { encodeRequest, type Words } from '../../shared/resp/request.ts'
@@ -137,6 +142,7 @@ export class Upstream {
     const error = isError(reply) ? reply.error : 'An unexpected reply'
     if (error.startsWith('CLOSED')) return events.killed('server')
     if (error.startsWith('LOST')) return events.killed('lost-writes')
+    if (error === CROWDED && this.hub.trunks.staysCrowded()) return this.takeSocket()
     // A session that has had a place waits for one.
     if (error.startsWith('DENIED') || (error.startsWith('ERR max number') && wish.answered === 0))
       return events.refused(error)
@@ -145,12 +151,16 @@ export class Upstream {
     if (wish.lacksCertificate && !this.isAnonymous) {
       // Only its handshake can say whether this server would take the client.
       this.isAnonymous = true
-      this.transport.destroy()
-      this.transport = this.dial(false)
-      return
+      return this.takeSocket()
     }
     this.knowsProxies = false
     events.attached(null)
+  }
+
+  private takeSocket(): void {
+    this.isOpen = false
+    this.transport.destroy()
+    this.transport = this.dial(false)
   }
 
   ask(requests: readonly Words[], more: Uint8Array = Buffer.alloc(0)): void {

@@ -1,8 +1,11 @@
 /**
  * A proxy's trunk at the server. Each of its circuits is accepted like a further connection from the same
  * peer, and becomes an ordinary client. The trunk itself is no client and has no rights.
+ *
+ * A circuit costs its peer only eight bytes. So a trunk is *anonymous* until the proxy or a client has logged
+ * in on it, and beyond one circuit each, such trunks share a small part of the free places.
  */
-import type { Client } from '../../shared/client/client.ts'
+import { type Client, clientState } from '../../shared/client/client.ts'
 import type { AcceptPolicy } from '../../shared/net/accept-policy.ts'
 import { IN_TRANSIT_BYTES } from '../../shared/net/holding-connection.ts'
 import type { Session } from '../../shared/net/reserve.ts'
@@ -11,6 +14,7 @@ import { GRANTED } from '../../shared/net/trunk/frames.ts'
 import { Trunk } from '../../shared/net/trunk/trunk.ts'
 import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import type { Timer } from '../../shared/ports/timers.ts'
+import { CROWDED } from '../../shared/resp/proxy-protocol.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Turns } from '../scheduler/turns.ts'
 
@@ -18,6 +22,9 @@ import type { Turns } from '../scheduler/turns.ts'
 const IDLE_MAX_S = 60
 /** Systems take the ports of outgoing connections from above this. */
 const PORTS = 32_767
+/** So many places stay free for each circuit of the anonymous trunks. */
+const FREE_PER_ANONYMOUS = 10
+const CROWDED_REPLY = Buffer.from(`-${CROWDED}\r\n`)
 
 /** What the trunks of a server have in common. */
 export interface Exchange {
@@ -31,6 +38,7 @@ export interface Exchange {
   readonly ports: { readonly taken: Set<number>; last: number }
   /** The clients whose connections have become trunks. */
   readonly trunks: Set<Client>
+  anonymousCircuits: number
   begin(connection: Accepted, unixPath: null): Session
 }
 
@@ -59,6 +67,7 @@ class ServedTrunk implements ConnectionEvents {
   /** Frees the place among `maxclients` that it takes while no circuit does. */
   private release: () => void
   private idleS = 0
+  private isAnonymous = true
 
   constructor(exchange: Exchange, origin: Client) {
     const { logger, outbox } = exchange.engine.server
@@ -100,16 +109,20 @@ class ServedTrunk implements ConnectionEvents {
     this.trunk.circuits.set(id, circuit)
     this.release()
     this.idleS = 0
+    if (this.isAnonymous) this.exchange.anonymousCircuits++
     circuit.onClose(() => {
+      if (this.isAnonymous) this.exchange.anonymousCircuits--
       ports.taken.delete(port)
       if (this.trunk.circuits.size === 0) this.release = policy.limit.reserve()
     })
     if (!policy.admit(circuit, null)) return
+    if (this.isCrowded) return circuit.refuse(CROWDED_REPLY)
     const { client, events } = this.exchange.begin(circuit, null)
     circuit.open({
-      data(chunk, n) {
+      data: (chunk, n) => {
         if (!client.link?.sharesBatch) batch.close()
         engine.receive(client, chunk, n)
+        if (this.isAnonymous) this.noteLogin(client)
       },
       closed() {
         batch.close()
@@ -118,6 +131,19 @@ class ServedTrunk implements ConnectionEvents {
         if (!circuit.isClosed) circuit.onClose(policy.limit.reserve())
       },
     })
+  }
+
+  private get isCrowded(): boolean {
+    const { anonymousCircuits, policy } = this.exchange
+    if (!this.isAnonymous || this.trunk.circuits.size === 1) return false
+    return anonymousCircuits * FREE_PER_ANONYMOUS > policy.limit.free
+  }
+
+  private noteLogin(client: Client): void {
+    const { link } = client
+    if (link === null || (!link.isBelieved && client.has(clientState.unauthenticated))) return
+    this.isAnonymous = false
+    this.exchange.anonymousCircuits -= this.trunk.circuits.size
   }
 
   private tick(): void {

@@ -40,6 +40,7 @@ export class Sessions implements Exchange {
   readonly turns: Turns
   readonly ports: Exchange['ports'] = { taken: new Set(), last: 0 }
   readonly trunks: Set<Client> = new Set()
+  anonymousCircuits = 0
   private readonly replication: Replication
   private readonly absent: AbsentReplicas
   /** The connections that were accepted while the server starts; null after `welcome`. */

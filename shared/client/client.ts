@@ -98,6 +98,8 @@ export interface MessageFeed {
 export interface ProxiedClient {
   /** Whether the proxy is on this machine, and its client too. */
   readonly isLocal: boolean
+  /** Whether the proxy has shown a login that may run PROXY. */
+  readonly isBelieved: boolean
   /** When the client sent the running request, wall-clock ms; 0 unless it has waited for this server. */
   readonly sentAt: number
   /** Null behind a proxy of release 0.4.0. */

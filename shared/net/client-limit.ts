@@ -15,12 +15,13 @@ export class ClientLimit {
   readonly lobby: Lobby
   /** Counts a connection that the limit has turned away. */
   readonly onRejected: () => void
+  /** The number of places. */
+  most: () => number
   /** The number of further connections that count: those that `primary-port` relays. */
   others: () => number
   /** The number of clients that do not count: they have places of the lobby or the reserve. */
   beyond = 0
   private readonly descriptors: DescriptorLimit
-  private readonly store: ConfigStore
   private readonly clients: Clients
   private readonly reserved: Set<() => void>
 
@@ -29,7 +30,7 @@ export class ClientLimit {
     this.lobby = new Lobby(descriptors)
     this.onRejected = onRejected
     this.others = () => 0
-    this.store = store
+    this.most = () => store.number('maxclients')
     this.clients = clients
     this.reserved = new Set()
   }
@@ -38,9 +39,13 @@ export class ClientLimit {
     return this.clients.byId.size - this.beyond + this.reserved.size + this.others()
   }
 
+  get free(): number {
+    return this.most() - this.taken
+  }
+
   /** Whether all places of `maxclients` are taken. */
   get isFull(): boolean {
-    return this.taken >= this.store.number('maxclients')
+    return this.free <= 0
   }
 
   /** Whether there is no place for the connection that was just accepted with this descriptor. */

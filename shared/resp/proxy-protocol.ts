@@ -46,6 +46,9 @@ export interface Attachment {
   readonly doubts: Readonly<Record<string, number>>
 }
 
+/** The error for a circuit while too many are on trunks without any login. Release 0.5.0 tries again. */
+export const CROWDED = 'TRYAGAIN Nobody has logged in on this trunk'
+
 /** Among `doubts`: any command. */
 export const ANY_COMMAND = '*'
 

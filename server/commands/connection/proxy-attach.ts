@@ -122,8 +122,8 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const [mayGoOn, replies] = recover(ctx, wish, id, setId)
   const link = new ProxyLink(links, client, id, wish, isLocal(client) && !wish.isRemote)
   if (wish.attempt > 1) link.refusals = new Refusals(queue => node.scripting.lacksScript(queue))
-  const isBelieved = introduce(ctx, wish)
-  if (isBelieved && wish.clientId > 0) server.clients.renumber(client, wish.clientId)
+  link.isBelieved = introduce(ctx, wish)
+  if (link.isBelieved && wish.clientId > 0) server.clients.renumber(client, wish.clientId)
   links.open.set(id, link)
   client.link = link
   client.set(clientState.proxied)
@@ -141,7 +141,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   }
   reply.array(8)
   reply.bulkText(setId && `${setId}:${server.replicationLog.end}`)
-  reply.integer(Number(isBelieved))
+  reply.integer(Number(link.isBelieved))
   reply.integer(Number(mayGoOn))
   reply.integer(Number(confirms))
   reply.bulkBytes(Buffer.concat(replies))

@@ -32,6 +32,7 @@ const START_MAX = 2 ** 47
 export class ProxyLink implements ProxiedClient {
   readonly attempt: number
   readonly isLocal: boolean
+  isBelieved = false
   sentAt = 0
   private nextSentAt = 0
   /** Set for a session that has had another connection. */
