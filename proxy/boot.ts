@@ -26,13 +26,16 @@ import { SendBatch } from '../shared/net/send-batch.ts'
 import { createStore } from './config/directives.ts'
 import type { Logins } from './config/sentinel-file.ts'
 import { ProxyNode } from './core/proxy.ts'
+import { FULL } from './core/room.ts'
 import { dialler } from './io/dialler.ts'
 import { watchLogins } from './io/logins.ts'
 
 const READY = 'Ready to accept connections'
 /** Descriptors are set aside for this many besides the configured ones. */
 const LEARNED_SENTINELS = 9
-const FULL = Buffer.from('-ERR max number of clients reached\r\n')
+/** The default `maxclients` of a server. */
+const USUAL_CLIENTS = 10_000
+const FULL_REPLY = Buffer.from(`-${FULL}\r\n`)
 const USAGE = `Usage: holdfast proxy [file] [--directive value ...] [-]
 
 One address for applications. It follows the primary through the sentinels, and keeps connections
@@ -120,25 +123,26 @@ async function run({ store, log, logins }: Loaded): Promise<void> {
 function socketsOf(proxy: ProxyNode, store: ConfigStore, tls: Tls, log: ProcessLog): ListeningSockets {
   const planned = 2 * (store.list('sentinels').length + LEARNED_SENTINELS + store.list('bind').length)
   const descriptors = new Descriptors(planned, store.number('control-port') > 0, RING_DESCRIPTORS)
+  const { room } = proxy
+  const wanted = store.number('maxclients') || USUAL_CLIENTS
   // Before a server without trunks, each client takes two.
-  const wanted = 2 * store.number('maxclients')
-  const room = Math.floor(
-    descriptors.fit(wanted, { debug() {}, verbose() {}, notice() {}, warning() {} }) / 2,
-  )
-  if (room === 0) fail(log, descriptors.shortage(wanted))
-  if (2 * room < wanted) log.warning(`maxclients is reduced to ${room}; for more, raise 'ulimit -n'`)
-  store.put('maxclients', [String(room)])
+  descriptors.fit(2 * wanted, { debug() {}, verbose() {}, notice() {}, warning() {} })
+  if (descriptors.room < 2) fail(log, descriptors.shortage(2 * wanted))
+  room.descriptors = Math.min(room.descriptors, descriptors.room)
+  if (room.capacity < wanted)
+    log.warning(`maxclients is reduced to ${room.capacity}; for more, raise 'ulimit -n'`)
   const limit = new ClientLimit(
     store,
     { byId: proxy.sessions },
     descriptors,
     () => proxy.stats.closed.refused++,
   )
+  limit.most = () => room.places()
   const accept = (connection: Connection, unixPath: string | null = null): void => {
     if (!limit.reached(connection.fd))
       return proxy.accept(connection, unixPath, (connection.socket as TLSSocket).authorized === true)
     limit.onRejected()
-    connection.refuse(FULL)
+    connection.refuse(FULL_REPLY)
   }
   const inOneTurn = (deliver: () => void): void => {
     deliver()

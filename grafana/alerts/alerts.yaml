@@ -358,6 +358,16 @@ groups:
           summary: "{{ if eq $labels.code \"proxy-down\" }}A proxy is missing{{ end }}{{ if eq $labels.code \"proxy-unready\" }}A proxy is not ready{{ end }}: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
           description: "{{ if eq $labels.code \"proxy-down\" }}Start it. If it is gone for good, run \"holdfast members replace <old> <new>\".{{ end }}{{ if eq $labels.code \"proxy-unready\" }}Its /readyz says why.{{ end }}"
           runbook_url: "docs/runbook.md#holdfastproxydown"
+      - alert: "HoldfastProxyFull"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=~\"proxy-full|proxy-near-limit\"}) >= 0.5"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "{{ if eq $labels.code \"proxy-full\" }}A proxy refuses new connections{{ end }}{{ if eq $labels.code \"proxy-near-limit\" }}A proxy has few connections left{{ end }}: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "{{ if eq $labels.code \"proxy-full\" }}Close idle connections, or restart it with a higher limit on open files and no maxclients of its own.{{ end }}{{ if eq $labels.code \"proxy-near-limit\" }}Close idle connections, or restart it with a higher limit on open files and no maxclients of its own.{{ end }}"
+          runbook_url: "docs/runbook.md#holdfastproxyfull"
       - alert: "HoldfastFragile"
         expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=\"fragile\"}) >= 0.5"
         for: "5m"

@@ -271,8 +271,8 @@ proxy:
   port: 6379
   # -- Port of probes and metrics: plain HTTP, without the token.
   controlPort: 9379
-  # -- How many clients each proxy takes. Each is a client of the primary too.
-  maxclients: 10000
+  # -- How many clients each proxy takes; 0 for as many as the `maxclients` of the servers allows.
+  maxclients: 0
   # -- How long requests wait for a primary, seconds.
   holdSeconds: 30
   # -- How long a pod that is terminated still takes connections, seconds. Load balancers must have dropped it by then.

@@ -44,7 +44,7 @@ const directives: readonly Directive[] = [
   directive({ name: 'unixsocketperm', kind: octal(0o777), default: '0' }),
   directive({ name: 'tcp-backlog', kind: integer(0), default: '511' }),
   directive({ name: 'tcp-keepalive', kind: integer(0), default: '300' }),
-  directive({ name: 'maxclients', kind: integer(1), default: '10000' }),
+  directive({ name: 'maxclients', kind: integer(0), default: '0' }),
   directive({ name: 'io-uring', kind: oneOf(['auto', 'yes', 'no']), default: 'auto' }),
   ...tlsDirectives,
   directive({ name: 'control-port', kind: integer(0, 65535), default: '0' }),

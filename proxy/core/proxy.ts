@@ -7,6 +7,7 @@ import type { Address } from '../config/directives.ts'
 import { Departed } from './departed.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Reach } from './reach.ts'
+import { Room } from './room.ts'
 import type { Sentinels } from './sentinels.ts'
 import { type Hub, Session } from './session.ts'
 import { Sites } from './sites.ts'
@@ -26,6 +27,7 @@ export class ProxyNode implements Hub {
   readonly sentinels: Sentinels
   readonly reach: Reach
   readonly trunks: Trunks
+  readonly room: Room
   readonly departed: Departed = new Departed()
   readonly buffered: Hub['buffered'] = { bytes: 0 }
   readonly usesTls: boolean
@@ -60,7 +62,10 @@ export class ProxyNode implements Hub {
     this.trunks = new Trunks(ports)
     this.usesTls = store.bool('tls-replication')
     this.upAt = this.now()
+    this.room = new Room(store, this)
+    const runId = ports.random.hex(16)
     this.sites = new Sites(store, ports, {
+      details: () => ({ runId, clients: this.sessions.size, capacity: this.room.capacity }),
       report: () => (this.isDraining ? 'gone' : this.unreadiness === null ? 'ok' : 'unready'),
       moved: () => this.moved(),
       stuck: (tag, number) => {
@@ -183,6 +188,7 @@ export class ProxyNode implements Hub {
   private tick(): void {
     const now = this.now()
     const holdMs = this.store.number('hold-timeout')
+    this.room.tick()
     this.sites.tick(this.parked.size > 0)
     if (!this.sites.isDown) this.upAt = now
     if (++this.ticks % 10 === 0) {

@@ -8,6 +8,7 @@ import type { Dial } from '../../shared/ports/dial.ts'
 import {
   type Briefing,
   compareSites,
+  type ProxyDetails,
   type ProxyReport,
   readBriefing,
 } from '../../shared/replication/briefing.ts'
@@ -40,6 +41,7 @@ interface Watch {
   laddr: string
   /** What it was last told on them; null unless it has our deployment's ID. */
   reported: ProxyReport | null
+  takesDetails: boolean
   view: View | null
   askedAt: number
   heardAt: number
@@ -49,6 +51,7 @@ interface Watch {
 
 export interface SentinelsListener {
   report(): ProxyReport
+  details(): ProxyDetails
   /** Further addresses, for when none answers. */
   neighbours(): readonly Address[]
   /** One has answered, and `choice` may have changed. */
@@ -149,6 +152,7 @@ export class Sentinels {
         clients: [],
         laddr: '',
         reported: null,
+        takesDetails: false,
         view: null,
         askedAt: 0,
         heardAt: 0,
@@ -206,6 +210,7 @@ export class Sentinels {
       this.ports.log.warning(`No word from the sentinel at ${host}:${port}: ${problem}`)
     watch.problem = problem
     watch.reported = null
+    watch.takesDetails = false
   }
 
   private ask(watch: Watch): void {
@@ -219,10 +224,14 @@ export class Sentinels {
     const reports = watch.reported !== null
     if (reports) {
       watch.reported = this.listener.report()
-      client.ask(
-        this.membership.report(this.name, watch.laddr, watch.reported),
-        reply => (briefing = readBriefing(reply)),
-      )
+      const report = this.membership.report(this.name, watch.laddr, watch.reported)
+      if (watch.takesDetails) report.push(JSON.stringify(this.listener.details()))
+      client.ask(report, reply => {
+        briefing = readBriefing(reply)
+        if (watch.takesDetails || !briefing?.takesDetails) return
+        watch.takesDetails = true
+        this.ask(watch)
+      })
     }
     client.askAll(requests, (reply, index) => {
       const field = fieldsOf(fields)

@@ -10,7 +10,7 @@ import { isSame, Membership } from './membership.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Sentinels, type SentinelsListener } from './sentinels.ts'
 
-type Listener = Pick<SentinelsListener, 'report' | 'restarted' | 'stuck'> & { moved(): void }
+type Listener = Pick<SentinelsListener, 'report' | 'details' | 'restarted' | 'stuck'> & { moved(): void }
 
 export class Sites {
   primary: Address | null = null

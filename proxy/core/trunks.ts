@@ -24,6 +24,8 @@ const ID_MAX = 2 ** 30 - 1
 export const NO_TRUNK = 'The server takes no trunk'
 
 export class Trunks {
+  /** To the server that has last taken a session. */
+  areUnknown = false
   private readonly ports: ProxyPorts
   private readonly all = new Set<DialledTrunk>()
   private latest: DialledTrunk | null = null
@@ -46,9 +48,10 @@ export class Trunks {
     return this.latest?.address === address && this.latest.state === 'open'
   }
 
-  /** The primary knows trunks, although it may have refused one: it was full, or has been upgraded since. */
-  areKnown(): void {
-    if (this.latest?.state === 'refused') this.latest = null
+  /** A primary may know trunks although it has refused one: it was full, or has been upgraded since. */
+  learn(areKnown: boolean): void {
+    this.areUnknown = !areKnown
+    if (areKnown && this.latest?.state === 'refused') this.latest = null
   }
 
   /** The server has answered `CROWDED`. Returns whether the session had better take a socket. */

@@ -128,7 +128,7 @@ export class Upstream {
         reply
       this.runId = String(runId)
       this.version = Number(version)
-      if (this.version > 1) this.hub.trunks.areKnown()
+      this.hub.trunks.learn(this.version > 1)
       return events.attached({
         version: this.version,
         ticket: String(ticket),
@@ -154,6 +154,7 @@ export class Upstream {
       return this.takeSocket()
     }
     this.knowsProxies = false
+    this.hub.trunks.learn(false)
     events.attached(null)
   }
 

@@ -222,6 +222,7 @@ function createMaster(
     isUnlisted: false,
     strangers: new Map(),
     proxies: new Map(),
+    replacedProxies: new Map(),
     site: null,
     lastNamed: null,
     configEpoch: 0,

@@ -1,6 +1,7 @@
 /* The state of the sentinel's core. state.ts creates it; events.ts has what goes in and what comes out. */
 
 import type { ClockOffset } from '../../shared/health/clocks.ts'
+import type { ProxyDetails } from '../../shared/replication/briefing.ts'
 import type { DeploymentRecord } from '../../shared/replication/deployment.ts'
 import type { Lineage } from '../../shared/replication/lineage.ts'
 import type { SiteRecord, SiteRole } from '../../shared/replication/sites.ts'
@@ -89,6 +90,8 @@ interface KnownProxy {
   /** If the record lacks it now, it was removed, and its end is expected. */
   readonly wasListed: boolean
   readonly heardAt: number
+  /** The last that came from this address. The first report on a connection has none. */
+  readonly details: (ProxyDetails & { readonly at: number }) | undefined
 }
 
 export type InstanceKind = 'master' | 'slave' | 'sentinel'
@@ -270,6 +273,8 @@ export interface Master {
   /** By run ID, and by address; the one last heard is last. */
   strangers: Map<string, Stranger>
   proxies: Map<string, KnownProxy>
+  /** By run ID: those whose address another has taken, and when, although they have not said `gone`. */
+  replacedProxies: Map<string, { readonly host: string; readonly port: number; readonly at: number }>
   /** null: the deployment is not paired. */
   site: Site | null
   /** While the site is passive: the primary of our last +switch-master. */

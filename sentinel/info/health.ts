@@ -8,7 +8,7 @@ import type { DiskNeed } from '../../shared/health/shortages.ts'
 import type { Checkup, Finding } from '../../shared/health/verdict.ts'
 import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { ckquorum, fieldsOf } from '../core/admin/queries.ts'
-import { proxiesOf } from '../core/deployment/proxies.ts'
+import { proxiesOf, proxyFields } from '../core/deployment/proxies.ts'
 import type { Instance, Master, SentinelState } from '../core/types.ts'
 import type { ProcessInfo, Sentinel } from '../engine/sentinel.ts'
 
@@ -62,11 +62,7 @@ export function observe(
     noQuorum: lackOfQuorum(state, master.name),
     id: state.myid,
     record: master.record,
-    proxies: proxiesOf(state, master, now).map(each => ({
-      ip: each.host,
-      port: `${each.port}`,
-      state: each.state,
-    })),
+    proxies: proxiesOf(state, master, now).map(each => parsePairs(proxyFields(each))),
   }
   const silent = newest.sentinels.filter(row => hasFlag(row, 's_down'))
   // From the promotion on, clients are sent to the replica.

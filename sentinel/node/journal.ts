@@ -19,6 +19,7 @@ import type { JournalPeer } from '../../shared/journal/keeper/exchange.ts'
 import { Keeper, TICK_MS } from '../../shared/journal/keeper/keeper.ts'
 import type { JournalPorts } from '../../shared/journal/keeper/ports.ts'
 import { hostAndPort } from '../../shared/replication/remedies.ts'
+import { silentProxies } from '../core/deployment/proxies.ts'
 import { peerPassword } from '../core/state.ts'
 import type { Instance, Master } from '../core/types.ts'
 import type { SentinelContext } from '../engine/context.ts'
@@ -147,7 +148,27 @@ class Witness {
       if (!digestOf(primary)) this.keeper.record(failoverDraft(id, this.primary, addressOf(primary)))
       this.primary = addressOf(primary)
     }
+    this.tellDeadProxies()
     this.keeper.tick()
+  }
+
+  /** A proxy keeps no journal. One that still runs reports again within a tick. */
+  private tellDeadProxies(): void {
+    const { replacedProxies } = this.master
+    for (const [runId, { host, port, at }] of replacedProxies) {
+      if (this.sentinel.now() - at < TICK_MS + this.turnMs) continue
+      replacedProxies.delete(runId)
+      const address = hostAndPort(host, port)
+      const text = `The proxy ${address} has died and restarted. Its clients have lost their connections.`
+      const id = fingerprint(`proxy ${runId}`)
+      this.keeper.record({ id, kind: 'member', topic: `start ${address}`, severity: 'warning', text })
+    }
+  }
+
+  /** See `Look`. */
+  private get turnMs(): number {
+    const peers = [...this.master.sentinels.values()]
+    return peers.filter(each => !each.sdown && each.runId < this.sentinel.state.myid).length * TICK_MS
   }
 
   private peers(): JournalPeer[] {
@@ -178,11 +199,16 @@ class Witness {
         const text = `${headline(code, address)}, as the sentinel ${self} sees it.`
         return { code, address, text, severity: each === master.primary ? 'critical' : 'warning', holdMs: 0 }
       })
+    const silent = silentProxies(state, master, sentinel.now()).map(({ host, port }): Sighting => {
+      const [code, address] = ['proxy-down', hostAndPort(host, port)]
+      const text = `${headline(code, address)}, as the sentinel ${self} sees it.`
+      return { code, address, text, severity: 'warning', holdMs: TICK_MS }
+    })
     if (sentinel.now() - this.comparedAt >= COMPARE_MS) this.compare()
     return {
       self,
-      sightings: [...down, ...this.own(self), ...this.compared],
-      turnMs: peers.filter(each => !each.sdown && each.runId < state.myid).length * TICK_MS,
+      sightings: [...down, ...this.own(self), ...this.compared, ...silent],
+      turnMs: this.turnMs,
       delayOf(code, address) {
         if (!NOT_COMPARED.has(code)) return 2 * COMPARE_MS + master.downAfter
         const isOurs = isOwn(code, address, self) && SENTINEL_CODES.some(each => each === code)

@@ -1,4 +1,6 @@
 /** What this server is running out of, while it still serves. */
+
+import { CLIENTS_SHARE } from '../../shared/health/resource-conditions.ts'
 import { isSameDisk, Shortages } from '../../shared/health/shortages.ts'
 import type { Finding } from '../../shared/health/verdict.ts'
 import { percent, size } from '../../shared/health/words.ts'
@@ -13,7 +15,6 @@ type Findings = Generator<Finding, void>
 type Parts = RecoveryParts & { readonly limit: ClientLimit }
 
 const MEMORY_SHARE = 0.9
-const CLIENTS_SHARE = 0.85
 /** A few locks with an expiry among lasting keys do not make a cache. */
 const EVICTABLE_SHARE = 0.01
 const DISK_RESERVE = 2 ** 30

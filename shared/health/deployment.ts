@@ -7,7 +7,15 @@ import { withoutBystanders } from './bystanders.ts'
 import { describeSkew, skewBetween } from './clocks.ts'
 import { type Fields, hasFlag, isOurs } from './fields.ts'
 import { isBlank, isUnlisted, recordIn } from './listing.ts'
-import { ofFounding, ofHosts, ofProxies, ofResilience, ofStrangers, ofUnlisted } from './membership.ts'
+import {
+  ofFounding,
+  ofFullProxies,
+  ofHosts,
+  ofProxies,
+  ofResilience,
+  ofStrangers,
+  ofUnlisted,
+} from './membership.ts'
 import {
   answerOf,
   type Heard,
@@ -58,6 +66,7 @@ export function deploymentVerdict(all: Observation, limits: LagLimits = LAG_LIMI
   const missesSentinel = report.quorum.usable < report.quorum.known && !seen.newest.record
   problems.push(
     ...ofProxies(roster, !problems.some(stopsWrites)),
+    ...ofFullProxies(seen),
     ...ofResilience(roster, missesSentinel ? FORGET : ''),
   )
   problems.unshift(...ofHosts(roster, problems))

@@ -6,8 +6,9 @@ import { type DeploymentRecord, votersOf } from '../replication/deployment.ts'
 import type { Code } from './conditions.ts'
 import type { Fields } from './fields.ts'
 import { isBlank, serverEntry } from './listing.ts'
-import { answerOf, type Heard, type Observation } from './observation.ts'
+import { answerOf, type Heard, type Observation, whereIn } from './observation.ts'
 import { isHostDown, isWeakened, lossesIn, resilienceOf, whatCanFail } from './resilience.ts'
+import { CLIENTS_SHARE } from './resource-conditions.ts'
 import { addressesIn, hostIn, type MemberRow, type Roster } from './roster.ts'
 import { type Problem, type Problems, problem } from './verdict.ts'
 import { count } from './words.ts'
@@ -109,6 +110,16 @@ export function* ofProxies({ members }: Roster, takesWrites: boolean): Problems 
     yield state === 'down'
       ? problem('proxy-down', address, `The proxy ${address} is down or hangs.`, { remedy })
       : problem('proxy-unready', address, `The proxy ${address} is not ready.`)
+  }
+}
+
+/** The primary tells of its own limit, which holds for the clients of proxies too. */
+export function* ofFullProxies({ sentinels }: Observation): Problems {
+  const rows = sentinels.flatMap(each => answerOf(each)?.proxies ?? []).filter(row => row.capacity)
+  for (const [where, { clients, capacity }] of new Map(rows.map(row => [whereIn(row), row]))) {
+    const share = Number(clients) / Number(capacity)
+    const facts = `The proxy ${where} has ${clients} of the ${capacity} clients that it can take.`
+    if (share >= CLIENTS_SHARE) yield problem(share >= 1 ? 'proxy-full' : 'proxy-near-limit', where, facts)
   }
 }
 

@@ -13,6 +13,8 @@ const critical = (...texts: Texts): Row => ({ ...warning(...texts), severity: 'c
 const stop = (...texts: Texts): Row => ({ ...critical(...texts), writes: 'refused' })
 
 const START_OR_REACH = 'Start it. If it is running, it hangs or cannot be reached.'
+const MORE_ROOM =
+  'Close idle connections, or restart it with a higher limit on open files and no maxclients of its own.'
 const NETWORK = 'Check the network and the passwords between them.'
 
 export const OF_A_DEPLOYMENT = {
@@ -101,6 +103,8 @@ export const OF_A_DEPLOYMENT = {
     'HoldfastProxyDown',
   ),
   'proxy-unready': warning('A proxy is not ready', 'Its /readyz says why.', 'HoldfastProxyDown'),
+  'proxy-full': warning('A proxy refuses new connections', MORE_ROOM, 'HoldfastProxyFull'),
+  'proxy-near-limit': warning('A proxy has few connections left', MORE_ROOM, 'HoldfastProxyFull'),
   fragile: warning(
     'Fewer hosts may fail than planned',
     'Start the members that are down, or run "holdfast members replace <old> <new>".',

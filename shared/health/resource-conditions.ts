@@ -62,3 +62,6 @@ export const OF_RESOURCES = {
     alert: 'HoldfastQuorumSlow',
   },
 } as const satisfies Record<string, Row>
+
+/** From this share of its places, a server or proxy has few connections left. */
+export const CLIENTS_SHARE = 0.85

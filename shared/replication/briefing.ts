@@ -7,6 +7,21 @@ import type { SiteRecord } from './sites.ts'
 export const PROXY_REPORTS = ['ok', 'unready', 'gone'] as const
 export type ProxyReport = (typeof PROXY_REPORTS)[number]
 
+/** The last argument of a report, as JSON, for a sentinel that `takesDetails`. */
+export interface ProxyDetails {
+  /** Each start of the process has another. */
+  readonly runId: string
+  readonly clients: number
+  /** The most clients that its own `maxclients` and its limit on open files allow. */
+  readonly capacity: number
+}
+
+const details = record({ runId: word, clients: count, capacity: count })
+
+export function readProxyDetails(json: string): ProxyDetails | null {
+  return parsed(json, details)
+}
+
 /** The other site of a pair. */
 export interface Partner {
   /** Its `deployment-id`. */
@@ -39,6 +54,8 @@ export interface Briefing {
   /** All that it counts, at their present addresses. An unknown ID is ''. */
   readonly sentinels: readonly { readonly host: string; readonly port: number; readonly id: string }[]
   readonly site?: SiteBriefing | undefined
+  /** Release 0.5.0 refuses a report that has them. */
+  readonly takesDetails?: boolean
 }
 
 const briefing = record({
@@ -47,6 +64,7 @@ const briefing = record({
   version: count,
   vouches: flag,
   drained: flag,
+  takesDetails: optional(flag),
   sentinels: listOf(record({ host: word, port, id: word })),
   site: optional(
     record({

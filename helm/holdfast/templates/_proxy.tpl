@@ -75,7 +75,9 @@ bind: {{ quote .Values.listen }}
 control-bind: {{ quote .Values.listen }}
 control-port: "{{ int $proxy.controlPort }}"
 tcp-backlog: "4096"
-maxclients: "{{ int $proxy.maxclients }}"
+{{- with int $proxy.maxclients }}
+maxclients: "{{ . }}"
+{{- end }}
 hold-timeout: "{{ mul $proxy.holdSeconds 1000 }}"
 drain-timeout: "{{ mul $proxy.drainSeconds 1000 }}"
 {{- if .Values.tls.enabled }}

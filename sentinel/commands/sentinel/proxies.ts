@@ -1,7 +1,7 @@
 /** SENTINEL PROXIES: the listed proxies, and those that report. Only Holdfast has it. */
 import { command } from '../../../shared/command/command.ts'
 import { NO_SUCH_MASTER } from '../../core/admin/queries.ts'
-import { proxiesOf } from '../../core/deployment/proxies.ts'
+import { proxiesOf, proxyFields } from '../../core/deployment/proxies.ts'
 import type { SentinelContext } from '../../engine/context.ts'
 
 export const sentinelProxies = command<SentinelContext>({
@@ -18,8 +18,8 @@ export const sentinelProxies = command<SentinelContext>({
     const master = sentinel.state.masters.get(args.text(2))
     if (master === undefined) return ctx.answer(NO_SUCH_MASTER)
     ctx.answer(
-      proxiesOf(sentinel.state, master, sentinel.now()).map(({ host, port, state, isListed }) => ({
-        fields: ['ip', host, 'port', String(port), 'state', state, 'listed', isListed ? '1' : '0'],
+      proxiesOf(sentinel.state, master, sentinel.now()).map(row => ({
+        fields: proxyFields(row),
       })),
     )
   },

@@ -1,6 +1,6 @@
 /** SENTINEL PROXY: a proxy reports, and is briefed. Only Holdfast has it. */
 import { command } from '../../../shared/command/command.ts'
-import { PROXY_REPORTS } from '../../../shared/replication/briefing.ts'
+import { PROXY_REPORTS, readProxyDetails } from '../../../shared/replication/briefing.ts'
 import { NO_SUCH_MASTER } from '../../core/admin/queries.ts'
 import { briefingFor, noteProxy } from '../../core/deployment/proxies.ts'
 import type { SentinelContext } from '../../engine/context.ts'
@@ -9,10 +9,10 @@ export const sentinelProxy = command<SentinelContext>({
   name: 'PROXY',
   group: 'sentinel',
   since: '7.2.4',
-  arity: 7,
+  arity: -7,
   summary: 'Takes the report of a proxy, and tells it the sentinels.',
   complexity: 'O(N) for N members.',
-  syntax: 'master-name deployment-id ip port:integer state',
+  syntax: 'master-name deployment-id ip port:integer state [details]',
   flags: ['admin', 'only_sentinel'],
   run(ctx, args) {
     const { sentinel } = ctx
@@ -25,7 +25,9 @@ export const sentinelProxy = command<SentinelContext>({
     const report = PROXY_REPORTS.find(each => each === args.text(6))
     if (!/^[\w.:%-]{1,255}$/.test(host) || !/^\d+$/.test(digits) || port > 65_535 || report === undefined)
       return ctx.reply.error('ERR Invalid address or state of a proxy')
-    noteProxy(sentinel.state, master, host, port, report, sentinel.now())
+    const details = args.argc === 8 ? readProxyDetails(args.text(7)) : null
+    if (args.argc > 7 && details === null) return ctx.reply.error('ERR Invalid details of a proxy')
+    noteProxy(sentinel.state, master, { host, port, report, details }, sentinel.now())
     ctx.answer(JSON.stringify(briefingFor(sentinel.state, master, host, port)))
   },
 })

@@ -1,5 +1,10 @@
 /* The proxies of a deployment. Each reports to every sentinel once a second; nothing of that is saved. */
-import { type Briefing, type ProxyReport, partnerOf } from '../../../shared/replication/briefing.ts'
+import {
+  type Briefing,
+  type ProxyDetails,
+  type ProxyReport,
+  partnerOf,
+} from '../../../shared/replication/briefing.ts'
 import { hasOwnPrimary } from '../../../shared/replication/sites.ts'
 import { isPassive, namesPrimary } from '../site/role.ts'
 import { addressKey, allInstances, announced, currentAddress, listed } from '../state.ts'
@@ -9,6 +14,8 @@ import { isImpostor, isUnfounded, samePlace } from './standing.ts'
 const DOWN_MS = 5000
 /** A silent proxy that was never listed is shown for this long. */
 const KEPT_MS = 300_000
+/** In a longer silence we may have missed a clean stop. The journal has `proxy-down` by then. */
+const RESTART_MS = 15_000
 const PROXIES_MAX = 4096
 
 interface ProxyRow {
@@ -16,24 +23,40 @@ interface ProxyRow {
   readonly port: number
   readonly state: 'ok' | 'unready' | 'drained' | 'down'
   readonly isListed: boolean
+  readonly details: ProxyDetails | undefined
+}
+
+interface Report {
+  readonly host: string
+  readonly port: number
+  readonly report: ProxyReport
+  readonly details: ProxyDetails | null
 }
 
 export function noteProxy(
   state: SentinelState,
   master: Master,
-  host: string,
-  port: number,
-  report: ProxyReport,
+  { host, port, report, details: given }: Report,
   now: number,
 ): void {
   const key = addressKey(host, port)
-  const { proxies } = master
+  const { proxies, replacedProxies } = master
+  const before = proxies.get(key)?.details
+  const details = given === null ? before : { ...given, at: now }
+  if (given !== null) {
+    // Two that run may have one address.
+    replacedProxies.delete(given.runId)
+    if (before !== undefined && before.runId !== given.runId && now - before.at <= RESTART_MS)
+      replacedProxies.set(before.runId, { host, port, at: now })
+  }
   const wasListed =
     proxies.get(key)?.wasListed ||
     listed(master, 'proxy').some(each => samePlace(state, each, { host, port }))
   proxies.delete(key)
-  if (report !== 'gone') proxies.set(key, { host, port, isReady: report === 'ok', wasListed, heardAt: now })
-  if (proxies.size > PROXIES_MAX) proxies.delete(proxies.keys().next().value!)
+  if (report !== 'gone')
+    proxies.set(key, { host, port, isReady: report === 'ok', wasListed, heardAt: now, details })
+  for (const map of [proxies, replacedProxies])
+    if (map.size > PROXIES_MAX) map.delete(map.keys().next().value!)
 }
 
 /** We have a new record. A proxy in it may have made its last report already. */
@@ -55,15 +78,38 @@ export function proxiesOf(state: SentinelState, master: Master, now: number): Pr
     if (proxy === undefined || now - proxy.heardAt > DOWN_MS) return 'down'
     return proxy.isReady ? 'ok' : isDrained ? 'drained' : 'unready'
   }
+  const detailsOf = (proxy: (typeof heard)[number] | undefined): ProxyRow['details'] =>
+    proxy?.details && now - proxy.details.at <= DOWN_MS ? proxy.details : undefined
   const others = heard.filter(proxy => !entries.some(entry => samePlace(state, entry, proxy)))
   others.sort((a, b) => Number(a.host > b.host) - Number(a.host < b.host) || a.port - b.port)
   return [
     ...entries.map(({ host, port, drained }) => {
       const proxy = heard.findLast(each => samePlace(state, each, { host, port }))
-      return { host, port, state: stateOf(proxy, drained), isListed: true }
+      return { host, port, state: stateOf(proxy, drained), isListed: true, details: detailsOf(proxy) }
     }),
-    ...others.map(proxy => ({ host: proxy.host, port: proxy.port, state: stateOf(proxy), isListed: false })),
+    ...others.map(proxy => ({
+      host: proxy.host,
+      port: proxy.port,
+      state: stateOf(proxy),
+      isListed: false,
+      details: detailsOf(proxy),
+    })),
   ]
+}
+
+/** Those that are down, and have not said that they stop. */
+export function silentProxies(state: SentinelState, master: Master, now: number): ProxyRow[] {
+  const silent = [...master.proxies.values()].filter(({ heardAt }) => now - heardAt > DOWN_MS)
+  if (silent.length === 0) return []
+  return proxiesOf(state, master, now).filter(
+    row => row.state === 'down' && (!row.isListed || silent.some(each => samePlace(state, each, row))),
+  )
+}
+
+/** Names and values, as in SENTINEL PROXIES. */
+export function proxyFields({ host, port, state, isListed, details }: ProxyRow): string[] {
+  const load = details ? ['clients', `${details.clients}`, 'capacity', `${details.capacity}`] : []
+  return ['ip', host, 'port', `${port}`, 'state', state, 'listed', isListed ? '1' : '0', ...load]
 }
 
 /** What the proxy at that address is told. */
@@ -86,6 +132,7 @@ export function briefingFor(state: SentinelState, master: Master, host: string, 
     drained: listed(master, 'proxy').some(each => each.drained && samePlace(state, each, { host, port })),
     sentinels,
     site: siteBriefing(master),
+    takesDetails: true,
   }
 }
 

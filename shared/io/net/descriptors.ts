@@ -53,6 +53,11 @@ export class Descriptors {
     return this.limit < TIGHT
   }
 
+  /** How many are available to clients. */
+  get room(): number {
+    return this.limit - this.kept
+  }
+
   /** How many of `maxclients` clients are possible, after raising the limit if the system allows it. */
   fit(maxclients: number, log: Log): number {
     const wanted = maxclients + this.kept
@@ -64,7 +69,7 @@ export class Descriptors {
       log.notice(`Increased maximum number of open files to ${wanted} ${from}.`)
       return maxclients
     }
-    const room = before - this.kept
+    const { room } = this
     if (room < 1) return 0
     log.warning(
       `You requested maxclients of ${maxclients} requiring at least ${wanted} max file descriptors.`,

@@ -160,6 +160,25 @@ test('before Redis it sets idle connections up again, and closes those in doubt'
   expect(await ask(remote(proxy), 'PING')).toMatch(/^DENIED/)
 })
 
+test.each([
+  ['one descriptor before Holdfast', startHoldfast, 240, 300],
+  ['two descriptors before Redis', startRedis, 120, 150],
+])('a client takes %s, and those beyond the limit are told', async (_, start, least, most) => {
+  const server = await start()
+  const proxy = await startProxy([await fixedSentinel(server.port)], { openFiles: 400 })
+  const sockets = Array.from({ length: 330 }, () => connect({ host, port: proxy.port }).on('error', () => {}))
+  const replies = await Promise.all(
+    sockets.map(socket =>
+      new Promise(resolve => socket.once('data', resolve).write('PING\r\n')).then(String),
+    ),
+  )
+  const served = replies.filter(reply => reply === '+PONG\r\n').length
+  expect(new Set(replies)).toEqual(new Set(['+PONG\r\n', '-ERR max number of clients reached\r\n']))
+  expect(served).toBeGreaterThan(least)
+  expect(served).toBeLessThan(most)
+  await Promise.all([proxy.kill9(), server.kill9()])
+})
+
 test('when Redis steps down, a blocked XREAD goes on from an ID, but not from `$`', async () => {
   const redis = await startRedis()
   const proxy = await startProxy([await fixedSentinel(redis.port)])

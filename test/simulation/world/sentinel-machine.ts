@@ -29,6 +29,7 @@ export class SentinelMachine extends Host {
   readonly forgot = false
   onStart: () => void = () => {}
   onStep: (actions: readonly Action[]) => void = () => {}
+  node!: ReturnType<typeof createSentinel>
   file!: string
   /** It has only the journal. */
   disk!: VirtualDisk
@@ -74,6 +75,7 @@ export class SentinelMachine extends Host {
     Object.assign(this.state.periods, this.periods)
     config.apply(this.state, now)
     const node = createSentinel({ store: config.store, state: this.state, loglevel: null }, ports)
+    this.node = node
     node.openJournals()
     this.world.network.listen(life, SENTINEL_PORT, connection => node.sessions.accept(connection, null))
     this.onStart()
