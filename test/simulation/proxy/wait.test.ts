@@ -59,7 +59,12 @@ test('no note reaches a client, within a reply or on a connection that is only p
   blocked.send('BLPOP q 0')
   expect(it.connect('MULTI', 'INCR m', `CLIENT UNBLOCK ${id}`).ask('EXEC')).toBe('*2\r\n:1\r\n:1')
   const opaque = it.connect('PROXY NOTHING')
-  for (let n = 1; n <= 300; n++) expect(opaque.ask('INCR n')).toBe(`:${n}`)
+  const session = [...it.proxy.node.sessions].at(-1)
+  const received = session.received.bind(session)
+  session.received = (chunk, n) => {
+    for (let at = 0; at < n; at++) received(Buffer.of(chunk[at]), 1)
+  }
+  for (let n = 1; n <= 3; n++) expect(opaque.ask('INCR n')).toBe(`:${n}`)
   const muted = it.connect('MULTI', 'INCR m', 'CLIENT REPLY OFF', 'PING')
   muted.keepsBytes = true
   muted.sendAtOnce(['EXEC', 'CLIENT REPLY ON'])
