@@ -102,8 +102,6 @@ export class Replies {
     while (this.scanned < bytes.length) {
       const isNote = this.head === null && bytes.buf[bytes.start + this.valueAt] === AT
       this.scanned = framer.scan(bytes.buf, bytes.start + this.scanned, bytes.end) - bytes.start
-      if (isNote) this.ready = this.valueAt
-      if (isNote && !framer.isComplete) return null
       if (!framer.isComplete) break
       if (isNote && this.text(HEAD_BYTES).startsWith(NOTES.gap)) return this.takeNote()
       if (isNote) this.remove()
