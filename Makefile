@@ -52,7 +52,7 @@ sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=
 	  --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)" "$(MODE)"
 
 lab: MINUTES = 60
-lab: dist ## real faults, beside Valkey: make lab [SYSTEMS="quorum:200 async valkey"] [DEPLOYMENT=cluster] [PART=recovery|damage|soak|sites]; see docs/contributing.md
+lab: dist ## real faults, beside Valkey: make lab [SYSTEMS="quorum:200 async valkey"] [DEPLOYMENT=cluster] [PART=recovery|damage|soak|sites|buffers]; see docs/contributing.md
 	@exec $(BIN)/node --import ./shared/io/typescript-modules.ts test/lab/main.ts \
 	  --systems="$(SYSTEMS)" --faults="$(FAULTS)" --kinds="$(KINDS)" \
 	  --part="$(PART)" --megabytes="$(MEGABYTES)" --vectors="$(VECTORS)" \

@@ -11,6 +11,7 @@ import { join, resolve } from 'node:path'
 import { SingleBar } from 'cli-progress'
 import { Certificates } from '../support/certificates.ts'
 import { buildSlowDisk } from '../support/slow-disk.ts'
+import { runBuffers } from './buffers/part.ts'
 import { type Result, runCampaign } from './campaign.ts'
 import { python } from './clients/client.ts'
 import { compareClusterFailover } from './cluster-failover.ts'
@@ -177,6 +178,7 @@ if (options.part === 'faults') {
     'damage-up': runDamage,
     soak: runSoak,
     sites: runSites,
+    buffers: runBuffers,
   }
   const wrong = await parts[options.part](options, directory)
   console.log(['', machine(), ...wrong].join('\n'))

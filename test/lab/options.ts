@@ -1,6 +1,7 @@
 // The lab's command line, which `make lab` fills from its variables.
 import { parseArgs } from 'node:util'
 import { FILE_HARMS, type Harm } from '../support/harms.ts'
+import { type ShapeName, shapes } from './buffers/shapes.ts'
 import type { Plan } from './campaign.ts'
 import { libraries } from './clients/client.ts'
 import { deployments } from './deployment.ts'
@@ -18,16 +19,19 @@ const parts = [
   'damage-up',
   'soak',
   'sites',
+  'buffers',
 ] as const
 
 export interface Options extends Omit<Plan, 'directory'> {
   part: (typeof parts)[number]
-  /** The data of the parts `recovery`, `sites`, `damage` and `damage-up`. */
+  /** The data of the parts `recovery`, `sites`, `damage` and `damage-up`; the maxmemory of `buffers`. */
   megabytes: number
   /** The data of the part `search`. */
   vectors: number
   /** The kinds of damage. */
   harms: (Harm | 'none')[]
+  /** The loads of the part `buffers`. */
+  shapeNames: ShapeName[]
   /** Rounds of the throughput comparison, of damage, or switches of sites. */
   rounds: number
   /** Kills of a cluster's primary, for each system. */
@@ -62,12 +66,15 @@ function words(text: string | undefined, names: readonly string[]): readonly str
 }
 
 const systemNames = Object.keys(systems) as SystemName[]
+const shapeNames = Object.keys(shapes) as ShapeName[]
 
 /** What a part takes, and its kinds of faults by default. */
 function choicesOf(part: Options['part']) {
   if (part === 'damage') return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
   if (part === 'damage-up' || part === 'soak' || part === 'sites')
     return { systems: ['quorum'], deployments: ['sentinels'], kinds: [], usualKinds: [] } as const
+  if (part === 'buffers')
+    return { systems: systemNames, deployments: ['sentinels'], kinds: [], usualKinds: shapeNames } as const
   if (part !== 'proxy')
     return { systems: systemNames, deployments, kinds: faultNames, usualKinds: faultNames }
   return {
@@ -129,14 +136,17 @@ export function parseOptions(args: string[]): Options {
     part,
     megabytes: integer(
       'MEGABYTES',
-      given.megabytes || damage?.megabytes || ({ import: '200', sites: '1000' }[part] ?? '2000'),
+      given.megabytes ||
+        damage?.megabytes ||
+        ({ buffers: '64', import: '200', sites: '1000' }[part] ?? '2000'),
       2,
       200_000,
     ),
     vectors: integer('VECTORS', given.vectors || '30000', 10, 10_000_000),
     counts: new Map(counts),
     harms: damage ? kinds.map(word => oneOf('KINDS', word, [...damage.harms, 'none'])) : [],
-    kinds: damage ? [] : kinds.map(word => oneOf('KINDS', word, choices.kinds)),
+    shapeNames: part === 'buffers' ? kinds.map(word => oneOf('KINDS', word, shapeNames)) : [],
+    kinds: damage || part === 'buffers' ? [] : kinds.map(word => oneOf('KINDS', word, choices.kinds)),
     downAfterMs: integer('DOWN_AFTER', given['down-after'] || '1000', 100, 30_000),
     deployment: oneOf('DEPLOYMENT', given.deployment || 'sentinels', choices.deployments),
     commandMs: integer('COMMAND_MS', given['command-ms'] || `${defaultCommandMs}`, 100, 20_000),

@@ -66,7 +66,7 @@ export async function startUp(cli: string, ...flags: string[]): Promise<Deployme
   }
 }
 
-export async function startValkey(): Promise<Deployment> {
+export async function startValkey(clients?: number): Promise<Deployment> {
   const { primary, replicas, sentinels } = await build('valkey-9.1', ['--appendonly', 'yes'])
   const port = await freePort()
   const config = [
@@ -78,7 +78,7 @@ export async function startValkey(): Promise<Deployment> {
     `server primary 127.0.0.1:${primary.port} check inter 1s`,
     ...replicas.map((replica, at) => `server replica-${at} 127.0.0.1:${replica.port} check inter 1s backup`),
   ]
-  const haproxy = await startHaproxy(port, config.join('\n  '))
+  const haproxy = await startHaproxy(port, config.join('\n  '), clients)
   return {
     port,
     primaryPort: primary.port,

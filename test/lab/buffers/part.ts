@@ -1,0 +1,120 @@
+// The part `buffers` of the lab: shapes of load against a cache that is two thirds full. It returns its complaints.
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { privateBytes } from '../../benchmark/process-usage.ts'
+import { type Deployment, startUp, startValkey } from '../../benchmark/url/deployments.ts'
+import { Connection } from '../appliance/connection.ts'
+import { until } from '../clock.ts'
+import type { Options } from '../options.ts'
+import { startTable } from '../recovery/parts.ts'
+import { whole } from '../report.ts'
+import { type Outcome, sendLoad } from './crowd.ts'
+import { type Shape, shapes } from './shapes.ts'
+
+const cli = join(import.meta.dirname, '../../../dist/cli/main.js')
+const VALUE = Buffer.alloc(10_000, 'k')
+/** The chart's limit. */
+const PROXY_MIB = 1024
+
+interface Result extends Outcome {
+  keptPercent: number
+  serverMiB: number
+  proxyMiB: number
+}
+
+async function measure(deployment: Deployment, port: number, shape: Shape, count: number): Promise<Result> {
+  const { pids, primaryPort } = deployment
+  const admin = new Connection('127.0.0.1', primaryPort, 60_000)
+  const keys = Array.from({ length: count }, (_, i) => `key:${i}`)
+  const kept = async () => Number(await admin.demand('EXISTS', ...keys))
+  await admin.askAll([['DEL', 'hot'], ['SET', 'short', 1], shape.setup ?? ['PING']])
+  await until(async () => {
+    if ((await kept()) === count) return undefined
+    for (const some of Object.values(Object.groupBy(keys, (_, i) => i >> 6)))
+      await admin.askAll([...some!.map(key => ['SET', key, VALUE]), ['WAIT', 2, 0]])
+    return 'the keys do not fit'
+  })
+  // The clients of the last load are still leaving.
+  await sleep(300)
+  const peaks = { serverMiB: 0, proxyMiB: 0 }
+  const mebibytes = (pid: number) => privateBytes(pid) / 2 ** 20
+  const sample = () => {
+    peaks.serverMiB = Math.max(peaks.serverMiB, ...[...pids.primary, ...pids.replicas].map(mebibytes))
+    peaks.proxyMiB = Math.max(peaks.proxyMiB, ...pids.proxy.map(mebibytes))
+  }
+  const timer = setInterval(sample, 20)
+  const outcome = await sendLoad(port, shape.crowds).finally(() => clearInterval(timer))
+  sample()
+  const keptPercent = (100 * (await kept())) / count
+  admin.close()
+  return { ...outcome, ...peaks, keptPercent }
+}
+
+/** The median of the times, and the worst of all else. */
+function summary(results: Result[]): Result {
+  const sorted = (name: keyof Result) => results.map(each => each[name]).sort((a, b) => a - b)
+  return {
+    ms: sorted('ms')[results.length >> 1],
+    bystanderMs: sorted('bystanderMs')[results.length >> 1],
+    keptPercent: sorted('keptPercent')[0],
+    errors: sorted('errors').at(-1)!,
+    serverMiB: sorted('serverMiB').at(-1)!,
+    proxyMiB: sorted('proxyMiB').at(-1)!,
+  }
+}
+
+export async function runBuffers({ counts, megabytes, rounds, shapeNames }: Options): Promise<string[]> {
+  const [maxmemory, policy] = [`${megabytes}mb`, 'allkeys-lru']
+  // As the chart computes it, with a proxy and backups.
+  const boundMiB = 1.15 * megabytes + 176 + 64 + 64 + Math.min(128, Math.max(8, megabytes / 8))
+  const mode = counts.has('async') && !counts.has('quorum') ? ['--quorum-writes', 'no'] : []
+  await using ours = await startUp(
+    cli,
+    '--maxmemory',
+    maxmemory,
+    '--set',
+    `maxmemory-policy=${policy}`,
+    ...mode,
+  )
+  await using theirs = counts.has('valkey') ? await startValkey(4000) : undefined
+  const ways: [string, Deployment, number][] = [
+    ['direct', ours, ours.primaryPort],
+    ['URL', ours, ours.port],
+  ]
+  if (theirs !== undefined) {
+    const admin = new Connection('127.0.0.1', theirs.primaryPort)
+    await admin.demand('CONFIG', 'SET', 'maxmemory', maxmemory, 'maxmemory-policy', policy)
+    admin.close()
+    ways.push(['Valkey', theirs, theirs.port])
+  }
+  const print = startTable(`maxmemory ${maxmemory}; a server may take ${whole(boundMiB)} MiB`, [
+    ...['shape'.padEnd(20), 'way', 'keys %', 'errors', 'server MiB', 'proxy MiB'],
+    ...['bystander ms', 'ms', '/ Valkey'],
+  ])
+  const complaints: string[] = []
+  for (const [name, times] of shapeNames.flatMap(name => [1, 10].map(times => [name, times] as const))) {
+    const [shape, title] = [shapes[name](times), `${name} x${times}`]
+    const series = ways.map((): Result[] => [])
+    for (let round = 0; round < Math.max(1, rounds); round++) {
+      for (const [i, [, deployment, port]] of ways.entries())
+        series[i].push(await measure(deployment, port, shape, Math.floor(62.5 * megabytes)))
+    }
+    const results = series.map(summary)
+    const peer = results.at(2)
+    for (const [i, { bystanderMs, errors, keptPercent, ms, proxyMiB, serverMiB }] of results.entries()) {
+      const [way] = ways[i]
+      // A peer that has evicted keys, or refused requests, may have done less work.
+      const ratio = peer?.errors === 0 && peer.keptPercent >= 90 ? ms / peer.ms : 0
+      const figures = [keptPercent, errors, serverMiB, proxyMiB, bystanderMs, ms].map(whole)
+      print([title, way, ...figures, ratio > 0 ? ratio.toFixed(1) : ''])
+      const faults = [
+        keptPercent < 99 && 'keys were evicted',
+        errors > 0 && 'clients got errors',
+        (serverMiB > boundMiB || proxyMiB > PROXY_MIB) && 'memory exceeded its bound',
+        way === 'URL' && ratio > 2 && "it took more than twice Valkey's time",
+      ].filter(Boolean)
+      if (way !== 'Valkey' && faults.length > 0) complaints.push(`${title}, ${way}: ${faults.join('; ')}.`)
+    }
+  }
+  return complaints
+}
