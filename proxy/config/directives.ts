@@ -1,6 +1,6 @@
 /** The directives of a proxy. Those that a server has too mean the same. */
 import { type Directive, directive } from '../../shared/config/directive.ts'
-import { bool, integer, list, octal, oneOf, text } from '../../shared/config/kinds.ts'
+import { bool, integer, list, memory, octal, oneOf, text } from '../../shared/config/kinds.ts'
 import { logDirectives } from '../../shared/config/log.ts'
 import { ConfigStore } from '../../shared/config/store.ts'
 import { tlsDirectives } from '../../shared/config/tls.ts'
@@ -42,6 +42,7 @@ const directives: readonly Directive[] = [
   directive({ name: 'announce-port', kind: integer(0, 65535), default: '0' }),
   directive({ name: 'bind', kind: addresses, default: '* -::*' }),
   directive({ name: 'unixsocketperm', kind: octal(0o777), default: '0' }),
+  directive({ name: 'client-buffer-budget', kind: memory(1 << 20), default: '512mb' }),
   directive({ name: 'tcp-backlog', kind: integer(0), default: '511' }),
   directive({ name: 'tcp-keepalive', kind: integer(0), default: '300' }),
   directive({ name: 'maxclients', kind: integer(0), default: '0' }),

@@ -1,7 +1,9 @@
 /** Moves one session's bytes to its two peers, and stops reading either while the other falls behind. */
 import { assert } from '../../shared/bytes/assert.ts'
+import { FREE_INPUT } from '../../shared/net/intake.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { RECORDED_REPLY_MAX } from '../../shared/resp/proxy-protocol.ts'
+import type { Budget, Holder } from './budget.ts'
 import type { Replies } from './replies.ts'
 import type { Requests } from './requests.ts'
 import type { Upstream } from './upstream.ts'
@@ -13,31 +15,34 @@ const ACK_BYTES = 64
 /** So many are acknowledged even without a request: within a second, and at once. */
 const IDLE_ACK_BYTES = 4096
 const PROMPT_ACK_BYTES = 1 << 20
-/** While all sessions together have more bytes of replies, one beyond `WINDOW` is passed on as it comes. */
-const BUFFERED_MAX = 256 << 20
 
-/** The bytes of replies in the sessions that have more than `WINDOW`. */
-export interface Buffered {
-  bytes: number
+interface Owner {
+  readonly willAnswer: boolean
+  flushSoon(): void
 }
 
-export class Flow {
+export class Flow implements Holder {
+  /** The bytes of its requests and replies. */
+  counted = 0
+  blockedS = 0
   /** What has arrived since the server was last told so. */
   unackedBytes = 0
   private isClientPaused = false
   private pausedServer: Upstream | null = null
-  /** Our share of `buffered`. */
-  private counted = 0
   /** The replies at the last `tick`, if others were due then; and whether bytes have gone since. */
   private stalledAt = -1
   private hasSent = false
-  private readonly buffered: Buffered
+  /** Its client waits for a permit of the intake. */
+  private isInLine = false
+  private readonly budget: Budget
+  private readonly owner: Owner
   private readonly client: Transport
   private readonly requests: Requests
   private readonly replies: Replies
 
-  constructor(client: Transport, requests: Requests, replies: Replies, buffered: Buffered) {
-    this.buffered = buffered
+  constructor(owner: Owner, client: Transport, requests: Requests, replies: Replies, budget: Budget) {
+    this.owner = owner
+    this.budget = budget
     this.client = client
     this.requests = requests
     this.replies = replies
@@ -45,13 +50,45 @@ export class Flow {
 
   /** The most bytes of a reply that are held back until it is whole. */
   get room(): number {
-    return this.buffered.bytes > BUFFERED_MAX ? WINDOW : RECORDED_REPLY_MAX
+    return this.budget.isTight ? WINDOW : RECORDED_REPLY_MAX
   }
 
-  count(bytes: number = this.replies.bytes.length + this.client.pending()): void {
-    const counted = bytes > WINDOW ? bytes : 0
-    this.buffered.bytes += counted - this.counted
-    this.counted = counted
+  private count(bytes = this.requests.heldBytes + this.replies.bytes.length + this.client.pending()): void {
+    this.budget.bytes += bytes - this.counted
+    this.counted = bytes
+  }
+
+  /** Every second, and more often without a server. */
+  tidy(isLive: boolean): void {
+    this.requests.bytes.shrink()
+    this.replies.bytes.shrink()
+    this.count()
+    if (isLive && this.pausedServer !== null) this.blockedS++
+  }
+
+  /** After a read from the client. A transaction frees nothing before its end, so it keeps its permit. */
+  fromClient(hasCompleted: boolean): void {
+    const { expectedBytes, incompleteBytes, multi, notables } = this.requests
+    if (expectedBytes <= FREE_INPUT) return
+    this.count()
+    const mayYield = hasCompleted && incompleteBytes > 0 && multi === 0 && notables.size === 0
+    this.budget.intake.received(this, expectedBytes, mayYield)
+  }
+
+  private returnPermit(): void {
+    const { answered, count, expectedBytes } = this.requests
+    if (expectedBytes <= FREE_INPUT) this.budget.intake.remove(this)
+    else if (this.isInLine && answered === count) this.budget.intake.served(this)
+  }
+
+  get isDelayed(): boolean {
+    return this.pausedServer === null && (this.isClientPaused || this.owner.willAnswer)
+  }
+
+  pauseForIntake(paused: boolean): void {
+    this.isInLine = paused
+    if (!this.isClientPaused) this.client.pause(paused)
+    if (!paused) this.owner.flushSoon()
   }
 
   /** @param source null unless the session is live */
@@ -59,7 +96,9 @@ export class Flow {
     const { client } = this
     this.replies.sendTo(client)
     this.count()
-    if (source === null || source === this.pausedServer || client.pending() <= WINDOW) return
+    if (!this.budget.intake.isIdle) this.returnPermit()
+    const most = this.budget.isTight ? 0 : WINDOW
+    if (source === null || source === this.pausedServer || client.pending() <= most) return
     const isAwaited = this.pausedServer !== null
     this.pausedServer = source
     source.pause(true)
@@ -67,6 +106,7 @@ export class Flow {
     client.drained(() => {
       const paused = this.pausedServer!
       this.pausedServer = null
+      this.blockedS = 0
       if (this.counted > 0) this.count()
       paused.pause(false)
     })
@@ -80,7 +120,9 @@ export class Flow {
     const { buf, start } = requests.bytes
     const from = requests.bytes.end - requests.unsentBytes
     // In the middle of a request, nothing could be acknowledged.
-    const withheld = isRecorded && requests.trailingBytes <= WINDOW ? requests.trailingBytes : 0
+    const { incompleteBytes } = requests
+    const mayAck = isRecorded && requests.count > requests.answered && incompleteBytes <= WINDOW
+    const withheld = mayAck || this.isInLine ? incompleteBytes : 0
     const end = requests.bytes.end - withheld
     const isAckDue = replies.isAckWanted || this.unackedBytes >= (from < end ? ACK_BYTES : PROMPT_ACK_BYTES)
     const before = isRecorded && isAckDue ? requests.bytesBeforeGap : -1
@@ -128,7 +170,14 @@ export class Flow {
   }
 
   pauseClient(paused: boolean): void {
-    if (paused !== this.isClientPaused) this.client.pause(paused)
+    if (paused !== this.isClientPaused && !this.isInLine) this.client.pause(paused)
     this.isClientPaused = paused
+  }
+
+  /** Unread bytes would make the system reset the connection, and lose the last replies. */
+  end(): void {
+    this.budget.intake.remove(this)
+    this.pauseClient(false)
+    this.count(0)
   }
 }

@@ -4,6 +4,7 @@ import { isLoopback } from '../../shared/client/local.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { Address } from '../config/directives.ts'
+import { Budget } from './budget.ts'
 import { Departed } from './departed.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Reach } from './reach.ts'
@@ -29,7 +30,7 @@ export class ProxyNode implements Hub {
   readonly trunks: Trunks
   readonly room: Room
   readonly departed: Departed = new Departed()
-  readonly buffered: Hub['buffered'] = { bytes: 0 }
+  readonly budget: Budget
   readonly usesTls: boolean
   readonly sessions: Set<Session> = new Set()
   /** Those that are not live. */
@@ -58,6 +59,7 @@ export class ProxyNode implements Hub {
   constructor(store: ConfigStore, ports: ProxyPorts) {
     this.store = store
     this.ports = ports
+    this.budget = new Budget(store.number('client-buffer-budget'))
     this.reach = new Reach(ports)
     this.trunks = new Trunks(ports)
     this.usesTls = store.bool('tls-replication')
@@ -191,6 +193,7 @@ export class ProxyNode implements Hub {
     this.room.tick()
     this.sites.tick(this.parked.size > 0)
     if (!this.sites.isDown) this.upAt = now
+    this.budget.intake.tick(this.budget.isTight)
     if (++this.ticks % 10 === 0) {
       const isNeeded =
         this.isCutOff ||
@@ -201,6 +204,7 @@ export class ProxyNode implements Hub {
       this.trunks.tick()
       if (this.primary !== null) this.departed.report(this.trunks, this.primary)
       for (const session of this.sessions) session.tick(now, holdMs, isLost || now - this.upAt >= holdMs)
+      for (const session of this.budget.excess(this.sessions)) session.evict()
     } else for (const session of this.waiting) session.tick(now, holdMs, false)
     if (this.isDraining && this.open === 0) this.ports.exit(0)
   }

@@ -30,7 +30,7 @@ const NOT_PRIMARY = /^-(READONLY You|LOADING |MASTERDOWN |UNBLOCKED force|NOREPL
 type Stop = 'farewell' | 'refusal' | 'interruption' | 'gap' | 'quit'
 
 export class Replies {
-  readonly bytes: ByteQueue = new ByteQueue()
+  readonly bytes: ByteQueue = new ByteQueue(true)
   /** See `Attachment`. */
   readonly lastWrite = { wroteIn: '', wroteTo: 0 }
   /** The replies after so many may be those of later writes. */
@@ -254,7 +254,8 @@ export class Replies {
     if (ready === 0) return
     const isFree = client.send(bytes.buf, bytes.start, bytes.start + ready)
     bytes.drop(ready)
-    if (!isFree) bytes.renew()
+    if (isFree) bytes.release()
+    else bytes.renew()
     this.ready = 0
     this.valueAt -= ready
     this.scanned -= ready

@@ -37,7 +37,7 @@ export class Requests {
   multi = 0
   /** The number of the last WAIT or WAITAOF. */
   lastWait = 0
-  readonly bytes: ByteQueue = new ByteQueue()
+  readonly bytes: ByteQueue = new ByteQueue(true)
   /** The places of the first byte that is kept, is unsent, is unanswered, and follows MULTI. */
   private keptAt = 0
   private sentAt = 0
@@ -60,13 +60,22 @@ export class Requests {
     this.parser.maxBulk = 2 ** 30
   }
 
+  get heldBytes(): number {
+    return this.bytes.length + this.parser.heldBytes()
+  }
+
+  /** How many will be kept when the argument that is arriving is complete. */
+  get expectedBytes(): number {
+    return this.bytes.length + this.parser.missingBytes()
+  }
+
   get unsentBytes(): number {
     return this.keptAt + this.bytes.length - this.sentAt
   }
 
-  /** How many of those are the beginning of a request that follows unanswered ones. */
-  get trailingBytes(): number {
-    if (this.isWhole || this.count === this.answered || this.opaqueFrom !== Number.POSITIVE_INFINITY) return 0
+  /** How many of those are the beginning of a request. */
+  get incompleteBytes(): number {
+    if (this.isWhole || this.opaqueFrom !== Number.POSITIVE_INFINITY) return 0
     if (this.sent === this.count) return this.isSentWhole ? this.unsentBytes : 0
     return this.keptAt + this.bytes.length - this.ends[this.count & (this.ends.length - 1)]!
   }
@@ -150,7 +159,7 @@ export class Requests {
     this.notables.set(this.count, { number: this.count, kind, name: args.keyword(0), words, at })
   }
 
-  /** The last `unsentBytes` have gone to the server, with or without the `trailingBytes`. */
+  /** The last `unsentBytes` have gone to the server, with or without the `incompleteBytes`. */
   markSent(withheld: number): void {
     this.sentAt = this.keptAt + this.bytes.length - withheld
     this.sent = this.count
@@ -176,6 +185,7 @@ export class Requests {
   private dropTo(place: number): void {
     if (place <= this.keptAt) return
     this.bytes.drop(place - this.keptAt)
+    this.bytes.release()
     this.keptAt = place
   }
 

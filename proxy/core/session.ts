@@ -12,8 +12,9 @@ import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import { type Attachment, PROXY_VERSION, SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
 import { invalidation, NO_KEYS } from '../../shared/tracking/messages.ts'
 import type { Address } from '../config/directives.ts'
+import type { Budget } from './budget.ts'
 import { ClientState } from './client-state.ts'
-import { type Buffered, Flow, WINDOW } from './flow.ts'
+import { Flow, WINDOW } from './flow.ts'
 import { Outcomes } from './outcomes.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Replies } from './replies.ts'
@@ -54,7 +55,7 @@ export interface Hub {
   readonly deploymentId: string
   readonly primary: Address | null
   readonly usesTls: boolean
-  readonly buffered: Buffered
+  readonly budget: Budget
   readonly reach: { isHeard: boolean }
   /** Monotonic ms. */
   now(): number
@@ -69,6 +70,7 @@ export interface Hub {
 export class Session implements ConnectionEvents, UpstreamEvents {
   phase: Phase = 'parked'
   readonly suspects: Suspects
+  readonly flow: Flow
   private readonly hub: Hub
   private readonly client: Accepted
   private readonly identity: Identity
@@ -78,7 +80,6 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private readonly replies = new Replies(this.requests, this.state)
   private readonly outcomes = new Outcomes(this.requests, this.replies)
   private readonly restoration: Restoration
-  private readonly flow: Flow
   private upstream: Upstream | null = null
   private wasLive = false
   /** When the phase began, and the wait for a primary; and the replies at the end of that wait. */
@@ -104,7 +105,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.secret = hub.ports.random.hex(SECRET_CHARS)
     this.suspects = new Suspects(this.requests, 1 + Number.parseInt(hub.ports.random.hex(12), 16))
     this.restoration = new Restoration(this.requests, this.replies, this.state, hub)
-    this.flow = new Flow(client, this.requests, this.replies, hub.buffered)
+    this.flow = new Flow(this, client, this.requests, this.replies, hub.budget)
     this.heldAt = hub.now()
   }
 
@@ -139,6 +140,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { count } = this.requests
     this.requests.add(chunk, n)
     this.hub.stats.requests += this.requests.count - count
+    this.flow.fromClient(this.requests.count > count)
     if (this.requests.unsentBytes > WINDOW) this.flush()
     else this.flushSoon()
   }
@@ -161,7 +163,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     else this.flushSoon()
   }
 
-  private flushSoon(): void {
+  flushSoon(): void {
     if (!this.isFlushDue) this.hub.flushSoon(this)
     this.isFlushDue = true
   }
@@ -341,10 +343,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
 
   /** @param isAbandoned the primary has been down or out of reach for `holdMs`, and has no successor */
   tick(now: number, holdMs: number, isAbandoned: boolean): void {
-    const { requests } = this
-    requests.bytes.shrink()
-    this.replies.bytes.shrink()
-    this.flow.count()
+    this.flow.tidy(this.phase === 'live')
     if (this.phase === 'live') {
       if (this.outcomes.ticket !== '' && !this.flow.tick(this.upstream!))
         return this.lost('a write has waited')
@@ -410,6 +409,14 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.close(this.closedBy === this.upstream!.address ? 'server' : 'missed-messages')
   }
 
+  /** The proxy is over its budget. */
+  evict(): void {
+    this.trouble = `${this.identity.addr} does not read its replies, and client-buffer-budget is used up`
+    this.upstream?.close(true)
+    this.close('slow-client')
+    this.client.destroy()
+  }
+
   killed(reason: CloseReason): void {
     this.close(reason)
   }
@@ -421,9 +428,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.ending = reason
     this.replies.sendTo(client)
     if (error !== undefined && !this.wasLive) client.send(latin1Bytes(`-${error}\r\n`), 0, error.length + 3)
-    // Unread bytes would make the system reset the connection, and lose the last replies.
-    this.flow.pauseClient(false)
-    this.flow.count(0)
+    this.flow.end()
     client.end()
     if (this.phase === 'live') this.endRecords()
     this.upstream?.close(this.phase !== 'live')
@@ -431,7 +436,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (this.mayHaveEntry) hub.departed.add(this.secret)
     hub.stats.closed[reason]++
     hub.ports.log.verbose(`Closed ${this.identity.addr}: ${reason}`)
-    if (!/client|server|drain/.test(reason))
+    if (!/^(client|server|drain)$/.test(reason))
       hub.warn(`Closing connections (${reason}) after: ${this.trouble}`)
     this.enter('closed')
   }

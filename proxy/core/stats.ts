@@ -10,6 +10,7 @@ export type CloseReason =
   | 'hold-timeout'
   | 'state'
   | 'refused'
+  | 'slow-client'
   | 'drain'
 
 export class Stats {
@@ -28,6 +29,7 @@ export class Stats {
     'hold-timeout': 0,
     state: 0,
     refused: 0,
+    'slow-client': 0,
     drain: 0,
   }
 }

@@ -69,6 +69,7 @@ shutdown-timeout shutdown-on-sigint shutdown-on-sigterm crash-log-enabled crash-
 use-exit-on-panic enable-debug-assert watchdog-period oom-score-adj oom-score-adj-values disable-thp
 server_cpulist/server-cpulist bio_cpulist/bio-cpulist aof_rewrite_cpulist/aof-rewrite-cpulist
 bgsave_cpulist/bgsave-cpulist maxmemory-clients client-output-buffer-limit tracking-table-max-keys
+client-buffer-budget
 enable-protected-configs enable-debug-command enable-module-command
 slowlog-log-slower-than/commandlog-execution-slower-than slowlog-max-len/commandlog-slow-execution-max-len
 commandlog-request-larger-than commandlog-large-request-max-len commandlog-reply-larger-than

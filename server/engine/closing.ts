@@ -1,8 +1,8 @@
 /** Closes connections for bad input or full buffers, and forgets those that have closed. */
 
 import { type Client, clientState } from '../../shared/client/client.ts'
-import type { Gates } from './admission/gates.ts'
-import type { ClientEviction } from './client-eviction.ts'
+import type { Backpressure } from './buffers/backpressure.ts'
+import type { ClientEviction } from './buffers/client-eviction.ts'
 import type { ServerContext } from './context.ts'
 import { HttpWarning } from './http-warning.ts'
 import type { Nested } from './nested.ts'
@@ -18,6 +18,7 @@ interface ClosingEngine {
   readonly waiting: Waiting
   readonly largeReplies: LargeReplies
   readonly clientEviction: ClientEviction
+  readonly backpressure: Backpressure
   readonly nested: Nested
   stopMonitor(client: Client): void
 }
@@ -26,13 +27,11 @@ const WITHOUT_REPLY = clientState.replyOff | clientState.replySkip | clientState
 
 export class Closing {
   private readonly engine: ClosingEngine
-  private readonly gates: Gates
   private readonly postponed: Postponed
   private readonly http: HttpWarning
 
-  constructor(engine: ClosingEngine, gates: Gates, postponed: Postponed) {
+  constructor(engine: ClosingEngine, postponed: Postponed) {
     this.engine = engine
-    this.gates = gates
     this.postponed = postponed
     this.http = new HttpWarning()
   }
@@ -62,16 +61,49 @@ export class Closing {
     server.close(client, true)
   }
 
-  /** Drops a client whose unread replies are over the limit of its class. */
+  /** Output waits for the client. */
   readonly checkOutput = (client: Client): void => {
     const pending = client.transport.pending()
     if (pending === 0) {
       client.softLimitSince = 0
       return
     }
-    this.gates.checkOutput(client, pending + client.outLength)
+    this.applyOutputLimit(client, pending + client.outLength)
     this.engine.clientEviction.grown(client)
-    this.engine.server.buffers.weigh(client)
+    this.engine.backpressure.budget.outputGrown(client)
+  }
+
+  /**
+   * Drops a client whose pending output exceeds the limit of its class: at once over the hard limit, after
+   * the configured time over the soft one.
+   */
+  private applyOutputLimit(client: Client, pending: number): void {
+    const { server } = this.engine
+    const { settings, stats, logger } = server
+    const cls = client.class()
+    if (cls === 'master') return
+    const limit =
+      cls === 'normal'
+        ? settings.normalLimit
+        : cls === 'pubsub'
+          ? settings.pubsubLimit
+          : settings.replicaLimit
+    const hard = (limit.hardBytes > 0 && pending >= limit.hardBytes) || client.overUnauthenticatedLimit()
+    let soft = false
+    if (limit.softBytes > 0 && pending >= limit.softBytes) {
+      const now = server.keyspace.state.now
+      if (client.softLimitSince === 0) client.softLimitSince = now
+      soft = now - client.softLimitSince > limit.softSeconds * 1000
+    } else client.softLimitSince = 0
+    if (!hard && !soft) return
+    stats.outputBufferDrops++
+    server.parts.observe.outputBufferDrop(cls)
+    logger.warning(
+      `Client id=${client.id} addr=${client.addr} omem=${pending} scheduled to be closed ASAP for ` +
+        'overcoming of output buffer limits.',
+    )
+    if (cls !== 'replica' && server.buffers.budget > 0) this.engine.backpressure.slowClients.remember(client)
+    server.close(client, true)
   }
 
   /** Forgets a closed connection, after its transaction if that is suspended. */
@@ -81,6 +113,7 @@ export class Closing {
     if (engine.nested.suspends(client)) return server.outsideScript(() => this.disconnected(client))
     client.link?.disconnected()
     this.postponed.disconnected(client)
+    engine.backpressure.disconnected(client)
     engine.waiting.disconnected(client)
     engine.largeReplies.disconnected(client)
     server.watches.drop(client)

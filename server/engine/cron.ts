@@ -3,6 +3,7 @@
  * connections, drops clients over a soft output limit, and starts compaction. The owner of the timer calls
  * `tick` inside a turn.
  */
+import { freeSpares } from '../../shared/bytes/spare-buffers.ts'
 import { type Client, clientState, WAITING } from '../../shared/client/client.ts'
 import { Defrag } from './defrag.ts'
 import type { Engine } from './engine.ts'
@@ -35,6 +36,7 @@ export class Cron {
     server.pauses.check()
     if (now - this.sampledAt >= SAMPLE_MS || now < this.sampledAt) this.sample(now)
     if (now - this.clientsAt >= CLIENTS_MS || now < this.clientsAt) this.checkClients(now)
+    this.engine.backpressure.tick()
     this.defrag.tick(now)
     server.stats.cronUsec += clock.monotonicUs() - start
   }
@@ -63,6 +65,7 @@ export class Cron {
       if (idleMs > 0 && !client.has(NEVER_IDLE)) this.closeIfIdle(client, idleMs, now)
     }
     this.server.buffers.weighAll()
+    freeSpares()
     this.engine.clientEviction.check()
   }
 

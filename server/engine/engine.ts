@@ -24,9 +24,10 @@ import { MANY_ARGUMENTS } from './admission/heap-room.ts'
 import { mayBeReplaced } from './admission/may-append.ts'
 import { refuse } from './admission/refuse.ts'
 import { arityError, isHttp, unknownCommand } from './admission/unknown-command.ts'
+import { Backpressure } from './buffers/backpressure.ts'
+import { ClientEviction } from './buffers/client-eviction.ts'
 import { CallObserver } from './call-observer.ts'
 import { CallTimer } from './call-timer.ts'
-import { ClientEviction } from './client-eviction.ts'
 import { Closing } from './closing.ts'
 import { ServerContext } from './context.ts'
 import { closeExhausted, refuseExhausted } from './exhaustion.ts'
@@ -61,6 +62,7 @@ export class Engine<Parts extends object = object> {
   readonly propagation: Propagation
   readonly waiting: Waiting
   readonly postponed: Postponed
+  readonly backpressure: Backpressure
   readonly keyWaits: KeyWaits
   readonly largeReplies: LargeReplies
   readonly clientEviction: ClientEviction
@@ -85,7 +87,9 @@ export class Engine<Parts extends object = object> {
     this.propagation = new Propagation(server)
     this.waiting = new Waiting(server, this)
     this.keyWaits = new KeyWaits(server, this, this.waiting)
-    this.postponed = new Postponed(server, this.waiting, (client, args) => this.retry(client, args))
+    const retry = (client: Client, args: Args): void => this.retry(client, args)
+    this.postponed = new Postponed(server, this.waiting, retry)
+    this.backpressure = new Backpressure(server, gates, this, retry)
     this.largeReplies = new LargeReplies(server, client => this.resume(client))
     this.proxyLinks = new ProxyLinks(this.ctx, this.propagation, this.waiting)
     this.nested = new Nested(this)
@@ -94,7 +98,7 @@ export class Engine<Parts extends object = object> {
     this.lookahead = new Lookahead(server.keyspace.arena)
     this.reply = server.reply
     this.clientEviction = new ClientEviction(server)
-    this.closing = new Closing(this, gates, this.postponed)
+    this.closing = new Closing(this, this.postponed)
     this.commandsBefore = 0
     this.timer.onSlow = (entry, usec, client, args) =>
       this.observer.slow(entry, usec, client, args, this.time.last)
@@ -119,7 +123,7 @@ export class Engine<Parts extends object = object> {
     client.lastInteraction = this.ctx.now
     server.stats.netIn += n
     server.stats.reads++
-    const heldBefore = client.parser.heldBytes()
+    const heldBefore = client.parser.heldBytes() + client.parser.queued
     try {
       client.parser.feed(chunk, n)
     } catch (error) {
@@ -131,16 +135,10 @@ export class Engine<Parts extends object = object> {
     if (client.outLength > 0) this.send()
     if ((client.state & STOP) === 0) this.process(client)
     client.parser.retain()
-    const held = client.parser.heldBytes()
+    const growth = client.parser.heldBytes() + client.parser.queued - heldBefore
     if (client.parser.exceeds(server.settings.clientQueryBufferLimitBytes)) this.closing.dropForInput(client)
-    if (held !== heldBefore) server.buffers.weigh(client)
-    if (held > heldBefore) this.inputGrown(client, held)
+    if (growth !== 0) this.backpressure.inputChanged(client, growth)
     if (server.settings.maxmemoryClientsBytes > 0) this.clientEviction.grown(client)
-  }
-
-  private inputGrown(client: Client, held: number): void {
-    if (client.has(postponed)) this.postponed.grown(client)
-    else if (!client.has(blocked)) this.server.slowWork.receives(held)
   }
 
   /**
@@ -152,12 +150,14 @@ export class Engine<Parts extends object = object> {
     if (this.timer.since >= this.time.nextMs) this.time.follow()
     this.proxyLinks.feeds.work()
     this.postponed.work()
+    this.backpressure.throttle.work()
     this.largeReplies.work()
     if (!this.waiting.idle) this.endWaits()
     this.timer.settle()
     this.server.tracking.broadcast(this.server.host.users)
     this.send()
     this.propagation.flush()
+    this.backpressure.endTurn()
     const { stats } = this.server
     stats.turn(this.timer.stop(), this.timer.takeSpent(), stats.commands - this.commandsBefore)
   }
@@ -287,12 +287,15 @@ export class Engine<Parts extends object = object> {
     if (clients.own.length > 0) clients.settle()
     if (link?.turnsAway(verdict, again)) this.postponed.add(client, args, false)
     else if (verdict === 'run') {
+      const throttle = this.server.buffers.isTight && !again ? this.backpressure.throttle : null
+      if (throttle?.takes(client, entry, args)) return
       link?.runs(entry)
       const { state } = this.server.keyspace
       state.noTouch = client.has(clientState.noTouch)
       if (this.router?.stats.enabled) this.router.stats.call(this, client, entry, args, again)
       else this.call(client, entry, args)
       state.noTouch = false
+      throttle?.ran(client, entry, args)
       const { monitors } = this.server
       if (monitors.size > 0 && !again) monitors.feed(client, entry, args)
     } else if (verdict === 'queue') {
@@ -335,6 +338,7 @@ export class Engine<Parts extends object = object> {
       }
       if ((client.state & replying) !== 0) {
         this.largeReplies.follow(client, this.observer.ofLargeReply(entry, client, args))
+        this.backpressure.budget.outputGrown(client)
       }
       client.link?.ran(entry, args, (reply.made + reply.pos - written) >>> 0)
     }

@@ -17,6 +17,7 @@ interface Piece {
 
 interface Sender {
   readonly clients: Clients
+  readonly buffers: { readonly isTight: boolean }
   readonly stats: Stats
   readonly replicationLog: CommandLog
   readonly confirmation: Confirmation
@@ -80,6 +81,26 @@ export class Outbox implements ReplySink {
     confirmation.writeAhead()
     links.passOn()
     return free
+  }
+
+  /** The reply of a write is also recorded for its session, so it has to take its own room. */
+  get wantsShares(): boolean {
+    const { buffers, clients } = this.server
+    return (
+      buffers.isTight &&
+      clients.current?.transport.canShare === true &&
+      !clients.current.link?.needsWholeReply
+    )
+  }
+
+  share(value: Uint8Array): void {
+    const { clients, host, stats } = this.server
+    const client = clients.current!
+    if (client.has(clientState.closed)) return
+    stats.netOut += value.length
+    stats.writes++
+    client.sendShare(clients.shares.ofValue(value))
+    host.checkOutput(client)
   }
 
   /** Sends reply bytes; false when the transport keeps `buf`. */

@@ -32,8 +32,8 @@ import { Monitors } from '../observability/monitors.ts'
 import type { Graphs, Scripts, ServerLinks } from './above.ts'
 import { HeapRoom } from './admission/heap-room.ts'
 import { Pauses } from './admission/pauses.ts'
+import { ClientBuffers } from './buffers/client-buffers.ts'
 import { BusyTime } from './busy-time.ts'
-import { ClientBuffers } from './client-buffers.ts'
 import { Damage } from './damage.ts'
 import { Divergence } from './divergence.ts'
 import type { ServerJournal } from './journal.ts'
@@ -312,12 +312,13 @@ export class Server {
    * Bytes of used memory that do not count towards maxmemory, because evicting keys would not free them:
    * removed values that readers still need; output that slow replicas have not read; and what they make the
    * log keep beyond repl-backlog-size, to which the DELs of an eviction would only add; chunks that have
-   * become part of their value.
+   * become part of their value. Nor do clients count that have a budget of their own.
    */
   uncountedMemory(): number {
-    const { keyspace, replicationLog } = this
-    const forReplicas = Math.max(0, replicationLog.memory() - replicationLog.keep) + this.buffers.replicas
-    return keyspace.held() + keyspace.chunks.doubled() + forReplicas
+    const { buffers, keyspace, replicationLog } = this
+    const ofLog = Math.max(0, replicationLog.memory() - replicationLog.keep)
+    const ofConnections = buffers.budget > 0 ? buffers.total : buffers.replicas
+    return keyspace.held() + keyspace.chunks.doubled() + ofLog + ofConnections
   }
 
   /** Closes a client's connection: now, or after its pending replies. */

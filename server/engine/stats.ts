@@ -46,6 +46,7 @@ export class Stats {
   outputBufferDrops = 0
   queryBufferDrops = 0
   evictedClients = 0
+  throttledRequests = 0
   latestForkUsec = 0
   totalForks = 0
   peakMemory = 0

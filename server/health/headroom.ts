@@ -64,6 +64,8 @@ export class Headroom {
     const { resources } = process
     yield* this.ofLimits()
     yield* this.ofWaits()
+    const slow = this.parts.replication.wiring.engine.backpressure.slowClients.report()
+    if (slow !== '') yield { code: 'slow-clients', detail: slow }
     if (resources === undefined) return
     yield* this.ofDisks(resources)
     yield* this.shortages.ofProcessor(resources.cpu)

@@ -55,6 +55,14 @@ export const CLIENTS: readonly InfoField<Subject>[] = [
   field('paused_timeout_milliseconds', ({ server: { pauses } }) => {
     return Math.min(Math.ceil(pauses.leftMs), Number.MAX_SAFE_INTEGER)
   }),
+  field(
+    'client_buffer_budget',
+    s => s.server.buffers.budget,
+    gauge(
+      'holdfast_client_buffer_budget_bytes',
+      'The memory for clients beside maxmemory; 0 without a budget.',
+    ),
+  ),
 ]
 
 /** In Valkey's words. Of several pauses, the one that CLIENT UNPAUSE would not end. */

@@ -81,7 +81,16 @@ const KEYS: Fields = [
     s => s.server.keyspace.state.evicted,
     counter('redis_evicted_keys_total', 'Keys evicted to stay under maxmemory.'),
   ),
-  field('evicted_clients', s => s.server.stats.evictedClients),
+  field(
+    'evicted_clients',
+    s => s.server.stats.evictedClients,
+    counter('holdfast_evicted_clients_total', 'Clients closed because all together held too much memory.'),
+  ),
+  field(
+    'throttled_requests',
+    s => s.server.stats.throttledRequests,
+    counter('holdfast_throttled_requests_total', 'Times that a request has waited for room for its output.'),
+  ),
   field('evicted_scripts', s => s.scripts.evicted),
   field('total_eviction_exceeded_time', s => s.server.keyspace.state.exceededMs + exceeded(s)),
   field('current_eviction_exceeded_time', exceeded),

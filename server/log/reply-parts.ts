@@ -60,6 +60,7 @@ export class ReplyParts {
   /** The yields and recipes of each session; the one that has not written for longest is the first. */
   readonly sessions: Map<string, ByteQueue> = new Map()
   private bytes = 0
+  private bytesMax = BYTES_MAX
   /** The session and request of the last part, and the size of that request's yields if it has no recipe. */
   private latest = ''
   private number = 0
@@ -68,7 +69,7 @@ export class ReplyParts {
   add(id: string, kind: number, number: number, fill: (to: ByteQueue) => void): void {
     const { sessions } = this
     if (id !== this.latest || number !== this.number) this.dropUnused()
-    const queue = sessions.get(id) ?? new ByteQueue()
+    const queue = sessions.get(id) ?? new ByteQueue(true)
     if (id !== this.latest) sessions.delete(id)
     this.latest = id
     sessions.set(id, queue)
@@ -79,7 +80,14 @@ export class ReplyParts {
     this.number = number
     this.unusedBytes = kind === PART.yield ? this.unusedBytes + queue.length - before : 0
     if (queue.length > SESSION_BYTES_MAX) this.delete(id)
-    while (this.bytes > BYTES_MAX) this.delete(sessions.keys().next().value!)
+    this.limitTo(this.bytesMax)
+  }
+
+  /** The latest session stays in any case. */
+  limitTo(bytes: number): void {
+    const { sessions } = this
+    this.bytesMax = Math.min(bytes, BYTES_MAX)
+    while (this.bytes > this.bytesMax && sessions.size > 1) this.delete(sessions.keys().next().value!)
   }
 
   /** A script's reads are named before anybody knows that its reply is small. */
@@ -101,7 +109,10 @@ export class ReplyParts {
   }
 
   delete(id: string): void {
-    this.bytes -= this.sessions.get(id)?.buf.length ?? 0
+    const queue = this.sessions.get(id)
+    this.bytes -= queue?.buf.length ?? 0
+    queue?.drop(queue.length)
+    queue?.release()
     this.sessions.delete(id)
     if (id === this.latest) this.unusedBytes = 0
     assert(this.sessions.size > 0 || this.bytes === 0, 'the sum follows the sessions')

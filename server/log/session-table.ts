@@ -28,6 +28,8 @@ export const NO_SESSION: string = '\0'.repeat(ID_BYTES)
 export const MISSING = 0xffff
 /** The most bytes of the others that are kept for one session. */
 export const SMALL_REPLIES_MAX: number = 1 << 20
+/** So many bytes of replies are worth a record that only frees them. */
+export const RELEASED_MIN: number = 16 * 1024
 
 const SESSIONS_MAX = 65_536
 const TABLE_BYTES_MAX = 64 << 20
@@ -189,6 +191,7 @@ export class SessionTable {
       for (at = start; at < end; at += sizeAt(buf, at)) entry.last++
       if (at !== end) return this.replace()
       entry.trim(0)
+      if (start === end) entry.bytes.shrink()
       if (first === 0) this.entries.delete(id)
       else this.bytes += entry.bytes.buf.length
       if (offset < this.completeFrom) this.completeFrom = offset

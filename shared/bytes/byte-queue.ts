@@ -1,5 +1,6 @@
 /** Bytes that are added at one end and dropped at the other, and always lie in one piece. */
 import { copyBytes } from './copy.ts'
+import { giveSpare, SPARE_MIN, takeSpare } from './spare-buffers.ts'
 import { viewedBuffer } from './view.ts'
 
 const EMPTY = viewedBuffer(0)
@@ -9,6 +10,12 @@ export class ByteQueue {
   buf: Buffer & { view: DataView } = EMPTY
   start = 0
   end = 0
+  private readonly usesSpares: boolean
+
+  /** @param usesSpares a view of its bytes is then valid only until the next addition or `release` */
+  constructor(usesSpares = false) {
+    this.usesSpares = usesSpares
+  }
 
   get length(): number {
     return this.end - this.start
@@ -21,12 +28,25 @@ export class ByteQueue {
 
   /** Adds `n` bytes for the caller to fill in; returns their place. */
   extend(n: number): number {
-    if (this.end + n > this.buf.length) {
-      const needed = 2 * this.length + n
-      this.moveTo(needed <= this.buf.length ? this.buf : viewedBuffer(needed + (n >> 1) + 64))
-    }
+    if (this.end + n > this.buf.length) this.makeRoom(n)
     this.end += n
     return this.end - n
+  }
+
+  private makeRoom(n: number): void {
+    const { buf, length } = this
+    const needed = 2 * length + n
+    if (needed <= buf.length) return this.moveTo(buf)
+    if (!this.usesSpares || needed < SPARE_MIN) return this.moveTo(viewedBuffer(needed + (n >> 1) + 64))
+    this.moveTo(takeSpare(Math.max(length + n, buf.length + 1, SPARE_MIN)))
+    giveSpare(buf)
+  }
+
+  /** If it is empty, passes a large buffer on to other queues. */
+  release(): void {
+    if (this.buf.length < SPARE_MIN || this.end > 0) return
+    giveSpare(this.buf)
+    this.buf = EMPTY
   }
 
   drop(n: number): void {

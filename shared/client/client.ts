@@ -8,6 +8,7 @@ import type { Transport } from '../ports/transport.ts'
 import type { Args } from '../resp/args.ts'
 import { RequestParser } from '../resp/request-parser.ts'
 import type { TrackingMode } from '../tracking/tracking-mode.ts'
+import { HeldShares, type Share } from './shares.ts'
 
 /** Bits of `Client.state`; zero means that requests may take the short path. */
 export const clientState = {
@@ -51,6 +52,9 @@ export const clientState = {
   /** It comes through `holdfast proxy`, and has a `link`. */
   proxied: 67108864,
 } as const
+
+/** Bits of `Client.pausedFor`: why its connection is not read. */
+export const pauseReason = { postponed: 1, throttle: 2, intake: 4 } as const
 
 /** The client is waiting, in a command or for the end of a pause; Redis counts both as blocked. */
 export const WAITING = clientState.blocked | clientState.postponed
@@ -108,6 +112,8 @@ export interface ProxiedClient {
   readonly needsWholeReply: boolean
   /** Whether its requests may run in a transaction of the log that other sessions have begun. */
   readonly sharesBatch: boolean
+  /** The memory of its held requests. */
+  readonly heldBytes: number
   /** A request begins. True if it was the proxy's own, or is held for later. */
   takes(args: Args, entry: CommandEntry | null): boolean
   /** A held request that may run now. They come before those in the parser. */
@@ -179,6 +185,10 @@ export class Client {
   /** Bytes queued by commands of other connections, sent at the end of the turn. */
   out: Uint8Array
   outLength: number
+  /** The shares that belong between those bytes, and those that the transport has. */
+  private inserts: { readonly at: number; readonly share: Share }[] | null
+  shares: HeldShares | null
+  pausedFor: number
   /** Since when the soft output limit has been exceeded, wall-clock ms; 0 when it is not. */
   softLimitSince: number
   /** When the server cut the connection, by the clock of replication; 0 if it has not. */
@@ -233,6 +243,9 @@ export class Client {
     this.trunk = null
     this.out = EMPTY
     this.outLength = 0
+    this.inserts = null
+    this.shares = null
+    this.pausedFor = 0
     this.softLimitSince = 0
     this.cutAt = 0
     this.bytesIn = 0
@@ -265,6 +278,13 @@ export class Client {
   clear(bits: number): void {
     if ((bits & WATCHED) !== 0) this.watcher?.changed(this, this.state, this.state & ~bits)
     this.state &= ~bits
+  }
+
+  /** Its connection is read when there is no reason left. */
+  pause(reason: number, paused: boolean): void {
+    const before = this.pausedFor
+    this.pausedFor = paused ? before | reason : before & ~reason
+    if ((before === 0) !== (this.pausedFor === 0)) this.transport.pause(paused)
   }
 
   /** The class whose output buffer limit applies. */
@@ -305,13 +325,41 @@ export class Client {
     this.hasMessages = true
   }
 
+  /** Adds a share, after at least one queued byte. */
+  insert(share: Share): void {
+    this.inserts ??= []
+    this.inserts.push({ at: this.outLength, share })
+  }
+
+  /** Its transport must have `canShare`. */
+  sendShare(share: Share): void {
+    this.bytesOut += share.bytes.length
+    this.transport.share!(share.bytes)
+    if (this.transport.pending() === 0) return
+    this.shares ??= new HeldShares()
+    this.shares.add(share, this.bytesOut)
+  }
+
   /** Passes the queued bytes to the transport. */
   drain(): void {
     if (this.outLength === 0) return
-    const end = this.outLength
+    const { inserts, out, outLength } = this
+    let from = 0
     this.outLength = 0
-    this.bytesOut += end
-    if (!this.transport.send(this.out, 0, end) || this.out.length > 65536) this.out = EMPTY
+    this.inserts = null
+    if (inserts !== null) {
+      for (const { at, share } of inserts) {
+        this.sendQueued(out, from, at)
+        this.sendShare(share)
+        from = at
+      }
+    }
+    if (from < outLength) this.sendQueued(out, from, outLength)
+  }
+
+  private sendQueued(out: Uint8Array, from: number, to: number): void {
+    this.bytesOut += to - from
+    if (!this.transport.send(out, from, to) || out.length > 65536) this.out = EMPTY
   }
 
   /** Frees the buffer of queued bytes if it is empty. */

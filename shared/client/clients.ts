@@ -5,10 +5,14 @@
 import type { Transport } from '../ports/transport.ts'
 import type { ReplyWriter } from '../resp/reply-writer.ts'
 import { Client, clientState } from './client.ts'
+import { REFERENCE_BYTES, type Share, Shares } from './shares.ts'
 import { Tally } from './tally.ts'
 
 /** Queueing a message costs as much as this many bytes of a reply. */
 const MESSAGE_WORK = 1024
+/** A message is stored once if it is longer than this, and its copies would take as much as the second. */
+const SHARED_MESSAGE_MIN = 4096
+const SHARED_COPIES_MIN = 256 * 1024
 
 /** A message that waits for the end of a reply; the `last` ones follow all others. */
 type Deferred = { readonly bytes: Uint8Array; readonly last: boolean }
@@ -24,6 +28,11 @@ export class Clients {
   suspended: Client | null
   /** Grows by `MESSAGE_WORK` with each queued message, and wraps around at some limit. */
   delivered: number
+  readonly shares: Shares = new Shares()
+  /** The memory of the messages since the last `drain`. Each beyond `muchQueued` calls `onMuchQueued`. */
+  queuedBytes = 0
+  muchQueued: number = Number.POSITIVE_INFINITY
+  onMuchQueued: () => void = () => {}
   /** The messages for the suspended client. */
   private readonly parked: Deferred[]
   private readonly writer: ReplyWriter
@@ -92,6 +101,27 @@ export class Clients {
   private append(client: Client, bytes: Uint8Array): void {
     if (client.outLength === 0) this.waiting.push(client)
     client.append(bytes)
+    this.queuedBytes += bytes.length
+    if (this.queuedBytes > this.muchQueued) this.onMuchQueued()
+  }
+
+  /** For `queueShared`, or null if copies are better. The first byte, which tells RESP3, is not shared. */
+  shareOf(message: Uint8Array, receivers: number): Share | null {
+    const isWorthIt =
+      message.length > SHARED_MESSAGE_MIN && message.length * (receivers - 1) >= SHARED_COPIES_MIN
+    if (!isWorthIt || !Number.isFinite(this.muchQueued)) return null
+    this.queuedBytes += message.length
+    return this.shares.copyOf(message.subarray(1))
+  }
+
+  /** `queue` for a message with a share. */
+  queueShared(client: Client, message: Uint8Array, share: Share): void {
+    const isInReply = client === this.suspended || client === this.current || client.has(clientState.replying)
+    if (isInReply || client.has(clientState.closed) || !client.transport.canShare)
+      return this.queue(client, message)
+    this.queuedBytes += REFERENCE_BYTES
+    this.queue(client, message.subarray(0, 1))
+    client.insert(share)
   }
 
   /**
@@ -126,6 +156,7 @@ export class Clients {
    * Sends everything queued in this turn; then calls `check` for each client, to apply output buffer limits.
    */
   drain(check: (client: Client) => void): void {
+    this.queuedBytes = 0
     if (this.waiting.length === 0) return
     const waiting = this.waiting
     this.waiting = []

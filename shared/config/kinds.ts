@@ -97,6 +97,20 @@ export function memory(min: bigint | number = 0, max: bigint | number = LONG_MAX
   }
 }
 
+/** 0, at least `min` bytes, or `auto`, which as a number is -1. */
+export function memoryOrAuto(min: number): Kind {
+  const bytes = memory(min)
+  return {
+    word: 'memory-or-auto',
+    many: false,
+    parse: (argv, ...rest) =>
+      /^(auto|0)$/i.test(argv[0]!) ? [lowerCase(argv[0]!)] : bytes.parse(argv, ...rest),
+    number: ([text]) => (text === 'auto' ? -1 : Number(text)),
+    lines: (value, initial) =>
+      value[0] === 'auto' ? oneLine('auto', value, initial) : bytes.lines(value, initial),
+  }
+}
+
 /** A number of bytes or `n%`. As a number, a percentage is negative: `5%` is -5. */
 export function percentOrMemory(): Kind {
   return {

@@ -48,6 +48,12 @@ export const OF_RESOURCES = {
     advisory: true,
     alert: 'HoldfastClientsNearLimit',
   },
+  'slow-clients': {
+    severity: 'note',
+    cause: 'Clients do not read what they are sent',
+    remedy: 'Make them read or unsubscribe, or raise client-buffer-budget. No key is evicted for them.',
+    alert: 'HoldfastSlowClients',
+  },
   'cpu-starved': {
     severity: 'note',
     cause: 'A host is short of CPU',

@@ -17,6 +17,7 @@ export abstract class HoldingConnection implements Keeper {
   private afterKept: (() => void)[] = []
 
   abstract destroy(): void
+  abstract pending(): number
 
   /** Whether bytes that are sent can still leave. */
   protected abstract readonly writable: boolean
@@ -33,9 +34,21 @@ export abstract class HoldingConnection implements Keeper {
     return this.kept.length > 0
   }
 
+  get isBlocked(): boolean {
+    return this.pending() > this.keptBytes
+  }
+
+  share(bytes: Uint8Array): void {
+    if (!this.keeps && !this.barrier?.holds()) this.pass(bytes)
+    else if (this.writable) this.keep(bytes)
+  }
+
   send(buf: Uint8Array, start: number, end: number): boolean {
     if (!this.keeps && !this.barrier?.holds()) return this.sendNow(buf, start, end)
-    if (this.writable) this.keep(buf, start, end)
+    if (!this.writable) return true
+    const copy = Buffer.allocUnsafe(end - start)
+    copyBytes(buf, start, copy, 0, copy.length)
+    this.keep(copy)
     return true
   }
 
@@ -53,12 +66,9 @@ export abstract class HoldingConnection implements Keeper {
     else act()
   }
 
-  /** Stores a copy, which waits. */
-  private keep(buf: Uint8Array, start: number, end: number): void {
-    const copy = Buffer.allocUnsafe(end - start)
-    copyBytes(buf, start, copy, 0, copy.length)
-    this.kept.push(copy)
-    this.keptBytes += copy.length
+  private keep(bytes: Uint8Array): void {
+    this.kept.push(bytes)
+    this.keptBytes += bytes.length
     this.barrier!.keep(this)
   }
 

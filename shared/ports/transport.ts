@@ -8,10 +8,17 @@ export interface Transport {
    * everything and `buf` now belongs to the transport.
    */
   send(buf: Uint8Array, start: number, end: number): boolean
+  /** Only with `canShare`: sends bytes that will never change, and makes no copy if they have to wait. */
+  share?(bytes: Uint8Array): void
+  readonly canShare?: boolean
   /** Bytes sent that the kernel has not accepted yet. */
   pending(): number
   /** Those of them that certainly wait because the peer does not read; all, if this is missing. */
   unread?(): number
+  /** Whether the peer has to read before more can leave. */
+  readonly isBlocked?: boolean
+  /** Changes when a part of a write leaves, which `pending` may not show. */
+  progress?(): number
   /** Whether any of them wait for a `ReplyBarrier`. */
   readonly keeps?: boolean
   /**

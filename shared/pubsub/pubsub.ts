@@ -161,10 +161,12 @@ export class PubSub {
 
   private deliver(subscribers: Set<Client>, parts: Uint8Array[], isNumbered: boolean): void {
     const bytes = encodeArray(parts)
+    const share = this.clients.shareOf(bytes, subscribers.size)
     for (const client of subscribers) {
       if (client.link?.feed?.admits(isNumbered) === false) continue
       bytes[0] = client.resp3 ? PUSH : ARRAY
-      this.clients.queue(client, bytes)
+      if (share === null) this.clients.queue(client, bytes)
+      else this.clients.queueShared(client, bytes, share)
     }
   }
 }

@@ -22,6 +22,9 @@ export interface ReplySink {
    * to continue with: `buf` itself if it is free again.
    */
   flush(buf: Uint8Array, start: number, end: number): Uint8Array
+  /** Whether a long value of the running request should go to `share`, after a `flush`. */
+  readonly wantsShares?: boolean
+  share?(value: Uint8Array): void
   /** What a sink that captures has got so far. */
   readonly flushed?: readonly Uint8Array[]
 }
@@ -45,6 +48,8 @@ export function replyBuffer(): Viewed {
 
 /** The most bytes that frame a short bulk string. */
 const AROUND = 10
+/** A shorter value is not worth the writes of its own that a share needs. */
+const SHARED_MIN = 64 * 1024
 
 const constant = (text: string): Uint8Array => Buffer.from(text, 'latin1')
 
@@ -165,6 +170,11 @@ export class ReplyWriter {
     if (this.mutedAt >= 0) this.mutedAt = 0
   }
 
+  /** The current connection's replies that are still in the buffer. */
+  get unfinishedBytes(): number {
+    return this.pos - this.start
+  }
+
   /** The replies to one connection are complete for now. */
   finish(): void {
     if (this.pos === this.start) return
@@ -268,6 +278,8 @@ export class ReplyWriter {
       return
     }
     this.header(36, len)
+    if (len >= SHARED_MIN && this.sink.wantsShares && !this.muted)
+      return this.share(bytes.subarray(off, off + len))
     const { buf, pos } = this
     if (pos + len + 2 <= buf.length) {
       copyBytes(bytes, off, buf, pos, len)
@@ -277,6 +289,14 @@ export class ReplyWriter {
       return
     }
     this.copy(bytes, off, len)
+    this.line()
+  }
+
+  private share(value: Uint8Array): void {
+    this.spill()
+    this.tap?.spills(value, value.length)
+    this.sink.share!(value)
+    this.made = (this.made + value.length) | 0
     this.line()
   }
 

@@ -74,6 +74,11 @@ export class RequestParser {
     return this.held
   }
 
+  /** Those of its current argument that have not arrived. */
+  missingBytes(): number {
+    return this.remaining > 0 && this.bulk > 0 ? this.pos + this.bulk + 2 - this.end : 0
+  }
+
   /**
    * Whether the requests that have not run yet take more than `limit` bytes (client-query-buffer-limit), or
    * more than 1 MiB without authentication.

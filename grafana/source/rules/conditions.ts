@@ -57,6 +57,7 @@ const PARTICULARS: Record<string, Partial<Pick<Alert, 'for' | 'severity' | 'comp
     severity: 'critical',
     or: before('machine-memory-low', 'redis_memory_used_rss_bytes / holdfast_memory_limit_bytes > 0.85'),
   },
+  HoldfastSlowClients: { component: 'performance', for: '5m' },
   HoldfastCpuStarved: { component: 'performance', for: '10m' },
   HoldfastQuorumSlow: {
     component: 'performance',

@@ -125,6 +125,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   link.isBelieved = introduce(ctx, wish)
   if (link.isBelieved && wish.clientId > 0) server.clients.renumber(client, wish.clientId)
   links.open.set(id, link)
+  node.replication.wiring.engine.backpressure.budget.proxyAttached()
   client.link = link
   client.set(clientState.proxied)
   // It has been logged in, so the limit on the output to strangers does not apply.

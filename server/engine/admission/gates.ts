@@ -87,7 +87,7 @@ export class Gates {
     if (server.keyspace.arena.crowded) closed |= writes
     if (admission.isReplica() || server.pauses.deferring || server.damage.withholdsData) closed |= -1
     if (this.quorum !== null) closed |= this.quorum.flags
-    if (server.busy !== null || server.router?.stats.enabled) closed |= -1
+    if (server.busy !== null || server.buffers.isTight || server.router?.stats.enabled) closed |= -1
     if (server.loading || server.pauses.until > 0 || server.monitors.size > 0) closed |= -1
     this.closed = closed
   }
@@ -199,37 +199,6 @@ export class Gates {
           `command '${name}'`,
       )
     }
-    this.server.close(client, true)
-  }
-
-  /**
-   * Drops a client whose pending output exceeds the limit of its class: at once over the hard limit, after
-   * the configured time over the soft one.
-   */
-  checkOutput(client: Client, pending: number): void {
-    const { settings, stats, logger } = this.server
-    const cls = client.class()
-    if (cls === 'master') return
-    const limit =
-      cls === 'normal'
-        ? settings.normalLimit
-        : cls === 'pubsub'
-          ? settings.pubsubLimit
-          : settings.replicaLimit
-    const hard = (limit.hardBytes > 0 && pending >= limit.hardBytes) || client.overUnauthenticatedLimit()
-    let soft = false
-    if (limit.softBytes > 0 && pending >= limit.softBytes) {
-      const now = this.server.keyspace.state.now
-      if (client.softLimitSince === 0) client.softLimitSince = now
-      soft = now - client.softLimitSince > limit.softSeconds * 1000
-    } else client.softLimitSince = 0
-    if (!hard && !soft) return
-    stats.outputBufferDrops++
-    this.server.parts.observe.outputBufferDrop(cls)
-    logger.warning(
-      `Client id=${client.id} addr=${client.addr} omem=${pending} scheduled to be closed ASAP for ` +
-        'overcoming of output buffer limits.',
-    )
     this.server.close(client, true)
   }
 }

@@ -9,6 +9,7 @@ const BYTES_MAX = 32 << 20
 const OVERHEAD_BYTES = 512
 
 export class HeldRequests {
+  bytes = 0
   /** The number of replies that they wait for; 0 if they may run. */
   private awaited = 0
   /** A wait for so many was given up. There is none until the proxy has them. */
@@ -16,7 +17,6 @@ export class HeldRequests {
   private requests: Args[] = []
   /** The first ones, in reverse order. */
   private front: Args[] = []
-  private bytes = 0
   /** The last that `next` has returned. */
   private running: Args | null = null
 

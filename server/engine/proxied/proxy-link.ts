@@ -28,6 +28,8 @@ const ACK_NOTE = latin1Bytes(WANTS_ACK)
 const PASSING_ERROR = /^(LOADING|NOREPLICAS No (quorum|active site))/
 /** The parts of replies have six bytes for a request's number. */
 const START_MAX = 2 ** 47
+/** While the requests of all clients take more of their budget, none is held. */
+const HELD_SHARE = 0.75
 
 export class ProxyLink implements ProxiedClient {
   readonly attempt: number
@@ -85,6 +87,10 @@ export class ProxyLink implements ProxiedClient {
     return this.setId !== reign.setId() || (this.setId !== '' && this.historyId !== reign.historyId())
   }
 
+  get heldBytes(): number {
+    return this.held.bytes
+  }
+
   get needsWholeReply(): boolean {
     return this.recorder?.mayWrite === true
   }
@@ -98,7 +104,10 @@ export class ProxyLink implements ProxiedClient {
     const { held, recorder } = this
     recorder?.settle()
     if (args.len[0] === 5 && args.argc > 1 && args.is(0, 'PROXY') && this.obeys(args)) return true
-    if (held.takes(args)) return true
+    if (held.takes(args)) {
+      this.weighHeld()
+      return true
+    }
     if (entry !== null && this.mayHold() && recorder?.shouldWait(entry)) {
       held.wait(args, this.number)
       this.server.reply.raw(ACK_NOTE)
@@ -112,6 +121,12 @@ export class ProxyLink implements ProxiedClient {
     this.feed?.requestBegins()
     recorder?.begin()
     return false
+  }
+
+  private weighHeld(): void {
+    const { buffers } = this.server
+    buffers.weigh(this.client)
+    if (buffers.budget > 0 && buffers.input > buffers.budget * HELD_SHARE) this.held.giveUp()
   }
 
   private mayHold(): boolean {
@@ -152,6 +167,7 @@ export class ProxyLink implements ProxiedClient {
     const starts = args.is(1, 'START') && answered >= 0 && answered < START_MAX
     if (!starts && !args.is(1, 'END')) return false
     this.seal()
+    this.recorder?.end()
     this.isStarted = true
     if (starts) this.number = answered
     this.recorder =
@@ -244,6 +260,7 @@ export class ProxyLink implements ProxiedClient {
 
   disconnected(): void {
     const { client, id, links } = this
+    this.recorder?.end()
     if (this.feed !== null) links.feeds.remove(this.feed)
     if (links.open.get(id) !== this) return
     links.open.delete(id)

@@ -1,7 +1,7 @@
 /** The connections of proxies on this server, and the records that they add to the log. */
 
 import type { ProxiedClient } from '../../../shared/client/client.ts'
-import { NO_SESSION, Replies } from '../../log/session-table.ts'
+import { NO_SESSION, RELEASED_MIN, Replies } from '../../log/session-table.ts'
 import { logsMessages, mayAppend } from '../admission/may-append.ts'
 import type { ServerContext } from '../context.ts'
 import type { Propagation } from '../propagation.ts'
@@ -13,6 +13,10 @@ import { RunningRequest } from './running-request.ts'
 
 const KILLED_MAX = 65_536
 const TIDY_MS = 1000
+/** A proxy that has not come back for a session after so many seconds is gone: the usual `hold-timeout`. */
+const ABANDONED_S = 30
+/** They are looked for at this interval. */
+const SWEEP_S = 5
 
 /** Who leads: the IDs of the sync set ('' unless one governs) and of this epoch's history. */
 interface Reign {
@@ -52,6 +56,9 @@ export class ProxyLinks {
   /** When `cron` last let the links tidy up, and the end of the log then. */
   private tidiedAt = 0
   private tidiedTo = 0
+  private tidyings = 0
+  /** For how many seconds sessions with many replies have had no connection to this primary. */
+  private absentS = new Map<string, number>()
 
   constructor(ctx: ServerContext, propagation: Propagation, waiting: Waiting) {
     this.ctx = ctx
@@ -74,8 +81,22 @@ export class ProxyLinks {
     this.checkedIn = setId
     if (keyspace.state.steadyNow - this.tidiedAt < TIDY_MS) return
     for (const link of this.open.values()) link.tidy()
+    if (++this.tidyings % SWEEP_S === 0) this.releaseAbandoned()
     this.tidiedAt = keyspace.state.steadyNow
     this.tidiedTo = replicationLog.end
+  }
+
+  /** Their entries stay, so a proxy that does come back learns that its outcomes are unknown. */
+  private releaseAbandoned(): void {
+    const { confirmation, sessionTable } = this.server
+    const before = this.absentS
+    this.absentS = new Map()
+    if (!mayAppend(this.server) || confirmation.commit.rule?.mayReply() === false) return
+    for (const [id, { bytes, last }] of sessionTable.entries) {
+      if (this.open.has(id) || (bytes.length < RELEASED_MIN && !sessionTable.parts.sessions.has(id))) continue
+      const seconds = before.get(id) ?? 0
+      if (seconds < ABANDONED_S || !this.release(id, last)) this.absentS.set(id, seconds + SWEEP_S)
+    }
   }
 
   /** Frees the large replies of a session on all members, if it has gone quiet. Returns whether it has. */

@@ -9,7 +9,7 @@ import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { RECORDED_REPLY_MAX } from '../../../shared/resp/proxy-protocol.ts'
 import type { ReplyTap } from '../../../shared/resp/reply-writer.ts'
-import { MISSING, Replies, SMALL_REPLIES_MAX } from '../../log/session-table.ts'
+import { MISSING, RELEASED_MIN, Replies, SMALL_REPLIES_MAX } from '../../log/session-table.ts'
 import type { Server } from '../server.ts'
 import { BATCH_BYTES } from './batch.ts'
 import type { ProxyLinks } from './proxy-links.ts'
@@ -25,11 +25,11 @@ export const MAY_LOG: number = flagBit.write | flagBit.may_replicate | flagBit.n
 /** From this size a reply goes to the spool, instead of into the record. */
 const LARGE = 256
 const LARGE_FOR_OLDER = 64_001
-/** So many bytes of large replies are worth a record that only frees them. */
-const RELEASED_MIN = 16 * 1024
 /** The most that is kept of one read's reply, and of all. A write waits until the proxy has the others. */
 const READ_MAX = 64_000
 const READS_MAX = 2 << 20
+/** The part of the clients' budget that the reads of all sessions may take. */
+const SPOOLED_SHARE = 1 / 8
 /** After so many requests without a write, or `READS_MAX`, one wait costs less than to keep their replies. */
 const READS_IN_A_ROW = 2048
 /** It also waits rather than log so much of earlier replies, or add to so much that the replicas keep. */
@@ -202,8 +202,9 @@ export class Recorder implements ReplyTap {
 
   private keeps(size: number, isOfWrite: boolean): boolean {
     if (isOfWrite) return size <= RECORDED_REPLY_MAX
-    if (this.canWait && (this.replies.last - this.tried > READS_IN_A_ROW || this.readBytes > READS_MAX))
-      return false
+    const { budget, spooled } = this.server.buffers
+    const isMuch = this.readBytes > READS_MAX || (budget > 0 && spooled > budget * SPOOLED_SHARE)
+    if (this.canWait && (isMuch || this.replies.last - this.tried > READS_IN_A_ROW)) return false
     return size <= READ_MAX && this.spool.bytes.length <= READS_MAX
   }
 
@@ -272,6 +273,10 @@ export class Recorder implements ReplyTap {
     links.batch.leave(replicationLog.end === this.batchAt ? null : client)
     this.batchAt = -1
     this.sizeToLog = 0
+  }
+
+  end(): void {
+    this.spool.count(0)
   }
 
   /** Gives back the memory that a burst has left unused. */

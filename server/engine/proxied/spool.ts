@@ -40,7 +40,7 @@ interface Spooled {
 
 export class Spool {
   /** The replies, and after them the bytes so far of the one that is being made. */
-  readonly bytes: ByteQueue = new ByteQueue()
+  readonly bytes: ByteQueue = new ByteQueue(true)
   /** What the members keep for those that are logged: not acknowledged, and since they last freed all. */
   loggedBytes = 0
   unreleasedBytes: number
@@ -50,6 +50,8 @@ export class Spool {
   private sources: KeptSource[] = []
   private named = 0
   private sourceBytes = 0
+  /** Our part of `ClientBuffers.spooled`. */
+  private counted = 0
   /** The parts that the next record will have. */
   private readonly record = new ByteQueue()
   private readonly links: ProxyLinks
@@ -105,6 +107,14 @@ export class Spool {
     }
     if (size > 0 || sources.length > 0) this.sources = []
     this.named = this.sourceBytes = 0
+    this.count()
+  }
+
+  /** Between requests. */
+  count(length: number = this.bytes.length): void {
+    this.bytes.release()
+    this.links.server.buffers.spooled += length - this.counted
+    this.counted = length
   }
 
   /** About how many bytes of the replies a write would have to log as they are. */
@@ -125,6 +135,7 @@ export class Spool {
     const { logged, replies } = this
     while (replies.length > 0 && replies[0]!.number <= acked) this.bytes.drop(replies.shift()!.size)
     while (logged.length > 0 && logged[0]!.number <= acked) this.loggedBytes -= logged.shift()!.size
+    this.count()
   }
 
   /** Logs the parts so far. */

@@ -3,7 +3,7 @@
  * because a quorum is missing or behind. The client's further requests wait too. When they are many, its
  * socket is not read, so that the client slows down instead of reaching client-query-buffer-limit.
  */
-import { type Client, clientState } from '../../../shared/client/client.ts'
+import { type Client, clientState, pauseReason } from '../../../shared/client/client.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Server } from '../server.ts'
 import type { Waiting } from './waiting.ts'
@@ -37,14 +37,15 @@ export class Postponed {
 
   /** More bytes wait behind the request of that client. */
   grown(client: Client): void {
-    if (client.parser.heldBytes() > INPUT_MAX) this.stopReading(client)
+    const { budget, input } = this.server.buffers
+    if (client.parser.heldBytes() > INPUT_MAX || (budget > 0 && input > budget / 2)) this.stopReading(client)
   }
 
   /** Until the end of a turn at which the client has no postponed request. */
   stopReading(client: Client): void {
     if (this.unread.has(client)) return
     this.unread.add(client)
-    client.transport.pause(true)
+    client.pause(pauseReason.postponed, true)
   }
 
   /** At the end of a turn: ends a pause whose time is up, then retries the requests. */
@@ -70,7 +71,7 @@ export class Postponed {
     for (const client of this.unread) {
       if (this.requests.has(client)) continue
       this.unread.delete(client)
-      client.transport.pause(false)
+      client.pause(pauseReason.postponed, false)
     }
   }
 

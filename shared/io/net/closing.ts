@@ -1,7 +1,7 @@
 /** Closes sockets in an orderly way, in bounded time. Redis waits for ever for a peer that does not read. */
 import type { Socket } from 'node:net'
 import { Pace } from './pace.ts'
-import { handleOf } from './socket-handle.ts'
+import { queuedBelow } from './socket-handle.ts'
 
 /** A socket is given up when none of its bytes has left for this long, ms. */
 const STALLED_MS = 30_000
@@ -36,8 +36,7 @@ export function closeAfterSending(socket: Socket): void {
   socket.end(() => socket.destroy())
 }
 
-/** Changes when bytes leave. `writableLength` alone stays the same until a whole write is complete. */
+/** Changes when bytes leave. */
 function progress(socket: Socket): string {
-  const handle = handleOf(socket)
-  return `${socket.writableLength} ${(handle?._parent ?? handle)?.writeQueueSize}`
+  return `${socket.writableLength} ${queuedBelow(socket)}`
 }

@@ -8,7 +8,7 @@ import { formatAddress } from './bind-address.ts'
 import { closeAfterPeer, closeAfterSending } from './closing.ts'
 import { Greeting } from './greeting.ts'
 import { readInto } from './read-into.ts'
-import { descriptorOf } from './socket-handle.ts'
+import { descriptorOf, queuedBelow } from './socket-handle.ts'
 import { writeCopy } from './write-copy.ts'
 import { writeNow } from './write-now.ts'
 
@@ -108,9 +108,12 @@ export class Connection extends HoldingConnection implements Accepted {
 
   protected sendNow(buf: Uint8Array, start: number, end: number): boolean {
     const socket = this.socket
-    if (this.isPlain && socket.writableLength === 0) return this.write(buf, start, end)
-    // Other bytes wait, or TLS completes the write in a later round.
-    if (socket.writable) writeCopy(socket, buf.subarray(start, end))
+    const rest = this.isPlain ? start + writeNow(socket, this.fd, buf, start, end) : start
+    if (rest === end || !socket.writable) return true
+    // A few bytes must not hold a large buffer. TLS completes each write in a later round.
+    const isWorthIt = this.isPlain && socket.writableLength === 0 && end - rest > buf.length / 2
+    if (isWorthIt) return this.enqueue(buf.subarray(rest, end), undefined)
+    writeCopy(socket, buf.subarray(rest, end))
     return true
   }
 
@@ -132,6 +135,14 @@ export class Connection extends HoldingConnection implements Accepted {
     this.write(bytes, 0, bytes.length)
   }
 
+  get canShare(): boolean {
+    return this.isPlain
+  }
+
+  progress(): number {
+    return queuedBelow(this.socket)
+  }
+
   pending(): number {
     return this.socket.writableLength + this.keptBytes
   }
@@ -142,8 +153,10 @@ export class Connection extends HoldingConnection implements Accepted {
   }
 
   protected whenSent(callback: () => void): void {
-    if (this.socket.writableLength === 0) callback()
-    else this.socket.once('drain', callback)
+    const { socket } = this
+    if (socket.writableLength === 0) callback()
+    else if (socket.writableNeedDrain) socket.once('drain', callback)
+    else if (socket.writable) socket.write('', error => error || callback())
   }
 
   protected stopReading(): void {

@@ -29,3 +29,9 @@ export function takeHandle(socket: WithHandle): unknown {
 export function descriptorOf(socket: Socket): number {
   return handleOf(socket)?.fd ?? -1
 }
+
+/** The bytes that libuv still has. `writableLength` stays the same until a whole write is complete. */
+export function queuedBelow(socket: Socket): number {
+  const handle = handleOf(socket)
+  return (handle?._parent ?? handle)?.writeQueueSize ?? 0
+}

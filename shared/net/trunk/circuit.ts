@@ -10,6 +10,8 @@ import { CIRCUIT_WINDOW, Frame, PIECE_BYTES } from './frames.ts'
 
 /** One that waits to close is given up when none of its bytes has left for so many seconds. */
 const STALLED_MAX_S = 30
+/** A shorter chunk waits as a copy among its neighbours. */
+const UNCOPIED_MIN = 4096
 
 /** What a circuit needs of its trunk. */
 export interface Carrier {
@@ -19,6 +21,7 @@ export interface Carrier {
   signal(id: number, kind: number, value: number): void
   /** Calls `sendPiece` when it is that circuit's turn. */
   enqueue(circuit: Circuit): void
+  chunkSent(circuit: Circuit): void
   forget(circuit: Circuit): void
   soon(run: () => void): void
 }
@@ -31,6 +34,7 @@ interface CircuitEvents {
 
 export class Circuit extends HoldingConnection implements Transport {
   readonly id: number
+  readonly canShare = true
   isClosed = false
   protected writable = true
   private readonly trunk: Carrier
@@ -41,8 +45,8 @@ export class Circuit extends HoldingConnection implements Transport {
   /** What we may still send, and what has arrived since we last gave credit. */
   private credit = CIRCUIT_WINDOW
   private arrived = 0
-  /** In several parts, so that a huge reply is never moved. Only the last one can be empty. */
-  private readonly backlog: ByteQueue[] = []
+  /** Copies, in parts so that none is ever moved, and the rests of chunks that need no copy. */
+  private readonly backlog: (ByteQueue | Uint8Array)[] = []
   private backlogBytes = 0
   private stalledS = 0
   private readonly afterDrain: (() => void)[] = []
@@ -90,6 +94,13 @@ export class Circuit extends HoldingConnection implements Transport {
   // Writing -------------------------------------------------------------------------------------------------
 
   protected sendNow(buf: Uint8Array, start: number, end: number): boolean {
+    const at = this.sendAdmitted(buf, start, end)
+    if (at < end && this.writable) this.store(buf, at, end)
+    return true
+  }
+
+  /** Returns where the rest begins. */
+  private sendAdmitted(buf: Uint8Array, start: number, end: number): number {
     let at = start
     while (at < end && this.backlogBytes === 0 && this.writable) {
       const n = Math.min(end - at, this.credit, PIECE_BYTES)
@@ -98,18 +109,27 @@ export class Circuit extends HoldingConnection implements Transport {
       this.trunk.carry(this.id, buf, at, n)
       at += n
     }
-    if (at < end && this.writable) this.store(buf, at, end)
-    return true
+    return at
   }
 
   protected pass(bytes: Uint8Array): void {
-    this.sendNow(bytes, 0, bytes.length)
+    if (bytes.length < UNCOPIED_MIN) return void this.sendNow(bytes, 0, bytes.length)
+    const at = this.sendAdmitted(bytes, 0, bytes.length)
+    if (at === bytes.length || !this.writable) return
+    this.backlog.push(at === 0 ? bytes : bytes.subarray(at))
+    this.backlogBytes += bytes.length - at
+    this.credited(0)
   }
 
   private store(buf: Uint8Array, start: number, end: number): void {
     const { backlog } = this
-    if (backlog.length === 0 || backlog.at(-1)!.length >= CIRCUIT_WINDOW) backlog.push(new ByteQueue())
-    backlog.at(-1)!.append(buf, start, end)
+    for (let at = start; at < end; ) {
+      let part = backlog.at(-1)
+      if (!(part instanceof ByteQueue) || part.end >= PIECE_BYTES) backlog.push((part = new ByteQueue(true)))
+      const to = Math.min(end, at + PIECE_BYTES - part.end)
+      part.append(buf, at, to)
+      at = to
+    }
     this.backlogBytes += end - start
     this.credited(0)
   }
@@ -119,15 +139,32 @@ export class Circuit extends HoldingConnection implements Transport {
     if (this.backlogBytes > 0 && this.credit > 0) this.trunk.enqueue(this)
   }
 
+  override get isBlocked(): boolean {
+    return this.backlogBytes > 0 && this.credit === 0
+  }
+
+  /** Whether its next bytes are of a chunk, which is mostly a single reply or message. */
+  get sendsChunk(): boolean {
+    return this.backlog[0] instanceof Uint8Array
+  }
+
   sendPiece(): void {
-    const part = this.backlog[0]!
+    const { backlog } = this
+    const part = backlog[0]!
     const n = Math.min(part.length, this.credit, PIECE_BYTES)
     assert(n > 0, 'only a circuit that can send waits for its turn')
     this.backlogBytes -= n
     this.stalledS = 0
-    this.trunk.carry(this.id, part.buf, part.start, n)
-    part.drop(n)
-    if (part.length === 0 && this.backlog.length > 1) this.backlog.shift()
+    if (n === part.length) backlog.shift()
+    else if (part instanceof Uint8Array) backlog[0] = part.subarray(n)
+    if (part instanceof Uint8Array) {
+      if (n === part.length) this.trunk.chunkSent(this)
+      this.trunk.carry(this.id, part, 0, n)
+    } else {
+      this.trunk.carry(this.id, part.buf, part.start, n)
+      part.drop(n)
+      part.release()
+    }
     this.credited(-n)
     if (this.backlogBytes === 0) for (const act of this.afterDrain.splice(0)) act()
   }
@@ -141,11 +178,9 @@ export class Circuit extends HoldingConnection implements Transport {
     else if (!this.isClosed) callback()
   }
 
-  /** Every second. Also gives back the memory of a burst. */
+  /** Every second. */
   tick(): void {
-    if (this.backlog.length === 0) return
-    if (this.backlogBytes === 0) this.backlog.length = 0
-    else if (!this.isReading && ++this.stalledS >= STALLED_MAX_S) this.destroy()
+    if (this.backlogBytes > 0 && !this.isReading && ++this.stalledS >= STALLED_MAX_S) this.destroy()
   }
 
   // The end -------------------------------------------------------------------------------------------------

@@ -3,7 +3,8 @@
  * `SendBatch` is one write.
  *
  * Bulk data takes turns in pieces, and only `TRUNK_WINDOW` of it is under way. Short data does not wait for a
- * turn, unless there is so much of it that the turns would never come.
+ * turn, unless there is so much of it that the turns would never come. Circuits with long chunks share
+ * every other turn, and finish one after the other: the peer holds each reply until it is whole.
  */
 import { ByteQueue } from '../../bytes/byte-queue.ts'
 import { copyBytes } from '../../bytes/copy.ts'
@@ -17,6 +18,8 @@ import { Frame, HEAD_BYTES, PIECE_BYTES, TRUNK_WINDOW, WHOLE_TRUNK } from './fra
 const SHORT_BYTES = 4096
 /** So much short data may overtake one piece. */
 const OVERTAKING_MAX = 128 * 1024
+/** After so many pieces a chunk takes ordinary turns, so that a huge one does not stop the others. */
+const CHUNK_PIECES = 256
 /** A write is made early at this size. */
 const WRITE_BYTES = 128 * 1024
 /** With so many bytes that the system has not accepted, bulk data waits; all data does; the trunk ends. */
@@ -45,6 +48,12 @@ export class Trunk implements Carrier {
   private readonly out = new ByteQueue()
   /** The circuits with a backlog and credit, in the order of their turns. */
   private readonly waiting = new Set<Circuit>()
+  /** The same for those that are about to begin a chunk, and for those in the middle of one. */
+  private readonly beginning = new Set<Circuit>()
+  private readonly continuing = new Set<Circuit>()
+  /** The latter, with or without credit, and how many pieces each has sent. */
+  private readonly begun = new Map<Circuit, number>()
+  private isChunksTurn = false
   private overtaking = 0
   private credit = TRUNK_WINDOW
   /** `transport.pending()` after the last write. */
@@ -103,7 +112,7 @@ export class Trunk implements Carrier {
     } else if (kind === Frame.credit) {
       if (id === WHOLE_TRUNK) this.credit += value
       else circuit?.credited(value)
-      if (this.waiting.size > 0) this.flushSoon()
+      if (this.hasWaiting) this.flushSoon()
     } else if (kind === Frame.end) circuit?.peerEnded()
     else if (kind === Frame.close) circuit?.cut(null)
     else if (kind === Frame.open && this.parts.opened !== null && id > 0 && circuit === undefined) {
@@ -115,10 +124,14 @@ export class Trunk implements Carrier {
   // Writing -------------------------------------------------------------------------------------------------
 
   admits(bytes: number): boolean {
-    if (this.waiting.size === 0) return bytes <= SHORT_BYTES ? this.unsent < UNSENT_DATA : this.hasRoom
+    if (!this.hasWaiting) return bytes <= SHORT_BYTES ? this.unsent < UNSENT_DATA : this.hasRoom
     if (bytes > SHORT_BYTES) return false
     this.overtaking += bytes
     return this.overtaking <= OVERTAKING_MAX && this.unsent < UNSENT_DATA
+  }
+
+  private get hasWaiting(): boolean {
+    return this.waiting.size + this.beginning.size + this.continuing.size > 0
   }
 
   private get hasRoom(): boolean {
@@ -154,8 +167,15 @@ export class Trunk implements Carrier {
   }
 
   enqueue(circuit: Circuit): void {
-    this.waiting.add(circuit)
+    const pieces = this.begun.get(circuit) ?? 0
+    if (!circuit.sendsChunk || pieces >= CHUNK_PIECES) this.waiting.add(circuit)
+    else if (pieces > 0) this.continuing.add(circuit)
+    else this.beginning.add(circuit)
     if (this.hasRoom) this.flushSoon()
+  }
+
+  chunkSent(circuit: Circuit): void {
+    this.begun.delete(circuit)
   }
 
   private readonly endBatch = (): void => {
@@ -170,9 +190,13 @@ export class Trunk implements Carrier {
 
   private readonly flush = (): void => {
     this.parts.batch.open()
-    for (const circuit of this.waiting) {
-      if (!this.hasRoom) break
-      this.waiting.delete(circuit)
+    while (this.hasWaiting && this.hasRoom) {
+      const chunks = this.continuing.size > 0 ? this.continuing : this.beginning
+      this.isChunksTurn = chunks.size > 0 && (!this.isChunksTurn || this.waiting.size === 0)
+      const queue = this.isChunksTurn ? chunks : this.waiting
+      const circuit = queue.values().next().value!
+      queue.delete(circuit)
+      if (this.isChunksTurn) this.begun.set(circuit, (this.begun.get(circuit) ?? 0) + 1)
       this.overtaking = 0
       circuit.sendPiece()
     }
@@ -193,7 +217,7 @@ export class Trunk implements Carrier {
   private measure(): void {
     this.unsent = this.transport.pending()
     if (this.unsent > UNSENT_MAX) return this.fail('it does not read')
-    if (this.waiting.size > 0 && this.hasRoom) this.flushSoon()
+    if (this.hasWaiting && this.hasRoom) this.flushSoon()
     if (this.unsent < UNSENT_BULK || this.isDrainAwaited) return
     this.isDrainAwaited = true
     this.transport.drained(() => {
@@ -216,7 +240,7 @@ export class Trunk implements Carrier {
 
   forget(circuit: Circuit): void {
     this.circuits.delete(circuit.id)
-    this.waiting.delete(circuit)
+    for (const each of [this.waiting, this.beginning, this.continuing, this.begun]) each.delete(circuit)
   }
 
   private fail(fault: string): void {

@@ -37,7 +37,7 @@ const fanOut = (clients: number, messages: number, size: number, reads?: 'never'
 })
 
 export const shapes = {
-  stampede: times => readers(300 * times, 200, GET),
+  stampede: times => readers(300 * times, 200, [GET]),
   'large-value': times => readers(500, 100 * times, [GET]),
   'small-pipelines': times => readers(100 * times, 10, repeat(30, GET)),
   transactions: times => readers(100 * times, 200, [['MULTI'], GET, ['EXPIRE', 'hot', 999], ['EXEC']]),

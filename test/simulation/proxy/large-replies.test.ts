@@ -223,7 +223,7 @@ test('a job of 1 MiB arrives whole after a part has, and its memory is freed', (
   worker.send('BRPOP q 0')
   it.world.run(10)
   it.ask("EVAL redis.call('LPUSH','q',string.rep('j',2^20)) 0")
-  it.world.runUntil(() => it.proxy.node.buffered.bytes > 0 || worker.received !== '')
+  it.world.runUntil(() => it.proxy.node.budget.bytes > 2 ** 18 || worker.received !== '')
   it.unheard(worker)
   expect(logEnd(it)).toBeLessThan(2 ** 20 + 20_000)
   it.failOver()
@@ -233,7 +233,7 @@ test('a job of 1 MiB arrives whole after a part has, and its memory is freed', (
     'the job arrives',
   ).toBe(true)
   const kept = it.servers.slice(1).map(({ node }) => node.server.sessionTable.parts.sessions.size)
-  expect([it.proxy.node.stats.recoveredReplies, it.proxy.node.buffered.bytes, kept]).toEqual([1, 0, [0, 0]])
+  expect([it.proxy.node.stats.recoveredReplies, it.proxy.node.budget.bytes, kept]).toEqual([1, 0, [0, 0]])
 })
 
 test.each([

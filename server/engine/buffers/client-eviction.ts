@@ -2,9 +2,9 @@
  * maxmemory-clients: when all connections together hold more bytes than that, the largest are closed. A
  * connection is weighed when it may have grown; without a limit none is weighed.
  */
-import { type Client, clientState } from '../../shared/client/client.ts'
-import { clientMemory, describeClient } from '../../shared/client/describe.ts'
-import type { Server } from './server.ts'
+import { type Client, clientState } from '../../../shared/client/client.ts'
+import { clientMemory, describeClient } from '../../../shared/client/describe.ts'
+import type { Server } from '../server.ts'
 
 /** Never evicted: the link to the primary, replicas, and clients that said CLIENT NO-EVICT ON. */
 const SPARED = clientState.master | clientState.replica | clientState.noEvict

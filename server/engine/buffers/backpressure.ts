@@ -1,0 +1,60 @@
+/** The parts that keep clients within their budget, as the engine sees them. */
+import { type Client, clientState } from '../../../shared/client/client.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { Gates } from '../admission/gates.ts'
+import type { Server } from '../server.ts'
+import type { Postponed } from '../waiting/postponed.ts'
+import type { Waiting } from '../waiting/waiting.ts'
+import { Budget } from './budget.ts'
+import { SlowClients } from './slow-clients.ts'
+import { Throttle } from './throttle.ts'
+
+interface Waits {
+  readonly waiting: Waiting
+  readonly postponed: Postponed
+}
+
+export class Backpressure {
+  readonly budget: Budget
+  readonly throttle: Throttle
+  readonly slowClients: SlowClients
+  private readonly server: Server
+  private readonly postponed: Postponed
+
+  constructor(server: Server, gates: Gates, waits: Waits, retry: (client: Client, args: Args) => void) {
+    this.server = server
+    this.postponed = waits.postponed
+    this.budget = new Budget(server, () => gates.refresh())
+    this.throttle = new Throttle(server, this.budget, waits.waiting, retry)
+    this.slowClients = new SlowClients(server, this.budget)
+  }
+
+  /** After a read: the client's requests that have not run take so many bytes more. */
+  inputChanged(client: Client, growth: number): void {
+    const { buffers, slowWork } = this.server
+    buffers.weigh(client)
+    this.budget.inputChanged(client, growth < 0)
+    if (growth < 0 || client.has(clientState.blocked) || this.throttle.inputGrown(client)) return
+    if (client.has(clientState.postponed)) this.postponed.grown(client)
+    else slowWork.receives(client.parser.heldBytes())
+  }
+
+  /** After the replies of a turn have left. */
+  endTurn(): void {
+    const { intake } = this.budget
+    this.throttle.watch()
+    if (intake.waiting.size > 0) intake.admit()
+  }
+
+  /** Ten times a second, in a turn. */
+  tick(): void {
+    this.budget.tick(this.throttle.hasQueue)
+    this.slowClients.tick()
+    this.throttle.tick()
+  }
+
+  disconnected(client: Client): void {
+    this.throttle.remove(client)
+    this.budget.intake.remove(client)
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * Large buffers that pass from one connection to the next. A new one costs a page fault for each page, and
+ * the garbage collector finds an old one only after many megabytes of them.
+ */
+import { viewedBuffer } from './view.ts'
+
+type Spare = ReturnType<typeof viewedBuffer>
+
+export const SPARE_MIN: number = 8 * 1024
+const KEPT_BYTES_MAX = 8 << 20
+
+/** By their sizes, which are powers of two. */
+const spares = new Map<number, Spare[]>()
+let keptBytes = 0
+
+function sizeFor(bytes: number): number {
+  return 2 ** Math.ceil(Math.log2(bytes))
+}
+
+/** A buffer of at least that size, not cleared. */
+export function takeSpare(bytes: number): Spare {
+  const spare = spares.get(sizeFor(bytes))?.pop()
+  keptBytes -= spare?.length ?? 0
+  return spare ?? viewedBuffer(sizeFor(bytes))
+}
+
+/** Nothing may use the buffer or a view of it afterwards. */
+export function giveSpare(spare: Spare): void {
+  const { length } = spare
+  if (length < SPARE_MIN) return
+  if (length !== sizeFor(length) || keptBytes + length > KEPT_BYTES_MAX) return free(spare)
+  keptBytes += length
+  spares.getOrInsert(length, []).push(spare)
+}
+
+/** Every second, so that a process at rest keeps none, and sizes that are out of use make room. */
+export function freeSpares(): void {
+  for (const ofSize of spares.values()) ofSize.forEach(free)
+  spares.clear()
+  keptBytes = 0
+}
+
+function free({ buffer }: Spare): void {
+  if (buffer instanceof ArrayBuffer) buffer.transfer(0)
+}
