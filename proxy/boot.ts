@@ -15,6 +15,7 @@ import { Descriptors, RING_DESCRIPTORS } from '../shared/io/net/descriptors.ts'
 import { ListeningSockets } from '../shared/io/net/listening-sockets.ts'
 import { IoUring } from '../shared/io/net/uring/io-uring.ts'
 import { Daemon } from '../shared/io/process/daemon.ts'
+import { trimPeriodically } from '../shared/io/process/periodic-trim.ts'
 import { writePidFile } from '../shared/io/process/process-marks.ts'
 import { Supervision } from '../shared/io/process/supervision.ts'
 import { systemClock, systemRandom } from '../shared/io/system.ts'
@@ -73,6 +74,7 @@ function load({ configFile, stdin, options }: CommandLine & { action: 'run' }): 
     const store = createStore()
     const file = configFile === null ? null : fromUtf8(resolve(configFile))
     store.load(readConfig({ file, stdin: stdin ? readStdin() : null, options }, configFiles))
+    fitBudget(store)
     return { store, log: openLog({ ...logOptions(store), role: () => 'P' }), logins: watchLogins(store) }
   } catch (error) {
     if (!(error instanceof ConfigError)) console.error((error as Error).message)
@@ -80,6 +82,13 @@ function load({ configFile, stdin, options }: CommandLine & { action: 'run' }): 
     else process.stderr.write(formatConfigError(error, readBuild().redisVersion))
     process.exit(1)
   }
+}
+
+/** Unless it is given, the budget leaves half of a container's memory to the runtime. */
+function fitBudget(store: ConfigStore): void {
+  const half = Math.floor(process.constrainedMemory() / 2)
+  if (!store.given('client-buffer-budget') && half > 0 && half < store.number('client-buffer-budget'))
+    store.put('client-buffer-budget', [String(half)])
 }
 
 async function run({ store, log, logins }: Loaded): Promise<void> {
@@ -115,6 +124,7 @@ async function run({ store, log, logins }: Loaded): Promise<void> {
     .on('SIGINT', drain)
     .on('SIGHUP', () => {})
   proxy.start()
+  trimPeriodically(proxy.ports.timers)
   log.notice(READY)
   supervision.ready(READY)
   daemon.ready()

@@ -30,6 +30,8 @@ const CONNECT_MS = 3000
 const FAREWELL_MS = 250
 /** A connection that has lasted this long has ended the wait, even without a reply. */
 const STABLE_MS = 1000
+/** So many bytes of replies leave at once, and their buffer serves the next session. */
+const PROMPT_BYTES = 8 * 1024
 const INVALIDATE_ALL = invalidation(NO_KEYS[3])
 const BLANK_LINE = latin1Bytes('\r\n')
 
@@ -159,7 +161,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       return this.lost('it is no longer the primary')
     }
     if (replies.own.length > 0 && replies.awaitedOwn === 0) this.checkRestored()
-    if (replies.bytes.length > WINDOW) this.flush()
+    if (replies.bytes.length > PROMPT_BYTES) this.flush()
     else this.flushSoon()
   }
 

@@ -170,7 +170,7 @@ export class Nested {
       }
     }
     this.leave(frame)
-    recycle(queue)
+    recycle(frame.client, queue)
   }
 
   /** Apart, because a closure in that loop would allocate for every command. */

@@ -44,6 +44,11 @@ class PackedRequest implements Queued {
   }
 }
 
+/** Whether it has begun to fill a buffer, which a request of another kind would end. */
+export function isPacking(queue: readonly Queued[]): boolean {
+  return queue.at(-1) instanceof PackedRequest
+}
+
 /** Adds a copy of a request to a queue. */
 export function pushCopy(queue: Queued[], entry: CommandEntry, args: Args): void {
   const most = args.extent() + WORD * (args.argc + 1)

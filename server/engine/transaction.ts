@@ -4,16 +4,17 @@ import { viewedBuffer } from '../../shared/bytes/view.ts'
 import { type Client, clientState, type Queued } from '../../shared/client/client.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import { Args } from '../../shared/resp/args.ts'
-import { pushCopy } from './queued-copy.ts'
+import { isPacking, pushCopy } from './queued-copy.ts'
 import type { Server } from './server.ts'
 
 /**
  * Allocating the copy of a request costs more than most commands, so the copies of short requests are used
- * again. Only the first ones of a queue take such a copy, which bounds the room that they leave unused.
+ * again. Only the first ones of a queue take such a copy, which bounds the room that they leave unused. Our
+ * primary's queue may take all: behind a proxy, each of its batches is a transaction.
  */
 const SPARE_BYTES = 512
 const SPARES_PER_QUEUE = 16
-const SPARES_MAX = 256
+const SPARES_MAX = 1024
 
 const spares: Args[] = []
 
@@ -21,10 +22,14 @@ const spares: Args[] = []
 export function enqueue(client: Client, entry: CommandEntry, args: Args): void {
   const queue = client.queue!
   const isShort = args.end > args.start && args.end - args.start <= SPARE_BYTES
-  const isSpare = isShort && queue.length < SPARES_PER_QUEUE
+  const isSpare = isShort && !isPacking(queue) && queue.length < sparesFor(client)
   if (isSpare) queue.push({ entry, args: args.copyTo(spares.pop() ?? newSpare()) })
   else pushCopy(queue, entry, args)
   if (!client.has(clientState.master)) client.parser.queued += args.extent()
+}
+
+function sparesFor(client: Client): number {
+  return client.has(clientState.master) ? SPARES_MAX : SPARES_PER_QUEUE
 }
 
 function newSpare(): Args {
@@ -34,8 +39,8 @@ function newSpare(): Args {
 }
 
 /** The commands of a queue have run, and nothing refers to their arguments any more. */
-export function recycle(queue: readonly Queued[]): void {
-  for (let i = Math.min(queue.length, SPARES_PER_QUEUE, SPARES_MAX - spares.length) - 1; i >= 0; i--) {
+export function recycle(client: Client, queue: readonly Queued[]): void {
+  for (let i = Math.min(queue.length, sparesFor(client), SPARES_MAX - spares.length) - 1; i >= 0; i--) {
     const { args } = queue[i]!
     // Only a spare that is in use has original bytes.
     if (args.end > 0) spares.push(args)

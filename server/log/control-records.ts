@@ -3,8 +3,10 @@
  * which Redis, Valkey and earlier releases pass over; its prefix names the kind, and the rest is the body.
  * Logs contain these prefixes, so they must be recognised for ever.
  */
+import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { sameBytes } from '../../shared/bytes/copy.ts'
-import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
+import { digits, writeInteger } from '../../shared/bytes/integer.ts'
+import { latin1Bytes, writeLatin1 } from '../../shared/bytes/text.ts'
 import { withView } from '../../shared/bytes/view.ts'
 import { Args } from '../../shared/resp/args.ts'
 
@@ -34,7 +36,7 @@ const KINDS = (Object.keys(PREFIXES) as ControlKind[]).map(kind => ({
   kind,
   prefix: withView(latin1Bytes(PREFIXES[kind])),
 }))
-const COLON = 58
+const [ZERO, COLON] = [48, 58]
 /** The most digits of a length. */
 const DIGITS_MAX = 10
 
@@ -61,21 +63,40 @@ export function controlBody(args: Args, kind: ControlKind): Uint8Array {
 
 /** A body for words of any bytes: each as its length, a colon, and its bytes. */
 export function packWords(words: readonly Word[]): Buffer {
-  return joined(words.flatMap(word => [`${word.length}:`, word]))
+  const body = new ByteQueue()
+  for (const word of words) addWord(body, word)
+  return body.buf.subarray(0, body.end)
 }
 
-/** Null if there are no words, or they are malformed. */
+export function addWord(to: ByteQueue, word: Word): void {
+  const start = to.extend(digits(word.length) + 1 + word.length)
+  const at = writeInteger(to.buf, start, word.length)
+  to.buf[at] = COLON
+  if (typeof word === 'string') writeLatin1(to.buf, at + 1, word)
+  else to.buf.set(word, at + 1)
+}
+
+/** A copy. Null if there are no words, or they are malformed. */
 export function unpackWords(bytes: Uint8Array): Args | null {
-  const words: Uint8Array[] = []
-  for (let at = 0; at < bytes.length; ) {
-    const digits = bytes.subarray(at, at + DIGITS_MAX + 1).indexOf(COLON)
-    const length = digits > 0 ? latin1(bytes, at, digits) : ''
-    const start = at + digits + 1
-    at = start + Number(length)
-    if (!/^\d+$/.test(length) || at > bytes.length) return null
-    words.push(bytes.subarray(start, at))
+  const args = new Args()
+  return findWords(bytes, 0, bytes.length, args) ? args.clone() : null
+}
+
+/** The same for `buf[from, to)`, in place. */
+export function findWords(buf: Uint8Array, from: number, to: number, args: Args): boolean {
+  args.buf = buf
+  args.argc = 0
+  for (let at = from; at < to; args.argc++) {
+    const first = at
+    let length = 0
+    for (; at < to && buf[at]! >= ZERO && buf[at]! < COLON; at++) length = 10 * length + buf[at]! - ZERO
+    if (at === first || at - first > DIGITS_MAX || buf[at++] !== COLON || at + length > to) return false
+    args.reserve(args.argc + 1)
+    args.off[args.argc] = at
+    args.len[args.argc] = length
+    at += length
   }
-  return words.length === 0 ? null : Args.ofList(words)
+  return args.argc > 0
 }
 
 function joined(pieces: readonly Word[]): Buffer {

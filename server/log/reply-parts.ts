@@ -5,6 +5,7 @@
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
+import { viewOf } from '../../shared/bytes/view.ts'
 import { RECORDED_REPLY_MAX } from '../../shared/resp/proxy-protocol.ts'
 
 /** See recipe.ts. The first two are in logs; a reader passes over kinds that it does not know. */
@@ -23,7 +24,6 @@ const BYTES_MAX = 256 << 20
 
 interface Part {
   readonly kind: number
-  readonly number: number
   readonly body: Buffer
 }
 
@@ -35,25 +35,29 @@ export function addPart(to: ByteQueue, kind: number, number: number, fill: (to: 
   const { buf } = to
   const at = to.start + before
   buf[at] = kind
-  buf.writeUIntBE(number, at + 1, 6)
+  buf.view.setUint16(at + 1, number / 2 ** 32)
+  buf.view.setUint32(at + 3, number)
   buf.view.setUint32(at + 7, to.end - at - HEAD_BYTES)
 }
 
-/** Up to the first that is cut short. */
-export function partsIn(bytes: Uint8Array): Part[] {
-  const buf = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const parts: Part[] = []
-  for (let at = 0; at + HEAD_BYTES <= buf.length; ) {
-    const end = at + HEAD_BYTES + buf.readUInt32BE(at + 7)
-    if (end > buf.length) break
-    parts.push({
-      kind: buf[at]!,
-      number: buf.readUIntBE(at + 1, 6),
-      body: buf.subarray(at + HEAD_BYTES, end),
-    })
+/** Shows each part of `buf[from, to)` with the range of its body, up to the first that is cut short. */
+export function visitParts(
+  buf: Uint8Array,
+  from: number,
+  to: number,
+  visit: (kind: number, number: number, start: number, end: number) => void,
+): void {
+  const view = viewOf(buf)
+  for (let at = from; at + HEAD_BYTES <= to; ) {
+    const end = at + HEAD_BYTES + view.getUint32(at + 7)
+    if (end > to) break
+    visit(buf[at]!, numberAt(view, at), at + HEAD_BYTES, end)
     at = end
   }
-  return parts
+}
+
+function numberAt(view: DataView, part: number): number {
+  return view.getUint16(part + 1) * 2 ** 32 + view.getUint32(part + 3)
 }
 
 export class ReplyParts {
@@ -102,7 +106,7 @@ export class ReplyParts {
     const queue = this.sessions.get(id)
     if (queue === undefined) return
     const { buf } = queue
-    while (queue.length > 0 && buf.readUIntBE(queue.start + 1, 6) <= upTo)
+    while (queue.length > 0 && numberAt(buf.view, queue.start) <= upTo)
       queue.drop(HEAD_BYTES + buf.view.getUint32(queue.start + 7))
     assert(queue.length >= 0, 'a session holds whole parts')
     if (queue.length === 0) this.delete(id)
@@ -126,6 +130,10 @@ export class ReplyParts {
   /** By the numbers of their requests. */
   of(id: string): Map<number, Part[]> {
     const { buf, start, end } = this.sessions.get(id) ?? new ByteQueue()
-    return Map.groupBy(partsIn(buf.subarray(start, end)), ({ number }) => number)
+    const parts = new Map<number, Part[]>()
+    visitParts(buf, start, end, (kind, number, from, to) => {
+      parts.getOrInsert(number, []).push({ kind, body: buf.subarray(from, to) })
+    })
+    return parts
   }
 }

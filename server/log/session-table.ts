@@ -91,7 +91,7 @@ function sizeAt(buf: Uint8Array, at: number): number {
 /** To make a string and its hash costs a replica more than the write that the item is about. */
 const recentIds: string[] = new Array(1024).fill(NO_SESSION)
 
-function idAt(buf: Uint8Array, at: number): string {
+export function idAt(buf: Uint8Array, at: number): string {
   const place = ((buf[at]! << 8) | buf[at + 1]!) & (recentIds.length - 1)
   const recent = recentIds[place]!
   for (let i = 0; i < ID_BYTES; i++)

@@ -7,14 +7,16 @@ import { viewedBuffer } from './view.ts'
 type Spare = ReturnType<typeof viewedBuffer>
 
 export const SPARE_MIN: number = 8 * 1024
-const KEPT_BYTES_MAX = 8 << 20
+const KEPT_BYTES_MAX = 16 << 20
 
 /** By their sizes, which are powers of two. */
 const spares = new Map<number, Spare[]>()
 let keptBytes = 0
+/** All that has gone back to the allocator. */
+export const freed: { bytes: number } = { bytes: 0 }
 
 function sizeFor(bytes: number): number {
-  return 2 ** Math.ceil(Math.log2(bytes))
+  return bytes > 2 ** 30 ? 2 ** Math.ceil(Math.log2(bytes)) : 1 << (32 - Math.clz32(bytes - 1))
 }
 
 /** A buffer of at least that size, not cleared. */
@@ -24,13 +26,13 @@ export function takeSpare(bytes: number): Spare {
   return spare ?? viewedBuffer(sizeFor(bytes))
 }
 
-/** Nothing may use the buffer or a view of it afterwards. */
-export function giveSpare(spare: Spare): void {
+/** A large one must come from `takeSpare` or `viewedBuffer`. Nothing may use it or a view of it afterwards. */
+export function giveSpare(spare: Uint8Array): void {
   const { length } = spare
   if (length < SPARE_MIN) return
   if (length !== sizeFor(length) || keptBytes + length > KEPT_BYTES_MAX) return free(spare)
   keptBytes += length
-  spares.getOrInsert(length, []).push(spare)
+  spares.getOrInsert(length, []).push(spare as Spare)
 }
 
 /** Every second, so that a process at rest keeps none, and sizes that are out of use make room. */
@@ -40,6 +42,7 @@ export function freeSpares(): void {
   keptBytes = 0
 }
 
-function free({ buffer }: Spare): void {
+function free({ buffer }: Uint8Array): void {
+  freed.bytes += buffer.byteLength
   if (buffer instanceof ArrayBuffer) buffer.transfer(0)
 }

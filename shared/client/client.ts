@@ -2,6 +2,7 @@
  * One connection as the commands see it: identity, protocol, database, transaction, subscriptions and pending
  * output. It does not know about sockets; a Transport sends its bytes.
  */
+import { giveSpare, SPARE_MIN, takeSpare } from '../bytes/spare-buffers.ts'
 import type { CommandEntry } from '../command/entry.ts'
 import type { ConnectionEvents } from '../ports/network.ts'
 import type { Transport } from '../ports/transport.ts'
@@ -188,6 +189,8 @@ export class Client {
   /** The shares that belong between those bytes, and those that the transport has. */
   private inserts: { readonly at: number; readonly share: Share }[] | null
   shares: HeldShares | null
+  /** The size with which `out` begins: about what it last needed. */
+  private outSize: number
   pausedFor: number
   /** Since when the soft output limit has been exceeded, wall-clock ms; 0 when it is not. */
   softLimitSince: number
@@ -245,6 +248,7 @@ export class Client {
     this.outLength = 0
     this.inserts = null
     this.shares = null
+    this.outSize = 0
     this.pausedFor = 0
     this.softLimitSince = 0
     this.cutAt = 0
@@ -316,8 +320,10 @@ export class Client {
   append(bytes: Uint8Array): void {
     const needed = this.outLength + bytes.length
     if (needed > this.out.length) {
-      const grown = Buffer.allocUnsafeSlow(Math.max(needed, this.out.length * 2, 512))
+      const size = Math.max(needed, this.out.length * 2, this.outSize, 512)
+      const grown = size < SPARE_MIN ? Buffer.allocUnsafeSlow(size) : takeSpare(size)
       grown.set(this.out.subarray(0, this.outLength))
+      giveSpare(this.out)
       this.out = grown
     }
     this.out.set(bytes, this.outLength)
@@ -345,6 +351,7 @@ export class Client {
     if (this.outLength === 0) return
     const { inserts, out, outLength } = this
     let from = 0
+    this.outSize = Math.min(outLength, 2 * SPARE_MIN)
     this.outLength = 0
     this.inserts = null
     if (inserts !== null) {
@@ -355,16 +362,19 @@ export class Client {
       }
     }
     if (from < outLength) this.sendQueued(out, from, outLength)
+    if (this.out.length >= SPARE_MIN) this.shrink()
   }
 
   private sendQueued(out: Uint8Array, from: number, to: number): void {
     this.bytesOut += to - from
-    if (!this.transport.send(out, from, to) || out.length > 65536) this.out = EMPTY
+    if (!this.transport.send(out, from, to)) this.out = EMPTY
   }
 
   /** Frees the buffer of queued bytes if it is empty. */
   shrink(): void {
-    if (this.outLength === 0) this.out = EMPTY
+    if (this.outLength > 0) return
+    giveSpare(this.out)
+    this.out = EMPTY
   }
 }
 

@@ -3,16 +3,20 @@
  * everything that follows in order. Sockets, I/O threads and the simulation supply the rest.
  */
 import { copyBytes } from '../bytes/copy.ts'
+import { giveSpare, SPARE_MIN, takeSpare } from '../bytes/spare-buffers.ts'
 import type { Keeper, ReplyBarrier } from '../ports/transport.ts'
 
 /** See `Transport.unread`: what a turn's replies may add up to before they count, in bytes. */
 export const IN_TRANSIT_BYTES: number = 32 * 1024
 
+/** A long copy, at the start of a spare buffer. */
+type Borrowed = { readonly spare: Uint8Array; readonly length: number }
+
 export abstract class HoldingConnection implements Keeper {
   /** May delay what is sent; null: nothing does. */
   barrier: ReplyBarrier | null = null
   /** Chunks that were sent but have to wait, their size in bytes, and what to do when they have left. */
-  private readonly kept: Uint8Array[] = []
+  private readonly kept: (Uint8Array | Borrowed)[] = []
   protected keptBytes = 0
   private afterKept: (() => void)[] = []
 
@@ -46,9 +50,11 @@ export abstract class HoldingConnection implements Keeper {
   send(buf: Uint8Array, start: number, end: number): boolean {
     if (!this.keeps && !this.barrier?.holds()) return this.sendNow(buf, start, end)
     if (!this.writable) return true
-    const copy = Buffer.allocUnsafe(end - start)
-    copyBytes(buf, start, copy, 0, copy.length)
-    this.keep(copy)
+    const length = end - start
+    const spare = length < SPARE_MIN ? null : takeSpare(length)
+    const copy = spare ?? Buffer.allocUnsafe(length)
+    copyBytes(buf, start, copy, 0, length)
+    this.keep(spare === null ? copy : { spare, length })
     return true
   }
 
@@ -66,7 +72,7 @@ export abstract class HoldingConnection implements Keeper {
     else act()
   }
 
-  private keep(bytes: Uint8Array): void {
+  private keep(bytes: Uint8Array | Borrowed): void {
     this.kept.push(bytes)
     this.keptBytes += bytes.length
     this.barrier!.keep(this)
@@ -76,7 +82,8 @@ export abstract class HoldingConnection implements Keeper {
     const bytes = this.kept.shift()
     if (bytes === undefined) return
     this.keptBytes -= bytes.length
-    this.pass(bytes)
+    if (bytes instanceof Uint8Array) this.pass(bytes)
+    else if (this.sendNow(bytes.spare, 0, bytes.length)) giveSpare(bytes.spare)
     if (this.keeps || this.afterKept.length === 0) return
     const { afterKept } = this
     this.afterKept = []

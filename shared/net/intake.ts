@@ -12,15 +12,16 @@ interface Reader<Sender> {
   pause(sender: Sender, paused: boolean): void
   /** Whether it waits for us, so that its slowness is no reason to read another. */
   isDelayed(sender: Sender): boolean
-  /** Whether what has been read is piling up. Then permits are given only by `tick`. */
+  /** Whether what has been read is piling up. Then permits are given only once a second. */
   isBehind(): boolean
 }
 
 export class Intake<Sender> {
   /** With the bytes that each expects to hold. */
-  readonly waiting: Map<Sender, number> = new Map()
+  private readonly waiting: Map<Sender, number> = new Map()
   private readonly permits = new Map<Sender, { bytes: number; isHeard: boolean }>()
   private bytes = 0
+  private ticks = 0
   private readonly reader: Reader<Sender>
 
   constructor(reader: Reader<Sender>) {
@@ -68,9 +69,10 @@ export class Intake<Sender> {
     this.served(sender)
   }
 
-  admit(isDue: boolean = !this.reader.isBehind()): void {
+  admit(isOverdue = false): void {
+    if (this.waiting.size === 0 || (!isOverdue && this.reader.isBehind())) return
     for (const [sender, expected] of this.waiting) {
-      if (!isDue || this.bytes >= PERMITTED_BYTES) return
+      if (this.bytes >= PERMITTED_BYTES) return
       this.waiting.delete(sender)
       this.permit(sender, expected)
       this.reader.pause(sender, false)
@@ -88,6 +90,6 @@ export class Intake<Sender> {
       }
       permit.isHeard = false
     }
-    this.admit(true)
+    this.admit(++this.ticks % 10 === 0)
   }
 }

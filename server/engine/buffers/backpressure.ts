@@ -41,9 +41,8 @@ export class Backpressure {
 
   /** After the replies of a turn have left. */
   endTurn(): void {
-    const { intake } = this.budget
     this.throttle.watch()
-    if (intake.waiting.size > 0) intake.admit()
+    this.budget.intake.admit()
   }
 
   /** Ten times a second, in a turn. */

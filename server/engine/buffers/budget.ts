@@ -132,9 +132,10 @@ export class Budget {
   /** The bytes that wait in a client's parser or transaction have changed. A proxy has its own intake. */
   inputChanged(client: Client, hasShrunk: boolean): void {
     const { parser } = client
-    if (this.server.buffers.budget === 0 || client.link !== null || client.has(clientState.master)) return
+    if (this.server.buffers.budget === 0 || client.has(clientState.master)) return
     const expected = client.has(WAITING) ? 0 : parser.heldBytes() + parser.missingBytes() + parser.queued
-    if (expected <= FREE_INPUT) return this.intake.remove(client)
+    if (expected <= FREE_INPUT || (client.link !== null && !this.isBehind()))
+      return this.intake.remove(client)
     if (hasShrunk) this.intake.served(client)
     this.intake.received(client, expected, false)
   }

@@ -1,24 +1,30 @@
 /**
  * The requests of a connection from a write on that waits until the proxy has the earlier replies. They are
- * parsed and kept here, because the proxy's word comes after them.
+ * read and kept here, because the proxy's word comes after them.
  */
+import { assert } from '../../../shared/bytes/assert.ts'
+import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { encodeRequest } from '../../../shared/resp/request.ts'
+import { REQUEST, RequestParser } from '../../../shared/resp/request-parser.ts'
 
 /** Beyond so many bytes nothing waits: the client may write its whole pipeline before it reads. */
 const BYTES_MAX = 32 << 20
-const OVERHEAD_BYTES = 512
 
 export class HeldRequests {
-  bytes = 0
   /** The number of replies that they wait for; 0 if they may run. */
   private awaited = 0
   /** A wait for so many was given up. There is none until the proxy has them. */
   private givenUp = 0
-  private requests: Args[] = []
-  /** The first ones, in reverse order. */
-  private front: Args[] = []
-  /** The last that `next` has returned. */
-  private running: Args | null = null
+  /** In RESP. */
+  private readonly requests = new ByteQueue()
+  private parser: RequestParser | null = null
+  /** The size of the first one, if `next` has returned it. */
+  private running = 0
+
+  get bytes(): number {
+    return this.requests.length - this.running
+  }
 
   get mayWait(): boolean {
     return this.givenUp === 0
@@ -27,17 +33,22 @@ export class HeldRequests {
   /** `args` is the first request after that many replies. */
   wait(args: Args, replies: number): void {
     this.awaited = replies
-    this.front.push(args === this.running ? args : args.clone())
-    this.bytes += sizeOf(args)
+    if (this.running === 0) this.add(args)
+    this.running = 0
   }
 
   /** Keeps a request if earlier ones wait. */
   takes(args: Args): boolean {
     if (this.awaited === 0) return false
-    this.requests.push(args.clone())
-    this.bytes += sizeOf(args)
+    this.add(args)
     if (this.bytes > BYTES_MAX) this.giveUp()
     return true
+  }
+
+  private add(args: Args): void {
+    if (args.end > args.start) return this.requests.append(args.buf, args.start, args.end)
+    const inline = encodeRequest(Array.from({ length: args.argc }, (_, i) => args.text(i)))
+    this.requests.append(inline, 0, inline.length)
   }
 
   acknowledge(replies: number): void {
@@ -53,19 +64,23 @@ export class HeldRequests {
     return true
   }
 
-  /** The next one that may run, or null. */
+  /** The next one that may run, valid until the next call; or null. */
   next(): Args | null {
-    this.running = null
-    if (this.bytes === 0 || this.awaited > 0) return null
-    if (this.front.length === 0) [this.front, this.requests] = [this.requests.reverse(), []]
-    this.running = this.front.pop()!
-    this.bytes -= sizeOf(this.running)
-    return this.running
+    const { requests } = this
+    if (requests.end === 0 || this.awaited > 0) return null
+    requests.drop(this.running)
+    this.running = 0
+    if (requests.end === 0) {
+      requests.renew()
+      return (this.parser = null)
+    }
+    const parser = (this.parser ??= new RequestParser())
+    parser.maxBulk = requests.length
+    parser.feed(requests.buf, requests.end)
+    parser.pass(requests.start)
+    const found = parser.next()
+    assert(found === REQUEST, 'whole requests are held')
+    this.running = parser.args.end - requests.start
+    return parser.args
   }
-}
-
-function sizeOf({ argc, len }: Args): number {
-  let size = OVERHEAD_BYTES
-  for (let i = 0; i < argc; i++) size += len[i]! + 8
-  return size
 }

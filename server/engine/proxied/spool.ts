@@ -5,10 +5,11 @@
  */
 import { assert } from '../../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { RECORDED_REPLY_MAX } from '../../../shared/resp/proxy-protocol.ts'
-import { controlRecord, packWords } from '../../log/control-records.ts'
+import { addWord, PREFIXES } from '../../log/control-records.ts'
 import { addRecipe, type Expected, type Likeness } from '../../log/recipe.ts'
 import { addPart, PART, SOURCE_HEAD_BYTES } from '../../log/reply-parts.ts'
 import type { ProxyLinks } from './proxy-links.ts'
@@ -16,6 +17,8 @@ import { SOURCES } from './sources.ts'
 
 const SOURCES_MAX = 4096
 const ERROR = 45
+/** A control record, whose words are set for each use. */
+const RECORD = Args.of('PING', '')
 
 interface KeptSource {
   readonly words: readonly string[]
@@ -52,8 +55,9 @@ export class Spool {
   private sourceBytes = 0
   /** Our part of `ClientBuffers.spooled`. */
   private counted = 0
-  /** The parts that the next record will have. */
-  private readonly record = new ByteQueue()
+  /** The words of the next record: its `head`, and parts. */
+  private readonly record = new ByteQueue(true)
+  private head: Uint8Array | null = null
   private readonly links: ProxyLinks
   private readonly id: string
 
@@ -144,11 +148,18 @@ export class Spool {
     const { ctx, propagation } = this.links
     if (record.length === 0) return
     assert(propagation.inTransaction, 'parts are logged with the record of their batch')
-    const words = controlRecord('reply', this.id, record.buf.subarray(0, record.end))
+    RECORD.buf = record.buf
+    RECORD.len[1] = record.end - RECORD.off[1]!
     // In the database of the running command, so that no SELECT comes between that and its source.
-    propagation.write(ctx.db.index, Args.ofList(words))
+    propagation.write(ctx.db.index, RECORD)
     record.drop(record.end)
-    record.shrink()
+    record.release()
+  }
+
+  private openRecord(): ByteQueue {
+    this.head ??= latin1Bytes(`PING${PREFIXES.reply}${this.id}`)
+    if (this.record.end === 0) this.record.append(this.head, 0, this.head.length)
+    return this.record
   }
 
   private unchanged(reply: Spooled): readonly KeptSource[] {
@@ -173,12 +184,11 @@ export class Spool {
   }
 
   private name({ words, db, isResp3 }: KeptSource, number: number): void {
-    addPart(this.record, PART.source, number, to => {
+    addPart(this.openRecord(), PART.source, number, to => {
       const at = to.extend(SOURCE_HEAD_BYTES)
       to.buf[at] = Number(isResp3)
       to.buf.view.setUint32(at + 1, db)
-      const packed = packWords(words)
-      to.append(packed, 0, packed.length)
+      for (const word of words) addWord(to, word)
     })
   }
 
@@ -191,7 +201,7 @@ export class Spool {
       value: within === null && length === size ? reply : (within ?? reply).subarray(at, at + length),
       likeness,
     })
-    addPart(this.record, PART.recipe, number, to => addRecipe(to, reply, sources.map(expected)))
+    addPart(this.openRecord(), PART.recipe, number, to => addRecipe(to, reply, sources.map(expected)))
     links.server.sessionTable.parts.add(id, PART.recipe, number, to => addRecipe(to, reply, []))
     bytes.drop(size)
     const kept = Math.max(

@@ -3,15 +3,14 @@
  * transaction: it runs each source between the transaction's commands, and keeps what that yields.
  */
 import type { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
-import { latin1 } from '../../../shared/bytes/text.ts'
-import type { Viewed } from '../../../shared/bytes/view.ts'
+import { type Viewed, viewOf } from '../../../shared/bytes/view.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
-import type { Args } from '../../../shared/resp/args.ts'
+import { Args } from '../../../shared/resp/args.ts'
 import { RECORDED_REPLY_MAX } from '../../../shared/resp/proxy-protocol.ts'
 import { type ReplySink, replyBuffer } from '../../../shared/resp/reply-writer.ts'
-import { controlBody, controlKind, unpackWords } from '../../log/control-records.ts'
-import { PART, partsIn, SOURCE_HEAD_BYTES } from '../../log/reply-parts.ts'
-import { ID_BYTES } from '../../log/session-table.ts'
+import { controlKind, findWords, PREFIXES } from '../../log/control-records.ts'
+import { PART, SOURCE_HEAD_BYTES, visitParts } from '../../log/reply-parts.ts'
+import { ID_BYTES, idAt } from '../../log/session-table.ts'
 import { isLackOfRoom } from '../../memory/reserve.ts'
 import type { ServerContext } from '../context.ts'
 
@@ -21,6 +20,7 @@ export class Yields implements ReplySink {
   private buffer: Viewed | null = null
   private target: ByteQueue | null = null
   private room = 0
+  private readonly source = new Args()
   private readonly ctx: ServerContext
 
   constructor(ctx: ServerContext) {
@@ -38,16 +38,18 @@ export class Yields implements ReplySink {
     this.next = null
     if (controlKind(args) !== 'reply')
       return next === null ? run() : this.keep(next.id, next.number, next.isResp3, run)
-    const record = controlBody(args, 'reply')
-    if (record.length < ID_BYTES) return
-    const id = latin1(record, 0, ID_BYTES)
-    for (const { kind, number, body } of partsIn(record.subarray(ID_BYTES))) {
-      if (kind === PART.recipe) parts.add(id, kind, number, to => to.append(body, 0, body.length))
-      if (kind !== PART.source) continue
-      const isResp3 = body[0] === 1
-      if (body.length <= SOURCE_HEAD_BYTES) this.next = { id, number, isResp3 }
-      else this.keep(id, number, isResp3, () => this.read(body))
-    }
+    const { buf } = args
+    const from = args.off[1]! + PREFIXES.reply.length + ID_BYTES
+    const end = args.off[1]! + args.len[1]!
+    if (from > end) return
+    const id = idAt(buf, from - ID_BYTES)
+    visitParts(buf, from, end, (kind, number, start, stop) => {
+      if (kind === PART.recipe) parts.add(id, kind, number, to => to.append(buf, start, stop))
+      if (kind !== PART.source) return
+      const isResp3 = stop > start && buf[start] === 1
+      if (stop - start <= SOURCE_HEAD_BYTES) this.next = { id, number, isResp3 }
+      else this.keep(id, number, isResp3, () => this.read(buf, start, stop))
+    })
   }
 
   private keep(id: string, number: number, isResp3: boolean, run: () => void): void {
@@ -67,19 +69,20 @@ export class Yields implements ReplySink {
   }
 
   /** It is nobody's request, so it counts nowhere. */
-  private read(source: Buffer): void {
-    const { ctx } = this
+  private read(buf: Uint8Array, from: number, to: number): void {
+    const { ctx, source } = this
     const { databases, state } = ctx.server.keyspace
-    const args = unpackWords(source.subarray(SOURCE_HEAD_BYTES))
-    const entry = args && ctx.commands.find(args)
-    const db = databases[source.readUInt32BE(1)]
-    if (!entry?.run || (entry.flags & flagBit.readonly) === 0 || !entry.takes(args!.argc) || !db) return
-    const [{ hits, misses }, { inTransaction }, { errors }] = [state, ctx, ctx.reply]
+    const entry = findWords(buf, from + SOURCE_HEAD_BYTES, to, source) ? ctx.commands.find(source) : null
+    const db = databases[viewOf(buf).getUint32(from + 1)]
+    if (!entry?.run || (entry.flags & flagBit.readonly) === 0 || !entry.takes(source.argc) || !db) return
+    const { hits, misses } = state
+    const { inTransaction } = ctx
+    const { errors } = ctx.reply
     ctx.client = ctx.clients.current!
     ctx.db = db
     ctx.inTransaction = true
     try {
-      entry.run(ctx, args!)
+      entry.run(ctx, source)
     } catch (error) {
       if (!isLackOfRoom(error)) throw error
     }

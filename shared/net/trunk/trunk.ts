@@ -8,7 +8,7 @@
  */
 import { ByteQueue } from '../../bytes/byte-queue.ts'
 import { copyBytes } from '../../bytes/copy.ts'
-import { viewedBuffer } from '../../bytes/view.ts'
+import { viewedBuffer, withView } from '../../bytes/view.ts'
 import type { Timers } from '../../ports/timers.ts'
 import type { Transport } from '../../ports/transport.ts'
 import type { SendBatch } from '../send-batch.ts'
@@ -26,8 +26,14 @@ const WRITE_BYTES = 128 * 1024
 const UNSENT_BULK = 128 * 1024
 const UNSENT_DATA = 512 * 1024
 const UNSENT_MAX = 2 << 20
-/** Readers take a chunk from its start. */
-const CHUNK = viewedBuffer(PIECE_BYTES)
+const CHUNK = viewedBuffer(SHORT_BYTES)
+
+/** Readers take a chunk from its start. A short copy costs less than a view. */
+function startingAt(chunk: Uint8Array, at: number, size: number): Uint8Array {
+  if (size > SHORT_BYTES) return withView(chunk.subarray(at, at + size))
+  copyBytes(chunk, at, CHUNK, 0, size)
+  return CHUNK
+}
 
 interface TrunkParts {
   readonly timers: Timers
@@ -80,9 +86,8 @@ export class Trunk implements Carrier {
     for (let at = 0; at < n && !this.isEnded; ) {
       if (this.missing > 0) {
         const size = Math.min(this.missing, n - at)
-        if (at > 0) copyBytes(chunk, at, CHUNK, 0, size)
         this.missing -= size
-        this.reader?.received(at > 0 ? CHUNK : chunk, size)
+        this.reader?.received(at > 0 ? startingAt(chunk, at, size) : chunk, size)
         at += size
       } else if (this.headBytes === 0 && at + HEAD_BYTES <= n) {
         this.takeHead(chunk, at)
