@@ -9,7 +9,7 @@ export class VirtualClient {
   readonly replies: string[] = []
   isClosed = false
   private readonly world: World
-  private readonly socket: Transport
+  readonly socket: Transport
   private isOpen = false
   /** The beginning of the next reply. */
   received = ''
