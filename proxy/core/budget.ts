@@ -7,7 +7,7 @@ import { Intake } from '../../shared/net/intake.ts'
 
 /** A session, as far as its memory goes. */
 export interface Holder {
-  /** For so many seconds its client has left replies unread. */
+  /** For so many seconds its client has read none of the replies that wait. */
   readonly blockedS: number
   readonly counted: number
   readonly isDelayed: boolean
@@ -37,7 +37,7 @@ export class Budget {
   *excess<Session extends { readonly flow: Holder }>(sessions: Iterable<Session>): Generator<Session> {
     freeSpares()
     if (this.bytes <= this.most) return
-    const blocked = [...sessions].filter(({ flow }) => flow.blockedS > 1)
+    const blocked = [...sessions].filter(({ flow }) => flow.blockedS > 0)
     for (const session of blocked.sort((a, b) => b.flow.counted - a.flow.counted))
       if (this.bytes > this.most) yield session
   }

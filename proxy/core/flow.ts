@@ -32,6 +32,7 @@ export class Flow implements Holder {
   /** The replies at the last `tick`, if others were due then; and whether bytes have gone since. */
   private stalledAt = -1
   private hasSent = false
+  private progress = -1
   /** Its client waits for a permit of the intake. */
   private isInLine = false
   private readonly budget: Budget
@@ -63,7 +64,10 @@ export class Flow implements Holder {
     this.requests.bytes.shrink()
     this.replies.bytes.shrink()
     this.count()
-    if (isLive && this.pausedServer !== null) this.blockedS++
+    if (!isLive || this.pausedServer === null) return
+    const progress = this.client.progress?.() ?? this.client.pending()
+    this.blockedS = progress === this.progress ? this.blockedS + 1 : 0
+    this.progress = progress
   }
 
   /** After a read from the client. A transaction frees nothing before its end, so it keeps its permit. */

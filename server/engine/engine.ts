@@ -287,8 +287,8 @@ export class Engine<Parts extends object = object> {
     if (clients.own.length > 0) clients.settle()
     if (link?.turnsAway(verdict, again)) this.postponed.add(client, args, false)
     else if (verdict === 'run') {
-      const throttle = this.server.buffers.isTight && !again ? this.backpressure.throttle : null
-      if (throttle?.takes(client, entry, args)) return
+      const throttle = this.server.buffers.isTight ? this.backpressure.throttle : null
+      if (throttle?.takes(client, entry, args, again)) return
       link?.runs(entry)
       const { state } = this.server.keyspace
       state.noTouch = client.has(clientState.noTouch)

@@ -129,6 +129,11 @@ export class Sessions implements Exchange {
       },
       closed: () => {
         if (this.trunks.delete(client)) return client.trunk!.closed()
+        const { throttle } = engine.backpressure
+        if (throttle.requests.has(client)) {
+          turns.begin()
+          throttle.finish(client)
+        }
         this.replication.disconnected(client)
         this.absent.closed(client)
         this.onClosed(client)

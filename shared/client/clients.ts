@@ -2,6 +2,7 @@
  * All connections of a process: their IDs, lookup, and messages that commands of one connection send to
  * others.
  */
+import { SPARE_MIN } from '../bytes/spare-buffers.ts'
 import type { Transport } from '../ports/transport.ts'
 import type { ReplyWriter } from '../resp/reply-writer.ts'
 import { Client, clientState } from './client.ts'
@@ -10,8 +11,7 @@ import { Tally } from './tally.ts'
 
 /** Queueing a message costs as much as this many bytes of a reply. */
 const MESSAGE_WORK = 1024
-/** A message is stored once if it is longer than this, and its copies would take as much as the second. */
-const SHARED_MESSAGE_MIN = 4096
+/** A long message is stored once if its copies would take this much. */
 const SHARED_COPIES_MIN = 256 * 1024
 
 /** A message that waits for the end of a reply; the `last` ones follow all others. */
@@ -107,8 +107,7 @@ export class Clients {
 
   /** For `queueShared`, or null if copies are better. The first byte, which tells RESP3, is not shared. */
   shareOf(message: Uint8Array, receivers: number): Share | null {
-    const isWorthIt =
-      message.length > SHARED_MESSAGE_MIN && message.length * (receivers - 1) >= SHARED_COPIES_MIN
+    const isWorthIt = message.length > SPARE_MIN && message.length * (receivers - 1) >= SHARED_COPIES_MIN
     if (!isWorthIt || !Number.isFinite(this.muchQueued)) return null
     this.queuedBytes += message.length
     return this.shares.copyOf(message.subarray(1))

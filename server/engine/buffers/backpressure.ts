@@ -3,14 +3,19 @@ import { type Client, clientState } from '../../../shared/client/client.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Gates } from '../admission/gates.ts'
 import type { Server } from '../server.ts'
+import type { KeyWaits } from '../waiting/key-waits.ts'
 import type { Postponed } from '../waiting/postponed.ts'
 import type { Waiting } from '../waiting/waiting.ts'
 import { Budget } from './budget.ts'
 import { SlowClients } from './slow-clients.ts'
 import { Throttle } from './throttle.ts'
 
+/** The parts count on ten ticks a second. A long time is our own stall, in which no client could move. */
+const [TICK_MS_MIN, TICK_MS_MAX] = [90, 1000]
+
 interface Waits {
   readonly waiting: Waiting
+  readonly keyWaits: KeyWaits
   readonly postponed: Postponed
 }
 
@@ -18,6 +23,7 @@ export class Backpressure {
   readonly budget: Budget
   readonly throttle: Throttle
   readonly slowClients: SlowClients
+  private tickedAt = 0
   private readonly server: Server
   private readonly postponed: Postponed
 
@@ -25,7 +31,7 @@ export class Backpressure {
     this.server = server
     this.postponed = waits.postponed
     this.budget = new Budget(server, () => gates.refresh())
-    this.throttle = new Throttle(server, this.budget, waits.waiting, retry)
+    this.throttle = new Throttle(server, this.budget, waits, retry)
     this.slowClients = new SlowClients(server, this.budget)
   }
 
@@ -45,10 +51,14 @@ export class Backpressure {
     this.budget.intake.admit()
   }
 
-  /** Ten times a second, in a turn. */
+  /** In a turn. */
   tick(): void {
+    const { steadyNow } = this.server.keyspace.state
+    const elapsedMs = Math.min(TICK_MS_MAX, steadyNow - this.tickedAt)
+    if (elapsedMs < TICK_MS_MIN) return
+    this.tickedAt = steadyNow
     this.budget.tick(this.throttle.hasQueue)
-    this.slowClients.tick()
+    this.slowClients.tick(elapsedMs, this.throttle.hasQueue)
     this.throttle.tick()
   }
 

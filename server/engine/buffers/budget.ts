@@ -57,7 +57,7 @@ export class Budget {
     const auto = isAppliance ? Math.max(AUTO_BYTES, Math.floor(AUTO_SHARE * settings.maxmemoryBytes)) : 0
     const given = store.number('client-buffer-budget')
     buffers.budget = given < 0 ? auto : given
-    this.bytes = Math.max(this.bytes, buffers.budget)
+    this.bytes = buffers.budget + (settings.maxmemoryBytes === 0 ? BORROWED_BYTES : 0)
     this.flowingMax = Math.min(FLOWING_BYTES, Math.ceil(buffers.budget / 8))
     clients.muchQueued = this.flowingMax / 2 || Number.POSITIVE_INFINITY
     if (buffers.budget === 0 && buffers.isTight) this.tighten(false)
@@ -73,7 +73,7 @@ export class Budget {
     const unused = maxmemoryBytes === 0 ? BORROWED_BYTES : maxmemoryBytes - this.server.countedMemory()
     this.bytes = buffers.budget + Math.max(0, unused)
     const left = this.bytes - buffers.input - buffers.output - buffers.spooled
-    sessionTable.parts.limitTo(Math.max(left, buffers.budget / 4))
+    sessionTable.parts.limitTo(Math.max(left, buffers.budget))
     this.tighten(hasWaiters || this.hasMuchOutput)
   }
 
@@ -107,7 +107,7 @@ export class Budget {
     const { buffers, clients } = this.server
     const flowing = Math.max(made, buffers.flowing + clients.queuedBytes)
     if (bytes > MEDIUM_BYTES) return flowing < this.flowingMax && this.left > 0
-    return flowing < 2 * this.flowingMax && this.left + buffers.budget / 4 > 0
+    return flowing < 2 * this.flowingMax
   }
 
   outputGrown(client: Client): void {
@@ -140,10 +140,11 @@ export class Budget {
     this.intake.received(client, expected, false)
   }
 
-  /** Requests pile up before they run, or in the log for the disk and the replicas. */
+  /** Requests pile up before they run, or in the log for the disk or a majority. No single replica counts. */
   private isBehind(): boolean {
-    const { buffers, replicationLog } = this.server
-    const unsent = Math.max(0, replicationLog.memory() - replicationLog.keep) + buffers.replicas
-    return this.throttledBytes + unsent > this.limit
+    const { commit, file } = this.server.confirmation
+    const { end } = this.server.replicationLog
+    const confirmed = Math.min(file.progress?.written ?? end, commit.offset < 0 ? end : commit.offset)
+    return this.throttledBytes + end - confirmed > this.server.buffers.budget / 2
   }
 }

@@ -14,15 +14,13 @@ const STUCK_MS = 1000
 const LISTENER_MS = 1000
 const READER_MS = 5000
 const SENDER_MS = 30_000
-/** A longer time between two ticks is our own stall, in which no client could move. */
-const TICK_MS_MAX = 1000
 const REMEMBERED_MS = 600_000
 const NAMED = 3
 
 export class SlowClients {
   private closed: { readonly text: string; readonly at: number }[] = []
-  private stuckMs = 0
-  private tickedAt = 0
+  /** For so long requests have waited for room, and none has found any. */
+  private starvedMs = 0
   private readonly server: Server
   private readonly budget: Budget
 
@@ -32,18 +30,16 @@ export class SlowClients {
   }
 
   /** Ten times a second, when the backlogs have been weighed. */
-  tick(): void {
+  tick(elapsedMs: number, hasQueue: boolean): void {
     const { budget } = this
-    const { buffers, keyspace } = this.server
-    const elapsedMs = Math.min(TICK_MS_MAX, keyspace.state.steadyNow - this.tickedAt)
-    this.tickedAt = keyspace.state.steadyNow
+    const { buffers } = this.server
     if (buffers.budget === 0) return
     for (const [client, backlog] of buffers.backlogs) {
       const mark = markOf(client, backlog)
       backlog.stalledMs = mark === backlog.mark ? backlog.stalledMs + elapsedMs : 0
       backlog.mark = mark
     }
-    this.stuckMs = budget.left <= 0 && !budget.hasAdmitted ? this.stuckMs + elapsedMs : 0
+    this.starvedMs = hasQueue && budget.left <= 0 && !budget.hasAdmitted ? this.starvedMs + elapsedMs : 0
     budget.hasAdmitted = false
     if (this.isOver || this.isStuck) {
       for (const [client, backlog] of this.largest()) if (this.mustGo(client, backlog)) this.close(client)
@@ -57,7 +53,7 @@ export class SlowClients {
   }
 
   private get isStuck(): boolean {
-    return this.stuckMs >= STUCK_MS && this.server.buffers.output > this.budget.limit
+    return this.starvedMs >= STUCK_MS && this.server.buffers.output > this.budget.limit
   }
 
   private largest(): [Client, Backlog][] {
@@ -74,7 +70,7 @@ export class SlowClients {
       return isOver && stalledMs >= SENDER_MS && client.pausedFor === 0
     }
     if (!isSlow || (client.transport.keeps && !client.transport.isBlocked)) return false
-    if (grows && this.isLarge(backlog)) return true
+    if ((grows && this.isLarge(backlog)) || this.starvedMs >= READER_MS) return true
     return stalledMs >= (client.has(subscribed | monitor) ? LISTENER_MS : READER_MS) && this.isToBlame(client)
   }
 

@@ -10,6 +10,7 @@ import { isPeer } from '../../../shared/client/peers.ts'
 import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Server } from '../server.ts'
+import type { KeyWaits } from '../waiting/key-waits.ts'
 import type { Waiting } from '../waiting/waiting.ts'
 import { type Budget, MEDIUM_BYTES } from './budget.ts'
 import { Forecast, SMALL_BYTES } from './forecast.ts'
@@ -19,6 +20,8 @@ const { closeAfterReply, closed, master, postponed, replica, replying } = client
 const DATA = READS | flagBit.write | flagBit.may_replicate | flagBit.no_mandatory_keys
 /** A client with more input than this, and than output, runs on: to wait would take more memory. */
 const LONG_PIPELINE_BYTES = 1 << 20
+/** One reader that has stopped can keep buffers tight for days. */
+const FORECAST_TICKS = 50
 
 interface Request {
   readonly args: Args
@@ -39,6 +42,8 @@ export class Throttle {
   /** Those that were read on, until their input has run. */
   private readonly writingFirst = new WeakSet<Client>()
   private retried: Request | null = null
+  private ticks = 0
+  private isFinishing = false
   /** The bytes of output in this turn; and `outputCount` before the running request. */
   private made = 0
   private countBefore = 0
@@ -46,13 +51,20 @@ export class Throttle {
   private readonly server: Server
   private readonly budget: Budget
   private readonly waiting: Waiting
+  private readonly keyWaits: KeyWaits
   private readonly retry: (client: Client, args: Args) => void
 
   /** @param retry runs a request, which may have to wait again, and then the requests after it */
-  constructor(server: Server, budget: Budget, waiting: Waiting, retry: Throttle['retry']) {
+  constructor(
+    server: Server,
+    budget: Budget,
+    { keyWaits, waiting }: { keyWaits: KeyWaits; waiting: Waiting },
+    retry: Throttle['retry'],
+  ) {
     this.server = server
     this.budget = budget
     this.waiting = waiting
+    this.keyWaits = keyWaits
     this.retry = retry
     this.forecast = new Forecast(server.keyspace)
   }
@@ -62,12 +74,16 @@ export class Throttle {
     return this.medium.size + this.large.size > 0
   }
 
-  /** Whether the request has to wait; then it is kept. Otherwise `ran` must follow it. */
-  takes(client: Client, entry: CommandEntry, args: Args): boolean {
+  /**
+   * Whether the request has to wait; then it is kept. Otherwise `ran` must follow it.
+   * @param wasBlocked it keeps its wait then. A pop has to keep its turn too, and shows its data only once.
+   */
+  takes(client: Client, entry: CommandEntry, args: Args, wasBlocked: boolean): boolean {
     const bytes = this.forecast.of(client, entry, args)
-    const queue = bytes === 0 ? null : this.queueFor(client, entry, args, bytes)
+    const queue = bytes === 0 || this.isFinishing ? null : this.queueFor(client, entry, args, bytes)
     this.countBefore = this.outputCount
     if (queue === null) return false
+    if (wasBlocked) return (entry.flags & flagBit.readonly) !== 0 && this.keyWaits.defer()
     const kept = args === this.retried?.args ? args : args.clone()
     this.requests.set(client, { args: kept, bytes, queue })
     this.budget.throttledBytes += kept.buf.length
@@ -153,11 +169,11 @@ export class Throttle {
   /** Ten times a second. */
   tick(): void {
     const { backlogs, isTight } = this.server.buffers
-    if (!isTight) this.forecast.forget()
+    if (!isTight || (++this.ticks % FORECAST_TICKS === 0 && !this.hasQueue)) this.forecast.forget()
     for (const client of this.requests.keys()) {
       if (client.has(closed | closeAfterReply)) this.resume(client)
       else if (!isTight) this.drained.push(client)
-      else if (this.reading.has(client) && backlogs.get(client)?.stalledMs) {
+      else if (this.reading.has(client) && backlogs.get(client)?.stalledMs && client.transport.isBlocked) {
         this.writingFirst.add(client)
         client.pause(pauseReason.throttle, false)
       }
@@ -170,6 +186,16 @@ export class Throttle {
     const input = client.parser.heldBytes()
     if (input > LONG_PIPELINE_BYTES && input > 4 * client.outputBytes()) this.drained.push(client)
     return true
+  }
+
+  /** In a turn: the peer has closed the connection. What it has sent runs, as if nothing had waited. */
+  finish(client: Client): void {
+    if (this.server.busy !== null || this.server.clients.current !== null) return
+    // A circuit that is closed drops its replies, but they are still recorded.
+    if (client.link === null) client.set(clientState.replyOff)
+    this.isFinishing = true
+    this.resume(client)
+    this.isFinishing = false
   }
 
   remove(client: Client): void {

@@ -28,8 +28,8 @@ const ACK_NOTE = latin1Bytes(WANTS_ACK)
 const PASSING_ERROR = /^(LOADING|NOREPLICAS No (quorum|active site))/
 /** The parts of replies have six bytes for a request's number. */
 const START_MAX = 2 ** 47
-/** While the requests of all clients take more of their budget, none is held. */
-const HELD_SHARE = 0.75
+/** While requests take the whole budget for clients, no connection holds more than this part of it. */
+const HELD_SHARE = 1 / 256
 
 export class ProxyLink implements ProxiedClient {
   readonly attempt: number
@@ -125,8 +125,9 @@ export class ProxyLink implements ProxiedClient {
 
   private weighHeld(): void {
     const { buffers } = this.server
+    if (buffers.budget === 0 || this.held.bytes <= buffers.budget * HELD_SHARE) return
     buffers.weigh(this.client)
-    if (buffers.budget > 0 && buffers.input > buffers.budget * HELD_SHARE) this.held.giveUp()
+    if (buffers.input > buffers.budget) this.held.giveUp()
   }
 
   private mayHold(): boolean {

@@ -95,6 +95,8 @@ class KeyWait extends Wait {
   }
 }
 
+const DEFERRAL_MARGIN_MS = 500
+
 export class KeyWaits implements KeyWaiters {
   /** Keys have become ready: `serve` has something to do. */
   ready: boolean
@@ -157,6 +159,16 @@ export class KeyWaits implements KeyWaiters {
     this.waiting.consumers.delete(client)
     this.waiting.begin(wait)
     this.lookAgain(wait, lookAt)
+  }
+
+  /** Lets the command that is about to run again do so a moment later. False if its timeout is too near. */
+  defer(): boolean {
+    const wait = this.served
+    const { now } = this.server.keyspace.state
+    if (wait === null || wait.deadline < now + DEFERRAL_MARGIN_MS) return false
+    wait.client.set(blocked)
+    this.lookAgain(wait, now + 2)
+    return true
   }
 
   /**

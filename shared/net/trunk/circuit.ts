@@ -4,14 +4,13 @@
  */
 import { assert } from '../../bytes/assert.ts'
 import { ByteQueue } from '../../bytes/byte-queue.ts'
+import { SPARE_MIN } from '../../bytes/spare-buffers.ts'
 import type { Transport } from '../../ports/transport.ts'
 import { HoldingConnection } from '../holding-connection.ts'
 import { CIRCUIT_WINDOW, Frame, PIECE_BYTES } from './frames.ts'
 
 /** One that waits to close is given up when none of its bytes has left for so many seconds. */
 const STALLED_MAX_S = 30
-/** A shorter chunk waits as a copy among its neighbours. */
-const UNCOPIED_MIN = 4096
 
 /** What a circuit needs of its trunk. */
 export interface Carrier {
@@ -112,8 +111,9 @@ export class Circuit extends HoldingConnection implements Transport {
     return at
   }
 
+  /** Only a share is a long chunk. A short one waits as a copy among its neighbours. */
   protected pass(bytes: Uint8Array): void {
-    if (bytes.length < UNCOPIED_MIN) return void this.sendNow(bytes, 0, bytes.length)
+    if (bytes.length < SPARE_MIN) return void this.sendNow(bytes, 0, bytes.length)
     const at = this.sendAdmitted(bytes, 0, bytes.length)
     if (at === bytes.length || !this.writable) return
     this.backlog.push(at === 0 ? bytes : bytes.subarray(at))

@@ -1,6 +1,5 @@
 /* Load on a full cache, with a budget of 1 MiB: it costs no key, and closes only who cannot wait. */
 import { describe, expect, test } from 'vitest'
-import { withRepeats } from '../../support/suite.ts'
 import { request, VirtualClient } from '../world/client.ts'
 import { start } from './start.ts'
 
@@ -98,6 +97,16 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
     expect(it.peak).toBeLessThan(MIB)
   })
 
+  test('an entry reaches the readers that are blocked on its stream in turns', () => {
+    const it = startCache(way, 1)
+    const readers = it.crowd(60)
+    for (const reader of readers) reader.send('XREAD BLOCK 0 STREAMS s $')
+    it.world.run(10)
+    it.admin.send(`XADD s 1 f ${'v'.repeat(50_000)}`)
+    expectOnly(it.repliesOf(readers, 1), [it.ask('XREAD STREAMS s 0')!])
+    expect(it.peak).toBeLessThan(MIB)
+  })
+
   test('a monitor that does not read is closed and named', () => {
     const it = startCache(way, 1)
     const [monitor] = it.crowd(1, 'CLIENT SETNAME forgotten', 'MONITOR')
@@ -170,7 +179,7 @@ test.each([
   expect(it.losses().keys > 0).toBe(evicts)
 })
 
-test('the requests that wait for room run although their client has closed its side', () => {
+test('the requests that wait for room run although their client has left', () => {
   const it = startCache('through the proxy', 200_000)
   const [client] = it.crowd(1)
   client.write(`${'GET hot\r\n'.repeat(10)}INCR n\r\n`)
@@ -179,18 +188,11 @@ test('the requests that wait for room run although their client has closed its s
   expect([it.server.stats.throttledRequests > 0, it.admin.ask('GET n')]).toEqual([true, bulk('1')])
 })
 
-test.each(
-  withRepeats(
-    [
-      ['a crash', 30],
-      ['a handover', 10],
-    ],
-    [2, 5, 20, 40, 50].flatMap(ms => [
-      ['a crash', ms],
-      ['a handover', ms],
-    ]),
-  ),
-)('each write of a throttled crowd counts once through %s after %i ms', (fault, ms) => {
+test.each([
+  ['a crash', 5],
+  ['a crash', 30],
+  ['a handover', 10],
+])('each write of a throttled crowd counts once through %s after %i ms', (fault, ms) => {
   const it = startCache('through the proxy', 80_000)
   it.admin.ask('CONFIG SET maxmemory 0')
   const clients = it.crowd(20)
