@@ -262,6 +262,16 @@ groups:
           summary: "Few connections are left: {{ $labels.instance }} of {{ $labels.job }}"
           description: "Look for a leak in CLIENT LIST, or raise maxclients and the limit on open files."
           runbook_url: "docs/runbook.md#holdfastclientsnearlimit"
+      - alert: "HoldfastSlowClients"
+        expr: "holdfast_condition{code=\"slow-clients\"} == 1"
+        for: "5m"
+        labels:
+          severity: "warning"
+          component: "performance"
+        annotations:
+          summary: "Clients do not read what they are sent: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Make them read or unsubscribe, or raise client-buffer-budget. No key is evicted for them."
+          runbook_url: "docs/runbook.md#holdfastslowclients"
       - alert: "HoldfastCpuStarved"
         expr: "holdfast_condition{code=\"cpu-starved\"} == 1"
         for: "10m"

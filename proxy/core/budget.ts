@@ -1,6 +1,6 @@
 /**
- * `client-buffer-budget` of a proxy: the memory of all sessions (docs/internals/buffers.md). Replies that find
- * no room wait in the server, and requests in their clients.
+ * `client-buffer-budget` of a proxy: the memory of all sessions (docs/internals/buffers.md). Replies that
+ * find no room wait in the server, and requests in their clients.
  */
 import { freeSpares } from '../../shared/bytes/spare-buffers.ts'
 import { Intake } from '../../shared/net/intake.ts'

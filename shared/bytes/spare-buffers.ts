@@ -26,7 +26,7 @@ export function takeSpare(bytes: number): Spare {
   return spare ?? viewedBuffer(sizeFor(bytes))
 }
 
-/** A large one must come from `takeSpare` or `viewedBuffer`. Nothing may use it or a view of it afterwards. */
+/** A large one comes from `takeSpare` or `viewedBuffer`. Nothing may use it or a view of it afterwards. */
 export function giveSpare(spare: Uint8Array): void {
   const { length } = spare
   if (length < SPARE_MIN) return

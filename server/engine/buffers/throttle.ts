@@ -121,7 +121,7 @@ export class Throttle {
     this.forecast.learn(entry, args, client.has(replying) ? 2 * MEDIUM_BYTES : bytes)
   }
 
-  /** At the end of a turn, before its replies leave. Large ones go first, since they leave room for others. */
+  /** At the end of a turn, before its replies leave. Large ones go first: they leave room for others. */
   work(): void {
     if (this.requests.size === 0 || this.server.busy !== null) return
     this.serve(this.large)
