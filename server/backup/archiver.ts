@@ -231,6 +231,8 @@ export class Archiver {
     const { store } = this.server
     if (snapshot === null) return true
     if (!parts.replication.isReplica() && parts.turns.nowMs() - this.since < STAND_IN_MS) return false
+    const { repairOrderedAt } = parts.replication.wiring
+    if (snapshot.offset <= repairOrderedAt && repairOrderedAt < this.uploaded) return true
     const logBytes = this.uploaded - snapshot.offset + BLOCK_BYTES * (this.segments - this.segmentsAtSnapshot)
     const usual = Math.max(LOG_BYTES_MIN, LOG_PER_SNAPSHOT * snapshot.bytes)
     // History is deleted from one snapshot to the next.

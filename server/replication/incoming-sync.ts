@@ -67,6 +67,7 @@ export class IncomingSync {
     this.events.historyChanged()
     this.former.forget()
     loader.commit()
+    this.wiring.mendedAt = server.divergence.command === null ? -1 : this.offer.offset
     server.divergence.end()
     history.adopt(this.offer.replid)
     this.wiring.consensus.dataReplaced()

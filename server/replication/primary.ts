@@ -76,6 +76,10 @@ export class Primary {
       )
       return false
     }
+    if (wanted - 1 === this.wiring.mendedAt && this.around.isReplica()) {
+      logger.notice(`Unable to partial resync with replica ${peer.name}, which may have our former data.`)
+      return false
+    }
     if (!peer.knowsChunks && wanted - 1 <= server.keyspace.chunks.loggedAt) {
       logger.notice(
         `Unable to partial resync with replica ${peer.name}, which does not know values in chunks.`,

@@ -113,6 +113,10 @@ export class Wiring {
   onReport: (peer: ReplicaPeer, text: string) => void = () => {}
   /** Set by the verifier: all before this order of our primary has been applied, and nothing after it. */
   onCheck: (order: string) => void = () => {}
+  /** The offset of the last order to repair a member. An earlier backup may be a copy of its data. */
+  repairOrderedAt = -1
+  /** That of the full sync that has ended our divergence. Our replicas may have wrong data up to there. */
+  mendedAt = -1
 
   constructor(server: Server) {
     this.server = server

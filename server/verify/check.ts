@@ -23,7 +23,7 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Member } from './member.ts'
 import { type Order, OTHER_SNAPSHOT, type Report } from './messages.ts'
-import { logOrder, mayOrder, replicasOf } from './orders.ts'
+import { logOrder, mayOrder, replicasOf, standbysOf } from './orders.ts'
 import type { VerifyParts } from './parts.ts'
 import { Seat } from './seat.ts'
 import { verdictsOf } from './verdicts.ts'
@@ -74,13 +74,13 @@ export class Check {
   *run(): Task<Outcome> {
     yield* this.sleep(0)
     const seats = [null, ...replicasOf(this.parts)].map(peer => new Seat(this.parts, peer))
-    const absent = this.absentMembers()
     this.seats = seats
+    const absent = this.absentMembers()
     yield* this.tally(ALL_KEYS)
     const totals = seats.map(({ sums }) => sums?.buckets.join())
-    const present = seats.map(({ address, runId, reason, sums }, at) => {
+    const present = seats.map(({ address, peer, runId, reason, sums }, at) => {
       const group = sums === null ? null : totals.indexOf(totals[at])
-      return { address, runId, group, reason, keys: sums?.keys ?? null }
+      return { address, isStandby: peer?.isStandby, runId, group, reason, keys: sums?.keys ?? null }
     })
     const { id, offset } = this
     const wasDisturbed = seats.some(seat => seat.isDisturbed)
@@ -96,14 +96,16 @@ export class Check {
     return outcome
   }
 
-  /** Those of the sync set that do not follow us now. */
+  /** Those of the sync set and of the standby that do not follow us now. */
   private absentMembers(): MemberOutcome[] {
     const { quorum } = this.parts
-    const linked = replicasOf(this.parts).map(({ name }) => name)
     const reason = 'it has no link to the primary'
-    return (quorum.state === 'off' ? [] : quorum.status().members)
-      .filter(each => each.state !== 'leader' && each.state !== 'online' && !linked.includes(nameOf(each)))
-      .map(each => ({ address: nameOf(each), runId: '', group: null, reason, keys: null, differences: [] }))
+    const own = (quorum.state === 'off' ? [] : quorum.status().members)
+      .filter(each => each.state !== 'leader' && each.state !== 'online')
+      .map(each => ({ address: nameOf(each) }))
+    return [...own, ...standbysOf(this.parts).map(each => ({ address: nameOf(each), isStandby: true }))]
+      .filter(({ address }) => !this.seats.some(seat => seat.address === address))
+      .map(each => ({ ...each, runId: '', group: null, reason, keys: null, differences: [] }))
   }
 
   /** Fills `named`; returns whether other keys may differ too. */

@@ -32,6 +32,8 @@ export class Checks {
   private last: { readonly number: number; readonly result: Progress } | null = null
   /** The last check, until it has led to a repair. */
   private grounds: { readonly check: Check; readonly outcome: Outcome } | null = null
+  /** The link of the last server that was told to repair, and the offset of that order. */
+  private repairing: { readonly peer: ReplicaPeer; readonly offset: number } | null = null
 
   constructor(parts: VerifyParts) {
     this.parts = parts
@@ -65,7 +67,8 @@ export class Checks {
   takeOrder(json: string): void {
     const order = readOrder(json)
     if (order === null) return
-    const { link } = this.parts.replication
+    const { link, replicationLog, wiring } = this.parts.replication
+    if (order.does === 'repair') wiring.repairOrderedAt = replicationLog.end
     this.isInDoubt = !clearsAll(order)
     this.member.obey(order, report => link.send(encodeRequest(['REPLCONF', 'ACK', JSON.stringify(report)])))
   }
@@ -84,17 +87,33 @@ export class Checks {
     const group = members.find(each => each.runId === runId)?.group ?? null
     if (majority === null || members[0]!.group !== majority) return 'ERR No majority agrees with this primary'
     if (group === null || group === majority) return 'ERR That check has found no difference on that server'
-    const isSyncing = replicasOf(parts).some(peer => peer.state !== 'online' || peer.ackOffset <= 0)
-    if (isSyncing || !grounds.check.seats.every(seat => seat.isLinked))
+    const { seats } = grounds.check
+    const odd = seats.find(seat => seat.runId === runId)!.peer!
+    // The active site does not depend on its standby.
+    const matters = (peer: ReplicaPeer | null): boolean => odd.isStandby || !peer?.isStandby
+    const syncing = replicasOf(parts).filter(peer => peer.state !== 'online' || peer.ackOffset <= 0)
+    if (syncing.some(matters) || seats.some(seat => matters(seat.peer) && !seat.isLinked))
       return 'TRYAGAIN A replica has lost its link, or is in a full sync'
     if (!mayOrder(parts)) return 'TRYAGAIN This server takes no writes now'
     const needed = parts.server.settings.minReplicasToWrite
-    if (needed > 0 && parts.replication.goodReplicas() <= needed)
+    if (!odd.isStandby && needed > 0 && parts.replication.goodReplicas() <= needed)
       return 'ERR Writes would fail during the repair; lower min-replicas-to-write first'
     if (this.running !== null) return 'TRYAGAIN Another check is running'
     this.grounds = null
     logOrder(parts, { does: 'repair', check: id, runId })
+    this.repairing = { peer: odd, offset: parts.server.replicationLog.end }
+    parts.replication.wiring.repairOrderedAt = this.repairing.offset
     return null
+  }
+
+  /** Whether the standby's server that was told to repair has yet to follow again. */
+  get isRepairing(): boolean {
+    const { parts, repairing } = this
+    if (!repairing?.peer.isStandby || parts.replication.isReplica()) return false
+    const { offset, peer } = repairing
+    return !replicasOf(parts).some(
+      each => each !== peer && each.memberId === peer.memberId && each.ackOffset >= offset,
+    )
   }
 
   private *run(number: number): Task {

@@ -1,4 +1,5 @@
 /** How the primary's orders enter its log, and who gets them. */
+import { type DeploymentMember, membersOf } from '../../shared/replication/deployment.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import { mayAppend } from '../engine/admission/may-append.ts'
 import { controlRecord } from '../log/control-records.ts'
@@ -6,9 +7,17 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Order } from './messages.ts'
 import type { VerifyParts } from './parts.ts'
 
-/** Without tools that read the log. */
+/** With the servers of a standby, which come last, and without tools that read the log. */
 export function replicasOf({ replication }: VerifyParts): ReplicaPeer[] {
-  return [...replication.primary.peers].filter(peer => !peer.isReader && !peer.rdbOnly && peer.port > 0)
+  const peers = [...replication.primary.peers]
+  const own = peers.filter(peer => !peer.isReader && !peer.rdbOnly && peer.port > 0)
+  return [...own, ...peers.filter(peer => peer.isStandby)]
+}
+
+/** As the site record lists them. */
+export function standbysOf({ quorum }: VerifyParts): DeploymentMember[] {
+  const standby = quorum.memberState.site?.record.standby
+  return standby ? membersOf(standby, 'server') : []
 }
 
 export function mayOrder({ quorum, replication, server }: VerifyParts): boolean {

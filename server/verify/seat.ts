@@ -1,7 +1,9 @@
 /** A member of a check, as the primary sees it in the current round. */
 import type { Sums } from '../digest/tally.ts'
+import { nameOf } from '../peers/address.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { OTHER_SNAPSHOT, type Report } from './messages.ts'
+import { standbysOf } from './orders.ts'
 import type { VerifyParts } from './parts.ts'
 
 /** A replica acknowledges every second. */
@@ -26,7 +28,9 @@ export class Seat {
   constructor(parts: VerifyParts, peer: ReplicaPeer | null) {
     this.parts = parts
     this.peer = peer
-    this.address = peer?.name ?? ''
+    // A standby's server has no port as a replica.
+    const listed = peer?.isStandby && standbysOf(parts).find(({ id }) => id === peer.memberId)
+    this.address = listed ? nameOf(listed) : (peer?.name ?? '')
   }
 
   /** Only a new link brings a full sync, so this also says that its data has not been replaced. */

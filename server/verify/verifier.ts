@@ -23,8 +23,7 @@ export class Verifier {
     this.load = load
     parts.replication.wiring.onCheck = order => {
       this.activeAt = null
-      // The active site does not wait for a standby's sums.
-      if (parts.quorum.memberState.site?.role !== 'standby') this.checks.takeOrder(order)
+      this.checks.takeOrder(order)
     }
   }
 

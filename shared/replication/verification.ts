@@ -18,6 +18,8 @@ export interface DifferingKey {
 export interface MemberOutcome {
   /** As the primary knows it; '' for the primary itself. */
   readonly address: string
+  /** It belongs to the standby site. */
+  readonly isStandby?: boolean | undefined
   /** '' if it has not said. */
   readonly runId: string
   /** Members with equal data have the same number. Null for one that was not compared. */
@@ -43,10 +45,14 @@ export interface Outcome {
 /** The answer to REPLCONF VERIFY-RESULT. */
 export type Progress = { readonly waitsFor: string } | { readonly failure: string } | Outcome
 
-type Grouped = readonly Pick<MemberOutcome, 'group'>[]
+type Grouped = readonly Pick<MemberOutcome, 'group' | 'isStandby'>[]
 
-/** The group of more than half of the members, of which those that were not compared count too. */
-export function majorityOf(members: Grouped): number | null {
+/**
+ * The group of more than half of the members, of which those that were not compared count too. A standby's
+ * servers have no say: they may all be copies of one that is wrong.
+ */
+export function majorityOf(all: Grouped): number | null {
+  const members = all.filter(({ isStandby }) => !isStandby)
   const sizeOf = (group: number | null): number => members.filter(each => each.group === group).length
   return members.find(({ group }) => 2 * sizeOf(group) > members.length)?.group ?? null
 }

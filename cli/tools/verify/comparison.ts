@@ -4,6 +4,8 @@
  */
 import { product } from '../../../shared/health/fields.ts'
 import { answerOf } from '../../../shared/health/observation.ts'
+import { membersOf } from '../../../shared/replication/deployment.ts'
+import { readSiteRecord } from '../../../shared/replication/sites.ts'
 import {
   type DifferingKey,
   haveDifferentData,
@@ -19,7 +21,7 @@ import type { Asked } from '../status/survey.ts'
 export interface Compared {
   readonly address: string
   readonly runId: string
-  readonly role: 'primary' | 'replica'
+  readonly role: 'primary' | 'replica' | 'standby'
   /** `disputed`: the data differs, and no majority says whose is right. `alone`: no other was compared. */
   readonly state: 'equal' | 'differs' | 'disputed' | 'alone' | 'absent'
   readonly reason: string | null
@@ -45,9 +47,9 @@ export function comparisonOf(servers: readonly Asked<Fields>[], outcome: Outcome
     return majority === null ? 'disputed' : group === majority ? 'equal' : 'differs'
   }
   const members = all.map(
-    ({ group, ...rest }, at): Compared => ({
+    ({ group, isStandby, ...rest }, at): Compared => ({
       ...rest,
-      role: at === 0 ? 'primary' : 'replica',
+      role: at === 0 ? 'primary' : isStandby ? 'standby' : 'replica',
       state: stateOf(group),
     }),
   )
@@ -78,7 +80,17 @@ function joined(servers: readonly Asked<Fields>[], told: readonly MemberOutcome[
     .slice(1)
     .flatMap(server => listedReplicas(answerOf(server) ?? {}).map(row => addressText(addressIn(row))))
     .filter(address => !all.some(each => each.address === address))
-  return [...all, ...chained.map(address => absent(address, 'it follows a replica'))]
+  const overlooked = told.length === 0 || told.some(each => each.isStandby) ? [] : standbysOf(servers[0]!)
+  return [...all, ...chained.map(address => absent(address, 'it follows a replica')), ...overlooked]
+}
+
+/** A primary of release 0.5.0 leaves them out. */
+function standbysOf(primary: Asked<Fields>): MemberOutcome[] {
+  const standby = readSiteRecord(answerOf(primary)?.site_record)?.standby
+  return (standby ? membersOf(standby, 'server') : []).map(({ host, port }) => ({
+    ...absent(addressText({ host, port }), "the primary's release does not compare a standby"),
+    isStandby: true,
+  }))
 }
 
 function absent(address: string, reason: string): MemberOutcome {

@@ -25,6 +25,8 @@ export interface Verified extends Comparison {
 const POLL_MS = 100
 /** They outlast a usual failover. */
 const RETRIES_MS = [500, 1000, 2000, 4000]
+/** A standby finds a new primary within this time. It may also be away for days. */
+const STANDBY_LINKS_MS = 3000
 
 export class Verification {
   private readonly group: Group
@@ -47,13 +49,17 @@ export class Verification {
   }
 
   private async compare(): Promise<void> {
+    const linkedBy = this.ports.nowMs() + STANDBY_LINKS_MS
     for (const pauseMs of [...RETRIES_MS, null]) {
+      const isEarly = this.ports.nowMs() < linkedBy
       const outcome = await attempt(this.check())
       const hasFailed = outcome instanceof Mistake
       this.comparison = comparisonOf(this.servers, hasFailed ? null : outcome)
       const isLast = pauseMs === null || outcome instanceof Refused || this.ports.nowMs() > this.deadline
       if (hasFailed && isLast) throw outcome
-      if (isLast || !(hasFailed || outcome.wasDisturbed || this.isAnyLinking())) return
+      const lacksStandby = this.comparison.members.some(each => each.role === 'standby' && each.runId === '')
+      const isLinking = this.isAnyLinking() || (isEarly && lacksStandby)
+      if (isLast || !(hasFailed || outcome.wasDisturbed || isLinking)) return
       await this.ports.sleep(pauseMs)
     }
   }
@@ -112,7 +118,7 @@ export class Verification {
       const syncing = (await this.group.look()).find(server => answerOf(server)?.master_diverged === '1')
       if (syncing !== undefined)
         throw new Mistake(`${syncing.where} must complete its full sync before another repair.`)
-      if (odd.role === 'replica') await this.resync(odd)
+      if (odd.role !== 'primary') await this.resync(odd)
       else if (hasHandedOver) throw new Mistake(`The new primary ${odd.address} differs too.`)
       else await this.handOver(odd)
       hasHandedOver ||= odd.role === 'primary'
@@ -141,6 +147,18 @@ export class Verification {
     if (orderedAt instanceof Mistake)
       return this.pause(`a repair to begin (${orderedAt.message})`, 10 * POLL_MS)
     this.ports.warn(`${odd.address} differs from the majority, and makes a full sync.`)
+    await (odd.role === 'standby' ? this.awaitStandby(odd) : this.awaitReplica(odd, Number(orderedAt)))
+    this.repaired.push(odd)
+  }
+
+  /** The other site may be out of our reach. */
+  private awaitStandby({ address }: Compared): Promise<void> {
+    return this.withPrimary(async session => {
+      while ((await ask(session, 'REPAIRING', '')) === '1') await this.pause(`the full sync of ${address}`)
+    })
+  }
+
+  private async awaitReplica(odd: Compared, orderedAt: number): Promise<void> {
     const { address } = this.servers.find(({ where }) => where === odd.address) ?? {}
     if (address === undefined)
       throw new Mistake(`${odd.address} cannot be watched; verify again after its sync.`)
@@ -149,13 +167,12 @@ export class Verification {
       // Its verdict has reached it when the order has.
       const isDone = (info: Fields): boolean =>
         info.master_link_status === 'up' &&
-        Number(info.slave_repl_offset) >= Number(orderedAt) &&
+        Number(info.slave_repl_offset) >= orderedAt &&
         !reports(info, 'data-differs')
       while (!isDone(await session.info())) await this.pause(`the full sync of ${odd.address}`)
     } finally {
       session.close()
     }
-    this.repaired.push(odd)
   }
 
   private async withPrimary<T>(use: (session: Questioner) => Promise<T>): Promise<T> {

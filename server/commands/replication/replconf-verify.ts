@@ -4,6 +4,7 @@
  *   REPLCONF VERIFY-BEGIN ""                the number of a check; only on a primary
  *   REPLCONF VERIFY-RESULT number           its `Progress`, as JSON in Latin-1
  *   REPLCONF VERIFY-REPAIR "check run-id"   has that replica make a full sync; the offset of the order
+ *   REPLCONF VERIFY-REPAIRING ""            1 until that sync is complete, if it is in the standby site
  *   REPLCONF VERIFY-KEYS ""                 the keys behind this server's condition `data-differs`
  *   REPLCONF VERIFY-SENTINELS ""            the `KnownSentinel`s, as JSON in Latin-1
  */
@@ -31,6 +32,9 @@ const VERBS = {
       : 'NOPERM A repair is only for users who may run REPLICAOF'
     if (error === null) reply.integer(server.replicationLog.end)
     else reply.error(error)
+  },
+  REPAIRING({ node, reply }: NodeContext): void {
+    reply.integer(Number(node.verifier.checks.isRepairing))
   },
   KEYS({ node, reply }: NodeContext): void {
     reply.bulkText(node.verifier.loaded?.member.difference?.keys.join(', ') ?? '')

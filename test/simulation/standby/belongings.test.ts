@@ -87,11 +87,11 @@ test('users and shared settings reach both sites from either, and other directiv
   }
 })
 
-test('the active site compares its data without the standby', () => {
+test('the active site compares its data with the standby in the background', () => {
   const it = Pair.joined('quorum-writes receipt\nverify-interval 5')
   it.world.run(12_000)
   expect(it.east[0].node.verifier.loaded.isInDoubt).toBe(false)
-  expect(it.west.map(({ node }) => node.verifier.loaded)).toEqual([null, null, null])
+  expect(it.west.map(({ node }) => node.verifier.loaded.isInDoubt)).toEqual([false, false, false])
 })
 
 test.each(['base', 'incr'])('a standby server whose %s file is damaged gets the data again', kind => {
