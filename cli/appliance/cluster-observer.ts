@@ -263,7 +263,9 @@ export class ClusterObserver implements Observer {
       .filter(each => !isAdvisory(each))
       .filter(({ code, address }) => !TOLERATED.includes(code) && own.includes(address))
       .map(({ message }) => message.replace(/\.$/, ''))
-    const sets = view.shards.map(shard => shardRow(view, shard).quorumWrites)
+    // A former primary that is down looks like a shard of its own.
+    const shards = view.shards.filter(({ primary, slots }) => slots.length > 0 || heardFrom(primary) !== null)
+    const sets = shards.map(shard => shardRow(view, shard).quorumWrites)
     if (sets.some(set => set?.state === 'forming'))
       await this.use(cluster => adoptIfDue(cluster, view), signal)
     const modes = new Set(sets.map(set => set?.mode ?? 'no'))

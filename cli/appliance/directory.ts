@@ -20,6 +20,7 @@ import {
 import { basename, dirname, join, resolve } from 'node:path'
 import { restoreConfigFile } from '../../sentinel/io/damage.ts'
 import { trim } from '../../shared/bytes/ascii.ts'
+import { setAside } from '../../shared/io/disk/checked-files.ts'
 import { readEdited, systemReason } from '../../shared/io/disk/config-files.ts'
 import { realPath } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
@@ -179,9 +180,16 @@ function makeDirectory(path: string): void {
 }
 
 /** Before they are read. A lost one would be written anew, which its sentinel takes for an edit. */
-export function restoreSentinelConfigs(dataDirectory: string, warn: (text: string) => void): void {
+export function restoreConfigs(dataDirectory: string, warn: (text: string) => void): void {
   for (const { kind, configPath } of layout(USUAL, dataDirectory).nodes)
     if (kind === 'sentinel') restoreConfigFile(configPath, warn)
+  const nodes = keptLayout(dataDirectory).nodes.filter(({ configPath }) => existsSync(configPath))
+  const zeroed = nodes.filter(({ configPath }) => /\0{4}/.test(readEdited(configPath)))
+  for (const { kind, configPath } of zeroed) {
+    // The new file gets its passwords from another.
+    if (nodes.some(other => other.kind === kind && !zeroed.includes(other)))
+      setAside(configPath, 'it has zero bytes', 'It is written anew.', warn)
+  }
 }
 
 /** Writes the configuration files that do not exist yet; existing ones contain the state of earlier runs. */

@@ -15,6 +15,7 @@ import { Mistake } from '../mistake.ts'
 import type { Login } from '../tools/connect/address.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
+import { Absentees } from './absentees.ts'
 import { accessOf } from './access.ts'
 import { Attention } from './attention.ts'
 import { ClusterObserver } from './cluster-observer.ts'
@@ -59,7 +60,7 @@ export class Supervisor {
   private readonly restarts = new Set<NodeJS.Timeout>()
   private readonly returning = new Set<Node>()
   private readonly ending = new AbortController()
-  private failedStart: string | undefined
+  private readonly absent = new Absentees()
   /** Since when a node owes an answer. */
   private readonly askedAtMs = new Map<Node, number>()
   private readonly silent = new Set<Node>()
@@ -101,7 +102,9 @@ export class Supervisor {
     const limit = performance.now() + healthyWithinMs
     const why = await this.startNodes('server', limit, () => this.silentServers())
     if (why !== undefined || this.stopping) return why
-    this.halted = !(await this.observer.prepare(this.ending.signal, acceptsLoss))
+    // A cluster would take a node that is down for one that has lost its files.
+    if (this.absent.nodes.size === 0)
+      this.halted = !(await this.observer.prepare(this.ending.signal, acceptsLoss))
     if (this.halted) return 'A sync set has stopped.'
     const later = performance.now() + healthyWithinMs
     return (await this.startNodes('sentinel', later, () => this.problems())) ?? this.supervise()
@@ -191,7 +194,11 @@ export class Supervisor {
     for (const process of this.processes) {
       if (process.node.kind !== kind) continue
       process.onDeath = why => {
-        this.failedStart ??= `${process.node.name} ${why}; its log ends with:\n${process.lastWords(12)}`
+        const report = `${process.node.name} ${why}; its log ends with:\n${process.lastWords(12)}`
+        if (!this.absent.add(process.node, report)) return
+        console.log(`${report}\nTrying to go on without it.`)
+        process.onDeath = again => this.died(process, again)
+        this.died(process, why)
       }
       process.start()
     }
@@ -203,7 +210,8 @@ export class Supervisor {
     for (let end = limit; ; ) {
       await sleep(this.haltedFor > 0 || performance.now() > eagerUntil ? POLL_MS : START_POLL_MS)
       const problems = await look()
-      if (this.failedStart !== undefined || this.stopping || problems.length === 0) return this.failedStart
+      const { failure } = this.absent
+      if (failure !== undefined || this.stopping || problems.length === 0) return failure
       this.locked = this.probes.find(({ isLockedOut }) => isLockedOut)?.node
       if (this.halted || this.locked) return `Not healthy: ${problems.join(', ')}.`
       const later = performance.now() + afterLoadMs
@@ -215,12 +223,13 @@ export class Supervisor {
   }
 
   private async silentServers(): Promise<string[]> {
-    const servers = this.probes.filter(probe => probe.node.kind === 'server')
+    const servers = this.probes.filter(({ node }) => node.kind === 'server' && !this.absent.nodes.has(node))
     const views = await Promise.all(servers.map(askServer))
     return servers.filter((_, i) => views[i] === undefined).map(({ node }) => `${node.name} does not answer`)
   }
 
   private async problems(): Promise<string[]> {
+    const ofOthers = this.absent.nodes.size > 0 ? await this.absent.problems(this.probes) : null
     const {
       problems,
       mode,
@@ -231,9 +240,10 @@ export class Supervisor {
     this.hasRecord = hasRecord
     this.siteRole = siteRole
     this.mode = mode
-    this.haltedFor = isHalted ? this.haltedFor + 1 : 0
+    // The node that is down may have the latest data.
+    this.haltedFor = isHalted && ofOthers === null ? this.haltedFor + 1 : 0
     this.halted = this.haltedFor >= HALTED_LOOKS
-    return problems
+    return ofOthers ?? problems
   }
 
   /** One line per process. */
@@ -241,7 +251,7 @@ export class Supervisor {
     const ofNodes = this.processes.map(({ node, pid }) => [
       this.roleOf(node),
       `${host}:${node.port}`,
-      String(pid),
+      String(pid ?? '-'),
       `http://${host}:${node.controlPort}`,
       node.logPath,
     ])
@@ -249,6 +259,7 @@ export class Supervisor {
   }
 
   private roleOf(node: Node): string {
+    if (this.absent.nodes.has(node)) return 'failed'
     if (node.kind === 'sentinel') return 'sentinel'
     if (this.observer.isSpare(node)) return 'spare'
     if (!hasOwnPrimary(this.siteRole)) return this.siteRole!

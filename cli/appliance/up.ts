@@ -26,7 +26,7 @@ import {
   pageLink,
   removePid,
   resolveDirectory,
-  restoreSentinelConfigs,
+  restoreConfigs,
   supervisorPid,
   writeFirstConfigs,
 } from './directory.ts'
@@ -65,7 +65,7 @@ interface Given extends LoginFlags, DirectiveFlags, StandbyFlags {
 
 export async function up(given: Given, words: Words): Promise<void> {
   const dataDirectory = resolveDirectory(given.data, words)
-  restoreSentinelConfigs(dataDirectory, print)
+  restoreConfigs(dataDirectory, print)
   const settings = settingsOf(given, dataDirectory, words)
   aimHintsAt({ data: given.data, flags: [] })
   const model = modelOf(given, dataDirectory, settings.shards)

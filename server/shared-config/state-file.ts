@@ -36,10 +36,15 @@ export function aroundStamp(state: SavedState): Around {
 
 const WAY_OUT =
   'Remove it and its twin, and this server takes the shared users and settings from its data or its primary.'
+const FROM_THE_DATA =
+  'This server takes the shared users and settings from its data or its primary. They overrule any edit ' +
+  'of its files that has not spread yet.'
 
 export class StateFile extends CheckedFile {
   /** Whether the last save has failed. */
   hasFailed = false
+  /** The start has found no sound copy. */
+  isLost = false
 
   constructor(server: Server, files: Files, state: () => SavedState) {
     super(server, files, {
@@ -49,7 +54,7 @@ export class StateFile extends CheckedFile {
   }
 
   /**
-   * Null without the file; a text says why the server must not start.
+   * Null without the file, or if it is lost; a text says why the server must not start.
    * @throws FileError
    */
   load(): SavedState | null | string {
@@ -59,7 +64,10 @@ export class StateFile extends CheckedFile {
       return parseState(text) ?? `The state file ${pathOf(this.server)} is damaged. ${WAY_OUT}`
     } catch (error) {
       if (!(error instanceof BeyondRepair)) throw error
-      return `The state file ${error.message} ${WAY_OUT} ${HOW_TO_EDIT}`
+      if (!hasOtherSource(this.server)) return `The state file ${error.message} ${WAY_OUT} ${HOW_TO_EDIT}`
+      this.isLost = true
+      this.found(this.files.resolve(pathOf(this.server)), 'neither it nor its twin is sound', FROM_THE_DATA)
+      return null
     }
   }
 
@@ -70,6 +78,12 @@ export class StateFile extends CheckedFile {
       server.logger.warning(`Shared config: can't write ${pathOf(server)}: ${failure}. Trying again.`)
     this.hasFailed = failure !== null
   }
+}
+
+/** A save may be older than the last change of a password. */
+function hasOtherSource({ inCluster, store }: Server): boolean {
+  const hasPeers = inCluster || store.list('replicaof').length > 0 || store.text('deployment-id') !== ''
+  return hasPeers || store.bool('appendonly')
 }
 
 function pathOf({ store }: Server): string {

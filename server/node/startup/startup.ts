@@ -51,6 +51,8 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
     yield* listen(parts, ports)
     // With little data to load, the first clients need not get a LOADING error.
     const patience = ports.timers.after(FIRST_CLIENTS_WAIT_MS, () => sessions.welcome())
+    // Only the data knows which of the passwords in the configuration still hold.
+    if (parts.sharing?.state.file.isLost) patience.cancel()
     tellOfUnloaded(server, parts.persistence.aof.files, ports.files)
     parts.openJournal()
     if (hooks.beforeLoad !== undefined) check(yield* waitFor(hooks.beforeLoad))

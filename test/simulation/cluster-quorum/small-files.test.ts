@@ -84,19 +84,31 @@ describe.each(['nodes.conf', 'shared-config.state', 'backup.state'])('%s', name 
   })
 })
 
-test.each(['nodes.conf', 'shared-config.state'])(
-  'without a sound copy of %s, a start alone is refused',
-  name => {
-    const { it, server, disk, put } = scene()
-    const bad = flipped(disk.text(name), 3)
-    for (const each of it.servers) each.kill()
-    for (const file of [name, `${name}.twin`]) put(file, bad)
-    server.boot()
-    it.until(() => !server.isRunning)
-    expect([server.exitCode, disk.text(name)]).toEqual([1, bad])
-    expect(server.log.at(-1)).toMatch(new RegExp(`/${name} is damaged: it does not match .* on purpose`))
-  },
-)
+test('without a sound copy of nodes.conf, a start alone is refused', () => {
+  const name = 'nodes.conf'
+  const { it, server, disk, put } = scene()
+  const bad = flipped(disk.text(name), 3)
+  for (const each of it.servers) each.kill()
+  for (const file of [name, `${name}.twin`]) put(file, bad)
+  server.boot()
+  it.until(() => !server.isRunning)
+  expect([server.exitCode, disk.text(name)]).toEqual([1, bad])
+  expect(server.log.at(-1)).toMatch(new RegExp(`/${name} is damaged: it does not match .* on purpose`))
+})
+
+test('without a sound copy of shared-config.state, the data brings the users back before any client', () => {
+  const { it, server, disk, put, damage } = scene()
+  it.demand(server, 'CONFIG SET key-load-delay 200000', 'CONFIG REWRITE')
+  for (let n = 0; n < 5; n++) it.ask(it.servers[0], 'INCR b')
+  it.demand(server, 'ACL SETUSER default -config')
+  server.kill()
+  for (const end of ['', '.twin']) put(`shared-config.state${end}`, '\0'.repeat(500))
+  server.boot()
+  it.world.run(10)
+  expect(it.ask(server, 'CONFIG GET port')).toMatch(/^-NOPERM/)
+  expect(damage()).toEqual([1, 0])
+  expect(disk.text('shared-config.state.twin')).toContain('-config')
+})
 
 test('a node whose nodes.conf is removed with its data begins anew, as in Redis', () => {
   const { server, put, damage } = scene()

@@ -270,9 +270,10 @@ describe('files', () => {
     expect(answers).toEqual(['$5\r\nfalse', '$4\r\ntrue'])
   })
 
-  test('a damaged state file, or the lack of masterauth, stops the start', () => {
+  test('a damaged state file without another source, or the lack of masterauth, stops the start', () => {
     const { b, c } = scene()
     for (const end of ['', '.twin']) b.disk.install(`/shared-config.state${end}`, '{"entries":[')
+    b.disk.install(PROCESS.configFile, `${SHARED}\nappendonly no`)
     c.disk.install(PROCESS.configFile, `${SHARED}\nmasterauth ""`)
     for (const server of [b, c]) {
       server.kill()
