@@ -111,6 +111,8 @@ export function promote(facts: Facts, epoch: number, takesMinority: boolean, fre
 function force(facts: Facts, state: SiteState, takesMinority: boolean, fresh: string): Outcome {
   const { deployment, self, site } = facts
   const { record } = state
+  if (deployment === null && state.bid !== undefined)
+    return 'TRYAGAIN this server is elected, and waits until most voters have its data'
   if (deployment === null) return 'ERR this server has no record of its deployment'
   const peers = serversOf(facts, site).filter(({ role }) => role !== 'active')
   const up = [{ from: self, rank: rankOf(facts) }, ...peers]

@@ -166,6 +166,19 @@ describe('a standby', () => {
     expect(flushed.size).toBe(3)
   })
 
+  test('takes a repeated promotion while the others copy the only server that has synced', () => {
+    const it = behind()
+    it.demand(it.east[0], 'SET k later')
+    it.world.runUntil(() => it.west.some(isBack))
+    const first = it.west.find(isBack)
+    for (const each of it.east) each.kill()
+    it.world.network.slowLinks.set(first.host, { bytesPerMs: 1000, busyUntil: 0 })
+    it.world.run(2000)
+    it.order(first, 'PROMOTE')
+    it.order(it.leader(), 'PROMOTE')
+    expect(it.ask(it.primary(), 'GET k')).toContain('later')
+  })
+
   test('can be promoted when the active site dies, also with the server whose turn it was', () => {
     const it = behind()
     it.world.runUntil(() => it.west.some(hasFlushed))
