@@ -28,11 +28,8 @@ export class Reload implements OwnFiles {
     const { persistence, server } = this.context
     const { aof, saver } = persistence
     if (server.damage.withholdsData || !this.hasFiles) return true
-    if (aof.enabled) {
-      if (this.parts() !== null && !aof.suspect && !aof.files.repair.isDue) return true
-      const fails = aof.writeError !== null || !aof.rewriter.history.lastOk
-      return fails && server.store.bool('replica-ignore-disk-write-errors')
-    }
+    if (aof.enabled)
+      return (this.parts() !== null && !aof.suspect && !aof.files.repair.isDue) || this.ignoresFailure
     // A replica that follows although its saves fail has been told to.
     if (this.parts() !== null || (!saver.lastOk && !this.context.gates.diskStopsReplica())) return true
     if (this.asked.place !== this.place) {
@@ -64,6 +61,13 @@ export class Reload implements OwnFiles {
   private get hasFiles(): boolean {
     const { persistence } = this.context
     return persistence.aof.enabled || persistence.savesByItself()
+  }
+
+  /** The append only file cannot be written, and this replica is set to follow anyway. */
+  private get ignoresFailure(): boolean {
+    const { aof, server } = this.context.persistence
+    const fails = aof.writeError !== null || !aof.rewriter.history.lastOk
+    return fails && server.store.bool('replica-ignore-disk-write-errors')
   }
 
   private get place(): string {
@@ -108,7 +112,7 @@ export class Reload implements OwnFiles {
   private *attempt(): Task<Reloaded | null> {
     const { files, persistence, server, turns } = this.context
     const { aof } = persistence
-    yield* turns.until(() => !aof.files.busy && aof.waiting === 0)
+    yield* turns.until(() => !aof.files.busy && (aof.waiting <= 0 || this.ignoresFailure))
     const parts = this.parts()
     if (parts === null) return 'unusable'
     const totalBytes = parts.reduce((sum, { size }) => sum + size, 0)

@@ -118,6 +118,15 @@ test('the load brings back no old password, and tells subscribers nothing', () =
   expect(client.ask('PING')).toMatch(/^\*2\r\n\$4\r\npong/)
 })
 
+test('a replica that ignores its full disk does not wait for that after a failed sync', () => {
+  const it = trio('replica-ignore-disk-write-errors yes')
+  it.servers[1].disk.room = 0
+  const { primary, replicas } = syncing(it)
+  it.reset(primary)
+  it.world.runUntil(() => replicas[0].node.replication.linkUp())
+  expect(digestOf(replicas[0])).toBe(digestOf(primary))
+})
+
 test('damaged files are neither served nor replaced, until a full sync is whole', () => {
   const { it, primary, replicas } = syncing(trio())
   const [replica] = replicas
