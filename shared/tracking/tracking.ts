@@ -224,7 +224,7 @@ export class Tracking {
       mode.broken = true
       if (client.resp3) clients.queue(client, redirectionBroken(mode.redirect), true)
     } else if (target.resp3) clients.queue(target, invalidation(list), true)
-    else if (target !== client && target.has(clientState.subscribed))
+    else if (mode.redirect !== 0 && target.has(clientState.subscribed))
       clients.queue(target, messageOf(list), true)
   }
 }

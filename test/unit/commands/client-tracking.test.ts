@@ -67,3 +67,14 @@ test('SWAPDB counts as one flush, where Redis leaves the client with stale value
   room.say('CLIENT TRACKING ON', client)
   expect(room.raw(['SWAPDB', '0', '1'], client)).toBe('+OK\r\n>2\r\n$10\r\ninvalidate\r\n_\r\n')
 })
+
+test('a subscriber in RESP2 is told only if it has redirected to itself', () => {
+  const room = new ServerRoom()
+  const [told, plain] = [room.connect(), room.connect()]
+  room.say(`CLIENT TRACKING ON REDIRECT ${told.id} BCAST`, told)
+  room.say('CLIENT TRACKING ON BCAST', plain)
+  for (const each of [told, plain]) room.say('SUBSCRIBE __redis__:invalidate', each)
+  room.say('SET k 1')
+  room.engine.endTurn()
+  expect([room.heard(told), room.heard(plain)]).toEqual([message('*1\r\n$1\r\nk\r\n'), ''])
+})
