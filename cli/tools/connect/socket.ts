@@ -41,7 +41,9 @@ export async function openSocket(address: Address, { tls, timeoutMs, appliance }
       socket.destroy()
       reject(new Mistake(text))
     }
-    const noTls = (why: string) => `${where} does not seem to speak TLS (${why}); try without TLS.`
+    const noTls = (why: string) =>
+      `${where} does not seem to speak TLS (${why}); ` +
+      'use redis://, and none of --tls, --cacert, --cert, --sni and --insecure.'
     const cancel = deadline(timeoutMs, () => {
       const late = `no answer within ${timeoutMs / 1000} s`
       fail(connected ? noTls(late) : `Cannot connect to ${where}: ${late}.`)
@@ -51,9 +53,10 @@ export async function openSocket(address: Address, { tls, timeoutMs, appliance }
       const why = unknownHost ? 'the host name cannot be resolved' : failureOf(error)
       if (!connected) fail(`Cannot connect to ${where}: ${why}.`)
       else if (EXPIRED.test(error.message)) fail(expired(where, error))
-      else if (/WRONG_VERSION|PACKET_LENGTH|ECONNRESET/.test(error.code ?? '')) fail(noTls(why))
+      else if (/WRONG_VERSION|PACKET_LENGTH/.test(error.code ?? '')) fail(noTls(why))
+      else if (error.code === 'ECONNRESET') fail(`${noTls(why)} If it does, it may want --sni or --cert.`)
       else if (error.code?.startsWith('ERR_SSL')) fail(lost(where, true, false, error).message)
-      else fail(`The certificate of ${where} is not trusted (${why}); see --cacert and --sni.`)
+      else fail(`The certificate of ${where} is not trusted (${why}); ${trustAdvice(error.code ?? '')}.`)
     })
     socket.once('connect', () => {
       connected = true
@@ -65,11 +68,17 @@ export async function openSocket(address: Address, { tls, timeoutMs, appliance }
   })
 }
 
+function trustAdvice(code: string): string {
+  if (code.includes('ALTNAME')) return 'give a name that it has with --sni'
+  if (/SELF_SIGNED|ISSUER|SIGNATURE/.test(code)) return 'give the certificate of its CA with --cacert'
+  return 'only --insecure accepts it'
+}
+
 /** An alert is the other side's word about our certificate. */
 function expired(where: string, { message }: Error): string {
   const whose = message.includes('alert')
     ? `that of --cert, which ${where} refuses`
-    : `that of ${where}, or of its CA`
+    : `that of ${where}, or of its CA, which only --insecure accepts`
   return `A certificate has expired: ${whose}. ${CONDITIONS['certificate-expired'].remedy}`
 }
 
@@ -78,9 +87,11 @@ export function lost(where: string, secure: boolean, answered: boolean, error: E
   const why = error === null ? '' : ` (${failureOf(error)})`
   if (error !== null && EXPIRED.test(error.message)) return new Mistake(expired(where, error))
   if (answered) return new Mistake(`The connection to ${where} was lost${why}.`)
-  const hint = secure
-    ? 'it may want a client certificate that it trusts (--cert and --key)'
-    : 'if it expects TLS, use rediss:// or --tls'
+  const wants = [
+    ...(/unrecognized name/.test(why) ? [] : ['a client certificate that it trusts (--cert and --key)']),
+    ...(/certificate|unknown ca/.test(why) ? [] : ['to be asked for by its name (--sni)']),
+  ]
+  const hint = secure ? `it may want ${wants.join(', or ')}` : 'if it expects TLS, use rediss:// or --tls'
   return new Mistake(sentence(`${where} closed the connection without an answer${why}; ${hint}`))
 }
 
@@ -90,6 +101,6 @@ export function silent(where: string, ms: number): Mistake {
 
 export function notResp(where: string): Mistake {
   return new Mistake(
-    `${where} does not speak the Redis protocol; check the port, and whether it expects TLS.`,
+    `${where} does not speak the Redis protocol; check the port, and whether it expects TLS (rediss://).`,
   )
 }

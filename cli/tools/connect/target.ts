@@ -1,6 +1,7 @@
 /** What a tool talks to, and how: from its flags, its argument and the environment. */
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
+import { isIP } from 'node:net'
 import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls'
 import { failureOf } from '../../../shared/io/net/dial.ts'
 import { LocalAppliance } from '../../appliance/local.ts'
@@ -187,12 +188,16 @@ export function readTls(flags: TargetFlags, byScheme: boolean): ConnectionOption
   const { tls, cacert, cert, key, sni, insecure } = flags
   if (!(byScheme || tls || cacert || cert || key || sni || insecure)) return null
   if (key !== undefined && cert === undefined) throw new Mistake('--key needs --cert.')
+  if (isIP(sni ?? '') !== 0) throw new Mistake('--sni takes a host name, not an address.')
   const read = (path: string | undefined) =>
     path === undefined ? undefined : orCannot(`read ${path}`, () => readFileSync(path))
   const files = { ca: read(cacert), cert: read(cert), key: read(key ?? cert) }
-  if (files.ca !== undefined) usable(`${cacert} as a CA certificate`, () => new X509Certificate(files.ca!))
+  if (files.ca !== undefined)
+    usable(`${cacert} as a CA certificate (--cacert)`, () => new X509Certificate(files.ca!))
   return {
-    secureContext: usable(`${cert} with the key in ${key ?? cert}`, () => createSecureContext(files)),
+    secureContext: usable(`${cert} with the key in ${key ?? cert} (--cert and --key)`, () =>
+      createSecureContext(files),
+    ),
     rejectUnauthorized: insecure !== true,
     ...(sni === undefined ? {} : { servername: sni }),
     checkServerIdentity: cacert !== undefined && sni === undefined ? () => undefined : checkServerIdentity,

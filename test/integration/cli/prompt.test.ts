@@ -134,8 +134,8 @@ test('TLS, and each way to get it wrong', async () => {
     mistake('cli', '-p', server.port, '--tls', '-t', '0.5', 'ping'),
   ])
   const hints = [
-    'is not trusted',
-    'is not trusted',
+    'its CA with --cacert',
+    'a name that it has with --sni',
     'client certificate',
     'expects TLS',
     'not seem to speak TLS',
