@@ -4,13 +4,19 @@ import { detached } from '../tools/connect/values.ts'
 /** For a key whose database is not known. */
 export const ANY_DB = -1
 
-const BYTES_MAX = 32 * 1024 * 1024
-const ENTRY_BYTES = 64
+export const BYTES_MAX: number = 32 * 1024 * 1024
+export const ENTRY_BYTES = 64
 
 export class Changes {
   /** Something has changed that only a comparison of all keys finds. */
   needsSweep = false
+  wasFlushed = false
   needsDefinitions = false
+  /** Whether the feed tells of all writes, with their sizes. */
+  areComplete = false
+  /** The least that clients have written. */
+  writtenBytes = 0
+  lastWriteMs: number = performance.now()
   /** Why no more changes arrive. */
   failure: unknown = null
   size = 0
@@ -19,6 +25,11 @@ export class Changes {
 
   get isCrowded(): boolean {
     return this.bytes > BYTES_MAX / 2
+  }
+
+  noteWrite(bytes: number): void {
+    this.writtenBytes += bytes
+    this.lastWriteMs = performance.now()
   }
 
   add(db: number, key: string): void {

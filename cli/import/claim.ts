@@ -1,6 +1,7 @@
 /** One import at a time writes to a target: a forgotten one would undo what applications write later. */
 import { randomUUID } from 'node:crypto'
 import { Mistake } from '../mistake.ts'
+import { warn } from '../tools/output.ts'
 import type { Side } from './side.ts'
 
 /** Going on would destroy data, so the user is not told to repeat the command. */
@@ -12,7 +13,10 @@ const NAME = PREFIX + randomUUID()
 /** The claim is the name of a connection, so it ends with the process. Of two at once, one sees the other. */
 export async function claim(target: Side): Promise<void> {
   await target.askAll('CLIENT', 'SETNAME', NAME)
-  const clients = (await target.askAll('CLIENT', 'LIST')).join('\n').split('\n')
+  const lists = await target.askAll('CLIENT', 'LIST')
+  if (lists.some(list => typeof list !== 'string'))
+    warn('The target refuses CLIENT LIST; make sure that no other import writes to it.')
+  const clients = lists.join('\n').split('\n')
   const other = clients.find(line => line.includes(` name=${PREFIX}`) && !line.includes(NAME))
   if (other !== undefined)
     throw new Unsafe(`Another import writes to the target (${other.split(' ', 2).join(' ')}); end it first.`)

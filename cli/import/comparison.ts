@@ -47,7 +47,7 @@ export class Comparison extends Errand {
   }
 
   protected async inPieces(keys: readonly string[], isLarge: boolean): Promise<void> {
-    const { source, target, countsEntries } = this.route
+    const { source, target, countsEntries, portions } = this.route
     if (isLarge) {
       const [here, there] = await Promise.all(
         [source, target].map(side => side.askEach(this.db, ['EXISTS'], keys)),
@@ -57,7 +57,7 @@ export class Comparison extends Errand {
     const start = source.now
     const read = async (side: Side): Promise<ValueDigest[]> => {
       const digests = keys.map(key => new ValueDigest(key, start))
-      await runReaders(side, this.db, digests, { isLarge, countsEntries })
+      await runReaders(side, this.db, digests, { isLarge, countsEntries, pieceBytes: portions.pieceBytes })
       return digests
     }
     const [originals, copies] = await Promise.all([read(source), read(target)])

@@ -55,7 +55,12 @@ export class Copy extends Errand {
       for (const [key, error] of await route.write(full)) refused.getOrInsert(key, error)
     }
     const builders = keys.map(key => new Builder(key, words => batch.add(key, words)))
-    await runReaders(route.source, db, builders, { isLarge, countsEntries: route.countsEntries, afterStep })
+    await runReaders(route.source, db, builders, {
+      isLarge,
+      countsEntries: route.countsEntries,
+      pieceBytes: route.portions.pieceBytes,
+      afterStep,
+    })
     for (const { key, failure } of builders) {
       if (failure === TOO_LARGE.error) this.large.push(key)
       else if (failure !== null) faults.set(key, `not copied: ${failure}`)

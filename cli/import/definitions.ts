@@ -1,11 +1,12 @@
 /** What a server holds beside its keys: libraries of functions, and search indexes. */
 import { readable } from '../../shared/bytes/text.ts'
+import { linesOf } from '../tools/connect/fields.ts'
 import { errorIn, listIn, pairsIn, type Value } from '../tools/connect/values.ts'
 import { sentence } from '../tools/failure.ts'
 import type { StoredIndex } from '../tools/restore/indexes.ts'
 import { wordsOfIndex } from './described-index.ts'
 import type { Route } from './route.ts'
-import { brief, type Side } from './side.ts'
+import { brief, isLacking, type Side } from './side.ts'
 
 /** The requests that make each, by its name. */
 type Recipes = Map<string, StoredIndex['requests']>
@@ -14,14 +15,18 @@ export const UNTOLD =
   'FT.INFO does not tell aliases, dictionaries, PHONETIC, TEMPORARY, EPSILON and often EF_RUNTIME. They ' +
   'come only in a snapshot of replication and are not compared, so check them if the indexes use them.'
 
+async function lacks(side: Side, command: string): Promise<boolean> {
+  return isLacking(errorIn(await side.probe(0, command)) ?? '')
+}
+
 /** Or the error with which the server refuses to tell. */
-async function librariesOf(side: Side, shard: number): Promise<Recipes | string> {
-  const reply = await side.ask(shard, 0, 'FUNCTION', 'LIST', 'WITHCODE')
+export async function librariesOf(side: Side, shard: number): Promise<Recipes | string> {
+  const number = (await side.info(shard, 'memory')).number_of_libraries
+  if (number === '0') return new Map()
+  const reply = await side.probe(shard, 'FUNCTION', 'LIST', 'WITHCODE')
   const error = errorIn(reply)
-  if (error !== null) {
-    const number = (await side.infos('memory'))[shard]!.number_of_libraries
-    if (number === undefined ? error.startsWith('NOPERM') : number !== '0') return brief(error)
-  }
+  if (error !== null && !(number === undefined && isLacking(error) && (await lacks(side, 'FCALL'))))
+    return brief(error)
   const libraries = listIn<Value>(reply).map(pairsIn)
   return new Map(
     libraries.map(each => [
@@ -31,15 +36,29 @@ async function librariesOf(side: Side, shard: number): Promise<Recipes | string>
   )
 }
 
+/** FT._LIST is in `@admin`. INFO counts the indexes too, and that of Holdfast names them. */
+async function indexNames(side: Side): Promise<string[] | string> {
+  const reply = await side.probe(0, 'FT._LIST')
+  const error = errorIn(reply)
+  if (error === null) return listIn(reply)
+  const info = await side.info(0, 'search')
+  const number = info.search_number_of_indexes ?? (await side.info(0, 'modules')).search_number_of_indexes
+  const rows = linesOf(info, /^search_index_(.*)$/).filter(([, { docs }]) => docs !== undefined)
+  if (rows.length === Number(number)) return rows.map(([name]) => decodeURIComponent(name))
+  if (number === undefined && isLacking(error) && (await lacks(side, 'FT.INFO'))) return []
+  return brief(error) + (error.startsWith('NOPERM') ? '; give the user +FT._LIST' : '')
+}
+
 export async function indexesOf(side: Side): Promise<Recipes | string> {
-  const names = await side.ask(0, 0, 'FT._LIST')
-  if (errorIn(names)?.startsWith('NOPERM')) return errorIn(names)!
+  const names = await indexNames(side)
+  if (typeof names === 'string') return names
   const indexes: Recipes = new Map()
-  for (const name of listIn(names)) {
-    const info = await side.ask(0, 0, 'FT.INFO', name)
-    const synonyms = await side.ask(0, 0, 'FT.SYNDUMP', name)
+  for (const name of names) {
+    const info = await side.probe(0, 'FT.INFO', name)
+    const synonyms = await side.probe(0, 'FT.SYNDUMP', name)
     if (errorIn(info) !== null) return brief(errorIn(info)!)
-    if (errorIn(synonyms)?.startsWith('NOPERM')) return errorIn(synonyms)!
+    const error = errorIn(synonyms)
+    if (error !== null && !(isLacking(error) && (await lacks(side, 'FT.SYNUPDATE')))) return brief(error)
     const updates = Object.entries(pairsIn(synonyms)).flatMap(([word, groups]) =>
       listIn(groups).map(group => ['FT.SYNUPDATE', name, group, word]),
     )
@@ -90,12 +109,12 @@ export class Definitions {
       [...present]
         .filter(([name, old]) => (wanted.has(name) ? String(wanted.get(name)) !== String(old) : prunes))
         .map(([name]) => readable(`${wanted.has(name) ? 'overwrite' : 'delete'} the ${kind} ${name}`))
-    const libraries = recipesIn(await librariesOf(target, 0))
+    const libraries = this.ofTarget('functions', await librariesOf(target, 0)) ?? new Map()
     for (const [name, old] of libraries) if (this.spares(route, name, old)) libraries.delete(name)
-    const indexes = this.unread.has('indexes') ? new Map() : recipesIn(await indexesOf(target))
+    const indexes = this.unread.has('indexes') ? null : this.ofTarget('indexes', await indexesOf(target))
     return [
       ...lost('library', libraries, this.libraries, this.prunesLibraries(route)),
-      ...lost('index', indexes, this.indexes, !flags.merge),
+      ...lost('index', indexes ?? new Map(), this.indexes, !flags.merge),
     ]
   }
 
@@ -105,7 +124,9 @@ export class Definitions {
     await this.read(route)
     const prunes = this.prunesLibraries(route)
     for (const shard of target.sessions.keys()) {
-      const present = recipesIn(await librariesOf(target, shard))
+      if (!prunes && this.libraries.size === 0) break
+      const present = this.ofTarget('functions', await librariesOf(target, shard))
+      if (present === null) break
       for (const name of prunes ? present.keys() : [])
         if (!this.libraries.has(name)) await this.send(target, shard, name, [['FUNCTION', 'DELETE', name]])
       for (const [name, requests] of this.libraries) {
@@ -115,6 +136,13 @@ export class Definitions {
       }
     }
     if (!this.unread.has('indexes')) await this.carryIndexes(route)
+  }
+
+  /** Null if they are unknown. Notes the fault. */
+  private ofTarget(what: string, found: Recipes | string): Recipes | null {
+    if (typeof found !== 'string') return found
+    this.faults.push(sentence(`The ${what} of the target could not be read: ${found}`))
+    return null
   }
 
   private prunesLibraries({ flags, origin }: Route): boolean {
@@ -130,7 +158,8 @@ export class Definitions {
   }
 
   private async carryIndexes({ target, flags }: Route): Promise<void> {
-    const present = recipesIn(await indexesOf(target))
+    const present = this.ofTarget('indexes', await indexesOf(target))
+    if (present === null) return
     const both = (name: string, copies: Recipes): string =>
       JSON.stringify([this.indexes.get(name), copies.get(name)])
     const { 'FT.CREATE': stored = [], 'FT.DICTADD': dictionaries = [] } = Object.groupBy(
@@ -146,7 +175,8 @@ export class Definitions {
       const requests = [...(present.has(name) ? [['FT.DROPINDEX', name]] : []), ...(exact ?? described)]
       // The source may have altered an index since its snapshot, so that one is compared the next time.
       if (!(await this.send(target, 0, name, requests))) continue
-      const copies = recipesIn(await indexesOf(target))
+      const copies = this.ofTarget('indexes', await indexesOf(target))
+      if (copies === null) continue
       if (!exact || shapeOf(copies.get(name)) === shapeOf(described)) this.made.add(both(name, copies))
     }
     for (const { name, requests } of dictionaries) await this.send(target, 0, name, requests)

@@ -4,7 +4,7 @@
  */
 import type { Route } from './route.ts'
 import type { Side } from './side.ts'
-import { bySize, GROUP_BYTES, ROOM_BYTES, readWhole, roomToDump, type Whole } from './whole.ts'
+import { bySize, ROOM_BYTES, readWhole, roomToDump, sizesOf, type Whole } from './whole.ts'
 
 export type ReadWhole = (side: Side, keys: readonly string[]) => Promise<Whole[]>
 
@@ -27,9 +27,11 @@ export abstract class Errand {
     return this
   }
 
-  async runSmall(keys: readonly string[]): Promise<void> {
+  async runSmall(keys: readonly string[], knownSizes?: readonly number[]): Promise<void> {
     const { route, db } = this
-    const { groups, large } = await bySize(route.source, db, keys, route.bandwidth.portion(GROUP_BYTES))
+    const { groupBytes, largeBytes } = route.portions
+    const sizes = knownSizes ?? (await sizesOf(route.source, db, keys))
+    const { groups, large } = bySize(keys, sizes, route.origin.bandwidth.portion(groupBytes), largeBytes)
     this.large.push(...large)
     for (const group of groups) {
       const means = { dumps: route.dumps, usesMget: route.usesMget, room: ROOM_BYTES }
@@ -43,7 +45,7 @@ export abstract class Errand {
     const means = {
       dumps: true,
       usesMget: false,
-      room: route.dumps ? await roomToDump(route.source, db, key) : 0,
+      room: route.dumps ? await roomToDump(route.source, db, key, route.portions.streamBytes) : 0,
     }
     const rest =
       means.room > 0 ? await this.whole([key], (side, some) => readWhole(side, db, some, means)) : [key]

@@ -10,12 +10,23 @@ import type { Session } from '../tools/connect/session.ts'
 import { listIn, type Value } from '../tools/connect/values.ts'
 import { setting } from '../tools/restore/destination.ts'
 import { ANY_DB, type Changes } from './changes.ts'
+import { bytesOf } from './readers/reader.ts'
+import type { ShutdownWatch } from './replication.ts'
 
-const BEAT_MS = 1000
+/** A replica that is silent for longer counts as lagging. */
+const BEAT_MS = { log: 1000, notifications: 4000 }
+/** What the protocol adds to a word, and the shortest write to its key. */
+const FRAME_BYTES = { word: 6, write: 20 }
 
 /** Reads in the background until the connection ends. */
-function listen(session: Session, changes: Changes, beat: string[], hear: (message: Value[]) => void): void {
-  const timer = setInterval(() => session.send(beat), BEAT_MS)
+function listen(
+  session: Session,
+  changes: Changes,
+  beat: string[],
+  beatMs: number,
+  hear: (message: Value[]) => void,
+): void {
+  const timer = setInterval(() => session.send(beat), Math.min(beatMs, session.patienceMs / 3))
   const read = async (): Promise<never> => {
     for (;;) for (const message of await session.values()) hear(listIn<Value>(message))
   }
@@ -29,41 +40,49 @@ function listen(session: Session, changes: Changes, beat: string[], hear: (messa
 /** Returns what it follows by, in words. It changes no setting of the source. */
 export async function followNotifications(session: Session, changes: Changes): Promise<string> {
   const id = await session.textOf('CLIENT', 'ID')
-  const events = await setting(session, 'notify-keyspace-events')
   const tracks =
     (await session.errorOf('CLIENT', 'TRACKING', 'ON', 'REDIRECT', id, 'BCAST')) === null &&
     (await session.errorOf('SUBSCRIBE', '__redis__:invalidate')) === null
+  const events = tracks ? null : await setting(session, 'notify-keyspace-events')
   const isSubscribed = tracks || (await session.errorOf('PSUBSCRIBE', '__key*@*__:*')) === null
-  listen(session, changes, ['PING'], ([kind, , subject, detail]) => {
+  const hear = (db: number, key: string): void => {
+    changes.add(db, key)
+    changes.noteWrite(key.length + FRAME_BYTES.write)
+  }
+  listen(session, changes, ['PING'], BEAT_MS.notifications, ([kind, , subject, detail]) => {
     if (kind === 'message') {
-      if (subject === null) changes.needsSweep = true
-      for (const key of listIn(subject)) changes.add(ANY_DB, key)
+      if (subject === null) changes.wasFlushed = true
+      for (const key of listIn(subject)) hear(ANY_DB, key)
     } else if (kind === 'pmessage') {
       const [, form, db, rest] = /^__key(space|event)@(\d+)__:(.*)$/s.exec(String(subject)) ?? []
-      if (form !== undefined) changes.add(Number(db), form === 'space' ? rest! : String(detail))
+      if (form !== undefined) hear(Number(db), form === 'space' ? rest! : String(detail))
     }
   })
   if (tracks) return 'the notifications of CLIENT TRACKING'
-  if (!isSubscribed) return 'comparisons alone, because the source refuses notifications'
+  if (!isSubscribed) return 'slow comparisons alone, because the source refuses notifications'
   const areOn = /A/.test(events ?? '') && /[KE]/.test(events ?? '')
   if (areOn) return 'keyspace notifications'
   return 'keyspace notifications, which come only if you set notify-keyspace-events to EA at the source'
 }
 
 /** After the snapshot. It confirms no offset, so that no WAIT at the source takes the tool for a copy. */
-export async function followLog(session: Session, changes: Changes): Promise<void> {
+export async function followLog(session: Session, changes: Changes, watch: ShutdownWatch): Promise<void> {
   const commands = (await import('../tools/check/configuration.ts')).commandsOf('server')
   // A replica passes its primary's log on, which need not begin with SELECT.
   let db = ANY_DB
   session.patienceMs = Infinity
-  listen(session, changes, ['REPLCONF', 'ACK', '0'], message => {
+  changes.areComplete = true
+  listen(session, changes, ['REPLCONF', 'ACK', '0'], BEAT_MS.log, message => {
     const words = message as string[]
     const name = upperCase(words[0] ?? 'PING')
     if (name === 'SELECT') db = Number(words[1])
-    else if (/^(FLUSHALL|FLUSHDB|SWAPDB)$/.test(name)) changes.needsSweep = true
+    else if (name === 'REPLCONF') watch.suspect()
+    else if (/^FLUSH(ALL|DB)$/.test(name)) changes.wasFlushed = true
+    else if (name === 'SWAPDB') changes.needsSweep = true
     else if (/^(FUNCTION$|_?FT\.(?!SUG))/.test(name)) changes.needsDefinitions = true
     else if (name !== 'SPUBLISH' && words.length > 1) {
       const keys = keysOf(commands, words)
+      if (keys.length > 0) changes.noteWrite(bytesOf(words) + FRAME_BYTES.word * words.length)
       for (const key of keys) changes.add(db, key)
       const option =
         name === 'COPY' ? words.findLastIndex((word, at) => at > 2 && upperCase(word) === 'DB') : -1

@@ -1,27 +1,39 @@
 /**
  * `--follow`: copies the keys that change. Large ones have a loop of their own, so that they hold up no
- * others. A third loop compares all keys now and then, for the changes that nothing announces.
+ * others. All but the smallest wait in a backlog, which limits how much the source is read.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { count, warn } from '../tools/output.ts'
-import { isDraft } from './builder.ts'
+import { Backlog } from './backlog.ts'
 import { ANY_DB, Changes } from './changes.ts'
-import { Comparison } from './comparison.ts'
 import { Copy } from './copy.ts'
 import type { Definitions } from './definitions.ts'
-import { BATCH_KEYS, Faults, findStrays, walk } from './passes.ts'
+import { Faults } from './passes.ts'
 import type { Route } from './route.ts'
+import { Sweeper } from './sweeper.ts'
+import { sizesOf } from './whole.ts'
+import { WriteMeter } from './write-meter.ts'
 
-const IDLE_MS = 20
+const IDLE_MS = 50
 const LOOK_MS = 5000
 const WARNINGS_MAX = 64
-/** After a large key or a comparison, the source rests for so many times as long as that took. */
-const REST = { large: 2, sweep: 10 }
+/** How often a source that is written to is asked for its memory, libraries and indexes. */
+const SURVEY_MS = 60_000
+/** After a large key, the source rests for so many times as long as that took. */
+const REST = 2
+/** The shortest write pays for a key of this size. */
+const TINY_BYTES = 256
+/** Between two looks at the backlog, which sort it. */
+const BACKLOG_MS = { least: 250, perKey: 0.02 }
 
 export class Follower {
   private readonly route: Route
   private readonly changes: Changes
   private readonly definitions: Definitions
+  private readonly backlog = new Backlog()
+  private readonly meter: WriteMeter
+  private backlogDueMs = 0
+  private surveyedMs = performance.now()
   private readonly large = new Changes()
   /** The large key that is being copied. No newer value may be written before it. */
   private busy: [db: number, keys: string[]] | null = null
@@ -30,40 +42,42 @@ export class Follower {
   private readonly told = new Set<string>()
   private readonly failed = new AbortController()
   private readonly signal: AbortSignal
-  private copied = 0
+  private heard = 0
   private lastLine = ''
 
   constructor(route: Route, changes: Changes, definitions: Definitions, cutOver: AbortSignal) {
     this.route = route
     this.changes = changes
     this.definitions = definitions
+    this.meter = new WriteMeter(route.source, changes)
     this.signal = AbortSignal.any([cutOver, this.failed.signal])
   }
 
   /** Until the cut-over. */
   async run(): Promise<void> {
-    const { changes } = this
-    for (const db of await this.route.databases(this.route.source)) this.dbs.add(db)
+    const { route, changes, backlog } = this
+    for (const db of await route.databases(route.source)) this.dbs.add(db)
+    await this.meter.measure()
+    const isDue = (): boolean => backlog.size > 0 && performance.now() > this.backlogDueMs
     await Promise.all([
       this.repeat(
-        () => this.copySmall(),
-        () => changes.size === 0 && changes.failure === null,
+        () => (isDue() ? this.copyBacklog(changes.lastWriteMs) : this.sortChanges()),
+        () => changes.size === 0 && changes.failure === null && !isDue(),
       ),
       this.repeat(
         () => this.copyLarge(),
-        (ms, tookMs) => this.large.size === 0 || ms < REST.large * tookMs,
-      ),
-      this.repeat(
-        () => this.sweep(),
-        (ms, tookMs) => !changes.needsSweep && ms < LOOK_MS + REST.sweep * tookMs,
+        (ms, tookMs) => this.large.size === 0 || ms < REST * tookMs,
       ),
       this.repeat(
         () => this.look(),
         ms => !changes.needsDefinitions && ms < LOOK_MS,
       ),
+      new Sweeper(route, changes, this.signal).run(),
     ]).finally(() => this.failed.abort())
     // These are known to differ, so the comparison need not read them twice.
-    for (let left = Math.ceil(changes.size / BATCH_KEYS); left > 0; left--) await this.copySmall()
+    for (let left = changes.size; left > 0 && changes.size > 0; left -= route.batchKeys)
+      await this.sortChanges()
+    await this.copyBacklog(-Infinity)
     while (this.large.size > 0) await this.copyLarge()
   }
 
@@ -82,10 +96,12 @@ export class Follower {
     }
   }
 
-  private async copySmall(): Promise<void> {
-    const { route, changes, dbs } = this
+  /** Copies the tiny keys of a batch, and leaves the others to the backlog. */
+  private async sortChanges(): Promise<void> {
+    const { route, changes, dbs, backlog } = this
+    const { source } = route
     if (changes.failure !== null) throw changes.failure
-    const [named, keys] = changes.take(route.rate.portion(BATCH_KEYS))!
+    const [named, keys] = changes.take(route.batchKeys)!
     if (named === ANY_DB) for (const db of await route.databases(route.source)) dbs.add(db)
     else if ((route.origin.db ?? named) !== named) return
     else dbs.add(named)
@@ -93,45 +109,73 @@ export class Follower {
     for (const db of named === ANY_DB ? dbs : [named]) {
       // The key may have been in a database that is empty again, and the target's of that name be its own.
       const mayBeForeign = named === ANY_DB && route.flags.merge
-      const types = mayBeForeign ? await route.source.askEach(db, ['TYPE'], keys) : []
-      const busy = this.busy?.[0] === db ? this.busy[1][0] : undefined
-      const copy = new Copy(route, db)
-      await copy.runSmall(keys.filter((key, at) => key !== busy && types[at] !== 'none'))
-      for (const key of [...copy.large, ...keys.filter(key => key === busy)]) this.large.add(db, key)
-      this.tellFaults(db, copy)
+      const types = mayBeForeign ? await source.askEach(db, ['TYPE'], keys) : []
+      const own = keys.filter((_, at) => types[at] !== 'none')
+      const tiny = new Map<string, number>()
+      for (const [at, bytes] of (await sizesOf(source, db, own)).entries()) {
+        if (bytes <= TINY_BYTES) tiny.set(own[at]!, bytes)
+        else backlog.add(db, own[at]!, bytes, performance.now())
+      }
+      for (const key of tiny.keys()) backlog.delete(db, key)
+      await this.copySmall(db, [...tiny.keys()], tiny)
     }
-    this.copied += keys.length
+    this.heard += keys.length
+  }
+
+  private async copyBacklog(lastWriteMs: number): Promise<void> {
+    const { route, backlog } = this
+    backlog.earn(this.meter.take())
+    for (const [db, all] of Map.groupBy(backlog.take(performance.now(), lastWriteMs), ({ db }) => db))
+      while (all.length > 0) {
+        const some = all.splice(0, route.batchKeys)
+        const keys = some.map(({ key }) => key)
+        const paid = some.reduce((sum, { bytes }) => sum + bytes, route.source.traffic.receivedBytes)
+        await route.rate.spend(keys.length)
+        // The replies for a large key would be charged again.
+        const wasAlone = this.busy === null && this.large.size === 0
+        await this.copySmall(db, keys)
+        if (wasAlone) backlog.charge(route.source.traffic.receivedBytes - paid)
+      }
+    this.backlogDueMs = performance.now() + BACKLOG_MS.least + BACKLOG_MS.perKey * backlog.size
+  }
+
+  private async copySmall(db: number, keys: string[], sizes?: Map<string, number>): Promise<void> {
+    const busy = this.busy?.[0] === db ? this.busy[1][0] : undefined
+    const free = keys.filter(key => key !== busy)
+    const copy = new Copy(this.route, db)
+    await copy.runSmall(free, sizes && free.map(key => sizes.get(key)!))
+    for (const key of [...copy.large, ...keys.filter(key => key === busy)]) this.large.add(db, key)
+    this.tellFaults(db, copy)
   }
 
   private async copyLarge(): Promise<void> {
+    const { source } = this.route
     this.busy = this.large.take(1)!
     const [db, keys] = this.busy
+    const paid = (await sizesOf(source, db, keys))[0]! + source.traffic.receivedBytes
     this.tellFaults(db, await new Copy(this.route, db).run(keys))
+    this.backlog.charge(source.traffic.receivedBytes - paid)
     this.busy = null
   }
 
-  /** It writes nothing itself, and so cannot overtake the other loops. */
-  private async sweep(): Promise<void> {
-    const { route, changes, signal } = this
-    const note = async (db: number, keys: Iterable<string>): Promise<void> => {
-      while (changes.isCrowded && !signal.aborted) await sleep(IDLE_MS)
-      for (const key of keys) if (!isDraft(key)) changes.add(db, key)
-    }
-    changes.needsSweep = false
-    if (!route.flags.merge) await findStrays(route, { signal }, note)
-    await walk(route, route.source, { signal }, async (db, keys) =>
-      note(db, (await new Comparison(route, db).run(keys)).faults.keys()),
-    )
-  }
-
   private async look(): Promise<void> {
-    const { route, changes, definitions } = this
-    changes.needsDefinitions = false
+    const { route, changes, definitions, backlog, meter } = this
     await route.expectSteady()
-    await definitions.carry(route)
+    await meter.measure()
+    backlog.earn(meter.take())
+    backlog.fade()
+    if (changes.lastWriteMs > this.surveyedMs + SURVEY_MS) {
+      this.surveyedMs = performance.now()
+      changes.needsDefinitions ||= !changes.areComplete || definitions.faults.length > 0
+      await route.apportion(await route.source.infos('memory'))
+    }
+    if (changes.needsDefinitions) {
+      changes.needsDefinitions = false
+      await definitions.carry(route)
+    }
     for (const fault of definitions.faults) this.tellOnce(fault, fault)
-    const waiting = changes.size + this.large.size + (this.busy === null ? 0 : 1)
-    const line = `Following: ${count(this.copied, 'changed key')} copied, ${waiting} waiting.`
+    const waiting = changes.size + backlog.size + this.large.size + (this.busy === null ? 0 : 1)
+    const line = `Following: ${count(this.heard, 'changed key')}, ${waiting} waiting.`
     if (!route.flags.quiet && line !== this.lastLine) warn(line)
     this.lastLine = line
   }

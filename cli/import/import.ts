@@ -6,6 +6,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Mistake } from '../mistake.ts'
+import type { Fields } from '../tools/connect/fields.ts'
 import { readCertainTarget } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
 import { count, print, warn } from '../tools/output.ts'
@@ -17,7 +18,8 @@ import { followLog, followNotifications } from './feeds.ts'
 import type { ImportFlags } from './flags.ts'
 import { Follower } from './follower.ts'
 import { limitGarbage } from './garbage.ts'
-import { catchUp, copyAll, type Outcome, reconcile } from './passes.ts'
+import { leftBehind } from './left-behind.ts'
+import { catchUp, copyAll, evictedBetween, type Outcome, reconcile } from './passes.ts'
 import {
   contentsText,
   dryRun,
@@ -28,7 +30,7 @@ import {
   mayReplicate,
   methodText,
 } from './preflight.ts'
-import { download, load, NoSnapshot } from './replication.ts'
+import { download, load, NoSnapshot, ShutdownWatch } from './replication.ts'
 import { Route } from './route.ts'
 import { ShardFinder } from './shards.ts'
 import { Disturbed } from './side.ts'
@@ -65,6 +67,7 @@ class Import {
   private hasFollowed = false
   private disturbances = 0
   private deleted = 0
+  private firstInfos: Fields[] = []
   private announced: string | null = null
   /** Until `--replace` has deleted the target's own keys, their number says nothing about the source. */
   private copiedMax = Infinity
@@ -82,6 +85,7 @@ class Import {
     let route = new Route(this.source, this.finder, this.flags)
     try {
       await route.open()
+      this.firstInfos = route.sourceInfos
       await this.admit(route)
       if (this.flags.dryRun) return await dryRun(route, this.replicates)
       for (const signal of SIGNALS) process.on(signal, () => this.interrupt(signal))
@@ -99,6 +103,8 @@ class Import {
       }
     } finally {
       route[Symbol.dispose]()
+      this.source.close()
+      this.finder.close()
     }
   }
 
@@ -155,14 +161,20 @@ class Import {
     for (const destination of destinations) await destination.askForChunks()
     if (flags.follow && !this.cutOver.signal.aborted) await this.follow(route)
     else if (!flags.follow) await this.copy(route, null)
+    this.source.unfollow()
+    // Even these questions may make a full source evict, so they precede the comparison.
+    const behind = await leftBehind(route)
     for (let round = 1; ; round++) {
       const outcome = await reconcile(route, this.definitions, round === 1 ? 'Comparing' : 'Comparing again')
       this.deleted += outcome.deleted
       // If the source does not tell, only the next comparison finds a write behind the scan.
-      const isSettled = !(outcome.wasWritten ?? (round === 1 || outcome.mended + outcome.deleted > 0))
+      const isSettled =
+        !outcome.isEvicting && !(outcome.wasWritten ?? (round === 1 || outcome.mended + outcome.deleted > 0))
       if (isSettled && outcome.wasWritten === null)
         warn('The source does not tell whether it is written to. The result holds only without writers.')
-      if (isSettled || round === COMPARISONS_MAX) return this.conclude(route, outcome, isSettled)
+      if (!isSettled && round < COMPARISONS_MAX) continue
+      for (const line of behind) warn(line)
+      return this.conclude(route, outcome, isSettled)
     }
   }
 
@@ -174,11 +186,12 @@ class Import {
     const lacksIndexes = recipesIn(await indexesOf(source)).size > recipesIn(await indexesOf(target)).size
     const replicates = this.replicates && (isFresh || changes !== null || lacksIndexes)
     this.tell(`Importing from ${source.where} to ${target.where} by ${methodText(route, replicates)}.`)
-    for (const shard of replicates ? source.sessions.keys() : []) {
-      const session = await route.connect(shard)
+    for (const [shard, session] of (replicates ? await this.source.linkAll() : []).entries()) {
+      const watch = new ShutdownWatch(session, source.sessions[shard]!)
       using file = await download(route, session)
-      if (changes === null) route.hangUp(session)
-      else await followLog(session, changes)
+      watch.isReceiving = false
+      if (changes === null) this.source.hangUp(session)
+      else await followLog(session, changes, watch)
       this.isFresh = false
       if (isFresh || lacksIndexes) this.definitions.prefer(await load(route, file, isFresh))
     }
@@ -188,14 +201,21 @@ class Import {
   }
 
   private async follow(route: Route): Promise<void> {
-    const { isFresh, replicates } = this
-    const changes = new Changes()
-    let feed = 'the replication log'
-    for (const shard of replicates ? [] : route.source.sessions.keys())
-      feed = await followNotifications(await route.connect(shard), changes)
-    await this.copy(route, changes)
-    if (!isFresh) this.deleted += await catchUp(route)
-    warn(`Following by ${feed}.`)
+    const { replicates, source } = this
+    const copiesAll = this.isFresh && source.feed === null
+    if (source.feed === null) {
+      const feed = { name: 'the replication log', changes: new Changes() }
+      for (const session of replicates ? [] : await source.linkAll())
+        feed.name = await followNotifications(session, feed.changes)
+      if (!replicates) source.feed = feed
+      await this.copy(route, feed.changes)
+      source.feed = feed
+    } else await this.definitions.carry(route)
+    const { name, changes } = source.feed
+    this.isFresh = false
+    if (!copiesAll) this.deleted += await catchUp(route)
+    if (!this.hasFollowed) for (const line of await leftBehind(route)) this.tell(line)
+    warn(`Following by ${name}.`)
     if (!this.hasFollowed) explainFollowing(replicates)
     this.hasFollowed = true
     this.copiedMax = Infinity
@@ -205,9 +225,11 @@ class Import {
     })
   }
 
-  private async conclude(route: Route, { keys, kept, faults }: Outcome, isSettled: boolean): Promise<number> {
+  private async conclude(route: Route, outcome: Outcome, isSettled: boolean): Promise<number> {
+    const { keys, kept, faults, unseen } = outcome
     const { definitions, flags } = this
     const { destinations, source, target } = route
+    const evicted = evictedBetween(this.firstInfos, outcome.infos)
     for (const destination of destinations) await destination.secure()
     // From here on the target may be in use, and a repetition must not delete what its clients write.
     if (isSettled) await this.announcement.end(destinations, {})
@@ -215,8 +237,18 @@ class Import {
     if (this.deleted > 0) this.tell(`Deleted ${count(this.deleted, 'key')} that only the target had.`)
     if (kept > 0)
       warn(`Kept ${count(kept, 'key')} that only the target has; the source may have deleted some of them.`)
+    if (evicted > 0) warn(`The source has evicted ${count(evicted, 'key')} during the import.`)
+    for (const doubt of this.source.doubts)
+      warn(`The source does not tell ${doubt}; make sure that is not so.`)
     const lines = [...faults.lines, ...definitions.faults]
-    if (!isSettled) lines.push(`The source is still being written to; stop its writers, and ${this.again}.`)
+    if (outcome.isEvicting && !outcome.wasWritten)
+      lines.push(
+        `The source is still evicting keys; stop its clients or raise its maxmemory, and ${this.again}.`,
+      )
+    else if (!isSettled)
+      lines.push(`The source is still being written to; stop its writers, and ${this.again}.`)
+    else if (unseen > 0)
+      lines.push(`The source counts at least ${count(unseen, 'key')} more than its SCAN names.`)
     const sides = `${source.where} and ${target.where}`
     if (lines.length > 0)
       print(...lines, `Not equal: compared ${contentsText(keys, definitions)} on ${sides}.`)
@@ -248,7 +280,7 @@ function explainFollowing(replicates: boolean): void {
   if (!replicates)
     warn(
       'Notifications can be lost, and none tells of SWAPDB or of reads and acknowledgements in stream ' +
-        'groups. Such changes arrive only with the next comparison of all keys.',
+        'groups. Such changes may arrive only with the comparison at the cut-over.',
     )
   warn('Keys do not arrive in the order or the transactions of the source, so do not use the target yet.')
   warn('To cut over, stop the writers, press Ctrl-C or send SIGTERM, and wait for the comparison.')

@@ -13,12 +13,11 @@ import { Copy } from './copy.ts'
 import type { Definitions } from './definitions.ts'
 import type { Route } from './route.ts'
 import { Batch, brief, type Side } from './side.ts'
+import { ABSENT } from './whole.ts'
 
-export const BATCH_KEYS = 1000
-/** So many batches are under way, so that the source, the tool and the target all have work. */
-const BATCHES = 4
 /** A short comparison would fit between two writes. */
 const QUIET_MS = 3000
+const LATE_WALKS_MAX = 3
 
 type Visit = (db: number, keys: string[]) => Promise<unknown>
 
@@ -27,6 +26,8 @@ interface Manner {
   readonly label?: string
   /** Ends the walk early. */
   readonly signal?: AbortSignal
+  /** One batch of so many keys at a time, with a rest after each. */
+  readonly slowly?: { readonly keys: number; rest(): Promise<void> }
 }
 
 /** Keys by what is wrong with them. */
@@ -46,31 +47,33 @@ export class Faults {
 export async function walk(
   route: Route,
   side: Side,
-  { label, signal }: Manner,
+  { label, signal, slowly }: Manner,
   visit: Visit,
 ): Promise<number> {
-  const batches = side.scan(await route.databases(side), route.rate.portion(BATCH_KEYS))
-  const total = (route.origin.db === null && (await side.keyCount())) || null
+  const dbs = await route.databases(side)
+  const batches = side.scan(dbs, slowly?.keys ?? route.batchKeys)
+  const total = (label && (await side.keyCount(dbs))) || null
   const progress = label && !route.flags.quiet ? new Progress(label, total, n => count(n, 'key')) : null
   let done = 0
   const work = async (): Promise<void> => {
     for await (const [db, keys] of batches) {
       if (signal?.aborted) return
       await route.rate.spend(keys.length)
-      await visit(db, keys)
+      if (keys.length > 0) await visit(db, keys)
+      await slowly?.rest()
       done += keys.length
       progress?.advance(Math.min(done, total ?? done))
     }
   }
-  await Promise.all(Array.from({ length: BATCHES }, work)).finally(() => progress?.stop())
+  await Promise.all(Array.from({ length: slowly ? 1 : route.portions.batches }, work)).finally(() =>
+    progress?.stop(),
+  )
   return done
 }
 
 /** In the databases that the import is about. */
 export async function countKeys(route: Route, side: Side): Promise<number> {
-  let sum = 0
-  for (const db of await route.databases(side))
-    for (const shard of side.sessions.keys()) sum += Number(await side.ask(shard, db, 'DBSIZE'))
+  const sum = await side.keyCount(await route.databases(side))
   return Number.isNaN(sum) ? walk(route, side, {}, async () => {}) : sum
 }
 
@@ -84,11 +87,12 @@ export async function findStrays(route: Route, manner: Manner, visit: Visit): Pr
   await walk(route, target, manner, async (db, keys) => {
     if ((await source.whyNotDatabase(db)) !== null && !(await source.databases()).includes(db))
       return visit(db, keys)
-    if (!source.isCluster && (await source.ask(0, db, 'EXISTS', ...keys)) === String(keys.length)) return
-    const types = await source.askEach(db, ['TYPE'], keys)
+    const counts = !source.isCluster && !route.portions.isFull
+    if (counts && (await source.ask(0, db, 'EXISTS', ...keys)) === String(keys.length)) return
+    const expiries = await source.askEach(db, [source.expiryCommand], keys)
     const strays = keys.filter((key, at) => {
-      const error = errorIn(types[at])
-      if (error === null) return types[at] === 'none'
+      const error = errorIn(expiries[at])
+      if (error === null) return expiries[at] === ABSENT
       if (isDraft(key) || route.flags.merge) return true
       throw new Mistake(`The source does not tell whether it has a key of the target (${brief(error)}).`)
     })
@@ -105,11 +109,27 @@ export interface Outcome {
   readonly faults: Faults
   /** Whether clients have written to the source meanwhile; null if it does not tell. */
   wasWritten: boolean | null
+  /** Whether it has evicted keys that the target may still have. */
+  isEvicting: boolean
+  /** Its INFO at the end. */
+  infos: Fields[]
+  /** How many keys it counts beyond those that SCAN has named. */
+  unseen: number
 }
 
-async function deleteStrays(route: Route): Promise<Outcome> {
+async function deleteStrays(route: Route, faults = new Faults()): Promise<Outcome> {
   const { target, flags } = route
-  const outcome: Outcome = { keys: 0, mended: 0, deleted: 0, kept: 0, faults: new Faults(), wasWritten: null }
+  const outcome: Outcome = {
+    keys: 0,
+    mended: 0,
+    deleted: 0,
+    kept: 0,
+    faults,
+    wasWritten: null,
+    isEvicting: false,
+    infos: [],
+    unseen: 0,
+  }
   await findStrays(route, {}, async (db, keys) => {
     const batch = new Batch(target, db)
     for (const key of flags.merge ? keys.filter(isDraft) : keys) batch.add(key, ['UNLINK', key])
@@ -133,6 +153,7 @@ export async function catchUp(route: Route): Promise<number> {
 export async function reconcile(route: Route, definitions: Definitions, label: string): Promise<Outcome> {
   const { source } = route
   const before = await source.infos()
+  await route.apportion(before)
   await definitions.carry(route)
   const outcome = await deleteStrays(route)
   outcome.keys = await walk(route, source, { label }, async (db, keys) => {
@@ -145,14 +166,54 @@ export async function reconcile(route: Route, definitions: Definitions, label: s
       outcome.faults.add(db, key, copy.faults.get(key) ?? fault)
   })
   await sleep(QUIET_MS)
-  const written = (await source.infos()).map((after, shard) => wasWritten(before[shard]!, after))
-  outcome.wasWritten = written.includes(true) || (written.includes(null) ? null : false)
   await route.expectSteady()
+  outcome.unseen = (await lastingKeys(route)) - outcome.keys
+  await deleteLateStrays(route, before, outcome)
+  outcome.wasWritten = wasWritten(before, outcome.infos)
   return outcome
 }
 
+/** An eviction counts as no write, and no scan of the source finds it. The tool's reads may cause one. */
+async function deleteLateStrays(route: Route, before: Fields[], outcome: Outcome): Promise<void> {
+  const { source, target, flags } = route
+  const hasMore = !flags.merge && (await countKeys(route, target)) > (await countKeys(route, source))
+  for (let [walks, last] = [0, before]; ; walks++, last = outcome.infos) {
+    outcome.infos = await source.infos()
+    outcome.isEvicting = evictedBetween(last, outcome.infos) > 0
+    if (walks === LATE_WALKS_MAX || wasWritten(before, outcome.infos)) return
+    if (!outcome.isEvicting && !(hasMore && walks === 0)) return
+    const { deleted, kept } = await deleteStrays(route, outcome.faults)
+    outcome.deleted += deleted
+    outcome.kept = kept
+    outcome.keys = Math.min(outcome.keys, await countKeys(route, source))
+    await route.expectSteady()
+  }
+}
+
+/** The least that a scan of the source must name. INFO also counts keys that have expired. */
+async function lastingKeys({ source, origin }: Route): Promise<number> {
+  let sum = 0
+  for (const [db, { keys, expires, subexpiry, keys_with_volatile_items }] of (await source.keyspace()) ?? [])
+    if ((origin.db ?? Number(db)) === Number(db))
+      sum += Number(keys) - Number(expires) - Number(subexpiry ?? keys_with_volatile_items ?? 0)
+  return sum
+}
+
+export function evictedBetween(before: readonly Fields[], after: readonly Fields[]): number {
+  return after.reduce((sum, { run_id, evicted_keys }, shard) => {
+    const old = before[shard]
+    return sum + (run_id === old?.run_id ? Number(evicted_keys) - Number(old?.evicted_keys) || 0 : 0)
+  }, 0)
+}
+
+/** Between two replies of each shard to INFO; null if they do not tell. */
+export function wasWritten(before: readonly Fields[], after: readonly Fields[]): boolean | null {
+  const written = after.map((info, shard) => wasShardWritten(before[shard]!, info))
+  return written.includes(true) || (written.includes(null) ? null : false)
+}
+
 /** A primary does not count expired keys as changes, but a replica does. A save lowers the count. */
-function wasWritten(before: Fields, after: Fields): boolean | null {
+function wasShardWritten(before: Fields, after: Fields): boolean | null {
   const changes = Number(after.rdb_changes_since_last_save) - Number(before.rdb_changes_since_last_save)
   if (changes > 0 && after.role === 'master') return true
   const hasSaved =

@@ -3,13 +3,16 @@ import { storedForm } from '../../server/search/stored.ts'
 import { Mistake } from '../mistake.ts'
 import { isOurs } from '../tools/connect/fields.ts'
 import { errorIn } from '../tools/connect/values.ts'
-import { exitCodes, sentence } from '../tools/failure.ts'
+import { attempt, exitCodes, sentence } from '../tools/failure.ts'
 import { count, print, size, warn } from '../tools/output.ts'
 import { whyNoReplication } from '../tools/snapshot.ts'
 import { Unsafe } from './claim.ts'
 import { SKEW_MS } from './comparison.ts'
-import { Definitions, indexesOf, recipesIn, UNTOLD } from './definitions.ts'
+import { commandsFor, costLines, memoryWarnings } from './cost.ts'
+import { Definitions, indexesOf, librariesOf, UNTOLD } from './definitions.ts'
+import { leftBehind } from './left-behind.ts'
 import { countKeys, Faults, findStrays, walk } from './passes.ts'
+import { freeBytes } from './portions.ts'
 import { whyNotType } from './readers/run.ts'
 import type { Route } from './route.ts'
 import { brief } from './side.ts'
@@ -20,7 +23,15 @@ export async function holdingsOf({ destinations, target, origin }: Route): Promi
     const holdings = await destination.holdings()
     if (holdings !== null) return `The target ${destination.session.where} holds ${holdings}`
   }
-  return !origin.db && recipesIn(await indexesOf(target)).size > 0 ? 'The target holds search indexes' : null
+  const definitions = {
+    functions: origin.db === null ? await librariesOf(target, 0) : new Map(),
+    'search indexes': origin.db ? new Map() : await indexesOf(target),
+  }
+  for (const [what, found] of Object.entries(definitions)) {
+    if (typeof found === 'string') return `The target may hold ${what} (${found})`
+    if (found.size > 0) return `The target holds ${what}`
+  }
+  return null
 }
 
 /** Refuses what looks like swapped arguments. Returns the number of the source's keys. */
@@ -57,15 +68,13 @@ export async function expectFit(route: Route): Promise<void> {
   if (refusal !== null) throw new Mistake(sentence(`The source refused SCAN: ${brief(refusal)}`))
   for (const db of await route.databases(source))
     for (const side of [source, target]) await side.expectDatabase(db)
-  const others = origin.db === null ? [] : (await source.databases()).filter(db => db !== origin.db)
+  const all = origin.db === null ? [] : await attempt(source.databases())
+  if (all instanceof Mistake)
+    warn(`The URL names database ${origin.db}; whether others have keys is unknown.`)
+  const others = all instanceof Mistake ? [] : all.filter(db => db !== origin.db)
   if (others.length > 0)
     warn(`The URL names database ${origin.db}, so these are left out: ${others.join(', ')}.`)
-  if (
-    origin.db === null &&
-    sourceInfos[0]!.role === undefined &&
-    (await source.whyNotDatabase(1))?.startsWith('NOPERM')
-  )
-    throw new Mistake('The source refuses INFO and SELECT, so its databases are unknown; end its URL in /0.')
+  for (const line of memoryWarnings(route)) warn(line)
   const aheadMs = target.aheadMs - source.aheadMs
   if (Math.abs(aheadMs) > SKEW_MS) {
     const [how, when] = aheadMs > 0 ? ['ahead of', 'earlier'] : ['behind', 'later']
@@ -81,11 +90,22 @@ export async function expectFit(route: Route): Promise<void> {
 }
 
 export async function mayReplicate(route: Route): Promise<boolean> {
-  const { flags, source } = route
+  const { flags, source, origin, sourceInfos } = route
   if ((flags.method ?? 'replication') !== 'replication') return false
-  const session = await route.connect(0)
+  // The first replica makes a server keep a backlog, which counts towards its maxmemory.
+  const mayHarm = sourceInfos.some(
+    info =>
+      info.role === undefined ||
+      (info.repl_backlog_active !== '1' && freeBytes(info) < 2 * Number(info.repl_backlog_size)),
+  )
+  if (mayHarm && flags.method === undefined) {
+    if (!flags.quiet)
+      warn('The source may lack the memory for a replica; --method replication tries that anyway.')
+    return false
+  }
+  const session = await origin.link(0)
   const refusal = await whyNoReplication(session, source.major)
-  route.hangUp(session)
+  origin.hangUp(session)
   if (refusal !== null && !flags.quiet) warn(sentence(`The source refuses replication: ${refusal}`))
   return refusal === null
 }
@@ -105,11 +125,12 @@ export function contentsText(keys: number, { libraries, indexes }: Definitions):
 export async function dryRun(route: Route, replicates: boolean): Promise<number> {
   const { source, target, flags } = route
   const [definitions, faults] = [new Definitions(), new Faults()]
-  let [keys, strays] = [0, 0]
+  let [keys, strays, commands] = [0, 0, 0]
   const losses = await definitions.losses(route)
   await walk(route, source, { label: 'Checking' }, async (db, some) => {
     for (const [at, type] of (await source.askEach(db, ['TYPE'], some)).entries()) {
       if (type === 'none') continue
+      commands += commandsFor(route, String(type))
       const why = errorIn(type) ?? whyNotType(String(type), replicates || route.dumps)
       if (why === null) keys++
       else faults.add(db, some[at]!, `would be left out: ${brief(why)}`)
@@ -130,6 +151,8 @@ export async function dryRun(route: Route, replicates: boolean): Promise<number>
   const shared = (await countKeys(route, target)) - strays
   if (shared > 0) losses.unshift(`overwrite up to ${count(shared, 'key')} of the same name`)
   if (!flags.quiet) print(...losses.map(loss => `Would ${loss}.`))
+  if (!flags.quiet) print(...costLines(route, replicates, keys, commands))
+  for (const line of await leftBehind(route)) warn(line)
   print(...lines)
   return lines.length > 0 ? exitCodes.problems : exitCodes.ok
 }

@@ -1,8 +1,10 @@
 /** Copies the keys of a snapshot that the source sends as to a replica. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { ByteSlice } from '../../server/rdb/read/rdb-cursor.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { Mistake } from '../mistake.ts'
 import type { Session } from '../tools/connect/session.ts'
+import { attempt } from '../tools/failure.ts'
 import { temporaryFile } from '../tools/input-file.ts'
 import { warn } from '../tools/output.ts'
 import { withProgress } from '../tools/progress.ts'
@@ -11,21 +13,51 @@ import { isPaged } from '../tools/restore/destination.ts'
 import { indexesIn, type StoredIndex } from '../tools/restore/indexes.ts'
 import { announce, receiveSnapshot } from '../tools/snapshot.ts'
 import { Copy } from './copy.ts'
-import { BATCH_KEYS } from './passes.ts'
+import { BATCH_KEYS, GROUP_BYTES } from './portions.ts'
 import type { Route } from './route.ts'
-import { GROUP_BYTES, type Whole } from './whole.ts'
+import type { Whole } from './whole.ts'
 
 /** The snapshot cannot be had or read; the keys may be. */
 export class NoSnapshot extends Mistake {}
 
+const WATCH_MS = { snapshot: 500, log: 250 }
+
+/**
+ * A primary that shuts down holds its writers until each replica has confirmed the whole log. The tool
+ * confirms nothing, so it hangs up. The primary asks for offsets then, but also for WAIT; INFO tells which.
+ */
+export class ShutdownWatch {
+  /** Such a question would wait behind the snapshot. */
+  isReceiving = true
+  private isSuspected = false
+
+  /** It ends with the link. @param asker another connection to the same server */
+  constructor(link: Session, asker: Session) {
+    void attempt(this.watch(link, asker)).then(() => link.close())
+  }
+
+  suspect(): void {
+    this.isSuspected = true
+  }
+
+  private async watch(link: Session, asker: Session): Promise<void> {
+    while (link.isOpen) {
+      await sleep(this.isReceiving ? WATCH_MS.snapshot : WATCH_MS.log, null, { ref: false })
+      if (!this.isReceiving && !this.isSuspected) continue
+      this.isSuspected = false
+      if ((await asker.textOf('INFO', 'server')).includes('shutdown_in_milliseconds:')) return
+    }
+  }
+}
+
 /** To a file, so that a slow target does not prolong the source's save. */
-export async function download({ flags, bandwidth }: Route, session: Session): Promise<OpenFile> {
+export async function download({ flags, origin }: Route, session: Session): Promise<OpenFile> {
   return temporaryFile(`The snapshot of ${session.where}`, async sink => {
     await announce(session, flags.follow === true)
     session.send(['PSYNC', '?', '-1'])
     await receiveSnapshot(session, flags.quiet === true, bytes => {
       sink(bytes, bytes.length)
-      return bandwidth.spend(bytes.length)
+      return origin.bandwidth.spend(bytes.length)
     })
   }).catch((error: Mistake) => {
     throw new NoSnapshot(error.message)

@@ -2,15 +2,15 @@
 import { randomUUID } from 'node:crypto'
 import { Mistake } from '../mistake.ts'
 import { type Fields, listedReplicas } from '../tools/connect/fields.ts'
-import type { Session } from '../tools/connect/session.ts'
 import { errorIn, type Value } from '../tools/connect/values.ts'
-import { attempt, sentence } from '../tools/failure.ts'
+import { sentence } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import { Destination } from '../tools/restore/destination.ts'
 import { expectAnnounced } from './claim.ts'
 import type { ImportFlags } from './flags.ts'
 import { Pace } from './pace.ts'
-import { layoutOf, type ShardFinder } from './shards.ts'
+import { type Portions, portionsFor } from './portions.ts'
+import type { ShardFinder } from './shards.ts'
 import { type Batch, brief, Disturbed, Side } from './side.ts'
 import type { Source } from './source.ts'
 
@@ -23,11 +23,11 @@ export class Route implements Disposable {
   readonly origin: Source
   readonly flags: ImportFlags
   readonly rate: Pace
-  readonly bandwidth: Pace
   readonly destinations: Destination[] = []
   /** These are known after `open`. */
   source!: Side
   target!: Side
+  portions!: Portions
   sourceInfos: Fields[] = []
   /** Whether values travel as payloads of DUMP. */
   dumps = false
@@ -35,7 +35,6 @@ export class Route implements Disposable {
   /** The ID by which the target knows of the import. */
   announced: string | null = null
   private readonly finder: ShardFinder
-  private readonly sessions = new Set<Session>()
   private unconfirmedBytes = 0
 
   constructor(origin: Source, finder: ShardFinder, flags: ImportFlags) {
@@ -43,18 +42,14 @@ export class Route implements Disposable {
     this.finder = finder
     this.flags = flags
     this.rate = new Pace(flags.rate)
-    this.bandwidth = new Pace(flags.bandwidth)
   }
 
   async open(): Promise<void> {
     const { origin, finder, destinations } = this
-    const from = await origin.find()
-    for (const { address } of from) this.sessions.add(await origin.connect(address))
-    this.source = new Side(from, [...this.sessions], this.bandwidth)
+    this.source = await origin.open()
     const to = await finder.find()
     for (const { address, slots } of to) {
       const destination = await Destination.open(address, finder.target, slots)
-      this.sessions.add(destination.session)
       destinations.push(destination)
       destination.dbs = origin.db === null ? null : [origin.db]
     }
@@ -64,33 +59,35 @@ export class Route implements Disposable {
       new Pace(),
     )
     // Otherwise every key would count as just used when the source evicts.
-    await this.source.askAll('CLIENT', 'NO-TOUCH', 'ON')
-    this.sourceInfos = await this.currentInfos()
+    const replies = await this.source.askAll('CLIENT', 'NO-TOUCH', 'ON')
+    this.source.can.spareAccessTimes = replies.every(reply => reply === 'OK')
+    this.sourceInfos = await this.source.infos()
+    if (this.sourceInfos.some(info => info.shutdown_in_milliseconds !== undefined))
+      throw new Disturbed('The source is shutting down.')
+    await this.apportion(this.sourceInfos)
     await this.expectTwoSides()
     await Promise.all([this.source.examine(), this.target.examine()])
     this.dumps = this.source.can.dump && this.flags.method !== 'commands'
     this.countsEntries = this.source.major >= 7 && this.target.major >= 7
   }
 
+  async apportion(infos: readonly Fields[]): Promise<void> {
+    const { source } = this
+    const tellsSize = infos.every(info => info.used_memory !== undefined)
+    this.portions = portionsFor(infos, tellsSize ? 0 : await source.keyCount(await this.databases(source)))
+  }
+
+  get batchKeys(): number {
+    return this.rate.portion(this.portions.keys)
+  }
+
   get isBroken(): boolean {
-    return this.sessions.values().some(session => !session.isOpen)
+    return this.origin.isBroken || this.destinations.some(({ session }) => !session.isOpen)
   }
 
   /** A cluster takes several keys in a request only if they share a slot. */
   get usesMget(): boolean {
-    return !this.source.isCluster && !this.target.isCluster
-  }
-
-  /** Another connection to a shard of the source, which ends with the route. */
-  async connect(shard: number): Promise<Session> {
-    const session = await this.origin.connect(this.source.shards[shard]!.address)
-    this.sessions.add(session)
-    return session
-  }
-
-  hangUp(session: Session): void {
-    this.sessions.delete(session)
-    session.close()
+    return !this.source.isCluster && !this.target.isCluster && !(this.portions.isFull && this.dumps)
   }
 
   /** Those of a side that the import is about. */
@@ -122,24 +119,15 @@ export class Route implements Disposable {
     return refused
   }
 
-  /** A scan misses the keys of a slot that moves, and a former primary goes on answering. */
   async expectSteady(): Promise<void> {
-    await this.currentInfos()
+    await this.origin.expectSteady()
     await this.expectNoEvictions()
     await expectAnnounced(this.target, this.announced)
-    for (const [side, finder] of [
-      [this.source, this.origin],
-      [this.target, this.finder],
-    ] as const) {
-      const shards = await attempt(finder.find())
-      if (shards instanceof Mistake) throw new Disturbed(shards.message)
-      if (layoutOf(shards) !== layoutOf(side.shards))
-        throw new Disturbed(`The keys of ${side.where} have moved to another server.`)
-    }
+    await this.target.expectInPlace(this.finder)
   }
 
   [Symbol.dispose](): void {
-    for (const session of this.sessions) session.close()
+    for (const { session } of this.destinations) session.close()
   }
 
   private async expectNoEvictions(): Promise<Fields[]> {
@@ -155,20 +143,11 @@ export class Route implements Disposable {
     return infos
   }
 
-  private async currentInfos(): Promise<Fields[]> {
-    // Keys that have reached a node without slots would be in no scan.
-    if (this.source.isCluster && String(await this.source.askAll('CLUSTER', 'NODES')).includes('->-'))
-      throw new Disturbed('A slot of the source is being moved; that has to end first.')
-    const infos = await this.source.infos()
-    if (infos.every(info => info.master_link_status !== 'down')) return infos
-    throw new Disturbed('The source is a replica without a link to its primary, so its data may be old.')
-  }
-
   /** Addresses do not tell: a proxy, a sentinel and a replica all lead to the same data. */
   private async expectTwoSides(): Promise<void> {
     const name = `holdfast-import-${randomUUID()}`
-    await this.source.askAll('CLIENT', 'SETNAME', name)
     const ids = new Set(this.sourceInfos.flatMap(info => [info.run_id, info.master_replid]).filter(Boolean))
+    if (ids.size === 0) await this.source.askAll('CLIENT', 'SETNAME', name)
     const isSame =
       this.destinations.some(({ before }) => ids.has(before.run_id) || ids.has(before.master_replid)) ||
       this.source.where === this.target.where ||

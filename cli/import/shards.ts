@@ -1,15 +1,16 @@
 /** Finds the servers that hold the keys behind an address, with no more rights than an application has. */
 
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { addressOf } from '../../shared/io/net/look-up.ts'
 import { Mistake } from '../mistake.ts'
 import { expectOwnPrimary } from '../site/refusal.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
-import { parsePairs } from '../tools/connect/fields.ts'
-import { locate, NotASentinel } from '../tools/connect/locate.ts'
+import { addressIn, parseInfo, parsePairs } from '../tools/connect/fields.ts'
+import { askSentinel, choosePrimary, locate, NotASentinel } from '../tools/connect/locate.ts'
 import { Declined } from '../tools/connect/questioner.ts'
 import { Session } from '../tools/connect/session.ts'
 import type { Target } from '../tools/connect/target.ts'
-import { attempt, sentence } from '../tools/failure.ts'
+import { attempt } from '../tools/failure.ts'
 
 export interface Shard {
   readonly address: Address
@@ -24,6 +25,8 @@ export class ShardFinder {
   /** The nodes of a cluster at the last look: the one that the user has named may fail. */
   private known: Address[] = []
   private mustBeActive: boolean
+  /** To the sentinels that lead to the server; null without those. */
+  private sentinels: Session[] | null = null
 
   /** @param mustBeActive at the first look; a switch of the sites is then followed like a failover */
   constructor(target: Target, mustBeActive = false) {
@@ -43,6 +46,25 @@ export class ShardFinder {
     throw failure
   }
 
+  /**
+   * Whether the keys are no longer where `find` has found them. It asks on connections that are open, because
+   * a token may have expired for new ones.
+   * @param session to one of the shards
+   */
+  async haveMoved(shards: readonly Shard[], session: Session): Promise<boolean> {
+    if (shards[0]!.slots !== null) return layoutOf(await this.askNode(session)) !== layoutOf(shards)
+    if (this.sentinels === null) return false
+    const answers = await Promise.all(this.sentinels.map(each => attempt(askSentinel(each))))
+    const watchers = answers.flatMap(answer => (answer instanceof Mistake ? [] : [answer]))
+    if (watchers.length === 0 || watchers.length < answers.length)
+      return layoutOf(await this.find()) !== layoutOf(shards)
+    return addressText(addressIn(choosePrimary(watchers, this.target).row)) !== session.where
+  }
+
+  close(): void {
+    for (const session of this.sentinels ?? []) session.close()
+  }
+
   private async entries(): Promise<readonly Address[]> {
     if (this.known.length > 0) return this.known
     const located = await attempt(locate(this.target))
@@ -50,24 +72,31 @@ export class ShardFinder {
     if (located instanceof Mistake) throw located
     if (this.mustBeActive) expectOwnPrimary(located.through?.row['site-role'], 'Loading data')
     this.mustBeActive = false
+    if (located.through !== null) {
+      const { addresses, appliance } = this.target
+      const all = addresses.length > 0 ? addresses : (appliance?.entries ?? [])
+      const kind = this.target.sentinels || addresses.length !== 1 ? 'sentinel' : 'either'
+      const opened = await Promise.all(all.map(each => attempt(Session.open(each, kind, this.target))))
+      this.close()
+      this.sentinels = opened.filter(each => each instanceof Session)
+    }
     return [located.address]
   }
 
   private async ask(session: Session): Promise<Shard[]> {
     const { address, where } = session
-    const ranges = await session.request<Range[]>(['CLUSTER', 'SLOTS'])
-    if (ranges instanceof Declined) {
-      const isNode =
-        parsePairs(await session.request(['HELLO'])).mode === 'cluster' ||
-        (await session.textOf('INFO', 'cluster')).includes('cluster_enabled:1')
-      if (isNode) throw new Mistake(sentence(`${where} refused CLUSTER SLOTS: ${ranges.text}`))
-      const { addresses } = this.target
-      if (addresses.length > 1 && addresses.includes(address))
-        throw new Mistake(`${where} is neither a sentinel nor a node of a cluster; name one server.`)
-      return [{ address, slots: null }]
-    }
+    if (await isNode(session)) return this.askNode(session)
+    const { addresses } = this.target
+    if (addresses.length > 1 && addresses.includes(address))
+      throw new Mistake(`${where} is neither a sentinel nor a node of a cluster; name one server.`)
+    return [{ address, slots: null }]
+  }
+
+  private async askNode(session: Session): Promise<Shard[]> {
+    const { address, where } = session
+    const ranges = await session.ask<Range[]>('CLUSTER', 'SLOTS')
     const shards = new Map<string, Shard>()
-    const known = new Map([[where, address]])
+    const known = new Map([...this.known.slice(0, 1), address].map(each => [addressText(each), each]))
     for (const [first, last, ...nodes] of ranges.toSorted((a, b) => a[0] - b[0])) {
       const all = nodes.map(([host, port]) => ({ host: host || session.remoteIp || '127.0.0.1', port }))
       for (const each of all) known.set(addressText(each), each)
@@ -76,11 +105,34 @@ export class ShardFinder {
     }
     if (shards.values().reduce((sum, { slots }) => sum + slots!.size, 0) < SLOT_COUNT)
       throw new Mistake(`Some slots of the cluster of ${where} have no node.`)
-    this.known = [...known.values()]
-    return [...shards.values()]
+    const found = [...shards.values()]
+    // The addresses that it announces may lead to other servers from here.
+    const isHidden = found.length === 1 && (await isTunnel(session, found[0]!.address))
+    this.known = isHidden ? [address] : [...known.values()]
+    return isHidden ? [{ ...found[0]!, address }] : found
   }
 }
 
-export function layoutOf(shards: readonly Shard[]): string {
+async function isNode(session: Session): Promise<boolean> {
+  const { cluster_enabled } = parseInfo(await session.textOf('INFO', 'cluster'))
+  if (cluster_enabled !== undefined) return cluster_enabled === '1'
+  if (!((await session.request(['CLUSTER', 'SLOTS'])) instanceof Declined)) return true
+  const { mode } = parsePairs(await session.request(['HELLO']))
+  return mode ? mode === 'cluster' : (await session.textOf('EXISTS', 'a', 'b')).startsWith('CROSSSLOT')
+}
+
+/** Whether the session has reached the only primary, but not at the address which that announces. */
+async function isTunnel(session: Session, announced: Address): Promise<boolean> {
+  const { address, where, remoteIp } = session
+  if (addressText(announced) === where) return false
+  // Such a name may stand for any of the nodes.
+  const isSamePort = 'port' in address && 'port' in announced && address.port === announced.port
+  if (isSamePort && (await addressOf(announced.host).catch(() => null)) === remoteIp) return false
+  const error = await session.errorOf('EXISTS', 'a')
+  if (error === null || error.startsWith('MOVED')) return error === null
+  return parsePairs(await session.request(['HELLO'])).role === 'master'
+}
+
+function layoutOf(shards: readonly Shard[]): string {
   return shards.map(({ address, slots }) => `${addressText(address)} ${[...(slots ?? [])]}`).join()
 }

@@ -1,13 +1,14 @@
 /** The source or the target as one keyspace: a request goes to the shard and the database of its key. */
 import { randomUUID } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { keySlot, SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { Mistake } from '../mistake.ts'
-import { type Fields, keyCount, linesOf, parseInfo } from '../tools/connect/fields.ts'
+import { type Fields, linesOf, parseInfo } from '../tools/connect/fields.ts'
 import type { Session } from '../tools/connect/session.ts'
 import { errorIn, listIn, Pipeline, pairsIn, type Value } from '../tools/connect/values.ts'
-import { sentence } from '../tools/failure.ts'
+import { attempt, sentence } from '../tools/failure.ts'
 import type { Pace } from './pace.ts'
-import type { Shard } from './shards.ts'
+import type { Shard, ShardFinder } from './shards.ts'
 
 /** A failover, a move of slots or a lost connection: the import finds its servers again, and goes on. */
 export class Disturbed extends Mistake {}
@@ -15,6 +16,14 @@ export class Disturbed extends Mistake {}
 const PASSING = /^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|MASTERDOWN|READONLY|BUSY|NOREPLICAS|UNBLOCKED) /
 /** How many databases are tried on a server that does not list them. */
 const DATABASES_MAX = 1024
+/** The ways to say that there is no such database. */
+const NO_DATABASE = /out of range|invalid DB|not allowed|supported/i
+const PROBE = { tries: 3, pauseMs: 100 }
+
+/** Whether the server has no such command. Any other error leaves the answer unknown. */
+export function isLacking(error: string): boolean {
+  return /^ERR.*((unknown|unsupported) (sub)?command|command.* not (available|supported))/i.test(error)
+}
 
 /** An error without the arguments that it repeats. */
 export function brief(error: string): string {
@@ -37,6 +46,7 @@ export class Side {
     tellExpiryTime: false,
     expireFields: false,
     expireMembers: false,
+    spareAccessTimes: false,
   }
   /** The version of Redis that it claims; NaN if it does not tell. */
   major = Number.NaN
@@ -47,6 +57,8 @@ export class Side {
   private readonly selected: number[]
   private readonly usable = new Set([0])
   private paidBytes = 0
+  private commands = 0
+  private sentBytes = 0
 
   constructor(shards: readonly Shard[], sessions: readonly Session[], bandwidth: Pace) {
     this.shards = shards
@@ -62,25 +74,25 @@ export class Side {
     return Date.now() + this.aheadMs
   }
 
+  get traffic(): { commands: number; sentBytes: number; receivedBytes: number } {
+    return { commands: this.commands, sentBytes: this.sentBytes, receivedBytes: this.paidBytes }
+  }
+
   async examine(): Promise<void> {
     const key = randomUUID()
-    const refusal = async (...words: string[]) =>
-      errorIn(await this.ask(this.shardOf(key), 0, ...words)) ?? ''
+    const refusal = async (...words: string[]) => errorIn(await this.probe(this.shardOf(key), ...words)) ?? ''
     const allows = async (...words: string[]) => /^$|^NOPERM.* access /.test(await refusal(...words))
     this.can.dump = await allows('DUMP', key)
     this.can.measure = await allows('MEMORY', 'USAGE', key)
     this.can.tellExpiryTime = await allows('PEXPIRETIME', key)
-    this.can.expireFields = /^$|^NOPERM/.test(await refusal('HPEXPIRETIME', key, 'FIELDS', '1', ''))
-    this.can.expireMembers = /^$|^NOPERM/.test(await refusal('SPEXPIRETIME', key, 'MEMBERS', '1', ''))
-    const version =
-      (await this.infos('server'))[0]!.redis_version ?? pairsIn(await this.ask(0, 0, 'HELLO')).version
-    this.major = Number.parseInt(String(version), 10)
+    this.can.expireFields = !isLacking(await refusal('HPEXPIRETIME', key))
+    this.can.expireMembers = !isLacking(await refusal('SPEXPIRETIME', key))
     const before = Date.now()
-    const [seconds, micros] = listIn(await this.ask(0, 0, 'TIME'))
-    const time = seconds
-      ? 1e6 * Number(seconds) + Number(micros)
-      : (await this.infos('server'))[0]!.server_time_usec
-    const ms = Math.floor(Number(time) / 1000)
+    const { redis_version, server_time_usec } = (await this.infos('server'))[0]!
+    this.major = Number.parseInt(String(redis_version ?? pairsIn(await this.probe(0, 'HELLO')).version), 10)
+    const [seconds, micros] = server_time_usec ? [0, server_time_usec] : listIn(await this.probe(0, 'TIME'))
+    const time = 1e6 * Number(seconds) + Number(micros)
+    const ms = Math.floor(time / 1000)
     // The least difference that explains the answer, however late that came.
     this.aheadMs = ms - Math.min(Math.max(ms, before), Date.now()) || 0
   }
@@ -96,6 +108,8 @@ export class Side {
     const selecting =
       this.selected[shard] === db ? ['OK'] : session.exchange(new Pipeline().add(['SELECT', `${db}`]))
     this.selected[shard] = db
+    this.commands += requests.count
+    this.sentBytes += requests.length
     const [[selected], replies] = await Promise.all([selecting, session.exchange(requests, room)])
     for (const reply of replies) this.expectCalm(session, errorIn(reply))
     if (selected !== 'OK') throw new Disturbed(`${session.where} refused database ${db}.`)
@@ -109,8 +123,19 @@ export class Side {
     return (await this.exchange(shard, db, new Pipeline().add(words)))[0]!
   }
 
+  /** Asks again after an error that may pass. */
+  async probe(shard: number, ...words: string[]): Promise<Value> {
+    for (let tries = 1; ; tries++) {
+      const reply = await this.ask(shard, 0, ...words)
+      const error = errorIn(reply)
+      if (error === null || tries === PROBE.tries) return reply
+      if (isLacking(error) || /^NOPERM|wrong number of arg/.test(error)) return reply
+      await sleep(PROBE.pauseMs)
+    }
+  }
+
   askAll(...words: string[]): Promise<Value[]> {
-    return Promise.all(this.sessions.map((_, shard) => this.ask(shard, 0, ...words)))
+    return Promise.all(this.sessions.map((_, shard) => this.probe(shard, ...words)))
   }
 
   /** The reply to a command for each key. */
@@ -124,26 +149,56 @@ export class Side {
     return batch.send(room)
   }
 
-  /** Of each shard; empty where INFO is refused. */
-  async infos(...section: string[]): Promise<Fields[]> {
-    return (await this.askAll('INFO', ...section)).map(text =>
-      parseInfo(typeof text === 'string' ? text : ''),
-    )
+  /** Empty if INFO is refused. */
+  async info(shard: number, ...section: string[]): Promise<Fields> {
+    const text = await this.probe(shard, 'INFO', ...section)
+    return parseInfo(typeof text === 'string' ? text : '')
   }
 
-  async keyCount(): Promise<number> {
-    return (await this.infos('keyspace')).reduce((sum, info) => sum + keyCount(info), 0)
+  infos(...section: string[]): Promise<Fields[]> {
+    return Promise.all(this.sessions.map((_, shard) => this.info(shard, ...section)))
+  }
+
+  /** The lines of INFO for the databases of all shards; null if a shard does not tell. */
+  async keyspace(): Promise<[db: string, parts: Fields][] | null> {
+    const texts = await this.askAll('INFO', 'keyspace')
+    if (!texts.every(text => /^(# Keyspace|db\d+:)/m.test(String(text)))) return null
+    return texts.flatMap(text => linesOf(parseInfo(String(text)), /^db(\d+)$/))
+  }
+
+  /** In these databases; NaN if it does not tell. */
+  async keyCount(dbs: readonly number[]): Promise<number> {
+    const lines = (await this.keyspace()) ?? []
+    let sum = lines.reduce((sum, [db, { keys }]) => sum + (dbs.includes(Number(db)) ? Number(keys) : 0), 0)
+    for (const db of lines.length > 0 ? [] : dbs)
+      for (const shard of this.sessions.keys()) sum += Number(await this.ask(shard, db, 'DBSIZE'))
+    return sum
   }
 
   /** Those that may have keys. */
   async databases(): Promise<number[]> {
-    const infos = await this.infos('keyspace')
-    const found = new Set(infos.flatMap(info => linesOf(info, /^db(\d+)$/).map(([db]) => Number(db))))
+    const lines = await this.keyspace()
+    const found = new Set(lines?.map(([db]) => Number(db)))
     if (found.size > 0) return [...found].sort((a, b) => a - b)
-    for (let db = 0; db < DATABASES_MAX && (await this.whyNotDatabase(db)) === null; db++)
+    for (let db = 0; db < DATABASES_MAX; db++) {
+      const error = await this.whyNotDatabase(db)
+      if (error !== null) {
+        if (lines !== null || isLacking(error) || NO_DATABASE.test(error)) break
+        throw new Mistake(
+          `${this.where} refuses INFO and SELECT (${brief(error)}), so its databases are unknown; ` +
+            'a source URL that ends in /0 copies only database 0.',
+        )
+      }
       for (const shard of this.sessions.keys())
         if ((await this.ask(shard, db, 'DBSIZE')) !== '0') found.add(db)
+    }
     return [...found]
+  }
+
+  async expectInPlace(finder: ShardFinder): Promise<void> {
+    const moved = await attempt(finder.haveMoved(this.shards, this.sessions[0]!))
+    if (moved instanceof Mistake) throw new Disturbed(moved.message)
+    if (moved) throw new Disturbed(`The keys of ${this.where} have moved to another server.`)
   }
 
   async expectDatabase(db: number): Promise<void> {
@@ -189,7 +244,7 @@ export class Side {
           if (!Array.isArray(reply))
             throw new Mistake(sentence(`${where} refused SCAN: ${brief(errorIn(reply) ?? '')}`))
           cursor = reply[0] as string
-          if (listIn(reply[1]).length > 0) yield [db, listIn(reply[1])]
+          yield [db, listIn(reply[1])]
         } while (cursor !== '0')
       }
   }

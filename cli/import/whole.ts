@@ -3,21 +3,19 @@
  * source and fill its memory.
  */
 import { constants } from 'node:buffer'
-import { listIn, Pipeline, TOO_LARGE } from '../tools/connect/values.ts'
+import { errorIn, listIn, Pipeline, TOO_LARGE, type Value } from '../tools/connect/values.ts'
+import { GROUP_BYTES } from './portions.ts'
 import { Batch, type Side } from './side.ts'
 
 /** The replies of PEXPIRETIME that are no time. */
 export const NEVER = '-1'
 export const ABSENT = '-2'
 
-/** The most that is asked for at once, by the source's estimate. */
-export const GROUP_BYTES: number = 2 * 1024 * 1024
 /** The most that is kept of the replies, should that estimate be wrong. */
 export const ROOM_BYTES: number = 8 * 1024 * 1024
-/** Commands do not tell all about a stream, so it is dumped up to this size. */
-const STREAM_BYTES = 16 * 1024 * 1024
-/** A guess, for a source without MEMORY USAGE. */
+/** Guesses, for a source without MEMORY USAGE. */
 const ELEMENT_BYTES = 100
+const OTHER_TYPE_BYTES = 4096
 
 const LENGTHS = new Map(
   Object.entries({
@@ -78,25 +76,33 @@ export async function readWhole(
   return all
 }
 
-async function sizesOf(side: Side, db: number, keys: readonly string[]): Promise<number[]> {
-  if (side.can.measure) return (await side.askEach(db, ['MEMORY', 'USAGE'], keys)).map(n => Number(n) || 0)
+/** A key of unknown size may be large, unless it cannot be read at all. */
+function sizeIn(reply: Value, unit = 1): number {
+  const error = errorIn(reply)
+  return error === null ? Number(reply) * unit : /^(NOPERM|WRONGTYPE)/.test(error) ? 0 : GROUP_BYTES + 1
+}
+
+export async function sizesOf(side: Side, db: number, keys: readonly string[]): Promise<number[]> {
+  if (side.can.measure) return (await side.askEach(db, ['MEMORY', 'USAGE'], keys)).map(n => sizeIn(n))
   const types = await side.askEach(db, ['TYPE'], keys)
   const batch = new Batch(side, db)
   for (const [at, key] of keys.entries()) batch.add(key, [LENGTHS.get(String(types[at])) ?? 'EXISTS', key])
-  return (await batch.send()).map((n, at) => (Number(n) || 0) * (types[at] === 'string' ? 1 : ELEMENT_BYTES))
+  const unitOf = (type: string) =>
+    type === 'string' ? 1 : LENGTHS.has(type) ? ELEMENT_BYTES : OTHER_TYPE_BYTES
+  return (await batch.send()).map((n, at) => sizeIn(n, unitOf(String(types[at]))))
 }
 
 /** Groups of up to `groupBytes`, and the keys that are read alone. */
-export async function bySize(
-  side: Side,
-  db: number,
+export function bySize(
   keys: readonly string[],
+  sizes: readonly number[],
   groupBytes: number,
-): Promise<{ groups: string[][]; large: string[] }> {
+  largeBytes: number,
+): { groups: string[][]; large: string[] } {
   const [groups, large]: [string[][], string[]] = [[], []]
   let room = -1
-  for (const [at, size] of (await sizesOf(side, db, keys)).entries()) {
-    if (size > GROUP_BYTES) {
+  for (const [at, size] of sizes.entries()) {
+    if (size > largeBytes) {
       large.push(keys[at]!)
       continue
     }
@@ -111,8 +117,8 @@ export async function bySize(
 }
 
 /** How large the DUMP of a large key may be; 0 if it is better read in pieces. */
-export async function roomToDump(side: Side, db: number, key: string): Promise<number> {
+export async function roomToDump(side: Side, db: number, key: string, streamBytes: number): Promise<number> {
   const type = String((await side.askEach(db, ['TYPE'], [key]))[0])
-  if (type === 'stream') return (await sizesOf(side, db, [key]))[0]! > STREAM_BYTES ? 0 : STREAM_BYTES
+  if (type === 'stream') return (await sizesOf(side, db, [key]))[0]! > streamBytes ? 0 : streamBytes
   return LENGTHS.has(type) || type === 'array' ? 0 : constants.MAX_STRING_LENGTH - ROOM_BYTES
 }

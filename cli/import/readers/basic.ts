@@ -1,11 +1,11 @@
 /** The readers of strings, lists, sets, sorted sets and hashes. */
-import { ask, type Context, doubleText, PIECE_BYTES, pages, type Reading, Unreadable } from './reader.ts'
+import { ask, type Context, doubleText, pages, type Reading, Unreadable } from './reader.ts'
 
-export function* readString({ key, out }: Context): Reading {
-  for (let at = 0; ; at += PIECE_BYTES) {
-    const piece = yield* ask('GETRANGE', key, String(at), String(at + PIECE_BYTES - 1))
+export function* readString({ key, out, portion }: Context): Reading {
+  for (let at = 0; ; at += portion.bytes) {
+    const piece = yield* ask('GETRANGE', key, String(at), String(at + portion.bytes - 1))
     out.bytes(piece)
-    if (piece.length < PIECE_BYTES) return
+    if (piece.length < portion.bytes) return
   }
 }
 

@@ -40,19 +40,20 @@ export type Reader = (context: Context) => Reading
 /** The value cannot be read; the message is a clause. */
 export class Unreadable extends Error {}
 
-export const PIECE_BYTES: number = 256 * 1024
 const COUNT_MAX = 2048
 
-/** How many elements to ask for, so that a reply has about PIECE_BYTES. */
+/** How many elements to ask for, so that a reply has about `bytes`. */
 export class Portion {
+  readonly bytes: number
   count: number
 
-  constructor(isLarge: boolean) {
+  constructor(isLarge: boolean, bytes: number) {
+    this.bytes = bytes
     this.count = isLarge ? 2 : 512
   }
 
   adapt(reply: Value): void {
-    const factor = Math.min(4, PIECE_BYTES / (1 + bytesOf(reply)))
+    const factor = Math.min(4, this.bytes / (1 + bytesOf(reply)))
     this.count = Math.min(COUNT_MAX, Math.ceil(this.count * factor))
   }
 }

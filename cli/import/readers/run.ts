@@ -35,6 +35,7 @@ export interface Receiver extends Output {
 interface Options {
   readonly isLarge: boolean
   readonly countsEntries: boolean
+  readonly pieceBytes: number
   afterStep?(): Promise<void>
 }
 
@@ -57,7 +58,7 @@ export async function runReaders(
   side: Side,
   db: number,
   receivers: readonly Receiver[],
-  { isLarge, countsEntries, afterStep }: Options,
+  { isLarge, countsEntries, pieceBytes, afterStep }: Options,
 ): Promise<void> {
   const hasTimedFields = await side.hasTimedFields(db)
   const hasTimedMembers = side.can.expireMembers
@@ -65,7 +66,7 @@ export async function runReaders(
     const context = {
       key: out.key,
       out,
-      portion: new Portion(isLarge),
+      portion: new Portion(isLarge, pieceBytes),
       hasTimedFields,
       hasTimedMembers,
       countsEntries,

@@ -26,7 +26,7 @@ export interface Located {
 /** The process is a server. */
 export class NotASentinel extends Mistake {}
 
-async function askSentinel(session: Session): Promise<Watcher> {
+export async function askSentinel(session: Session): Promise<Watcher> {
   const reply = await session.request(['SENTINEL', 'MASTERS'])
   if (!(reply instanceof Declined)) return { address: session.address, primaries: parseRows(reply) }
   if (!reply.text.startsWith('ERR unknown command')) {

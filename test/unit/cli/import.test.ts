@@ -1,5 +1,6 @@
 /* The parts of `holdfast import` that need no server. */
 import { expect, test } from 'vitest'
+import { Backlog } from '../../../cli/import/backlog.ts'
 import { Changes } from '../../../cli/import/changes.ts'
 import { ValueDigest } from '../../../cli/import/digests.ts'
 import { TOO_LARGE, ValueParser } from '../../../cli/tools/connect/values.ts'
@@ -38,6 +39,30 @@ test('the digest of a hash ignores order, pieces and expired fields, and nothing
   expect(digest(0, [['a', '1'], ['5000']])).not.toBe(digest(0, [['a', '1'], ['5001']]))
   expect(digest(5000, [['a', '1'], ['5000']], [['b', '2']])).toBe(digest(5000, [['b', '2']]))
   expect(digest(5000, [['a', '1'], ['5000']])).toBe('')
+})
+
+test('a busy key is read as often as writes pay for, and no size shuts out another', () => {
+  const backlog = new Backlog()
+  const sizes = { session: 2000, queue: 300_000, huge: 1e9 }
+  const reads = { session: 0, queue: 0, huge: 0 }
+  for (let ms = 0; ms < 600_000; ms += 100) {
+    for (const [key, bytes] of Object.entries(sizes)) backlog.add(0, key, bytes, ms)
+    backlog.earn(100)
+    for (const { key } of backlog.take(ms, ms)) reads[key]++
+  }
+  expect(reads.session * sizes.session + reads.queue * sizes.queue).toBeLessThan(11 * 600_000)
+  expect([reads.session > 100, reads.queue > 1, reads.huge]).toEqual([true, true, 0])
+})
+
+test('all keys are read when the writers have stopped, but not in each pause of a slow one', () => {
+  const backlog = new Backlog()
+  const readAt: number[] = []
+  for (let second = 0; second < 1000; second++) {
+    const lastWrite = Math.min(800, second - (second % 8))
+    if (second === lastWrite) backlog.add(0, 'huge', 1e9, 1000 * second)
+    if (backlog.take(1000 * second, 1000 * lastWrite).length > 0) readAt.push(second)
+  }
+  expect(readAt).toEqual([5, 810])
 })
 
 test('databases take turns, and changes that do not fit call for a comparison', () => {
