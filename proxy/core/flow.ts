@@ -51,7 +51,7 @@ export class Flow implements Holder {
 
   /** The most bytes of a reply that are held back until it is whole. */
   get room(): number {
-    return this.budget.isTight ? WINDOW : RECORDED_REPLY_MAX
+    return this.budget.isTight ? WINDOW / 4 : RECORDED_REPLY_MAX
   }
 
   private count(bytes = this.requests.heldBytes + this.replies.bytes.length + this.client.pending()): void {

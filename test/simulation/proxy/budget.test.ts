@@ -1,5 +1,5 @@
 /* Load on a full cache, with a budget of 1 MiB: it costs no key, and closes only who cannot wait. */
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { request, VirtualClient } from '../world/client.ts'
 import { start } from './start.ts'
 
@@ -25,7 +25,7 @@ function startCache(way: string, hotBytes: number, budget = '1mb', config = '') 
     peak: 0,
     crowd: (length: number, ...lines: string[]) =>
       Array.from({ length }, () => {
-        const client = new VirtualClient(world, way === 'directly' ? servers[0].host : it.proxy.host)
+        const client = new VirtualClient(world, way === 'at the primary' ? servers[0].host : it.proxy.host)
         for (const line of ['PING', ...lines]) client.ask(line)
         return client
       }),
@@ -52,13 +52,13 @@ function expectOnly(lists: string[], replies: string[]): void {
   expect(lists.map(list => list === replies.join() || list.slice(0, 80))).toEqual([true])
 }
 
-describe.each(['through the proxy', 'directly'])('%s', way => {
+for (const way of ['through the proxy', 'at the primary']) {
   test.each([
-    [30_000, Array(8).fill('GET hot')],
-    [200_000, ['GET hot']],
-    [200_000, ['GETEX hot EX 999']],
-    [200_000, ["EVAL return(redis.call('GET','hot')) 0"]],
-  ])('a stampede on %i bytes stays within the budget: %j', (bytes, lines) => {
+    ['pipelines', 30_000, Array(8).fill('GET hot')],
+    ['GET', 200_000, ['GET hot']],
+    ['GETEX', 200_000, ['GETEX hot EX 999']],
+    ['scripts', 200_000, ["EVAL return(redis.call('GET','hot')) 0"]],
+  ])(`a stampede of %s ${way} stays within the budget`, (_, bytes, lines) => {
     const it = startCache(way, bytes)
     const clients = it.crowd(40)
     for (const client of clients) for (const line of lines) client.send(line)
@@ -67,7 +67,7 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
     expect(it.peak).toBeLessThan(1.5 * MIB)
   })
 
-  test('readers of one value share it, each as it was at its request', () => {
+  test(`readers of one value ${way} share it, each as it was at its request`, () => {
     const it = startCache(way, 1_000_000, '8mb')
     const [early, late] = [it.crowd(12), it.crowd(3)]
     for (const clients of [early, late]) {
@@ -87,7 +87,7 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
   test.each([
     [3, 100_000],
     [100, 2000],
-  ])('a publisher of %i messages of %i bytes waits for its subscribers', (length, bytes) => {
+  ])(`a publisher ${way} waits for the subscribers of %i messages of %i bytes`, (length, bytes) => {
     const it = startCache(way, 1)
     const [subscribers, [publisher]] = [it.crowd(40, 'SUBSCRIBE news'), it.crowd(1)]
     const texts = Array.from({ length }, (_, i) => String(i).padEnd(bytes, '.'))
@@ -97,7 +97,7 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
     expect(it.peak).toBeLessThan(MIB)
   })
 
-  test('an entry reaches the readers that are blocked on its stream in turns', () => {
+  test(`readers that are blocked on a stream ${way} get its entry in turns`, () => {
     const it = startCache(way, 1)
     const readers = it.crowd(60)
     for (const reader of readers) reader.send('XREAD BLOCK 0 STREAMS s $')
@@ -107,7 +107,7 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
     expect(it.peak).toBeLessThan(MIB)
   })
 
-  test('a monitor that does not read is closed and named', () => {
+  test(`a monitor ${way} that does not read is closed and named`, () => {
     const it = startCache(way, 1)
     const [monitor] = it.crowd(1, 'CLIENT SETNAME forgotten', 'MONITOR')
     monitor.socket.pause(true)
@@ -117,7 +117,7 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
     expect(it.named()).toMatch(/forgotten in monitor.* was closed/)
   })
 
-  test('slow readers wait and are named, and others are served', () => {
+  test(`slow readers ${way} wait and are named, and others are served`, () => {
     const it = startCache(way, 20_000)
     const [other, ...slow] = it.crowd(6, 'CLIENT SETNAME app')
     for (const client of slow) {
@@ -132,7 +132,7 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
     expect([it.losses(), it.named()]).toEqual([{ keys: 0, clients: 0 }, undefined])
   })
 
-  test('readers that have stopped make room for others, and never delay a short reply', () => {
+  test(`readers ${way} that have stopped make room for others, and never delay a short reply`, () => {
     const it = startCache(way, 1_000_000, '2mb')
     const [other, ...stopped] = it.crowd(5)
     for (const [i, client] of stopped.entries()) {
@@ -145,7 +145,7 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
     expect(it.losses().clients).toBeGreaterThan(0)
   })
 
-  test('a client may write its whole pipeline before it reads', () => {
+  test(`a client ${way} may write its whole pipeline before it reads`, () => {
     const it = startCache(way, 10_000, '8mb')
     const [client] = it.crowd(1)
     client.socket.pause(true)
@@ -156,7 +156,7 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
     expect(it.peak).toBeLessThan(5 * MIB)
   })
 
-  test('large requests are read a few at a time, past senders that have stopped', () => {
+  test(`large requests ${way} are read a few at a time, past senders that have stopped`, () => {
     const it = startCache(way, 1, '16mb')
     const text = request(['EXISTS', 'k'.repeat(1_000_000)])
     for (const stopped of it.crowd(10)) stopped.write(text.slice(0, 100_000))
@@ -165,11 +165,11 @@ describe.each(['through the proxy', 'directly'])('%s', way => {
     expectOnly(it.repliesOf(clients, 1), [':0'])
     expect(it.peak).toBeLessThan(16 * MIB)
   })
-})
+}
 
 test.each([
   ['auto', 'through the proxy', false],
-  ['auto', 'directly', true],
+  ['auto', 'at the primary', true],
   ['0', 'through the proxy', true],
 ])('with the budget %s and clients that come %s, buffers evict keys: %s', (budget, way, evicts) => {
   const it = startCache(way, 200_000, budget)
