@@ -45,7 +45,17 @@ export function addSite(program: Command): void {
   withoutSecrets(site.command('lost'))
     .description('print the writes that a forced promotion has lost, or replay them')
     .argument('<file>', 'as a server has kept it or as it was printed, or - for stdin')
-    .option('--replay', 'send them to the target, each once; exit code 2 if some fail')
+    .option(
+      '--replay',
+      'apply each once, except to keys that have changed since; exit code 2 if some are left',
+    )
+    .option('--dry-run', 'list the keys that have changed, and write nothing')
+    .option(
+      '--overwrite <pattern>',
+      'also to the changed keys that match; may be repeated',
+      (pattern, earlier: string[] = []) => [...earlier, pattern],
+    )
+    .option('--split', 'also the rest of a transaction that has a changed key')
     .option('--skip <commands>', 'leave these out, such as DEL,UNLINK')
     .option('--force', 'also replay flushes, and changes of users and settings')
     .action((file, flags) => run(async () => (await import('./lost.ts')).lost(file, flags)))

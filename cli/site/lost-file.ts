@@ -1,4 +1,5 @@
 /** Reads the writes that a deposed server has kept (server/site/lost-tail.ts), or their edited text. */
+import { getHeapStatistics } from 'node:v8'
 import { LOGGED_BULK_MAX } from '../../server/log/command-log.ts'
 import { upperCase } from '../../shared/bytes/ascii.ts'
 import { lookalikeIn, plainText, saysNothing, unreadableLine } from '../../shared/config/edited-text.ts'
@@ -13,8 +14,10 @@ export type Request = readonly [string, ...string[]]
 export interface Write {
   readonly db: string
   readonly request: Request
-  /** Whether it continues the transaction of the write before it. */
-  readonly isJoined: boolean
+  /** Among the writes of the file. */
+  readonly index: number
+  /** The index of the first write of its transaction, or its own. */
+  readonly unit: number
 }
 
 const HEAD_BYTES = 4096
@@ -93,15 +96,27 @@ function* keptCommands(file: OpenFile): Generator<string[]> {
 }
 
 /** @throws Mistake */
-export function* writesOf(file: OpenFile): Generator<Write> {
+export function writesOf(file: OpenFile): Write[] {
+  const writes: Write[] = []
   let db = '0'
-  let queued = -1
+  let begun: number | null = null
   for (const request of requestsOf(file)) {
     const [name, first = ''] = request
+    const index = writes.length
     if (name === 'SELECT') db = first
-    else if (name === 'MULTI') queued = 0
-    else if (name === 'EXEC') queued = -1
-    else if (name !== 'ECHO') yield { db, request, isJoined: queued >= 0 && queued++ > 0 }
+    else if (name === 'MULTI') begun = index
+    else if (name === 'EXEC') begun = null
+    else if (name !== 'ECHO') writes.push({ db, request, index, unit: begun ?? index })
+    if (index % 1024 === 1023) expectRoom(file)
   }
-  if (queued >= 0) throw new Mistake(`${file.path} ends within a transaction; copy it again.`)
+  if (begun !== null) throw new Mistake(`${file.path} ends within a transaction; copy it again.`)
+  return writes
+}
+
+/** The keys and groups of small writes take twice as much again. */
+function expectRoom({ path }: OpenFile): void {
+  const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics()
+  if (used < limit / 4) return
+  const more = `NODE_OPTIONS=--max-old-space-size=${Math.ceil((4 * limit) / 2 ** 20)}`
+  throw new Mistake(`${path} has too many writes for the memory of this process; repeat this with ${more}.`)
 }

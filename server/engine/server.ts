@@ -43,6 +43,7 @@ import { Notifications } from './notifications.ts'
 import { Outbox } from './outbox.ts'
 import { Rates } from './rates.ts'
 import type { Router } from './router.ts'
+import { SincePromotion } from './since-promotion.ts'
 import { SlowWork } from './slow-work.ts'
 import { Stats } from './stats.ts'
 import { Watches } from './watches.ts'
@@ -105,6 +106,7 @@ export class Server {
   readonly keyspace: Keyspace
   readonly metadata: Metadata
   readonly sessionTable: SessionTable
+  readonly sincePromotion: SincePromotion
   readonly messageLog: MessageLog
   readonly replicationLog: CommandLog
   readonly confirmation: Confirmation
@@ -182,6 +184,7 @@ export class Server {
     const databases = inCluster ? 1 : parts.store.number('databases')
     this.keyspace = new Keyspace(databases, parts.random, parts.settings, inCluster)
     this.metadata = new Metadata()
+    this.sincePromotion = new SincePromotion(this.keyspace, this.metadata)
     this.messageLog = new MessageLog(parts.clock)
     this.sessionTable = new SessionTable(this.messageLog)
     this.replicationLog = new CommandLog()

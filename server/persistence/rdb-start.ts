@@ -7,6 +7,7 @@
 import { COMMON_VERSION } from '../../shared/command/version.ts'
 import { fieldOf, METADATA_FIELD } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
+import { CHANGED_FIELD } from '../engine/since-promotion.ts'
 import { Snapshot } from '../keyspace/snapshot/snapshot.ts'
 import type { SnapshotWorker } from '../keyspace/snapshot/snapshot-worker.ts'
 import { SESSIONS_FIELD } from '../log/session-table.ts'
@@ -77,6 +78,8 @@ export function openRdb(
   for (const entry of server.metadata.all()) writer.aux(METADATA_FIELD, fieldOf(entry))
   const sessions = server.sessionTable.snapshot()
   if (sessions !== null) writer.aux(SESSIONS_FIELD, sessions)
+  const changed = server.sincePromotion.snapshot()
+  if (changed !== null) writer.aux(CHANGED_FIELD, changed)
   for (const code of server.scripts.functions().codes()) writer.functionLibrary(code)
   return writer
 }

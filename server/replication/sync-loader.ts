@@ -10,6 +10,7 @@
  */
 
 import type { Server } from '../engine/server.ts'
+import { CHANGED_FIELD } from '../engine/since-promotion.ts'
 import type { Database } from '../keyspace/database.ts'
 import { SESSIONS_FIELD } from '../log/session-table.ts'
 import { reportStream } from '../persistence/load-report.ts'
@@ -84,6 +85,7 @@ export class SyncLoader {
     replaceData(server, this.fresh)
     server.metadata.replace(this.image.metadata)
     server.sessionTable.replace(this.image.auxiliary.get(SESSIONS_FIELD))
+    server.sincePromotion.replace(this.image.auxiliary.get(CHANGED_FIELD))
   }
 
   /** Abandons the load and frees what was built. */

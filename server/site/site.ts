@@ -170,6 +170,8 @@ export class Site implements SiteRules {
     this.refusal = refusalOf(facts)
     this.objection = state?.bid && !hasDataFor(facts, state.bid) ? "it lacks the site's latest data" : null
     this.turn.review(state?.role === 'standby' && primary !== undefined && this.mayNeedTurn, now)
+    // What expires before the promotion is logged would not count as changed since.
+    server.pauses.keepKeys(state?.role === 'candidate')
     this.meter.sample(now, end)
     this.feed.review(this.needs(facts), this.isSealed)
     if (primary !== undefined)

@@ -1,9 +1,11 @@
 /** SITE: how `holdfast site` pairs two deployments and moves the active role. INFO shows the outcome. */
 import { type Command, command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
+import { errors } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const KIND = { group: 'server', since: '7.2.4' } as const
+const NO_RECORD = 'ERR this server has no record of the changes since that promotion'
 
 function order(name: string, arity: number, summary: string, syntax?: string): Command<NodeContext> {
   return command<NodeContext>({
@@ -26,6 +28,24 @@ export const site = command<NodeContext>({
   complexity: 'That of the subcommand.',
   flags: [],
   subcommands: [
+    command<NodeContext>({
+      ...KIND,
+      name: 'CHANGED',
+      arity: -3,
+      summary: 'Tells for each key whether it may have changed since the forced promotion of that epoch.',
+      complexity: 'O(N) for N keys',
+      syntax: 'epoch:integer [name...]',
+      flags: ['admin', 'noscript'],
+      run({ db, reply, server: { sincePromotion } }, args) {
+        if (Number.isNaN(args.integer(2))) return reply.error(errors.notInteger)
+        if (args.integer(2) !== sincePromotion.epoch) return reply.error(NO_RECORD)
+        reply.array(args.argc - 3)
+        for (let i = 3; i < args.argc; i++) {
+          const isChanged = sincePromotion.mayHaveChanged(db.index, args.buf, args.off[i]!, args.len[i]!)
+          reply.integer(Number(isChanged || db.presence(args.view(i)) === 'expired'))
+        }
+      },
+    }),
     order('DETACH', 2, 'Makes the active site go on without its standby.'),
     helpCommand(KIND),
     order('JOIN', 3, 'Makes an empty deployment the standby of this one, or changes its members.', 'record'),

@@ -40,6 +40,7 @@ export class Pauses {
   deferring = false
   /** The server itself must add nothing to the log, although requests are not paused. */
   frozen = false
+  private keepsKeys = false
   private readonly state: Pausable
   private readonly running = new Map<PauseReason, Pause>()
 
@@ -84,6 +85,13 @@ export class Pauses {
     this.sum()
   }
 
+  /** While so, no key expires or is evicted, as in a pause. */
+  keepKeys(keeps: boolean): void {
+    if (keeps === this.keepsKeys) return
+    this.keepsKeys = keeps
+    this.sum()
+  }
+
   has(reason: PauseReason): boolean {
     return this.running.has(reason)
   }
@@ -104,7 +112,7 @@ export class Pauses {
     const pauses = [...this.running.values()].filter(({ deferred }) => !deferred)
     this.until = Math.max(0, ...pauses.map(({ until }) => until))
     this.all = pauses.some(({ all }) => all)
-    this.state.paused = this.until > 0 || this.frozen
+    this.state.paused = this.until > 0 || this.frozen || this.keepsKeys
     this.changed()
   }
 }

@@ -8,6 +8,7 @@ import { attempt, orMissing } from '../../../shared/disk/attempt.ts'
 import { faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError, type OpenFile } from '../../../shared/ports/files.ts'
 import { EVIDENCE } from '../../engine/damage.ts'
+import { CHANGED_FIELD } from '../../engine/since-promotion.ts'
 import { SESSIONS_FIELD } from '../../log/session-table.ts'
 import { noteWriter } from '../../persistence/file-dialect.ts'
 import { NOT_REGULAR } from '../../persistence/files/append-files.ts'
@@ -60,6 +61,7 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
     persistence.loaded(loader)
     server.metadata.replace(loader.metadata)
     server.sessionTable.replace(loader.auxiliary.get(SESSIONS_FIELD))
+    server.sincePromotion.replace(loader.auxiliary.get(CHANGED_FIELD))
     persistence.load = null
     persistence.startedFromSnapshot = true
     server.logger.notice(`DB loaded from disk: ${secondsSince(context, load.startedAt)} seconds`)

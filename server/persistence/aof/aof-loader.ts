@@ -14,6 +14,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { Engine } from '../../engine/engine.ts'
 import { type Change, MALFORMED, readRequest } from '../../engine/metadata/format.ts'
 import { pushCopy } from '../../engine/queued-copy.ts'
+import { CHANGED_FIELD } from '../../engine/since-promotion.ts'
 import { isOfModule } from '../../engine/skipped-commands.ts'
 import { controlBody, controlKind } from '../../log/control-records.ts'
 import { CRC } from '../../log/frame.ts'
@@ -232,6 +233,7 @@ export class AofLoader implements EntryTaker {
       image.takeLibraries()
       this.engine.server.metadata.replace(image.metadata)
       this.engine.server.sessionTable.replace(image.auxiliary.get(SESSIONS_FIELD))
+      this.engine.server.sincePromotion.replace(image.auxiliary.get(CHANGED_FIELD))
     }
     return taken
   }

@@ -1,4 +1,5 @@
 /* `holdfast site lost`, with files like those of test/simulation/standby/lost-writes.test.ts. */
+import { hash } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeEach, expect, test } from 'vitest'
@@ -55,11 +56,18 @@ test.each([
 })
 
 test('it continues after a refusal, also from a longer file, and splits no transaction', async () => {
-  const lines = [...Array(999).fill('INCR n'), 'MULTI', 'INCR n', 'LPUSH list a', 'EXEC']
+  const lines = [
+    `APPEND a ${'x'.repeat(40_000)}`,
+    ...Array(999).fill('INCR n'),
+    'MULTI',
+    'INCR n',
+    'LPUSH list a',
+    'EXEC',
+  ]
   keep(lines)
   await ask(server, 'ACL SETUSER default -lpush')
   expect(await mistake(...REPLAY)).toMatch(/refused LPUSH.*Repeat the command/)
-  expect(await ask(server, 'ACL SETUSER default +lpush', 'GET n')).toBe('500')
+  expect(await ask(server, 'ACL SETUSER default +lpush', 'KEYS ?')).toEqual(['a'])
   keep([...lines, 'INCR list'])
   expect(await holdfast(...REPLAY)).toMatchObject({
     code: 2,
@@ -68,6 +76,7 @@ test('it continues after a refusal, also from a longer file, and splits no trans
   keep(['DECR n', ...lines])
   expect(await mistake(...REPLAY)).toMatch(/from a different file/)
   expect(await ask(server, 'GET n')).toBe('1000')
+  expect(await ask(server, 'STRLEN a')).toBe(40_000)
 })
 
 test('an interrupted replay says how to go on', async () => {
@@ -83,9 +92,19 @@ test('an interrupted replay says how to go on', async () => {
   expect(await ask(server, 'GET n')).toBe('1')
 })
 
+test('it goes on from the progress of release 0.5.0, and overwrites only when it is told to', async () => {
+  keep(['INCR n', 'INCR m', ...Array(3).fill(`APPEND n ${'x'.repeat(600_000)}`)])
+  const progress = `1 ${hash('sha256', encodeRequest(['0', 'INCR', 'n']))}`
+  await holdfast('cli', at(server), 'MSET', 'n', '1', 'holdfast:lost-writes-2-100', progress)
+  const out = expect.stringMatching(/left alone \(1 key\):\n {2}n\nReplayed 1 write .*; 3 held back/)
+  expect(await holdfast(...REPLAY)).toMatchObject({ code: 2, out })
+  expect(await holdfast(...REPLAY, '--overwrite', 'n')).toMatchObject({ code: 0 })
+  expect([await ask(server, 'STRLEN n'), await ask(server, 'GET m')]).toEqual([1_800_001, '1'])
+})
+
 test('a flush needs a decision', async () => {
   keep(['INCR n', 'flushall', 'INCR n'])
-  expect(await mistake(...REPLAY)).toMatch(/--skip FLUSHALL/)
+  expect(await mistake(...REPLAY, '--force')).toMatch(/--skip FLUSHALL.*--force --overwrite '\*'/)
   expect((await holdfast(...REPLAY, '--skip', 'flushall')).out).toMatch(/2 writes .*; 1 skipped/)
   expect(await ask(server, 'GET n')).toBe('2')
 })

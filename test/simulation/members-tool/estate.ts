@@ -7,7 +7,7 @@ import type { DeploymentMember } from '../../../shared/replication/deployment.ts
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
-import { toolPorts, type Witness } from '../world/tool-ports.ts'
+import { finish, toolPorts, type Witness } from '../world/tool-ports.ts'
 import { World } from '../world/world.ts'
 
 export const server = (n: number): DeploymentMember => ({
@@ -128,10 +128,7 @@ export class Estate {
     }
   }
 
-  async finish<T>(work: Promise<T>): Promise<T> {
-    let isOver = false
-    void Promise.allSettled([work]).then(() => (isOver = true))
-    while (!isOver) await this.world.pass(20)
-    return work
+  finish<T>(work: Promise<T>): Promise<T> {
+    return finish(this.world, work)
   }
 }

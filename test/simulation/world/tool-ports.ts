@@ -29,6 +29,14 @@ export function toolPorts(world: World, witness: Witness): ToolPorts {
   }
 }
 
+/** Lets time pass until a tool has ended. */
+export async function finish<T>(world: World, work: Promise<T>): Promise<T> {
+  let isOver = false
+  void Promise.allSettled([work]).then(() => (isOver = true))
+  while (!isOver) await world.pass(20)
+  return work
+}
+
 function decoded(reply: unknown): unknown {
   return Array.isArray(reply) ? reply.map(decoded) : Buffer.isBuffer(reply) ? reply.toString() : reply
 }
