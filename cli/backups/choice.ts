@@ -5,6 +5,7 @@ import type { MomentFlags, StoreFlags } from './flags.ts'
 import { keysOf, lastAccident, momentBefore, type ShardFlush } from './flushes.ts'
 import { lastMoments } from './last-data.ts'
 import { flushText, type Moment, momentAt } from './moment.ts'
+import type { ShardHistory } from './shard-history.ts'
 import { type Archiving, prefer, type Source } from './source.ts'
 import { LATEST, readTime, timeText } from './times.ts'
 
@@ -49,6 +50,9 @@ export async function* choices(
   const isOpen = flags.at === undefined && untilMs === LATEST
   // If the last flush is not in the store, an earlier one would be taken for it.
   if (lag !== null && flags.beforeFlush && isOpen) throw new Mistake(`${lag} Name a time with --at.`)
+  const { completeMs = LATEST } = source
+  if (!flags.beforeFlush && !flags.partial && askedMs !== LATEST && untilMs > completeMs)
+    throw new Mistake(`${lag} The last moment that they have is --at ${timeText(completeMs)}.`)
   if (lag !== null) warn(lag)
   let isUpToDate = false
   for (const timeline of flags.timeline === undefined ? (recipient?.timelines ?? []) : [])
@@ -59,6 +63,13 @@ export async function* choices(
       (recipient !== undefined &&
         (!(flags.from ?? flags.history) || ((source.isOwn || isUpToDate) && !recipient.isEmpty)))
     return yield await chooseFlush(source, flags, { untilMs, isUndo }, askedMs === LATEST)
+  }
+  if (recipient && untilMs === LATEST && histories[0]!.hasLeft) {
+    const end = timeText((await momentAt(histories, LATEST)).points[0]!.timeMs)
+    throw new Mistake(
+      'These backups end where the other site took over, so name its backups with --from or --history. ' +
+        `For the last state of this site, add --at ${end}.`,
+    )
   }
   const moments =
     askedMs === LATEST && recipient
@@ -80,15 +91,21 @@ function expectPast(timeMs: number): void {
 }
 
 async function chooseFlush(
-  { hasSwitched, histories }: Source,
+  { hasSwitched, histories, term }: Source,
   flags: MomentFlags,
   { untilMs, isUndo }: Pin,
   joins: boolean,
 ): Promise<Choice> {
-  const { rounds, other, timeMs } = await lastAccident(histories, untilMs, joins, flags.onlyDb)
+  if (term !== undefined && term.flushMs <= untilMs) await expectFlush(histories[0]!, term.flushMs)
+  // A later one in that history is among the writes that a forced promotion has lost.
+  const endMs = term?.isOver ? Math.min(untilMs, term.flushMs) : untilMs
+  const { rounds, other, timeMs } = await lastAccident(histories, endMs, joins, flags.onlyDb)
+  const isLast = term?.isCertain === true && term.flushMs === timeMs
   if (untilMs === LATEST) expectPast(timeMs)
-  if (untilMs === LATEST || (hasSwitched && untilMs > timeMs)) {
+  if (!isLast && (untilMs === LATEST || (hasSwitched && untilMs > timeMs))) {
     const gaps = await Promise.all(histories.map(history => history.hasGapAfter(timeMs)))
+    if (term?.isOver) gaps.push(!term.isCertain)
+    else if (histories[0]!.hasLeft) gaps.push(true)
     const doubt = `A gap in the history since ${timeText(timeMs)} may hide a later flush`
     if (gaps.includes(true) && hasSwitched)
       throw new Mistake(
@@ -107,6 +124,15 @@ async function chooseFlush(
   return isUndo
     ? { pin, flushes: rounds.flat() }
     : { pin, moment: await momentBefore(histories, rounds.at(-1)!) }
+}
+
+/** Otherwise an earlier one would be undone in its place. */
+async function expectFlush(history: ShardHistory, flushMs: number): Promise<void> {
+  if ((await history.flushes()).some(({ timeMs }) => timeMs >= flushMs)) return
+  throw new Mistake(
+    `The backups lack the flush at ${timeText(flushMs)}; "holdfast backups" lists the moments and the ` +
+      'earlier flushes for --at.',
+  )
 }
 
 function waysTo(rounds: readonly (readonly ShardFlush[] | undefined)[]): string {

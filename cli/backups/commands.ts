@@ -64,7 +64,7 @@ function listOne(argument: string | undefined, flags: BackupsFlags): Promise<num
   return withSource(
     flags,
     () => readTarget(argument, flags, 'server'),
-    async ({ location, histories, id, others, lag, problem }) => {
+    async ({ location, histories, id, others, lag, problem, hasSwitched }) => {
       const shards = await Promise.all(histories.map(describe))
       const lines = shards.flatMap(({ periods, snapshots, flushes, restores, damage }, at) => [
         '',
@@ -87,6 +87,11 @@ function listOne(argument: string | undefined, flags: BackupsFlags): Promise<num
         ),
         ...damage,
       ])
+      if (hasSwitched)
+        lines.push(
+          '',
+          'The other site has the times in which it was active; a restore turns to its backups for them.',
+        )
       if (others.length > 0)
         lines.push('', 'Histories of other deployments, for --history:', ...others.map(each => `  ${each}`))
       if ((flags.from ?? flags.history) === undefined && shards.some(({ flushes }) => flushes.length > 0))

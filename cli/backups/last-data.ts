@@ -25,6 +25,9 @@ async function emptyStarts({ store, shard, snapshots }: ShardHistory): Promise<S
   const starts = facts.filter(({ kind }) => kind === 'start').map(({ timeMs }) => timeMs)
   return snapshots.filter(({ timeMs, keys }, at) => {
     const before = snapshots[at - 1] ?? { timeMs: 0, keys: 0 }
+    // The data has come from the other site.
+    if (facts.some(fact => fact.value === 'left' && fact.timeMs > before.timeMs && fact.timeMs < timeMs))
+      return false
     const isSmall = keys <= EMPTY_SHARE * before.keys
     const startMs = starts.find(ms => ms > before.timeMs && ms <= timeMs)
     if (startMs === undefined) return isSmall && timeMs < (facts[0]?.timeMs ?? LATEST)

@@ -18,7 +18,10 @@ export function flushText({ db }: StoredFlush): string {
 
 export function outsideHistory(askedMs: number, { history, timeMs }: Point): Mistake {
   const before = `the last moment before it is ${timeText(timeMs)}`
-  return new Mistake(`${timeText(askedMs)} is outside the history${history.ofShard}; ${before}.`)
+  const other = history.isOfSite
+    ? ' If the other site was active, name its backups with --from or --history.'
+    : ''
+  return new Mistake(`${timeText(askedMs)} is outside the history${history.ofShard}; ${before}.${other}`)
 }
 
 /** Without the shards of a cluster that had been wiped by then, however lately. */

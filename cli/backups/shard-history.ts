@@ -81,6 +81,8 @@ export class ShardHistory {
   readonly snapshots: readonly StoredSnapshot[]
   /** When its deployment began; 0 if that is not recorded. */
   readonly beganMs: number
+  /** Whether a second site may have been active where this history has nothing. */
+  isOfSite: boolean
   private readonly timelines = new Timelines()
   private readonly hours: readonly number[]
   private readonly facts: readonly Fact[]
@@ -99,6 +101,7 @@ export class ShardHistory {
     this.snapshots = snapshots
     this.hours = hours
     this.facts = facts
+    this.isOfSite = facts.some(({ kind }) => kind === 'site')
     this.holes = holes
   }
 
@@ -123,6 +126,12 @@ export class ShardHistory {
   /** With a space before it, or ''. */
   get ofShard(): string {
     return this.shard === UNSHARDED ? '' : ` of the shard ${this.shard.slice(0, 10)}`
+  }
+
+  /** Whether it ends because the other site has taken over. */
+  get hasLeft(): boolean {
+    const last = this.facts.findLast(({ kind }) => kind === 'site')
+    return last?.value === 'left' && last.timeMs >= this.snapshots.at(-1)!.timeMs
   }
 
   /** A shard of a cluster also lists those that have deleted nothing. */
@@ -253,7 +262,12 @@ export class ShardHistory {
     if (this.isInHole(timeMs)) return { ...point, isCurrent: false }
     const [next] = later.sort((a, b) => a.start - b.start)
     if (next !== undefined && !next.isFirst) return { ...point, damage: this.missingBefore(next) }
-    return { ...point, isCurrent: next === undefined && timeMs - point.timeMs <= QUIET_MS }
+    const hasRestarted = this.facts.some(
+      fact => /^(start|gap)$/.test(fact.kind) && fact.timeMs > point.timeMs && fact.timeMs <= timeMs,
+    )
+    const mayBeElsewhere = this.isOfSite && !this.timelines.preferred.includes(point.segment.timeline)
+    const isQuiet = next === undefined && timeMs - point.timeMs <= QUIET_MS
+    return { ...point, isCurrent: isQuiet && !hasRestarted && !mayBeElsewhere }
   }
 
   private isInHole(timeMs: number): boolean {

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseState, STATE_FILE } from '../../server/backup/identity.ts'
 import { UNSHARDED } from '../../server/backup/layout.ts'
 import { StoreError } from '../../server/backup/store.ts'
+import type { Term } from '../../server/backup/terms.ts'
 import { DEFAULT_REGION } from '../../server/config/directives/backup.ts'
 import type { StoreOptions } from '../../server/io/backup/object-store.ts'
 import { readChecked } from '../../shared/io/disk/checked-files.ts'
@@ -21,14 +22,12 @@ import type { MomentFlags, StoreFlags } from './flags.ts'
 import { type History, Owners } from './owners.ts'
 import { ShardHistory } from './shard-history.ts'
 import { openForTool, storeOptions } from './store-access.ts'
-import { readTime } from './times.ts'
+import { type ChosenTerm, termAt } from './terms.ts'
+import { LATEST, readTime } from './times.ts'
 
 /** How long a tool waits for the last writes to reach the store. */
 const CATCH_UP_MS = 5000
 const POLL_MS = 100
-const OTHER_SITE =
-  "These are the active site's backups. For a time when the other site was active, name its backups " +
-  'with --from or --history.'
 
 export interface Source {
   readonly location: string
@@ -44,17 +43,24 @@ export interface Source {
   readonly isOwn: boolean
   /** Whether that deployment was asked, and has taken turns with a second site. */
   readonly hasSwitched: boolean
+  /** With `lag`, the last moment that all shards have, if they tell. */
+  readonly completeMs?: number | undefined
+  /** That of the moment or the flush, if the deployment was asked and knows it. */
+  readonly term?: ChosenTerm | undefined
+  readonly isOfOtherSite?: boolean | undefined
 }
 
 /** The target of a restore, which with `--from` is not asked for its backups. */
 export interface Archiving extends Pick<Source, 'lag'> {
+  readonly pin?: { readonly untilMs: number } | undefined
   readonly folder?: string | undefined
 }
 
-interface Told extends Partial<StoreOptions>, Pick<Source, 'lag'> {
+interface Told extends Partial<StoreOptions>, Pick<Source, 'lag' | 'completeMs' | 'term' | 'isOfOtherSite'> {
   readonly location: string
   readonly problem?: string | undefined
   readonly hasSwitched?: boolean
+  readonly site?: { readonly id: string; readonly epoch: number; readonly terms: readonly Term[] }
   /** That of one of its shards. */
   readonly folder?: string | undefined
   /** What each primary has archived last. */
@@ -69,10 +75,12 @@ export async function withSource<T>(
   recipient?: Archiving,
 ): Promise<T> {
   const asked = flags.from ? null : target()
-  const told: Told = asked ? await askOrLook(asked) : { location: flags.from!, lag: null }
+  const told: Told = asked
+    ? inTerm(await askOrLook(asked), flags, recipient)
+    : { location: flags.from!, lag: null }
   const { location } = told
   if (!/^\w+:\//.test(location) && !existsSync(location))
-    throw new Mistake(told.lag ?? `There is no directory ${location} on this machine.`)
+    throw new Mistake(lackIn(told) ?? `There is no directory ${location} on this machine.`)
   try {
     using store = openForTool(storeOptions(flags, told, asked?.appliance !== undefined), flags.quiet)
     const owners = await Owners.of(store)
@@ -80,24 +88,57 @@ export async function withSource<T>(
     const histories = await ShardHistory.allIn(store, chosen?.folders ?? [])
     const deployment: Partial<Told> = (asked ? told : recipient) ?? {}
     const isOwn = chosen?.folders.some(({ name }) => name === deployment.folder) === true
-    const { hasSwitched = false, heads = [], lag = null, problem } = isOwn ? deployment : {}
-    if (hasSwitched && !flags.quiet) warn(OTHER_SITE)
+    const {
+      completeMs,
+      isOfOtherSite,
+      term,
+      hasSwitched = false,
+      heads = [],
+      lag = null,
+      problem,
+    } = isOwn ? deployment : {}
+    // Release 0.5.0 has not recorded that.
+    for (const history of histories) history.isOfSite ||= hasSwitched
     if (chosen === undefined || histories.length === 0)
       throw new Mistake(
-        told.lag ?? `There are no backups in ${location}; name the place that backup-to names.`,
+        lackIn(told) ?? `There are no backups in ${location}; name the place that backup-to names.`,
       )
     for (const { timeline, timeMs } of flags.timeline === undefined ? heads : []) {
       if (await prefer(histories, timeline, timeMs)) continue
       throw new Mistake(`Seen from here, ${location} lacks what the target has archived last; see --from.`)
     }
+    if (isOfOtherSite && !flags.quiet)
+      warn(`The other site was active then; reading its backups in ${location}.`)
     const rest = owners.histories.filter(({ head }) => head !== chosen.head)
     const others = await Promise.all(rest.map(each => owners.describe(each)))
-    return await work({ location, histories, id: chosen.id, others, lag, problem, isOwn, hasSwitched })
+    const known = { lag, problem, hasSwitched, completeMs, term, isOfOtherSite }
+    return await work({ location, histories, id: chosen.id, others, isOwn, ...known })
   } catch (error) {
-    if (error instanceof Mistake && (flags.from ?? flags.history))
-      error.message = error.message.replace('"holdfast backups"', () => listing(flags))
+    const named = told.isOfOtherSite ? { ...flags, from: location, history: told.folder! } : flags
+    if (error instanceof Mistake && (named.from ?? named.history))
+      error.message = error.message.replace('"holdfast backups"', () => listing(named))
     throw error instanceof StoreError ? new Mistake(sentence(error.message)) : error
   }
+}
+
+/** Turns to the other site's backups if they have the moment, or the flush. */
+function inTerm(told: Told, flags: StoreFlags & MomentFlags, recipient?: Archiving): Told {
+  const { site } = told
+  if (site === undefined || (flags.history ?? flags.timeline) !== undefined) return told
+  const untilMs = recipient?.pin?.untilMs ?? readTime(flags.at ?? 'latest')
+  const term = termAt(site.terms, site.epoch, untilMs, flags.beforeFlush === true)
+  if (term === undefined || !told.hasSwitched || [site.id, ''].includes(term.site)) return { ...told, term }
+  const place = { location: decodeURI(term.location), folder: term.folder }
+  return { ...told, ...place, term, isOfOtherSite: true, lag: null, completeMs: undefined, heads: [] }
+}
+
+/** Why there are no backups, if the deployment has told. */
+function lackIn({ folder, isOfOtherSite, lag, location }: Told): string | null {
+  if (!isOfOtherSite) return lag
+  return (
+    `The other site was active then, and its backups in ${location} are not found from here. Repeat this ` +
+    `on one of its machines, or add --from <its store or a copy> --history ${folder}.`
+  )
 }
 
 async function choose(
@@ -113,7 +154,7 @@ async function choose(
     return only
   }
   const own = owners.withFolder(told.folder)
-  const filled = own?.hasHadKeys ? [] : owners.histories.filter(each => each.hasHadKeys)
+  const filled = own?.hasHadKeys || told.isOfOtherSite ? [] : owners.histories.filter(each => each.hasHadKeys)
   if (filled.length > 0)
     warn(`This deployment has archived no keys. With --history, there is ${await owners.choices(filled)}.`)
   return own
@@ -165,6 +206,7 @@ async function askOrLook(target: Target): Promise<Told> {
   return {
     ...(all.find(({ lag }) => lag !== null) ?? all[0]!),
     problem: all.find(({ problem }) => problem !== undefined)?.problem,
+    completeMs: Math.min(...all.map(({ completeMs = LATEST }) => completeMs)),
     heads: all.flatMap(({ heads = [] }) => heads),
   }
 }
@@ -193,12 +235,20 @@ async function ask(session: Session): Promise<Told> {
   const lag = await catchUp(session)
   const info = await session.info()
   const { backup_timeline: timeline, backup_restorable_time_ms: time, backup_problem: problem } = info
+  // Releases up to 0.5.0 have none, and not every user may ask.
+  const terms = await session.request(['REPLCONF', 'RESTORE-TERMS', ''])
   return {
     ...options,
     location,
     lag,
     problem: problem && `The backups of ${session.where} fail. ${problem}.`,
     hasSwitched: Number(info.site_epoch) > 1,
+    completeMs: (lag !== null && Number(time)) || undefined,
+    site: {
+      id: info.deployment_id ?? '',
+      epoch: Number(info.site_epoch ?? 0),
+      terms: typeof terms === 'string' ? JSON.parse(terms) : [],
+    },
     folder: await folderOf(session, info),
     heads: timeline === undefined ? [] : [{ timeline, timeMs: Number(time) }],
   }

@@ -78,8 +78,11 @@ export class Archiver {
   private taken: { readonly offset: number; mark: HeldMark | undefined } | null = null
   private isPruneDue = false
 
-  /** Goes on from `progress`, if the log since then is held; otherwise from the last mark. */
-  constructor(parts: ArchiverParts, shard: string, progress: Progress | null) {
+  /**
+   * Goes on from `progress`, if the log since then is held; otherwise from the last mark.
+   * @param isTakeover the snapshot begins at once, before the writes that have waited for this site
+   */
+  constructor(parts: ArchiverParts, shard: string, progress: Progress | null, isTakeover: boolean) {
     const lane = (): Lane => new Lane(parts.store, parts.turns)
     this.parts = parts
     this.server = parts.engine.server
@@ -90,7 +93,7 @@ export class Archiver {
     this.since = parts.turns.nowMs()
     this.progress = progress !== null && parts.held.hasMarkAt(progress.offset) ? progress : null
     this.uploaded = this.progress?.offset ?? parts.held.last!.offset
-    for (const task of [this.archiveLog(), this.takeSnapshots()]) runTask(task)
+    for (const task of [this.archiveLog(), this.takeSnapshots(isTakeover)]) runTask(task)
     // Other deployments may have that folder too. It expires when its last primary has been upgraded.
     if (shard !== UNSHARDED) runTask(this.retain())
   }
@@ -100,6 +103,8 @@ export class Archiver {
   }
 
   tick(): void {
+    // A server forgets the commit offset when its site stops being the active one.
+    this.committed = Math.max(this.committed, this.server.confirmation.commit.offset)
     if (this.taken !== null) this.taken.mark ??= this.parts.held.markAfter(this.taken.offset)
     this.parts.file.tick()
     for (const lane of Object.values(this.lanes)) lane.tick()
@@ -117,14 +122,14 @@ export class Archiver {
   }
 
   private get safeUntil(): number {
-    // A server forgets the commit offset when its site stops being the active one.
-    this.committed = Math.max(this.committed, this.server.confirmation.commit.offset)
-    return this.parts.held.safeUntil(this.committed)
+    return this.parts.held.safeUntil(Math.max(this.committed, this.server.confirmation.commit.offset))
   }
 
-  /** Whether it has log to upload, and can. */
+  /** Whether the history lacks something that it can still store. */
   get isUploading(): boolean {
-    return this.uploaded < this.safeUntil && this.problem === ''
+    const { registration, safeUntil, snapshot, taken, uploaded } = this
+    const owesSnapshot = snapshot === null && taken !== null && taken.offset < safeUntil
+    return (uploaded < safeUntil || owesSnapshot || registration.owesEnd) && this.problem === ''
   }
 
   private advance(): void {
@@ -171,9 +176,10 @@ export class Archiver {
     if (progress !== null) this.snapshot = yield* persistently(() => this.find(lane, progress.snapshotMs))
     yield* persistently(() => this.registration.update())
     if (this.snapshot === null) yield* persistently(() => this.folder.record(beginning))
-    for (let dueAt = 0; ; this.segments++) {
+    for (let dueAt = 0; ; ) {
       this.advance()
       yield* lane.until(() => {
+        if (this.registration.owesEnd) return true
         const bytes = this.safeUntil - this.uploaded
         const isAwaited =
           this.isHurried ||
@@ -182,9 +188,14 @@ export class Archiver {
         const early = Math.min(SEGMENT_BYTES, EARLY_SHARE * this.server.store.number('backup-buffer-size'))
         return bytes >= early || (bytes > 0 && (isAwaited || turns.nowMs() >= dueAt))
       })
+      if (this.safeUntil <= this.uploaded) {
+        yield* persistently(() => this.registration.update())
+        continue
+      }
       const limit = this.safeUntil
       const begunAt = turns.nowMs()
       this.uploaded = yield* persistently(() => this.putSegment(limit))
+      this.segments++
       if (this.uploaded === limit) dueAt = begunAt + SEGMENT_MS
     }
   }
@@ -209,11 +220,11 @@ export class Archiver {
 
   // Snapshots -----------------------------------------------------------------------------------------------
 
-  private *takeSnapshots(): Task {
+  private *takeSnapshots(isTakeover: boolean): Task {
     const { turns } = this.parts
     const lane = this.lanes.snapshots
     // A store that takes no segment is not worth a snapshot.
-    yield* lane.until(() => this.segments > 0)
+    yield* lane.until(() => isTakeover || this.segments > 0)
     for (;;) {
       const checkAt = turns.nowMs() + CHECK_MS
       yield* lane.until(() => this.isSnapshotDue() || turns.nowMs() >= checkAt)

@@ -58,7 +58,7 @@ export class Backups implements Member {
   private readonly parts: Parts & ArchiverParts
   private readonly server: Server
   private readonly held: HeldLog
-  private readonly location: string
+  readonly location: string
   private readonly marker: Marker
   private readonly troubles: Troubles
   private restorableMs = 0
@@ -84,6 +84,7 @@ export class Backups implements Member {
       ...parts,
       store,
       peers: () => this.peers(),
+      siteRole: () => parts.quorum.memberState.site && (this.isResting ? 'left' : 'active'),
       identity: new Identity(server, files, ports.process.hostName, cluster !== null),
       held: this.held,
       file: new SnapshotFile(server, disk, files, background, replication.wiring.saves.snapshots),
@@ -143,6 +144,11 @@ export class Backups implements Member {
     return this.marker.noteRestore(restore)
   }
 
+  /** At a change of sites: the last write needs a mark after it, and the first a snapshot before it. */
+  keepUp(): void {
+    if (!this.parts.engine.propagation.inTransaction) this.tick()
+  }
+
   readonly shutdownStep: ShutdownStep = ({ now }) => this.finish(now)
 
   /** The last writes reach the store, unless that fails or is slow. */
@@ -199,10 +205,11 @@ export class Backups implements Member {
     if (server.divergence.command !== null) return this.forget()
     if (this.held.spool.isDamaged) this.giveUp()
     this.bound()
+    const hasRested = this.isResting
     if (this.rests()) return
     this.observe()
     if (this.marker.mayMark()) this.marker.lead()
-    this.obey()
+    this.obey(hasRested)
     if (isReplica) this.report()
     this.held.check()
     this.archiver?.check()
@@ -274,7 +281,7 @@ export class Backups implements Member {
   }
 
   /** Archives if the last mark says so, and lets go of what no archiver needs. */
-  private obey(): void {
+  private obey(hasRested: boolean): void {
     const { held, shard } = this
     if (this.archiver?.shard !== shard) this.relieve()
     if (
@@ -283,7 +290,7 @@ export class Backups implements Member {
       shard !== undefined
     ) {
       this.server.logger.notice(`Backup: this server archives to ${this.location}.`)
-      this.archiver = new Archiver(this.parts, shard, this.progress)
+      this.archiver = new Archiver(this.parts, shard, this.progress, hasRested)
     }
     const { archiver } = this
     archiver?.tick()
@@ -294,9 +301,13 @@ export class Backups implements Member {
     )
   }
 
-  /** A primary that has lost its replicas, and with them its lease, can log no appointment. */
+  /**
+   * A primary can log no appointment if it has lost its replicas, and with them its lease; or if it is sealed,
+   * and then only it is sure to learn that its last mark is committed.
+   */
   private get isLeftAlone(): boolean {
     const { quorum, turns } = this.parts
+    if (quorum.state === 'leader' && quorum.founding.site?.isSealed) return this.archived !== null
     return (
       quorum.state === 'isolated' && this.archived !== null && this.marker.appointment.isVacant(turns.nowMs())
     )

@@ -8,6 +8,7 @@
  *   data       The shard has had keys.
  *   start      Archiving began anew, with that many keys. What happened just before is not known.
  *   gap        The log before this time was given up, but its flushes and restores are listed.
+ *   site       The deployment is one of two sites, and is the `active` one, or has `left` that role.
  *   hole       Retention has deleted the history from that time up to this one.
  */
 import type { Listed } from './store.ts'
@@ -17,7 +18,7 @@ export const UNOWNED = 'unowned'
 
 export interface Fact {
   readonly timeMs: number
-  readonly kind: 'place' | 'with' | 'from' | 'retention' | 'data' | 'start' | 'gap' | 'hole'
+  readonly kind: 'place' | 'with' | 'from' | 'retention' | 'data' | 'start' | 'gap' | 'site' | 'hole'
   readonly value: string
 }
 

@@ -12,6 +12,7 @@ import type { HeldLog } from './held-log.ts'
 import { IDLE_MARK_MS, UNSHARDED } from './layout.ts'
 import { OwnConfig } from './own-config.ts'
 import { claimant, logClaim } from './slot-claim.ts'
+import { logTerm } from './terms.ts'
 
 /** Messages and keepalives are held like writes, so this many bytes of them cause a mark too. */
 const INERT_BYTES_MAX = 64 * 1024
@@ -20,13 +21,14 @@ const SET_BACK_MAX_MS = 60_000
 
 export interface MarkerParts
   extends Pick<ArchiverParts, 'engine' | 'replication' | 'turns' | 'held' | 'identity'> {
-  readonly quorum: Pick<Quorum, 'state' | 'enforced' | 'memberState'>
+  readonly quorum: Pick<Quorum, 'state' | 'enforced' | 'memberState' | 'founding'>
   readonly cluster: Cluster | null
 }
 
 /** What the primary knows and does like every other server. */
 export interface Member {
   readonly name: string
+  readonly location: string
   readonly shard: string | undefined
   readonly archiver: Archiver | null
   readonly progress: Progress | null
@@ -100,6 +102,7 @@ export class Marker {
     if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.member.forget()
     if (cluster !== null) this.claim(cluster)
     this.ownConfig.log()
+    if (this.parts.quorum.memberState.site !== undefined) this.logTerm(0)
     this.tenure ??= {
       timeline: server.random.hex(16),
       sinceMs: this.nowMs,
@@ -175,7 +178,16 @@ export class Marker {
     if ((keys === 0 && !hasSlots) || loading || this.parts.replication.isReplica()) return 0
     const timeMs = Math.max(this.nowMs, this.held.last?.timeMs ?? 0)
     this.note({ kind: 'flush', timeMs, offset: replicationLog.committed, db, keys })
+    if (this.parts.cluster === null) this.logTerm(timeMs)
     return timeMs
+  }
+
+  private logTerm(flushMs: number): void {
+    const { metadata, store } = this.server
+    const { location, shard } = this.member
+    const epoch = this.parts.quorum.memberState.site?.record.epoch ?? 0
+    const [site, sinceMs] = [store.text('deployment-id'), epoch > 1 ? this.nowMs : 0]
+    logTerm(metadata, { epoch, sinceMs, flushMs, site, folder: shard!, location: encodeURI(location) })
   }
 
   /** For the running client, outside a transaction. Returns its time; 0 if there can be no mark now. */

@@ -18,6 +18,8 @@ export interface Owner {
   readonly held: HeldLog
   readonly identity: Identity
   peers(): Peer[]
+  /** Undefined without a second site. */
+  siteRole(): 'active' | 'left' | undefined
 }
 
 export class Registration {
@@ -31,6 +33,11 @@ export class Registration {
     this.server = server
     this.owner = owner
     this.folder = folder
+  }
+
+  /** Whether the store has yet to be told that the other site has taken over. */
+  get owesEnd(): boolean {
+    return this.owner.siteRole() === 'left' && valuesOf(this.known ?? [], 'site').at(-1) !== 'left'
   }
 
   /** The store may have been emptied. */
@@ -53,9 +60,10 @@ export class Registration {
     if (folder.name !== UNSHARDED) wanted.push(['retention', `${server.store.number('backup-retention')}`])
     for (const peer of owner.peers()) if (peer.isCertain) wanted.push(['with', peer.folder])
     if (server.keyspace.keys() > 0 || held.hasFlushedKeys) wanted.push(['data', 'yes'])
+    if (owner.siteRole() !== undefined) wanted.push(['site', owner.siteRole()!])
     for (const [kind, value] of wanted) {
       const values = valuesOf(known, kind)
-      if (kind === 'retention' ? values.at(-1) === value : values.includes(value)) continue
+      if (kind === 'retention' || kind === 'site' ? values.at(-1) === value : values.includes(value)) continue
       const fact = { timeMs: Math.max(held.last!.timeMs, Math.floor(server.keyspace.state.now)), kind, value }
       yield* folder.record(fact, kind === 'place' ? identity.placeText : '')
       known.push(fact)

@@ -222,6 +222,7 @@ export function createNode(
     ? new backupCode!.Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
     : null
   if (backups !== null) {
+    replication.wiring.onSiteStep = () => backups.keepUp()
     replication.wiring.onNote = (note, end) => backups.take(note, end)
     replication.wiring.onReport = (peer, text) => backups.hear(peer, text)
   }

@@ -108,6 +108,8 @@ export class Wiring {
   consensus: Consensus = NO_CONSENSUS
   /** Whether our primary is known to be at its address; set in cluster mode. */
   isPrimaryConfirmed: () => boolean = () => true
+  /** Set by backups: this site is about to stop or to change its role, or has just become the active one. */
+  onSiteStep: () => void = () => {}
   /** Set by backups: a note of our primary is in the log, before offset `end`; a replica has reported. */
   onNote: (note: Note, end: number) => void = () => {}
   onReport: (peer: ReplicaPeer, text: string) => void = () => {}

@@ -27,6 +27,7 @@ export class SitePerformer {
     const { replication, server } = quorum
     switch (action.type) {
       case 'log':
+        if (action.record.seal !== undefined) replication.wiring.onSiteStep()
         logTogether(quorum, () => server.metadata.set('site', 'record', JSON.stringify(action.record)))
         quorum.handle({ type: 'review' })
         return replication.wake()
@@ -52,6 +53,7 @@ export class SitePerformer {
     const { replication, server } = quorum
     const { state } = action
     if (action.type !== 'note') {
+      replication.wiring.onSiteStep()
       // A replica needs an address. The link stays closed until a primary is heard.
       const voters = votersOf(state.record.active)
       const { host, port } = voters.find(({ id }) => id !== quorum.memberId) ?? voters[0]!
@@ -69,6 +71,7 @@ export class SitePerformer {
     const entry = action.type === 'enter' ? { set: action.set, hasData: action.hasData, isWhole } : undefined
     quorum.handle({ type: 'site', site: state, deployment, entry, leaves: action.type === 'leave' })
     if (state.role === before?.role && state.record.epoch === before.record.epoch) return
+    if (state.role === 'active') replication.wiring.onSiteStep()
     const { active, epoch } = state.record
     const text = `Site: role ${state.role}; ${active.id} is the active site of epoch ${epoch}.`
     server.logger[state.role === 'deposed' ? 'warning' : 'notice'](text)

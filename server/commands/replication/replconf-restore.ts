@@ -4,6 +4,7 @@
  *   REPLCONF RESTORE-BEGIN "id source-time plan"   the time that undoes it; 0 without backups
  *   REPLCONF RESTORE-END "id source-time"
  *   REPLCONF RESTORE-PENDING ""                    "time id source-time plan" of an unfinished one, or ""
+ *   REPLCONF RESTORE-TERMS ""                      those of server/backup/terms.ts, as a JSON array
  *
  * Only the tool reads a plan. It is metadata, so it lasts as long as the keys that have arrived.
  */
@@ -18,6 +19,10 @@ const FORM = /^(\w{8}) (\d{1,15})(?: [ -~]*)?$/
 
 /** Returns false, without a reply, for another request. */
 export function answerRestore(ctx: NodeContext, args: Args): boolean {
+  if (args.is(1, 'RESTORE-TERMS')) {
+    ctx.reply.bulkText(`[${ctx.server.metadata.entries('backup-term').map(([, term]) => term)}]`)
+    return true
+  }
   const isEnd = args.is(1, 'RESTORE-END')
   const isQuestion = args.is(1, 'RESTORE-PENDING')
   if (!isEnd && !isQuestion && !args.is(1, 'RESTORE-BEGIN')) return false

@@ -15,6 +15,7 @@ export type Kind =
   | 'slots'
   | 'backup-slots'
   | 'backup-config'
+  | 'backup-term'
   | 'restore'
   | 'deployment'
   | 'site'
@@ -38,6 +39,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   'backup-slots': { version: 1, isOfShard: true },
   /** server/backup/own-config.ts */
   'backup-config': { version: 1, isOfShard: true },
+  /** server/backup/terms.ts */
+  'backup-term': { version: 1, isOfShard: true },
   /** server/commands/replication/replconf-restore.ts */
   restore: { version: 1, isOfShard: true },
   /** server/deployment/deployment.ts */

@@ -26,6 +26,7 @@ export const unmeasured: Record<string, string> = {
   'always fails': 'module|load module|loadex module|unload',
   'each server tests something else': 'pfselftest',
   'needs a proxy; see the part proxy': 'proxy',
+  'needs a forced promotion': 'site|changed',
   'needs a journal': 'deployment|events',
   'needs other servers': 'deployment|found deployment|set failover migrate quorum|accept-loss quorum|leave',
   'needs a second site': 'site|detach site|join site|promote site|rejoin site|switch',

@@ -1,0 +1,89 @@
+/* Backups across a change of sites: a restore gives the data of the moment that is asked for, or an error. */
+import { expect, test } from 'vitest'
+import { choices } from '../../../cli/backups/choice.ts'
+import { Owners } from '../../../cli/backups/owners.ts'
+import { ShardHistory } from '../../../cli/backups/shard-history.ts'
+import { termAt } from '../../../cli/backups/terms.ts'
+import { LATEST, timeText } from '../../../cli/backups/times.ts'
+import { restored } from '../backup/restored.ts'
+import { stringAt } from '../checkers/data.ts'
+import { EPOCH_MS } from '../world/host.ts'
+import { Pair } from './pair.ts'
+
+function archiving() {
+  const it = Pair.joined('quorum-writes receipt\nbackup-to s3://bucket')
+  it.world.run(4000)
+  const termOf = (atMs: number, isFlush = false) => {
+    const terms = JSON.parse(/\[.*\]/.exec(it.ask(it.primary(), 'REPLCONF RESTORE-TERMS -'))[0])
+    return termAt(terms, Number(it.site(it.primary(), 'epoch')), EPOCH_MS + atMs, isFlush)
+  }
+  const choose = async (folder: string, source: object, flags: object, recipient?: object) => {
+    const store = it.world.store.forTools
+    const histories = await ShardHistory.allIn(store, (await Owners.of(store)).withFolder(folder).folders)
+    return (await choices({ histories, lag: null, hasSwitched: true, ...source }, flags, recipient).next())
+      .value
+  }
+  const undone = async () => {
+    it.world.run(3000)
+    const term = termOf(LATEST, true)
+    expect((await choose(term.folder, { term }, { beforeFlush: true })).pin.untilMs).toBe(term.flushMs)
+    return stringAt(await restored(it.world, LATEST, { folder: term.folder, beforeFlush: true }), 'k')
+  }
+  return { it, termOf, choose, undone }
+}
+
+test('a flush can be undone if it is the last write before a switch, or the first after one', async () => {
+  const { it, undone } = archiving()
+  it.demand(it.east[0], 'SET k last', 'FLUSHALL')
+  const archiver = it.east.find(({ node }) => node.backups.status().isArchiving)
+  archiver.kill()
+  it.order(it.east[0], 'SWITCH')
+  expect(await undone()).toBe('last')
+  archiver.boot()
+  it.untilFollowing(it.east)
+  it.demand(it.primary(), 'SET k early')
+  it.order(it.primary(), 'SWITCH')
+  it.world.runUntil(() => it.east.some(({ node }) => node.pairing.site.leads))
+  it.demand(it.primary(it.east), 'APPEND k !', 'FLUSHALL')
+  it.order(it.primary(it.east), 'SWITCH')
+  expect(await undone()).toBe('early!')
+})
+
+test.each(['SWITCH', 'PROMOTE'] as const)(
+  'after a %s each moment comes from the site that was active',
+  async verb => {
+    const { it, termOf, choose } = archiving()
+    const { folder } = termOf(LATEST)
+    const moments = new Map<string, number>()
+    const write = (site, value: string) => {
+      it.demand(it.primary(site), `SET k ${value}`)
+      it.world.run(1500)
+      moments.set(value, it.world.time.now)
+      it.demand(it.primary(site), 'SET k later')
+      it.world.run(1500)
+    }
+    write(it.east, 'east')
+    if (verb === 'PROMOTE') for (const each of it.east) each.kill()
+    it.order(verb === 'PROMOTE' ? it.west[0] : it.east[0], verb)
+    write(it.west, 'west')
+    for (const [value, atMs] of moments)
+      expect(stringAt(await restored(it.world, atMs, { folder: termOf(atMs).folder }), 'k')).toBe(value)
+    await expect(restored(it.world, moments.get('west'), { folder })).rejects.toThrow('outside the history')
+    if (verb === 'SWITCH')
+      await expect(choose(folder, {}, {}, { timelines: [] })).rejects.toThrow('other site took over')
+  },
+)
+
+test('neither an earlier flush nor an earlier moment stands in for one that the store lacks', async () => {
+  const { it, termOf, choose } = archiving()
+  it.demand(it.east[0], 'FLUSHALL', 'SET k second')
+  it.world.run(2000)
+  const { restorableMs } = it.east[0].node.backups.status().shard
+  it.demand(it.east[0], 'FLUSHALL')
+  const term = termOf(LATEST, true)
+  await expect(choose(term.folder, { term }, { beforeFlush: true })).rejects.toThrow('lack the flush at')
+  const lagging = { lag: 'They lag.', completeMs: restorableMs }
+  await expect(choose(term.folder, lagging, { at: timeText(restorableMs + 1000) })).rejects.toThrow(
+    'They lag.',
+  )
+})
