@@ -1,11 +1,11 @@
 /** The subcommands of `holdfast cluster` that change one: their arguments, and what they print. */
 import { lookup } from 'node:dns/promises'
 import { Mistake } from '../mistake.ts'
-import { expectSameClock } from '../tools/clock-check.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from '../tools/connect/address.ts'
 import { readTarget } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
+import { objectionTo } from '../tools/heir.ts'
 import { count, print, warn } from '../tools/output.ts'
 import { Progress } from '../tools/progress.ts'
 import { addReplica, addShard, create } from './grow.ts'
@@ -257,7 +257,7 @@ export function rebalanceCluster(argument: string, flags: RebalanceFlags): Promi
 
 export function promote(
   argument: string,
-  flags: Flags & { acceptLoss?: boolean; ignoreClocks?: boolean },
+  flags: Flags & { acceptLoss?: boolean; ignoreClocks?: boolean; force?: boolean },
 ): Promise<undefined> {
   return operate(argument, flags, async cluster => {
     const [address, ...more] = cluster.target.addresses as [Address]
@@ -266,8 +266,9 @@ export function promote(
     const id = await cluster.ask<string>({ address }, 'CLUSTER', 'MYID')
     const shard = shardOf(view, id)
     const node = view.nodes.find(each => each.id === id)
-    if (shard && node && !flags.acceptLoss && !flags.ignoreClocks)
-      expectSameClock(infoOf(node), infoOf(shard.primary), 'cluster failover')
+    const objection =
+      shard && node && objectionTo(infoOf(node), infoOf(shard.primary), flags, 'cluster failover')
+    if (objection && !flags.acceptLoss) throw objection
     if (!flags.acceptLoss) return failOver(cluster, id)
     if (shard !== undefined && !isStopped(view, shard)) {
       throw new Mistake(

@@ -51,6 +51,7 @@ export function addCluster(program: Command): void {
     .action((target, flags) => run(async () => (await commands()).rebalanceCluster(target, flags)))
   change('failover', 'make a replica the primary of its shard, without losing writes')
     .argument('<replica>', 'host:port or a URL')
+    .option('--force', 'promote a replica even if its state would be critical, as with a full disk')
     .option('--ignore-clocks', "promote a replica even if its clock differs from the primary's")
     .option('--accept-loss', 'when its shard has stopped: go on with the latest data that is left')
     .action((target, flags) => run(async () => (await commands()).promote(target, flags)))

@@ -2,6 +2,7 @@
 
 import { skewBetween } from '../../shared/health/clocks.ts'
 import { minReplicasOf } from '../../shared/health/process.ts'
+import { harmOfHandover } from '../../shared/health/prospect.ts'
 import type { DeploymentMember, DeploymentRecord } from '../../shared/replication/deployment.ts'
 import { Mistake } from '../mistake.ts'
 import { changeStandby } from '../site/members.ts'
@@ -18,6 +19,7 @@ import {
 } from './enlist.ts'
 import { Errand } from './errand.ts'
 import { isConfirmed, isFedBy, type Look, lookAround, type Seen, seenIn, siteRoleIn } from './look.ts'
+import { harmText, heardOf, refuseHarm, userNotes } from './prospect.ts'
 import { lackOfRelief, leavesNoProxy } from './proxies.ts'
 import { lackInSentinels, lackInServers, lackOfPrimary, sentinelsIn } from './settle.ts'
 import {
@@ -173,11 +175,18 @@ async function checkedPlan(errand: Errand, now: Look, wish: Wish): Promise<strin
   if (steps.some(({ act, member }) => act === 'remove' && member.kind === 'sentinel'))
     for (const sentinel of sentinelsIn(now)) if (entryOf(wanted, sentinel)) refuseOutdated(sentinel)
   if (steps.length === 0) return []
+  await refuseHarm(errand, { ...now, primary: now.primary! }, situationIn(now), { wanted, steps })
+  const heirs = steps.some(({ act }) => act === 'hand-over') ? successorsIn(wanted) : []
   const isBare = wish.newProxies.length === 0 && (await leavesNoProxy(errand.venue, now, steps, wanted))
   return [
     'The plan:',
     ...steps.map((step, at) => `  ${at + 1}. ${describe(step)}`),
     ...newcomers.filter(({ fields }) => fields === null).map(each => `So far ${silenceOf(each)}`),
+    ...(await userNotes(
+      errand,
+      now.primary!,
+      heirs.map(heir => seenIn(now, heir)),
+    )),
     ...(isBare ? ['After that, no listed proxy is ready for applications.'] : []),
   ]
 }
@@ -259,12 +268,15 @@ async function handOver(errand: Errand, now: Look, wanted: Members): Promise<str
   const primary = now.primary!
   const priorityOf = ({ fields }: Seen): number => Number(fields!.slave_priority)
   const skewOf = ({ fields }: Seen): number => skewBetween(fields, primary.fields)
-  const [successor] = successorsIn(wanted)
+  const harmOf = (server: Seen) => harmOfHandover(heardOf(primary), heardOf(server))
+  const heirs = successorsIn(wanted)
     .filter(member => isVoter(entryOf(now.record!.members, member)))
     .map(member => seenIn(now, member))
     .filter(server => isFedBy(server, primary) && priorityOf(server) > 0)
     .sort((a, b) => Math.abs(skewOf(a)) - Math.abs(skewOf(b)) || priorityOf(a) - priorityOf(b))
-  if (successor === undefined) return 'every voter that could be the primary has replica-priority 0'
+  if (heirs.length === 0) return 'every voter that could be the primary has replica-priority 0'
+  const successor = heirs.find(heir => harmOf(heir) === undefined)
+  if (successor === undefined) return harmText(harmOf(heirs[0]!)!)
   if (skewOf(successor) !== 0)
     return `the clock of ${nameOf(successor)} differs from the primary's, so keys would expire at other times`
   const { moves, name, target } = errand.venue

@@ -3,7 +3,6 @@
  * but what only a site's files say does not.
  */
 import { SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
-import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { describeSkew, skewBetween } from '../../shared/health/clocks.ts'
 import type { Errand } from '../members/errand.ts'
 import type { Seen } from '../members/look.ts'
@@ -11,13 +10,13 @@ import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { attempt } from '../tools/failure.ts'
 import { size } from '../tools/output.ts'
-import { directivesLike, readUsers } from '../tools/settings/holdings.ts'
+import { directivesLike, readUsers, userChanges } from '../tools/settings/holdings.ts'
 import { follows, type Site } from './look.ts'
 
 interface Difference {
   /** A clause. */
   readonly text: string
-  /** It would lock applications out, or cost data. */
+  /** It would lock applications out, let others in, or cost data. */
   readonly isGrave: boolean
 }
 
@@ -49,12 +48,9 @@ async function compare(errand: Errand, primary: Seen, follower: Seen): Promise<D
     return [{ text, isGrave: true }]
   }
   const [[users, settings], [itsUsers, itsSettings]] = answers
-  const differences: Difference[] = []
-  for (const [name, rules] of users) {
-    if (name === NODE_USER || itsUsers.get(name) === rules) continue
-    const what = itsUsers.has(name) ? 'has other passwords or rules for' : 'lacks'
-    differences.push({ text: `the standby ${what} the user ${name}`, isGrave: true })
-  }
+  const differences = userChanges(users, itsUsers, 'the active site').map(
+    (what): Difference => ({ text: `the standby ${what}`, isGrave: true }),
+  )
   const used = Number(primary.fields!.used_memory)
   for (const [name, value] of settings) {
     const its = itsSettings.get(name) ?? value

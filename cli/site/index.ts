@@ -32,7 +32,7 @@ export function addSite(program: Command): void {
     'the sentinels of the other, or its directory of "holdfast up"',
   )
   change('switch', 'make the target the active site, and the other its standby; nothing is lost')
-    .option('--force', 'also if the target has other users, or less memory than the data needs')
+    .option('--force', 'also if the target has other users, or its state would be critical')
     .option('--ignore-clocks', "also if the target's clocks differ from the primary's")
   change('promote', 'make the target the active site when the other is gone; the last writes may be lost')
     .option('--force', 'do it; without this flag it only says what would be lost')

@@ -28,8 +28,8 @@ export class Progress {
     if (this.digest.copy().digest('hex') !== digest)
       throw new Mistake(
         `Nothing was changed: up to ${count(earlier, 'write')} of this loss came from ` +
-          `${this.taken < earlier ? 'a longer' : 'a different'} file already. To replay this one too, delete ` +
-          `the key ${key}; the keys that were replayed then count as changed.`,
+          `${this.taken < earlier ? 'a longer' : 'a different'} file already. To replay this one too, ` +
+          `delete the key ${key}; the keys that were replayed then count as changed.`,
       )
     const bits = bitmap === undefined ? null : inflateSync(Buffer.from(bitmap, 'base64'))
     this.mark(writes.filter(write => write.index < earlier && (bits === null || isSet(bits, write))))

@@ -20,7 +20,7 @@ const XADD_OPTIONS = new Map(
 )
 
 /**
- * An expiry in the past would delete its key at once. The next write would then miss the key whose life it had
+ * An expiry in the past would delete its key at once. The next write would miss the key whose life it had
  * extended, or create it again without any expiry. So such a key gets a millisecond, which outlasts the
  * transaction.
  */
@@ -44,7 +44,7 @@ export function withLiveExpiry(request: Request, nowMs: number): Request {
 }
 
 /**
- * An XADD for a stream that has gone on to `lastId`. It trims nothing, because the log has the length that the
+ * An XADD for a stream that has gone on to `lastId`. It trims nothing, since the log has the length that the
  * stream had then, and not the client's limit.
  */
 export function appended(request: Request, lastId: string): Request {

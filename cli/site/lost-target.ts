@@ -24,7 +24,7 @@ export function inDatabases(all: readonly Pick<Write, 'db' | 'request'>[]): Requ
 export class LostTarget {
   /** Why it cannot tell which keys have changed, as a sentence; then all count as changed. */
   doubt: string | null = null
-  /** A deployment that has never been a site has had no promotion, so the keys that it has count as changed. */
+  /** A deployment that has never been a site has had no promotion, so all its keys count as changed. */
   isSite = true
   private readonly connection: Connection
   private readonly epoch: string

@@ -11,6 +11,7 @@ import {
 } from '../members/enlist.ts'
 import type { Errand } from '../members/errand.ts'
 import { question, type Seen } from '../members/look.ts'
+import { refuseHarm } from '../members/prospect.ts'
 import { after, describe, refuseStop, type Situation, type Step, stepsTo } from '../members/steps.ts'
 import { entryOf, nameOf, Refusal } from '../members/venue.ts'
 import { follows, otherSite, pairedSite } from './look.ts'
@@ -56,6 +57,8 @@ export function changeStandby(
     const newcomers = await Promise.all(steps.filter(isArrival).map(({ member }) => question(errand, member)))
     for (const newcomer of newcomers) refuseUnfit(newcomer, record, primary)
     await refuseUnresolved(errand, answering, newcomers)
+    const servers = [...site.servers, ...newcomers.filter(({ kind }) => kind === 'server')]
+    await refuseHarm(errand, { primary, servers }, situation, { wanted, steps })
     if (errand.advance('planned'))
       for (const line of ['The plan:', ...steps.map((each, at) => `  ${at + 1}. ${describe(each)}`)])
         tell(line)

@@ -2,10 +2,16 @@
  * A planned switch. It is aimed at the site that is to become active, so a repetition never switches back.
  * The tool sends one command; the servers do the rest, also if the tool is interrupted.
  */
+
+import { harmIn, verdictAfter } from '../../shared/health/prospect.ts'
+import type { Verdict } from '../../shared/health/verdict.ts'
+import { membersOf, votersOf } from '../../shared/replication/deployment.ts'
 import { compareEpochs } from '../../shared/replication/sites.ts'
 import { silenceOf } from '../members/enlist.ts'
 import { Errand } from '../members/errand.ts'
-import { Refusal, type Venue } from '../members/venue.ts'
+import { question, type Seen } from '../members/look.ts'
+import { examined, harmText, heardOf } from '../members/prospect.ts'
+import { entryOf, Refusal, type Venue } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
 import { attempt, sentence } from '../tools/failure.ts'
 import { clockDifference, differencesOf } from './differences.ts'
@@ -60,17 +66,39 @@ async function begin(errand: Errand, own: PairedSite, active: Site, wishes: Wish
   if (skew !== null)
     throw new Refusal(`the sites' clocks differ. ${skew} Synchronize them, or add --ignore-clocks`)
   const differences = await differencesOf(errand, active, own)
-  const grave = differences.find(({ isGrave }) => isGrave)
-  if (grave !== undefined && !wishes.force) {
-    // The change may be on its way.
-    if (errand.advance(grave.text)) return grave.text
-    throw new Refusal(`${grave.text}; put that right, or add --force`)
+  const verdict = await verdictAsActive(errand, own, active.primary)
+  // The active site would stop, and this one could not take over.
+  const stop = verdict.problems.find(({ code }) => code === 'no-leader')
+  const harm = stop ?? harmIn(verdict)
+  const grave = differences.filter(({ isGrave }) => isGrave).map(({ text }) => text)
+  const why = [...grave, ...(harm ? [harmText(harm)] : [])].join(', and ')
+  if (stop !== undefined || (why !== '' && !wishes.force)) {
+    // A change may be on its way.
+    if (errand.advance(`${grave} ${harm?.code}`)) return why
+    throw new Refusal(stop ? harmText(stop) : `${why}; put that right, or add --force`)
   }
-  if (errand.advance('compared'))
+  if (errand.advance('compared')) {
+    for (const { message } of verdict.problems) errand.venue.ports.warn(`Warning: ${message}`)
     for (const { text } of differences) errand.venue.ports.warn(`Note that ${text}.`)
+  }
   if (wishes.dryRun) return null
   await command(errand, active.primary, 'SWITCH', String(own.pair.epoch))
   return 'the active site is stopping'
+}
+
+/** Any voter may win the first election. */
+async function verdictAsActive(errand: Errand, { record, servers }: Site, primary: Seen): Promise<Verdict> {
+  const sentinels = await Promise.all(membersOf(record, 'sentinel').map(each => question(errand, each)))
+  const voters = (await examined(errand, servers))
+    .filter(server => entryOf(votersOf(record), server))
+    .map(server => heardOf(server, follows(server)))
+  return verdictAfter({
+    primary: primary.fields!,
+    heirs: voters,
+    voters,
+    replicas: servers.filter(follows).length - 1,
+    sentinels: sentinels.map(each => heardOf(each, each.deployment === record.id)),
+  })
 }
 
 async function awaitFormer(errand: Errand, site: PairedSite): Promise<void> {

@@ -10,7 +10,6 @@ import { venueOf } from '../members/real-venue.ts'
 import { withWayFor } from '../members/successor.ts'
 import { Mistake } from '../mistake.ts'
 import { expectOwnPrimary } from '../site/refusal.ts'
-import { successorByClock } from './clock-check.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs, parsePairs } from './connect/fields.ts'
 import { choosePrimary, findSentinels } from './connect/locate.ts'
@@ -18,8 +17,11 @@ import { Session } from './connect/session.ts'
 import { readCertainTarget, readTarget, type Target } from './connect/target.ts'
 import { attempt, exitCodes, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
+import { withFreshHealth } from './fresh-health.ts'
+import { chooseHeir } from './heir.ts'
 import { print, printJson, warn } from './output.ts'
 import { acceptLoss } from './quorum/accept-loss.ts'
+import { driftProblems } from './settings/holdings.ts'
 import { askSentinels, survey } from './status/survey.ts'
 
 interface FailoverFlags extends TargetFlags {
@@ -27,6 +29,7 @@ interface FailoverFlags extends TargetFlags {
   readonly coordinated?: boolean
   readonly acceptLoss?: boolean
   readonly ignoreClocks?: boolean
+  readonly force?: boolean
   /** Seconds. */
   readonly wait: number
   readonly json?: boolean
@@ -74,7 +77,7 @@ export async function promote(target: Target, flags: FailoverFlags) {
   }
   if (plan.busy) throw new Mistake(REFUSALS.INPROG!)
   if (named === before.primary) return tell(former, true, `${former} is the primary of ${name} already.`)
-  const successor = flags.ignoreClocks ? named : await heedingClocks(plan, named)
+  const successor = await lookAhead(plan, named, flags)
   const run = () => carryOut(plan, successor, flags)
   const { coordinated, promoted } =
     successor !== null && before.primary['deployment-id']
@@ -88,14 +91,29 @@ export async function promote(target: Target, flags: FailoverFlags) {
   return tell(primary, coordinated, `The primary of ${name} is now ${primary} (it was ${former})${loss}.`)
 }
 
-async function heedingClocks(
+/** Returns the replica to promote; null leaves that to the sentinels. */
+async function lookAhead(
   { target, name, sentinels, before }: Plan,
   named: Fields | null,
+  flags: FailoverFlags,
 ): Promise<Fields | null> {
-  // Its clock cannot be read then, but the sentinels remember it.
+  // Any primary is better than none, and the sentinels remember its clock.
   if (hasFlag(before.primary, 's_down')) return named
   const seen = await survey(name, [...sentinels], [], target)
-  const chosen = successorByClock(seen, named && whereIs(named), isOurs(before.info))
+  const servers = await Promise.all(
+    seen.servers.map(async ({ address, answer, where }) => {
+      const ask = () => Session.with(address, 'server', target, each => each.info('health'))
+      return {
+        address,
+        where,
+        answer: answer instanceof Mistake ? answer : await withFreshHealth(answer, ask, sleep),
+      }
+    }),
+  )
+  const chosen = chooseHeir({ ...seen, servers }, named && whereIs(named), isOurs(before.info), flags)
+  const concerned = servers.filter(({ where }, at) => at === 0 || where === (chosen ?? where))
+  for (const { code, message } of await driftProblems(concerned, target))
+    if (code === 'users-differ') warn(`Warning: ${message}`)
   return before.replicas.find(row => whereIs(row) === chosen) ?? named
 }
 

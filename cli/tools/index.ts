@@ -82,6 +82,7 @@ function addFailover(program: Command): void {
   const command = tool(program, 'failover', summary, '0 there is a new primary, 1 otherwise')
     .argument('[sentinels]', 'the target: one or more sentinels')
     .option('--to <address>', 'the replica to promote')
+    .option('--force', 'promote a replica even if its state would be critical, as with a full disk')
     .option('--ignore-clocks', "promote a replica even if its clock differs from the primary's")
     .option('--coordinated', 'refuse a failover that could lose writes')
     .addOption(

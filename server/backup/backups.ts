@@ -302,7 +302,7 @@ export class Backups implements Member {
   }
 
   /**
-   * A primary can log no appointment if it has lost its replicas, and with them its lease; or if it is sealed,
+   * A primary can log no appointment if it has lost its replicas and so its lease; or if it is sealed,
    * and then only it is sure to learn that its last mark is committed.
    */
   private get isLeftAlone(): boolean {

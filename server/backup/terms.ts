@@ -1,5 +1,5 @@
 /**
- * Whose backups have which time, and when keys were last flushed. It is metadata, so it reaches the other site
+ * Whose backups have which time, and when keys were last flushed. As metadata it reaches the other site
  * with the data, and does not depend on any store. By it a restore chooses a history, and notices that one
  * lacks the last flush. A deployment without a second site has the epoch 0.
  */

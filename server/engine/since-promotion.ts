@@ -1,6 +1,6 @@
 /**
  * Which keys have changed since the last forced promotion of a site, so that a replay of the lost writes can
- * spare them (docs/internals/sites.md). Each server works this out as it runs the log, and its snapshots carry
+ * spare them (docs/internals/sites.md). Each server works this out as it runs the log, and snapshots carry
  * it. A server whose data comes from a snapshot without it does not know, and says so.
  */
 import { readSiteRecord, type SiteRecord } from '../../shared/replication/sites.ts'

@@ -22,6 +22,7 @@ export const HEALTH: readonly InfoField<Subject>[] = [
       (ms: number) => ms / 1000,
     ),
   ),
+  field('health_disk_checks', s => s.process.resources?.diskChecks ?? null),
   field('health_sentinel_hellos', s => s.context.pubsub.hellos),
   field('verify_in_progress', s => s.context.node.verifier.loaded?.isRunning ?? false),
   field('verify_last_status', s => s.context.node.verifier.loaded?.status ?? 'none'),

@@ -2,10 +2,11 @@
 import { type Command, command } from '../command/command.ts'
 import type { CommandContext } from '../command/context.ts'
 import { infoText, type Section } from '../info/info.ts'
+import type { Args } from '../resp/args.ts'
 
 export function infoCommand<Context extends CommandContext, Subject>(
   sections: readonly Section<Subject>[],
-  look: (ctx: Context) => Subject,
+  look: (ctx: Context, args: Args) => Subject,
 ): Command<Context> {
   return command<Context>({
     name: 'INFO',
@@ -20,7 +21,7 @@ export function infoCommand<Context extends CommandContext, Subject>(
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
     history: [['7.0.0', 'Takes several sections.']],
     run(ctx, args) {
-      ctx.reply.verbatim('txt', infoText(sections, look(ctx), args))
+      ctx.reply.verbatim('txt', infoText(sections, look(ctx, args), args))
     },
   })
 }

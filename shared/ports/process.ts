@@ -29,6 +29,9 @@ export interface CpuShares {
 /** What the machine has left, as of some seconds ago. Null stands for unknown. */
 export interface Resources {
   readonly disk: DiskSpace | null
+  /** Begins to measure `disk` out of turn. `diskChecks` counts the measurements that have ended. */
+  checkDisk(): void
+  readonly diskChecks: number
   readonly backupDisk: DiskSpace | null
   readonly cpu: CpuShares | null
   /** Bytes, of all processes in the container or else on the host; `used` is 0 if it is unknown. */

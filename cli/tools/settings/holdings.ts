@@ -1,6 +1,7 @@
 /** The users and directives that each server has, and how they differ. */
 
 import { SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
+import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { comparable } from '../../../shared/acl/words.ts'
 import { answerOf } from '../../../shared/health/observation.ts'
 import { type Problem, problem } from '../../../shared/health/verdict.ts'
@@ -28,6 +29,16 @@ type Variant = [value: string | undefined, servers: string[]]
 export const readUsers: Reader = async session => {
   const lines = (await session.ask<string[]>('ACL', 'LIST')).map(line => comparable(line).split(' '))
   return new Map(lines.map(([, name = '', ...rules]) => [name, rules.filter(Boolean).join(' ')]))
+}
+
+/** How the users of a next primary differ from those in force, as predicates. `owner` has the latter. */
+export function userChanges(users: Values, next: Values, owner: string): string[] {
+  return [...new Set([...users.keys(), ...next.keys()])]
+    .filter(name => name !== NODE_USER && users.get(name) !== next.get(name))
+    .map(name => {
+      if (!users.has(name)) return `has the user ${name}, whom ${owner} lacks`
+      return `${next.has(name) ? 'has other passwords or rules for' : 'lacks'} the user ${name}`
+    })
 }
 
 export function directivesLike(pattern: string): Reader {

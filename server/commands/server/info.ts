@@ -4,4 +4,9 @@ import { SECTIONS } from '../../info/sections.ts'
 import { Subject } from '../../info/subject.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
-export const info = infoCommand(SECTIONS, (ctx: NodeContext) => new Subject(ctx))
+export const info = infoCommand(SECTIONS, (ctx: NodeContext, args) => {
+  const subject = new Subject(ctx)
+  // For the next answer; see cli/tools/fresh-health.ts.
+  if (args.argc === 2 && args.is(1, 'HEALTH')) subject.process.resources?.checkDisk()
+  return subject
+})

@@ -51,6 +51,7 @@ function usedInCgroup(): number {
 export class ResourceGauge implements Resources {
   disk: DiskSpace | null = null
   backupDisk: DiskSpace | null = null
+  diskChecks = 0
   cpu: CpuShares | null = null
   private measured: Resources['memory'] | null = null
   private readonly asked = new Set<Disk>()
@@ -60,7 +61,7 @@ export class ResourceGauge implements Resources {
   /** @param backupTo returns the value of that directive */
   constructor(backupTo: () => string = () => '') {
     const askDisks = (): void => {
-      this.ask('disk', '.')
+      this.checkDisk()
       const to = Buffer.from(backupTo(), 'latin1').toString()
       if (to !== '' && !to.startsWith('s3://')) this.ask('backupDisk', to)
     }
@@ -76,11 +77,16 @@ export class ResourceGauge implements Resources {
     return (this.measured ??= measureMemory())
   }
 
+  checkDisk(): void {
+    this.ask('disk', '.')
+  }
+
   private ask(which: Disk, directory: string): void {
     if (this.asked.has(which)) return
     this.asked.add(which)
     statfs(directory, (error, stats) => {
       this.asked.delete(which)
+      if (which === 'disk') this.diskChecks++
       this[which] = null
       // Not every file system tells its size, or counts its inodes.
       if (error !== null || stats.blocks === 0) return

@@ -112,7 +112,7 @@ export class Estate {
   get venue(): Venue {
     const witness: Witness = (_, words) => {
       const line = words.join(' ')
-      if (/^(INFO|CONFIG GET|SENTINEL (MASTER|MYID|DEPLOYMENT|PROXIES))/.test(line)) return undefined
+      if (/^(INFO|ACL LIST|CONFIG GET|SENTINEL (MASTER|MYID|DEPLOYMENT|PROXIES))/.test(line)) return undefined
       this.beforeOrder()
       this.orders.push(line)
     }

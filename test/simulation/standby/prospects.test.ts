@@ -1,0 +1,69 @@
+/* The real tools against simulated servers: no planned step is taken whose result would be critical. */
+import { expect, test } from 'vitest'
+import { switchTo } from '../../../cli/site/switch.ts'
+import { bareTarget } from '../../../cli/tools/connect/target.ts'
+import { Estate, hosts } from '../members-tool/estate.ts'
+import { Site } from '../sites/site.ts'
+import { PROCESS } from '../world/host.ts'
+import type { Machine } from '../world/machine.ts'
+import { finish, toolPorts } from '../world/tool-ports.ts'
+
+/** The server notices only when it next measures its disk. */
+function leaveFree({ node }: Machine, free: number): void {
+  const resources = {
+    disk: null,
+    backupDisk: null,
+    cpu: null,
+    memory: { used: 1, limit: 2 ** 40 },
+    diskChecks: 0,
+  }
+  const checkDisk = () =>
+    node.turns.after(5, () =>
+      Object.assign(resources, {
+        disk: { path: '/', free, total: 2 ** 40 },
+        diskChecks: resources.diskChecks + 1,
+      }),
+    )
+  node.server.parts.world.process = () => ({ ...PROCESS, resources: { ...resources, checkDisk } })
+}
+
+test('a switch and its dry run look at the disks, the sentinels and the users of the standby', async () => {
+  const east = new Site('receipt', 'east').start().found()
+  const west = new Site('receipt', 'west', east).start().found()
+  const { world } = east
+  const { record } = west.servers[1].node.deployment
+  east.until(() => east.ask(east.servers[1], `SITE JOIN ${JSON.stringify(record)}`) === 'OK')
+  world.run(3000)
+  const warnings = []
+  const ports = { ...toolPorts(world, () => undefined), warn: line => warnings.push(line) }
+  const seeds = record.members.filter(({ kind }) => kind === 'sentinel')
+  const venue = { ports, target: bareTarget([]), name: 'm', seeds, waitMs: 10_000, tell() {} }
+  const refused = async (why: RegExp, force = false) => {
+    for (const dryRun of [true, false])
+      await expect(finish(world, switchTo(venue, { dryRun, force }))).rejects.toThrow(why)
+    expect(east.ask(east.servers[1], 'SET k v')).toBe('OK')
+  }
+  leaveFree(west.servers[1], 0)
+  await refused(/A disk is full \(10.1.1.1:6379\).*--force/)
+  leaveFree(west.servers[2], 0)
+  await refused(/1 of 3 voters could confirm writes/, true)
+  for (const n of [1, 2]) leaveFree(west.servers[n], 2 ** 39)
+  west.ask(west.servers[3], 'ACL SETUSER former on >secret')
+  await refused(/has the user former, whom the active site lacks/)
+  for (const n of [2, 3]) west.sentinels[n].kill()
+  await refused(/1 of 3 sentinels would work/)
+  expect(await finish(world, switchTo(venue, { force: true }))).toMatchObject({ isChanged: true })
+  expect(warnings.join()).toMatch(/1 of 3 sentinels.*the user former/)
+})
+
+test('a change of members neither counts on a full disk, nor hands over to one', async () => {
+  const it = await Estate.founded()
+  leaveFree(it.servers.get(2), 0)
+  await expect(it.change(hosts(1, 2), { dryRun: true })).rejects.toThrow(/1 of 2 voters.*A disk is full/)
+  it.start(4)
+  it.ask(2, 'CONFIG SET replica-priority 1')
+  it.ask(3, 'ACL SETUSER former on >secret')
+  await it.change(hosts(2, 3, 4))
+  expect(it.primary()).toBe(3)
+  expect(it.told.join()).toContain('10.0.1.3:6379 has the user former')
+})
