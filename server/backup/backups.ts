@@ -146,6 +146,8 @@ export class Backups implements Member {
 
   /** At a change of sites: the last write needs a mark after it, and the first a snapshot before it. */
   keepUp(): void {
+    // Even without writes, or the history would end up to 12 s early.
+    if (this.marker.tenure !== null) this.marker.tenure.markedAt = -Infinity
     if (!this.parts.engine.propagation.inTransaction) this.tick()
   }
 

@@ -29,7 +29,7 @@ export interface CpuShares {
 /** What the machine has left, as of some seconds ago. Null stands for unknown. */
 export interface Resources {
   readonly disk: DiskSpace | null
-  /** Begins to measure `disk` out of turn. `diskChecks` counts the measurements that have ended. */
+  /** Begins to measure the disks out of turn. `diskChecks` counts the finished measurements of `disk`. */
   checkDisk(): void
   readonly diskChecks: number
   readonly backupDisk: DiskSpace | null

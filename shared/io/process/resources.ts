@@ -52,6 +52,7 @@ export class ResourceGauge implements Resources {
   disk: DiskSpace | null = null
   backupDisk: DiskSpace | null = null
   diskChecks = 0
+  readonly checkDisk: () => void
   cpu: CpuShares | null = null
   private measured: Resources['memory'] | null = null
   private readonly asked = new Set<Disk>()
@@ -61,10 +62,11 @@ export class ResourceGauge implements Resources {
   /** @param backupTo returns the value of that directive */
   constructor(backupTo: () => string = () => '') {
     const askDisks = (): void => {
-      this.checkDisk()
+      this.ask('disk', '.')
       const to = Buffer.from(backupTo(), 'latin1').toString()
       if (to !== '' && !to.startsWith('s3://')) this.ask('backupDisk', to)
     }
+    this.checkDisk = askDisks
     setImmediate(askDisks)
     beat.every(PERIOD_MS, () => {
       askDisks()
@@ -75,10 +77,6 @@ export class ResourceGauge implements Resources {
 
   get memory(): Resources['memory'] {
     return (this.measured ??= measureMemory())
-  }
-
-  checkDisk(): void {
-    this.ask('disk', '.')
   }
 
   private ask(which: Disk, directory: string): void {

@@ -63,6 +63,7 @@ test.each(['SWITCH', 'PROMOTE'] as const)(
       it.world.run(1500)
     }
     write(it.east, 'east')
+    if (verb === 'SWITCH') moments.set('later', it.world.time.now - 100)
     if (verb === 'PROMOTE') for (const each of it.east) each.kill()
     it.order(verb === 'PROMOTE' ? it.west[0] : it.east[0], verb)
     write(it.west, 'west')
