@@ -98,5 +98,5 @@ export const SELDOM_SEEN = (
   'search_number_of_active_indexes_indexing health_disk_wait_ms health_ready health_ready_to_lead ' +
   'expired_stale_perc expired_time_cap_reached_count loading lazyfree_pending_objects ' +
   'active_defrag_running current_active_defrag_time io_threaded_total_prefetch_batches ' +
-  'io_threaded_total_prefetch_entries health_sentinel_hellos'
+  'io_threaded_total_prefetch_entries health_sentinel_hellos health_disk_checks'
 ).split(' ')
