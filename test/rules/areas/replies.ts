@@ -47,7 +47,7 @@ export const rules: Rule[] = [
     'large-replies',
     'its memory is freed',
     /the job arrives/,
-    ['proxy/core/flow.ts', '? WINDOW : RECORDED_REPLY_MAX', '? 0 : 0'],
+    ['proxy/core/flow.ts', '? WINDOW / 4 : RECORDED_REPLY_MAX', '? 0 : 0'],
   ),
   rule(
     'a request on which a server is stuck is not run again',
