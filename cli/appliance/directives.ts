@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { StoreError } from '../../server/backup/store.ts'
+import { AUTO } from '../../server/config/directives/backup.ts'
 import { directiveName, SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
 import { readKeys } from '../../server/io/backup/secret-files.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
@@ -36,9 +37,11 @@ const SET_FILE = 'directives'
 const HISTORY: readonly Line[] = [
   ['backup-to', `../${BACKUPS}`],
   ['backup-snapshot-interval', '1h'],
-  ['backup-retention', '1d'],
-  ['backup-max-size', '1gb'],
+  ['backup-retention', AUTO],
+  ['backup-max-size', AUTO],
 ]
+/** What releases up to 0.5.0 wrote in place of `auto`. */
+const FORMER_LIMITS = { 'backup-retention': '1d', 'backup-max-size': '1gb' }
 
 const RESERVED: readonly [topics: RegExp, why: string][] = [
   [/^(port|tls-port|control-port|cluster-port)$/, 'use --port or --bus-port'],
@@ -141,6 +144,7 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
     mkdirSync(history, { recursive: true, mode: PRIVATE })
     for (const node of servers) writeLines(node, HISTORY)
   }
+  for (const node of servers) renewLimits(node, earlier)
   const isLikeNew = sibling === undefined || new Setup().with(new Access(sibling).lines).text('save') === ''
   for (const node of servers)
     if (fresh.includes(node) && isLikeNew && needsNoSaves([...inherited, ...lines]))
@@ -159,4 +163,13 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
     `${[...new Set([...earlier, ...lines.map(topicOf)])].join('\n')}\n`,
     'latin1',
   )
+}
+
+/** @param chosen the topics that flags have set */
+function renewLimits(node: Node, chosen: readonly string[]): void {
+  const access = new Access(node)
+  const former = Object.entries(FORMER_LIMITS)
+  const isUntouched = former.every(([name, value]) => access.value(name) === value && !chosen.includes(name))
+  if (!isUntouched || access.value('backup-to') !== `../${BACKUPS}`) return
+  for (const [name] of former) writeLines(node, [[name, AUTO]])
 }

@@ -160,7 +160,7 @@ groups:
           component: "persistence"
         annotations:
           summary: "Backups do not go back far enough: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "Raise backup-max-size and let them grow, or lower backup-retention."
+          description: "Raise backup-max-size or, if it is auto, free their disk; or lower backup-retention."
           runbook_url: "docs/runbook.md#holdfastbackupwindowshort"
       - alert: "HoldfastSiteStopped"
         expr: "holdfast_condition{code=\"site-stopped\"} == 1"

@@ -2,6 +2,7 @@
  * One server's time as the archiver of its shard. It has three tasks, so that neither a large snapshot nor
  * the deletion of old ones holds up the log.
  */
+
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { assert } from '../../shared/bytes/assert.ts'
 import { flagBit } from '../../shared/command/entry.ts'
@@ -11,6 +12,7 @@ import type { Progress } from '../log/backup-notes.ts'
 import type { Replication } from '../replication/replication.ts'
 import { runTask, type Task } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
+import { blankMessages, publishingNames } from './blank-messages.ts'
 import type { Fact } from './facts.ts'
 import { type HeldMark, SEGMENT_BYTES } from './held-log.ts'
 import { Lane } from './lane.ts'
@@ -23,6 +25,7 @@ import {
   snapshotName,
   UNSHARDED,
 } from './layout.ts'
+import { sizeLimit } from './reach.ts'
 import { type Owner, Registration } from './registration.ts'
 import { Pruning, type Situation } from './retention.ts'
 import type { SnapshotFile } from './snapshot-file.ts'
@@ -77,6 +80,8 @@ export class Archiver {
   /** The place of the running snapshot, and the first mark after it. */
   private taken: { readonly offset: number; mark: HeldMark | undefined } | null = null
   private isPruneDue = false
+  /** `sizeLimit` at the last pruning, since the disk is not asked at each tick. */
+  private bytesMax = 0
 
   /**
    * Goes on from `progress`, if the log since then is held; otherwise from the last mark.
@@ -213,6 +218,7 @@ export class Archiver {
     const isFirst = this.segments === 0 && this.snapshot === null
     const { segment, content, events } = yield* this.parts.held.cut(lanes.log, this.uploaded, limit, isFirst)
     assert(segment.start < segment.end && segment.end <= limit, 'the store only advances, to safe marks')
+    blankMessages(content.subarray(segment.start - segment.end), publishingNames(this.server.store))
     yield* lanes.log.ask('put', `${shard}/${segmentName(segment)}`, content)
     for (const name of events) yield* lanes.log.ask('put', `${shard}/${name}`, Buffer.alloc(0))
     return segment.end
@@ -247,7 +253,8 @@ export class Archiver {
     const logBytes = this.uploaded - snapshot.offset + BLOCK_BYTES * (this.segments - this.segmentsAtSnapshot)
     const usual = Math.max(LOG_BYTES_MIN, LOG_PER_SNAPSHOT * snapshot.bytes)
     // History is deleted from one snapshot to the next.
-    const bounded = Math.max(snapshot.bytes, store.number('backup-max-size') / LOG_PER_SNAPSHOT || usual)
+    const bytesMax = store.number('backup-max-size') || this.bytesMax
+    const bounded = Math.max(snapshot.bytes, bytesMax / LOG_PER_SNAPSHOT || usual)
     const ageMs = parts.held.last!.timeMs - snapshot.timeMs
     return logBytes > Math.min(usual, bounded) || ageMs >= 1000 * store.number('backup-snapshot-interval')
   }
@@ -311,14 +318,16 @@ export class Archiver {
     const { turns } = this.parts
     const { logger, store } = this.server
     const lane = this.lanes.retention
-    const limits = (): string => `${store.number('backup-retention')} ${store.number('backup-max-size')}`
+    const limits = (): string => `${store.number('backup-retention')} ${store.text('backup-max-size')}`
     for (let isSettled = false, retryAt = this.since + STAND_IN_MS, last = limits(); ; ) {
       const isOwed = (): boolean => (!isSettled || this.problem !== '') && turns.nowMs() >= retryAt
       yield* lane.until(() => this.isPruneDue || limits() !== last || isOwed())
       last = limits()
       this.isPruneDue = isSettled = false
       try {
-        const window = yield* new Pruning(lane, this.shard, this.situation(), logger).run()
+        const situation = this.situation()
+        this.bytesMax = situation.bytesMax
+        const window = yield* new Pruning(lane, this.shard, situation, logger).run()
         if (window !== null) this.upkeep = { ...window, problem: '' }
         isSettled = window !== null
       } catch (error) {
@@ -334,15 +343,16 @@ export class Archiver {
   private situation(): Situation {
     const { store } = this.server
     const { timeMs: nowMs, needsQuorum: isSole, timeline } = this.parts.held.last!
+    const live = [...new Set([this.shard, ...this.parts.peers().map(({ folder }) => folder)])]
     return {
       nowMs,
       retentionMs: 1000 * store.number('backup-retention'),
       intervalMs: 1000 * store.number('backup-snapshot-interval'),
-      bytesMax: store.number('backup-max-size'),
+      bytesMax: sizeLimit(this.server, live.length),
       isSole,
       timeline,
       currentMs: this.snapshot?.timeMs ?? nowMs,
-      live: [...new Set([this.shard, ...this.parts.peers().map(({ folder }) => folder)])],
+      live,
     }
   }
 }

@@ -21,6 +21,7 @@ import { Identity } from './identity.ts'
 import { Lane } from './lane.ts'
 import { isShardFolder, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { Marker, type MarkerParts, type Member } from './marker.ts'
+import { demandedMs } from './reach.ts'
 import type { Peer } from './registration.ts'
 import { claimant } from './slot-claim.ts'
 import { removeScratchFiles, SnapshotFile } from './snapshot-file.ts'
@@ -115,7 +116,7 @@ export class Backups implements Member {
       snapshotMs: this.progress?.snapshotMs ?? 0,
       windowMs: upkeep.fromMs === 0 ? null : Math.max(0, this.nowMs - upkeep.fromMs),
       retentionMs,
-      isShort: upkeep.cutMs > Math.max(0, this.nowMs - retentionMs),
+      isShort: upkeep.cutMs > Math.max(0, this.nowMs - demandedMs(server.store)),
     }
     const leads = !this.parts.replication.isReplica() && !server.loading && this.shard !== undefined
     return {

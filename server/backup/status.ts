@@ -44,7 +44,7 @@ export interface BackupStatus {
     /** How far back retention has deleted nothing; null until it has looked. */
     readonly windowMs: number | null
     readonly retentionMs: number
-    /** Whether it has deleted history that `backup-retention` asks for. */
+    /** Whether it has deleted history within `demandedMs`. */
     readonly isShort: boolean
   } | null
 }

@@ -79,7 +79,7 @@ export const BACKUP: readonly InfoField<Subject>[] = [
   field(
     'backup_window_short',
     ofShard(({ isShort }) => isShort),
-    gauge('holdfast_backup_window_short', '1 while history that backup-retention asks for is deleted.'),
+    gauge('holdfast_backup_window_short', '1 while history is cut below a chosen retention, or an hour.'),
   ),
   field(
     'backup_archiver',

@@ -372,7 +372,7 @@ const OF_A_PROCESS = {
   'backup-window-short': {
     severity: 'warning',
     cause: 'Backups do not go back far enough',
-    remedy: 'Raise backup-max-size and let them grow, or lower backup-retention.',
+    remedy: 'Raise backup-max-size or, if it is auto, free their disk; or lower backup-retention.',
     alert: 'HoldfastBackupWindowShort',
   },
   ...OF_SITES,

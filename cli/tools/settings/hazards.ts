@@ -3,6 +3,7 @@
  * The servers take them all, as Redis does.
  */
 
+import { AUTO } from '../../../server/config/directives/backup.ts'
 import { capacityFor } from '../../../server/memory/granule.ts'
 import { Mistake } from '../../mistake.ts'
 import { count, size, warn } from '../output.ts'
@@ -217,8 +218,11 @@ function lossWithoutLog({ before, after, state }: Change): string {
 /** The store is not asked what it has: any lower bound may delete something. */
 function shorterHistory(change: Change): string | false {
   const { name, before, after, state } = change
+  // The disk is not asked either, so a size that goes by it counts as the one that it has replaced.
+  const bound = (setup: Setup) =>
+    setup.text(name) === AUTO ? setup.number(name) || 1024 * MIB : setup.limit(name)
   if (state !== 'new' && before.text('backup-to') !== '')
-    return fallsBelow(change, Number.POSITIVE_INFINITY) && 'delete the backups beyond it for good'
+    return fallsBelow(change, Number.POSITIVE_INFINITY, bound) && 'delete the backups beyond it for good'
   if (name === 'backup-max-size') return fallsBelow(change, MIB) && 'leave no room for a history'
   return /^\d{1,3}$/.test(after.text(name)) && 'keep hardly any history: without a unit it counts seconds'
 }

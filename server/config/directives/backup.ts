@@ -6,6 +6,8 @@ import type { ConfigStore } from '../../../shared/config/store.ts'
 const SECONDS: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600, d: 86_400 }
 const flags: DirectiveFlag[] = ['immutable']
 
+export const AUTO = 'auto'
+export const DEFAULT_RETENTION = '7d'
 export const DEFAULT_REGION = 'us-east-1'
 export const S3_ADDRESSINGS: readonly string[] = ['auto', 'path', 'virtual']
 export const S3_AUTHS: readonly string[] = ['file', 'web-identity', 'pod-identity']
@@ -23,6 +25,17 @@ const duration: Kind = {
     secondsIn(value!) > 0 ? [value!] : new Refusal('it must be a time such as 90s, 15m, 6h or 7d'),
   number: ([value]) => secondsIn(value!),
   lines: (value, initial) => oneLine(value[0]!, value, initial),
+}
+
+/** Also takes `auto`, which counts as that number. */
+function orAuto(kind: Kind, number: number): Kind {
+  return {
+    ...kind,
+    parse: (argv, ...rest) => (argv[0] === AUTO ? [AUTO] : kind.parse(argv, ...rest)),
+    number: value => (value[0] === AUTO ? number : kind.number(value)),
+    lines: (value, initial) =>
+      value[0] === AUTO ? oneLine(AUTO, value, initial) : kind.lines(value, initial),
+  }
 }
 
 /** This and the next two return why a value is invalid, or null. */
@@ -100,17 +113,17 @@ export const backup = [
   }),
   directive({
     name: 'backup-retention',
-    kind: duration,
-    default: '7d',
+    kind: orAuto(duration, secondsIn('1d')),
+    default: DEFAULT_RETENTION,
     flags: ['protected'],
-    about: 'how far back a restore can go',
+    about: 'how far back a restore can go; `auto` for a day, or as much of it as there is room for',
   }),
   directive({
     name: 'backup-max-size',
-    kind: memory(0),
+    kind: orAuto(memory(0), 0),
     default: '0',
     flags: ['protected'],
-    about: "above this size a shard's oldest backups are deleted early; 0 for no limit",
+    about: "above this size a shard's oldest backups are deleted early; 0 for no limit, `auto` by the disk",
   }),
   directive({
     name: 'backup-buffer-size',

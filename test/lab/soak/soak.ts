@@ -64,6 +64,8 @@ export class Soak {
       `${maxmemoryMebibytes}mb`,
       '--set',
       'maxmemory-policy=volatile-lru',
+      '--set',
+      'backup-max-size=1gb',
     )
     const proxy = new Connection(host, proxyPort)
     await proxy.demand('DBSIZE').finally(() => proxy.close())

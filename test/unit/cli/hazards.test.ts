@@ -48,6 +48,7 @@ test.each([
   ['appendonly yes', 'appenddirname x', 'dbfilename x', 'behind'],
   ['', 'databases 5', 'databases 6', 'database 5'],
   ['backup-to /b', 'backup-retention 7', 'backup-retention 8d', 'delete the backups'],
+  ['backup-to /b; backup-max-size auto', 'backup-max-size 5mb', 'backup-max-size 5gb', 'delete the backups'],
   ['backup-to /b; backup-max-size 1gb', 'backup-max-size 10', 'backup-max-size 0', 'delete the backups'],
   ['bind 10.0.0.1', 'bind 127.0.0.1', 'bind *', 'connects to 10.0.0.1'],
   ['maxmemory 100mb', 'repl-backlog-size 64mb', 'repl-backlog-size 32mb', 'room of keys'],

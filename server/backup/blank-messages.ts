@@ -1,0 +1,42 @@
+/**
+ * Published messages travel in the log, but are promised not to be stored. A segment is addressed by offsets,
+ * so they cannot be cut out of it. Their channels and texts become zeros, which compress to nearly nothing.
+ */
+import { upperCase } from '../../shared/bytes/ascii.ts'
+import { latin1 } from '../../shared/bytes/text.ts'
+import type { ConfigStore } from '../../shared/config/store.ts'
+
+const ARRAY = 42
+const CR = 13
+const ZERO = 48
+
+/** The names that PUBLISH and SPUBLISH have in the log. */
+export function publishingNames(store: ConfigStore): string[] {
+  const renames = store.fileLines('rename-command').map(line => line.map(upperCase))
+  return ['PUBLISH', 'SPUBLISH'].map(first =>
+    renames.reduce((name, [from, to]) => (from === name ? to! : name), first),
+  )
+}
+
+/** @param log whole requests */
+export function blankMessages(log: Uint8Array, names: readonly string[]): void {
+  const lengths = names.map(({ length }) => length)
+  let at = 0
+  const readLength = (): number => {
+    let length = 0
+    for (at++; at < log.length && log[at] !== CR; at++) length = 10 * length + log[at]! - ZERO
+    at += 2
+    return length
+  }
+  // A replica's log may have empty lines between the requests.
+  while ((at = log.indexOf(ARRAY, at)) >= 0) {
+    const words = readLength()
+    for (let word = 0, isMessage = false; word < words; word++) {
+      const length = readLength()
+      if (isMessage) log.fill(0, at, at + length)
+      else if (word === 0 && words === 3 && lengths.includes(length))
+        isMessage = names.includes(upperCase(latin1(log, at, length)))
+      at += length + 2
+    }
+  }
+}
