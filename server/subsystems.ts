@@ -2,6 +2,7 @@
  * The parts of a node that are built on top of the engine. Commands that need one take a `NodeContext`, and
  * find it in `ctx.node`.
  */
+
 import type { Client } from '../shared/client/client.ts'
 import type { Args } from '../shared/resp/args.ts'
 import type { BackupStatus } from './backup/status.ts'
@@ -14,6 +15,7 @@ import type { ThreadFigures } from './engine/stats.ts'
 import type { Health } from './health/health.ts'
 import type { Restore } from './log/backup-notes.ts'
 import type { Migrations } from './migration/migrations.ts'
+import type { ReadHints } from './peers/read-hints.ts'
 import type { Persistence } from './persistence/persistence.ts'
 import type { Quorum } from './quorum/quorum.ts'
 import type { KnownSentinel } from './replication/known-sentinels.ts'
@@ -84,6 +86,7 @@ export interface Subsystems {
   readonly replication: Replication
   readonly quorum: Quorum
   readonly deployment: Deployment
+  readonly readHints: ReadHints
   readonly pairing: Pairing
   readonly persistence: Persistence
   readonly health: Health

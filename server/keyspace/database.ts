@@ -13,6 +13,7 @@ import { RAW, UNSHARED } from '../values/string/string-forms.ts'
 import { TYPE_BITS, TYPE_SHIFT, type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
 import { ENCODING, LARGE, type ValueOwner } from '../values/value-owner.ts'
 import type { DetachedRecord } from './detached-record.ts'
+import { NEVER } from './eviction/read-sample.ts'
 import { ExpiryIndex } from './expiry/expiry-index.ts'
 import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
 import type { KeyChanges } from './key-changes.ts'
@@ -80,9 +81,18 @@ export class Database implements ValueOwner {
       this.missed()
       return 0
     }
-    this.state.hits++
+    const { state } = this
+    state.hits++
     this.touch()
+    if (--state.unsampledReads < 0) this.sampleRead()
     return ref
+  }
+
+  private sampleRead(): void {
+    const { hash, index, records, state } = this
+    state.unsampledReads = state.noTouch
+      ? 0
+      : (state.readSample?.look(index, hash, records, state.lfu) ?? NEVER)
   }
 
   /** Like `read`, but leaves no trace on the key: for TTL, TYPE, EXISTS and similar commands. */

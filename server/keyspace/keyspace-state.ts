@@ -1,7 +1,9 @@
 /**
  * State that all databases share while commands run: the sampled time, modes that affect expiry, counters.
  */
+
 import type { Random } from '../../shared/ports/random.ts'
+import type { ReadSample } from './eviction/read-sample.ts'
 import { KeyEvents } from './key-events.ts'
 import { CLOCK_MASK } from './records.ts'
 import { StreamEnds } from './stream-ends.ts'
@@ -85,6 +87,9 @@ export class KeyspaceState {
   onChanging: (root: number) => void
   /** The estimated size of the indexes of labels. */
   labelBytes = 0
+  /** Null unless replicas want to know what is read; and the number of reads until it looks at one. */
+  readSample: ReadSample | null = null
+  unsampledReads = 0
   private readonly random: Random
 
   constructor(random: Random, bySlot = false) {

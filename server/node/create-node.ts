@@ -17,6 +17,7 @@ import { Upkeep } from '../engine/upkeep.ts'
 import { Health } from '../health/health.ts'
 import { Migrations } from '../migration/migrations.ts'
 import type { Local } from '../peers/local.ts'
+import { ReadHints } from '../peers/read-hints.ts'
 import { FileDisk } from '../persistence/files/file-disk.ts'
 import { SnapshotQueue } from '../persistence/snapshot-queue.ts'
 import { watchDirectives } from '../quorum/directives.ts'
@@ -182,6 +183,7 @@ export function createNode(
     after: (ms, work) => after(ms, () => server.outsideScript(work)),
   }
   const verifier = new Verifier({ ...local, quorum, snapshots, background }, ports.lazyCode.checks)
+  const readHints = new ReadHints(local)
   const patterns = new Patterns(ports.loadRe2)
   const search = new Search(engine, ports.search, patterns, work => background.add(work))
   const graphFile = new GraphFile(server, search, files, newDisk(), background)
@@ -194,6 +196,7 @@ export function createNode(
     () => persistence.cron(),
     () => aof.tick(),
     () => verifier.cron(),
+    () => readHints.cron(),
     () => search.cron(),
     () => graphFile.cron(),
     () => engine.proxyLinks.cron(),
@@ -264,6 +267,7 @@ export function createNode(
     replication,
     quorum,
     deployment,
+    readHints,
     pairing,
     persistence,
     health,

@@ -54,6 +54,8 @@ export class ReplicaPeer implements LogReader {
   knowsParts = false
   /** It has announced `capa end`, and is told the end of the log with CONTINUE (`catch-up.ts`). */
   wantsEnd = false
+  /** It has announced `capa reads` (`peers/read-hints.ts`). */
+  wantsReads = false
   /** It has announced `capa knock` (`absent-replicas.ts`). */
   knocks: boolean
   /** Null unless it has announced one (`metadata-repair.ts`). */

@@ -2,12 +2,14 @@
  * REPLCONF: what a replica announces before PSYNC, and its offset afterwards; also GETACK from our primary.
  */
 
+import { copyOf } from '../../../shared/bytes/text.ts'
 import { clientState } from '../../../shared/client/client.ts'
 import { command } from '../../../shared/command/command.ts'
 import { NO_JOURNAL, OTHER_JOURNAL } from '../../../shared/config/journal.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Wait } from '../../engine/waiting/wait.ts'
+import { SAMPLE_BYTES_MAX } from '../../keyspace/eviction/read-sample.ts'
 import type { Level } from '../../quorum/core/member-state.ts'
 import { messageMax, readRequest } from '../../quorum/messages.ts'
 import { describeLog } from '../../replication/comparison.ts'
@@ -55,6 +57,7 @@ export const replconf = command<NodeContext>({
     if (args.argc === 3 && args.is(1, 'BUSY')) return answerBusy(ctx, args)
     if (args.argc === 3 && args.is(1, 'HISTORY')) return answerComparison(ctx, args)
     if (args.argc === 3 && args.is(1, 'DEPLOYMENT')) return answerIntroduction(ctx, args)
+    if (args.argc === 5 && args.is(1, 'READS')) return answerReads(ctx, args)
     for (let i = 1; i < args.argc; i += 2) {
       if (args.is(i, 'ACK')) {
         acknowledge(replication, ctx, args, i)
@@ -103,6 +106,16 @@ function answerIntroduction({ client, node, reply, server }: NodeContext, args: 
   const answer = node.deployment.introductions.answer(ReplicaPeer.of(client), args.text(2, HOST_MAX))
   if ('error' in answer) reply.error(answer.error)
   else reply.status(answer.status)
+}
+
+/** `READS entries AT offset`: see server/peers/read-hints.ts. */
+function answerReads({ client, node, reply, server }: NodeContext, args: Args): void {
+  if (!maySpeakAsMember(server, client))
+    return reply.error(`NOPERM ${notMember(server, client, 'REPLCONF READS')}`)
+  if (args.len[2]! > SAMPLE_BYTES_MAX || !args.is(3, 'AT') || Number.isNaN(args.integer(4)))
+    return reply.error('ERR REPLCONF READS: not a sample of a primary')
+  node.readHints.hear(copyOf(args.buf, args.off[2]!, args.len[2]!), args.integer(4))
+  reply.ok()
 }
 
 /** `JOURNAL request`: see shared/journal/journal.ts. */
@@ -195,6 +208,7 @@ function announce(ctx: NodeContext, args: Args, i: number): string | null {
     else if (args.is(i + 1, 'CHUNKS')) peer.knowsChunks = true
     else if (args.is(i + 1, 'END')) peer.wantsEnd = true
     else if (args.is(i + 1, 'PARTS')) peer.knowsParts = true
+    else if (args.is(i + 1, 'READS')) peer.wantsReads = true
     else if (args.is(i + 1, 'KNOCK')) peer.knocks = true
     else if (args.is(i + 1, 'RDB-CHANNEL-REPL')) peer.isRedis8 = true
     else peer.metadataDigest = /^metadata-(\w{40})$/.exec(args.text(i + 1, 64))?.[1] ?? peer.metadataDigest
