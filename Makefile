@@ -34,11 +34,11 @@ test: $(INSTALLED) ## the checks, and tests of every area, in minutes: make test
 dist: $(INSTALLED) ## make what ships: dist/, the programs as one minified file each
 	@$(BIN)/node bundle/main.ts
 
-up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [DATA=data] [QUORUM_WRITES=no] [SHARDS=3]
+up: dist ## run the appliance here: make up [PORT=6379] [SENTINEL_PORT=26379] [DATA=data] [QUORUM_WRITES=no] [SHARDS=3] [CACHE=yes]
 	@exec $(BIN)/node dist/cli/main.js up --from-make --port "$(PORT)" --sentinel-port "$(SENTINEL_PORT)" --data "$(DATA)" $(if $(PROXY_PORT),--proxy-port "$(PROXY_PORT)") \
 	  $(if $(SHARDS),--shards "$(SHARDS)") $(if $(BUS_PORT),--bus-port "$(BUS_PORT)") \
 	  $(if $(QUORUM_WRITES),--quorum-writes "$(QUORUM_WRITES)") $(if $(filter yes,$(ACCEPT_LOSS)),--accept-loss) \
-	  $(if $(filter yes,$(SET_PASSWORD)),--set-password) $(if $(filter yes,$(FORCE)),--force)
+	  $(if $(filter yes,$(SET_PASSWORD)),--set-password) $(if $(filter yes,$(FORCE)),--force) $(if $(filter yes,$(CACHE)),--cache)
 
 down: $(INSTALLED) ## stop the appliance that `make up` runs: make down [DATA=data]
 	@exec $(BIN)/node cli/main.ts down --from-make --data "$(DATA)"

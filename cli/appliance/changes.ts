@@ -16,7 +16,7 @@ import type { Setup } from '../tools/settings/setup.ts'
 import { passwordRules, userHazards, userRevert } from '../tools/settings/user-change.ts'
 import { isSecret, setFlag } from '../tools/settings/values.ts'
 import { type Access, accessOf, type Line, topicOf } from './access.ts'
-import { isBackupPath, topicsSet } from './directives.ts'
+import { type DirectiveFlags, isBackupPath, topicsSet } from './directives.ts'
 import type { LastFlags } from './last-flags.ts'
 import type { Layout } from './layout.ts'
 import { OF_PASSWORDS } from './passwords.ts'
@@ -35,10 +35,15 @@ const REPLICAS = 2
  * Nothing is written.
  * @throws Mistake for a hazard that is not forced
  */
-export function changesOf(plan: Layout, given: readonly Line[], last: LastFlags, isForced: boolean): Changes {
+export function changesOf(
+  plan: Layout,
+  given: readonly Line[],
+  last: LastFlags,
+  { cache, force: isForced }: DirectiveFlags,
+): Changes {
   const servers = accessOf(plan.nodes.filter(node => node.kind === 'server' && existsSync(node.configPath)))
   if (servers.length === 0) {
-    refuseHazards(firstHazards(given, REPLICAS), isForced)
+    refuseHazards(firstHazards(given, REPLICAS, cache), isForced)
     return { lines: [...given], notes: [] }
   }
   const stored = new StoredSetup(servers)

@@ -324,11 +324,11 @@ export class ClusterObserver implements Observer {
     return `is back as a ${view.role}`
   }
 
-  acceptLoss(): Promise<unknown> {
+  acceptLoss(tellLoss: Tell): Promise<unknown> {
     return this.use(async cluster => {
       const view = await cluster.read()
       const halted = view.shards.filter(shard => shardRow(view, shard).quorumWrites?.state === 'halted')
-      for (const { primary } of halted) await acceptShardLoss(cluster, primary.id)
+      for (const { primary } of halted) await acceptShardLoss(cluster, primary.id, tellLoss)
     })
   }
 

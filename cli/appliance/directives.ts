@@ -25,6 +25,7 @@ import { OF_PASSWORDS } from './passwords.ts'
 import { setStaleLogAside } from './stale-log.ts'
 
 export interface DirectiveFlags {
+  readonly cache?: boolean
   readonly maxmemory?: string
   readonly force?: boolean
   readonly set?: readonly string[]
@@ -49,6 +50,7 @@ const RESERVED: readonly [topics: RegExp, why: string][] = [
   [/^tls-(replication|cluster|(cert|key|ca-cert)-file)$/, 'use --tls, or --cert and --key'],
   [/^quorum-writes$/, 'use --quorum-writes'],
   [/^cluster-enabled$/, 'use --shards'],
+  [/^cache-(mode|first-shards)$/, 'use --cache'],
   [/^dir$/, 'use --data'],
   [
     /^(replicaof|daemonize|pidfile|logfile|cluster-config-file|deployment-id)$/,
@@ -122,7 +124,7 @@ export function topicsSet({ dataDirectory }: Layout): string[] {
 }
 
 /**
- * Only a new appliance gets `shared-config` and a history by itself.
+ * Only a new appliance gets `shared-config` by itself, and a history if it keeps its data in files.
  * @param fresh the nodes whose files have just been written
  */
 export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: readonly Line[]): void {
@@ -140,7 +142,8 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
     for (const node of servers) writeLines(node, [['shared-config', 'yes']])
   const history = join(dataDirectory, BACKUPS)
   const wantsHistory = sibling === undefined && (fresh.length === nodes.length || existsSync(history))
-  if (wantsHistory && !lines.some(([name]) => name === 'backup-to')) {
+  const keepsFiles = new Setup().with([...new Access(servers[0]!).lines, ...lines]).keepsFiles
+  if (wantsHistory && keepsFiles && !lines.some(([name]) => name === 'backup-to')) {
     mkdirSync(history, { recursive: true, mode: PRIVATE })
     for (const node of servers) writeLines(node, HISTORY)
   }

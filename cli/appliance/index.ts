@@ -51,6 +51,7 @@ export function addAppliance(program: Command): void {
       '--quorum-writes <mode>',
       'receipt, fsync, optional or no (default: that of the last run, else receipt)',
     )
+    .option('--cache', 'a new appliance is a cache: it evicts, has no data files, and restarts empty')
     .option('--accept-loss', 'go on with the data that is left after a power failure')
     .option('--standby-of <directory>', 'a new appliance is the standby of the one that runs there')
     .option('--maxmemory <bytes>', 'the limit of each server, such as 2gb')

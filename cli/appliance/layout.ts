@@ -2,8 +2,10 @@
  * The nodes of `holdfast up`: three servers and three sentinels on loopback, or three servers for each shard
  * of a cluster, with their ports, files and initial configuration.
  */
+
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
+import { CACHE_LINES } from '../cache.ts'
 import { type Settings, setting, type Words } from './wording.ts'
 
 export const host = '127.0.0.1'
@@ -78,6 +80,7 @@ export function layout(
   dataDirectory: string,
   mode = 'no',
   keptPrimary?: number,
+  isCache = false,
 ): Layout {
   const { port: firstPort, sentinelPort, shards } = settings
   const primaryPort = keptPrimary ?? firstPort
@@ -101,11 +104,16 @@ export function layout(
     const port = firstPort + at
     if (shards > 0) {
       const busPort = (settings.busPort || firstPort + busOffset) + at
-      const node = nodeOf('server', `node-${at + 1}`, port, serverConfig(port, mode, clusterLines(busPort)))
+      const node = nodeOf(
+        'server',
+        `node-${at + 1}`,
+        port,
+        serverConfig(port, mode, isCache, clusterLines(busPort)),
+      )
       nodes.push({ ...node, busPort, shard: Math.floor(at / nodesPerKind) + 1 })
     } else {
       const follows = port === primaryPort ? [] : [`replicaof ${host} ${primaryPort}`]
-      nodes.push(nodeOf('server', `server-${at + 1}`, port, serverConfig(port, mode, follows)))
+      nodes.push(nodeOf('server', `server-${at + 1}`, port, serverConfig(port, mode, isCache, follows)))
     }
   }
   // A primary that has lost its files too cannot tell new sentinels of its replicas.
@@ -158,14 +166,24 @@ function clusterLines(busPort: number): string[] {
   ]
 }
 
-function serverConfig(port: number, mode: string, more: readonly string[]): string {
+export function storageLines(isCache: boolean): string[] {
+  if (isCache) {
+    const lines = CACHE_LINES.map(([name, value]) => `${name} ${value || '""'}`)
+    return ['# A cache evicts, has no data files, and goes on after any loss.', ...lines]
+  }
+  return [
+    '# Every write is on the disk within a second; with always it is there before its reply.',
+    'appendonly yes',
+    'appendfsync everysec',
+  ]
+}
+
+function serverConfig(port: number, mode: string, isCache: boolean, more: readonly string[]): string {
   const lines = [
     '# Written by the first `holdfast up` and kept from then on: failovers rewrite it.',
     `bind ${host}`,
     `port ${port}`,
-    '# Every write is on the disk within a second; with always it is there before its reply.',
-    'appendonly yes',
-    'appendfsync everysec',
+    ...storageLines(isCache),
     '# With receipt a write is acknowledged when two servers have it; no is asynchronous, as in Redis.',
     `quorum-writes ${mode}`,
     '# Both replicas ask at once when the appliance starts, so there is nobody to wait for.',

@@ -35,7 +35,7 @@ export interface Observer {
   /** `is back as a replica` when a restarted node has found its place. */
   greeting(probe: Probe): Promise<string | undefined>
   /** Lets every halted sync set go on with its latest data. */
-  acceptLoss(): Promise<unknown>
+  acceptLoss(tellLoss: Tell): Promise<unknown>
   switchMode(mode: string): Promise<unknown>
 }
 

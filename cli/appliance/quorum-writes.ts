@@ -2,7 +2,9 @@
  * Quorum writes in `holdfast up`. The mode of an existing directory is changed on the running servers, like
  * that of any deployment, because their state files count for more than their configuration.
  */
+
 import { Mistake } from '../mistake.ts'
+import { warn } from '../tools/output.ts'
 import { explainLock } from './logins.ts'
 import type { Supervisor } from './supervisor.ts'
 import { commandFor, type Settings, setting, type Words } from './wording.ts'
@@ -10,6 +12,8 @@ import { commandFor, type Settings, setting, type Words } from './wording.ts'
 interface Wishes {
   readonly quorumWrites?: string | undefined
   readonly acceptLoss?: boolean
+  /** The servers are meant to come back without their keys, so that is no loss to ask or tell about. */
+  readonly startsEmpty: boolean
   readonly standbyOf?: string
 }
 
@@ -21,11 +25,12 @@ export async function startInMode(
   words: Words,
 ): Promise<void> {
   const mode = wishes.quorumWrites
-  let whyNot = await supervisor.start(wishes.acceptLoss === true)
+  const acceptsLoss = wishes.acceptLoss === true || wishes.startsEmpty
+  let whyNot = await supervisor.start(acceptsLoss)
   if (supervisor.locked) throw new Mistake(explainLock(supervisor.locked, settings, words))
   if (supervisor.halted) {
-    if (!wishes.acceptLoss) throw new Mistake(explainHalt(settings, words))
-    await supervisor.observer.acceptLoss()
+    if (!acceptsLoss) throw new Mistake(explainHalt(settings, words))
+    await supervisor.observer.acceptLoss(wishes.startsEmpty ? () => {} : warn)
     whyNot = await supervisor.settle()
   }
   if (whyNot === undefined && mode !== undefined && mode !== supervisor.mode) {

@@ -150,8 +150,8 @@ export class SentinelObserver implements Observer {
     return `is back as a ${view.role}`
   }
 
-  acceptLoss(): Promise<unknown> {
-    return acceptLoss(this.target(), null, WAIT_SECONDS)
+  acceptLoss(tellLoss: Tell): Promise<unknown> {
+    return acceptLoss(this.target(), null, WAIT_SECONDS, tellLoss)
   }
 
   switchMode(mode: string): Promise<unknown> {

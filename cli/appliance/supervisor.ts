@@ -18,6 +18,7 @@ import { attempt } from '../tools/failure.ts'
 import { Absentees } from './absentees.ts'
 import { accessOf } from './access.ts'
 import { Attention } from './attention.ts'
+import { holdsCache, Spares } from './cache.ts'
 import { ClusterObserver } from './cluster-observer.ts'
 import { askServer } from './health.ts'
 import { configuredId, deploymentId, identifyProxy } from './identity.ts'
@@ -55,6 +56,8 @@ export class Supervisor {
   private haltedFor = 0
   private hasRecord = false
   private readonly plan: Layout
+  /** Only a cache has them. */
+  private readonly spares: Spares | null
   private readonly processes: NodeProcess[]
   private readonly probes: Probe[]
   private readonly restarts = new Set<NodeJS.Timeout>()
@@ -69,6 +72,7 @@ export class Supervisor {
   constructor(plan: Layout, given: Readonly<Record<Node['kind'], readonly Login[]>>, proxy: ProxyPorts) {
     const { nodes } = plan
     this.plan = plan
+    this.spares = holdsCache(plan) ? new Spares(plan.dataDirectory) : null
     const tell = (what: string) => this.tell(what)
     this.processes = nodes.map(node => new NodeProcess(node))
     const loginsAt = (at: number) => {
@@ -178,6 +182,7 @@ export class Supervisor {
   }
 
   private supervise(): undefined {
+    for (const node of this.plan.nodes) this.spares?.keep(node)
     for (const process of this.processes) process.onDeath = why => this.died(process, why)
   }
 
@@ -285,6 +290,7 @@ export class Supervisor {
       if (!this.askedAtMs.has(node)) this.askedAtMs.set(node, performance.now())
       this.heard(node, await this.observer.look(probe, this.returning.has(node)))
       if (this.askedAtMs.has(node) || this.returning.has(node)) attention.rouse()
+      this.spares?.keep(node)
       await this.greetReturning(probe)
       if (probe.isLockedOut && !wasLockedOut) {
         this.tell(`${node.name} demands a login that no file holds; it runs, but its role is not known here`)
@@ -326,6 +332,7 @@ export class Supervisor {
         this.processes.filter(process => rank(process) === turn).map(process => process.stop()),
       )
     }
+    for (const node of this.plan.nodes) this.spares?.keep(node)
   }
 
   private died(process: NodeProcess, why: string): void {
@@ -335,13 +342,14 @@ export class Supervisor {
     this.tell(`${this.titleOf(node)} ${why}; it is started again in ${restartDelayMs / 1000} s`)
     const restart = setTimeout(() => {
       this.restarts.delete(restart)
-      if (!existsChecked(node.configPath)) {
-        this.tell(
-          `${node.name} stays down: ${node.configPath} is gone. A restart of the appliance writes it anew`,
-        )
-        return
-      }
       try {
+        this.spares?.restore(node)
+        if (!existsChecked(node.configPath)) {
+          this.tell(
+            `${node.name} stays down: ${node.configPath} is gone. A restart of the appliance writes it anew`,
+          )
+          return
+        }
         process.start()
       } catch (error) {
         this.died(process, `could not be started: ${systemReason(error)}`)

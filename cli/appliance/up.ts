@@ -6,6 +6,7 @@ import { isatty } from 'node:tty'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { replacedBackup } from '../../shared/health/sync-set.ts'
+import { describeCache } from '../cache.ts'
 import { aimHintsAt, programWords, shellWord, spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import { STANDING } from '../site/words.ts'
@@ -13,11 +14,13 @@ import { attempt } from '../tools/failure.ts'
 import { count, print, warn } from '../tools/output.ts'
 import { Access, type Line } from './access.ts'
 import { busyPorts } from './busy-ports.ts'
+import { holdsCache, keepsNoFiles, Spares, wantsCache } from './cache.ts'
 import { applyDirectives, type DirectiveFlags, givenDirectives, statementsOf } from './directives.ts'
 import {
   becomeSupervisor,
   directoryProblem,
   keptConfigProblem,
+  keptLayout,
   keptMode,
   keptPorts,
   keptPrimary,
@@ -30,7 +33,7 @@ import {
   supervisorPid,
   writeFirstConfigs,
 } from './directory.ts'
-import { applyIdentity } from './identity.ts'
+import { applyIdentity, keptPartner } from './identity.ts'
 import { LastFlags } from './last-flags.ts'
 import { busSetting, host, type Layout, layout, masterName, mostShards, portProblem } from './layout.ts'
 import {
@@ -45,6 +48,7 @@ import { checkProxyFlag, chooseProxyPort, keptProxyPort, proxyUrl, writeProxyCon
 import { endLeftProxy } from './proxy-supervisor.ts'
 import { describeMode, startInMode } from './quorum-writes.ts'
 import { modelOf, resemble, type StandbyFlags } from './standby.ts'
+import { StoredSetup } from './stored-setup.ts'
 import { Supervisor } from './supervisor.ts'
 import { applyTls, authorityOf, type Pems, wishedTls } from './tls.ts'
 import { commandFor, type Settings, setting, USUAL, type Words } from './wording.ts'
@@ -66,25 +70,27 @@ interface Given extends LoginFlags, DirectiveFlags, StandbyFlags {
 export async function up(given: Given, words: Words): Promise<void> {
   const dataDirectory = resolveDirectory(given.data, words)
   restoreConfigs(dataDirectory, print)
+  for (const node of keptLayout(dataDirectory).nodes) new Spares(dataDirectory).restore(node)
   const settings = settingsOf(given, dataDirectory, words)
   aimHintsAt({ data: given.data, flags: [] })
+  const cache = wantsCache(given, dataDirectory, settings, words)
   const model = modelOf(given, dataDirectory, settings.shards)
-  const mode = given.quorumWrites ?? (model && keptMode(model.dataDirectory)) ?? 'receipt'
+  const mode = given.quorumWrites ?? (model && keptMode(model.dataDirectory)) ?? (cache ? 'no' : 'receipt')
   if (!QUORUM_MODES.some(known => known === mode)) {
     throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
   }
   const primaryPort = keptPrimary(layout(settings, dataDirectory))
-  const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode, primaryPort)
+  const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode, primaryPort, cache)
   const wishes = { lines: await givenDirectives(given), pems: wishedTls(given, model ?? plan), model }
   checkProxyFlag(given.proxyPort, plan, words)
-  const problem = await obstacle(plan, settings, words, given)
+  const problem = await obstacle(plan, settings, words, { ...given, cache })
   if (problem !== undefined) throw new Mistake(problem)
   await endLeftProxy(plan)
   const proxyPort = await chooseProxyPort(given.proxyPort, plan, words)
   const proxyPorts = { now: typeof proxyPort === 'number' ? proxyPort : 0, former: keptProxyPort(plan) }
 
   const logins = givenLogins(given)
-  const last = await writeNodeFiles(plan, given, wishes, words)
+  const last = await writeNodeFiles(plan, { ...given, cache }, wishes, words)
   if (typeof proxyPort === 'number') writeProxyConfig(plan, proxyPort)
   becomeSupervisor(plan)
   const supervisor = new Supervisor(plan, logins, proxyPorts)
@@ -108,7 +114,13 @@ export async function up(given: Given, words: Words): Promise<void> {
     plan.shards > 0 ? `${count(plan.shards, 'shard')} of three servers` : 'three servers and three sentinels'
   console.log(`Starting ${what} ...`)
   const quorumWrites = last.repeats('quorum-writes') ? undefined : given.quorumWrites
-  const failure = await attempt(startInMode(supervisor, { ...given, quorumWrites }, settings, words))
+  // A second site may still have the data.
+  const startsEmpty = cache || (keepsNoFiles(plan) && keptPartner(plan.nodes) === null)
+  if (startsEmpty && !cache)
+    print('With appendonly no and save "", the servers keep no keys from one run to the next.')
+  const failure = await attempt(
+    startInMode(supervisor, { ...given, quorumWrites, startsEmpty }, settings, words),
+  )
   if (failure instanceof Mistake && !stopped) {
     await stop()
     throw failure
@@ -141,7 +153,7 @@ export async function writeNodeFiles(
   const { lines, notes } =
     wishes.lines.length === 0
       ? { lines: [], notes: [] }
-      : (await import('./changes.ts')).changesOf(plan, wishes.lines, last, given.force === true)
+      : (await import('./changes.ts')).changesOf(plan, wishes.lines, last, given)
   writeFirstConfigs(plan)
   applyIdentity(plan, fresh)
   if (wishes.pems !== null) applyTls(plan, fresh, wishes.pems)
@@ -194,7 +206,7 @@ async function obstacle(
   plan: Layout,
   settings: Settings,
   words: Words,
-  { standbyOf }: Given,
+  { cache, standbyOf }: Given,
 ): Promise<string | undefined> {
   const { data } = settings
   const problem = portProblem(settings, words) ?? directoryProblem(data, plan.dataDirectory, words)
@@ -214,9 +226,10 @@ async function obstacle(
     data: otherDirectory(plan, data),
   })
   const following = standbyOf === undefined ? '' : ` --standby-of ${shellWord(standbyOf)}`
+  const more = cache ? ` ${words.cache}` : following
   const hint = orphans(plan).length
     ? `Nodes of an earlier run are still there; ${down} stops them.`
-    : `Nothing was started; choose other ports, for example: ${elsewhere}${following}.`
+    : `Nothing was started; choose other ports, for example: ${elsewhere}${more}.`
   return [...busy, hint].join('\n')
 }
 
@@ -255,7 +268,10 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const dashboard = sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first
   const { siteRole } = supervisor
   const standing = `This site ${siteRole && STANDING[siteRole]}. "holdfast site status" shows both sites.`
-  console.log(`\n${siteRole === null ? describeMode(supervisor.mode, words) : spelled(standing)}`)
+  if (holdsCache(plan)) {
+    const { setup } = new StoredSetup([new Access(plan.nodes[0]!)])
+    print('', ...describeCache(setup.shown('maxmemory'), setup.text('maxmemory-policy')))
+  } else console.log(`\n${siteRole === null ? describeMode(supervisor.mode, words) : spelled(standing)}`)
   if (supervisor.takesWrites && new Access(plan.nodes[0]!).value('backup-to') !== '')
     console.log(spelled('It keeps a history: "holdfast restore --before-flush" undoes a FLUSHALL.'))
   for (const line of describePasswords(plan.nodes)) console.log(line)

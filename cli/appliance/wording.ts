@@ -19,6 +19,7 @@ export interface Words {
   /** Between a name and its value. */
   readonly separator: string
   readonly acceptLoss: string
+  readonly cache: string
   readonly setPassword: string
 }
 
@@ -34,6 +35,7 @@ export const holdfastWords: Words = {
     quorumWrites: '--quorum-writes',
   },
   acceptLoss: '--accept-loss',
+  cache: '--cache',
   setPassword: '--set-password',
   separator: ' ',
 }
@@ -50,6 +52,7 @@ export const makeWords: Words = {
     quorumWrites: 'QUORUM_WRITES',
   },
   acceptLoss: 'ACCEPT_LOSS=yes',
+  cache: 'CACHE=yes',
   setPassword: 'SET_PASSWORD=yes',
   separator: '=',
 }

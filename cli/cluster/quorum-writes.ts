@@ -28,7 +28,11 @@ export async function switchClusterMode(
  * Lets a shard that can elect no leader go on with the latest data that is left.
  * @param memberId any node of the shard
  */
-export async function acceptShardLoss(cluster: LiveCluster, memberId: string): Promise<void> {
+export async function acceptShardLoss(
+  cluster: LiveCluster,
+  memberId: string,
+  tellLoss: (line: string) => void = line => cluster.ports.warn(line),
+): Promise<void> {
   const view = await cluster.read()
   const shard = shardWith(view, memberId)
   const members = membersOf(shard)
@@ -37,7 +41,7 @@ export async function acceptShardLoss(cluster: LiveCluster, memberId: string): P
   const { where, losses } = chooseSurvivor('the shard', servers, [primary, ...replicas], null)
   const survivor = members.find(node => node.where === where)!
   await cluster.ask(survivor, 'QUORUM', 'ACCEPT-LOSS')
-  for (const line of losses) cluster.ports.warn(line)
+  for (const line of losses) tellLoss(line)
   await cluster.untilView(now => {
     const { primary } = shardWith(now, survivor.id)
     const info = heardFrom(primary)?.info

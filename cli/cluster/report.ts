@@ -15,7 +15,14 @@ import { Mistake } from '../mistake.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { count, table } from '../tools/output.ts'
 import { describeBackup } from '../tools/status/backups.ts'
-import { describeMode, describeProblems, headline, replication, serverCells } from '../tools/status/lines.ts'
+import {
+  describeCacheMode,
+  describeMode,
+  describeProblems,
+  headline,
+  replication,
+  serverCells,
+} from '../tools/status/lines.ts'
 import type { Asked } from '../tools/status/survey.ts'
 import {
   type ClusterView,
@@ -106,6 +113,7 @@ export function describeCluster({ shards, problems }: ClusterReport): string[] {
       ...describeBackup(primary.backup).map(line => `    ${line}`),
     ]),
     ...(isOff ? describeMode(null).map(line => `  ${line}`) : []),
+    ...describeCacheMode(shards.map(({ primary }) => primary)).map(line => `  ${line}`),
     ...describeProblems(problems),
   ]
 }

@@ -3,9 +3,11 @@
  * the chart's, which suit a network. Secrets are in the files themselves: the first failover's rewrite would
  * copy them there from an included file.
  */
+
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { isOfJournal } from '../../shared/config/journal.ts'
 import { quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
+import { storageLines } from '../appliance/layout.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { needsNoSaves } from '../tools/settings/save-points.ts'
 import { CONFIG_DIRECTORY, isLoopback, type Plan, type Service, TLS_FILES } from './plan.ts'
@@ -43,10 +45,8 @@ function serverLines(plan: Plan, service: Service, secret: Secrets, wishes: read
     `masteruser ${NODE_USER}`,
     `masterauth ${secret('node-secret')}`,
     `replica-announce-ip ${service.host}`,
-    '# Every write is on the disk within a second; with always it is there before its reply.',
-    'appendonly yes',
-    'appendfsync everysec',
-    ...saveLines(wishes),
+    ...storageLines(plan.cache).filter(line => !plan.cache || !wishes.some(isAbout(line))),
+    ...(plan.cache ? [] : saveLines(wishes)),
     '# With receipt a write is acknowledged when most servers have it; no is asynchronous, as in Redis.',
     `quorum-writes ${plan.quorumWrites}`,
     'repl-diskless-sync-delay 0',
@@ -58,6 +58,10 @@ function serverLines(plan: Plan, service: Service, secret: Secrets, wishes: read
     'shutdown-on-sigterm failover',
     ...(plan.shards > 0 ? clusterLines(plan, service, secret) : replicaLines(plan, service)),
   ]
+}
+
+function isAbout(line: string): (other: string) => boolean {
+  return other => other.split(' ')[0] === line.split(' ')[0]
 }
 
 function saveLines(wishes: readonly string[]): string[] {

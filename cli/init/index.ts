@@ -32,8 +32,9 @@ export function addInit(program: Command): void {
     .option('--name <name>', "the primary's name among the sentinels (default: mymaster)")
     .option('-a, --password <password>', 'instead of a random one (HOLDFAST_PASSWORD)')
     .option('--quorum-writes <mode>', 'receipt, fsync, optional or no (default: receipt)')
+    .option('--cache', 'a cache: it evicts, has no data files, and comes back by itself after any loss')
     .option('--standby-of <directory>', 'a standby site for the deployment that init has written there')
-    .option('--maxmemory <size>', 'of each server, such as 4gb (default: no limit)')
+    .option('--maxmemory <size>', 'of each server, such as 4gb (default: no limit; 256mb for a cache)')
     .option(
       '--set <directive>',
       'a line for every server, such as "appendfsync always"; may be repeated',

@@ -13,6 +13,9 @@ export interface LastRun {
   readonly hosts: readonly string[]
   /** The files of 0.4.0 have none. */
   readonly deploymentId: string | undefined
+  /** All its configuration files. */
+  readonly text?: string
+  readonly isCache?: boolean
   /** The steps from these hosts were printed before. */
   readonly isRepeated?: boolean
 }
@@ -23,7 +26,13 @@ export function lastRunIn(output: Output): LastRun {
   const texts = hosts.flatMap(host =>
     installedConfigs(installerOf(host)).map(name => output.read(`${host}/${name}`)),
   )
-  return { hosts, deploymentId: /^deployment-id (.+)$/m.exec(texts.join('\n'))?.[1] }
+  const text = texts.join('\n')
+  return {
+    hosts,
+    text,
+    isCache: /^cache-mode yes$/m.test(text),
+    deploymentId: /^deployment-id (.+)$/m.exec(text)?.[1],
+  }
 }
 
 /** Returns the run from which the next steps lead. Nothing here tells whether a change was carried out. */

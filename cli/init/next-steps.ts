@@ -10,12 +10,18 @@ import { SECRETS } from './secrets.ts'
 type Step = readonly [text: string, ...commands: string[]]
 
 /** @param active the sentinels of the site that this one is to follow */
-export function nextSteps(plan: Plan, last: LastRun, output: Output, active?: string): string[] {
+export function nextSteps(
+  plan: Plan,
+  last: LastRun,
+  output: Output,
+  active: string | undefined,
+  foundsItself: boolean,
+): string[] {
   const { hosts, shards, tls, name } = plan
   const control = addressText({ host: hosts[0]!, port: entryOf(plan).controlPort })
   const page = `${tls ? 'https' : 'http'}://${control}/ui/`
   return [
-    ...stepsOf(plan, last, file => shellWord(output.path(file)), active).flatMap(
+    ...stepsOf(plan, last, file => shellWord(output.path(file)), active, foundsItself).flatMap(
       ([text, ...commands], at) => [
         ...`${at + 1}. ${text.replaceAll('\n', '\n   ')}`.split('\n'),
         ...commands.map(command => `     ${command}`),
@@ -35,7 +41,13 @@ function entryOf({ services, shards }: Plan): Service {
   return services.find(({ kind }) => shards > 0 || kind === 'sentinel')!
 }
 
-function stepsOf(plan: Plan, last: LastRun, path: (file: string) => string, active?: string): Step[] {
+function stepsOf(
+  plan: Plan,
+  last: LastRun,
+  path: (file: string) => string,
+  active: string | undefined,
+  foundsItself: boolean,
+): Step[] {
   const { hosts, services, shards, tls } = plan
   const { port } = entryOf(plan)
   const target = (some: readonly string[]): string =>
@@ -71,6 +83,13 @@ function stepsOf(plan: Plan, last: LastRun, path: (file: string) => string, acti
         ),
       ],
     ]
+  }
+  if (foundsItself) {
+    const check: Step = [
+      'The cache begins by itself within seconds. Check it:',
+      ...run(`status ${target(hosts)}`),
+    ]
+    return [...installation(plan, hosts, 'host', path), check]
   }
   const nodes = shellWord(services.map(addressText).join())
   const proxyPort = services.find(({ kind }) => kind === 'proxy')?.port ?? 0

@@ -1,4 +1,5 @@
 /* Which processes run on which host, with their ports and paths: from the flags of `holdfast init`. */
+
 import { isIP, isIPv6, SocketAddress } from 'node:net'
 import { BUS_PORT_OFFSET } from '../../server/cluster/names.ts'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
@@ -6,6 +7,7 @@ import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
 import { masterName, proxyOffset } from '../appliance/layout.ts'
 import type { Program } from '../become.ts'
+import { cacheConflict } from '../cache.ts'
 import { Mistake } from '../mistake.ts'
 import { SENTINEL_PORT, SERVER_PORT } from '../tools/connect/address.ts'
 import { count } from '../tools/output.ts'
@@ -32,6 +34,7 @@ export interface InitFlags {
   readonly name?: string
   readonly password?: string | undefined
   readonly quorumWrites?: string
+  readonly cache?: boolean
   readonly standbyOf?: string
   readonly maxmemory?: string
   readonly set?: readonly string[]
@@ -64,12 +67,16 @@ export interface Plan {
   readonly tls: boolean
   readonly name: string
   readonly quorumWrites: string
+  readonly cache: boolean
   readonly program: string
 }
 
 /** @throws Mistake */
 export function planOf(flags: InitFlags): Plan {
-  const { shards = 0, tls = false, name = masterName, quorumWrites = 'receipt', program = 'holdfast' } = flags
+  const { shards = 0, tls = false, name = masterName, cache = false, program = 'holdfast' } = flags
+  const { quorumWrites = cache ? 'no' : 'receipt' } = flags
+  const conflict = cache ? cacheConflict(flags) : undefined
+  if (conflict !== undefined) throw new Mistake(conflict)
   const hosts = readHosts(flags.hosts)
   if (!QUORUM_MODES.some(mode => mode === quorumWrites)) {
     throw new Mistake(`--quorum-writes must be one of ${QUORUM_MODES.join(', ')}.`)
@@ -81,7 +88,7 @@ export function planOf(flags: InitFlags): Plan {
   const services = flags.shards === undefined ? withSentinels(hosts, flags) : asCluster(hosts, shards, flags)
   const problem = portProblem(services.filter(({ host }) => host === hosts[0]))
   if (problem !== undefined) throw new Mistake(problem)
-  return { hosts, hasNames: isIP(hosts[0]!) === 0, services, shards, tls, name, quorumWrites, program }
+  return { hosts, hasNames: isIP(hosts[0]!) === 0, services, shards, tls, name, quorumWrites, cache, program }
 }
 
 export function portsOf({ port, controlPort, busPort }: Service): number[] {

@@ -23,7 +23,7 @@ export function shareSecrets(output: Output, plan: Plan, flags: InitFlags): stri
   if (plan.shards > 0)
     throw new Mistake('A cluster cannot be a standby: only a deployment with sentinels can.')
   const other = new Output(standbyOf || '.', false)
-  const { hosts } = lastRunIn(other)
+  const { hosts, isCache } = lastRunIn(other)
   if (hosts.length === 0)
     throw new Mistake('--standby-of must name the directory that init wrote for the other site.')
   if (realPath(standbyOf) === realPath(flags.output))
@@ -33,6 +33,7 @@ export function shareSecrets(output: Output, plan: Plan, flags: InitFlags): stri
   const [, tls, port] = /^(tls-)?port ([1-9]\d*)$/m.exec(config) ?? []
   if (port === undefined)
     throw new Mistake(`${standbyOf} has no sentinels, and a cluster cannot have a standby.`)
+  if (isCache) throw new Mistake(`${standbyOf} has the files of a cache, which cannot have a standby.`)
   if (plan.quorumWrites === 'no') throw new Mistake('A standby needs quorum writes.')
   if (plan.tls !== (tls !== undefined))
     throw new Mistake(`Both sites need TLS, or neither: ${plan.tls ? 'leave out' : 'add'} --tls.`)

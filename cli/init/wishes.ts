@@ -20,12 +20,13 @@ const TAKEN: readonly [names: RegExp, instead: string][] = [
   [/^(replicaof|slaveof|(replica|slave|cluster)-announce-(ip|hostname))$/, 'use --hosts'],
   [/^(control-tls|tls-(replication|cluster|cert-file|key-file|ca-cert-file))$/, 'use --tls'],
   [/^cluster-enabled$/, 'use --shards'],
+  [/^cache-(mode|first-shards)$/, 'use --cache'],
   [/^quorum-writes$/, 'use --quorum-writes'],
   [/^(dir|daemonize|supervised)$/, 'the unit decides that'],
 ]
 
 /** Lines of a configuration file. No error repeats a value, which may be a password. */
-export function wishesOf({ maxmemory, set = [], force }: InitFlags, replicas: number): string[] {
+export function wishesOf({ cache, maxmemory, set = [], force }: InitFlags, replicas: number): string[] {
   const lines = [
     ...(maxmemory === undefined ? [] : [['maxmemory', fromUtf8(maxmemory)]]),
     ...set.map(wordsOf),
@@ -48,7 +49,7 @@ export function wishesOf({ maxmemory, set = [], force }: InitFlags, replicas: nu
       throw new Mistake(sentence(`The directive ${name} is refused: ${error.reason}`))
     }
   }
-  refuseHazards(firstHazards(lines, replicas), force)
+  refuseHazards(firstHazards(lines, replicas, cache), force)
   return lines.map(argv => argv.map(quoteIfNeeded).join(' '))
 }
 

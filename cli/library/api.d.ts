@@ -69,6 +69,8 @@ export interface ApplianceOptions {
    * needs two replicas or more. Default: `no`, asynchronous replication.
    */
   quorumWrites?: 'no' | 'optional' | 'receipt' | 'fsync' | undefined
+  /** A cache, as with `holdfast up --cache`: it evicts at 256mb, has no data files, and restarts empty. */
+  cache?: boolean | undefined
   /**
    * Makes it the standby site of that appliance, which needs `quorumWrites`. The other options default to
    * that one's.

@@ -1,6 +1,8 @@
 /* startAppliance(). */
+
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { mostShards } from '../appliance/layout.ts'
+import { cacheConflict } from '../cache.ts'
 import type * as api from './api.d.ts'
 import { ClusterAppliance } from './cluster-appliance.ts'
 import { hasQuorumWrites, NODES_MAX, REPLICAS } from './defaults.ts'
@@ -36,6 +38,7 @@ function check(options: Options): void {
     password: text,
     sentinelPassword: text,
     quorumWrites: oneOf(QUORUM_MODES),
+    cache: { wanted: 'true or false', accepts: value => typeof value === 'boolean' },
     standbyOf: {
       wanted: 'an appliance with sentinels',
       accepts: value => value instanceof SentinelAppliance,
@@ -44,6 +47,8 @@ function check(options: Options): void {
     downAfterMs: integer(1),
     timeoutMs: integer(1),
   })
+  const conflict = options.cache ? cacheConflict(options) : undefined
+  if (conflict !== undefined) throw new TypeError(conflict)
   if (isCluster && options.standbyOf !== undefined)
     throw new TypeError('The option standbyOf does not go with shards: a cluster cannot be a site.')
   checkDirectives(options.config ?? {}, isCluster)

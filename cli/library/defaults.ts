@@ -1,4 +1,5 @@
 /* What the servers of an appliance are given, with sentinels or in a cluster. */
+import { CACHE_LINES } from '../cache.ts'
 import type * as api from './api.d.ts'
 
 export const NODES_MAX = 16
@@ -14,7 +15,7 @@ export function serverDirectives(options: api.ApplianceOptions, deploymentId: st
   const { password, quorumWrites, downAfterMs = 0, config } = options
   const quorum = { 'quorum-writes': quorumWrites, 'quorum-timeout': Math.max(downAfterMs, DOWN_AFTER_MS) }
   return {
-    appendonly: true,
+    ...(options.cache ? Object.fromEntries(CACHE_LINES) : { appendonly: true }),
     'repl-diskless-sync-delay': 0,
     masterauth: password,
     ...(hasQuorumWrites(options) ? quorum : {}),

@@ -19,6 +19,9 @@ listen: "* -::*"
 primaryName: mymaster
 # -- The `deployment-id`; empty: `<fullname>.<namespace>`. It cannot change, so set the former one when volumes move.
 deploymentId: ""
+# -- Makes a new release [a cache](../../docs/cache.md): it evicts, its servers have no volumes, and it comes back by
+# itself after any loss, empty if need be. A release cannot change this.
+cache: false
 
 image:
   # -- Where the image is. It is built from the Dockerfile of this project.
@@ -108,7 +111,7 @@ server:
   # -- maxmemory, such as `2gb`. Empty: three quarters of what the memory limit leaves beside 128 MiB,
   # 30 GiB at most. A new release takes less where [the proxy](#the-proxy) or [backups](#memory) need the room.
   maxmemory: ""
-  # -- What happens when maxmemory is reached.
+  # -- What happens when maxmemory is reached. With `cache`, `noeviction` stands for `allkeys-lru`.
   maxmemoryPolicy: noeviction
   # -- Further directives of redis.conf, by name; a list stands for several lines. What the chart sets itself
   # (ports, addresses, TLS, passwords, replication) is refused; helm calls that a "false schema".

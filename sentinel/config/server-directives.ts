@@ -15,7 +15,7 @@ jemalloc-bg-thread activedefrag active-defrag-ignore-bytes active-defrag-thresho
 active-defrag-threshold-upper active-defrag-cycle-min active-defrag-cycle-max active-defrag-cycle-us
 active-defrag-max-scan-fields replicaof/slaveof masterauth/primaryauth masteruser/primaryuser
 shared-config shared-config-state-file shared-config-same-files journal-file
-backup-s3-addressing backup-s3-auth
+backup-s3-addressing backup-s3-auth cache-mode cache-first-shards
 backup-to backup-s3-endpoint backup-s3-region backup-credentials-file backup-key-file
 backup-snapshot-interval backup-retention backup-max-size backup-buffer-size backup-spool-size
 replica-serve-stale-data/slave-serve-stale-data replica-read-only/slave-read-only

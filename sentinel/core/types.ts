@@ -60,6 +60,8 @@ export interface DeploymentReport {
   readonly listsItself: boolean
   /** It has another ID, or was founded again with other sentinels. */
   readonly isStranger: boolean
+  /** It has `cache-mode`, so serving counts for more than its data. */
+  readonly isCache: boolean
 }
 
 /** A site's place in a pair (site/role.ts). */

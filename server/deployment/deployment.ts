@@ -19,7 +19,7 @@ import { nameOf } from '../peers/address.ts'
 import { isPaired, isPassive } from '../quorum/core/site-state.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import type { Roster } from '../quorum/roster.ts'
-import { type Member, sameAddress } from '../quorum/sync-set.ts'
+import { governs, type Member, sameAddress } from '../quorum/sync-set.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { flawOf, hasMajority, obstacleToSet, refuseChange, refuseFounding, tracked } from './changes.ts'
 import { Introductions } from './introductions.ts'
@@ -37,6 +37,9 @@ const PAIRED = 'it is one of two sites. If this one has lost its data, promote t
 const REMOVED =
   'this server was removed from its deployment, which has another primary. Stop it, or bring it back with ' +
   '"holdfast members add"'
+const NO_CACHE =
+  'cache-mode gives up data that the quorum writes of this server promise to keep. Remove cache-mode, or ' +
+  'start the cache in a new directory with quorum-writes no.'
 
 export class Deployment implements Roster {
   readonly introductions: Introductions
@@ -89,7 +92,9 @@ export class Deployment implements Roster {
 
   /** After the state file is read. Returns null, or why the server must not start. */
   load(): string | null {
-    const { kept } = this
+    const { kept, quorum, server } = this
+    const hasQuorum = governs(quorum.memberState.set) || server.settings.quorumWrites !== 'no'
+    if (hasQuorum && server.store.bool('cache-mode')) return NO_CACHE
     if (kept === null || kept.id === this.id) return null
     if (this.id !== '') {
       return (
@@ -163,7 +168,7 @@ export class Deployment implements Roster {
     return this.isUnsure ? `MASTERDOWN ${UNSURE}` : null
   }
 
-  private get present(): Present {
+  get present(): Present {
     return presentAt(this.quorum, this)
   }
 
@@ -251,6 +256,19 @@ export class Deployment implements Roster {
     return error
   }
 
+  /** DEPLOYMENT RECALL. The server is then like one that has restarted with its state file and no data. */
+  recall(record: DeploymentRecord): string | null {
+    const { quorum, record: own, server } = this
+    if (!server.store.bool('cache-mode') || server.inCluster || quorum.governs)
+      return 'ERR only a cache with sentinels goes on without its data'
+    const error = this.errorIn(record)
+    if (error !== null || (own !== null && !isLater(record, own))) return error
+    server.logger.notice('Deployment: no server has the data of this cache, so it begins empty.')
+    quorum.handle({ type: 'deployment', record })
+    this.review()
+    return null
+  }
+
   /** DEPLOYMENT SET. Returns an error, or null. */
   change(wanted: DeploymentRecord): string | null {
     const { present, record: last } = this
@@ -260,10 +278,14 @@ export class Deployment implements Roster {
     return this.take(record, refuseChange(record, last, present))
   }
 
-  private take(record: DeploymentRecord, refusal: string | null): string | null {
+  private errorIn(record: DeploymentRecord): string | null {
     const flaw = record.id === this.id ? flawOf(record) : `this server's ${DIRECTIVE} is '${this.id}'`
-    if (flaw !== null) return `ERR the record is refused: ${flaw}`
-    if (refusal !== null) return refusal
+    return flaw === null ? null : `ERR the record is refused: ${flaw}`
+  }
+
+  private take(record: DeploymentRecord, refusal: string | null): string | null {
+    const error = this.errorIn(record) ?? refusal
+    if (error !== null) return error
     if (!mayAppend(this.server) || this.server.damage.withholdsData)
       return 'TRYAGAIN this server takes no writes now'
     this.log(record)

@@ -5,6 +5,7 @@ import type { Subject } from './subject.ts'
 export const DEPLOYMENT: readonly InfoField<Subject>[] = [
   field('deployment_id', s => s.context.node.deployment.id || null),
   field('deployment_state', s => s.context.node.deployment.state),
+  field('deployment_cache', s => (s.server.store.bool('cache-mode') ? 1 : null)),
   field('deployment_member_id', ({ context: { node } }) =>
     node.deployment.id ? node.quorum.memberId : null,
   ),

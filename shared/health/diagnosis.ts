@@ -206,7 +206,7 @@ function* ofEvictions(figures: ServerFigures): Symptoms {
   const { server, usedBytes, limitBytes, evicted, evictedPerSecond, hits, misses } = figures
   if (!evictedPerSecond || hits > GOOD_HIT_RATE * (hits + misses)) return
   yield {
-    severity: 'warning',
+    severity: figures.cache ? 'note' : 'warning',
     code: 'evictions',
     facts:
       `${server} uses ${size(usedBytes)} of its maxmemory of ${size(limitBytes)}, ` +

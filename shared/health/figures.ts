@@ -20,6 +20,8 @@ type Role = 'primary' | 'replica'
 export interface ServerFigures {
   readonly server: string
   readonly role: Role
+  /** Only with `cache-mode`. */
+  readonly cache?: true
   /** During the sample; null without one. `cpu` is the main thread's share of a core. */
   readonly opsPerSecond: number | null
   readonly cpu: number | null
@@ -134,6 +136,7 @@ function serverFigures({ where, before, info }: Examination): ServerFigures {
   return {
     server: where,
     role: roleOf(info),
+    ...(info.deployment_cache === '1' && { cache: true }),
     opsPerSecond: rate('total_commands_processed'),
     cpu: rate('used_cpu_sys_main_thread', 'used_cpu_user_main_thread'),
     evictedPerSecond: rate('evicted_keys'),

@@ -17,6 +17,8 @@ export interface ServerRow {
   readonly version: string | null
   readonly keys: number | null
   readonly offset: number | null
+  /** Only with `cache-mode`. */
+  readonly cache?: true
   /** Only of a primary that has `backup-to`. */
   readonly backup?: BackupRow
 }
@@ -145,6 +147,7 @@ export function serverRow(
     version: product(info),
     keys: keyCount(info),
     offset: numberOf(info.slave_repl_offset ?? info.master_repl_offset),
+    ...(info.deployment_cache === '1' && { cache: true }),
     ...(info.backup_age_seconds !== undefined && { backup: backupRow(info) }),
   }
 }

@@ -115,12 +115,17 @@ export function electableIn(servers: readonly ServerInfo[]): string | undefined 
 }
 
 /** Returns the new primary when the sentinels name it. */
-export async function acceptLoss(target: Target, wanted: string | null, seconds: number): Promise<string> {
+export async function acceptLoss(
+  target: Target,
+  wanted: string | null,
+  seconds: number,
+  tellLoss: (line: string) => void = warn,
+): Promise<string> {
   const survey = await surveyOne(target)
   const hasSet = byLatestData(infosOf(survey)).length > 0
   const founder = hasSet ? null : await foundAgain(survey, target, wanted, seconds)
   if (founder !== null) return founder
-  const { address, where } = await (hasSet ? continueSet : promoteLast)(survey, target, wanted)
+  const { address, where } = await (hasSet ? continueSet : promoteLast)(survey, target, wanted, tellLoss)
   const generationOf = (server: Asked<Fields>): number => Number(answerOf(server)?.quorum_generation ?? 0)
   const ended = Math.max(...survey.servers.map(generationOf))
   let primary = where
@@ -170,7 +175,12 @@ async function foundAgain(
   return (await surveyOne(target)).servers[0]!.where
 }
 
-async function continueSet(survey: Survey, target: Target, wanted: string | null): Promise<Asked<Fields>> {
+async function continueSet(
+  survey: Survey,
+  target: Target,
+  wanted: string | null,
+  tellLoss: (line: string) => void,
+): Promise<Asked<Fields>> {
   const { name, primary, replicas, quorum } = reportOf(survey)
   const electable = electableIn(infosOf(survey))
   const { where, losses } =
@@ -183,7 +193,7 @@ async function continueSet(survey: Survey, target: Target, wanted: string | null
   const words = electable === undefined ? ['QUORUM', 'ACCEPT-LOSS'] : ['REPLICAOF', 'NO', 'ONE']
   const survivor = survey.servers.find(server => server.where === where)!
   await Session.with(survivor.address, 'server', target, session => session.ask(...words))
-  for (const line of losses) warn(line)
+  for (const line of losses) tellLoss(line)
   // Too few sentinels cannot agree on it by themselves.
   if (!quorum.reachable) await attempt(tellSentinels(survivor, survey, target))
   return survivor

@@ -5,6 +5,7 @@
 
 import { AUTO } from '../../../server/config/directives/backup.ts'
 import { capacityFor } from '../../../server/memory/granule.ts'
+import { CACHE_LINES } from '../../cache.ts'
 import { Mistake } from '../../mistake.ts'
 import { count, size, warn } from '../output.ts'
 import { Setup } from './setup.ts'
@@ -41,6 +42,17 @@ const OF_NODES = /^(auth|ping|info|psync|replconf|slaveof|multi|exec|publish|sub
 /** The directives, and what their new value would do; false if no harm. */
 const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false][] = [
   [/^maxmemory(-policy)?$/, overLimit],
+  [
+    /^maxmemory(-policy)?$/,
+    c => isCache(c) && ['0', 'noeviction'].includes(c.after.text(c.name)) && 'keep this cache from evicting',
+  ],
+  [
+    /^(appendonly|save|backup-to)$/,
+    c =>
+      isCache(c) &&
+      !['', 'no'].includes(c.after.text(c.name)) &&
+      'not make a store of this cache, which still gives up its data after a loss',
+  ],
   [/^maxmemory$/, beyondCapacity],
   [/^repl-backlog-size$/, largeBacklog],
   [
@@ -183,6 +195,10 @@ function largeBacklog({ name, before, after, contents }: Change): string | false
   )
 }
 
+function isCache({ after }: Change): boolean {
+  return after.text('cache-mode') === 'yes'
+}
+
 function isSwitchedOn({ name, after, state }: Change): boolean {
   return state === 'running' && after.text(name) === 'yes'
 }
@@ -258,8 +274,12 @@ export function withoutData(state: Situation['state'], replicas: number): Situat
 }
 
 /** Of the lines for a new deployment. */
-export function firstHazards(lines: readonly (readonly string[])[], replicas: number): string[] {
-  const usual = new Setup().with([['appendonly', 'yes']])
+export function firstHazards(
+  lines: readonly (readonly string[])[],
+  replicas: number,
+  ofCache = false,
+): string[] {
+  const usual = new Setup().with(ofCache ? CACHE_LINES : [['appendonly', 'yes']])
   return [...hazardsOf(usual, usual.with(lines), withoutData('new', replicas)), ...renamingHazards(lines)]
 }
 

@@ -28,6 +28,11 @@ export class Setup {
     return this.number(name) || Number.POSITIVE_INFINITY
   }
 
+  /** Whether a server writes its data to the disk by itself. */
+  get keepsFiles(): boolean {
+    return this.text('appendonly') === 'yes' || this.text('save') !== ''
+  }
+
   /** Whether CONFIG SET refuses it from every client. */
   isFixed(name: string): boolean {
     const directive = directiveNamed(name)

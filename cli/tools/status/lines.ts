@@ -23,6 +23,12 @@ export function proxyCells({ address, state, drained }: MemberRow): string[] {
   return ['proxy', address, drained && state === 'up' ? 'drained' : state]
 }
 
+export function describeCacheMode(servers: readonly ServerRow[]): string[] {
+  return servers.some(({ cache }) => cache)
+    ? ['a cache: it evicts keys, and comes back empty if all copies are lost']
+    : []
+}
+
 export function describeMode(set: SyncSetSummary | null, isKnown = true): string[] {
   if (!isKnown) return ['quorum writes unknown: the servers that would tell could not be asked']
   if (set === null)

@@ -24,7 +24,15 @@ import { count, print, printJson, table } from '../output.ts'
 import { driftProblems } from '../settings/holdings.ts'
 import { serversOf } from '../settings/members.ts'
 import { describeBackup } from './backups.ts'
-import { describeMode, describeProblems, headline, proxyCells, replication, serverCells } from './lines.ts'
+import {
+  describeCacheMode,
+  describeMode,
+  describeProblems,
+  headline,
+  proxyCells,
+  replication,
+  serverCells,
+} from './lines.ts'
 import { describeOutlook } from './outlook.ts'
 import { withProxiesTried } from './proxies.ts'
 import { type Survey, surveyAll } from './survey.ts'
@@ -185,6 +193,7 @@ function describe(judged: Judged): string[] {
   const { name, primary, replicas, sentinels, quorum, problems, site } = judged
   const ofPrimary = [
     ...describeMode(judged.quorumWrites, judged.quorumWritesKnown),
+    ...describeCacheMode([primary, ...judged.replicas]),
     ...describeBackup(primary.backup),
   ]
   const where = hasOwnPrimary(site?.role) ? [] : ['in the other site']

@@ -19,7 +19,7 @@
 {{- define "holdfast.rosterEnvironment" -}}
 - name: HOLDFAST_ROSTER
   value: {{ include "holdfast.roster" . }}
-{{- if not .Values.server.persistence.enabled }}
+{{- if not (include "holdfast.hasVolumes" .) }}
 - name: HOLDFAST_EPHEMERAL
   value: "yes"
 {{- end }}

@@ -40,7 +40,7 @@ the cluster cannot tell a new release from one that runs, and so turns nothing o
 
 {{- /* Not empty if a server would get a volume of an earlier release. A claim that was made by hand lacks the label. */ -}}
 {{- define "holdfast.hasKeptVolumes" -}}
-{{- if and .Values.server.persistence.enabled (include "holdfast.hasLeftovers" .) -}}
+{{- if and (include "holdfast.hasVolumes" .) (include "holdfast.hasLeftovers" .) -}}
 {{- range until (int .Values.server.replicas) -}}
 {{- $name := printf "data-%s-%d" (include "holdfast.firstServerSet" $) . -}}
 {{- $claim := lookup "v1" "PersistentVolumeClaim" (include "holdfast.namespaceName" $) $name | default dict | dig "metadata" dict -}}

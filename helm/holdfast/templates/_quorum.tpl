@@ -1,6 +1,7 @@
 {{- /* The mode of quorum writes; empty if they are off. In YAML, no without quotes is false. */ -}}
 {{- define "holdfast.quorumWrites" -}}
 {{- $mode := .Values.server.quorumWrites | default "no" -}}
+{{- if .Values.cache }}{{ $mode = "no" }}{{ end -}}
 {{- $advice := "" -}}
 {{- if eq $mode "auto" -}}
 {{- $earlier := include "holdfast.earlier" . | fromJson -}}

@@ -14,6 +14,8 @@
 {{- $namesake := printf "(^|\\.)%s-sentinels?\\.%s" (include "holdfast.fullname" .) $namespace -}}
 {{- if include "holdfast.isCluster" . -}}
 a cluster cannot be a site, so it does not go with cluster.enabled
+{{- else if $values.cache -}}
+a cache cannot be a site; give the other site a cache of its own
 {{- else if ($values.follow).host -}}
 a standby gets its data from the active site, so it does not go with follow.host
 {{- else if (($values.backup).restore).from -}}

@@ -1,4 +1,4 @@
-{{- if and .Values.server.persistence.enabled (include "holdfast.seesCluster" .) }}
+{{- if and (include "holdfast.hasVolumes" .) (include "holdfast.seesCluster" .) }}
 {{- $name := include "holdfast.modesConfigMap" . }}
 {{- $found := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" .) $name | default dict }}
 {{- /* Helm refuses to install over an object that a release of another name has left. */}}

@@ -5,6 +5,7 @@
 {{- include "holdfast.refuse" (printf "server.config.%s: set server.%s instead" $name .) }}
 {{- end }}
 {{- end }}
+{{- include "holdfast.guardCache" . }}
 {{- /* A running release keeps its save points. Only helm install and upgrade can see that it has some. */}}
 {{- $running := include "holdfast.runningConfig" . }}
 {{- $unsaved := contains "\nappendonly yes\nsave \"\"\n" $running }}
@@ -38,12 +39,18 @@ data:
     protected-mode no
     {{- end }}
     maxmemory {{ include "holdfast.maxmemory" . }}
-    maxmemory-policy {{ .Values.server.maxmemoryPolicy }}
+    maxmemory-policy {{ include "holdfast.maxmemoryPolicy" . }}
+    {{- if .Values.cache }}
+    cache-mode yes
+    appendonly no
+    save ""
+    {{- else }}
     appendonly {{ ternary "yes" "no" .Values.server.persistence.appendonly }}
     {{- if and $persistence.appendonly (not (hasKey (default dict .Values.server.config) "save")) (or $unsaved (not $running)) }}
     save ""
     {{- end }}
     appendfsync {{ .Values.server.persistence.appendfsync }}
+    {{- end }}
     {{- with include "holdfast.quorumWrites" . }}
     quorum-writes {{ . }}
     {{- /* Not the number of servers: scaling would then restart the pods, and a smaller set could not shrink. */}}

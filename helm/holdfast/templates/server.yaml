@@ -28,7 +28,7 @@ spec:
   {{- if not $shard }}
   minReadySeconds: {{ int $server.minReadySeconds }}
   {{- end }}
-  {{- if $server.persistence.enabled }}
+  {{- if (include "holdfast.hasVolumes" $) }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ $server.persistence.whenDeleted }}
     whenScaled: {{ $server.persistence.whenScaled }}
@@ -215,11 +215,11 @@ spec:
         {{- with $server.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-        {{- if not $server.persistence.enabled }}
+        {{- if not (include "holdfast.hasVolumes" $) }}
         - name: data
           emptyDir: {}
         {{- end }}
-  {{- if $server.persistence.enabled }}
+  {{- if (include "holdfast.hasVolumes" $) }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -63,6 +63,7 @@ export function deploymentReport(
     record,
     listsItself,
     isStranger: id !== master.deploymentId || isCopy,
+    isCache: fields.deployment_cache === '1',
   }
 }
 

@@ -8,7 +8,8 @@
  * data. The same happens when all servers restart at once and one has lost its disk: it has nothing to load,
  * so it is up first.
  *
- * The members of a sync set need none of the rules about data, because they catch up before they serve.
+ * The members of a sync set need none of the rules about data, because they catch up before they serve. A
+ * cache gives them up if no replica meets them.
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { promotable, willing } from '../deployment/standing.ts'
@@ -60,7 +61,9 @@ export function candidates(
   const keepers = fit.filter(replica => holdsWhatWasLost(state, master, replica, now))
   if (keepers.length > 0) return ranked(master, willing(state, master, keepers), heldOffset)
   if (master.rebootBehindSince !== 0) return []
-  return ranked(master, willing(state, master, fit), replica => replica.replOffset)
+  const takesAny = fit.length === 0 && master.primary.sdown && master.primary.deployment?.isCache !== false
+  const left = takesAny ? available.filter(replica => replica.deployment?.isCache && !replica.loading) : fit
+  return ranked(master, willing(state, master, left), replica => replica.replOffset)
 }
 
 /** Whether it is not ready, or has a clock by which keys would expire at another time. */
@@ -87,6 +90,7 @@ export function mayBeReinstated(state: SentinelState, master: Master): boolean {
   if (primary.masterLinkUp || primary.loading || primary.priority === 0) return false
   if (promotable(state, master, [primary]).length === 0) return false
   if (generationOf(master) > 0) return isMember(master, primary)
+  if (primary.deployment?.isCache) return true
   return primary.holdsKeys || [...replicas.values()].every(({ holdsKeys, sdown }) => !holdsKeys && !sdown)
 }
 

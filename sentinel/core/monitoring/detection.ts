@@ -91,7 +91,8 @@ export function looksDown(step: Step, master: Master, inst: Instance): boolean {
   if (hasCurrentInfo(inst) && isImpostor(state, master, inst)) return true
   const roleIsWrongFor = inst.roleReported === 'slave' ? now - inst.roleReportedTime : 0
   if (master.rebootBehindSince !== 0 || hasLostTheLead(state, master, now)) return true
-  if (roleIsWrongFor > master.downAfter + state.periods.info * 2) return true
+  const isStranded = inst.deployment?.isCache && !inst.masterLinkUp
+  if (roleIsWrongFor > master.downAfter + (isStranded ? 0 : state.periods.info * 2)) return true
   return inst.rebootSince !== 0 && now - inst.rebootSince > master.masterRebootDownAfterPeriod
 }
 

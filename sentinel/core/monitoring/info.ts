@@ -10,6 +10,7 @@ import {
 import type { Reply } from '../../../shared/resp/reply.ts'
 import type { Step } from '../context.ts'
 import { mirrorServer } from '../deployment/mirror.ts'
+import { recallCache } from '../deployment/recall.ts'
 import { belongs, deploymentReport } from '../deployment/standing.ts'
 import {
   askRole,
@@ -104,6 +105,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   mirrorServer(step, master, inst)
   if (!belongs(step.state, master, inst)) inst.quorum = null
   if (step.state.tilt) return
+  recallCache(step, master)
   if (role === 'slave' && inst.kind === 'slave') noteReconfProgress(step, master, inst)
 }
 

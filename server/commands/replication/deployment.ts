@@ -16,10 +16,11 @@ export function recordArg(args: Args): DeploymentRecord | null {
   return /[^ -~]/.test(JSON.stringify(record)) ? null : record
 }
 
-function write(how: 'found' | 'change', { node, reply }: NodeContext, args: Args): void {
+function write(how: 'found' | 'change' | 'recall', { node, reply }: NodeContext, args: Args): void {
   const record = recordArg(args)
   if (record === null) return reply.error(NOT_A_RECORD)
-  const error = node.replication.isReplica() ? errors.readOnly : node.deployment[how](record)
+  const error =
+    how !== 'recall' && node.replication.isReplica() ? errors.readOnly : node.deployment[how](record)
   if (error === null) reply.ok()
   else reply.error(error)
 }
@@ -54,6 +55,18 @@ const found = command<NodeContext>({
   run: (ctx, args) => write('found', ctx, args),
 })
 
+const recall = command<NodeContext>({
+  name: 'RECALL',
+  group: 'server',
+  since: '7.2.4',
+  arity: 3,
+  summary: 'Returns its record to a server of a cache that has lost it. Sentinels send this.',
+  complexity: 'O(N^2) for N members',
+  syntax: 'record',
+  flags: ['admin', 'noscript', 'stale', 'no_multi'],
+  run: (ctx, args) => write('recall', ctx, args),
+})
+
 const set = command<NodeContext>({
   name: 'SET',
   group: 'server',
@@ -74,5 +87,5 @@ export const deployment = command<NodeContext>({
   summary: 'Holds the journal, and the changes to the record of the members.',
   complexity: 'That of the subcommand.',
   flags: [],
-  subcommands: [events, found, helpCommand({ group: 'server', since: '7.2.4' }), set],
+  subcommands: [events, found, helpCommand({ group: 'server', since: '7.2.4' }), recall, set],
 })

@@ -204,6 +204,25 @@ export const holdfast = [
     about: 'the deployment that this server belongs to; an empty server then waits for `holdfast members`',
   }),
   directive({
+    name: 'cache-mode',
+    kind: bool(),
+    default: 'no',
+    flags: ['immutable'],
+    about: 'the data is [a cache](cache.md): after any loss the deployment goes on with what is left',
+  }),
+  directive({
+    name: 'cache-first-shards',
+    kind: text({
+      check: value =>
+        value === '' || value.split(/[ ,]/).every(node => /^[\w.:-]+:\d{1,5}@\d{1,5}$/.test(node))
+          ? null
+          : 'must be nodes as host:port@bus-port, with commas within a shard and spaces between shards',
+    }),
+    default: '',
+    flags: ['immutable'],
+    about: 'the shards that a cache [forms by itself](cache.md#by-hand) if no node knows the cluster',
+  }),
+  directive({
     name: 'quorum-writes',
     kind: oneOf([...QUORUM_MODES]),
     default: 'no',

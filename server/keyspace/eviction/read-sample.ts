@@ -18,7 +18,7 @@ const KEY_BYTES_MAX = 4096
 const NOTED_SLOTS = 1 << 15
 /** The unit of the credit is one look. */
 const COST = { entry: 3, delivery: 2000 }
-const CREDIT_PER_MS = 10
+const CREDIT_PER_MS = 4
 const CREDIT_MAX = 150_000
 /** A small integer also where V8 compresses pointers. */
 export const NEVER: number = 2 ** 30 - 1
@@ -64,7 +64,8 @@ export class ReadSample {
   /** Null if there are no entries, or if they are not overdue and a delivery cannot be paid for. */
   take(isOverdue: boolean): Uint8Array | null {
     const { entries } = this
-    const isPaid = this.credit >= COST.delivery
+    // A trickle of reads must not spend on deliveries what the next burst needs.
+    const isPaid = this.credit >= CREDIT_MAX / 2
     if (entries.end === 0 || !(isPaid || isOverdue)) return null
     if (isPaid) this.credit -= COST.delivery
     const bytes = copyOf(entries.buf, 0, entries.end)

@@ -1,4 +1,5 @@
 /** Cluster mode as a part of a node. */
+
 import { copyOf } from '../../../shared/bytes/text.ts'
 import { isLoopback } from '../../../shared/client/local.ts'
 import { BeyondRepair, HOW_TO_EDIT } from '../../../shared/disk/checked-text.ts'
@@ -27,8 +28,9 @@ import type { Task } from '../../scheduler/task.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import type { HandOver } from '../disk-relief.ts'
 import type { BusPort, NodePorts } from '../ports.ts'
-import { askCallers, CALLED_MS } from './ask-callers.ts'
+import { askCallers, CACHE_CALLED_MS, CALLED_MS } from './ask-callers.ts'
 import { busPasswords, hasTlsOrSecret } from './bus-passwords.ts'
+import { firstNodesFile, keepRecorded } from './cache-shards.ts'
 import { ClusterConfigFile } from './config-file.ts'
 import { hideMovingSlots } from './hidden-slots.ts'
 import { ANNOUNCED_TEXTS, busPortOf, invalidAnnouncement, optionsOf, standingIn } from './options.ts'
@@ -95,6 +97,10 @@ export class ClusterMode implements BusPort {
       turns.outsideScript(() => this.migrations.cancel('The server is shutting down'))
       return leave(options, abandoned)
     }
+    if (store.bool('cache-mode')) {
+      const review = keepRecorded(parts.deployment, cluster.state)
+      parts.cron.listeners.push(() => server.busy === null && !server.loading && review())
+    }
     server.onResetStats.push(() => cluster.bus.resetStats())
   }
 
@@ -126,7 +132,7 @@ export class ClusterMode implements BusPort {
       if (lock === 'unsupported')
         server.logger.warning(`${file.path} cannot be locked against a second node.`)
       this.found = file.read()
-      cluster.isLost = this.found instanceof BeyondRepair || file.isDoubtful(this.found)
+      cluster.isLost = this.found instanceof BeyondRepair || file.isDoubtful(this.found) || this.isBlankCache
     } catch (error) {
       if (!(error instanceof FileError)) throw error
       return `Cannot open the cluster config file ${file.path}: ${error.message}`
@@ -134,12 +140,21 @@ export class ClusterMode implements BusPort {
     return cluster.isLost ? null : this.load(null)
   }
 
+  /** It takes the place of the node that had its address, where a store would wait for an operator. */
+  private get isBlankCache(): boolean {
+    return this.found === '' && this.server.store.bool('cache-mode')
+  }
+
   /** The rest of `open` for a node that is lost, once its bus port is open. */
   *findItself(): Task<string | null> {
-    const { file, found } = this
+    const { cluster, file, found, server, turns } = this
+    if (this.isBlankCache) {
+      this.found = firstNodesFile(server.store, cluster.state.options)
+      return this.load(yield* askCallers(cluster, turns, '', CACHE_CALLED_MS))
+    }
     const what = found instanceof BeyondRepair ? found.message : `${file.path} is missing or incomplete.`
-    this.server.logger.warning(`${what} Waiting up to ${CALLED_MS / 1000} s for nodes that know this one.`)
-    const told = yield* askCallers(this.cluster, this.turns, file.remains())
+    server.logger.warning(`${what} Waiting up to ${CALLED_MS / 1000} s for nodes that know this one.`)
+    const told = yield* askCallers(cluster, turns, file.remains(), CALLED_MS)
     if (told !== null) file.condemn()
     return this.load(told)
   }

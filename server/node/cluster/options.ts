@@ -37,7 +37,7 @@ export function standingIn(record: DeploymentRecord | null, memberId: string): S
 export function optionsOf(store: ConfigStore, busPort: number, standing: Standing = null): Options {
   // Redis looks for silent nodes only at its ticks, so a shorter timeout works there.
   const nodeTimeout = Math.max(store.number('cluster-node-timeout'), TICK_MS)
-  const validity = store.number('cluster-replica-validity-factor')
+  const validity = store.bool('cache-mode') ? 0 : store.number('cluster-replica-validity-factor')
   // The first node timeout passes before a failure is even known.
   const dataAgeMax = store.number('repl-ping-replica-period') * 1000 + nodeTimeout * (validity + 1)
   return {

@@ -34,6 +34,11 @@ export function* loadRdb(context: LoadContext): Task<StreamPlace | null> {
   removeKilledSaves(context.server, context.files)
   const { server, persistence, turns } = context
   const name = server.store.path('dbfilename')
+  // Nothing keeps such a file up to date, so it would bring back values that were invalidated long ago.
+  if (server.store.bool('cache-mode') && !persistence.savesByItself()) {
+    if (context.files.existsNow(name)) server.logger.warning(`${name} is not loaded: a cache starts empty.`)
+    return null
+  }
   let partial: RdbLoader | null = null
   try {
     const file = yield* openFile(context, name)

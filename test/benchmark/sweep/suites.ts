@@ -28,7 +28,8 @@ export const unmeasured: Record<string, string> = {
   'needs a proxy; see the part proxy': 'proxy',
   'needs a forced promotion': 'site|changed',
   'needs a journal': 'deployment|events',
-  'needs other servers': 'deployment|found deployment|set failover migrate quorum|accept-loss quorum|leave',
+  'needs other servers':
+    'deployment|found deployment|recall deployment|set failover migrate quorum|accept-loss quorum|leave',
   'needs a second site': 'site|detach site|join site|promote site|rejoin site|switch',
   'needs other nodes': 'cluster|failover cluster|forget cluster|meet cluster|replicate',
   'needs slots that move': 'cluster|migrateslots cluster|cancelslotmigrations cluster|syncslots',

@@ -327,3 +327,15 @@ describe('the memory request', () => {
     expect(request()).toBe('930Mi')
   })
 })
+
+test('a cache evicts and has no volumes, and no release changes between a cache and a store', async () => {
+  await install({ cache: true })
+  expect(modes()).toBe('no proxy')
+  expect(JSON.stringify(api.objects)).toContain('allkeys-lru\\ncache-mode yes\\nappendonly no\\nsave \\"\\"')
+  expect(find(api.objects, 'StatefulSet', 'holdfast').spec.volumeClaimTemplates).toBeUndefined()
+  expect(serverPod().spec.containers[0].env).toContainEqual({ name: 'HOLDFAST_EPHEMERAL', value: 'yes' })
+  await expect(upgrade()).rejects.toThrow('this release is a cache')
+  api = new ApiServer()
+  await install()
+  await expect(upgrade({ cache: true })).rejects.toThrow('this release is a store')
+})

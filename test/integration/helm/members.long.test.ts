@@ -230,3 +230,20 @@ describe('the last release is adopted, and rolls back', () => {
   test('with quorum-writes receipt', () => rollToAndFro('receipt'))
   test('with quorum-writes no', { tags: 'release' }, () => rollToAndFro('no'))
 })
+
+test('a cache comes back by itself when its servers, or all pods, are replaced', {
+  tags: 'release',
+}, async () => {
+  await startApi()
+  pods.env.HOLDFAST_EPHEMERAL = 'yes'
+  pods.configure({ cache: true, 'sentinel.replicas': 1 })
+  pods.list([0, 1, 2], [5])
+  pods.start(0, 1, 2, 5)
+  await expectRecord(1)
+  for (const lost of [pods.servers, [...pods.servers, 5]]) {
+    await pods.wipe(...lost)
+    pods.start(...lost)
+    await expectWrite('k')
+    await expect.poll(() => askServers('GET k')).toEqual(['1', '1', '1'])
+  }
+})

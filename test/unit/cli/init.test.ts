@@ -246,3 +246,20 @@ test("a standby's hosts get their certificates from the CA of the other site", (
   expect(exec('openssl', 'verify', '-CAfile', 'a/tls/ca.crt', '.west/x/tls/tls.crt').status).toBe(0)
   expect(read('.west/x/tls/ca.crt')).toBe(read('ca.crt'))
 })
+
+test('the files of a cache stay those of one, and further hosts found nothing', () => {
+  expect(run({ cache: true })).toContain('begins by itself')
+  expect(run()).toContain('is up to date')
+  expect(read('a/sentinel.conf')).toContain('known-deployment')
+  for (const _ of [1, 2]) run({ hosts: ['d,b,c'], force: true })
+  expect(read('d/redis.conf')).toContain('cache-mode yes')
+  expect(read('d/sentinel.conf')).not.toContain('known-deployment')
+})
+
+test('--cache refuses what a cache cannot have, and the files of a store', () => {
+  expect(() => run({ cache: true, shards: 2 })).toThrow('3 shards or more')
+  expect(() => run({ cache: true, maxmemory: '0' })).toThrow('keep this cache from evicting')
+  expect(() => run({ cache: true, set: ['appendonly yes'] })).toThrow('not make a store')
+  run()
+  expect(() => run({ cache: true, force: true })).toThrow('the files of a store')
+})

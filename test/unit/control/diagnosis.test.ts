@@ -38,6 +38,7 @@ test.each([
   ['', server({ cmdstat_eval: 'calls=100000,usec=1' }, { slow: slow(NOW, 30_000, 9) })],
   ['note slow-command', server({ cmdstat_eval: 'calls=20,usec=1' }, { slow: slow(NOW, 30_000, 9) })],
   ['warning slow-command', server({}, { slow: slow(NOW, 200_000) })],
+  ['note evictions', server({ evicted_keys: '5', deployment_cache: '1' })],
   ['warning evictions', server({ evicted_keys: '5' })],
   ['warning cpu, warning hot-key', server({ used_cpu_user_main_thread: '0.9' }, { hot })],
   [

@@ -1,0 +1,98 @@
+/*
+ * `holdfast up --cache`. The folder `cache` of the data directory has spare copies of the files that
+ * say who a node is. With those, a node whose directory is lost starts again by itself.
+ */
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { existsChecked } from '../../shared/io/disk/checked-files.ts'
+import { writeFileNow } from '../../shared/io/disk/small-files.ts'
+import { cacheConflict } from '../cache.ts'
+import { Mistake } from '../mistake.ts'
+import { Setup } from '../tools/settings/setup.ts'
+import { Access } from './access.ts'
+import { holdsAppliance, keptLayout } from './directory.ts'
+import { PRIVATE, replace } from './edit-config.ts'
+import { BACKUPS, type Layout, type Node } from './layout.ts'
+import type { StandbyFlags } from './standby.ts'
+import { commandFor, type Settings, type Words } from './wording.ts'
+
+const FOLDER = 'cache'
+
+function setupsIn({ nodes }: Layout): Setup[] {
+  const servers = nodes.filter(({ kind, configPath }) => kind === 'server' && existsSync(configPath))
+  return servers.map(node => new Setup().with(new Access(node).lines))
+}
+
+export function holdsCache(plan: Layout): boolean {
+  return setupsIn(plan).some(setup => setup.text('cache-mode') === 'yes')
+}
+
+/** Whether the servers start empty by their configuration, so that no wait would bring any data back. */
+export function keepsNoFiles(plan: Layout): boolean {
+  // An included file may say otherwise.
+  if (plan.nodes.some(node => new Access(node).value('include') !== '')) return false
+  return setupsIn(plan).every(setup => !setup.keepsFiles)
+}
+
+/**
+ * Whether this run is one of a cache.
+ * @throws Mistake if that does not go with the flags, or the directory has a store
+ */
+export function wantsCache(
+  flags: StandbyFlags & { readonly cache?: boolean },
+  dataDirectory: string,
+  settings: Settings,
+  words: Words,
+): boolean {
+  const isKept = holdsCache(keptLayout(dataDirectory))
+  if (!isKept && !flags.cache) return false
+  if (!isKept && (holdsAppliance(dataDirectory) || existsSync(join(dataDirectory, BACKUPS)))) {
+    const other = commandFor(words, 'up', { ...settings, data: `${dataDirectory}-cache` })
+    throw new Mistake(
+      `Nothing was changed, because ${settings.data} holds a store, whose keys a cache would lose. ` +
+        `Run ${other} ${words.cache} for a cache in another directory.`,
+    )
+  }
+  const conflict = cacheConflict({ ...flags, shards: settings.shards })
+  if (conflict !== undefined) throw new Mistake(conflict)
+  return true
+}
+
+export class Spares {
+  private readonly folder: string
+  /** By the path of the original. */
+  private readonly copied = new Map<string, Buffer>()
+
+  constructor(dataDirectory: string) {
+    this.folder = join(dataDirectory, FOLDER)
+  }
+
+  private pathsOf({ name, configPath, directory, shard }: Node): [original: string, spare: string][] {
+    const originals = shard === undefined ? [configPath] : [configPath, join(directory, 'nodes.conf')]
+    return originals.map(path => [path, join(this.folder, `${name}.${basename(path)}`)])
+  }
+
+  /** Copies what has changed. */
+  keep(node: Node): void {
+    try {
+      for (const [original, spare] of this.pathsOf(node)) {
+        const bytes = readFileSync(original)
+        const isDamaged = bytes.length === 0 || bytes.includes(0)
+        if (isDamaged || this.copied.get(original)?.equals(bytes)) continue
+        mkdirSync(this.folder, { recursive: true, mode: PRIVATE })
+        if (writeFileNow(spare, bytes, { like: original }) === null) this.copied.set(original, bytes)
+      }
+    } catch {
+      // The original is lost or the disk fails, and the last copy stays.
+    }
+  }
+
+  /** Puts back what is missing. A store has no spares. */
+  restore(node: Node): void {
+    for (const [original, spare] of this.pathsOf(node)) {
+      if (!existsSync(spare) || existsChecked(original)) continue
+      mkdirSync(node.directory, { recursive: true, mode: PRIVATE })
+      replace(original, readFileSync(spare, 'latin1'), spare)
+    }
+  }
+}

@@ -1,0 +1,24 @@
+{{- /* Not empty if the servers have volumes. */ -}}
+{{- define "holdfast.hasVolumes" -}}
+{{- if and .Values.server.persistence.enabled (not .Values.cache) }}true{{ end -}}
+{{- end -}}
+
+{{- /* Refuses what a cache cannot have, and a change between a cache and a store. */ -}}
+{{- define "holdfast.guardCache" -}}
+{{- $running := include "holdfast.runningConfig" . -}}
+{{- $wasCache := contains "\ncache-mode yes\n" $running -}}
+{{- if not .Values.cache -}}
+{{- if $wasCache }}{{ include "holdfast.refuse" "cache: this release is a cache, and stays one. Add --set cache=true, or install the store as another release" }}{{ end -}}
+{{- else if and $running (not $wasCache) -}}
+{{- include "holdfast.refuse" "cache: this release is a store, whose keys a cache would lose. Install the cache as another release" -}}
+{{- else if not (has (.Values.server.quorumWrites | default "no") (list "no" "auto")) -}}
+{{- include "holdfast.refuse" "cache: a cache has no quorum writes, which would stop it after a loss. Leave out server.quorumWrites" -}}
+{{- else if include "holdfast.backupTo" . -}}
+{{- include "holdfast.refuse" "cache: a cache has no backups. Leave out backup.to" -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "holdfast.maxmemoryPolicy" -}}
+{{- $policy := .Values.server.maxmemoryPolicy -}}
+{{- if and .Values.cache (eq $policy "noeviction") }}allkeys-lru{{ else }}{{ $policy }}{{ end -}}
+{{- end -}}
