@@ -131,6 +131,7 @@ export async function health<N extends Probed>(
   // The other site may be away for long, and a deposed server waits for the operator. All must run meanwhile.
   const mayBeWhole = hasOwnPrimary(role) && !infos.some(({ info }) => info?.site_role === 'deposed')
   const problems = mayBeWhole ? ofServers(infos, syncSet) : []
+  if (mayBeWhole && infos[0]?.info?.site_doubt === 'asking') problems.push('the primary asks the other site')
 
   for (const probe of sentinels) {
     const { name } = probe.node

@@ -10,7 +10,13 @@ import { accessOf } from './access.ts'
 import { keptPartner } from './identity.ts'
 import type { LastFlags } from './last-flags.ts'
 import type { Node } from './layout.ts'
-import { arrangeNodeUser, completePasswords, hidePasswords, setPasswords } from './passwords.ts'
+import {
+  arrangeNodeUser,
+  closeControlPorts,
+  completePasswords,
+  hidePasswords,
+  setPasswords,
+} from './passwords.ts'
 import { commandFor, type Settings, type Words } from './wording.ts'
 
 export interface LoginFlags
@@ -81,13 +87,14 @@ export function applyPasswords(
     if (keptPartner(nodes) !== null)
       throw new Mistake(
         'A new password would lock out the other site, so nothing was started; ' +
-          '"holdfast rotate-password" changes that of both while they run.',
+          '"holdfast rotate-password" sets or changes that of both while they run.',
       )
     setPasswords(nodes, { server, sentinel: sentinel || server })
   }
   const completed = completePasswords(nodes).map(({ name }) => name)
   if (completed.length > 0) console.log(`Added the password that was missing in ${completed.join(', ')}.`)
   hidePasswords(nodes)
+  closeControlPorts(nodes)
   const all = accessOf(nodes)
   if (!isRepeated) for (const kind of KINDS) checkGiven(kind, nodes, flags, words.setPassword)
   else if (server !== '' && all[0]!.password(all) !== server)

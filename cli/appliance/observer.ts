@@ -14,6 +14,7 @@ export interface Condition {
   readonly hasRecord: boolean
   /** If there are two sites. */
   readonly siteRole?: SiteRole | null
+  readonly awaitsSite?: boolean
 }
 
 /** Reports an event. */

@@ -148,3 +148,12 @@ function isDefault(user: string): boolean {
 export function hidePasswords(nodes: readonly Node[]): void {
   for (const { node, isOpen } of accessOf(nodes)) if (!isOpen) chmodSync(node.directory, PRIVATE)
 }
+
+/** A first password from `rotate-password` has closed the servers' control ports. Sentinels need a restart. */
+export function closeControlPorts(nodes: readonly Node[]): void {
+  const shown = accessOf(nodes).filter(access => access.value(ANONYMOUS_READS) === 'yes')
+  if (shown.some(({ node }) => node.kind === 'server')) return
+  for (const access of shown)
+    if (!access.isOpen && access.value('requirepass') === '')
+      writeLines(access.node, [[ANONYMOUS_READS, 'no']])
+}

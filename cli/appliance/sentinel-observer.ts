@@ -6,7 +6,7 @@ import { spelled } from '../hints.ts'
 import { found } from '../members/found.ts'
 import type { Venue } from '../members/venue.ts'
 import { Mistake } from '../mistake.ts'
-import { standingOf } from '../site/standing.ts'
+import { isWaiting, standingOf } from '../site/standing.ts'
 import { STANDING } from '../site/words.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
@@ -70,6 +70,7 @@ export class SentinelObserver implements Observer {
       mode: syncSet?.mode ?? 'no',
       isHalted,
       siteRole,
+      awaitsSite: isWaiting(...infos),
       hasRecord: infos.some(info => info.deployment_record),
     }
   }

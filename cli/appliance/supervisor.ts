@@ -51,6 +51,7 @@ export class Supervisor {
   locked: Node | undefined
   /** At the start; null without a second site. */
   siteRole: SiteRole | null = null
+  awaitsSite = false
   readonly observer: Observer
   private proxy: ProxySupervisor | undefined
   private haltedFor = 0
@@ -90,7 +91,7 @@ export class Supervisor {
   }
 
   get takesWrites(): boolean {
-    return (this.siteRole ?? 'active') === 'active'
+    return (this.siteRole ?? 'active') === 'active' && !this.awaitsSite
   }
 
   private get stopping(): boolean {
@@ -150,6 +151,7 @@ export class Supervisor {
 
   /** A script may send FLUSHALL at once. A large snapshot or a failing store does not hold up the start. */
   async awaitHistory(): Promise<void> {
+    if (this.awaitsSite) return
     const servers = this.probes.filter(probe => probe.node.kind === 'server')
     const lacksHistory = ({ role, backup_status, backup_restorable_time_ms: time = '0' }: Fields): boolean =>
       role === 'master' && backup_status === 'ok' && time === '0'
@@ -241,9 +243,11 @@ export class Supervisor {
       isHalted,
       hasRecord,
       siteRole = null,
+      awaitsSite = false,
     } = await this.observer.examine(this.ending.signal)
     this.hasRecord = hasRecord
     this.siteRole = siteRole
+    this.awaitsSite = awaitsSite
     this.mode = mode
     // The node that is down may have the latest data.
     this.haltedFor = isHalted && ofOthers === null ? this.haltedFor + 1 : 0

@@ -9,7 +9,7 @@ import { replacedBackup } from '../../shared/health/sync-set.ts'
 import { describeCache } from '../cache.ts'
 import { aimHintsAt, programWords, shellWord, spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
-import { STANDING } from '../site/words.ts'
+import { STANDING, WAITING } from '../site/words.ts'
 import { attempt } from '../tools/failure.ts'
 import { count, print, warn } from '../tools/output.ts'
 import { Access, type Line } from './access.ts'
@@ -267,7 +267,8 @@ function welcome(supervisor: Supervisor, plan: Layout, settings: Settings, words
   const first = sentinels[0] ?? members[0] ?? plan.nodes[0]!
   const dashboard = sentinels[0] ?? members.findLast(node => node !== primary?.node) ?? first
   const { siteRole } = supervisor
-  const standing = `This site ${siteRole && STANDING[siteRole]}. "holdfast site status" shows both sites.`
+  const state = supervisor.awaitsSite ? WAITING : siteRole && STANDING[siteRole]
+  const standing = `This site ${state}. "holdfast site status" shows both sites.`
   if (holdsCache(plan)) {
     const { setup } = new StoredSetup([new Access(plan.nodes[0]!)])
     print('', ...describeCache(setup.shown('maxmemory'), setup.text('maxmemory-policy')))

@@ -8,6 +8,7 @@ import { refuseUnfit } from './fitness.ts'
 import { isPaired, ownSite, pairedSite, type Site, troubleOf } from './look.ts'
 import { command, type Outcome, type Wishes } from './operation.ts'
 import { lackOfFollowers } from './settle.ts'
+import { isWaiting } from './standing.ts'
 import { STANDING, siteName } from './words.ts'
 
 /**
@@ -82,6 +83,13 @@ export function detach(venue: Venue, { dryRun, force }: Wishes): Promise<Outcome
         throw new Refusal(`only the active site can detach the other, and this site ${STANDING[role]}`)
       if (pair.standby === null) return { site, isChanged }
       if (primary === null) return `this site has no primary. ${troubleOf(...site.answering)}`
+      if (primary.fields!.site_doubt === 'asking')
+        return `this site does not serve yet. ${troubleOf(primary)}`
+      if (!force && isWaiting(primary.fields))
+        throw new Refusal(
+          'the other site may have been promoted while this one was down, and both would then serve for ' +
+            'good; --force detaches it anyway',
+        )
       if (!force && Number(primary.fields!.site_following) > 0)
         throw new Refusal(
           'the standby still follows; its proxies would stop serving, and it must be emptied before it ' +

@@ -40,7 +40,7 @@ export function addSite(program: Command): void {
   change('rejoin', 'make the target the standby, after the other site was promoted')
   change('detach', 'let the target, the active site, give up its standby for good').option(
     '--force',
-    'also if the standby still follows',
+    'also if the standby still follows, or may have been promoted',
   )
   withoutSecrets(site.command('lost'))
     .description('print the writes that a forced promotion has lost, or replay them')

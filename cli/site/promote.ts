@@ -1,15 +1,17 @@
 /** A forced promotion, and the return of the site that it has deposed. */
 import { roughly } from '../../shared/health/words.ts'
-import { compareEpochs } from '../../shared/replication/sites.ts'
+import { compareEpochs, hasOwnPrimary } from '../../shared/replication/sites.ts'
 import { timeText } from '../backups/times.ts'
 import { Errand } from '../members/errand.ts'
 import type { Seen } from '../members/look.ts'
 import { isVoter } from '../members/steps.ts'
 import { entryOf, nameOf, Refusal, type Venue } from '../members/venue.ts'
+import { Refused } from '../tools/failure.ts'
 import { clockDifference } from './differences.ts'
 import { mostVoters, otherSite, type PairedSite, pairedSite, troubleOf } from './look.ts'
 import { command, type Outcome, type Wishes } from './operation.ts'
 import { lackOfFollowers, lackOfService } from './settle.ts'
+import { isWaiting } from './standing.ts'
 import { STANDING, siteName } from './words.ts'
 
 /** The other site is probably gone, and applications are waiting. */
@@ -17,8 +19,12 @@ const GLANCE_MS = 1000
 
 export function promote(venue: Venue, { force, minority, dryRun }: Wishes): Promise<Outcome> {
   return Errand.run(venue, async errand => {
-    const first = await errand.until(() => pairedSite(errand))
-    const isChanged = first.role !== 'active'
+    const first = await errand.until(async () => {
+      const site = await pairedSite(errand)
+      const isStarting = site.primary === null || site.primary.fields!.site_doubt === 'asking'
+      return site.role === 'active' && isStarting ? (await lackOfService(errand, site))! : site
+    })
+    const isChanged = needsPromotion(first)
     if (isChanged) {
       await assess(venue, first)
       const lacksMajority = !mostVoters(first, () => true)
@@ -35,10 +41,10 @@ export function promote(venue: Venue, { force, minority, dryRun }: Wishes): Prom
     }
     return errand.until(async () => {
       const site = await pairedSite(errand)
-      if (site.role !== 'active') {
+      if (needsPromotion(site)) {
         if (!isChanged || (site.pair.epoch !== first.pair.epoch && site.role !== 'candidate'))
           throw new Refusal('somebody else has switched or promoted meanwhile; see "holdfast site status"')
-        const server = site.role === 'sealed' ? site.primary : bestOf(site)
+        const server = hasOwnPrimary(site.role) ? site.primary : bestOf(site)
         if (server === null) return `this site has no primary. ${troubleOf(...site.answering)}`
         const words = ['PROMOTE', String(first.pair.epoch), ...(minority ? ['MINORITY'] : [])]
         await errand.order('promote', () => command(errand, server, ...words))
@@ -46,6 +52,10 @@ export function promote(venue: Venue, { force, minority, dryRun }: Wishes): Prom
       return (await lackOfService(errand, site)) ?? { site, isChanged }
     })
   })
+}
+
+function needsPromotion({ primary, role }: PairedSite): boolean {
+  return role !== 'active' || isWaiting(primary?.fields)
 }
 
 /** Tells what the promotion would cost. */
@@ -69,9 +79,11 @@ async function assess(venue: Venue, site: PairedSite): Promise<void> {
   if (skew !== null) venue.ports.warn(`Warning: the sites' clocks differ. ${skew}`)
   const name = siteName(other.record)
   const way = site.role === 'deposed' ? 'After "holdfast site rejoin", a switch' : '"holdfast site switch"'
-  if (other.answering.length > 0)
+  const denial = other.servers.find(({ failure }) => failure instanceof Refused)?.failure
+  if (denial !== undefined) venue.ports.warn(`Warning: ${name} still runs, and may serve. ${denial.message}`)
+  else if (other.answering.length > 0)
     venue.ports.warn(`Warning: ${name} still answers.${other.primary ? ` ${way} would lose nothing.` : ''}`)
-  else if (site_primary && site.role !== 'sealed')
+  else if (site_primary && !hasOwnPrimary(site.role))
     venue.ports.warn(`Warning: ${name} does not answer here, but this site has heard its primary lately.`)
   else venue.tell(`If ${name} is only cut off, it goes on confirming writes until it hears of this.`)
 }

@@ -11,6 +11,7 @@ import { sentence } from '../tools/failure.ts'
 import { size, table } from '../tools/output.ts'
 import { clockDifference, differencesOf } from './differences.ts'
 import { follows, isPaired, otherSite, ownSite, type Site, troubleOf } from './look.ts'
+import { isWaiting } from './standing.ts'
 import { STANDING, sentinelsOf } from './words.ts'
 
 interface Listed {
@@ -48,7 +49,7 @@ export function reportOf(venue: Venue): Promise<Report> {
       sites: sites.map(listed),
       lag: other !== null && sites.every(({ role }) => role !== 'deposed') && lag.seconds >= 0 ? lag : null,
       problems: [
-        ...(own.role === 'active' && other?.role === 'active' ? [RIVALS] : []),
+        ...(other !== null && sites.every(serves) ? [RIVALS] : []),
         ...sites.flatMap(site => problemsOf(site, site === own)),
         ...told(true),
         ...(skew ? [skew] : []),
@@ -61,6 +62,10 @@ export function reportOf(venue: Venue): Promise<Report> {
 /** Once the operator has switched again, the files are old news. */
 function isAfterLoss({ pair, role }: Site): boolean {
   return role === 'deposed' || (pair !== null && isForced(pair))
+}
+
+function serves({ primary, role }: Site): boolean {
+  return role === 'active' && primary !== null && !primary.fields!.site_doubt
 }
 
 const RIVALS =
@@ -99,6 +104,7 @@ function problemsOf({ role, servers, answering, primary }: Site, isOwn: boolean)
   if (role !== 'active' && role !== 'standby')
     return [sentence(`${name} ${isOwn ? STANDING[role] : STANDING[role].split(/[,;]/)[0]}. ${trouble}`)]
   if (role === 'active' && primary === null) return [sentence(`${name} has no primary. ${trouble}`)]
+  if (isWaiting(primary?.fields)) return [sentence(`${name} serves nothing. ${troubleOf(primary!)}`)]
   return servers
     .filter(server => !['primary', 'replica', 'following'].includes(stateOf(server)))
     .map(server => sentence(`${addressText(server)} is ${stateOf(server)}. ${troubleOf(server)}`))

@@ -13,6 +13,7 @@ export async function lackOfService(errand: Errand, site: Site): Promise<string 
   const { primary, record, answering } = site
   if (primary?.fields?.site_role !== 'active')
     return `this site has no primary yet. ${troubleOf(...answering)}`
+  if (primary.fields.site_doubt) return `this site does not serve yet. ${troubleOf(primary)}`
   const sentinels = await Promise.all(membersOf(record, 'sentinel').map(each => question(errand, each)))
   const behind = sentinels.find(each => each.deployment === record.id && !names(each, primary))
   return behind === undefined ? null : `${nameOf(behind)} does not name the new primary yet`

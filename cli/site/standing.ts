@@ -22,3 +22,8 @@ export function standingOf(servers: readonly (Fields | null)[]): Standing {
   const [first] = latest.toSorted((a, b) => PRECEDENCE.indexOf(a.role) - PRECEDENCE.indexOf(b.role))
   return first ?? { pair: null, role: null }
 }
+
+/** Whether the primary among them has restarted with its site, and cannot tell if it may serve. */
+export function isWaiting(...servers: readonly (Fields | null | undefined)[]): boolean {
+  return servers.some(fields => fields?.site_doubt === 'unanswered')
+}

@@ -21,8 +21,13 @@ export const STANDING: Readonly<Record<SiteRole, string>> = {
   sealed:
     'has stopped for a switch, and waits for the other to take over; ' +
     'if that is gone, see "holdfast site promote"',
-  deposed: 'has stopped, since the other was promoted; "holdfast site rejoin" makes it the standby',
+  deposed:
+    'has stopped, since the other was promoted or founded anew; "holdfast site rejoin" makes it the standby',
   detached:
     'was detached, and gets no writes; see "holdfast site promote" to use it by itself, ' +
     'or empty its directories to pair it again',
 }
+
+export const WAITING: string =
+  'was the active one, and serves when the other says that it was not promoted meanwhile; start the other, ' +
+  'or go on without it by "holdfast site promote --force"'

@@ -182,6 +182,16 @@ groups:
           summary: "The sites are changing their roles: {{ $labels.instance }} of {{ $labels.job }}"
           description: "It ends by itself when most servers of the next active site run. See \"holdfast site status\"."
           runbook_url: "docs/runbook.md#holdfastsiteswitchstuck"
+      - alert: "HoldfastSiteWaiting"
+        expr: "holdfast_condition{code=\"site-waiting\"} == 1"
+        for: "1m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "This site waits for word from the other: {{ $labels.instance }} of {{ $labels.job }}"
+          description: "Start the other site. If it is gone or was not promoted, run \"holdfast site promote --force\" here."
+          runbook_url: "docs/runbook.md#holdfastsitewaiting"
       - alert: "HoldfastActiveSiteSilent"
         expr: "holdfast_condition{code=\"active-site-silent\"} == 1"
         for: "1m"

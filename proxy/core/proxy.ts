@@ -11,7 +11,7 @@ import { Reach } from './reach.ts'
 import { Room } from './room.ts'
 import type { Sentinels } from './sentinels.ts'
 import { type Hub, Session } from './session.ts'
-import { Sites } from './sites.ts'
+import { DETACHED, Sites } from './sites.ts'
 import { Stats } from './stats.ts'
 import { Trunks } from './trunks.ts'
 
@@ -91,7 +91,7 @@ export class ProxyNode implements Hub {
     if (this.isDraining) return 'draining'
     if (this.sentinels.membership.briefing?.drained) return 'drained'
     if (this.isCutOff) return 'the primary is out of reach'
-    return this.primary === null ? 'no sentinel has named a primary' : null
+    return this.sites.halt ?? (this.primary === null ? 'no sentinel has named a primary' : null)
   }
 
   get deploymentId(): string {
@@ -194,6 +194,9 @@ export class ProxyNode implements Hub {
     this.sites.tick(this.parked.size > 0)
     if (!this.sites.isDown) this.upAt = now
     this.budget.intake.tick(this.budget.isTight)
+    if (this.waiting.size > 0 && this.sites.halt === DETACHED)
+      for (const session of this.waiting)
+        session.close('hold-timeout', `MASTERDOWN The proxy has no primary (${DETACHED})`)
     if (++this.ticks % 10 === 0) {
       const isNeeded =
         this.isCutOff ||

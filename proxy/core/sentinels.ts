@@ -11,6 +11,7 @@ import {
   type ProxyDetails,
   type ProxyReport,
   readBriefing,
+  type SiteBriefing,
 } from '../../shared/replication/briefing.ts'
 import { STUCK_EVENT } from '../../shared/replication/hello.ts'
 import { RespClient } from '../../shared/resp/client.ts'
@@ -97,6 +98,12 @@ export class Sentinels {
   get isSure(): boolean {
     const { choice } = this
     return choice !== null && this.views().some(view => isSame(view, choice) && !view.isDown)
+  }
+
+  /** Whether most of those that answer say so. */
+  tellOf(halt: SiteBriefing['halt']): boolean {
+    const views = this.views()
+    return 2 * views.filter(({ briefing }) => briefing?.site?.halt === halt).length > views.length
   }
 
   /** Whether all of them answer, and vouch for a primary of an earlier site epoch. */

@@ -12,6 +12,9 @@ import { Sentinels, type SentinelsListener } from './sentinels.ts'
 
 type Listener = Pick<SentinelsListener, 'report' | 'details' | 'restarted' | 'stuck'> & { moved(): void }
 
+export const DETACHED = 'its site was detached; see "holdfast site status"'
+const WAITING = 'the active site waits for word from the other; see "holdfast site status"'
+
 export class Sites {
   primary: Address | null = null
   readonly own: Sentinels
@@ -47,6 +50,13 @@ export class Sites {
   get isDown(): boolean {
     const answering = this.sources().filter(({ connected }) => connected > 0)
     return answering.length > 0 && answering.every(({ isDown }) => isDown)
+  }
+
+  /** Why the primary takes none of our clients although it may be up, or null. */
+  get halt(): string | null {
+    if (this.own.membership.briefing?.site === undefined) return null
+    if (this.own.tellOf('detached')) return DETACHED
+    return this.sources().some(each => each.tellOf('waiting')) ? WAITING : null
   }
 
   /** @param isUrgent clients are waiting */

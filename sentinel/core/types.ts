@@ -72,6 +72,8 @@ export interface Site {
 
 /** What a server of a paired site reports in INFO. */
 export interface SiteReport extends Site {
+  /** It leads, but serves nothing until the other site answers. */
+  readonly isWaiting: boolean
   /** The active primary, and since when it has named that one. */
   readonly primary: { readonly host: string; readonly port: number; readonly since: number } | null
 }

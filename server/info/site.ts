@@ -37,6 +37,7 @@ const FIELDS: readonly InfoField<SiteStatus>[] = [
   field('site_snapshot_keys', s => s.preparedKeys),
   field('site_last_write_at', s => s.lastWriteAt),
   field('site_lost_writes', s => s.lost),
+  field('site_doubt', s => s.doubt),
   field('site_trouble', s => s.trouble ?? ''),
 ]
 

@@ -7,7 +7,7 @@ import type { SiteStatus } from './status.ts'
 const BEHIND_MS = 10_000
 
 export function findingOf(
-  { lag, primary, record, role, trouble }: SiteStatus,
+  { doubt, lag, primary, record, role, trouble }: SiteStatus,
   leads: boolean,
 ): Finding | null {
   const { active, standby } = record
@@ -16,6 +16,12 @@ export function findingOf(
   if (role === 'candidate') return { code: 'site-switching', detail: 'this one elects its first primary' }
   if (role === 'sealed')
     return { code: 'site-switching', detail: `this one waits for ${standby!.id} to take over` }
+  if (doubt === 'unanswered' && standby !== null)
+    return {
+      code: 'site-waiting',
+      detail: `since its restart ${standby.id} has not said whether it was promoted`,
+      refusal: `NOREPLICAS No active site: ${trouble}`,
+    }
   const why = trouble === null ? '' : `; ${trouble}`
   if (role === 'standby' && primary === null && lag.ms >= HEARD_MS)
     return { code: 'active-site-silent', detail: `this server hears no primary of ${active.id}${why}` }

@@ -1,14 +1,16 @@
 /**
  * `REPLCONF SITE <JSON>`: the servers of both sites greet each other every second, and at once when one has
- * news. An answer is a greeting too, so one of two servers is enough to keep both informed.
+ * news. An answer is a greeting too, so one of two servers is enough to keep both informed. One whose
+ * login is refused asks with SITE RECORD, because the passwords may have changed while it was away.
  */
 
 import { DEPLOYMENT_ID, type DeploymentMember } from '../../shared/replication/deployment.ts'
 import * as schema from '../../shared/replication/schema.ts'
 import { SITE_ROLES, type SiteRecord, siteRecord } from '../../shared/replication/sites.ts'
+import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { flawOf } from '../deployment/changes.ts'
 import { type Address, nameOf } from '../peers/address.ts'
-import { LinkPool, PeerLink } from '../peers/links.ts'
+import { LinkPool, NO_ANSWER, PeerLink } from '../peers/links.ts'
 import { bid, rank } from '../quorum/site-schema.ts'
 import { sameAddress } from '../quorum/sync-set.ts'
 import type { Wiring } from '../replication/wiring.ts'
@@ -76,7 +78,7 @@ interface Greeter {
 class GreetingLink extends PeerLink {
   /** The news that it was last sent. */
   told = -1
-  hasEnded = false
+  outcome: 'pending' | 'answered' | 'refused' | 'silent' = 'pending'
 }
 
 export class Greetings {
@@ -98,9 +100,9 @@ export class Greetings {
     return [...this.last.values()].filter(({ isUp }) => isUp).map(({ greeting }) => greeting)
   }
 
-  /** Whether a greeting to that address has been answered, or has failed. */
-  hasTried(address: Address): boolean {
-    return this.links.to(address).hasEnded
+  /** Of the last greeting to that address. */
+  outcomeAt(address: Address): GreetingLink['outcome'] {
+    return this.links.to(address).outcome
   }
 
   /** Why one of these servers does not answer, or null. */
@@ -122,12 +124,24 @@ export class Greetings {
       text ??= JSON.stringify(this.own.greeting())
       link.told = this.news
       link.send(['REPLCONF', 'SITE', text], reply => {
-        link.hasEnded = true
         for (const each of this.last.values()) each.isUp &&= !sameAddress(each.greeting.from, link.address)
-        if (typeof reply === 'string') this.hear(reply, link.address.host)
-        this.own.heard()
+        if (isError(reply) && /^NO(AUTH|PERM)/.test(reply.error)) this.askWithoutLogin(link)
+        else this.answered(link, reply)
       })
     }
+  }
+
+  /** On a second connection, so that the first keeps the reason of its failure. */
+  private askWithoutLogin(link: GreetingLink): void {
+    const second = this.links.to(link.address, 1)
+    const id = this.own.greeting().record?.id
+    if (second.idle && id) second.send(['SITE', 'RECORD', id], reply => this.answered(link, reply))
+  }
+
+  private answered(link: GreetingLink, reply: Reply): void {
+    if (typeof reply === 'string' && this.hear(reply, link.address.host) === null) link.outcome = 'answered'
+    else link.outcome = isError(reply) && reply.error.startsWith(NO_ANSWER) ? 'silent' : 'refused'
+    this.own.heard()
   }
 
   /** Returns why it is refused, or null. The host that a request comes from may be a gateway's. */

@@ -10,6 +10,7 @@ export class SiteObserver {
   /** When the role or the bid last changed, monotonic ms; and the stream that the link was pointed at. */
   roleAt: number
   followed = ''
+  isSure: boolean
   private text: string | undefined
   private record: SiteRecord | null = null
   /** A place in the log that is not before that record. */
@@ -21,6 +22,9 @@ export class SiteObserver {
     this.quorum = quorum
     this.deployment = deployment
     this.roleAt = quorum.now()
+    // A member that is at work when its site is paired has not been away.
+    const isAtWork = !quorum.server.loading && (quorum.leader !== null || quorum.replication.linkUp())
+    this.isSure = isAtWork && this.set !== null && this.state === undefined
   }
 
   // These three are cheap enough for each turn.
@@ -58,6 +62,7 @@ export class SiteObserver {
       self: { id: memberId, host: server.store.text('replica-announce-ip'), port: wiring.ownPort() },
       state: this.state,
       roleMs: now - this.roleAt,
+      isSure: this.isSure,
       heard: heard.filter(({ from }) => from.id !== memberId),
       logged,
       isSynced: !confirmation.file.enabled || confirmation.synced >= this.loggedBy.offset,

@@ -1,10 +1,10 @@
 /** Performs the decisions about sites on the live server, and logs them. */
 import { votersOf } from '../../shared/replication/deployment.ts'
-import { isForced } from '../../shared/replication/sites.ts'
+import { isForced, recordOfSite } from '../../shared/replication/sites.ts'
 import { logTogether } from '../catalog/logging.ts'
 import { isPassive, type SiteState } from '../quorum/core/site-state.ts'
 import type { Quorum } from '../quorum/quorum.ts'
-import { type Action, type Facts, recordOfSite } from './core/facts.ts'
+import type { Action, Facts } from './core/facts.ts'
 import { keepLostWrites } from './lost-tail.ts'
 import type { SiteObserver } from './observer.ts'
 

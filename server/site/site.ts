@@ -14,19 +14,20 @@ import type { SiteRules } from '../quorum/site-rules.ts'
 import { hasDataFor } from './core/bids.ts'
 import { charterOf, checkInvariants, decide } from './core/decide.ts'
 import type { Facts, Greeting, Lag } from './core/facts.ts'
-import { isActivePrimary, latestOf, primaryOf, rankOf, serversOf } from './core/facts.ts'
+import { isActivePrimary, latestOf, partnerIn, primaryOf, rankOf, serversOf } from './core/facts.ts'
 import { declines } from './core/learning.ts'
 import type { Outcome } from './core/orders.ts'
+import { type Asking, hasCertainty } from './core/returning.ts'
 import { findingOf } from './findings.ts'
 import { Greetings, HEARD_MS, type Heard } from './greetings.ts'
 import { LagMeter } from './lag.ts'
 import { SiteObserver } from './observer.ts'
 import { SitePerformer } from './performer.ts'
 import { type Need, StandbyFeed } from './standby-feed.ts'
-import { holdOf, refusalOf, type SiteStatus, statusOf } from './status.ts'
+import { type Doubt, holdOf, isUnsure, refusalOf, type SiteStatus, statusOf } from './status.ts'
 import { SyncTurn } from './sync-turn.ts'
 
-/** After its start a server waits at most this long for news of the other site, before it serves. */
+/** After its start a server waits this long for all voters of the other site, and then for most. */
 const ASKING_MS = 2000
 /** Commits and syncs are polled for a while after each step, because clients wait during a switch. */
 const POLL_MS = 4
@@ -45,7 +46,7 @@ export class Site implements SiteRules {
   private readonly feed: StandbyFeed
   private readonly meter = new LagMeter()
   private readonly turn = new SyncTurn()
-  private isSure: boolean
+  private doubt: Doubt = ''
   /** Monotonic ms: of the first review with the data loaded, and of the last step. */
   private startedAt = -1
   private steppedAt = 0
@@ -67,7 +68,6 @@ export class Site implements SiteRules {
       declines: greeting => this.observer.state === undefined && declines(this.facts(), greeting),
       heard: () => this.changed(),
     })
-    this.isSure = this.observer.state === undefined
     quorum.replication.link.former.hasTurn = () => this.hasTurn()
   }
 
@@ -82,7 +82,7 @@ export class Site implements SiteRules {
   }
 
   get hold(): string | null {
-    return holdOf(this.observer, this.isSure, this.quorum.replication.isReplica())
+    return holdOf(this.observer, this.doubt, this.quorum.replication.isReplica())
   }
 
   /** A crash must not bring back a member that has the other site's data, so the role is saved first. */
@@ -141,6 +141,9 @@ export class Site implements SiteRules {
     if (outcome === null || typeof outcome === 'string') return outcome
     checkInvariants(facts, outcome)
     this.performer.perform(outcome, facts)
+    // Whoever promotes a site answers for the other.
+    const epoch = outcome.type === 'log' ? outcome.record.epoch : 0
+    this.observer.isSure ||= outcome.type === 'enter' || epoch > (latestOf(facts)?.epoch ?? 0)
     this.steppedAt = this.quorum.now()
     this.changed()
     return null
@@ -161,11 +164,13 @@ export class Site implements SiteRules {
   }
 
   private conclude(facts: Facts, now: number): void {
-    const { quorum } = this
+    const { observer, quorum } = this
     const { replication, server } = quorum
     const { end, link, state } = facts
     const primary = primaryOf(facts)
-    this.isSure ||= now - this.startedAt >= ASKING_MS || this.hasAsked(facts)
+    const isLate = now - this.startedAt >= ASKING_MS
+    observer.isSure ||= hasCertainty(facts, this.asking(facts, isLate))
+    this.doubt = !isUnsure(observer) ? '' : isLate && facts.isLeader ? 'unanswered' : 'asking'
     this.leads = isActivePrimary(facts)
     this.refusal = refusalOf(facts)
     this.objection = state?.bid && !hasDataFor(facts, state.bid) ? "it lacks the site's latest data" : null
@@ -187,6 +192,7 @@ export class Site implements SiteRules {
       state?.record.epoch,
       state?.record.version,
       this.leads && replication.history.id,
+      observer.isSure,
     ]
     const told = {
       servers: [
@@ -197,7 +203,7 @@ export class Site implements SiteRules {
         replication.linkUp(),
         this.turn.isClaimed,
       ].join(),
-      sentinels: [own, primary?.lead.replid, this.isSealed, this.isSure, this.refusal].join(),
+      sentinels: [own, primary?.lead.replid, this.isSealed, this.doubt, this.refusal].join(),
     }
     this.greetings.send(now, told.servers !== this.told.servers)
     const hasChanged = told.sentinels !== this.told.sentinels
@@ -209,13 +215,10 @@ export class Site implements SiteRules {
     server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
   }
 
-  /** A promotion has taken most of the other site's voters, and one that has missed it soon hears of it. */
-  private hasAsked(facts: Facts): boolean {
-    const { site, state } = facts
-    const other = state?.record.standby
-    if (state?.role !== 'active' || !other) return true
-    if (serversOf(facts, site).some(({ isSure, role }) => isSure && role === 'active')) return true
-    return votersOf(other).every(voter => this.greetings.hasTried(voter))
+  private asking({ site, state }: Facts, isLate: boolean): Asking {
+    const other = partnerIn(state?.record, site)
+    const outcomes = (other ? votersOf(other) : []).map(voter => this.greetings.outcomeAt(voter))
+    return { isOver: isLate || !outcomes.includes('pending'), isRefused: outcomes.includes('refused') }
   }
 
   /** Logs the time of the last write, for whoever has to decide about a forced promotion. */
@@ -257,7 +260,7 @@ export class Site implements SiteRules {
     const { deployment, id, site } = this.quorum.memberState
     if (site === undefined) return []
     const { active, standby } = site.record
-    const sites = [deployment, ...[active, standby].filter(each => each?.id !== deployment?.id)]
+    const sites = deployment ? [deployment, partnerIn(site.record, deployment.id)] : [active, standby]
     return sites.flatMap(each => (each ? membersOf(each, 'server') : [])).filter(each => each.id !== id)
   }
 
@@ -275,7 +278,7 @@ export class Site implements SiteRules {
       record: state?.record ?? null,
       bid: state?.bid,
       isLoading: server.loading,
-      isSure: this.isSure,
+      isSure: facts.isSure,
       rank: rankOf(facts),
       offset: leads ? server.confirmation.commit.offset : end,
       isLinkUp: replication.linkUp(),
@@ -284,6 +287,12 @@ export class Site implements SiteRules {
         ? { generation: set!.generation, epoch: set!.epoch, replid, lag: this.lag, preparedKeys }
         : undefined,
     }
+  }
+
+  /** For one who has no login, but knows the random ID of the record; else null. */
+  briefGreeting(id: string): Greeting | null {
+    if (id !== this.observer.state?.record.id) return null
+    return { ...this.greeting(), isLoading: true, offset: 0, claimsTurn: undefined, lead: undefined }
   }
 
   /** What these servers of the standby have last said, where their offsets are those of our log. */
@@ -328,7 +337,8 @@ export class Site implements SiteRules {
 
   /** Null until this server knows a record. */
   status(): SiteStatus | null {
-    const { greetings, hold, isSealed, lag, lastWriteAt, performer } = this
-    return statusOf(this.facts(), { greetings, hold, isSealed, lag, lastWriteAt, failure: performer.failure })
+    const { doubt, greetings, hold, isSealed, lag, lastWriteAt, performer } = this
+    const { failure } = performer
+    return statusOf(this.facts(), { doubt, greetings, hold, isSealed, lag, lastWriteAt, failure })
   }
 }

@@ -17,7 +17,11 @@ import { isContested } from './core/learning.ts'
 import { followersOf } from './core/orders.ts'
 import type { Greetings } from './greetings.ts'
 
+/** Whether a server of the active site has yet to learn that it may serve. Only a primary is `unanswered`. */
+export type Doubt = '' | 'asking' | 'unanswered'
+
 export interface SiteStatus {
+  readonly doubt: Doubt
   readonly role: SiteRole
   readonly record: SiteRecord
   readonly primary: Address | null
@@ -30,7 +34,7 @@ export interface SiteStatus {
   readonly trouble: string | null
 }
 
-interface Measures extends Pick<SiteStatus, 'lag' | 'lastWriteAt'> {
+interface Measures extends Pick<SiteStatus, 'doubt' | 'lag' | 'lastWriteAt'> {
   readonly greetings: Greetings
   readonly hold: string | null
   readonly isSealed: boolean
@@ -40,18 +44,24 @@ interface Measures extends Pick<SiteStatus, 'lag' | 'lastWriteAt'> {
 const SEALED =
   'this site is sealed, and waits for the other to take over. If that is gone, run ' +
   '"holdfast site promote --force" here'
+const ASKING = 'this server has just started, and asks which site is active'
+const UNANSWERED =
+  'this site has restarted, and cannot learn whether the other was promoted meanwhile. Start the other; if ' +
+  'it is gone or was not promoted, run "holdfast site promote --force" here'
 const CONTESTED =
   'the other site has taken over, but a forced promotion of this one is unfinished. It takes effect when ' +
   'most voters are up with their data, and ends when all are up and most have lost it'
 
+type Standing = Pick<Facts, 'isSure' | 'logged' | 'set' | 'state'>
+
+export function isUnsure(facts: Standing): boolean {
+  return !facts.isSure && !isPassive(facts.state) && Boolean(latestOf(facts)?.standby)
+}
+
 /** See `SiteRules`. The standby may serve from the moment of the seal, so even a read could be stale. */
-export function holdOf(
-  facts: Pick<Facts, 'logged' | 'set' | 'state'>,
-  isSure: boolean,
-  isReplica: boolean,
-): string | null {
+export function holdOf(facts: Standing, doubt: Doubt, isReplica: boolean): string | null {
   const { set, state } = facts
-  if (!isSure) return 'this server has just started, and asks which site is active'
+  if (isUnsure(facts)) return doubt === 'unanswered' ? UNANSWERED : ASKING
   if (isReplica || state === undefined) return null
   if (state.role === 'candidate') return 'this site is taking over'
   const { charter, seal, standby } = latestOf(facts)!
@@ -65,6 +75,8 @@ export function refusalOf(facts: Facts): string | null {
   const { state } = facts
   if (state === undefined || !isPassive(state)) return null
   const { active, forced } = state.record
+  if (state.role === 'deposed' && active.id === facts.site)
+    return 'this server has missed a promotion of its site, and waits for the primary'
   if (state.role === 'deposed')
     return `this site has stopped, because ${active.id} has taken over. See "holdfast site status"`
   if (state.role === 'detached') return `this site no longer follows ${active.id}. See "holdfast site status"`
@@ -84,6 +96,7 @@ export function statusOf(facts: Facts, measures: Measures): SiteStatus | null {
     role === 'standby' && link.isUp && rank[0] === record.epoch && isAmong(votersOf(record.standby!), self)
   return {
     role: measures.isSealed ? 'sealed' : role,
+    doubt: measures.doubt,
     record,
     primary: (isActivePrimary(facts) ? listed : primaryOf(facts)?.from) ?? null,
     rank,
@@ -96,14 +109,18 @@ export function statusOf(facts: Facts, measures: Measures): SiteStatus | null {
   }
 }
 
-function troubleOf(facts: Facts, record: SiteRecord, { failure, greetings, hold }: Measures): string | null {
+function troubleOf(
+  facts: Facts,
+  record: SiteRecord,
+  { doubt, failure, greetings, hold }: Measures,
+): string | null {
   if (failure !== null) return `the lost writes cannot be saved: ${failure}`
   const other = record.active.id === facts.site ? record.standby : record.active
   const isSilent = other !== null && serversOf(facts, other.id).length === 0
   if (isContested(facts)) return CONTESTED
   // No other role needs the other site.
   if (facts.state!.role !== 'active' && facts.state!.role !== 'standby') return hold
-  if (hold !== null || !isSilent) return hold ?? refusalOf(facts)
-  const why = greetings.failureOf(votersOf(other))
-  return `no server of ${other.id} answers${why === null ? '' : ` (${why})`}`
+  if (doubt !== 'unanswered' && (hold !== null || !isSilent)) return hold ?? refusalOf(facts)
+  const why = other && greetings.failureOf(votersOf(other))
+  return `${hold ?? `no server of ${other?.id} answers`}${why === null ? '' : ` (${why})`}`
 }

@@ -17,6 +17,15 @@ export const OF_SITES = {
     advisory: true,
     alert: 'HoldfastSiteSwitchStuck',
   },
+  'site-waiting': {
+    severity: 'critical',
+    cause: 'This site waits for word from the other',
+    remedy:
+      'Start the other site. If it is gone or was not promoted, run "holdfast site promote --force" here.',
+    writes: 'refused',
+    advisory: true,
+    alert: 'HoldfastSiteWaiting',
+  },
   'active-site-silent': {
     severity: 'critical',
     cause: 'The active site has no primary, or is cut off',

@@ -75,6 +75,7 @@ const ROOT_CAUSES: readonly string[] = [
   'certificate-expired',
   'site-stopped',
   'site-switching',
+  'site-waiting',
   'host-down',
   'disk-full',
   'replica-down',

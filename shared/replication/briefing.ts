@@ -38,6 +38,8 @@ export interface SiteBriefing {
   readonly isActive: boolean
   /** None after SITE DETACH. */
   readonly partner?: Partner | undefined
+  /** Why no primary takes this site's clients: it is detached, or that waits for word from the other site. */
+  readonly halt?: 'detached' | 'waiting' | undefined
 }
 
 /** The reply, as JSON. */
@@ -73,6 +75,7 @@ const briefing = record({
       origin: word,
       isActive: flag,
       partner: optional(record({ id: word, sentinels: listOf(address) })),
+      halt: optional(word),
     }),
   ),
 })

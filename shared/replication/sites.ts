@@ -33,6 +33,10 @@ export interface SiteRecord {
   readonly seal?: Charter | undefined
   /** The latest forced promotion: its epoch, its site, and the histories that its log shared then. */
   readonly forced?: { readonly epoch: number; readonly site: string; readonly branches: string } | undefined
+  /** The last epoch of a forced promotion in which most voters of the other site have been back. */
+  readonly metIn?: number | undefined
+  /** How many standbys have joined after a detach. */
+  readonly pairings?: number | undefined
 }
 
 /**
@@ -71,6 +75,8 @@ export const siteRecord: Schema = record({
   forced: optional(
     record({ epoch: count, site: matching(DEPLOYMENT_ID), branches: matching(/^[0-9a-f:,]{0,1024}$/) }),
   ),
+  metIn: optional(count),
+  pairings: optional(count),
 })
 
 /** From INFO's `site_record`, for example. Null if the text is no record. */
@@ -91,4 +97,16 @@ export function supersedes(a: SiteRecord, b: SiteRecord): boolean {
 /** Whether its site epoch has begun by a forced promotion. */
 export function isForced({ epoch, forced }: SiteRecord): boolean {
   return forced?.epoch === epoch
+}
+
+export function recordOfSite({ active, standby }: SiteRecord, site: string): DeploymentRecord | undefined {
+  return [active, standby].find(each => each?.id === site) ?? undefined
+}
+
+/** Whether `theirs` is the work of a site that `ours` has detached, and that was promoted without knowing. */
+export function disowns(ours: SiteRecord, theirs: SiteRecord, site: string): boolean {
+  const later = (theirs.pairings ?? 0) - (ours.pairings ?? 0)
+  if (!recordOfSite(ours, site)) return false
+  // A new standby may have the ID of the detached one.
+  return recordOfSite(ours, theirs.active.id) ? later < 0 : later <= 0 || !recordOfSite(theirs, site)
 }

@@ -2,6 +2,8 @@
  * `holdfast rotate-password`: all processes accept the new passwords, then all use them, and with `--finish`
  * all drop the old ones. Each step is saved everywhere before the next begins, and may be repeated. So the
  * tool keeps no state, and any process may restart after an interruption.
+ *
+ * A user without a password takes any, so a first password goes the same way, and `--finish` demands it.
  */
 
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
@@ -42,6 +44,8 @@ interface Plan {
   readonly processes: readonly Process[]
   /** Among the sentinels. */
   readonly name: string
+  /** A server has no password yet. Then the sentinels get one too. */
+  readonly isFirst: boolean
   /** The new passwords by user. */
   readonly onServers: ReadonlyMap<string, string>
   readonly onSentinels: ReadonlyMap<string, string>
@@ -63,6 +67,13 @@ export async function rotatePassword(argument: string | undefined, flags: Rotate
   const standby = standingOf(members.servers.map(answerOf)).pair?.standby
   const abroad = (kind: 'server' | 'sentinel') =>
     (standby ? membersOf(standby, kind) : []).map(({ host, port }) => ({ address: { host, port } }))
+  for (const kind of ['server', 'sentinel'] as const) {
+    const failure = await attempt(withSessions(abroad(kind), kind, target, async () => {}))
+    if (failure instanceof Mistake)
+      throw new Mistake(
+        `${failure.message} If the standby is gone for good, run "holdfast site detach" first.`,
+      )
+  }
   const watchers = members.sentinels.length === 0 ? [] : [...members.sentinels, ...abroad('sentinel')]
   await withSessions([...members.servers, ...abroad('server')], 'server', target, servers =>
     withSessions(watchers, 'sentinel', target, async sentinels => {
@@ -136,61 +147,82 @@ async function inspect(servers: Session[], sentinels: Session[]): Promise<Proces
 }
 
 function planOf(processes: Process[], name: string, password: string, ofSentinels: string | undefined): Plan {
-  const open = processes.find(({ isServer, hashes }) => isServer && !hashes.has(DEFAULT_USER))
-  if (open !== undefined)
-    throw new Mistake(
-      `The user default has no password to rotate on ${open.session.where}; ` +
-        'a first one belongs into the files, as with "holdfast up --set-password".',
-    )
+  const isFirst = processes.some(({ isServer, hashes }) => isServer && !hashes.has(DEFAULT_USER))
   const hashesOn = (servers: boolean) =>
     processes.flatMap(({ isServer, hashes }) => (isServer === servers && hashes.get(DEFAULT_USER)) || [])
-  const areAlike = hashesOn(false).length === 0 || hashesOn(false).some(hash => hashesOn(true).includes(hash))
+  const ofServers = [...hashesOn(true), hashRule(password)]
+  const areAlike = hashesOn(false).length === 0 || hashesOn(false).some(hash => ofServers.includes(hash))
   if (!areAlike && ofSentinels === undefined)
     throw new Mistake(
       "The sentinels' password is not the servers'; give their next in HOLDFAST_NEW_SENTINEL_PASSWORD.",
     )
-  if (ofSentinels !== undefined && hashesOn(false).length === 0)
+  if (ofSentinels !== undefined && hashesOn(false).length === 0 && !isFirst)
     throw new Mistake('No sentinel has a password to rotate; leave out HOLDFAST_NEW_SENTINEL_PASSWORD.')
   const users = new Set(processes.flatMap(({ serverUser, sentinelUser }) => [serverUser, sentinelUser]))
   const secrets = [...users].map((user): [string, string] => [user, randomPassword()])
   return {
     processes,
     name,
+    isFirst,
     onServers: new Map(secrets).set(DEFAULT_USER, password),
     onSentinels: new Map(secrets).set(DEFAULT_USER, ofSentinels ?? password),
   }
 }
 
 async function rotate(plan: Plan, finishes: boolean): Promise<void> {
-  const { processes, onServers, onSentinels } = plan
+  const { isFirst, processes, onServers, onSentinels } = plan
   const setUsers = ({ isServer, hashes }: Process, ...first: string[]) =>
     [...(isServer ? onServers : onSentinels)]
       .filter(([user]) => hashes.has(user))
       .map(([user, password]) => ['ACL', 'SETUSER', user, ...first, hashRule(password)])
 
   await step(plan, each => setUsers(each))
-  const closed = processes.filter(({ hashes }) => hashes.has(DEFAULT_USER))
+  const closed = processes.filter(({ hashes }) => isFirst || hashes.has(DEFAULT_USER))
   print(`The new password is valid on ${count(closed.length, 'node')}.`)
   if (closed.length < processes.length) print('The sentinels without a password stay so.')
 
   await step(plan, ({ isServer, hashes, serverUser, sentinelUser }) => {
     const password = onServers.get(serverUser)!
-    if (isServer) return [['CONFIG', 'SET', 'masterauth', password]]
+    // While `default` has no password, AUTH with only a password is an error.
+    const named = (directive: string) => (isFirst ? [directive, serverUser] : [])
+    if (isServer) return [['CONFIG', 'SET', ...named('masteruser'), 'masterauth', password]]
     const amongSentinels = ['SENTINEL', 'CONFIG', 'SET', 'sentinel-pass', onSentinels.get(sentinelUser)!]
     return [
-      ['SENTINEL', 'SET', plan.name, 'auth-pass', password],
-      ...(hashes.has(sentinelUser) ? [amongSentinels] : []),
+      ['SENTINEL', 'SET', plan.name, ...named('auth-user'), 'auth-pass', password],
+      ...(isFirst || hashes.has(sentinelUser) ? [amongSentinels] : []),
     ]
   })
   print('The nodes log in to each other with new secrets.')
   if (!finishes) {
     const next = 'When all applications have the new one, give it to "holdfast rotate-password --finish".'
-    return print(spelled(`The old password is still valid. ${next}`))
+    const meanwhile = isFirst
+      ? 'Clients without a password are still let in.'
+      : 'The old password is still valid.'
+    return print(spelled(`${meanwhile} ${next}`))
   }
 
+  if (isFirst) await closeOtherDoors(plan)
   const required = ['CONFIG', 'SET', 'requirepass', onServers.get(DEFAULT_USER)!]
   await step(plan, each => [...(each.isServer ? [required] : []), ...setUsers(each, 'resetpass')])
-  print('The old passwords are removed. Connections that are open stay logged in.')
+  const result = isFirst ? 'Clients need the password now.' : 'The old passwords are removed.'
+  print(`${result} Connections that are open stay logged in.`)
+}
+
+/** They come before the servers, because a repetition knows a first password by a server without one. */
+async function closeOtherDoors(plan: Plan): Promise<void> {
+  const reads = 'control-anonymous-reads'
+  const shown = new Set<Session>()
+  for (const { isServer, session } of plan.processes)
+    if (isServer && (await directiveOf(session, reads)) === 'yes') shown.add(session)
+  await step(plan, ({ isServer, session }) => {
+    if (isServer) return shown.has(session) ? [['CONFIG', 'SET', reads, 'no']] : []
+    return [['ACL', 'SETUSER', DEFAULT_USER, hashRule(plan.onSentinels.get(DEFAULT_USER)!)]]
+  })
+  if (shown.size > 0 && plan.processes.some(({ isServer }) => !isServer))
+    warn(
+      `The control ports of sentinels with ${reads} stay readable until they restart without it; ` +
+        'the next start of "holdfast up" sees to that.',
+    )
 }
 
 async function step({ processes }: Plan, requestsOf: (process: Process) => string[][]): Promise<void> {

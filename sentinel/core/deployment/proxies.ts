@@ -144,9 +144,10 @@ function vouches(state: SentinelState, master: Master): boolean {
     : !isUnfounded(primary) && !isImpostor(state, master, primary)
 }
 
-function siteBriefing({ site, deploymentId }: Master): Briefing['site'] {
+function siteBriefing({ site, deploymentId, primary }: Master): Briefing['site'] {
   if (site === null) return undefined
   const { id, epoch, charter } = site.record
   const partner = partnerOf(site.record, deploymentId)
-  return { id, epoch, origin: charter.origin, isActive: hasOwnPrimary(site.role), partner }
+  const halt = site.role === 'detached' ? site.role : primary.site?.isWaiting ? 'waiting' : undefined
+  return { id, epoch, origin: charter.origin, isActive: hasOwnPrimary(site.role), partner, halt }
 }

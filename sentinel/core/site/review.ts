@@ -3,7 +3,14 @@
  * each goes by the latest record of the sites that it has seen, and saves it.
  */
 import { membersOf } from '../../../shared/replication/deployment.ts'
-import { compareEpochs, hasOwnPrimary, type SiteRole, supersedes } from '../../../shared/replication/sites.ts'
+import {
+  compareEpochs,
+  disowns,
+  hasOwnPrimary,
+  recordOfSite,
+  type SiteRole,
+  supersedes,
+} from '../../../shared/replication/sites.ts'
 import type { Step } from '../context.ts'
 import { confirms, isReplicaOf, samePlace } from '../deployment/standing.ts'
 import { requestInfo } from '../failover/failover.ts'
@@ -41,34 +48,46 @@ export function reviewSite(step: Step, master: Master, server: Instance): void {
 }
 
 function nextSite({ state }: Step, master: Master, server: Instance): Site | null {
-  const { site: ours } = master
+  const { site: ours, deploymentId } = master
   const { site: theirs } = server
   if (server.isRemote) {
-    if (theirs?.record.standby?.id !== master.deploymentId) return ours
+    const isLater = isInformed(master, server) && supersedes(theirs!.record, ours!.record)
+    if (isLater && !recordOfSite(theirs!.record, deploymentId))
+      return { role: 'detached', record: theirs!.record }
+    if (theirs?.record.standby?.id !== deploymentId) return ours
     // Our servers may all have been replaced, or our file may name only this one.
-    const isNews = ours === null || (isInformed(master, server) && supersedes(theirs.record, ours.record))
-    return isNews ? { role: ours?.role ?? 'standby', record: theirs.record } : ours
+    const isNews = ours === null || isLater
+    const role = ours === null || ours.role === 'detached' ? 'standby' : ours.role
+    return isNews ? { role, record: theirs.record } : ours
   }
   if (!server.deployment?.listsItself) return ours
   const members = serversOf(master).filter(
     each => (each === server || answers(each)) && each.deployment?.listsItself,
   )
-  if (ours !== null && theirs?.record.id !== ours.record.id) {
+  // A wiped server may have believed a site with which ours has broken. A serving primary overrules it.
+  const isPrimary = confirms(state, master, server)
+  if (theirs?.record.id !== ours?.record.id && !isPrimary) {
     // The deployment may have been founded or paired anew.
-    const lasts = members.some(({ site }) => site?.record.id === ours.record.id && site.role !== 'candidate')
-    if (lasts || (theirs === null && !confirms(state, master, server))) return ours
+    const lasts = members.some(
+      ({ site }) => site && site.record.id === ours?.record.id && site.role !== 'candidate',
+    )
+    if (lasts || theirs === null || members.some(each => confirms(state, master, each))) return ours
   }
   if (theirs === null) return null
-  const isBound = ours?.record.id === theirs.record.id && !isEpochLost(master)
+  const isOfPair = ours?.record.id === theirs.record.id
+  if (isOfPair && disowns(ours.record, theirs.record, deploymentId)) return ours
+  const isMisled = isOfPair && isPrimary && disowns(theirs.record, ours.record, deploymentId)
+  const isBound = isOfPair && !isMisled && !isEpochLost(master)
   const known = isBound ? ours.record : theirs.record
   if (compareEpochs(theirs.record, known) < 0) return ours
   const record = supersedes(theirs.record, known) ? theirs.record : known
-  if (record.active.id === master.deploymentId) {
+  if (record.active.id === deploymentId) {
     // Only a member of the new sync set can show us its leader.
     const isLed = !isPassive(master) || (hasOwnPrimary(theirs.role) && server.quorum?.generation)
     return { role: !isLed ? 'candidate' : record.seal ? 'sealed' : 'active', record }
   }
   const roles = members.map(({ site }) => site && compareEpochs(site.record, record) === 0 && site.role)
+  if (!recordOfSite(record, deploymentId)) roles.push('detached')
   return { role: PASSIVE_ROLES.find(role => roles.includes(role)) ?? 'deposed', record }
 }
 

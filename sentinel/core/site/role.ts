@@ -38,9 +38,10 @@ export function siteReport(
   const record = readSiteRecord(fields.site_record)
   if (role === undefined || record === null) return null
   const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(fields.site_primary ?? '') ?? []
-  if (host === undefined) return { role, record, primary: null }
+  const report = { role, record, isWaiting: fields.site_doubt === 'unanswered' }
+  if (host === undefined) return { ...report, primary: null }
   const isSame = before?.primary?.host === host && before.primary.port === Number(port)
-  return { role, record, primary: isSame ? before.primary : { host, port: Number(port), since: now } }
+  return { ...report, primary: isSame ? before.primary : { host, port: Number(port), since: now } }
 }
 
 /** Whether it has heard of our site epoch. */

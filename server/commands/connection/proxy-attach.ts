@@ -94,7 +94,7 @@ function refusal({ client, host, node, server }: NodeContext, wish: Attachment):
     return 'DENIED The server demands a client certificate (tls-auth-clients)'
   if (server.loading || node.replication.isReplica()) return 'TRYAGAIN It is loading, or is no primary'
   if (server.damage.withholdsData) return 'TRYAGAIN It has started on damaged files'
-  if (node.pairing.site?.hold) return 'TRYAGAIN Its site is not serving'
+  if (node.pairing.site?.hold) return `TRYAGAIN Its site is not serving: ${node.pairing.site.hold}`
   if (server.busy !== null) return hasDoubts(wish) ? 'TRYAGAIN A script is running' : null
   const isStuck = node.replication.wiring.gates.quorum?.writesRefused()
   return isStuck || server.confirmation.commit.rule?.mayReply() === false ? 'TRYAGAIN It has no quorum' : null

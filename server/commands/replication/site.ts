@@ -20,6 +20,21 @@ function order(name: string, arity: number, summary: string, syntax?: string): C
   })
 }
 
+const record = command<NodeContext>({
+  ...KIND,
+  name: 'RECORD',
+  arity: 3,
+  summary: 'Tells a server of the other site, whose login is out of date, which site is active.',
+  syntax: 'id',
+  complexity: 'O(N) for N members',
+  flags: ['noscript', 'loading', 'stale', 'no_auth', 'no_multi'],
+  run({ node, reply }, args) {
+    const greeting = node.pairing.site?.briefGreeting(args.text(2, 64))
+    if (greeting) reply.status(JSON.stringify(greeting))
+    else reply.error('ERR this server has no record of sites with that ID')
+  },
+})
+
 export const site = command<NodeContext>({
   ...KIND,
   name: 'SITE',
@@ -55,6 +70,7 @@ export const site = command<NodeContext>({
       'Makes this site the active one. Writes that it lacks are lost.',
       'epoch:integer [MINORITY]',
     ),
+    record,
     order('REJOIN', 2, 'Lets a deposed server replace its data by that of the active site.'),
     order('SWITCH', 3, 'Stops this site, so that the standby takes over with every write.', 'epoch:integer'),
   ],

@@ -46,7 +46,7 @@ export function mayEnter(state: SiteState, bid: Bid): boolean {
 
 export function enter(facts: Facts, bid: Bid): Action {
   // A deposed site that is promoted again has those writes, and a replay would double them.
-  const lost = facts.state!.role === 'deposed' ? '' : facts.state!.lost
+  const lost = ['deposed', 'detached'].includes(facts.state!.role) ? '' : facts.state!.lost
   const state: SiteState = { ...leaving(facts, facts.state!), role: 'candidate', bid, lost }
   return { type: 'enter', state, set: firstSet(bid), hasData: hasDataFor(facts, bid) }
 }

@@ -5,13 +5,14 @@
 
 import { assert } from '../../../shared/bytes/assert.ts'
 import { type DeploymentRecord, isLater } from '../../../shared/replication/deployment.ts'
-import { type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
+import { isForced, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
 import { tracked } from '../../deployment/changes.ts'
 import { isPassive, type SiteState } from '../../quorum/core/site-state.ts'
 import { type Member, sameAddress } from '../../quorum/sync-set.ts'
-import { betterBid, campaign, enter, hasDataFor, mayEnter, plannedBid } from './bids.ts'
+import { betterBid, campaign, enter, forcedHere, hasDataFor, mayEnter, plannedBid } from './bids.ts'
 import { type Action, type Facts, isSameEpoch, latestOf, primaryOf, serversOf } from './facts.ts'
-import { forkOf, isContested, learn, newsOf, roleIn } from './learning.ts'
+import { correction, forkOf, isContested, learn, newsOf, roleIn } from './learning.ts'
+import { areMost, orphanedRecord } from './returning.ts'
 
 /** After a partition TCP may take long to recover, so a link that is silent for this long is opened again. */
 const STUCK_MS = 5000
@@ -26,9 +27,9 @@ function next(facts: Facts): Action | null {
   const { set, state } = facts
   const news = newsOf(facts)
   if (news !== undefined) return learn(facts, news)
-  if (state === undefined) return null
+  if (state === undefined) return succeed(facts)
   if (state.role === 'active') {
-    if (state.record.standby === null) return null
+    if (state.record.standby === null) return set === null ? follow(facts) : null
     // Sentinels that have heard of the other site's epoch order no election.
     if (facts.isIdle && isContested(facts)) return { type: 'stand' }
     return set === null ? follow(facts) : maintain(facts, state.record)
@@ -50,9 +51,24 @@ export function checkInvariants(facts: Facts, action: Action): void {
   }
   if (!('state' in action)) return
   const { bid, record, role } = action.state
-  assert(state?.record.id !== record.id || !supersedes(state.record, record), 'no record is taken back')
+  const isEarlier = state?.record.id === record.id && supersedes(state.record, record)
+  assert(!isEarlier || record === correction(facts), 'no record is taken back')
   assert((role === 'candidate') === (bid !== undefined), 'a candidate has a bid, and nobody else')
   assert(role !== 'active' || record.active.id === site, 'a site is active only by a committed record')
+}
+
+/** A founding counts as a forced promotion. So the old standby keeps its data, and waits for its operator. */
+function succeed(facts: Facts): Action | null {
+  const { deployment: active, isLeader, mayAppend } = facts
+  const last = isLeader && mayAppend && latestOf(facts) === null ? orphanedRecord(facts) : undefined
+  return last && active ? overrule(facts, { ...last, active }, charterOf(facts)) : null
+}
+
+/** The primary goes on by force. It skips an epoch, because the standby may have begun the next. */
+export function overrule(facts: Facts, last: SiteRecord, charter: SiteRecord['charter']): Action {
+  const { epoch, version } = last
+  const record = { ...last, epoch: epoch + 2, version: version + 1, charter, seal: undefined }
+  return { type: 'log', record: forcedHere(facts, record) }
 }
 
 /** A candidate takes no more of the stream, so the seal must first be safe from a loss of power. */
@@ -81,7 +97,7 @@ function withdraw(facts: Facts, state: SiteState): Action | null {
   const role = roleIn(record, site)
   const hasServed = logged?.id !== record.id || logged.active.id === site
   const rejoins = role === 'active' ? primaryOf(facts) !== undefined : lost === '' && !hasServed
-  return rejoins ? { type: 'leave', state: { ...state, role } } : null
+  return rejoins || role === 'detached' ? { type: 'leave', state: { ...state, role } } : null
 }
 
 /** The primary keeps both sites' members current, and logs a record again that an accepted loss has cost. */
@@ -92,15 +108,19 @@ function maintain(facts: Facts, known: SiteRecord): Action | null {
   if (record !== logged) return mayAppend || record.seal ? { type: 'log', record } : null
   if (!isCommitted || !mayAppend || !isSameEpoch(record, known) || record.standby === null) return null
   const active = deployment !== null && isLater(deployment, record.active) ? deployment : record.active
+  const answering = serversOf(facts, record.standby.id)
   const standby = withPresent(
     record.standby,
-    serversOf(facts, record.standby.id).map(({ from }) => from),
+    answering.map(({ from }) => from),
   )
+  const informed = answering.filter(each => isSameEpoch(each.record, record))
+  const metIn = isForced(record) && areMost(informed, standby) ? record.epoch : record.metIn
   const { generation, leaseMs, mode } = set!
   const { charter } = record
   const isCurrent = charter.generation === generation && charter.leaseMs === leaseMs && charter.mode === mode
-  if (active === record.active && standby === record.standby && isCurrent) return null
-  const changes = { active, standby, charter: charterOf(facts), version: record.version + 1 }
+  if (active === record.active && standby === record.standby && metIn === record.metIn && isCurrent)
+    return null
+  const changes = { active, standby, metIn, charter: charterOf(facts), version: record.version + 1 }
   return { type: 'log', record: { ...record, ...changes } }
 }
 

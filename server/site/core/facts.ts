@@ -19,9 +19,9 @@ export interface Greeting {
   readonly role: SiteState['role'] | null
   readonly record: SiteRecord | null
   readonly bid?: Bid | undefined
-  /** While it loads, only the record counts. */
+  /** While it loads, or refuses our login, only the record and the bid count. */
   readonly isLoading: boolean
-  /** It has asked the other site since its start. */
+  /** See `Facts`. */
   readonly isSure: boolean
   readonly rank: Rank
   /** The end of its log; of the primary, the commit offset. */
@@ -50,6 +50,8 @@ export interface Facts {
   readonly state: SiteState | undefined
   /** For how long it has had its role and its bid. */
   readonly roleMs: number
+  /** Since its start it has learned that the other site had not taken over unheard. */
+  readonly isSure: boolean
   /** The last greetings of the servers that are up. */
   readonly heard: readonly Greeting[]
 
@@ -139,6 +141,8 @@ export function isHeardIn(greetings: readonly Greeting[], member: Member | Deplo
   return greetings.some(({ from }) => from.id === member.id || sameAddress(from, member))
 }
 
-export function recordOfSite({ active, standby }: SiteRecord, site: string): DeploymentRecord | undefined {
-  return [active, standby].find(each => each?.id === site) ?? undefined
+/** The other site, if the record pairs this one. */
+export function partnerIn(record: SiteRecord | null | undefined, site: string): DeploymentRecord | undefined {
+  if (!record?.standby) return undefined
+  return record.active.id === site ? record.standby : record.standby.id === site ? record.active : undefined
 }

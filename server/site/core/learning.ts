@@ -1,6 +1,12 @@
 /** Which role a server takes when it learns of a later record. */
 
-import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
+import {
+  compareEpochs,
+  disowns,
+  recordOfSite,
+  type SiteRecord,
+  supersedes,
+} from '../../../shared/replication/sites.ts'
 import { isAmong } from '../../deployment/changes.ts'
 import { commonEnd, parseBranches } from '../../log/ancestry.ts'
 import type { SiteState } from '../../quorum/core/site-state.ts'
@@ -14,15 +20,25 @@ import {
   latestOf,
   NO_DATA,
   rankOf,
-  recordOfSite,
   serversOf,
 } from './facts.ts'
+import { isOfPredecessor } from './returning.ts'
 
 const LEFT_MAX = 4
 
 /** The latest committed record, if it is later than ours. */
 export function newsOf(facts: Facts): SiteRecord | undefined {
-  return laterRecords(facts).find(record => !mayOutrank(facts, record))
+  return correction(facts) ?? laterRecords(facts).find(record => !mayOutrank(facts, record))
+}
+
+/** A wiped server believes whoever greets it first, and that may be a site with which ours has broken. */
+export function correction(facts: Facts): SiteRecord | undefined {
+  const { set, site, state } = facts
+  const record = serversOf(facts, site).find(({ lead }) => lead !== undefined)?.record
+  if (!record || state === undefined || (set !== null && set.origin !== record.charter.origin))
+    return undefined
+  if (record.id !== state.record.id) return record
+  return supersedes(state.record, record) && disowns(record, state.record, site) ? record : undefined
 }
 
 /** The other site has taken over, and only a leader of our sync set can show that we have overruled it. */
@@ -31,15 +47,19 @@ export function isContested(facts: Facts): boolean {
 }
 
 /** The latest comes first. */
-function laterRecords({ heard, isCommitted, logged, set, site, state }: Facts): SiteRecord[] {
+function laterRecords(facts: Facts): SiteRecord[] {
+  const { heard, isCommitted, logged, set, site, state } = facts
   const known = state?.record
   const isOurWork = isCommitted && logged?.charter.origin === set?.origin
   const cameCommitted = logged?.id === known?.id && logged?.active.id !== site
   const isFree = known === undefined || recordOfSite(known, site) === undefined
   const isNews = (record: SiteRecord): boolean =>
-    record.id === known?.id ? supersedes(record, known) : isFree && recordOfSite(record, site) !== undefined
-  // A site that was detached while it was away may have been promoted, and is a deployment of its own then.
-  const told = heard.filter(({ deployment }) => isFree || recordOfSite(known, deployment) !== undefined)
+    record.id === known?.id
+      ? supersedes(record, known) && !disowns(known, record, site)
+      : isFree && recordOfSite(record, site) !== undefined
+  const told = heard.filter(
+    ({ lead, record }) => lead || record?.active.id !== site || !isOfPredecessor(facts, record),
+  )
   return [isOurWork || cameCommitted ? logged : null, ...told.map(({ record }) => record)]
     .filter(record => record !== null)
     .filter(isNews)
@@ -71,9 +91,10 @@ function isVoteless(facts: Facts, { leader, members }: SyncSet): boolean {
 }
 
 /** On a server that knows no record: a deployment that serves data is not stopped by a mistyped address. */
-export function declines({ isEmpty, logged, set, site }: Facts, { deployment, record }: Greeting): boolean {
-  const isAskedToFollow = deployment !== site && record?.standby?.id === site && logged?.id !== record.id
-  return isAskedToFollow && set !== null && !isEmpty
+export function declines(facts: Facts, { deployment, record }: Greeting): boolean {
+  const { isEmpty, logged, set, site } = facts
+  if (record?.standby?.id !== site || set === null || isEmpty) return false
+  return isOfPredecessor(facts, record) || (deployment !== site && logged?.id !== record.id)
 }
 
 export function learn(facts: Facts, record: SiteRecord): Action {

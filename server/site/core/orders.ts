@@ -1,12 +1,12 @@
 /** What an operator's SITE commands do. Each may be repeated, and all that follows from it is in `decide`. */
 
 import { type DeploymentRecord, votersOf } from '../../../shared/replication/deployment.ts'
-import type { SiteRecord } from '../../../shared/replication/sites.ts'
+import { recordOfSite, type SiteRecord } from '../../../shared/replication/sites.ts'
 import { flawOf, isAmong } from '../../deployment/changes.ts'
 import type { Bid, SiteState } from '../../quorum/core/site-state.ts'
-import { BID_MS, enter, forcedHere, foundersOf, mayEnter } from './bids.ts'
-import { charterOf, withPresent } from './decide.ts'
-import { type Action, compareRanks, type Facts, latestOf, rankOf, recordOfSite, serversOf } from './facts.ts'
+import { BID_MS, enter, foundersOf, mayEnter } from './bids.ts'
+import { charterOf, overrule, withPresent } from './decide.ts'
+import { type Action, compareRanks, type Facts, latestOf, rankOf, serversOf } from './facts.ts'
 import { roleIn } from './learning.ts'
 
 /** An error; or what to do, which is nothing if it has been done. */
@@ -47,7 +47,11 @@ export function join(facts: Facts, standby: DeploymentRecord, fresh: string): Ou
   if (record === null)
     return { type: 'log', record: { id: fresh, epoch: 1, version: 1, charter, active, standby } }
   const last = record.standby
-  if (last === null) return change(record, { active, standby, charter })
+  if (last === null) {
+    // The deployment may have been founded again since the detach, and a site epoch has one sync set.
+    const epoch = record.epoch + Number(charter.origin !== record.charter.origin)
+    return change(record, { active, standby, charter, epoch, pairings: (record.pairings ?? 0) + 1 })
+  }
   if (last.id !== standby.id)
     return `ERR this site has the standby ${last.id}: "holdfast site detach" ends that`
   const places = ({ members }: DeploymentRecord): string =>
@@ -96,16 +100,15 @@ export function rejoin({ site, state }: Facts): Outcome {
 }
 
 export function promote(facts: Facts, epoch: number, takesMinority: boolean, fresh: string): Outcome {
-  const { isLeader, state } = facts
+  const { isLeader, isSure, mayAppend, state } = facts
   if (state === undefined) return UNPAIRED
   const record = state.role === 'active' ? latestOf(facts)! : state.record
-  if (state.role === 'active' && record.seal === undefined) return null
+  if (state.role === 'active' && record.seal === undefined && (isSure || record.standby === null)) return null
   if (epoch !== record.epoch) return otherEpoch(record)
   if (state.role !== 'active') return force(facts, state, takesMinority, fresh)
   if (!isLeader) return 'TRYAGAIN this server is not the primary, or has no quorum'
-  // The standby may have begun the next epoch.
-  const charter = { ...charterOf(facts), ticket: fresh }
-  return change(forcedHere(facts, { ...record, epoch: epoch + 2 }), { charter, seal: undefined })
+  if (!mayAppend && record.seal === undefined) return 'TRYAGAIN this server takes no writes now'
+  return overrule(facts, record, { ...charterOf(facts), ticket: fresh })
 }
 
 function force(facts: Facts, state: SiteState, takesMinority: boolean, fresh: string): Outcome {

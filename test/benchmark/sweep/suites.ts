@@ -30,7 +30,7 @@ export const unmeasured: Record<string, string> = {
   'needs a journal': 'deployment|events',
   'needs other servers':
     'deployment|found deployment|recall deployment|set failover migrate quorum|accept-loss quorum|leave',
-  'needs a second site': 'site|detach site|join site|promote site|rejoin site|switch',
+  'needs a second site': 'site|detach site|join site|promote site|record site|rejoin site|switch',
   'needs other nodes': 'cluster|failover cluster|forget cluster|meet cluster|replicate',
   'needs slots that move': 'cluster|migrateslots cluster|cancelslotmigrations cluster|syncslots',
   'is for a node that is being set up': 'cluster|flushslots cluster|reset cluster|set-config-epoch',

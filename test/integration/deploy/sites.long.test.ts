@@ -39,7 +39,7 @@ function startWriter(port: number): () => Promise<void> {
   }
 }
 
-test('the drill of the manual', async () => {
+test('the drill of the manual, and then a first password', async () => {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/sites.md'), 'utf8')
   const drill = /## A drill(.*?)\n## /s.exec(page)![1]!
   const [start, toAndFro, ...disaster] = [...drill.matchAll(/```sh\n(.*?)\n```/gs)].map(match => match[1]!)
@@ -72,8 +72,15 @@ test('the drill of the manual', async () => {
     .toContain('The other site has become the active one by a switch, in epoch 3')
   expect(disaster).toHaveLength(2)
   for (const block of disaster) await run(block)
+  await succeed('rotate-password --data east', { HOLDFAST_NEW_PASSWORD: 'first' })
+  expect(await connect(`redis://127.0.0.1:${ports[17101]}`).get('order')).toBe('42')
+  await succeed('rotate-password --data east --finish', { HOLDFAST_NEW_PASSWORD: 'first' })
+  for (const port of Object.values(ports))
+    await expect(connect(`redis://127.0.0.1:${port}`, { enableReadyCheck: false }).ping()).rejects.toThrow(
+      'NOAUTH',
+    )
   for (const port of [ports[17001], ports[17101]])
-    expect(await connect(`redis://127.0.0.1:${port}`).get('order')).toBe('42')
+    expect(await connect(`redis://:first@127.0.0.1:${port}`).get('order')).toBe('42')
 })
 
 test('a standby gets TLS, passwords, users, settings, functions and indexes, and tools know its role', async () => {
@@ -117,7 +124,9 @@ test('a standby gets TLS, passwords, users, settings, functions and indexes, and
   stopB = await up('b', following)
   await succeed('site switch --data b')
   await Promise.all([stopA(), stopB()])
-  expect((await up('b', following)).said.out).toContain('This site is the active one')
+  expect((await up('b', following)).said.out).toContain('This site was the active one')
+  expect(await mistake('site', 'detach', '--data=b')).toContain('may have been promoted')
+  expect(await succeed('site promote --force --data b')).toContain('is now the active one')
   const after = open('app', 'secret')
   expect(await after.fcall('seven', 0)).toBe(7)
   expect(String(await after.call('FT.SEARCH', 'shop', '@colour:{red}'))).toContain('shirt')

@@ -58,6 +58,11 @@ export const rules: Rule[] = [
     'isPaired && theirs.id === (briefing?.site ?? theirs).id',
     'theirs',
   ]),
+  ofProxies('a proxy of a detached site turns clients away', /the readiness/, [
+    SITES,
+    "this.own.tellOf('detached')",
+    'false',
+  ]),
   {
     name: 'a forced promotion closes whoever may have lost something',
     off: [['proxy/core/outcomes.ts', '|| hasOptedIn', '']],

@@ -3,7 +3,8 @@ import { rowsIn } from '../rows.ts'
 import type { Rule } from '../rules.ts'
 
 const rule = rowsIn('simulation/standby/safety.test.ts')
-const [BIDS, DECIDE, LEARNING, ORDERS] = ['bids', 'decide', 'learning', 'orders'].map(
+const ofReturns = rowsIn('simulation/standby/returning.test.ts')
+const [BIDS, DECIDE, LEARNING, ORDERS, RETURNING] = ['bids', 'decide', 'learning', 'orders', 'returning'].map(
   name => `server/site/core/${name}.ts`,
 )
 const SITE = 'server/site/site.ts'
@@ -49,8 +50,12 @@ export const rules: Rule[] = [
     'waitsForDisk || objection',
     'waitsForDisk',
   ]),
-  rule('Lifting a seal skips an epoch', /the roles/, [ORDERS, 'epoch + 2', 'epoch']),
-  rule('A server that starts asks before it serves', /a stale read/, [STATUS, 'if (!isSure)', 'if (false)']),
+  rule('Lifting a seal skips an epoch', /the roles/, [DECIDE, 'epoch + 2', 'epoch']),
+  rule('A server that starts asks before it serves', /a stale read/, [
+    STATUS,
+    'if (isUnsure(facts))',
+    'if (false)',
+  ]),
   rule('A deposed server keeps its writes', /the kept writes/, [
     LEARNING,
     'isNewEpoch && mayHaveOwnWrites(facts, record)',
@@ -62,11 +67,7 @@ export const rules: Rule[] = [
     'UNPAIRED if (epoch !== record.epoch)',
     'UNPAIRED\nif (false)',
   ]),
-  rule('A detached site deposes nobody', /the roles/, [
-    LEARNING,
-    'recordOfSite(known, deployment) !== undefined',
-    'true',
-  ]),
+  rule('A detached site deposes nobody', /the roles/, [LEARNING, '!disowns(known, record, site)', 'true']),
   rule('A site that has lost data does not overwrite its standby', /an accepted loss/, [
     SITE,
     'offset > facts.end',
@@ -92,6 +93,19 @@ export const rules: Rule[] = [
   rule('A member without a vote leaves a contested set', /the roles/, [
     LEARNING,
     'isVoteless(facts, set)',
+    'false',
+  ]),
+  ofReturns('Silence is no answer', /a second primary/, [RETURNING, 'areMost(agreeing, other)', 'true']),
+  ofReturns('A refused login hides no promotion', /the roles/, [
+    'server/site/greetings.ts',
+    'second.idle && id',
+    'false',
+  ]),
+  ofReturns('A founding counts as a forced promotion', /the roles/, [RETURNING, '!isListed &&', 'false &&']),
+  ofReturns('A wiped server goes by its own primary', /the roles/, [LEARNING, 'correction(facts) ??', '']),
+  ofReturns('A record of an earlier standby is no news', /the roles/, [
+    'shared/replication/sites.ts',
+    'later < 0',
     'false',
   ]),
 ]

@@ -1,5 +1,6 @@
 /* The proxies of two sites. */
 import { expect, test } from 'vitest'
+import { VirtualClient } from '../world/client.ts'
 import { ProxyMachine } from '../world/proxy-machine.ts'
 import { ALL, watched } from './watched.ts'
 
@@ -159,4 +160,17 @@ test('clients wait while a site is sealed for longer than quorum-timeout', { tag
   expect(writer.ask('PUBLISH c hello')).toBe(':1')
   world.run(100)
   expect(listener.replies.join()).toMatch(/hello$/)
+})
+
+test('a proxy of a detached site turns clients away', { tags: 'long' }, () => {
+  const { east, west, world } = watched()
+  const { host, node } = west.proxies[1]
+  for (const server of west.servers.flat()) server.kill()
+  east.ask(east.leader, 'SITE DETACH')
+  world.run(2500)
+  expect(`${node.unreadiness}`, 'the readiness').toContain('was detached')
+  expect(new VirtualClient(world, host).ask('PING')).toMatch(/^-MASTERDOWN .*was detached/)
+  east.ask(east.leader, `SITE JOIN ${JSON.stringify(west.servers[1].node.deployment.record)}`)
+  west.until(() => node.unreadiness === null)
+  expect(west.connect().ask('INCR n')).toBe(':1')
 })

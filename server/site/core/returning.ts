@@ -1,0 +1,60 @@
+/**
+ * What holds when a site has been away: it serves only once it knows that it was not replaced, and its record
+ * does not stop a deployment that was founded anew meanwhile.
+ */
+
+import { type DeploymentRecord, votersOf } from '../../../shared/replication/deployment.ts'
+import { isForced, recordOfSite, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
+import { isAmong } from '../../deployment/changes.ts'
+import { type Facts, type Greeting, isHeardIn, latestOf, partnerIn, serversOf } from './facts.ts'
+
+export function areMost(greetings: readonly Greeting[], site: DeploymentRecord): boolean {
+  const voters = votersOf(site)
+  return 2 * voters.filter(each => isHeardIn(greetings, each)).length > voters.length
+}
+
+/** How the greetings to the other site's voters have fared since this server's start. */
+export interface Asking {
+  /** Each has been answered or has failed, or the time for that is up. */
+  readonly isOver: boolean
+  /** One has answered with an error. */
+  readonly isRefused: boolean
+}
+
+/**
+ * Whether the other site cannot have taken over unheard. A promotion takes most of its voters, so most must
+ * answer. Silence and errors say nothing.
+ */
+export function hasCertainty(facts: Facts, { isOver, isRefused }: Asking): boolean {
+  const { heard, isLeader, site } = facts
+  const ours = latestOf(facts)
+  const other = partnerIn(ours, site)
+  const isOfPair = ({ record }: Greeting): boolean => record !== null && record.id === ours?.id
+  if (serversOf(facts, site).some(each => each.isSure && isOfPair(each))) return true
+  // Another member may have missed a pairing.
+  if (ours === null || other === undefined) return isLeader
+  const answers = heard.filter(({ deployment, record }) => deployment === other.id && record !== null)
+  const agreeing = answers.filter(
+    each => isOfPair(each) && recordOfSite(each.record!, site) && (each.bid?.record.epoch ?? 0) <= ours.epoch,
+  )
+  // The operator has declared the other site gone, and it has not been back since.
+  const isAlone = isLeader && isForced(ours) && ours.metIn !== ours.epoch
+  return isOver && (areMost(agreeing, other) || (isAlone && !isRefused && agreeing.length === answers.length))
+}
+
+/** The record is about a deployment that had our ID, and has lost its disks. We were founded after that. */
+export function isOfPredecessor({ logged, self, set, site, state }: Facts, record: SiteRecord): boolean {
+  if (state !== undefined || set === null || set.origin === record.charter.origin) return false
+  const isOurLog = logged?.id === record.id && logged.charter.origin === set.origin
+  const isListed = isAmong(recordOfSite(record, site)?.members ?? [], self)
+  return !isListed && !(isOurLog && supersedes(record, logged))
+}
+
+/** The latest record of a standby that waits for our predecessor, once most of its voters say so. */
+export function orphanedRecord(facts: Facts): SiteRecord | undefined {
+  const orphans = facts.heard.filter(
+    ({ bid, record }) => record?.active.id === facts.site && !bid && isOfPredecessor(facts, record),
+  )
+  const [latest] = orphans.map(({ record }) => record!).sort((a, b) => (supersedes(a, b) ? -1 : 1))
+  return latest?.standby && areMost(orphans, latest.standby) ? latest : undefined
+}

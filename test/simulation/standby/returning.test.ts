@@ -1,0 +1,122 @@
+/* Whoever returns stops no healthy site, and does not serve beside it. Capitals begin a rule's scenario. */
+import { expect, test } from 'vitest'
+import type { Machine } from '../world/machine.ts'
+import { Pair } from './pair.ts'
+
+const WAITS = /^-NOREPLICAS .*site promote --force/
+
+function restart(it: Pair, servers: Machine[]): Machine {
+  for (const each of servers) each.kill()
+  for (const each of servers) each.boot()
+  it.world.run(3000)
+  return servers.find(({ node }) => node.quorum.state === 'leader')
+}
+
+/** West has been promoted while the sites were apart, and they still are. */
+function promoted(): Pair {
+  const it = Pair.joined()
+  it.sever(...it.east)
+  it.order(it.west[0], 'PROMOTE')
+  it.demand(it.primary(it.west), 'SET k second')
+  return it
+}
+
+/** East has detached that west, too. */
+function estranged(): Pair {
+  const it = promoted()
+  it.insist(it.east[0], 'SITE DETACH')
+  it.world.run(300)
+  return it
+}
+
+function foundAnew(it: Pair, id: 'east' | 'west'): void {
+  for (const each of it[id]) each.kill()
+  it.restartEmpty(...it[id])
+  it.insist(it[id][0], it.founding(id, it[id]))
+  it.world.run(300)
+}
+
+test('Silence is no answer', () => {
+  const it = promoted()
+  it.east[2].kill()
+  it.wipe(it.east[2])
+  const primary = restart(it, it.east)
+  expect(it.ask(primary, 'SET k third'), 'a second primary').toMatch(WAITS)
+  expect(it.ask(primary, 'INFO health')).toContain('code=site-waiting')
+})
+
+test('without its standby a site restarts one server at a time, or as a whole after one promotion', () => {
+  const it = Pair.joined()
+  for (const each of it.west) each.kill()
+  for (const each of it.east.toReversed()) restart(it, [each])
+  it.demand(it.primary(), 'SET k second')
+  it.order(restart(it, it.east), 'PROMOTE')
+  it.demand(it.primary(), 'SET k third')
+  it.demand(restart(it, it.east), 'SET k fourth')
+  for (const each of it.west) each.boot()
+  it.untilFollowing(it.west)
+  expect(it.ask(it.west[0], 'GET k')).toContain('fourth')
+  for (const each of it.west) each.kill()
+  expect(it.ask(restart(it, it.east), 'GET k')).toMatch(WAITS)
+})
+
+test('A refused login hides no promotion', () => {
+  const it = promoted()
+  it.insist(it.primary(it.west), 'SITE DETACH')
+  for (const each of it.west) it.demand(each, 'CONFIG SET masterauth new requirepass new')
+  it.world.network.heal()
+  it.world.run(5000)
+  expect(it.roles(it.east), 'the roles').toBe('detached')
+  expect(it.connect(it.west[0]).ask(`SITE RECORD ${'0'.repeat(40)}`)).toMatch(/^-ERR .* no record/)
+})
+
+test('A founding counts as a forced promotion', () => {
+  const it = Pair.joined()
+  for (const each of it.west) each.kill()
+  foundAnew(it, 'east')
+  it.demand(it.east[0], 'SET k restored')
+  restart(it, it.west)
+  expect([it.roles(it.east), it.roles(it.west)], 'the roles').toEqual(['active', 'deposed'])
+  expect(it.west[0].disk.text(it.site(it.west[0], 'lost_writes').split('/').pop())).toContain('first')
+  for (const each of it.west) it.insist(each, 'SITE REJOIN')
+  it.untilFollowing(it.west)
+  it.order(it.east[0], 'SWITCH')
+  expect(it.ask(it.primary(it.west), 'GET k')).toContain('restored')
+})
+
+test('a promoted site that returns to a restored one waits, and says why', () => {
+  const it = promoted()
+  for (const each of it.west) each.kill()
+  foundAnew(it, 'east')
+  it.demand(it.east[0], 'SET k restored')
+  it.world.network.heal()
+  const primary = restart(it, it.west)
+  expect(it.ask(primary, 'GET k')).toMatch(WAITS)
+  expect(it.site(primary, 'trouble')).toContain('has data of its own')
+  expect(it.ask(it.east[0], 'GET k')).toContain('restored')
+})
+
+test('A wiped server goes by its own primary', () => {
+  const it = estranged()
+  const [primary, member, wiped] = it.east
+  it.world.network.heal()
+  for (const each of [primary, member]) it.part(each, wiped)
+  it.restartEmpty(wiped)
+  it.untilFollowing([wiped])
+  it.world.network.heal()
+  it.world.run(5000)
+  expect(it.roles(it.east), 'the roles').toBe('active')
+  expect(it.ask(wiped, 'GET k')).toContain('first')
+})
+
+test('A record of an earlier standby is no news', () => {
+  const it = estranged()
+  const late = JSON.stringify(it.west[0].node.pairing.site.greeting())
+  foundAnew(it, 'west')
+  it.world.network.heal()
+  it.insist(it.east[0], it.joining())
+  it.untilFollowing(it.west)
+  it.ask(it.east[0], `REPLCONF SITE ${late}`)
+  it.world.run(100)
+  expect(it.roles(it.east), 'the roles').toBe('active')
+})
