@@ -41,6 +41,8 @@ const SIGNS: Record<string, RegExp> = {
   'struck switch': /STRIKE in the switch/,
   'struck promotion': /STRIKE in the promotion/,
   'struck rejoining': /STRIKE in the rejoining/,
+  detach: /SITE DETACH: \+OK/,
+  'new password': /the password is changed/,
   'memory limit': /maxmemory-policy (noeviction|volatile).*: \+OK/,
   eviction: /maxmemory-policy allkeys.*: \+OK/,
   'long commands': /(LPUSH|LLEN) .*: :\d|SAVE: \+OK/,

@@ -30,6 +30,7 @@ export const EXCUSES = {
   'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
   'forced promotion': '`holdfast site promote --force` loses the writes that the standby had not received.',
   'closed by a promotion': 'Proxies close the connections that may have lost writes by it.',
+  'detached proxy': 'The proxies of a detached site turn their clients away.',
   'no disk has it':
     'A write is in no such file if all servers that had it have lost it, with their disks or power.',
 } as const

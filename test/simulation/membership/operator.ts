@@ -5,7 +5,7 @@ import { found } from '../../../cli/members/found.ts'
 import type { Venue } from '../../../cli/members/venue.ts'
 import { Mistake } from '../../../cli/mistake.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
-import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
+import type { DeploymentMember, DeploymentRecord } from '../../../shared/replication/deployment.ts'
 import type { Done } from '../attempts.ts'
 import { count, type Tally } from '../checkers/excuses.ts'
 import type { Deployment } from '../quorum/deployment.ts'
@@ -88,6 +88,13 @@ export class Operator {
     refused.kill()
     deployment.wipe(refused)
     refused.boot()
+  }
+
+  /** Repeats the last change, if the record lacks it. A forced promotion of a site may have undone it. */
+  insist({ members }: DeploymentRecord): void {
+    const text = (all: readonly DeploymentMember[]) => `${all.map(({ host, role }) => host + role).sort()}`
+    if (this.work === null && text(members) !== text(this.wanted))
+      this.repeat(venue => changeMembers(venue, this.wanted))
   }
 
   /** The commands of `failover --accept-loss` without a sync set, and of `relocate`. */

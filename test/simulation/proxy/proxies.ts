@@ -22,7 +22,7 @@ export interface ProxyPlan {
 }
 
 /** What the faults of a run excuse. `isUnsure`: a proxy has closed the connection for what it may have lost. */
-type Grounds = (isUnsure: boolean) => Excuse | false
+type Grounds = (isUnsure: boolean, reason: string) => Excuse | false
 
 export class Proxies {
   private readonly appliance: Appliance
@@ -70,6 +70,11 @@ export class Proxies {
     for (const each of this.applications) if (!each.isDone) each.complain('a reply or an element never comes')
   }
 
+  /** After `stop`, if the run goes on without applications. */
+  hangUp(): void {
+    for (const each of this.applications) each.complain('it hangs up', '')
+  }
+
   /** Another one takes its place after a complaint. */
   launch(proxies: ProxyMachine[], Kind: typeof Application | typeof Subscriber = Application): void {
     const { world } = this.appliance
@@ -83,7 +88,7 @@ export class Proxies {
       const hasEnded = addr !== null && proxies.some(({ isRunning, node }) => !isRunning || node.isDraining)
       const excuse = hasEnded
         ? 'ended proxy'
-        : this.grounds(/lost-writes|unknown-outcome|missed-mess/.test(reason))
+        : this.grounds(/lost-writes|unknown-outcome|missed-mess/.test(reason), `${reason} ${complaint.text}`)
       if (excuse) count(this.tally, excuse)
       else this.complaints.judge(proxy, name, complaint)
       if (hasEnded) world.time.after(RECONNECT_MS, again)

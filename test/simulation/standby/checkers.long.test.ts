@@ -1,9 +1,11 @@
 /* The judges of two sites notice servers and proxies that are broken on purpose. */
 import { afterEach, expect, test, vi } from 'vitest'
 import { ClientWrites } from '../../../server/site/client-writes.ts'
+import { Greetings } from '../../../server/site/greetings.ts'
 import { SitePerformer } from '../../../server/site/performer.ts'
 import { Site } from '../../../server/site/site.ts'
 import { runPlan } from '../scenarios/run-plan.ts'
+import type { AbsenceKind } from './absence.ts'
 import type { SiteFaultKind } from './faults.ts'
 import { checkPrefix } from './judge.ts'
 import { sitesPlanOf } from './plan.ts'
@@ -11,8 +13,9 @@ import { sitesPlanOf } from './plan.ts'
 afterEach(() => void vi.restoreAllMocks())
 
 /** The rules that the first failing run with these faults breaks. */
-async function brokenBy(...kinds: SiteFaultKind[]): Promise<readonly string[]> {
-  const sites = { mode: 'receipt', distanceMs: 25, fragile: 'east' } as const
+async function brokenBy(...kinds: (SiteFaultKind | AbsenceKind)[]): Promise<readonly string[]> {
+  const hasLogins = kinds.includes('replaced site')
+  const sites = { mode: 'receipt', distanceMs: 25, fragile: 'east', hasLogins } as const
   for (const seed of [1, 2, 3]) {
     const faults = kinds.map((kind, i) => ({ kind, atMs: 300 + 20 * i, ms: 700, dice: seed }))
     const { broken } = await runPlan({ ...sitesPlanOf(seed), sites, faults })
@@ -45,6 +48,26 @@ test('a site that hears of a promotion and goes on', async () => {
 test('a connection that outlives its writes', async () => {
   vi.spyOn(Site.prototype, 'ticket', 'get').mockReturnValue('0'.repeat(40))
   expect(await brokenBy('parted sites', 'forced promotion')).toContain('exactly once')
+})
+
+test('a site that returns, and serves beside its successor', async () => {
+  const { hear } = Greetings.prototype
+  vi.spyOn(Site.prototype, 'hold', 'get').mockReturnValue(null)
+  vi.spyOn(Greetings.prototype, 'hear').mockImplementation(function (text, dialled) {
+    const isDeaf = text.includes('"forced"') && this.own.greeting().deployment === 'east'
+    return isDeaf ? null : hear.call(this, text, dialled)
+  })
+  expect(await brokenBy('replaced site')).toContain('beside')
+})
+
+test('a restored site that believes its old standby', async () => {
+  const { facts } = Site.prototype
+  vi.spyOn(Site.prototype, 'facts').mockImplementation(function (now) {
+    const all = facts.call(this, now)
+    const former = all.heard.find(({ record }) => record?.active.id === all.site)?.record.active.members[0]
+    return all.state === undefined && former ? { ...all, self: former } : all
+  })
+  expect(await brokenBy('restored site')).toContain('stopped')
 })
 
 test('a gap in the writes that survive, and a read of one that was never committed', () => {

@@ -21,6 +21,7 @@ const STEPS = {
   pairing: [/SITE JOIN.*OK/, /role active/, ...FOLLOWING],
   switch: [/SITE SWITCH.*OK/, /SITE SWITCH.*OK/, ...ELECTION, ...FOLLOWING],
   promotion: [/SITE PROMOTE.*OK/, ...ELECTION, /role deposed/, /is kept in/],
+  detaching: [/SITE DETACH.*OK/, /role detached/, /SITE JOIN.*OK/],
   rejoining: [/SITE REJOIN.*OK/, ...FOLLOWING],
 }
 const AMBUSH_MS = 600
@@ -111,7 +112,7 @@ function switchSites({ dice, operator, sites }: Scene): Done {
 }
 
 function promote({ dice, operator, sites }: Scene, side = sites.other(sites.active)): Done {
-  if (!sites.isPaired) return null
+  if (!sites.isPaired || sites.hasDetached) return null
   operator.promote(side, dice.pick([0, 200, 500]), sites.isFragile(side) && dice.chance(0.3))
   return side.id
 }
@@ -142,6 +143,28 @@ const OWN = {
       return `overrules the switch: ${promote(scene, dice.pick([sites.east, sites.west]))}`
     })
   },
+  /** Beside a promotion it would make two deployments, as `runaway standby` does. */
+  detach(scene) {
+    const { dice, ms, operator, sites } = scene
+    const isBroken = [sites.east, sites.west].some(side => operator.hasLostMajority(side))
+    if (!sites.isPaired || operator.forced.size > 0 || isBroken) return null
+    operator.repeat(dice.pick([0, 200]), () => operator.detach())
+    sites.hasDetached = true
+    sites.world.time.after(ms, () => operator.complete())
+    return dice.chance(0.5) ? ambush(scene, 'detaching') : sites.active.id
+  },
+  'other members'({ dice, operator, sites }) {
+    const side = dice.pick([sites.east, sites.west])
+    const errand = dice.pick(['replace', 'replace', 'add', 'remove', 'drain'] as const)
+    const done = sites.isPaired ? operator.membersOf(side).begin(errand, dice) : null
+    return done && `${errand} ${done}`
+  },
+  'new password'({ dice, operator: { rotation }, sites }) {
+    if (rotation.work !== null) return null
+    rotation.begin([sites.east, sites.west], `secret${dice.below(10_000)}`)
+    return 'in both sites'
+  },
+  'struck site': scene => strike(scene, hostsOf(scene.dice.pick([scene.sites.east, scene.sites.west]))),
   'power loss': scene => strike(scene, around(scene, aServer(scene.sites, scene.dice)), 'power loss'),
   'parted sites': scene => strike(scene, scene.sites.west.servers, 'parted sites'),
 } satisfies Record<string, (scene: Scene) => Done>

@@ -95,7 +95,7 @@ export class Judge {
 
   private *checkGone(gone: Append[], tally: Tally): Generator<Violation> {
     const { operator, sites } = this
-    const files = sites.servers.flatMap(({ disk }) =>
+    const files = [...sites.servers, ...sites.east.retired, ...sites.west.retired].flatMap(({ disk }) =>
       [...disk.root.names.keys()]
         .filter(name => name.startsWith('lost-writes-'))
         .map(name => disk.text(name)!),

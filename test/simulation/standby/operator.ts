@@ -1,6 +1,8 @@
 /* The operator of two sites, who repeats each command for a while, and then abandons it. */
 import { count, type Tally } from '../checkers/excuses.ts'
+import { Operator as MembersOperator } from '../membership/operator.ts'
 import type { Machine } from '../world/machine.ts'
+import { Rotation } from './logins.ts'
 import { epochOf, leaderOf, roleOf, type Side, type TwoSites } from './two-sites.ts'
 
 const TIMEOUT_MS = 300
@@ -12,12 +14,56 @@ export class Operator {
   readonly forced = new Set<Side>()
   readonly minorities = new Set<Side>()
   onForce: (side: Side) => void = () => {}
+  readonly rotation: Rotation
+  private readonly members = new Map<Side, MembersOperator>()
   private readonly sites: TwoSites
   private readonly tally: Tally
 
   constructor(sites: TwoSites, tally: Tally) {
     this.sites = sites
     this.tally = tally
+    this.rotation = new Rotation(sites)
+  }
+
+  /** What a change of members or passwords waits for; null if none is under way. */
+  get work(): string | null {
+    return [this.rotation, ...this.members.values()].find(({ work }) => work !== null)?.work ?? null
+  }
+
+  membersOf(side: Side): MembersOperator {
+    const { sites, tally } = this
+    const { proxy, sentinels, servers } = side
+    const deployment = {
+      world: sites.world,
+      servers,
+      sentinels,
+      hosts: [...servers, ...sentinels],
+      proxies: [proxy],
+      primaries: [],
+      scaleUp: () => sites.grow(side),
+      removeServer: (server: Machine) => sites.retire(side, server),
+    }
+    return this.members.getOrInsertComputed(side, () => new MembersOperator(deployment, tally))
+  }
+
+  detach(): void {
+    this.send(leaderOf(this.sites.active), 'SITE DETACH')
+  }
+
+  /** Takes a detached site back, and repeats changes of members that are undone. */
+  complete(): void {
+    const { sites } = this
+    const primary = leaderOf(sites.active)
+    const record = primary?.node.quorum.memberState.site?.record
+    if (record === undefined || record.active.id !== sites.active.id) return
+    const other = sites.other(sites.active)
+    if (record.standby === null) {
+      const kept = other.servers.flatMap(({ node }) => node?.deployment.record ?? [])
+      const [latest] = kept.sort((a, b) => b.version - a.version)
+      return latest && this.send(primary, `SITE JOIN ${JSON.stringify(latest)}`)
+    }
+    this.membersOf(sites.active).insist(record.active)
+    this.membersOf(other).insist(record.standby)
   }
 
   pair(): void {
@@ -58,6 +104,7 @@ export class Operator {
   repair(waitedMs: number): void {
     const { sites } = this
     this.pair()
+    this.complete()
     this.rejoin()
     if (waitedMs === 0 || waitedMs % PATIENCE_MS !== 0) return
     const has = (side: Side, role: string): boolean => side.servers.some(each => roleOf(each) === role)

@@ -2,7 +2,10 @@
 import type { DocumentPlan } from '../documents/workload.ts'
 import type { Fault, Setup } from '../scenarios/plan.ts'
 import { SeededRandom } from '../world/random.ts'
+import { ABSENCES, type AbsenceKind } from './absence.ts'
 import { ACCIDENTS, type SiteFaultKind } from './faults.ts'
+
+type Kind = SiteFaultKind | AbsenceKind | 'memory limit'
 
 export interface SitesPlan extends DocumentPlan {
   readonly seed: number
@@ -14,8 +17,11 @@ export interface SitesPlan extends DocumentPlan {
     readonly distanceMs: number
     /** The site in which any number of servers may lose data. In the other at most one does. */
     readonly fragile: 'east' | 'west'
+    /** Whether a node with a wrong password is refused. */
+    readonly hasLogins?: boolean
   }
-  readonly faults: readonly Fault<SiteFaultKind>[]
+  /** An absence begins when the sites have healed from all other faults. */
+  readonly faults: readonly Fault<Kind>[]
 }
 
 const DURATIONS_MS = [5, 50, 200, 500, 900]
@@ -45,7 +51,9 @@ export function sitesPlanOf(seed: number): SitesPlan {
     distanceMs: random.pick([1, 5, 25]),
     fragile: random.pick(['east', 'west'] as const),
   }
-  return { seed, setup, sites, faults: faultsOf(random) }
+  const faults = widened(faultsOf(random), new SeededRandom(seed ^ 0x517e0000))
+  const hasLogins = faults.some(({ kind }) => kind === 'new password' || ABSENCES.includes(kind))
+  return { seed, setup, sites: { ...sites, hasLogins }, faults }
 }
 
 function faultsOf(random: SeededRandom): Fault<SiteFaultKind>[] {
@@ -60,5 +68,22 @@ function faultsOf(random: SeededRandom): Fault<SiteFaultKind>[] {
     if (FORCED.includes(order) && random.chance(0.5)) add(atMs + random.between(50, 400), 'struck rejoining')
     for (let k = random.below(3); k > 0; k--) add(atMs + random.between(-200, 200), random.pick(ACCIDENTS))
   }
+  return faults.sort((a, b) => a.atMs - b.atMs)
+}
+
+/** These have their own stream, so the other faults of a seed do not depend on them. */
+function widened(base: readonly Fault<Kind>[], random: SeededRandom): Fault<Kind>[] {
+  const faults = [...base]
+  const add = (kind: Kind, durations = DURATIONS_MS): void => {
+    const atMs = Math.max(0, random.pick(base).atMs + random.between(-150, 300))
+    faults.push({ atMs, kind, ms: random.pick(durations), dice: random.below(10_000) })
+  }
+  for (const kind of ['detach', 'other members', 'new password', 'memory limit'] as const)
+    if (random.chance(0.2)) add(kind)
+  // A storm: the commands of the plan again, and accidents that outlast the timeouts of the greetings.
+  const storm: Kind[] = [...ACCIDENTS, 'struck site', 'struck site', ...base.map(({ kind }) => kind)]
+  for (let n = random.chance(0.3) ? random.between(3, 8) : 0; n > 0; n--)
+    add(random.pick(storm), [...DURATIONS_MS, 2200, 3500])
+  if (random.chance(0.35)) add(random.pick(['replaced site', ...ABSENCES]), [0])
   return faults.sort((a, b) => a.atMs - b.atMs)
 }

@@ -7,11 +7,15 @@ import type { Host } from '../world/host.ts'
 import { Machine } from '../world/machine.ts'
 import { ProxyMachine } from '../world/proxy-machine.ts'
 import type { SentinelMachine } from '../world/sentinel-machine.ts'
+import { loginLines, type Secrets } from './logins.ts'
 import type { SitesPlan } from './plan.ts'
 
 export interface Side {
   readonly id: string
   readonly servers: Machine[]
+  /** Servers that were removed. Some still run. */
+  readonly retired: Machine[]
+  secrets: Secrets
   readonly sentinels: SentinelMachine[]
   readonly proxy: ProxyMachine
   /** When each server has last met a fault that may have cost it confirmed writes. */
@@ -35,7 +39,7 @@ export function roleOf({ isReady, node }: Machine): SiteRole | undefined {
 }
 
 export function epochOf({ node }: Machine): number {
-  return node.quorum.memberState.site?.record.epoch ?? 0
+  return node?.quorum.memberState.site?.record.epoch ?? 0
 }
 
 export function leaderOf({ servers }: Pick<Side, 'servers'>): Machine | undefined {
@@ -47,6 +51,8 @@ export class TwoSites extends Appliance {
   readonly west: Side
   /** Whether all of west has been a standby with data. */
   isPaired = false
+  /** Whether the operator has tried to detach a site. Nobody relies on the standby after that. */
+  hasDetached = false
   /** Until when a fault or a command goes on that has begun later than the plan could know. */
   troubledUntil = 0
   private readonly plan: SitesPlan
@@ -75,12 +81,31 @@ export class TwoSites extends Appliance {
     const config = `deployment-id ${id}\nhold-timeout 200000`
     const proxy = new ProxyMachine(this.world, `10.0.3.${n + 1}`, sentinels, config)
     this.proxies.push(proxy)
-    return { id, servers: half(this.servers), sentinels, proxy, forgotAt: new Map() }
+    const secrets = { used: 'd', accepted: ['d'] }
+    return { id, servers: half(this.servers), retired: [], secrets, sentinels, proxy, forgotAt: new Map() }
   }
 
-  private install(host: Host): void {
+  grow(side: Side): Machine {
+    const { places } = this.world.network
+    const server = this.scaleUp()
+    side.servers.push(server)
+    server.commands = COMMANDS
+    places.set(server.host, places.get(side.proxy.host)!)
+    this.install(server)
+    return server
+  }
+
+  /** The other site's record may still count on it, so this is like a lost disk. */
+  retire(side: Side, server: Machine): void {
+    this.removeServer(server)
+    side.retired.push(...side.servers.splice(side.servers.indexOf(server), 1))
+    side.forgotAt.set(server, this.world.time.now)
+  }
+
+  /** Gives it an empty disk. */
+  install(host: Host): void {
     const { setup, sites } = this.plan
-    const { id, servers } = this.sideOf(host)
+    const { id, secrets, servers } = this.sideOf(host)
     const first = `${servers[0]!.host} ${SERVER_PORT}`
     const server = [...DIRECTIVES, ...setup.directives, `deployment-id ${id}`, `quorum-writes ${sites.mode}`]
     if (host !== servers[0]) server.push(`replicaof ${first}`)
@@ -91,11 +116,14 @@ export class TwoSites extends Appliance {
       `sentinel down-after-milliseconds m ${setup.downAfterMs}`,
       'sentinel failover-timeout m 1000',
     ]
-    ;(host as Machine).replaceDisk(`${(host instanceof Machine ? server : sentinel).join('\n')}\n`)
+    const logins = sites.hasLogins ? loginLines(host, secrets) : []
+    const lines = [...(host instanceof Machine ? server : sentinel), ...logins, '']
+    ;(host as Machine).replaceDisk(lines.join('\n'))
   }
 
   sideOf(host: Host): Side {
-    return [...this.east.servers, ...this.east.sentinels].some(each => each === host) ? this.east : this.west
+    const { retired, sentinels, servers } = this.east
+    return [...servers, ...retired, ...sentinels].some(each => each === host) ? this.east : this.west
   }
 
   other(side: Side): Side {
@@ -131,41 +159,44 @@ export class TwoSites extends Appliance {
     if (!(host instanceof Machine)) return true
     const side = this.sideOf(host)
     const { forgotAt } = side
-    const may = forgotAt.size === 0 || (this.isPaired && this.isFragile(side))
+    const may = forgotAt.size === 0 || (this.isPaired && !this.hasDetached && this.isFragile(side))
     if (may) forgotAt.set(host, this.world.time.now)
     else this.world.note('*', `${host.host} keeps its files`)
     return may
   }
 
-  /** Why this is not one active site with its standby, or null. */
-  illness(): string | null {
-    const down = this.hosts.find(host => !host.isRunning || host.isPaused)
+  /** Why this is not one active site with its standby, or null. It may be asked of one site alone. */
+  illness(sides = [this.east, this.west]): string | null {
+    const [servers, sentinels] = [sides.flatMap(each => each.servers), sides.flatMap(each => each.sentinels)]
+    const down = [...servers, ...sentinels].find(host => !host.isRunning || host.isPaused)
     if (down !== undefined) return `${down.host} does not run`
-    const primary = leaderOf(this)
+    const primary = leaderOf({ servers })
     if (primary === undefined) return 'no server leads'
-    for (const server of this.servers) {
+    for (const server of servers) {
       const wrong = this.illnessOf(server, primary)
       if (wrong !== null) return `${server.host} ${wrong}`
     }
-    for (const { host, state } of this.sentinels) {
+    for (const { host, state } of sentinels) {
       const master = state.masters.get('m')!
       if (currentAddress(master).host !== primary.host) return `${host} names ${currentAddress(master).host}`
       if (master.odown || master.failoverState !== 'none') return `${host} is failing over`
     }
-    const astray = [this.east, this.west].find(({ proxy }) => proxy.node.primary?.host !== primary.host)
+    const astray = sides.find(({ proxy }) => proxy.node.primary?.host !== primary.host)
     return astray === undefined ? null : `the proxy of ${astray.id} goes elsewhere`
   }
 
   private illnessOf(server: Machine, primary: Machine): string | null {
     const { pairing, quorum, replication } = server.node
     const isActive = this.sideOf(server) === this.sideOf(primary)
-    if (roleOf(server) !== (isActive ? 'active' : 'standby')) return `has the role ${roleOf(server)}`
+    if (!server.isReady) return 'starts'
+    if ((roleOf(server) ?? 'active') !== (isActive ? 'active' : 'standby'))
+      return `has the role ${roleOf(server)}`
     if (server.node.server.shuttingDown) return 'shuts down'
     if (epochOf(server) !== epochOf(primary)) return 'is in another site epoch'
     if (server !== primary && !(replication.linkUp() && replication.link.host === primary.host))
       return 'does not follow the primary'
     const isMember = primary.node.quorum.set!.members.some(({ id }) => id === quorum.memberId)
     if (isActive && !(isMember && quorum.memberState.intact)) return 'has no vote'
-    return pairing.site!.hold ?? pairing.site!.refusal
+    return pairing.site?.hold ?? pairing.site?.refusal ?? null
   }
 }
