@@ -149,7 +149,7 @@ export function hidePasswords(nodes: readonly Node[]): void {
   for (const { node, isOpen } of accessOf(nodes)) if (!isOpen) chmodSync(node.directory, PRIVATE)
 }
 
-/** A first password from `rotate-password` has closed the servers' control ports. Sentinels need a restart. */
+/** A first password from `rotate-password` closes only the servers' control ports while they run. */
 export function closeControlPorts(nodes: readonly Node[]): void {
   const shown = accessOf(nodes).filter(access => access.value(ANONYMOUS_READS) === 'yes')
   if (shown.some(({ node }) => node.kind === 'server')) return

@@ -258,9 +258,11 @@ export class Site implements SiteRules {
 
   private others(): DeploymentMember[] {
     const { deployment, id, site } = this.quorum.memberState
-    if (site === undefined) return []
-    const { active, standby } = site.record
-    const sites = deployment ? [deployment, partnerIn(site.record, deployment.id)] : [active, standby]
+    // Nobody greets a replica that is not listed yet, and it must not miss a switch.
+    const record = site?.record ?? (this.quorum.replication.isReplica() ? latestOf(this.observer) : null)
+    if (record === null) return []
+    const { active, standby } = record
+    const sites = deployment ? [deployment, partnerIn(site?.record, deployment.id)] : [active, standby]
     return sites.flatMap(each => (each ? membersOf(each, 'server') : [])).filter(each => each.id !== id)
   }
 

@@ -108,4 +108,9 @@ export const rules: Rule[] = [
     'later < 0',
     'false',
   ]),
+  ofReturns('A replica that is not listed yet hears of a switch', /the roles/, [
+    SITE,
+    '? latestOf(this.observer) :',
+    '? null :',
+  ]),
 ]

@@ -120,3 +120,13 @@ test('A record of an earlier standby is no news', () => {
   it.world.run(100)
   expect(it.roles(it.east), 'the roles').toBe('active')
 })
+
+test('A replica that is not listed yet hears of a switch', () => {
+  const it = Pair.joined()
+  const config = 'appendonly yes\ndeployment-id east\nquorum-writes receipt\nreplicaof 10.0.1.1 6379\n'
+  const newcomer = it.world.boot('10.0.1.4', config)
+  it.eventually(() => newcomer.node.quorum.state === 'follower')
+  it.order(it.east[0], 'SWITCH')
+  it.world.run(2500)
+  expect(it.roles([newcomer]), 'the roles').toBe('standby')
+})
