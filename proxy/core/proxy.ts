@@ -90,8 +90,10 @@ export class ProxyNode implements Hub {
   get unreadiness(): string | null {
     if (this.isDraining) return 'draining'
     if (this.sentinels.membership.briefing?.drained) return 'drained'
+    const { halt } = this.sites
+    if (halt !== null) return halt
     if (this.isCutOff) return 'the primary is out of reach'
-    return this.sites.halt ?? (this.primary === null ? 'no sentinel has named a primary' : null)
+    return this.primary === null ? 'no sentinel has named a primary' : null
   }
 
   get deploymentId(): string {
@@ -203,7 +205,8 @@ export class ProxyNode implements Hub {
         this.sentinels.connected === 0 ||
         this.sessions.values().some(({ needsPrimary }) => needsPrimary)
       const isLost = this.reach.isLost(isNeeded ? this.primary : null, now, holdMs)
-      this.isCutOff = isLost
+      // Another deployment may answer where the active site was.
+      this.isCutOff = isLost || (this.sites.isPassive && now - this.upAt >= holdMs)
       this.trunks.tick()
       if (this.primary !== null) this.departed.report(this.trunks, this.primary)
       for (const session of this.sessions) session.tick(now, holdMs, isLost || now - this.upAt >= holdMs)

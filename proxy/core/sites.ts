@@ -52,6 +52,10 @@ export class Sites {
     return answering.length > 0 && answering.every(({ isDown }) => isDown)
   }
 
+  get isPassive(): boolean {
+    return this.own.membership.briefing?.site?.isActive === false
+  }
+
   /** Why the primary takes none of our clients although it may be up, or null. */
   get halt(): string | null {
     if (this.own.membership.briefing?.site === undefined) return null

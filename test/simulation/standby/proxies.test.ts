@@ -174,3 +174,15 @@ test('a proxy of a detached site turns clients away', { tags: 'long' }, () => {
   west.until(() => node.unreadiness === null)
   expect(west.connect().ask('INCR n')).toBe(':1')
 })
+
+test("a standby's proxy is not ready while the active site has no primary for long", { tags: 'long' }, () => {
+  const { east, west, world } = watched()
+  const proxy = new ProxyMachine(world, '10.2.3.1', west.sentinels.flat(), 'hold-timeout 1000')
+  proxy.boot()
+  west.until(() => proxy.node.unreadiness === null)
+  east.lose(...ALL)
+  world.run(7000)
+  expect(`${proxy.node.unreadiness}`, 'the readiness').toContain('out of reach')
+  west.order('PROMOTE')
+  west.until(() => proxy.node.unreadiness === null)
+})
