@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-readonly RELEASED=${1:-44e9611d}
+readonly RELEASED=${1:-15a5c640}
 built="${XDG_CACHE_HOME:-$HOME/.cache}/holdfast/releases/$RELEASED"
 
 if [ ! -f "$built/dist/package.json" ]; then

@@ -1,5 +1,5 @@
 /* The files that each release wrote (record-files.ts) open with all that they hold. */
-import { cpSync, globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { askServer, showingNote } from '../../cli/kubernetes/last-primary.ts'
@@ -7,6 +7,7 @@ import { directoriesOfEachTest } from '../integration/persistence/saving-fixture
 import { freePorts } from '../support/free-port.ts'
 import { startHoldfast, startSentinel } from '../support/servers.ts'
 import { dataOf, membershipOf, memoryOf, settingsOf, usersOf } from './contents.ts'
+import { editSmallFiles } from './small-files.ts'
 import { asker } from './tree.ts'
 
 const files = join(import.meta.dirname, 'files')
@@ -21,9 +22,7 @@ describe.each(readdirSync(files))('the files of %s', release => {
   async function open(start, place, name) {
     const directory = newDirectory()
     cpSync(join(files, release, place), directory, { recursive: true })
-    for (const path of globSync(join(directory, '*.{conf,state}'))) {
-      writeFileSync(path, withFreePorts(readFileSync(path, 'latin1')), 'latin1')
-    }
+    editSmallFiles(directory, withFreePorts)
     const process = await start({ directory, config: readFileSync(join(directory, name), 'latin1') })
     return { process, ask: asker(await process.connect()) }
   }

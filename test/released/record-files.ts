@@ -8,12 +8,13 @@
  * that `.` replaces the path of their directory, and `earlier` the ID of the boot. It needs the ports 17001
  * to 17004; files.test.ts replaces them by free ones.
  */
-import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { changesOfValues, NEW_VALUES } from '../support/all-types.ts'
 import { fakeReboot } from '../support/reboot.ts'
 import { dataOf, membershipOf, memoryOf, settingsOf, usersOf } from './contents.ts'
 import { recordMigration } from './record-migration.ts'
+import { editSmallFiles } from './small-files.ts'
 import { evaluate, run, until } from './tree.ts'
 
 const [root, name] = [resolve(process.argv[2]), process.argv[3]]
@@ -231,7 +232,5 @@ if ((only ?? 'quorum') === 'quorum' && existsSync(join(root, 'server/quorum'))) 
 if ((only ?? 'import') === 'import' && existsSync(join(root, 'server/cluster'))) {
   contents.imports = await recordMigration(root, top, Number(firstPort))
 }
-for (const path of globSync(join(top, '*/*.{conf,state}'))) {
-  writeFileSync(path, readFileSync(path, 'latin1').replaceAll(join(path, '..'), '.'), 'latin1')
-}
+editSmallFiles(join(top, '*'), (text, directory) => text.replaceAll(directory, '.'))
 writeFileSync(join(top, 'contents.json'), `${JSON.stringify(contents, null, 2)}\n`)

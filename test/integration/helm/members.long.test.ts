@@ -189,7 +189,7 @@ test('a cache keeps its data while a copy is left, and otherwise comes back by i
 
 async function rollToAndFro(mode: string): Promise<void> {
   const build = join(import.meta.dirname, '../../released/build-last.sh')
-  const released = join(execFileSync(build, { encoding: 'utf8' }).trim(), 'dist')
+  const released = join(execFileSync(build, ['44e9611d'], { encoding: 'utf8' }).trim(), 'dist')
   const keys: string[] = []
   const isWhole = async (): Promise<boolean> => {
     const primary = (await askServers('INFO')).map(parseInfo).find(({ role }) => role === 'master')

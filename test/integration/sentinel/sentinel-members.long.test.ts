@@ -61,7 +61,9 @@ test('all sentinels are replaced, and a proxy that knew one of them follows the 
   await untilSays(ours, ['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName], new RegExp(`${primary.port}`))
   for (const each of old) await each.kill9()
   const config = monitor(primary)
-  const released = String(execFileSync(join(import.meta.dirname, '../../released/build-last.sh'))).trim()
+  const released = String(
+    execFileSync(join(import.meta.dirname, '../../released/build-last.sh'), ['44e9611d']),
+  ).trim()
   const sentinels = [
     ours,
     await startSentinel({ config }, 'redis'),

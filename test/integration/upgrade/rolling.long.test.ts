@@ -26,8 +26,9 @@ import { expectMoment, type Moment, Writer } from './writer.ts'
 
 const built = (...commit: string[]) =>
   execFileSync(join(here, 'test/released/build-last.sh'), commit, { encoding: 'utf8' }).trim()
-const LAST = built()
-const OLDER = '039cc481'
+const V0_4 = built('44e9611d')
+const V0_5 = '15a5c640'
+const V0_3 = '039cc481'
 const LOGIN = { username: 'app', password: 'pw' }
 
 const directives = (store: string) => [
@@ -140,8 +141,9 @@ async function upgradeAppliance(released: string): Promise<void> {
   await restoreAll(store, sentinels[0], client, moments)
 }
 
-test('sentinels with quorum writes, from the last release', () => upgradeAppliance(LAST))
-test('sentinels with quorum writes, from 0.3.0', { tags: 'release' }, () => upgradeAppliance(built(OLDER)))
+test('sentinels with quorum writes, from 0.5.0', () => upgradeAppliance(built(V0_5)))
+test('sentinels with quorum writes, from 0.4.0', () => upgradeAppliance(V0_4))
+test('sentinels with quorum writes, from 0.3.0', { tags: 'release' }, () => upgradeAppliance(built(V0_3)))
 
 async function upgradeCluster(released: string): Promise<void> {
   const store = `cluster-${basename(released)}`
@@ -189,13 +191,14 @@ async function upgradeCluster(released: string): Promise<void> {
   await restoreAll(store, processes[3], client, moments)
 }
 
-test('a cluster, from the last release', () => upgradeCluster(LAST))
-test('a cluster, from 0.3.0', { tags: 'release' }, () => upgradeCluster(built(OLDER)))
+test('a cluster, from 0.5.0', { tags: 'release' }, () => upgradeCluster(built(V0_5)))
+test('a cluster, from 0.4.0', () => upgradeCluster(V0_4))
+test('a cluster, from 0.3.0', { tags: 'release' }, () => upgradeCluster(built(V0_3)))
 
 withRepeats(
   test,
-  [['the last release', []]],
-  [['0.3.0', [OLDER]]],
+  [['0.4.0', ['44e9611d']]],
+  [['0.3.0', [V0_3]]],
 )('%s reads the small files, and what it writes is no damage', async (_, commit) => {
   const released = built(...commit)
   onTestFinished(stopAll)
