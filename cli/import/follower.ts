@@ -74,8 +74,8 @@ export class Follower {
       ),
       new Sweeper(route, changes, this.signal).run(),
     ]).finally(() => this.failed.abort())
-    // These are known to differ, so the comparison need not read them twice.
-    for (let left = changes.size; left > 0 && changes.size > 0; left -= route.batchKeys)
+    // The comparison would read these twice, and with --merge it deletes none.
+    for (const end = this.heard + changes.size; this.heard < end && changes.size > 0; )
       await this.sortChanges()
     await this.copyBacklog(-Infinity)
     while (this.large.size > 0) await this.copyLarge()

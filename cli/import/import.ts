@@ -170,9 +170,9 @@ class Import {
       // If the source does not tell, only the next comparison finds a write behind the scan.
       const isSettled =
         !outcome.isEvicting && !(outcome.wasWritten ?? (round === 1 || outcome.mended + outcome.deleted > 0))
+      if ((!isSettled || outcome.isBlurred || outcome.lacked > 0) && round < COMPARISONS_MAX) continue
       if (isSettled && outcome.wasWritten === null)
         warn('The source does not tell whether it is written to. The result holds only without writers.')
-      if (!isSettled && round < COMPARISONS_MAX) continue
       for (const line of behind) warn(line)
       return this.conclude(route, outcome, isSettled)
     }
@@ -226,7 +226,7 @@ class Import {
   }
 
   private async conclude(route: Route, outcome: Outcome, isSettled: boolean): Promise<number> {
-    const { keys, kept, faults, unseen } = outcome
+    const { keys, kept, faults, unseen, lacked } = outcome
     const { definitions, flags } = this
     const { destinations, source, target } = route
     const evicted = evictedBetween(this.firstInfos, outcome.infos)
@@ -249,6 +249,8 @@ class Import {
       lines.push(`The source is still being written to; stop its writers, and ${this.again}.`)
     else if (unseen > 0)
       lines.push(`The source counts at least ${count(unseen, 'key')} more than its SCAN names.`)
+    else if (lacked > 0)
+      lines.push(`The target lacks at least ${count(lacked, 'key')} after the comparison; stop its clients.`)
     const sides = `${source.where} and ${target.where}`
     if (lines.length > 0)
       print(...lines, `Not equal: compared ${contentsText(keys, definitions)} on ${sides}.`)

@@ -109,12 +109,16 @@ export interface Outcome {
   readonly faults: Faults
   /** Whether clients have written to the source meanwhile; null if it does not tell. */
   wasWritten: boolean | null
+  /** Whether its counters have moved: a save, or the expiries of a replica, may hide a write. */
+  isBlurred: boolean
   /** Whether it has evicted keys that the target may still have. */
   isEvicting: boolean
   /** Its INFO at the end. */
   infos: Fields[]
   /** How many keys it counts beyond those that SCAN has named. */
   unseen: number
+  /** The least that the target lacks at the end, if no fault explains that. */
+  lacked: number
 }
 
 async function deleteStrays(route: Route, faults = new Faults()): Promise<Outcome> {
@@ -126,9 +130,11 @@ async function deleteStrays(route: Route, faults = new Faults()): Promise<Outcom
     kept: 0,
     faults,
     wasWritten: null,
+    isBlurred: false,
     isEvicting: false,
     infos: [],
     unseen: 0,
+    lacked: 0,
   }
   await findStrays(route, {}, async (db, keys) => {
     const batch = new Batch(target, db)
@@ -167,9 +173,12 @@ export async function reconcile(route: Route, definitions: Definitions, label: s
   })
   await sleep(QUIET_MS)
   await route.expectSteady()
-  outcome.unseen = (await lastingKeys(route)) - outcome.keys
+  const lasting = await lastingKeys(route)
+  outcome.unseen = lasting - outcome.keys
+  if (outcome.faults.lines.length === 0) outcome.lacked = lasting - (await countKeys(route, route.target))
   await deleteLateStrays(route, before, outcome)
   outcome.wasWritten = wasWritten(before, outcome.infos)
+  outcome.isBlurred = String(before.map(countersOf)) !== String(outcome.infos.map(countersOf))
   return outcome
 }
 
@@ -216,8 +225,11 @@ export function wasWritten(before: readonly Fields[], after: readonly Fields[]):
 function wasShardWritten(before: Fields, after: Fields): boolean | null {
   const changes = Number(after.rdb_changes_since_last_save) - Number(before.rdb_changes_since_last_save)
   if (changes > 0 && after.role === 'master') return true
-  const hasSaved =
-    after.rdb_last_save_time !== before.rdb_last_save_time || after.rdb_saves !== before.rdb_saves
   // A service may show a constant 0.
-  return changes === 0 && !hasSaved && after.rdb_changes_since_last_save !== '0' ? false : null
+  const counts = Number(after.rdb_changes_since_last_save) > 0
+  return counts && countersOf(before) === countersOf(after) ? false : null
+}
+
+function countersOf(info: Fields): string {
+  return `${info.rdb_changes_since_last_save} ${info.rdb_saves} ${info.rdb_last_save_time}`
 }

@@ -107,6 +107,20 @@ function withSlowWriter(server: ServerProcess): Promise<AddressInfo> {
   })
 }
 
+/** Acts when a comparison of a new import has read all keys, and asks whether the source is in place. */
+function afterComparisons(server: ServerProcess, act: (round: number) => unknown): Promise<AddressInfo> {
+  let round = -1
+  let isDue = false
+  return through(server, async text => {
+    if (/SCAN.*\n1000\r/s.test(text)) isDue = ++round > 0
+    else if (isDue && text.includes('replication')) {
+      isDue = false
+      await act(round)
+    }
+    return text
+  })
+}
+
 const statistic = async (server: ServerProcess, name: string) =>
   Number(new RegExp(`${name}:(\\d+)`).exec(await ask(server, 'INFO stats'))[1])
 
@@ -482,6 +496,39 @@ describe.skipIf(!hasOracles)('import', () => {
         code: 2,
         out: expect.stringContaining('still being written to'),
       })
+    })
+
+    test('a save does not hide a late write', async () => {
+      await ask(redis, 'SET n 0', 'SAVE')
+      const way = await afterComparisons(redis, round => round === 2 && ask(redis, 'INCR n', 'SAVE'))
+      expect(await holdfast('import', at(way), at(ours), '--method', 'dump')).toMatchObject({
+        code: 2,
+        out: expect.stringContaining('still being written to'),
+      })
+    })
+
+    test('a target that loses compared keys is not equal', async () => {
+      await ask(redis, 'MSET a 1 b 2')
+      const way = await afterComparisons(redis, () => ask(ours, 'FLUSHALL'))
+      expect(await holdfast('import', at(way), at(ours), '--method', 'dump')).toMatchObject({
+        code: 2,
+        out: expect.stringContaining('lacks at least 2 keys'),
+        err: expect.stringContaining('Comparing again'),
+      })
+    })
+
+    test('--merge gets the last deletions of all databases', async () => {
+      const inEach = (request: string) => [0, 1, 2, 3, 4, 5].flatMap(db => [`SELECT ${db}`, request])
+      await ask(redis, 'CONFIG SET notify-keyspace-events EA', ...inEach('SET a 1'))
+      const run = await follow(url(redis, 'events'), at(ours), '--merge')
+      run.child.kill('SIGSTOP')
+      await ask(redis, ...inEach('DEL a'))
+      // The notifications have left by the next reply.
+      await ask(redis, 'PING')
+      const ended = run.cutOver()
+      run.child.kill('SIGCONT')
+      expect(await ended).toEqual(EQUAL)
+      await expectSame(redis)
     })
 
     test('--merge keeps a key whose name comes and goes in another database', async () => {
