@@ -63,6 +63,11 @@ export const rules: Rule[] = [
     "this.own.tellOf('detached')",
     'false',
   ]),
+  ofProxies("a standby's proxy is not ready while the active site has no primary for long", /the readiness/, [
+    'proxy/core/proxy.ts',
+    'this.sites.isPassive',
+    'false',
+  ]),
   {
     name: 'a forced promotion closes whoever may have lost something',
     off: [['proxy/core/outcomes.ts', '|| hasOptedIn', '']],
