@@ -16,18 +16,19 @@ import type { Args } from '../../shared/resp/args.ts'
 import { Mistake } from '../mistake.ts'
 import { withProgress } from '../tools/progress.ts'
 import { bytesOf, Replay } from './replay.ts'
-import type { ShardHistory } from './shard-history.ts'
-import { LATEST } from './times.ts'
+import type { Turn } from './terms.ts'
 
 /** The names are on the heap. */
 const NAMES_MAX = 4_000_000
+/** A turn begins with a mark and a snapshot, a little after the time that it has noted. */
+const FIRST_SNAPSHOT_MS = 100
 /** These may delete the key that they write, though its flags do not say so. */
 const MAY_DELETE = /^(move|vrem|bitop|(?!restore).*store)$/
 
 export class Deletions implements EntryTaker {
   readonly done = false
   /** Whether the log was there from the flush up to now. */
-  isComplete = false
+  isComplete = true
   private readonly names = new Map<number, Set<string>>()
   private readonly found = new FoundKeys()
   private engine!: Engine
@@ -37,16 +38,17 @@ export class Deletions implements EntryTaker {
   private isRestoring = false
 
   /** A damaged log after the flush does not stand in the way of the undo. */
-  static async since(history: ShardHistory, flushMs: number, quiet: boolean): Promise<Deletions> {
+  static async since(turns: AsyncIterable<Turn | null> | Turn[], quiet: boolean): Promise<Deletions> {
     const deletions = new Deletions()
     try {
-      await deletions.read(history, flushMs, quiet)
-      return deletions
+      for await (const turn of turns)
+        if (turn === null || !(await deletions.read(turn, quiet))) deletions.isComplete = false
     } catch (error) {
-      if (error instanceof Mistake || (error instanceof StoreError && error.isUnreadable))
-        return new Deletions()
-      throw error
+      if (!(error instanceof Mistake || (error instanceof StoreError && error.isUnreadable))) throw error
+      deletions.names.clear()
+      deletions.isComplete = false
     }
+    return deletions
   }
 
   has(db: number, bytes: Uint8Array, off: number, len: number): boolean {
@@ -78,24 +80,29 @@ export class Deletions implements EntryTaker {
     }
   }
 
-  private async read(history: ShardHistory, flushMs: number, quiet: boolean): Promise<void> {
-    const end = await history.pointAt(LATEST)
-    if (end === null || end.damage !== null || end.timeMs < flushMs) return
+  /** Returns whether the log reaches back to the turn's beginning. */
+  private async read({ history, sinceMs, untilMs }: Turn, quiet: boolean): Promise<boolean> {
+    const end = await history.pointAt(untilMs)
+    if (end === null || end.damage !== null || end.timeMs < sinceMs) return false
     // A snapshot says which database the log has selected.
-    const route = await history.routeTo(end, flushMs)
+    const route = await history.routeTo(end, sinceMs)
     const replay = await Replay.open(history, route)
     const reader = new AofReader(this)
-    const { bytes: skipped, timeMs } = route.snapshot!
+    const { bytes: skipped, offset, timeMs, upload } = route.snapshot!
     this.engine = replay.engine
     this.db = replay.content.db
-    this.isComplete = timeMs <= flushMs
+    const slackMs = this.isAfterFlush ? FIRST_SNAPSHOT_MS : 0
+    this.isAfterFlush = false
     const label = `Reading the log${history.ofShard} since the flush`
     await withProgress({ label, total: bytesOf(route) - skipped, quiet }, async advance => {
       for await (const { untilMs, bytes } of replay.intervals()) {
-        this.isAfterFlush ||= untilMs >= flushMs
+        this.isAfterFlush ||= untilMs >= sinceMs
         reader.push(bytes, bytes.length)
         advance(reader.size)
       }
     })
+    // A snapshot has the time of the next mark, and its upload that of the last.
+    const isAtMark = offset === route.pieces[0]!.segment.start
+    return isAtMark ? Number.parseInt(upload, 10) <= sinceMs + slackMs : timeMs <= sinceMs
   }
 }

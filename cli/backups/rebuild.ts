@@ -23,6 +23,7 @@ import { bytesOf, type Helpers, Replay } from './replay.ts'
 import { beginRdb, writeFunctions, writeKeys } from './scratch-server.ts'
 import type { Point, ShardHistory } from './shard-history.ts'
 import { ShardPart, SlotMerge } from './slot-merge.ts'
+import type { Source } from './source.ts'
 import { LATEST, timeText } from './times.ts'
 
 /** The most by which the clocks of two primaries may differ. */
@@ -37,6 +38,7 @@ interface Options {
   readonly mayBypass: boolean
   /** Whether an undo leaves out the keys that have been deleted since. */
   readonly merges?: boolean
+  readonly turnsSince?: Source['turnsSince']
   readonly quiet: boolean
 }
 
@@ -81,8 +83,11 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
   const written = new Set<string>()
   const points: Point[] = []
   const deletions = new Map<ShardHistory, Deletions>()
-  for (const { history, timeMs } of options.merges ? flushes.toReversed() : [])
-    if (!deletions.has(history)) deletions.set(history, await Deletions.since(history, timeMs, options.quiet))
+  for (const { history, timeMs } of options.merges ? flushes.toReversed() : []) {
+    if (deletions.has(history)) continue
+    const turns = options.turnsSince?.(history, timeMs) ?? [{ history, sinceMs: timeMs, untilMs: LATEST }]
+    deletions.set(history, await Deletions.since(turns, options.quiet))
+  }
   const superseded = { keys: 0, first: '' }
   let metadata: Entry[] | undefined
   let keys = 0

@@ -78,6 +78,7 @@ export class ShardHistory {
   readonly store: StoreReader
   /** `UNSHARDED` stands for all folders of a deployment without cluster mode. */
   readonly shard: string
+  readonly folders: readonly string[]
   readonly snapshots: readonly StoredSnapshot[]
   /** When its deployment began; 0 if that is not recorded. */
   readonly beganMs: number
@@ -92,11 +93,13 @@ export class ShardHistory {
   private constructor(
     store: StoreReader,
     shard: string,
+    folders: readonly string[],
     beganMs: number,
     { snapshots, hours, facts, holes }: Contents,
   ) {
     this.store = store
     this.shard = shard
+    this.folders = folders
     this.beganMs = beganMs
     this.snapshots = snapshots
     this.hours = hours
@@ -118,7 +121,7 @@ export class ShardHistory {
       const names = own.map(({ name }) => name)
       const { beganMs } = ownerOf(names[0]!, deployments)!
       if (contents.snapshots.length > 0)
-        all.push(new ShardHistory(joinFolders(store, names), shard, beganMs, contents))
+        all.push(new ShardHistory(joinFolders(store, names), shard, names, beganMs, contents))
     }
     return all.sort((a, b) => (a.shard < b.shard ? -1 : 1))
   }
@@ -132,6 +135,10 @@ export class ShardHistory {
   get hasLeft(): boolean {
     const last = this.facts.findLast(({ kind }) => kind === 'site')
     return last?.value === 'left' && last.timeMs >= this.snapshots.at(-1)!.timeMs
+  }
+
+  hasLeftWithin(sinceMs: number, untilMs: number): boolean {
+    return this.facts.some(({ timeMs, value }) => value === 'left' && timeMs >= sinceMs && timeMs <= untilMs)
   }
 
   /** A shard of a cluster also lists those that have deleted nothing. */

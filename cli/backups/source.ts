@@ -22,7 +22,7 @@ import type { MomentFlags, StoreFlags } from './flags.ts'
 import { type History, Owners } from './owners.ts'
 import { ShardHistory } from './shard-history.ts'
 import { openForTool, storeOptions } from './store-access.ts'
-import { type ChosenTerm, termAt } from './terms.ts'
+import { type ChosenTerm, type Turn, termAt, turnsSince } from './terms.ts'
 import { LATEST, readTime } from './times.ts'
 
 /** How long a tool waits for the last writes to reach the store. */
@@ -47,7 +47,8 @@ export interface Source {
   readonly completeMs?: number | undefined
   /** That of the moment or the flush, if the deployment was asked and knows it. */
   readonly term?: ChosenTerm | undefined
-  readonly isOfOtherSite?: boolean | undefined
+  /** With `hasSwitched`: what both sites have archived since a moment of one history. */
+  readonly turnsSince?: ((history: ShardHistory, timeMs: number) => AsyncIterable<Turn | null>) | undefined
 }
 
 /** The target of a restore, which with `--from` is not asked for its backups. */
@@ -56,7 +57,8 @@ export interface Archiving extends Pick<Source, 'lag'> {
   readonly folder?: string | undefined
 }
 
-interface Told extends Partial<StoreOptions>, Pick<Source, 'lag' | 'completeMs' | 'term' | 'isOfOtherSite'> {
+interface Told extends Partial<StoreOptions>, Pick<Source, 'lag' | 'completeMs' | 'term'> {
+  readonly isOfOtherSite?: boolean
   readonly location: string
   readonly problem?: string | undefined
   readonly hasSwitched?: boolean
@@ -75,14 +77,15 @@ export async function withSource<T>(
   recipient?: Archiving,
 ): Promise<T> {
   const asked = flags.from ? null : target()
-  const told: Told = asked
-    ? inTerm(await askOrLook(asked), flags, recipient)
-    : { location: flags.from!, lag: null }
+  const active = asked && (await askOrLook(asked))
+  const told: Told = active ? inTerm(active, flags, recipient) : { location: flags.from!, lag: null }
+  const open = (location: string) =>
+    openForTool(storeOptions(flags, { ...told, location }, asked?.appliance !== undefined), flags.quiet)
   const { location } = told
   if (!/^\w+:\//.test(location) && !existsSync(location))
     throw new Mistake(lackIn(told) ?? `There is no directory ${location} on this machine.`)
   try {
-    using store = openForTool(storeOptions(flags, told, asked?.appliance !== undefined), flags.quiet)
+    using store = open(location)
     const owners = await Owners.of(store)
     const chosen = await choose(owners, told, flags, recipient)
     const histories = await ShardHistory.allIn(store, chosen?.folders ?? [])
@@ -111,13 +114,39 @@ export async function withSource<T>(
       warn(`The other site was active then; reading its backups in ${location}.`)
     const rest = owners.histories.filter(({ head }) => head !== chosen.head)
     const others = await Promise.all(rest.map(each => owners.describe(each)))
-    const known = { lag, problem, hasSwitched, completeMs, term, isOfOtherSite }
+    const turns = hasSwitched && active ? turnsOf(active, open) : undefined
+    const known = { lag, problem, hasSwitched, completeMs, term, turnsSince: turns }
     return await work({ location, histories, id: chosen.id, others, isOwn, ...known })
   } catch (error) {
     const named = told.isOfOtherSite ? { ...flags, from: location, history: told.folder! } : flags
     if (error instanceof Mistake && (named.from ?? named.history))
       error.message = error.message.replace('"holdfast backups"', () => listing(named))
     throw error instanceof StoreError ? new Mistake(sentence(error.message)) : error
+  }
+}
+
+function turnsOf(
+  active: Told,
+  open: (location: string) => ReturnType<typeof openForTool>,
+): Source['turnsSince'] {
+  return async function* (history, timeMs) {
+    using stores = new DisposableStack()
+    const historyOf = async ({ folder, location }: Term): Promise<ShardHistory | undefined> => {
+      try {
+        const store = stores.use(open(decodeURI(location)))
+        const [its] = await ShardHistory.allIn(
+          store,
+          (await Owners.of(store)).withFolder(folder)?.folders ?? [],
+        )
+        for (const head of active.heads ?? []) await its?.prefer(head.timeline, head.timeMs)
+        return its
+      } catch (error) {
+        if (error instanceof StoreError) return undefined
+        throw error
+      }
+    }
+    yield* turnsSince(active.site!, historyOf, history, timeMs)
+    if (active.lag !== null) yield null
   }
 }
 

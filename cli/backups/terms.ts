@@ -1,5 +1,7 @@
 /** Which of two sites has archived what the operator asks for (server/backup/terms.ts). */
 import type { Term } from '../../server/backup/terms.ts'
+import type { ShardHistory } from './shard-history.ts'
+import { LATEST } from './times.ts'
 
 export interface ChosenTerm extends Term {
   readonly isOver: boolean
@@ -24,4 +26,36 @@ export function termAt(
     : terms.find(({ sinceMs }) => sinceMs <= untilMs)
   if (term === undefined || terms[0]!.epoch < epoch) return undefined
   return { ...term, isOver: term.epoch < epoch, isCertain: term.epoch + terms.indexOf(term) === epoch }
+}
+
+/** What one history has of a time in which its site was active. */
+export interface Turn {
+  readonly history: ShardHistory
+  readonly sinceMs: number
+  /** The history has nothing of another turn up to this time. */
+  readonly untilMs: number
+}
+
+/**
+ * The turns from a moment of `history` up to now. Null stands for what is unknown, or cannot be read.
+ * @param epoch the present one
+ */
+export async function* turnsSince(
+  { terms: all, epoch }: { readonly terms: readonly Term[]; readonly epoch: number },
+  open: (term: Term) => Promise<ShardHistory | undefined>,
+  history: ShardHistory,
+  timeMs: number,
+): AsyncGenerator<Turn | null> {
+  const terms = all.filter(each => each.epoch <= epoch).sort((a, b) => a.epoch - b.epoch)
+  const first = terms.findLastIndex(each => history.folders.includes(each.folder) && each.sinceMs <= timeMs)
+  if (first < 0) return yield* [{ history, sinceMs: timeMs, untilMs: LATEST }, null]
+  if (terms[first]!.epoch + terms.length - 1 - first !== epoch) yield null
+  for (const [at, term] of terms.entries().drop(first)) {
+    const its = history.folders.includes(term.folder) ? history : await open(term)
+    const next = terms.slice(at + 1).find(({ folder }) => folder === term.folder)
+    const [sinceMs, untilMs] = [at === first ? timeMs : term.sinceMs, next ? next.sinceMs - 1 : LATEST]
+    yield its === undefined ? null : { history: its, sinceMs, untilMs }
+    // A site that was lost has not archived its last writes.
+    if (term.epoch < epoch && !its?.hasLeftWithin(sinceMs, untilMs)) yield null
+  }
 }

@@ -47,7 +47,7 @@ export function writeMoment(
     for await (const choice of choices(source, flags, recipient)) {
       const rebuilt = await ('moment' in choice
         ? rebuild(choice.moment, options)
-        : rebuildFlushed(choice.flushes, options))
+        : rebuildFlushed(choice.flushes, { ...options, turnsSince: source.turnsSince }))
       const moment =
         'moment' in choice ? choice.moment : { flush: firstOf(choice.flushes), points: rebuilt.points }
       if (recipient && seeksData && rebuilt.isEmpty) {
@@ -58,8 +58,6 @@ export function writeMoment(
       if (!recipient && rebuilt.isEmpty && !quiet)
         warn('There were no keys at that moment; "holdfast backups" lists the flushes and the other times.')
       for (const line of rebuilt.warnings) warn(line)
-      if (source.isOfOtherSite && flags.merge && choice.pin.isUndo)
-        warn('Keys that clients have written and deleted again since the change of sites come back.')
       const sourceMs = (moment.flush ?? rebuilt.points[0]!).timeMs
       const restores = await rebuilt.points[0]!.history.restores()
       const last = restores.findLast(({ timeMs }) => timeMs < sourceMs)

@@ -1,9 +1,10 @@
 /* Backups across a change of sites: a restore gives the data of the moment that is asked for, or an error. */
 import { expect, test } from 'vitest'
 import { choices } from '../../../cli/backups/choice.ts'
+import { Deletions } from '../../../cli/backups/deletions.ts'
 import { Owners } from '../../../cli/backups/owners.ts'
 import { ShardHistory } from '../../../cli/backups/shard-history.ts'
-import { termAt } from '../../../cli/backups/terms.ts'
+import { termAt, turnsSince } from '../../../cli/backups/terms.ts'
 import { LATEST, timeText } from '../../../cli/backups/times.ts'
 import { restored } from '../backup/restored.ts'
 import { stringAt } from '../checkers/data.ts'
@@ -13,10 +14,9 @@ import { Pair } from './pair.ts'
 function archiving() {
   const it = Pair.joined('quorum-writes receipt\nbackup-to s3://bucket')
   it.world.run(4000)
-  const termOf = (atMs: number, isFlush = false) => {
-    const terms = JSON.parse(/\[.*\]/.exec(it.ask(it.primary(), 'REPLCONF RESTORE-TERMS -'))[0])
-    return termAt(terms, Number(it.site(it.primary(), 'epoch')), EPOCH_MS + atMs, isFlush)
-  }
+  const terms = () => JSON.parse(/\[.*\]/.exec(it.ask(it.primary(), 'REPLCONF RESTORE-TERMS -'))[0])
+  const termOf = (atMs: number, isFlush = false) =>
+    termAt(terms(), Number(it.site(it.primary(), 'epoch')), EPOCH_MS + atMs, isFlush)
   const choose = async (folder: string, source: object, flags: object, recipient?: object) => {
     const store = it.world.store.forTools
     const histories = await ShardHistory.allIn(store, (await Owners.of(store)).withFolder(folder).folders)
@@ -29,7 +29,7 @@ function archiving() {
     expect((await choose(term.folder, { term }, { beforeFlush: true })).pin.untilMs).toBe(term.flushMs)
     return stringAt(await restored(it.world, LATEST, { folder: term.folder, beforeFlush: true }), 'k')
   }
-  return { it, termOf, choose, undone }
+  return { it, terms, termOf, choose, undone }
 }
 
 test('a flush can be undone if it is the last write before a switch, or the first after one', async () => {
@@ -87,4 +87,30 @@ test('neither an earlier flush nor an earlier moment stands in for one that the 
   await expect(choose(term.folder, lagging, { at: timeText(restorableMs + 1000) })).rejects.toThrow(
     'They lag.',
   )
+})
+
+test('a merge knows what clients have deleted since the flush, whichever site was active', async () => {
+  const { it, terms, termOf } = archiving()
+  it.demand(it.east[0], 'DEL k', 'SET k again', 'FLUSHALL')
+  for (const [key, site] of [
+    ['a', it.east],
+    ['b', it.west],
+    ['c', it.east],
+  ]) {
+    it.demand(it.primary(site), `SET ${key} 1`, `DEL ${key}`)
+    it.order(it.primary(site), 'SWITCH')
+    it.untilFollowing(site)
+    it.world.run(2000)
+  }
+  const store = it.world.store.forTools
+  const open = async ({ folder }) =>
+    (await ShardHistory.allIn(store, (await Owners.of(store)).withFolder(folder).folders))[0]
+  const term = termOf(LATEST, true)
+  const deleted = async openOther => {
+    const turns = turnsSince({ terms: terms(), epoch: 4 }, openOther, await open(term), term.flushMs)
+    const found = await Deletions.since(turns, true)
+    return [[...'abck'].filter(key => found.has(0, Buffer.from(key), 0, 1)).join(''), found.isComplete]
+  }
+  expect(await deleted(open)).toEqual(['abc', true])
+  expect(await deleted(async () => undefined)).toEqual(['ac', false])
 })
