@@ -5,16 +5,16 @@ import { type Address, addressText, parseAddress, SERVER_PORT } from '../tools/c
 import { readTarget } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
-import { objectionTo } from '../tools/heir.ts'
 import { count, print, warn } from '../tools/output.ts'
 import { Progress } from '../tools/progress.ts'
 import { addReplica, addShard, create } from './grow.ts'
+import { expectFit } from './heir.ts'
 import { LiveCluster } from './live-cluster.ts'
 import { type Location, placeNodes, placeReplica } from './plan.ts'
 import { clusterProblems } from './problems.ts'
 import { switchClusterMode } from './quorum-writes.ts'
 import { recover } from './recover.ts'
-import { clusterReport, describeCluster, infoOf } from './report.ts'
+import { clusterReport, describeCluster } from './report.ts'
 import { planOf, rebalance } from './reshard.ts'
 import { failOver, removeNodes } from './shrink.ts'
 import { isStopped, UNASSIGNED } from './stops.ts'
@@ -266,9 +266,7 @@ export function promote(
     const id = await cluster.ask<string>({ address }, 'CLUSTER', 'MYID')
     const shard = shardOf(view, id)
     const node = view.nodes.find(each => each.id === id)
-    const objection =
-      shard && node && objectionTo(infoOf(node), infoOf(shard.primary), flags, 'cluster failover')
-    if (objection && !flags.acceptLoss) throw objection
+    if (shard && node && !flags.acceptLoss) await expectFit(cluster, node, shard.primary, flags)
     if (!flags.acceptLoss) return failOver(cluster, id)
     if (shard !== undefined && !isStopped(view, shard)) {
       throw new Mistake(

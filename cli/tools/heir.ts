@@ -7,7 +7,7 @@ import { harmOfHandover } from '../../shared/health/prospect.ts'
 import { reportOf } from '../../shared/health/report.ts'
 import { Mistake } from '../mistake.ts'
 
-interface Waivers {
+export interface Waivers {
   readonly ignoreClocks?: boolean | undefined
   readonly force?: boolean | undefined
 }

@@ -1,7 +1,10 @@
 /* The real tools against simulated servers: no planned step is taken whose result would be critical. */
 import { expect, test } from 'vitest'
+import { expectFit } from '../../../cli/cluster/heir.ts'
 import { switchTo } from '../../../cli/site/switch.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
+import { formed } from '../cluster/formed.ts'
+import { useTool } from '../cluster/tool.ts'
 import { Estate, hosts } from '../members-tool/estate.ts'
 import { Site } from '../sites/site.ts'
 import { PROCESS } from '../world/host.ts'
@@ -66,4 +69,22 @@ test('a change of members neither counts on a full disk, nor hands over to one',
   await it.change(hosts(2, 3, 4))
   expect(it.primary()).toBe(3)
   expect(it.told.join()).toContain('10.0.1.3:6379 has the user former')
+})
+
+test('a failover in a cluster has the disks measured, and may lead away from a full one', async () => {
+  const { a, ofA, shards } = formed({ directives: ['appendonly yes'] })
+  const look = (force = false) =>
+    useTool(shards, async cluster => {
+      const { nodes } = await cluster.read()
+      const [replica, primary] = [ofA, a].map(({ host }) =>
+        nodes.find(({ address }) => address.host === host),
+      )
+      await expectFit(cluster, replica, primary, { force })
+    })
+  leaveFree(ofA, 0)
+  await expect(look()).rejects.toThrow(/A disk is full.*--force/)
+  await look(true)
+  leaveFree(ofA, 2 ** 39)
+  leaveFree(a, 0)
+  await look()
 })
