@@ -27,11 +27,12 @@ export class LostTarget {
   /** A deployment that has never been a site has had no promotion, so all its keys count as changed. */
   isSite = true
   private readonly connection: Connection
-  private readonly epoch: string
+  /** The epoch of the promotion, and the offset at which the logs have parted. */
+  private readonly loss: string[]
 
   constructor(connection: Connection, title: string) {
     this.connection = connection
-    this.epoch = title.split('-')[2]!
+    this.loss = title.split('-').slice(2, 4)
   }
 
   /** @throws Mistake for any error */
@@ -49,7 +50,7 @@ export class LostTarget {
     await this.ask([['MULTI'], ['DISCARD'], ...[...databases, '0'].map((db): Request => ['SELECT', db])])
     const [info, reply] = await this.connection.exchange([
       ['INFO', 'replication'],
-      ['SITE', 'CHANGED', this.epoch],
+      ['SITE', 'CHANGED', ...this.loss],
     ])
     const error = errorIn(reply)
     if (error === null) return
@@ -73,7 +74,7 @@ export class LostTarget {
           ['SELECT', db],
           watches ? ['WATCH', ...names] : ['PING'],
           ...names.map((name): Request => ['EXISTS', name]),
-          this.isSite && this.doubt === null ? ['SITE', 'CHANGED', this.epoch, ...names] : ['PING'],
+          this.isSite && this.doubt === null ? ['SITE', 'CHANGED', ...this.loss, ...names] : ['PING'],
           ['SELECT', '0'],
         ])
         const told = listIn(replies.at(-2))

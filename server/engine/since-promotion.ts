@@ -8,17 +8,20 @@ import { type KeyChanges, listen } from '../keyspace/key-changes.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
 import { NameFilter } from '../keyspace/name-filter.ts'
 import { Records } from '../keyspace/records.ts'
+import { parseBranches } from '../log/ancestry.ts'
 import type { Metadata } from './metadata/metadata.ts'
 
 /** The auxiliary field of an RDB file. */
 export const CHANGED_FIELD = 'holdfast-changed'
 /** It costs each write two hashes, so it ends with the first snapshot after this time. */
 const KEPT_MS = 30 * 24 * 3_600_000
-const HEAD = /^(\d+) (\d+) ([\d,]*) /
+const HEAD = /^(\d+) (\d+) (\d+) ([\d,]*) /
 
 interface Changes {
   /** The site epoch that the promotion began. */
   readonly epoch: number
+  /** The offset of the forced promotion before it, or 0. */
+  readonly previous: number
   readonly sinceMs: number
   /** The databases that were flushed or swapped. */
   readonly replaced: Set<number>
@@ -38,9 +41,12 @@ export class SincePromotion {
     })
   }
 
-  /** That of the promotion since which the changes are known. */
-  get epoch(): number | undefined {
-    return this.changes?.epoch
+  /**
+   * Whether the changes are known since a log parted from ours at the offset `fork`. A server that has missed
+   * several promotions names the last, although an earlier one has lost its writes.
+   */
+  knows(epoch: number, fork: number): boolean {
+    return epoch === this.changes?.epoch && fork > this.changes.previous
   }
 
   mayHaveChanged(db: number, bytes: Uint8Array, off: number, len: number): boolean {
@@ -51,16 +57,18 @@ export class SincePromotion {
   snapshot(): string | null {
     if (this.changes !== null && this.keyspace.state.now - this.changes.sinceMs > KEPT_MS) this.keep(null)
     if (this.changes === null) return null
-    const { epoch, names, replaced, sinceMs } = this.changes
-    return `${epoch} ${sinceMs} ${[...replaced].join()} ${names.text()}`
+    const { epoch, names, previous, replaced, sinceMs } = this.changes
+    return `${epoch} ${previous} ${sinceMs} ${[...replaced].join()} ${names.text()}`
   }
 
   /** After the keys and the metadata of a snapshot, with its field. */
   replace(field = ''): void {
-    const [head, epoch, since, dbs] = HEAD.exec(field) ?? []
+    const [head, epoch, previous, since, dbs] = HEAD.exec(field) ?? []
     const names = head === undefined ? null : NameFilter.parse(field.slice(head.length))
     const replaced = new Set(dbs?.match(/\d+/g)?.map(Number))
-    this.keep(names && { epoch: Number(epoch), sinceMs: Number(since), replaced, names })
+    this.keep(
+      names && { epoch: Number(epoch), previous: Number(previous), sinceMs: Number(since), replaced, names },
+    )
   }
 
   private hear(record: SiteRecord | null, isWhole: boolean): void {
@@ -71,7 +79,8 @@ export class SincePromotion {
     // A deposed site that is promoted again has taken writes since the logs parted.
     if (before.active.id === forced.site && before.seal === undefined) return this.keep(null)
     const sinceMs = Math.floor(this.keyspace.state.now)
-    this.keep({ epoch: forced.epoch, sinceMs, replaced: new Set(), names: new NameFilter() })
+    const previous = parseBranches(before.forced?.branches ?? '')[0]?.end ?? 0
+    this.keep({ epoch: forced.epoch, previous, sinceMs, replaced: new Set(), names: new NameFilter() })
   }
 
   private keep(changes: Changes | null): void {

@@ -117,6 +117,13 @@ export function addItem(
   buf.view.setUint32(at + 24, size)
 }
 
+/** The log offsets in the items of a record. */
+export function* offsetsIn(record: Uint8Array): Generator<number> {
+  const view = new DataView(record.buffer, record.byteOffset, record.length)
+  for (let at = 0; at + ITEM_BYTES <= record.length; at += ITEM_BYTES + view.getUint32(at + ITEM_BYTES - 4))
+    yield view.getFloat64(at + ID_BYTES)
+}
+
 export class SessionTable {
   /** A session without an entry has no record after this offset. Before it, nothing is known. */
   completeFrom: number = Number.POSITIVE_INFINITY

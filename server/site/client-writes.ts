@@ -1,16 +1,28 @@
 /**
  * Turns a part of the log into commands that a client may send. Messages and our own records are left out.
  * Indexes, users and settings, which the log has as metadata, become the commands that make them.
+ * A batch of a proxy (engine/proxied/batch.ts) becomes one transaction for each of its clients.
  */
+import { digits } from '../../shared/bytes/integer.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { encodeRequest, type Words } from '../../shared/resp/request.ts'
 import { type Change, readRequest } from '../engine/metadata/format.ts'
-import { controlKind } from '../log/control-records.ts'
+import { controlBody, controlKind } from '../log/control-records.ts'
 import { unwrapOptional } from '../log/optional-commands.ts'
+import { offsetsIn } from '../log/session-table.ts'
 import { partsOf, pathOf } from '../search/stored.ts'
 import { parseEntry } from '../shared-config/entry.ts'
 
 const NO_WRITES = ['PING', 'REPLCONF', 'PUBLISH', 'SPUBLISH']
+/** A larger transaction is written as it comes, and stays whole. */
+const HELD_BYTES_MAX = 4 << 20
+
+interface Write {
+  readonly db: number
+  readonly bytes: Uint8Array
+  /** In the log. */
+  readonly end: number
+}
 
 export class ClientWrites {
   /** Selected in the log; -1 while that is unknown. */
@@ -20,26 +32,34 @@ export class ClientWrites {
   private readonly write: (bytes: Uint8Array) => void
   private readonly chunkLists = new Set<string>()
   private writtenDb = -1
-  /** Writes of the open transaction, or -1. The first one waits, because alone it needs no MULTI. */
-  private queued = -1
-  private first: Uint8Array | null = null
+  /** In the log: the end of the last request, and that of the open transaction's MULTI or -1. */
+  private offset: number
+  private begunAt = -1
+  private readonly held: Write[] = []
+  /** A MULTI is written, and its EXEC is not. */
+  private isOpen = false
   /** The transaction repeats all metadata (metadata-repair.ts). */
   private isRestating = false
 
-  constructor(write: (bytes: Uint8Array) => void) {
+  constructor(offset: number, write: (bytes: Uint8Array) => void) {
+    this.offset = offset
     this.write = write
   }
 
   /** Takes the log's next request. If that is a write, returns it for `add`. */
   read(request: Args): Words | null {
+    this.offset += sizeOf(request)
+    // The record ends the batch, and says where each client's part of it has ended.
+    if (controlKind(request) === 'proxy')
+      for (const offset of offsetsIn(controlBody(request, 'proxy'))) this.writeUpTo(offset)
     if (controlKind(request) === 'metadata') {
       const change = readRequest(request)!
-      this.isRestating ||= change.does === 'CLEAR' && this.queued >= 0
+      this.isRestating ||= change.does === 'CLEAR' && this.begunAt >= 0
       return this.isRestating ? null : commandFor(change)
     }
     const args = unwrapOptional(request)
     if (args.is(0, 'SELECT')) this.db = args.integer(1)
-    else if (args.is(0, 'MULTI')) this.queued = 0
+    else if (args.is(0, 'MULTI')) this.begunAt = this.offset
     else if (args.is(0, 'EXEC')) this.endTransaction()
     else if (!NO_WRITES.some(name => args.is(0, name))) {
       if (args.is(0, 'RESTORE-CHUNK') && args.is(2, '0')) this.chunkLists.add(args.text(1))
@@ -51,25 +71,39 @@ export class ClientWrites {
 
   /** `db` must be known. */
   add(words: Words): void {
-    if (this.first !== null) this.write(encodeRequest(['MULTI']))
-    this.writeFirst()
-    if (this.writtenDb !== this.db) this.write(encodeRequest(['SELECT', String(this.db)]))
-    this.writtenDb = this.db
-    if (this.queued >= 0 && ++this.queued === 1) this.first = encodeRequest(words)
-    else this.write(encodeRequest(words))
+    const { begunAt, db, held, offset } = this
+    held.push({ db, bytes: encodeRequest(words), end: offset })
+    if (begunAt < 0) this.writeUpTo(offset)
+    else if (offset - begunAt > HELD_BYTES_MAX) this.writeHeld(held.length, true)
   }
 
-  private writeFirst(): void {
-    if (this.first !== null) this.write(this.first)
-    this.first = null
+  /** As one transaction. A single write needs no MULTI. */
+  private writeUpTo(offset: number): void {
+    const count = this.held.findLastIndex(({ end }) => end <= offset) + 1
+    this.writeHeld(count, count > 1)
+    if (this.isOpen) this.write(encodeRequest(['EXEC']))
+    this.isOpen = false
+  }
+
+  private writeHeld(count: number, opens: boolean): void {
+    for (const { db, bytes } of this.held.splice(0, count)) {
+      if (this.writtenDb !== db) this.write(encodeRequest(['SELECT', String(db)]))
+      if (opens && !this.isOpen) this.write(encodeRequest(['MULTI']))
+      this.writtenDb = db
+      this.isOpen ||= opens
+      this.write(bytes)
+    }
   }
 
   private endTransaction(): void {
-    this.writeFirst()
-    if (this.queued > 1) this.write(encodeRequest(['EXEC']))
-    this.queued = -1
+    this.writeUpTo(this.offset)
+    this.begunAt = -1
     this.isRestating = false
   }
+}
+
+function sizeOf({ argc, len }: Args): number {
+  return len.subarray(0, argc).reduce((sum, length) => sum + digits(length) + length + 5, digits(argc) + 3)
 }
 
 /** Without the options that only a log may have. */

@@ -86,7 +86,7 @@ class LostTail {
   /** @throws Unreadable */
   private *keepCommands(): Task<Result> {
     if (this.fork < 0) throw new Unreadable()
-    const writes = new ClientWrites(bytes => this.write(bytes))
+    const writes = new ClientWrites(this.fork, bytes => this.write(bytes))
     const parser = new RequestParser()
     const piece = viewedBuffer(PIECE)
     for (let at = this.fork; at < this.end && !this.file?.error; ) {

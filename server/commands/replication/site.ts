@@ -46,16 +46,17 @@ export const site = command<NodeContext>({
     command<NodeContext>({
       ...KIND,
       name: 'CHANGED',
-      arity: -3,
+      arity: -4,
       summary: 'Tells for each key whether it may have changed since the forced promotion of that epoch.',
       complexity: 'O(N) for N keys',
-      syntax: 'epoch:integer [name...]',
+      syntax: 'epoch:integer offset:integer [name...]',
       flags: ['admin', 'noscript'],
       run({ db, reply, server: { sincePromotion } }, args) {
-        if (Number.isNaN(args.integer(2))) return reply.error(errors.notInteger)
-        if (args.integer(2) !== sincePromotion.epoch) return reply.error(NO_RECORD)
-        reply.array(args.argc - 3)
-        for (let i = 3; i < args.argc; i++) {
+        const [epoch, fork] = [args.integer(2), args.integer(3)]
+        if (Number.isNaN(epoch + fork)) return reply.error(errors.notInteger)
+        if (!sincePromotion.knows(epoch, fork)) return reply.error(NO_RECORD)
+        reply.array(args.argc - 4)
+        for (let i = 4; i < args.argc; i++) {
           const isChanged = sincePromotion.mayHaveChanged(db.index, args.buf, args.off[i]!, args.len[i]!)
           reply.integer(Number(isChanged || db.presence(args.view(i)) === 'expired'))
         }

@@ -186,3 +186,26 @@ test("a standby's proxy is not ready while the active site has no primary for lo
   west.order('PROMOTE')
   west.until(() => proxy.node.unreadiness === null)
 })
+
+test("lost writes of different clients are apart in the file, and each client's transaction is whole", () => {
+  const { east, sever, west, world } = watched()
+  const { leader } = east
+  const clients = [1, 2, 3, 4].map(() => east.connect('SET k 1'))
+  world.run(100)
+  sever(east.hosts, west.hosts)
+  const script = `EVAL redis.call('INCR','a')redis.call('INCR','b') 0`
+  for (const line of ['MULTI', 'INCR e', 'INCR f']) clients[3].ask(line)
+  for (const [at, line] of [script, 'INCR c', 'INCR d', 'EXEC'].entries()) clients[at].send(line)
+  world.run(100)
+  west.order('PROMOTE')
+  west.until(() => west.leader !== undefined)
+  world.network.heal()
+  const path = () => /site_lost_writes:\/(\S+)/.exec(east.ask(leader, 'INFO replication'))?.[1]
+  east.until(() => path() !== undefined)
+  const text = leader.disk
+    .text(path())
+    .replace(/[$*]\d+\r\n|INCR\r\n|\r/g, '')
+    .replaceAll('\n', ' ')
+  expect(text).toContain('MULTI a b EXEC')
+  expect(text.replace(/MULTI (a b|e f) EXEC/g, '')).not.toMatch(/MULTI| e f/)
+})

@@ -12,7 +12,7 @@ function asValue(reply) {
 }
 
 /** West is promoted without the `lost` requests, and then gets the `later` ones. A number is a pause. */
-function forked({ shared = [], lost, later = [] }) {
+function forked({ shared = [], lost, later = [], meanwhile = _ => {} }) {
   const it = Pair.joined()
   const send = (server, lines) => {
     const client = it.connect(server)
@@ -26,7 +26,9 @@ function forked({ shared = [], lost, later = [] }) {
   it.order(it.west[0], 'PROMOTE')
   send(it.primary(it.west), later)
   it.world.network.heal()
-  it.eventually(() => it.roles(it.east) === 'deposed' && it.site(it.east[0], 'lost_writes'))
+  meanwhile(it)
+  it.eventually(() => it.site(it.east[0], 'lost_writes'))
+  it.world.run(500)
   const bytes = Buffer.from(it.east[0].disk.text(it.site(it.east[0], 'lost_writes').slice(1)), 'latin1')
   const file = { size: bytes.length, read: (at, length = bytes.length) => bytes.subarray(at, at + length) }
   const ports = toolPorts(it.world, () => undefined)
@@ -162,4 +164,22 @@ test('the changes are known after restarts, rewrites and a switch back, but not 
   it.eventually(() => it.roles(it.east) === 'deposed')
   await expect(replay()).rejects.toThrow('cannot tell which keys have changed')
   expect(await replay({ overwrite: ['m'] })).toMatchObject({ applied: 1, held: 2 })
+})
+
+test('the writes of a server that has missed two promotions are not judged by the second', async () => {
+  const meanwhile = (it: Pair) => {
+    const [late, ...others] = it.east
+    late.kill()
+    it.eventually(() => it.roles(others) === 'deposed')
+    for (const each of others) it.insist(each, 'SITE REJOIN')
+    it.untilFollowing(others)
+    it.order(it.primary(), 'SWITCH')
+    it.untilFollowing(it.west)
+    it.order(it.west[0], 'PROMOTE')
+    it.primary(it.west)
+    late.boot()
+    it.world.run(2000)
+  }
+  const { replay } = forked({ lost: ['SET lock old', 1500], later: ['SET lock live'], meanwhile })
+  await expect(replay()).rejects.toThrow('cannot tell which keys have changed')
 })
