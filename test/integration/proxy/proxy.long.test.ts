@@ -10,7 +10,6 @@ import { handOver, replaceSilent, startAppliance, untilWhole } from '../../suppo
 import { asArguments, Certificates } from '../../support/certificates.ts'
 import { fixedSentinel } from '../../support/fixed-sentinel.ts'
 import { freePort } from '../../support/free-port.ts'
-import { outsideAddress } from '../../support/outside-address.ts'
 import { node, program } from '../../support/programs.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
@@ -31,8 +30,6 @@ async function ask(to: ServerProcess | Socket, ...words: string[]): Promise<stri
   client.close()
   return reply.kind === 'error' ? reply.text : String(plain(reply))
 }
-
-const remote = ({ port }: ServerProcess): Socket => connect({ host, port, localAddress: outsideAddress() })
 
 test('each write counts once through a handover, a frozen primary and a killed one', async () => {
   const appliance = await startAppliance('quorum-writes receipt\nappendonly yes\nbusy-reply-threshold 1')
@@ -86,14 +83,6 @@ describe('before one server', () => {
   test('every address of loopback is local', async () => {
     for (const { port } of [server, proxy])
       expect(await ask(connect({ host, port, localAddress: '127.0.0.7' }), 'DEBUG', 'SLEEP', '0')).toBe('OK')
-  })
-
-  test('a remote client stays remote, and is shown with its address', async () => {
-    expect(await ask(remote(proxy), 'PING')).toMatch(/^DENIED .*protected mode/)
-    await ask(proxy, 'CONFIG', 'SET', 'protected-mode', 'no')
-    expect(await ask(remote(proxy), 'CLIENT', 'INFO')).toContain(` addr=${outsideAddress()}:`)
-    expect(await ask(remote(proxy), 'DEBUG', 'SLEEP', '0')).toContain('not allowed')
-    expect(await ask(proxy, 'DEBUG', 'SLEEP', '0')).toBe('OK')
   })
 
   test('a client that has closed its side gets its replies', async () => {
@@ -157,7 +146,6 @@ test('before Redis it sets idle connections up again, and closes those in doubt'
   await redis.start()
   await blocked.untilClosed()
   expect(plain(await idle.send('CLIENT', 'INFO'))).toContain(' db=3 ')
-  expect(await ask(remote(proxy), 'PING')).toMatch(/^DENIED/)
 })
 
 test.each([

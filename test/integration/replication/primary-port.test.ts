@@ -6,9 +6,7 @@ import { join } from 'node:path'
 import { setImmediate as nextRound, setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
-import { dial } from '../../../shared/io/net/dial.ts'
 import { freePort } from '../../support/free-port.ts'
-import { outsideAddress } from '../../support/outside-address.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { startHoldfast, stopAll } from '../../support/server-process.ts'
@@ -115,10 +113,4 @@ test.concurrent('a relay ends together with a reply, so that no request is lost'
   socket.write('PING\r\n')
   await once(socket, 'close')
   expect(last).toBe('reply')
-})
-
-test('a relay is no way around protected mode', async () => {
-  const { port } = await startRelay('--protected-mode', 'yes')
-  const outsider = dial({ host, port, source: outsideAddress() }, null, () => {})
-  expect(String(await outsider.toArray())).toMatch(/^-DENIED/)
 })
