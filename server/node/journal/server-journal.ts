@@ -39,11 +39,13 @@ export function attachJournal(node: Node, ports: JournalPorts): void {
   server.journal = new Changes(node, keeper, self)
   ports.timers.every(TICK_MS, () => keeper.tick())
   ports.atExit(() => keeper.finish())
-  let followed = ''
+  const { history, link, wiring } = replication
+  const primary = (): string => (replication.isReplica() ? hostAndPort(link.host, link.port) : '')
+  // The configured role is taken before the journal opens.
+  let followed = primary()
   replication.onRole.push(() => {
-    const { history, link, wiring } = replication
     const from = followed
-    followed = replication.isReplica() ? hostAndPort(link.host, link.port) : ''
+    followed = primary()
     if (from === '' || followed !== '') return
     // A site that takes over records that when it has succeeded.
     if (node.quorum.memberState.site?.role === 'candidate') return
