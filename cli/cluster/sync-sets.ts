@@ -57,8 +57,8 @@ export function lackOfLeader(primary: NodeView): Pending | null {
 }
 
 /**
- * Waits until a shard's sync set has a majority without some nodes. The leader drops members that have left
- * only after a while.
+ * Waits until a shard's primary answers, and its sync set has a majority without some nodes. The leader drops
+ * members that have left only after a while.
  * @param gone as they were before they left; the last is about to leave
  */
 export async function untilSpared(
@@ -69,7 +69,10 @@ export async function untilSpared(
   const ids = gone.map(node => heardFrom(node)?.info.quorum_member_id)
   await cluster.untilView(view => {
     const primary = shardOf(view, primaryId)?.primary
-    if (primary === undefined || !hasQuorumWrites(primary)) return null
+    if (primary === undefined) return null
+    if (heardFrom(primary) === null)
+      return { lacks: `${primary.where} does not answer, so ${gone.at(-1)!.where} may have the last copy` }
+    if (!hasQuorumWrites(primary)) return null
     const { info } = heardFrom(primary)!
     const confirming = linesOf(info, /^quorum_member(\d+)$/).filter(
       ([, { id, state }]) => (state === 'leader' || state === 'online') && !ids.includes(id),

@@ -259,3 +259,17 @@ test('nodes are listed by the names that they announce, and found by either addr
   await it.members('replace', [a, it.start(it.addServer('replica-announce-ip node-4'))])
   expect(c.node.deployment.record!.members.map(({ host }) => host)).toEqual(['node-2', 'node-3', 'node-4'])
 })
+
+test('a replica that is being removed keeps its data if its primary stops answering', async () => {
+  const it = await new Scene('no', [], 1).create()
+  const [primary, ...replicas] = it.servers
+  it.demand(primary, 'SET k 1')
+  it.world.run(1000)
+  it.onRequest = (_, words) => {
+    if (words.includes('RESET') && primary.isReady) primary.kill()
+  }
+  const removal = useTool(it, cluster => removeNodes(cluster, replicas.map(idOf)))
+  const error = await removal.catch(String)
+  expect(replicas.map(({ node }) => node.server.keyspace.keys()).sort()).toEqual([0, 1])
+  expect(error).toContain('may have the last copy')
+})
