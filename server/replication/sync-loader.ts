@@ -4,7 +4,7 @@
  * lost link destroys nothing. That needs memory for both. `repl-diskless-load` says when the old data is
  * removed from the memory earlier (`former-data.ts`):
  *
- *   disabled, on-empty-db   when both together exceed maxmemory
+ *   disabled, on-empty-db   when both together exceed maxmemory; without files, only if memory is short
  *   flush-before-load       when the payload begins
  *   swapdb                  never
  */
@@ -114,7 +114,16 @@ export class SyncLoader {
     const { arena } = this.server.keyspace
     // A piece of the payload can become much larger when it is unpacked.
     if (arena.crowded && !arena.fits(1, 0, arena.reserve)) return false
-    return maxmemoryBytes === 0 || this.server.usedMemory() <= maxmemoryBytes
+    return maxmemoryBytes === 0 || this.server.usedMemory() <= maxmemoryBytes || this.mayExceedLimit()
+  }
+
+  /** Without files, the memory has the only copy. Half stays free for other replicas that do the same. */
+  private mayExceedLimit(): boolean {
+    const { server } = this
+    if (server.store.bool('appendonly') || server.settings.savePoints.length > 0) return false
+    const memory = server.parts.world.process().resources?.memory
+    // The measurement may be older than the sync.
+    return memory !== undefined && memory.used + server.usedMemory() <= memory.limit / 2
   }
 
   private flush(): boolean {

@@ -50,8 +50,8 @@ export class Metadata {
   host!: MetadataHost
   /** The memory that the entries count for. */
   bytes = 0
-  /** While files are loaded that end with the present entries: no change has an effect. */
-  isFrozen = false
+  /** While files are loaded that end with the present entries: the kinds on which no change has an effect. */
+  isFrozen: ((kind: string) => boolean) | null = null
   private readonly groups = new Map<string, Group>()
   private readonly listeners = new Map<string, Listener[]>()
   private knownDigest: string | null = null
@@ -160,9 +160,9 @@ export class Metadata {
   }
 
   private change(changes: readonly Change[]): void {
-    if (this.isFrozen) return
     const touched = new Map<string, Set<string>>()
     const put = (kind: string, name: string, entry: Entry | undefined): void => {
+      if (this.isFrozen?.(kind)) return
       touched.set(kind, (touched.get(kind) ?? new Set<string>()).add(name))
       this.put(kind, name, entry)
     }

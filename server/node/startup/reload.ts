@@ -12,6 +12,7 @@ import { compareFile, WRONG_SUM } from '../../persistence/files/compare-file.ts'
 import { emptyData } from '../../persistence/replace-data.ts'
 import type { OwnFiles, Reloaded } from '../../replication/wiring.ts'
 import { runTask, type Task } from '../../scheduler/task.ts'
+import { SEARCH_KINDS } from '../../search/stored.ts'
 import { feedFile, openToRead } from './feed-file.ts'
 import { type ReadContext, secondsSince } from './load-context.ts'
 
@@ -93,12 +94,13 @@ export class Reload implements OwnFiles {
     const startedAt = turns.clock.wallMs()
     logger.notice('The full sync has failed, so the former data is loaded again.')
     // A replay must neither bring an old password back for a moment, nor tell subscribers of old writes.
-    metadata.isFrozen = true
+    // Redis logs FT.CREATE and the like, which fail on later definitions. A cluster would spread old ones.
+    metadata.isFrozen = kind => server.inCluster || !SEARCH_KINDS.some(each => each === kind)
     events.conceals = () => true
     let outcome: Reloaded | null = null
     while (outcome === null) outcome = yield* this.attempt()
     turns.begin()
-    metadata.isFrozen = false
+    metadata.isFrozen = null
     events.conceals = conceals
     persistence.load = null
     server.dirty = dirty

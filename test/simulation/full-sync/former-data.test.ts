@@ -1,9 +1,13 @@
 /* A full sync needs the memory of the old data, and then does not come to its end. */
 import { describe, expect, test } from 'vitest'
+import { allCommands } from '../../../server/commands/all.ts'
+import { encodeRequest } from '../../../shared/resp/request.ts'
+import { RequestParser } from '../../../shared/resp/request-parser.ts'
 import { CopyChecker } from '../checkers/copies.ts'
 import { Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
 import { Pair } from '../standby/pair.ts'
+import { PROCESS } from '../world/host.ts'
 import { digestOf, isBack, resync } from './helpers.ts'
 
 const KEYS = 20
@@ -116,6 +120,43 @@ test('the load brings back no old password, and tells subscribers nothing', () =
   primary.kill()
   expectKept()
   expect(client.ask('PING')).toMatch(/^\*2\r\n\$4\r\npong/)
+})
+
+test('the load takes a log that defines indexes by commands, as that of Redis does', () => {
+  const it = trio()
+  for (const each of it.servers.slice(1)) {
+    each.commands = allCommands
+    it.restart(each)
+  }
+  it.world.run(1500)
+  const { server, turns } = it.servers[0].node
+  const [parser, bytes] = [new RequestParser(), encodeRequest('FT.CREATE books SCHEMA t TEXT'.split(' '))]
+  parser.feed(bytes, bytes.length)
+  parser.next()
+  turns.during(() => server.metadata.host.log(parser.args))
+  const { primary, replicas, expectKept } = syncing(it)
+  primary.kill()
+  expectKept()
+  it.demand(replicas[0], 'REPLICAOF NO ONE')
+  expect(it.ask(replicas[0], 'FT._LIST')).toContain('books')
+})
+
+test('a replica without files keeps its keys in memory, unless the machine is short of that', () => {
+  const it = trio('appendonly no', 'save ""', 'repl-diskless-sync-delay 1')
+  const [primary, roomy, tight] = it.servers
+  fill(it, primary, [roomy, tight])
+  for (const each of [roomy, tight]) {
+    const memory = { limit: 2 ** 30, used: (each === roomy ? 0.1 : 0.9) * 2 ** 30 }
+    const resources = { disk: null, backupDisk: null, cpu: null, memory }
+    each.node.server.parts.world.process = () => ({ ...PROCESS, resources })
+  }
+  const before = stateOf(roomy)
+  refuseToContinue(primary, [roomy, tight])
+  it.world.runUntil(() => hasFlushed(tight) && roomy.node.replication.link.progress.read > 100_000)
+  primary.kill()
+  it.reset(primary)
+  it.world.run(1000)
+  expect(stateOf(roomy)).toEqual(before)
 })
 
 test('a replica that ignores its full disk does not wait for that after a failed sync', () => {
