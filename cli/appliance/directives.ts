@@ -1,7 +1,8 @@
 /* `holdfast up --set` and `--maxmemory`: directives for all servers, which stay in their files. */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, statfsSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { FREE_SHARE } from '../../server/backup/reach.ts'
 import { StoreError } from '../../server/backup/store.ts'
 import { AUTO } from '../../server/config/directives/backup.ts'
 import { directiveName, SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
@@ -43,6 +44,7 @@ const HISTORY: readonly Line[] = [
 ]
 /** What releases up to 0.5.0 wrote in place of `auto`. */
 const FORMER_LIMITS = { 'backup-retention': '1d', 'backup-max-size': '1gb' }
+const FORMER_BYTES = 2 ** 30
 
 const RESERVED: readonly [topics: RegExp, why: string][] = [
   [/^(port|tls-port|control-port|cluster-port)$/, 'use --port or --bus-port'],
@@ -147,7 +149,7 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
     mkdirSync(history, { recursive: true, mode: PRIVATE })
     for (const node of servers) writeLines(node, HISTORY)
   }
-  for (const node of servers) renewLimits(node, earlier)
+  if (hasRoomForMore(history, plan.shards || 1)) for (const node of servers) renewLimits(node, earlier)
   const isLikeNew = sibling === undefined || new Setup().with(new Access(sibling).lines).text('save') === ''
   for (const node of servers)
     if (fresh.includes(node) && isLikeNew && needsNoSaves([...inherited, ...lines]))
@@ -166,6 +168,16 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
     `${[...new Set([...earlier, ...lines.map(topicOf)])].join('\n')}\n`,
     'latin1',
   )
+}
+
+/** On a fuller disk `auto` is the lower limit, and an upgrade must not delete backups. */
+function hasRoomForMore(history: string, shards: number): boolean {
+  try {
+    const { bavail, frsize } = statfsSync(history)
+    return FREE_SHARE * bavail * frsize >= shards * FORMER_BYTES
+  } catch {
+    return false
+  }
 }
 
 /** @param chosen the topics that flags have set */

@@ -5,7 +5,7 @@ import type { Server } from '../engine/server.ts'
 import { HOUR_MS } from './layout.ts'
 
 /** What is free shrinks as the history grows, so that settles at a fifth of the room that it has found. */
-const FREE_SHARE = 1 / 4
+export const FREE_SHARE: number = 1 / 4
 
 /** `backup-max-size` in bytes, for one of so many shards; 0 for no limit. */
 export function sizeLimit({ parts, store }: Server, shards: number): number {

@@ -1,11 +1,12 @@
 /* What `holdfast up` writes for `--set`, and which directories get `shared-config`. */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { accessOf } from '../../../cli/appliance/access.ts'
 import { applyDirectives, givenDirectives } from '../../../cli/appliance/directives.ts'
 import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
+import { writeLines } from '../../../cli/appliance/edit-config.ts'
 import { layout } from '../../../cli/appliance/layout.ts'
 import { arrangeNodeUser } from '../../../cli/appliance/passwords.ts'
 import { USUAL } from '../../../cli/appliance/wording.ts'
@@ -42,4 +43,19 @@ test.each([
       '1gb',
     ])
   expect(new Set(all.map(each => each.value('masterauth') || each.value('sentinel auth-pass'))).size).toBe(1)
+})
+
+// The real disk is large or small by the number of shards that share it.
+test.each([
+  [2 ** -20, 'auto'],
+  [2 ** 30, '1gb'],
+])('an upgrade replaces the former size of the backups only by a larger one: %d shards', (shards, size) => {
+  const plan = layout(USUAL, mkdtempSync(join(tmpdir(), 'holdfast-directives-')))
+  onTestFinished(() => rmSync(plan.dataDirectory, { recursive: true }))
+  writeFirstConfigs(plan)
+  mkdirSync(join(plan.dataDirectory, 'backups'))
+  const former = { 'backup-to': '../backups', 'backup-retention': '1d', 'backup-max-size': '1gb' }
+  writeLines(plan.nodes[0], Object.entries(former))
+  applyDirectives({ ...plan, shards }, [], [])
+  expect(accessOf(plan.nodes)[0].value('backup-max-size')).toBe(size)
 })
