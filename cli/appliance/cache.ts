@@ -2,16 +2,18 @@
  * `holdfast up --cache`. The folder `cache` of the data directory has spare copies of the files that
  * say who a node is. With those, a node whose directory is lost starts again by itself.
  */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { utf8 } from '../../shared/config/split-args.ts'
 import { existsChecked } from '../../shared/io/disk/checked-files.ts'
 import { writeFileNow } from '../../shared/io/disk/small-files.ts'
 import { cacheConflict } from '../cache.ts'
 import { Mistake } from '../mistake.ts'
 import { Setup } from '../tools/settings/setup.ts'
-import { Access } from './access.ts'
+import { Access, accessOf } from './access.ts'
 import { holdsAppliance, keptLayout } from './directory.ts'
 import { PRIVATE, replace } from './edit-config.ts'
+import { keptPartner } from './identity.ts'
 import { BACKUPS, type Layout, type Node } from './layout.ts'
 import type { StandbyFlags } from './standby.ts'
 import { commandFor, type Settings, type Words } from './wording.ts'
@@ -23,15 +25,43 @@ function setupsIn({ nodes }: Layout): Setup[] {
   return servers.map(node => new Setup().with(new Access(node).lines))
 }
 
-export function holdsCache(plan: Layout): boolean {
-  return setupsIn(plan).some(setup => setup.text('cache-mode') === 'yes')
+/** One such server is enough, because its data may count. A file that has been emptied says nothing. */
+function holdsStore({ nodes }: Layout): boolean {
+  return accessOf(nodes.filter(({ kind }) => kind === 'server')).some(
+    ({ lines }) => lines.length > 0 && !isOfCache(new Setup().with(lines)),
+  )
 }
 
-/** Whether the servers start empty by their configuration, so that no wait would bring any data back. */
-export function keepsNoFiles(plan: Layout): boolean {
+function isOfCache(setup: Setup): boolean {
+  return setup.text('cache-mode') === 'yes'
+}
+
+export function holdsCache(plan: Layout): boolean {
+  return setupsIn(plan).some(isOfCache) && !holdsStore(plan)
+}
+
+function keepsNoFiles(plan: Layout): boolean {
   // An included file may say otherwise.
   if (plan.nodes.some(node => new Access(node).value('include') !== '')) return false
   return setupsIn(plan).every(setup => !setup.keepsFiles)
+}
+
+/** Whether the servers of a store start empty, so that no wait would bring any data back. Says why. */
+export function storeStartsEmpty(plan: Layout, tell: (line: string) => void): boolean {
+  // A second site may still have the data.
+  if (!keepsNoFiles(plan) || keptPartner(plan.nodes) !== null) return false
+  // SAVE writes one whatever the configuration says, and going back to it is a loss to ask about.
+  const snapshots = plan.nodes.map(snapshotOf).filter(existsSync)
+  for (const path of snapshots)
+    tell(`${path} is loaded, but no save point keeps it up to date. Remove it to start empty.`)
+  if (snapshots.length > 0) return false
+  tell('With appendonly no and save "", the servers keep no keys from one run to the next.')
+  return true
+}
+
+function snapshotOf(node: Node): string {
+  const access = new Access(node)
+  return resolve(node.directory, utf8(access.value('dir')), utf8(access.value('dbfilename') || 'dump.rdb'))
 }
 
 /**
@@ -87,7 +117,16 @@ export class Spares {
     }
   }
 
-  /** Puts back what is missing. A store has no spares. */
+  /** Before a start. If the files were edited into those of a store, spares would make it a cache again. */
+  restoreAll(plan: Layout): void {
+    const isStore = holdsStore(plan)
+    for (const node of plan.nodes) {
+      if (!isStore) this.restore(node)
+      else for (const [, spare] of this.pathsOf(node)) if (existsSync(spare)) rmSync(spare)
+    }
+  }
+
+  /** Puts back what is missing. */
   restore(node: Node): void {
     for (const [original, spare] of this.pathsOf(node)) {
       if (!existsSync(spare) || existsChecked(original)) continue

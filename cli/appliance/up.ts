@@ -14,7 +14,7 @@ import { attempt } from '../tools/failure.ts'
 import { count, print, warn } from '../tools/output.ts'
 import { Access, type Line } from './access.ts'
 import { busyPorts } from './busy-ports.ts'
-import { holdsCache, keepsNoFiles, Spares, wantsCache } from './cache.ts'
+import { holdsCache, Spares, storeStartsEmpty, wantsCache } from './cache.ts'
 import { applyDirectives, type DirectiveFlags, givenDirectives, statementsOf } from './directives.ts'
 import {
   becomeSupervisor,
@@ -33,7 +33,7 @@ import {
   supervisorPid,
   writeFirstConfigs,
 } from './directory.ts'
-import { applyIdentity, keptPartner } from './identity.ts'
+import { applyIdentity } from './identity.ts'
 import { LastFlags } from './last-flags.ts'
 import { busSetting, host, type Layout, layout, masterName, mostShards, portProblem } from './layout.ts'
 import {
@@ -70,7 +70,7 @@ interface Given extends LoginFlags, DirectiveFlags, StandbyFlags {
 export async function up(given: Given, words: Words): Promise<void> {
   const dataDirectory = resolveDirectory(given.data, words)
   restoreConfigs(dataDirectory, print)
-  for (const node of keptLayout(dataDirectory).nodes) new Spares(dataDirectory).restore(node)
+  new Spares(dataDirectory).restoreAll(keptLayout(dataDirectory))
   const settings = settingsOf(given, dataDirectory, words)
   aimHintsAt({ data: given.data, flags: [] })
   const cache = wantsCache(given, dataDirectory, settings, words)
@@ -114,10 +114,7 @@ export async function up(given: Given, words: Words): Promise<void> {
     plan.shards > 0 ? `${count(plan.shards, 'shard')} of three servers` : 'three servers and three sentinels'
   console.log(`Starting ${what} ...`)
   const quorumWrites = last.repeats('quorum-writes') ? undefined : given.quorumWrites
-  // A second site may still have the data.
-  const startsEmpty = cache || (keepsNoFiles(plan) && keptPartner(plan.nodes) === null)
-  if (startsEmpty && !cache)
-    print('With appendonly no and save "", the servers keep no keys from one run to the next.')
+  const startsEmpty = cache || storeStartsEmpty(plan, print)
   const failure = await attempt(
     startInMode(supervisor, { ...given, quorumWrites, startsEmpty }, settings, words),
   )
