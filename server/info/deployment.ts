@@ -1,11 +1,15 @@
 /** The fields of INFO replication that a server with a `deployment-id` or a journal has. */
-import { field, type InfoField } from '../../shared/info/field.ts'
+import { field, gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
 import type { Subject } from './subject.ts'
 
 export const DEPLOYMENT: readonly InfoField<Subject>[] = [
   field('deployment_id', s => s.context.node.deployment.id || null),
   field('deployment_state', s => s.context.node.deployment.state),
   field('deployment_cache', s => (s.server.store.bool('cache-mode') ? 1 : null)),
+  metricOnly(
+    s => s.server.store.bool('cache-mode'),
+    gauge('holdfast_cache_mode', '1 on a server of a cache.'),
+  ),
   field('deployment_member_id', ({ context: { node } }) =>
     node.deployment.id ? node.quorum.memberId : null,
   ),

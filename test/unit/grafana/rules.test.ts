@@ -134,9 +134,14 @@ test('alerts fire, and are silent, as their cases say', () => {
     input_series: inputs('x', series),
     alert_rule_test: [{ ...firing('HoldfastAbsent', absent!, 'x'), ...(fires ? {} : { exp_alerts: [] }) }],
   })
+  const unsavedCache = {
+    ...ours,
+    ...alertCases.HoldfastSaveOverdue.series,
+    'holdfast_cache_mode{@}': flat(1),
+  }
   const together = {
     interval: '15s',
-    input_series: cases.flatMap(inputsOf),
+    input_series: [...cases.flatMap(inputsOf), ...inputs('quiet-cache', unsavedCache)],
     alert_rule_test: cases.map(([name, given]) => firing(name, given, name)),
   }
   expectToPass([together, absence(true, absent!.series), absence(false, absent!.quiet)])
