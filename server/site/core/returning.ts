@@ -43,9 +43,12 @@ export function hasCertainty(facts: Facts, { isOver, isRefused }: Asking): boole
 }
 
 /** The record is about a deployment that had our ID, and has lost its disks. We were founded after that. */
-export function isOfPredecessor({ logged, self, set, site, state }: Facts, record: SiteRecord): boolean {
-  if (state !== undefined || set === null || set.origin === record.charter.origin) return false
-  const isOurLog = logged?.id === record.id && logged.charter.origin === set.origin
+export function isOfPredecessor(facts: Facts, record: SiteRecord): boolean {
+  const { deployment, logged, self, set, site, state } = facts
+  // A founder has the new record of the members a moment before it has the sync set.
+  const isFounder = logged === null && isAmong(deployment?.members ?? [], self)
+  if (state !== undefined || (set === null ? !isFounder : set.origin === record.charter.origin)) return false
+  const isOurLog = logged?.id === record.id && logged.charter.origin === set?.origin
   const isListed = isAmong(recordOfSite(record, site)?.members ?? [], self)
   return !isListed && !(isOurLog && supersedes(record, logged))
 }

@@ -113,4 +113,5 @@ export const rules: Rule[] = [
     '? latestOf(this.observer) :',
     '? null :',
   ]),
+  ofReturns('A greeting does not break up a founding', /the founder/, [RETURNING, '!isFounder', 'true']),
 ]

@@ -130,3 +130,18 @@ test('A replica that is not listed yet hears of a switch', () => {
   it.world.run(2500)
   expect(it.roles([newcomer]), 'the roles').toBe('standby')
 })
+
+test('A greeting does not break up a founding', () => {
+  const it = Pair.joined()
+  const [primary, founder] = it.east
+  const greeting = JSON.stringify(it.west[0].node.pairing.site.greeting())
+  for (const each of it.servers) each.kill()
+  it.restartEmpty(...it.east)
+  it.connect(primary).send(it.founding('east', it.east))
+  it.world.runUntil(() => founder.node.deployment.record !== null)
+  const site = founder.node.pairing.open()
+  site.greetings.hear(greeting)
+  site.review()
+  it.world.run(1000)
+  expect(founder.node.quorum.state, 'the founder').toBe('follower')
+})
