@@ -90,6 +90,10 @@ export class Budget {
     return this.limit - output + slowest
   }
 
+  get hasPlenty(): boolean {
+    return this.server.buffers.output < this.limit / 2
+  }
+
   /** The output that one client may have when its next request runs. Each takes a part of what is left. */
   get window(): number {
     return Math.max(SMALL_BYTES, Math.min(WINDOW_MAX, this.left / 64))

@@ -3,7 +3,8 @@
  * has read the earlier replies, and if it is large, in a queue for the room that all share.
  *
  * The connection is not read meanwhile, so its end cannot overtake the request. But a client that reads
- * nothing may want to write its whole pipeline first: that one is read on.
+ * nothing may want to write its whole pipeline first: that one is read on, and runs on while there is
+ * plenty of room.
  */
 import { type Client, clientState, MUTED, pauseReason } from '../../../shared/client/client.ts'
 import { isPeer } from '../../../shared/client/peers.ts'
@@ -39,7 +40,7 @@ export class Throttle {
   private readonly unwatched: Client[] = []
   private readonly drained: Client[] = []
   private readonly watched = new WeakSet<Client>()
-  /** Those that were read on, until their input has run. */
+  /** Those that were read on, until they have read their output. */
   private readonly writingFirst = new WeakSet<Client>()
   private retried: Request | null = null
   private ticks = 0
@@ -99,14 +100,19 @@ export class Throttle {
     const { budget, retried, server } = this
     if (client.has(master | replica) || server.busy !== null || isPeer(client)) return null
     const output = client.outputBytes() + server.reply.unfinishedBytes
-    const input = client.parser.unparsed()
-    if (input > LONG_PIPELINE_BYTES && input > output && budget.left > 0) return null
-    if (output > budget.window && !client.has(MUTED)) return this.reading
-    if (bytes <= SMALL_BYTES || ((entry.flags & DATA) === 0 && entry.name !== 'exec')) return null
+    if (output > budget.window && !client.has(MUTED)) {
+      if (!this.mayRunAhead(client, output)) return this.reading
+    } else if (bytes <= SMALL_BYTES || ((entry.flags & DATA) === 0 && entry.name !== 'exec')) return null
     if (args === retried?.args && retried.queue !== this.reading) return null
     const queue = bytes > MEDIUM_BYTES ? this.large : this.medium
     const isFirst = queue.size === 0 || queue === retried?.queue
     return isFirst && budget.hasRoom(bytes, this.made) ? null : queue
+  }
+
+  private mayRunAhead(client: Client, output: number): boolean {
+    if (!this.writingFirst.has(client)) return false
+    const input = client.parser.unparsed()
+    return this.budget.hasPlenty || (input > LONG_PIPELINE_BYTES && input > output && this.budget.left > 0)
   }
 
   /** Modulo 2^32. */
@@ -146,9 +152,7 @@ export class Throttle {
       this.retry(client, request.args)
       this.retried = null
     }
-    if (this.requests.has(client)) return
-    this.writingFirst.delete(client)
-    client.pause(pauseReason.throttle, false)
+    if (!this.requests.has(client)) client.pause(pauseReason.throttle, false)
   }
 
   /** After the replies of a turn have left. Nothing reports that there is room again, so it looks often. */
@@ -160,6 +164,7 @@ export class Throttle {
       this.watched.add(client)
       client.transport.drained(() => {
         this.watched.delete(client)
+        if (client.parser.heldBytes() <= LONG_PIPELINE_BYTES) this.writingFirst.delete(client)
         if (this.drained.push(client) === 1) this.waiting.wakeIn(0)
       })
     }
@@ -175,6 +180,7 @@ export class Throttle {
       else if (!isTight) this.drained.push(client)
       else if (this.reading.has(client) && backlogs.get(client)?.stalledMs && client.transport.isBlocked) {
         this.writingFirst.add(client)
+        if (this.budget.hasPlenty) this.drained.push(client)
         client.pause(pauseReason.throttle, false)
       }
     }
