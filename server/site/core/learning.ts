@@ -91,9 +91,11 @@ function isVoteless(facts: Facts, { leader, members }: SyncSet): boolean {
 }
 
 /** On a server that knows no record: a deployment that serves data is not stopped by a mistyped address. */
-export function declines(facts: Facts, { deployment, record }: Greeting): boolean {
+export function declines(facts: Facts, { bid, deployment, record }: Greeting): boolean {
   const { isEmpty, logged, set, site } = facts
   if (record?.standby?.id !== site || set === null || isEmpty) return false
+  // A wiped server may have joined the set of a candidate.
+  if (bid?.record.charter.origin === set.origin) return false
   return isOfPredecessor(facts, record) || (deployment !== site && logged?.id !== record.id)
 }
 

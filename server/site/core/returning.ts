@@ -50,7 +50,7 @@ export function isOfPredecessor(facts: Facts, record: SiteRecord): boolean {
   if (state !== undefined || (set === null ? !isFounder : set.origin === record.charter.origin)) return false
   const isOurLog = logged?.id === record.id && logged.charter.origin === set?.origin
   const isListed = isAmong(recordOfSite(record, site)?.members ?? [], self)
-  return !isListed && !(isOurLog && supersedes(record, logged))
+  return !isListed && !(isOurLog && (record.active.id !== site || supersedes(record, logged)))
 }
 
 /** The latest record of a standby that waits for our predecessor, once most of its voters say so. */

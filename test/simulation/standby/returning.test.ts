@@ -1,5 +1,6 @@
 /* Whoever returns stops no healthy site, and does not serve beside it. Capitals begin a rule's scenario. */
 import { expect, test } from 'vitest'
+import { declines } from '../../../server/site/core/learning.ts'
 import type { Machine } from '../world/machine.ts'
 import { Pair } from './pair.ts'
 
@@ -144,4 +145,15 @@ test('A greeting does not break up a founding', () => {
   site.review()
   it.world.run(1000)
   expect(founder.node.quorum.state, 'the founder').toBe('follower')
+})
+
+test("a server that has joined a candidate's set is no new deployment", () => {
+  const it = Pair.joined()
+  const { site } = it.west[0].node.pairing
+  it.isolate(it.west[0])
+  it.order(it.west[0], 'PROMOTE')
+  const facts = site.facts()
+  const wiped = { ...facts, state: undefined, self: { ...facts.self, id: '0'.repeat(40) } }
+  expect(declines(wiped, site.greeting())).toBe(false)
+  expect(declines(wiped, { ...site.greeting(), bid: undefined })).toBe(true)
 })
