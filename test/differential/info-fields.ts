@@ -48,6 +48,8 @@ export const CONSTANT: Record<string, string> = {
   verify_in_progress: `${HELD}a comparison with replicas`,
   verify_last_time: `${HELD}a comparison with replicas`,
   evicted_clients: `${HELD}connections over maxmemory-clients`,
+  client_buffer_budget: `${HELD}a deployment or a proxy`,
+  throttled_requests: `${HELD}a budget for clients, and much output`,
   io_threaded_accept_processed: THREADS,
   ...(process.env.IO_THREADS
     ? {}
