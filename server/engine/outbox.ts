@@ -88,7 +88,7 @@ export class Outbox implements ReplySink {
     const { buffers, clients } = this.server
     return (
       buffers.isTight &&
-      clients.current?.transport.canShare === true &&
+      clients.current?.transport.share !== undefined &&
       !clients.current.link?.needsWholeReply
     )
   }

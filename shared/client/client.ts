@@ -337,7 +337,7 @@ export class Client {
     this.inserts.push({ at: this.outLength, share })
   }
 
-  /** Its transport must have `canShare`. */
+  /** Its transport must have `share`. */
   sendShare(share: Share): void {
     this.bytesOut += share.bytes.length
     this.transport.share!(share.bytes)

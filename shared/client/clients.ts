@@ -116,7 +116,7 @@ export class Clients {
   /** `queue` for a message with a share. */
   queueShared(client: Client, message: Uint8Array, share: Share): void {
     const isInReply = client === this.suspended || client === this.current || client.has(clientState.replying)
-    if (isInReply || client.has(clientState.closed) || !client.transport.canShare)
+    if (isInReply || client.has(clientState.closed) || !client.transport.share)
       return this.queue(client, message)
     this.queuedBytes += REFERENCE_BYTES
     this.queue(client, message.subarray(0, 1))

@@ -8,9 +8,8 @@ export interface Transport {
    * everything and `buf` now belongs to the transport.
    */
   send(buf: Uint8Array, start: number, end: number): boolean
-  /** Only with `canShare`: sends bytes that will never change, and makes no copy if they have to wait. */
+  /** Sends bytes that will never change, and makes no copy if they have to wait. */
   share?(bytes: Uint8Array): void
-  readonly canShare?: boolean
   /** Bytes sent that the kernel has not accepted yet. */
   pending(): number
   /** Those of them that certainly wait because the peer does not read; all, if this is missing. */

@@ -135,7 +135,7 @@ export class Connection extends HoldingConnection implements Accepted {
     this.write(bytes, 0, bytes.length)
   }
 
-  get canShare(): boolean {
+  protected override get refers(): boolean {
     return this.isPlain
   }
 

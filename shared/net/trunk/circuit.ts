@@ -33,7 +33,6 @@ interface CircuitEvents {
 
 export class Circuit extends HoldingConnection implements Transport {
   readonly id: number
-  readonly canShare = true
   isClosed = false
   protected writable = true
   private readonly trunk: Carrier
@@ -109,6 +108,10 @@ export class Circuit extends HoldingConnection implements Transport {
       at += n
     }
     return at
+  }
+
+  protected override get refers(): boolean {
+    return true
   }
 
   /** Only a share is a long chunk. A short one waits as a copy among its neighbours. */

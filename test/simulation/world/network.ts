@@ -166,7 +166,6 @@ export class Socket extends HoldingConnection implements Accepted {
   /** Sent by a thread that is still working (`Life.work`), so that it is not under way yet. */
   private unsent = ''
   private carrying = false
-  readonly canShare = true
   /** Takes what the peer has posted. */
   onMessage: (message: never) => void = () => {}
   private readonly posted: unknown[] = []
