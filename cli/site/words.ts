@@ -30,4 +30,4 @@ export const STANDING: Readonly<Record<SiteRole, string>> = {
 
 export const WAITING: string =
   'was the active one, and serves when the other says that it was not promoted meanwhile; start the other, ' +
-  'or go on without it by "holdfast site promote --force"'
+  'or, if it is gone or was not promoted, run "holdfast site promote --force"'

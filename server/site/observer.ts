@@ -59,6 +59,8 @@ export class SiteObserver {
     return {
       site: deployment.id,
       deployment: replication.isReplica() || deployment.state === 'confirmed' ? deployment.record : null,
+      isFounder:
+        deployment.record?.version === 1 && deployment.record.members.some(({ id }) => id === memberId),
       self: { id: memberId, host: server.store.text('replica-announce-ip'), port: wiring.ownPort() },
       state: this.state,
       roleMs: now - this.roleAt,

@@ -34,6 +34,8 @@ export class SitePerformer {
       case 'follow':
         observer.followed = action.replid
         return replication.follow(action.address.host, action.address.port)
+      case 'forget':
+        return quorum.handle({ type: 'site', site: undefined })
       case 'stand':
         return quorum.handle({ type: 'stand', ordered: false })
       case 'sync':

@@ -14,7 +14,7 @@ import type { SiteRules } from '../quorum/site-rules.ts'
 import { hasDataFor } from './core/bids.ts'
 import { charterOf, checkInvariants, decide } from './core/decide.ts'
 import type { Facts, Greeting, Lag } from './core/facts.ts'
-import { isActivePrimary, latestOf, partnerIn, primaryOf, rankOf, serversOf } from './core/facts.ts'
+import { isActivePrimary, latestOf, NO_DATA, partnerIn, primaryOf, rankOf, serversOf } from './core/facts.ts'
 import { declines } from './core/learning.ts'
 import type { Outcome } from './core/orders.ts'
 import { type Asking, hasCertainty } from './core/returning.ts'
@@ -294,7 +294,9 @@ export class Site implements SiteRules {
   /** For one who has no login, but knows the random ID of the record; else null. */
   briefGreeting(id: string): Greeting | null {
     if (id !== this.observer.state?.record.id) return null
-    return { ...this.greeting(), isLoading: true, offset: 0, claimsTurn: undefined, lead: undefined }
+    const { bid, deployment, from, record, role } = this.greeting()
+    const blank = { isLoading: true, isSure: false, isLinkUp: false, rank: NO_DATA, offset: 0 }
+    return { bid, deployment, from, record, role, ...blank }
   }
 
   /** What these servers of the standby have last said, where their offsets are those of our log. */

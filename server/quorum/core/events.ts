@@ -79,7 +79,7 @@ export interface Started {
 /** Saves the state of the site. With it the server may leave its set, or take one that nobody has led. */
 export interface SiteChange {
   readonly type: 'site'
-  readonly site: SiteState
+  readonly site: SiteState | undefined
   readonly deployment?: DeploymentRecord | undefined
   readonly leaves?: boolean
   readonly entry?: { readonly set: SyncSet; readonly hasData: boolean; readonly isWhole: boolean } | undefined

@@ -12,7 +12,7 @@ import { type Member, sameAddress } from '../../quorum/sync-set.ts'
 import { betterBid, campaign, enter, forcedHere, hasDataFor, mayEnter, plannedBid } from './bids.ts'
 import { type Action, type Facts, isSameEpoch, latestOf, primaryOf, serversOf } from './facts.ts'
 import { correction, forkOf, isContested, learn, newsOf, roleIn } from './learning.ts'
-import { areMost, orphanedRecord } from './returning.ts'
+import { areMost, isMisledFounder, orphanedRecord } from './returning.ts'
 
 /** After a partition TCP may take long to recover, so a link that is silent for this long is opened again. */
 const STUCK_MS = 5000
@@ -28,6 +28,7 @@ function next(facts: Facts): Action | null {
   const news = newsOf(facts)
   if (news !== undefined) return learn(facts, news)
   if (state === undefined) return succeed(facts)
+  if (isMisledFounder(facts)) return { type: 'forget' }
   if (state.role === 'active') {
     if (state.record.standby === null) return set === null ? follow(facts) : null
     // Sentinels that have heard of the other site's epoch order no election.

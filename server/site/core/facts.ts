@@ -46,6 +46,8 @@ export interface Facts {
   /** `deployment-id`, and that deployment's record; on a primary only once that is confirmed. */
   readonly site: string
   readonly deployment: DeploymentRecord | null
+  /** That record, confirmed or not, is the first of a founding, and lists this server. */
+  readonly isFounder: boolean
   readonly self: Member
   readonly state: SiteState | undefined
   /** For how long it has had its role and its bid. */
@@ -87,6 +89,8 @@ export type Action =
   /** Saves the state; `leave` gives up the sync set with it, and `enter` takes another. */
   | { type: 'note' | 'leave'; state: SiteState }
   | { type: 'enter'; state: SiteState; set: SyncSet; hasData: boolean }
+  /** Drops the state. */
+  | { type: 'forget' }
   | { type: 'log'; record: SiteRecord }
   | { type: 'follow'; address: Address; replid: string }
   /** Writes the log from that offset on to a file; all the data for -1. */

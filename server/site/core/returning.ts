@@ -46,11 +46,19 @@ export function hasCertainty(facts: Facts, { isOver, isRefused }: Asking): boole
 export function isOfPredecessor(facts: Facts, record: SiteRecord): boolean {
   const { deployment, logged, self, set, site, state } = facts
   // A founder has the new record of the members a moment before it has the sync set.
-  const isFounder = logged === null && isAmong(deployment?.members ?? [], self)
+  const isFounder = facts.isFounder || (logged === null && isAmong(deployment?.members ?? [], self))
   if (state !== undefined || (set === null ? !isFounder : set.origin === record.charter.origin)) return false
   const isOurLog = logged?.id === record.id && logged.charter.origin === set?.origin
   const isListed = isAmong(recordOfSite(record, site)?.members ?? [], self)
   return !isListed && !(isOurLog && (record.active.id !== site || supersedes(record, logged)))
+}
+
+/** An old standby has greeted us just before our primary's founding arrived. Its record bars the new set. */
+export function isMisledFounder(facts: Facts): boolean {
+  const { heard, link, set, state } = facts
+  if (state?.role !== 'active' || set !== null || state.left.length > 0) return false
+  if (!facts.isFounder || !link.isUp || heard.some(({ lead }) => lead)) return false
+  return isOfPredecessor({ ...facts, state: undefined }, state.record)
 }
 
 /** The latest record of a standby that waits for our predecessor, once most of its voters say so. */

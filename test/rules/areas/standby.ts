@@ -114,4 +114,9 @@ export const rules: Rule[] = [
     '? null :',
   ]),
   ofReturns('A greeting does not break up a founding', /the founder/, [RETURNING, '!isFounder', 'true']),
+  ofReturns('A founder forgets the record of its predecessor', /the founder/, [
+    RETURNING,
+    '!link.isUp',
+    'true',
+  ]),
 ]

@@ -28,6 +28,7 @@ interface Stage {
 }
 
 const hostsOf = ({ sentinels, servers }: Side) => [...servers, ...sentinels]
+const serves = (server?: Machine) => server?.node.pairing.site.leads && !server.node.pairing.site.hold
 
 export class Absence {
   /** What the healthy site has confirmed while it was watched. */
@@ -127,7 +128,7 @@ export class Absence {
 
   private promote(side: Side): Promise<unknown> {
     const line = `SITE PROMOTE ${Math.max(...side.servers.map(epochOf))}`
-    return this.insist(side, line, ({ node }) => node.pairing.site!.leads && !node.pairing.site!.hold)
+    return this.insist(side, line, serves)
   }
 
   private async change(detaches: boolean): Promise<void> {
@@ -140,7 +141,10 @@ export class Absence {
         server.kill()
         sites.bootIn(server, dice.below(100))
       }
-      await this.promote(home)
+      // A site that was promoted by force must come back by itself.
+      if (this.kind === 'replaced site')
+        await stage.until(() => (serves(leaderOf(home)) ? null : `${home.id} waits`))
+      else await this.promote(home)
     }
     if (detaches)
       await this.insist(home, 'SITE DETACH', ({ node }) => !node.quorum.memberState.site!.record.standby)
@@ -188,8 +192,12 @@ export class Absence {
         demand(isConfirmed, 'stopped', () => `${primary!.host} does not confirm ${probe}`)
         probes.push(probe)
       })
-      if (isAlone && rival !== undefined)
+      if (isAlone && rival !== undefined) {
         ask(rival, isConfirmed => demand(!isConfirmed, 'beside', () => `${rival.host} confirms ${probe} too`))
+        sites.commands(rival, ['LLEN probes'], 1000, ([reply]) =>
+          demand(reply?.[0] !== ':', 'beside', () => `${rival.host} answers a read as a primary`),
+        )
+      }
       await stage.pass(PROBE_MS)
     }
   }

@@ -1,5 +1,6 @@
 /* Whoever returns stops no healthy site, and does not serve beside it. Capitals begin a rule's scenario. */
 import { expect, test } from 'vitest'
+import { logTogether } from '../../../server/catalog/logging.ts'
 import { declines } from '../../../server/site/core/learning.ts'
 import type { Machine } from '../world/machine.ts'
 import { Pair } from './pair.ts'
@@ -156,4 +157,45 @@ test("a server that has joined a candidate's set is no new deployment", () => {
   const wiped = { ...facts, state: undefined, self: { ...facts.self, id: '0'.repeat(40) } }
   expect(declines(wiped, site.greeting())).toBe(false)
   expect(declines(wiped, { ...site.greeting(), bid: undefined })).toBe(true)
+})
+
+/** One replica has taken the old standby's record when the founding reaches it. */
+function foundAfterGreeting(isRestored: boolean): void {
+  const it = Pair.joined()
+  const [primary, founder] = it.east
+  const greeting = it.west[0].node.pairing.site.greeting()
+  for (const each of it.servers) each.kill()
+  it.restartEmpty(...it.east)
+  const { quorum, server } = primary.node
+  if (isRestored)
+    logTogether(quorum, () => server.metadata.set('site', 'record', JSON.stringify(greeting.record)))
+  const client = it.connect(primary)
+  it.world.run(1000)
+  client.send(it.founding('east', it.east))
+  const site = founder.node.pairing.open()
+  site.greetings.hear(JSON.stringify(greeting))
+  site.review()
+  expect(site.status().role).toBe('active')
+  it.world.run(2000)
+  expect(founder.node.quorum.state, 'the founder').toBe('follower')
+  it.demand(primary, 'SET k restored')
+  restart(it, it.west)
+  expect([it.roles(it.east), it.roles(it.west)]).toEqual(['active', 'deposed'])
+}
+
+test('A founder forgets the record of its predecessor', () => foundAfterGreeting(false))
+
+test('it does so also if the restored data has that record', () => foundAfterGreeting(true))
+
+test('without a login SITE tells the record, and does nothing else', () => {
+  const it = Pair.joined()
+  const [primary] = it.east
+  const { record } = primary.node.pairing.site.greeting()
+  it.demand(primary, 'CONFIG SET masterauth new requirepass new')
+  const client = it.connect(primary)
+  const told = JSON.parse(client.ask(`SITE RECORD ${record.id}`).slice(1))
+  expect(told).toMatchObject({ record: { id: record.id }, rank: [0, 0, 0], offset: 0, isSure: false })
+  expect(told.lead).toBeUndefined()
+  for (const rest of ['CHANGED 1 0 k', 'DETACH', 'HELP', 'JOIN {}', 'PROMOTE 1', 'REJOIN', 'SWITCH 1'])
+    expect(client.ask(`SITE ${rest}`), rest).toMatch(/^-NOAUTH/)
 })
