@@ -50,6 +50,7 @@ export class Identity {
   /** What the file says or is to say, before its checksum; null if there is no file. */
   private line: string | null = null
   private hasSaved = false
+  private hasFailed = false
 
   /** Before the server has written any file. */
   constructor(server: Server, files: Files, hostName: string, isCluster: boolean) {
@@ -103,11 +104,14 @@ export class Identity {
   }
 
   private save(line: string): void {
-    if (this.hasSaved && line === this.line) return
+    const isDue = !this.hasSaved || (this.hasFailed && !this.file.isSaving)
+    if (!isDue && line === this.line) return
     this.hasSaved = true
     this.line = line
     this.file.save(failure => {
-      if (failure !== null) this.server.logger.warning(`Backup: can't write ${STATE_FILE}: ${failure}.`)
+      if (failure !== null && !this.hasFailed)
+        this.server.logger.warning(`Backup: can't write ${STATE_FILE}: ${failure}. Trying again.`)
+      this.hasFailed = failure !== null
     })
   }
 }

@@ -25,6 +25,11 @@ export const rules: Rule[] = [
     'this.parts.identity.renew()',
     '',
   ]),
+  mend('backup.state is saved when a full disk has room again', /the damage/, [
+    'server/backup/identity.ts',
+    '!this.file.isSaving',
+    'false',
+  ]),
   mend('a clock that is set back does not make the beginning of a history look damaged', /the damage/, [
     'cli/backups/shard-history.ts',
     'snapshotsWithin(orphan, firsts).length === 0',

@@ -81,6 +81,20 @@ test('a server that gets no backup mark repairs its backup.state', () => {
   expect(parseState(disk.text('backup.state'))).toEqual(before)
 })
 
+test('backup.state is saved when a full disk has room again', () => {
+  const { info, servers, world } = withBackups('', 2)
+  const { disk } = servers[1]
+  for (const server of servers) server.kill()
+  new VirtualMedium(disk).truncate('backup.state', 19)
+  disk.room = 0
+  servers[1].boot()
+  world.run(2500)
+  expect(servers[1].log.filter(line => line.includes("can't write backup.state"))).toHaveLength(1)
+  disk.room = Number.POSITIVE_INFINITY
+  world.run(2500)
+  expect(info(servers[1]), 'the damage').toMatchObject({ damage_found: '1', damage_unrepaired: '0' })
+})
+
 test('a clock that is set back does not make the beginning of a history look damaged', async () => {
   const { churn, history, primary } = withBackups('backup-snapshot-interval 1s', 3)
   churn(4)
