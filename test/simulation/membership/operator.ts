@@ -18,6 +18,8 @@ import { toolPorts } from '../world/tool-ports.ts'
 import type { Errand } from './plan.ts'
 
 const SERVERS_MAX = 9
+/** Half of the difference at which the tool waits. */
+const SKEW_MS = 1000
 
 export class Operator {
   /** What the command that is under way has last said; null if there is none. */
@@ -172,8 +174,15 @@ export class Operator {
         if (error instanceof Mistake) ports.warn((this.work = error.message))
         // Only an event can end the run.
         else return this.deployment.world.time.after(0, () => assert.ifError(error))
+        if (this.work.includes('synchronize the clocks')) this.setClocks()
       }
     }
+  }
+
+  private setClocks(): void {
+    const wrong = this.deployment.servers.filter(({ skewMs }) => Math.abs(skewMs) > SKEW_MS)
+    count(this.tally, 'set-ntp', wrong.length)
+    for (const server of wrong) server.skewMs = 0
   }
 }
 

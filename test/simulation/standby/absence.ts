@@ -98,8 +98,14 @@ export class Absence {
 
   private part(): void {
     const { away, home, stage } = this
-    for (const { host } of [...hostsOf(home), home.proxy])
-      for (const other of [...hostsOf(away), away.proxy]) {
+    // A removed server that still runs passes records on. A restore must work in spite of that.
+    const all = (side: Side) => [
+      ...hostsOf(side),
+      side.proxy,
+      ...(this.kind === 'restored site' ? [] : side.retired),
+    ]
+    for (const { host } of all(home))
+      for (const other of all(away)) {
         stage.sites.world.network.cut(host, other.host)
         stage.sites.world.network.cut(other.host, host)
       }

@@ -125,7 +125,9 @@ export class Operator {
       each => roleOf(each) !== 'candidate' && each.node.quorum.memberState.intact,
     )
     const blind = sentinels.filter(({ state }) => state.masters.get('m')!.replicas.size === 0)
-    if (2 * blind.length < sentinels.length || 2 * members.length <= servers.length) return false
+    // A server that is still to be added has no say.
+    const { length } = members[0]?.node.quorum.set?.members ?? servers
+    if (2 * blind.length < sentinels.length || 2 * members.length <= length) return false
     count(this.tally, 'relocate')
     this.send(members[0], 'REPLICAOF NO ONE')
     for (const each of blind) this.sites.command(each, `SENTINEL RELOCATE m ${members[0]!.host} 6379`)
