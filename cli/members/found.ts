@@ -40,6 +40,8 @@ interface Founding {
   readonly primary?: Place | undefined
   /** Also if the sentinels remember a deployment of which no server is left. */
   readonly acceptLoss?: boolean | undefined
+  /** No person has accepted the loss, so it does not extend to the data of a standby. */
+  readonly isUnattended?: boolean
   /** Only checks, and returns the record that it would make. */
   readonly dryRun?: boolean | undefined
 }
@@ -110,7 +112,7 @@ function isRestored({ servers, sentinels }: Look, record: DeploymentRecord): boo
 async function begin(
   errand: Errand,
   now: Look,
-  { members, primary: wanted, acceptLoss, dryRun }: Founding,
+  { members, primary: wanted, acceptLoss, isUnattended, dryRun }: Founding,
   id: string | undefined,
 ): Promise<DeploymentRecord | string> {
   const seen = members.map(member => seenIn(now, member))
@@ -144,7 +146,12 @@ async function begin(
   if (lack) return lack
   for (const server of servers) await giveId(errand, server, id)
   if (voters.some(voter => voter.id === undefined)) return 'the servers lack the deployment-id'
-  await errand.ask(primary, 'DEPLOYMENT', 'FOUND', JSON.stringify(record))
+  const words = ['DEPLOYMENT', 'FOUND', JSON.stringify(record)]
+  await errand.ask(primary, ...words).catch((error: Error) => {
+    // Only a server that names the flag knows the argument.
+    if (!acceptLoss || isUnattended || !error.message.includes('--accept-loss')) throw error
+    return errand.ask(primary, ...words, 'ACCEPT-LOSS')
+  })
   errand.advance('founded')
   return `${addressText(primary)} has not confirmed the record`
 }

@@ -241,17 +241,18 @@ export class Deployment implements Roster {
     logger.notice(`Deployment: version ${record.version} of the record, with the voters ${voters}.`)
   }
 
-  /** DEPLOYMENT FOUND. Returns an error, or null. */
+  /** DEPLOYMENT FOUND, unless the site refuses it. Returns an error, or null. */
   found(record: DeploymentRecord): string | null {
     const { present, quorum, record: own } = this
-    if (isPaired(quorum.memberState.site)) return `ERR the deployment is founded already: ${PAIRED}`
     // Whoever skips a generation has seen a founding after ours: we run on a backup from before it.
     const last = own !== null && record.generation > own.generation + 1 && !quorum.governs ? null : own
     if (last !== null && ((this.isServing && this.kept !== null) || quorum.governs))
       return 'ERR the deployment is founded already'
     if (this.state === 'outsider' || quorum.state === 'outsider')
       return 'ERR the deployment is founded already: other servers have its data, which this one lacks'
-    const error = this.take(record, refuseFounding(record, last, present))
+    const error = this.take(record, refuseFounding(record, last, present), () => {
+      if (isPaired(quorum.memberState.site)) quorum.handle({ type: 'site', site: undefined })
+    })
     if (error === null) quorum.foundIfDue()
     return error
   }
@@ -283,11 +284,12 @@ export class Deployment implements Roster {
     return flaw === null ? null : `ERR the record is refused: ${flaw}`
   }
 
-  private take(record: DeploymentRecord, refusal: string | null): string | null {
+  private take(record: DeploymentRecord, refusal: string | null, prepare?: () => void): string | null {
     const error = this.errorIn(record) ?? refusal
     if (error !== null) return error
     if (!mayAppend(this.server) || this.server.damage.withholdsData)
       return 'TRYAGAIN this server takes no writes now'
+    prepare?.()
     this.log(record)
     this.review()
     return null

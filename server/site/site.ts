@@ -17,7 +17,7 @@ import type { Facts, Greeting, Lag } from './core/facts.ts'
 import { isActivePrimary, latestOf, NO_DATA, partnerIn, primaryOf, rankOf, serversOf } from './core/facts.ts'
 import { declines } from './core/learning.ts'
 import type { Outcome } from './core/orders.ts'
-import { type Asking, hasCertainty } from './core/returning.ts'
+import { type Asking, hasCertainty, refuseFounding } from './core/returning.ts'
 import { findingOf } from './findings.ts'
 import { Greetings, HEARD_MS, type Heard } from './greetings.ts'
 import { LagMeter } from './lag.ts'
@@ -161,6 +161,13 @@ export class Site implements SiteRules {
     return isAhead
       ? `ERR the standby has later data than this server: ${remedy}, or stop it to lose that`
       : `ERR this server knows no sync set: run this on a member, or take the standby and ${remedy}`
+  }
+
+  /** The error for DEPLOYMENT FOUND, or null. */
+  refuseFounding(acceptsLoss: boolean): string | null {
+    const facts = this.facts()
+    const isLate = this.startedAt >= 0 && this.quorum.now() - this.startedAt >= ASKING_MS
+    return refuseFounding(facts, acceptsLoss, this.asking(facts, isLate))
   }
 
   private conclude(facts: Facts, now: number): void {

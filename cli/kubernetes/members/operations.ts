@@ -31,7 +31,7 @@ export async function foundPods(venue: Venue, mark: Reading['mark'], mayOmit: bo
     if (mark === 'needless' || now.record === null)
       members = members.filter(pod => pod.kind === 'sentinel' || seenIn(now, pod).fields !== null)
   }
-  await found(venue, { members, acceptLoss: mark === 'unset' || mark === 'needless' })
+  await found(venue, { members, acceptLoss: mark === 'unset' || mark === 'needless', isUnattended: true })
 }
 
 /** @param sentinel of the active site, which takes this release's logins */

@@ -19,8 +19,12 @@ export function recordArg(args: Args): DeploymentRecord | null {
 function write(how: 'found' | 'change' | 'recall', { node, reply }: NodeContext, args: Args): void {
   const record = recordArg(args)
   if (record === null) return reply.error(NOT_A_RECORD)
-  const error =
-    how !== 'recall' && node.replication.isReplica() ? errors.readOnly : node.deployment[how](record)
+  const acceptsLoss = args.argc === 4 && args.text(3, 16).toUpperCase() === 'ACCEPT-LOSS'
+  if (args.argc > 3 && !acceptsLoss) return reply.error(errors.syntax)
+  if (how !== 'recall' && node.replication.isReplica()) return reply.error(errors.readOnly)
+  const { deployment, pairing } = node
+  const ofSite = how === 'found' && pairing.isPaired ? pairing.site!.refuseFounding(acceptsLoss) : null
+  const error = ofSite ?? deployment[how](record)
   if (error === null) reply.ok()
   else reply.error(error)
 }
@@ -47,10 +51,10 @@ const found = command<NodeContext>({
   name: 'FOUND',
   group: 'server',
   since: '7.2.4',
-  arity: 3,
+  arity: -3,
   summary: 'Gives a deployment its first record. All voters in it must follow this primary.',
   complexity: 'O(N^2) for N members',
-  syntax: 'record',
+  syntax: 'record [ACCEPT-LOSS]',
   flags: ['admin', 'noscript', 'stale', 'no_multi'],
   run: (ctx, args) => write('found', ctx, args),
 })

@@ -6,6 +6,7 @@
 import { type DeploymentRecord, votersOf } from '../../../shared/replication/deployment.ts'
 import { isForced, recordOfSite, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
 import { isAmong } from '../../deployment/changes.ts'
+import { nameOf } from '../../peers/address.ts'
 import { type Facts, type Greeting, isHeardIn, latestOf, partnerIn, serversOf } from './facts.ts'
 
 export function areMost(greetings: readonly Greeting[], site: DeploymentRecord): boolean {
@@ -59,6 +60,26 @@ export function isMisledFounder(facts: Facts): boolean {
   if (state?.role !== 'active' || set !== null || state.left.length > 0) return false
   if (!facts.isFounder || !link.isUp || heard.some(({ lead }) => lead)) return false
   return isOfPredecessor({ ...facts, state: undefined }, state.record)
+}
+
+/** For a server that has a record with a standby. Its operator may give up one that cannot be promoted. */
+export function refuseFounding(facts: Facts, acceptsLoss: boolean, { isOver }: Asking): string | null {
+  const { left, record, role } = facts.state!
+  const paired = 'ERR the deployment is founded already: it is one of two sites'
+  const refusal = `${paired}. If this one has lost its data, run "holdfast site promote --force" on the other`
+  const isNew =
+    facts.set === null &&
+    left.length === 0 &&
+    isOfPredecessor({ ...facts, isFounder: true, state: undefined }, record)
+  if (role !== 'active' || !isNew)
+    return `${refusal}. If both have, stop all servers, and start these with empty directories`
+  const holders = facts.heard.filter(({ isLoading, rank }) => isLoading || rank[0] > 0)
+  const voters = votersOf(record.standby!).filter(each => isHeardIn(holders, each))
+  const remedy = 'run "holdfast members found --accept-loss"'
+  if (voters.length > 0)
+    return `${refusal}. To go on without its data, stop ${voters.map(nameOf).join(', ')} and ${remedy}`
+  if (!acceptsLoss) return `${refusal}. If that is gone, ${remedy}`
+  return isOver ? null : 'TRYAGAIN this server still asks whether the standby has the data'
 }
 
 /** The latest record of a standby that waits for our predecessor, once most of its voters say so. */

@@ -114,6 +114,7 @@ export const rules: Rule[] = [
     '? null :',
   ]),
   ofReturns('A greeting does not break up a founding', /the founder/, [RETURNING, '!isFounder', 'true']),
+  ofReturns('A standby that is gone bars no founding', /the founding/, [RETURNING, '!acceptsLoss', 'true']),
   ofReturns('A founder forgets the record of its predecessor', /the founder/, [
     RETURNING,
     '!link.isUp',

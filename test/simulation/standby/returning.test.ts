@@ -187,6 +187,35 @@ test('A founder forgets the record of its predecessor', () => foundAfterGreeting
 
 test('it does so also if the restored data has that record', () => foundAfterGreeting(true))
 
+function foundWithoutStandby(lose: (it: Pair) => void): Pair {
+  const it = Pair.joined()
+  const [primary] = it.east
+  it.restartEmpty(...it.east)
+  const founding = it.founding('east', it.east)
+  expect(it.ask(primary, `${founding} ACCEPT-LOSS`)).toMatch(/stop 10.1.1.1:6379, /)
+  lose(it)
+  it.world.run(5000)
+  expect(it.ask(primary, founding)).toMatch(/If that is gone, run "holdfast members found --accept-loss"/)
+  expect(it.ask(primary, `${founding} FORCE`)).toMatch(/syntax/)
+  expect(it.ask(primary, `${founding} ACCEPT-LOSS`), 'the founding').toBe('+OK')
+  it.world.run(2000)
+  it.demand(primary, 'SET k restored')
+  return it
+}
+
+test('A standby that is gone bars no founding', () => {
+  const it = foundWithoutStandby(pair => pair.sever(...pair.west))
+  it.world.network.heal()
+  restart(it, it.west)
+  expect([it.roles(it.east), it.roles(it.west)]).toEqual(['active', 'deposed'])
+})
+
+test('nor does one that has lost its disks too', () => {
+  const it = foundWithoutStandby(pair => pair.restartEmpty(...pair.west))
+  it.untilFollowing(it.west)
+  expect(it.ask(it.west[0], 'GET k')).toContain('restored')
+})
+
 test('without a login SITE tells the record, and does nothing else', () => {
   const it = Pair.joined()
   const [primary] = it.east
