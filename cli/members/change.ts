@@ -278,7 +278,10 @@ async function handOver(errand: Errand, now: Look, wanted: Members): Promise<str
   const successor = heirs.find(heir => harmOf(heir) === undefined)
   if (successor === undefined) return harmText(harmOf(heirs[0]!)!)
   if (skewOf(successor) !== 0)
-    return `the clock of ${nameOf(successor)} differs from the primary's, so keys would expire at other times; synchronize the clocks`
+    return (
+      `the clock of ${nameOf(successor)} differs from the primary's, ` +
+      'so keys would expire at other times; synchronize the clocks'
+    )
   const { moves, name, target } = errand.venue
   const to = ['TO', successor.host, String(successor.port)]
   await errand.order(`${nameOf(primary)} hands over`, async () => {

@@ -19,7 +19,7 @@ export function recordArg(args: Args): DeploymentRecord | null {
 function write(how: 'found' | 'change' | 'recall', { node, reply }: NodeContext, args: Args): void {
   const record = recordArg(args)
   if (record === null) return reply.error(NOT_A_RECORD)
-  const acceptsLoss = args.argc === 4 && args.text(3, 16).toUpperCase() === 'ACCEPT-LOSS'
+  const acceptsLoss = args.argc === 4 && args.is(3, 'ACCEPT-LOSS')
   if (args.argc > 3 && !acceptsLoss) return reply.error(errors.syntax)
   if (how !== 'recall' && node.replication.isReplica()) return reply.error(errors.readOnly)
   const { deployment, pairing } = node
