@@ -913,8 +913,8 @@ groups:
           time() - redis_rdb_last_save_timestamp_seconds > 86400
           and on (namespace, job, instance) holdfast_build_info
           and on (namespace, job, instance) redis_rdb_changes_since_last_save > 0
-          and on (namespace, job, instance) redis_aof_enabled == 0
-          unless on (namespace, job, instance) holdfast_cache_mode == 1
+          and on (namespace, job, instance) (redis_aof_enabled == 0
+          unless on (namespace, job, instance) holdfast_cache_mode == 1)
         for: "10m"
         labels:
           severity: "warning"
