@@ -15,15 +15,16 @@ test.runIf(process.platform === 'linux')('readers, data and saves leave memory t
   const [client, reader, replica] = await Promise.all([server.connect(), server.connect(), server.connect()])
 
   await client.send('SETRANGE', 'k', 50_000, 'x')
-  reader.stopReading()
-  reader.write(Buffer.concat(Array(9000).fill(encodeRequest(['GET', 'k']))))
-  await expect.poll(() => server.output).toContain('Evicting client')
-
   replica.stopReading()
   replica.write(encodeRequest(['PSYNC', '?', '-1']))
   for (let n = 0; n < 400 && !server.output.includes('output buffer limits'); n++)
-    await client.send('SET', 'k', Buffer.alloc(1_000_000))
+    await client.send('SET', 'large', Buffer.alloc(1_000_000))
   expect(server.output).toContain('output buffer limits')
+
+  // Until its replies are collected, they may leave no room for writes.
+  reader.stopReading()
+  reader.write(Buffer.concat(Array(9000).fill(encodeRequest(['GET', 'k']))))
+  await expect.poll(() => server.output).toContain('Evicting client')
 
   const replies = await client.pipeline(Array.from({ length: 200 }, (_, n) => ['SETRANGE', n, 1e6, 'x']))
   expect(replies.at(-1)).toMatchObject({ text: ARENA_FULL })
