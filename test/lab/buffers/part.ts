@@ -4,7 +4,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { privateBytes } from '../../benchmark/process-usage.ts'
 import { type Deployment, startUp, startValkey } from '../../benchmark/url/deployments.ts'
 import { Connection } from '../appliance/connection.ts'
-import { until } from '../clock.ts'
 import type { Options } from '../options.ts'
 import { startTable } from '../recovery/parts.ts'
 import { whole } from '../report.ts'
@@ -18,6 +17,8 @@ const PROXY_MIB = 1024
 
 interface Result extends Outcome {
   keptPercent: number
+  /** The key that the load reads was not evicted, so the server has done all the work. */
+  isWhole: boolean
   serverMiB: number
   proxyMiB: number
 }
@@ -28,12 +29,11 @@ async function measure(deployment: Deployment, port: number, shape: Shape, count
   const keys = Array.from({ length: count }, (_, i) => `key:${i}`)
   const kept = async () => Number(await admin.demand('EXISTS', ...keys))
   await admin.askAll([['DEL', 'hot'], ['SET', 'short', 1], shape.setup ?? ['PING']])
-  await until(async () => {
-    if ((await kept()) === count) return undefined
+  // If the buffers of the last load still displace keys, those count as evicted.
+  for (let tries = 0; tries < 3 && (await kept()) < count; tries++) {
     for (const some of Object.values(Object.groupBy(keys, (_, i) => i >> 6)))
       await admin.askAll([...some!.map(key => ['SET', key, VALUE]), ['WAIT', 2, 0]])
-    return 'the keys do not fit'
-  })
+  }
   // The clients of the last load are still leaving.
   await sleep(300)
   const peaks = { serverMiB: 0, proxyMiB: 0 }
@@ -46,17 +46,20 @@ async function measure(deployment: Deployment, port: number, shape: Shape, count
   const outcome = await sendLoad(port, shape.crowds).finally(() => clearInterval(timer))
   sample()
   const keptPercent = (100 * (await kept())) / count
+  const isWhole = shape.setup === undefined || (await admin.demand('EXISTS', 'hot')) === 1
   admin.close()
-  return { ...outcome, ...peaks, keptPercent }
+  return { ...outcome, ...peaks, isWhole, keptPercent }
 }
 
 /** The median of the times, and the worst of all else. */
 function summary(results: Result[]): Result {
-  const sorted = (name: keyof Result) => results.map(each => each[name]).sort((a, b) => a - b)
+  const sorted = (name: Exclude<keyof Result, 'isWhole'>) =>
+    results.map(each => each[name]).sort((a, b) => a - b)
   return {
     ms: sorted('ms')[results.length >> 1],
     bystanderMs: sorted('bystanderMs')[results.length >> 1],
     keptPercent: sorted('keptPercent')[0],
+    isWhole: results.every(({ isWhole }) => isWhole),
     errors: sorted('errors').at(-1)!,
     serverMiB: sorted('serverMiB').at(-1)!,
     proxyMiB: sorted('proxyMiB').at(-1)!,
@@ -65,8 +68,9 @@ function summary(results: Result[]): Result {
 
 export async function runBuffers({ counts, megabytes, rounds, shapeNames }: Options): Promise<string[]> {
   const [maxmemory, policy] = [`${megabytes}mb`, 'allkeys-lru']
-  // As the chart computes it, with a proxy and backups.
-  const boundMiB = 1.15 * megabytes + 176 + 64 + 64 + Math.min(128, Math.max(8, megabytes / 8))
+  // As the chart computes them, with a proxy and backups.
+  const backupMiB = Math.min(128, Math.max(8, megabytes >> 3))
+  const boundMiB = 1.15 * megabytes + 176 + 64 + 64 + backupMiB
   const mode = counts.has('async') && !counts.has('quorum') ? ['--quorum-writes', 'no'] : []
   await using ours = await startUp(
     cli,
@@ -74,6 +78,7 @@ export async function runBuffers({ counts, megabytes, rounds, shapeNames }: Opti
     maxmemory,
     '--set',
     `maxmemory-policy=${policy}`,
+    ...['--set', `backup-buffer-size=${backupMiB}mb`],
     ...mode,
   )
   await using theirs = counts.has('valkey') ? await startValkey(4000) : undefined
@@ -83,7 +88,16 @@ export async function runBuffers({ counts, megabytes, rounds, shapeNames }: Opti
   ]
   if (theirs !== undefined) {
     const admin = new Connection('127.0.0.1', theirs.primaryPort)
-    await admin.demand('CONFIG', 'SET', 'maxmemory', maxmemory, 'maxmemory-policy', policy)
+    await admin.demand(
+      'CONFIG',
+      'SET',
+      'maxmemory',
+      maxmemory,
+      'maxmemory-policy',
+      policy,
+      'repl-backlog-size',
+      '1mb',
+    )
     admin.close()
     ways.push(['Valkey', theirs, theirs.port])
   }
@@ -103,8 +117,7 @@ export async function runBuffers({ counts, megabytes, rounds, shapeNames }: Opti
     const peer = results.at(2)
     for (const [i, { bystanderMs, errors, keptPercent, ms, proxyMiB, serverMiB }] of results.entries()) {
       const [way] = ways[i]
-      // A peer that has evicted keys, or refused requests, may have done less work.
-      const ratio = peer?.errors === 0 && peer.keptPercent >= 90 ? ms / peer.ms : 0
+      const ratio = peer?.errors === 0 && peer.isWhole ? ms / peer.ms : 0
       const figures = [keptPercent, errors, serverMiB, proxyMiB, bystanderMs, ms].map(whole)
       print([title, way, ...figures, ratio > 0 ? ratio.toFixed(1) : ''])
       const faults = [
