@@ -42,7 +42,8 @@ export function freeSpares(): void {
   keptBytes = 0
 }
 
-function free({ buffer }: Uint8Array): void {
+/** Frees a buffer with its own memory now, instead of whenever the garbage collector finds it. */
+export function free({ buffer }: Uint8Array): void {
   freed.bytes += buffer.byteLength
   if (buffer instanceof ArrayBuffer) buffer.transfer(0)
 }

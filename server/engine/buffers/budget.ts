@@ -111,7 +111,7 @@ export class Budget {
     const { buffers, clients } = this.server
     const flowing = Math.max(made, buffers.flowing + clients.queuedBytes)
     if (bytes > MEDIUM_BYTES) return flowing < this.flowingMax && this.left > 0
-    return flowing < 2 * this.flowingMax
+    return flowing < 2 * this.flowingMax && this.left + buffers.budget / 2 > 0
   }
 
   outputGrown(client: Client): void {

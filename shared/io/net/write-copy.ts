@@ -1,5 +1,6 @@
 /** Hands Node's stream a copy of bytes, so that the caller keeps its buffer. */
 import type { Socket } from 'node:net'
+import { free } from '../../bytes/spare-buffers.ts'
 
 /** A shorter copy that leaves at once is taken from Node's pool. */
 const POOLED_BYTES = 4096
@@ -10,10 +11,9 @@ export function writeCopy(socket: Socket, bytes: Uint8Array, done?: () => void):
   const copy = isPooled ? Buffer.allocUnsafe(bytes.length) : Buffer.allocUnsafeSlow(bytes.length)
   copy.set(bytes)
   if (isPooled) return void socket.write(copy, done)
-  socket.write(copy, error => {
-    // Frees the memory now, instead of whenever the garbage collector finds it: a large reply consists of
-    // many such copies.
-    if (!error) copy.buffer.transfer(0)
+  socket.write(copy, () => {
+    // A large reply consists of many such copies.
+    free(copy)
     done?.()
   })
 }

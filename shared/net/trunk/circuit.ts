@@ -232,6 +232,11 @@ export class Circuit extends HoldingConnection implements Transport {
   private shut(): void {
     this.isClosed = true
     this.writable = this.isReading = false
+    for (const part of this.backlog) {
+      if (part instanceof Uint8Array) continue
+      part.drop(part.length)
+      part.release()
+    }
     this.backlog.length = this.backlogBytes = this.afterDrain.length = 0
     this.trunk.forget(this)
     for (const act of this.afterClose.splice(0)) act()
