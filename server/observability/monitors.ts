@@ -72,15 +72,21 @@ const SHOWN = Array.from({ length: 256 }, (_, byte) => {
   return ESCAPES[c] ?? (byte >= 0x20 && byte < 0x7f ? c : `\\x${byte.toString(16).padStart(2, '0')}`)
 })
 
+const ESCAPED = /[^ !#-[\]-~]/
+
 /** `head` and the words in double quotes, as bytes: the line may be longer than a string can be. */
 function lineOf(head: string, words: readonly string[]): Uint8Array {
   let size = head.length + 3 * words.length + 2
-  for (const word of words) for (let i = 0; i < word.length; i++) size += SHOWN[word.charCodeAt(i)]!.length
+  for (const word of words) {
+    if (!ESCAPED.test(word)) size += word.length
+    else for (let i = 0; i < word.length; i++) size += SHOWN[word.charCodeAt(i)]!.length
+  }
   const line = new Uint8Array(size)
   let at = writeLatin1(line, 0, head)
   for (const word of words) {
     at = writeLatin1(line, at, ' "')
-    for (let i = 0; i < word.length; i++) at = writeLatin1(line, at, SHOWN[word.charCodeAt(i)]!)
+    if (!ESCAPED.test(word)) at = writeLatin1(line, at, word)
+    else for (let i = 0; i < word.length; i++) at = writeLatin1(line, at, SHOWN[word.charCodeAt(i)]!)
     at = writeLatin1(line, at, '"')
   }
   writeLatin1(line, at, '\r\n')
