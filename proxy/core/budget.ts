@@ -2,7 +2,6 @@
  * `client-buffer-budget` of a proxy: the memory of all sessions (docs/internals/buffers.md). Replies that
  * find no room wait in the server, and requests in their clients.
  */
-import { freeSpares } from '../../shared/bytes/spare-buffers.ts'
 import { Intake } from '../../shared/net/intake.ts'
 
 /** A session, as far as its memory goes. */
@@ -35,7 +34,6 @@ export class Budget {
 
   /** Every second. Yields the sessions to close, each of which has to give its bytes back. */
   *excess<Session extends { readonly flow: Holder }>(sessions: Iterable<Session>): Generator<Session> {
-    freeSpares()
     if (this.bytes <= this.most) return
     const blocked = [...sessions].filter(({ flow }) => flow.blockedS > 0)
     for (const session of blocked.sort((a, b) => b.flow.counted - a.flow.counted))

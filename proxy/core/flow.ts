@@ -72,8 +72,9 @@ export class Flow implements Holder {
 
   /** After a read from the client. A transaction frees nothing before its end, so it keeps its permit. */
   fromClient(hasCompleted: boolean): void {
-    const { expectedBytes, incompleteBytes, multi, notables } = this.requests
+    const { expectedBytes } = this.requests
     if (expectedBytes <= FREE_INPUT) return
+    const { incompleteBytes, multi, notables } = this.requests
     this.count()
     const mayYield = hasCompleted && incompleteBytes > 0 && multi === 0 && notables.size === 0
     this.budget.intake.received(this, expectedBytes, mayYield)

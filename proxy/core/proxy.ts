@@ -1,5 +1,6 @@
 /** A whole proxy over ports: its sessions, and when those without a server try again. */
 
+import { freeSpares } from '../../shared/bytes/spare-buffers.ts'
 import { isLoopback } from '../../shared/client/local.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
@@ -210,6 +211,7 @@ export class ProxyNode implements Hub {
       this.trunks.tick()
       if (this.primary !== null) this.departed.report(this.trunks, this.primary)
       for (const session of this.sessions) session.tick(now, holdMs, isLost || now - this.upAt >= holdMs)
+      freeSpares()
       for (const session of this.budget.excess(this.sessions)) session.evict()
     } else for (const session of this.waiting) session.tick(now, holdMs, false)
     if (this.isDraining && this.open === 0) this.ports.exit(0)

@@ -119,7 +119,7 @@ export function addItem(
 
 /** The log offsets in the items of a record. */
 export function* offsetsIn(record: Uint8Array): Generator<number> {
-  const view = new DataView(record.buffer, record.byteOffset, record.length)
+  const view = viewOf(record)
   for (let at = 0; at + ITEM_BYTES <= record.length; at += ITEM_BYTES + view.getUint32(at + ITEM_BYTES - 4))
     yield view.getFloat64(at + ID_BYTES)
 }
