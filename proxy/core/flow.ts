@@ -118,8 +118,8 @@ export class Flow implements Holder {
   }
 
   /** Ends the records if the connection becomes opaque: the server would wait for acknowledgements. */
-  toServer(upstream: Upstream, outcomes: { ticket: string }): void {
-    const isRecorded = outcomes.ticket !== ''
+  toServer(upstream: Upstream, outcomes: { resumeToken: string }): void {
+    const isRecorded = outcomes.resumeToken !== ''
     const { replies, requests } = this
     const { transport } = upstream
     const { buf, start } = requests.bytes
@@ -136,7 +136,7 @@ export class Flow implements Holder {
       const gap = from + requests.bytesBeforeLastGap
       if (from < gap) transport.send(buf, from, gap)
       upstream.ask([['PROXY', 'END']], buf.subarray(gap, end))
-      outcomes.ticket = ''
+      outcomes.resumeToken = ''
     } else if (before >= 0) {
       this.unackedBytes = 0
       replies.isAckWanted = false

@@ -7,7 +7,7 @@ import type { Welcome } from './upstream.ts'
 export class Outcomes {
   attempt = 0
   /** '' while no server records. */
-  ticket = ''
+  resumeToken = ''
   /** The sync set that confirms its writes, or ''; and whether a failover may have lost some of them. */
   private confirmedBy = ''
   private mayHaveLost = false
@@ -33,8 +33,13 @@ export class Outcomes {
   }
 
   question(): Pick<Attachment, 'attempt' | 'ticket' | 'answered' | 'doubts'> {
-    const { requests, ticket } = this
-    return { attempt: ++this.attempt, ticket, answered: requests.answered, doubts: requests.doubts() }
+    const { requests, resumeToken } = this
+    return {
+      attempt: ++this.attempt,
+      ticket: resumeToken,
+      answered: requests.answered,
+      doubts: requests.doubts(),
+    }
   }
 
   /** Whether the requests that the welcome has not answered may be sent again. */
@@ -48,8 +53,9 @@ export class Outcomes {
    * server has told us where the confirmed writes of this session end, so it may have lost some.
    */
   followsLoss(welcome: Welcome | null, hasOptedIn: boolean): boolean {
-    if (!(this.confirmsByDefault || hasOptedIn) || this.ticket === '' || !welcome?.ticket) return false
-    return setOf(welcome.ticket) !== setOf(this.ticket)
+    if (!(this.confirmsByDefault || hasOptedIn) || this.resumeToken === '' || !welcome?.resumeToken)
+      return false
+    return setOf(welcome.resumeToken) !== setOf(this.resumeToken)
   }
 
   /**
@@ -58,23 +64,23 @@ export class Outcomes {
    */
   private provesWrites(welcome: Welcome | null): boolean {
     if (this.version < MAY_WRITE_VERSION || welcome === null || welcome.version < 2) return false
-    return this.ticket === '' || setOf(this.ticket) === setOf(welcome.ticket)
+    return this.resumeToken === '' || setOf(this.resumeToken) === setOf(welcome.resumeToken)
   }
 
   /** @param wasServed an earlier server has answered requests */
   goOn(welcome: Welcome | null, wasServed: boolean, hasOptedOut: boolean): void {
-    const set = welcome?.confirms && !hasOptedOut ? setOf(welcome.ticket) : ''
+    const set = welcome?.confirms && !hasOptedOut ? setOf(welcome.resumeToken) : ''
     this.mayHaveLost ||= wasServed && (set === '' || set !== this.confirmedBy) && !this.provesWrites(welcome)
     // The note of the last write has not arrived.
     this.mayHaveLost ||= this.requests.answered > this.replies.notedTo
     this.replies.notedTo = Number.POSITIVE_INFINITY
-    this.ticket = welcome?.ticket ?? ''
+    this.resumeToken = welcome?.resumeToken ?? ''
     this.version = welcome?.version ?? 0
     this.confirmedBy = set
     this.confirmsByDefault = welcome?.confirms === true
   }
 }
 
-function setOf(ticket: string): string {
-  return ticket.split(':')[0]!
+function setOf(resumeToken: string): string {
+  return resumeToken.split(':')[0]!
 }

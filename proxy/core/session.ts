@@ -224,7 +224,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       if (upstream !== null && upstream === this.upstream) this.lost('the primary has changed')
       this.connect()
     }
-    const hasDoubts = this.outcomes.ticket === '' && requests.sent > requests.answered
+    const hasDoubts = this.outcomes.resumeToken === '' && requests.sent > requests.answered
     const needsMark = this.state.subscribed > 0 && !this.outcomes.isConfirmed
     if (this.phase !== 'live' || !(hasDoubts || needsMark)) leave()
     else this.hub.ports.timers.after(FAREWELL_MS, leave)
@@ -336,7 +336,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     this.restoration.start(this.upstream!, hasWaited)
     if (this.wasLive) this.hub.stats.resumptions++
     this.wasLive = true
-    this.mayHaveEntry ||= this.outcomes.ticket !== ''
+    this.mayHaveEntry ||= this.outcomes.resumeToken !== ''
     this.answeredBefore = this.requests.answered
     this.enter('live')
     this.flow.pauseClient(false)
@@ -347,7 +347,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   tick(now: number, holdMs: number, isAbandoned: boolean): void {
     this.flow.tidy(this.phase === 'live')
     if (this.phase === 'live') {
-      if (this.outcomes.ticket !== '' && !this.flow.tick(this.upstream!))
+      if (this.outcomes.resumeToken !== '' && !this.flow.tick(this.upstream!))
         return this.lost('a write has waited')
       if (!isAbandoned || !this.needsPrimary) return
       this.trouble = 'the primary is down or out of reach'
@@ -389,11 +389,11 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   }
 
   private endRecords(): void {
-    if (this.outcomes.ticket !== '' && this.requests.isSentWhole) {
+    if (this.outcomes.resumeToken !== '' && this.requests.isSentWhole) {
       this.upstream?.ask([['PROXY', 'END']])
       this.mayHaveEntry = this.upstream === null || this.hasQuit || this.awaitsReply
     }
-    this.outcomes.ticket = ''
+    this.outcomes.resumeToken = ''
   }
 
   readonly closed = (): void => {

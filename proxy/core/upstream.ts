@@ -28,7 +28,7 @@ const WOULD_BE_LOCAL =
 export interface Welcome {
   readonly version: number
   /** `sync set:log offset`; '' if the server does not record. */
-  readonly ticket: string
+  readonly resumeToken: string
   readonly isBelieved: boolean
   /** The requests after `replies` may be sent again. */
   readonly mayGoOn: boolean
@@ -124,14 +124,22 @@ export class Upstream {
     const { events, wish } = this
     this.parser = null
     if (Array.isArray(reply)) {
-      const [ticket, isBelieved, mayGoOn, confirms, replies, version = 1, runId = this.runId, clientId = 0] =
-        reply
+      const [
+        resumeToken,
+        isBelieved,
+        mayGoOn,
+        confirms,
+        replies,
+        version = 1,
+        runId = this.runId,
+        clientId = 0,
+      ] = reply
       this.runId = String(runId)
       this.version = Number(version)
       this.hub.trunks.learn(this.version > 1)
       return events.attached({
         version: this.version,
-        ticket: String(ticket),
+        resumeToken: String(resumeToken),
         isBelieved: isBelieved === 1,
         mayGoOn: mayGoOn === 1,
         confirms: confirms === 1,

@@ -212,7 +212,7 @@ export class Engine<Parts extends object = object> {
       if (this.keyWaits.ready) this.keyWaits.serve()
       if ((client.state & STOP) !== 0) break
     }
-    client.link?.seal(true)
+    client.link?.endBatch(true)
     reply.finish()
     clients.current = null
     if ((client.state & (closeAfterReply | closed)) === closeAfterReply) {
@@ -429,7 +429,7 @@ export class Engine<Parts extends object = object> {
   enter(client: Client): Client | null {
     const { clients } = this.server
     const before = clients.current
-    before?.link?.seal()
+    before?.link?.endBatch()
     this.reply.finish()
     if (client.outLength > 0) this.send()
     clients.current = client
@@ -442,7 +442,7 @@ export class Engine<Parts extends object = object> {
   leave(before: Client | null): void {
     const { clients } = this.server
     clients.current?.link?.endPart()
-    clients.current?.link?.seal()
+    clients.current?.link?.endBatch()
     if (clients.own.length > 0) clients.settle()
     this.reply.finish()
     clients.current = before

@@ -26,7 +26,7 @@ import { PartCheck, WrongSum } from '../persistence/aof/part-check.ts'
 import { cutOff } from '../persistence/files/cut-off.ts'
 import { isBeyondUs } from '../rdb/rdb-error.ts'
 import { sizeOfflineArenas } from './offline-arena.ts'
-import { SealedDirectory, sumAnew } from './sealed-directory.ts'
+import { SummedDirectory, sumAnew } from './summed-directory.ts'
 
 const CHECK_USAGE =
   'Usage: redis-check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>\n'
@@ -50,7 +50,7 @@ interface Part {
   readonly path: string
   readonly kind: 'AOF' | 'BASE AOF' | 'INCR AOF'
   readonly isLast: boolean
-  readonly sealed: SealedDirectory
+  readonly summed: SummedDirectory
 }
 
 /** Parses the command line; null when it is invalid. */
@@ -81,9 +81,9 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
     accessSync(asked.path)
     engine.server.setLoading(true)
     const check = asked.path.endsWith('.manifest') ? checkManifest : checkSingle
-    const sealed = new SealedDirectory(asked.path)
-    if (!check(asked, sealed, engine)) return 1
-    if (asked.accepts) say(sealed.noteChange(asked.path, 'edited') ?? 'The edits are accepted')
+    const summed = new SummedDirectory(asked.path)
+    if (!check(asked, summed, engine)) return 1
+    if (asked.accepts) say(summed.noteChange(asked.path, 'edited') ?? 'The edits are accepted')
     if (asked.isDated || asked.until === Number.POSITIVE_INFINITY) return 0
     say(`Nothing was cut off: ${asked.path} has no timestamps, because aof-timestamp-enabled was off.`)
     return 1
@@ -96,17 +96,17 @@ export function checkAof(argv: readonly string[], engine: Engine): number {
   }
 }
 
-function checkSingle(asked: Asked, sealed: SealedDirectory, engine: Engine): boolean {
+function checkSingle(asked: Asked, summed: SummedDirectory, engine: Engine): boolean {
   say('Start checking Old-Style AOF')
-  return checkPart({ path: asked.path, kind: 'AOF', isLast: true, sealed }, asked, engine)
+  return checkPart({ path: asked.path, kind: 'AOF', isLast: true, summed }, asked, engine)
 }
 
 /** Checks the files that a manifest names, in the order in which they are loaded. */
-function checkManifest(asked: Asked, sealed: SealedDirectory, engine: Engine): boolean {
+function checkManifest(asked: Asked, summed: SummedDirectory, engine: Engine): boolean {
   say('Start checking Multi Part AOF')
   const manifest = parseManifest(readFileSync(asked.path, 'latin1'))
   const { base, incremental } = manifest
-  const omission = asked.accepts ? null : sealed.omissionIn(manifest)
+  const omission = asked.accepts ? null : summed.omissionIn(manifest)
   if (omission !== null) {
     say(`${asked.path}: ${omission}. ${ON_PURPOSE}`)
     return false
@@ -115,13 +115,13 @@ function checkManifest(asked: Asked, sealed: SealedDirectory, engine: Engine): b
   if (base !== null) {
     const path = pathOf(base)
     say(`Start to check BASE AOF (${beginsWithImage(path) ? 'RDB' : 'RESP'} format).`)
-    if (!checkPart({ path, kind: 'BASE AOF', isLast: incremental.length === 0, sealed }, asked, engine))
+    if (!checkPart({ path, kind: 'BASE AOF', isLast: incremental.length === 0, summed }, asked, engine))
       return false
   }
   if (incremental.length > 0) say('Start to check INCR files.')
   for (const part of incremental) {
     const isLast = part === incremental.at(-1)
-    if (!checkPart({ path: pathOf(part), kind: 'INCR AOF', isLast, sealed }, asked, engine)) return false
+    if (!checkPart({ path: pathOf(part), kind: 'INCR AOF', isLast, summed }, asked, engine)) return false
   }
   say('All AOF files and manifest are valid')
   return true
@@ -132,7 +132,7 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
   const { fix, until } = asked
   const { path, kind } = part
   const { size } = statSync(path)
-  const check = new PartCheck(asked.accepts ? [] : part.sealed.of(path))
+  const check = new PartCheck(asked.accepts ? [] : part.summed.of(path))
   if (asked.accepts) check.lines = []
   if (size === 0 && check.finish() === null) {
     say(`${kind} ${path} is empty`)
@@ -163,14 +163,14 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
   }
   if (reason !== null) say(`${path}: ${isWrong ? `${reason.message}. ${ON_PURPOSE}` : reason}`)
   if (image?.done === false) say('A damaged RDB image cannot be repaired. Put back a copy.')
-  const isSummed = check.lastLine > 0 || part.sealed.of(path).length > 0
+  const isSummed = check.lastLine > 0 || part.summed.of(path).length > 0
   if (isSummed && reason !== TORN && check.verified < valid && reason !== null)
     say(`No checksum covers the bytes ${check.verified} to ${valid} any more: values in them may be wrong.`)
   if (fix) {
     const isTimed = loader.done && !isWrong
     if (!shorten(part, size, valid, isTimed ? until : null)) return false
     if (!isWrong && loader.splitsFrame) sumAnew(path, [valid])
-    const note = part.sealed.noteChange(path, isTimed ? 'edited' : reason === TORN ? 'torn' : 'cut')
+    const note = part.summed.noteChange(path, isTimed ? 'edited' : reason === TORN ? 'torn' : 'cut')
     if (note !== null) say(note)
     return true
   }
@@ -179,9 +179,9 @@ function checkPart(part: Part, asked: Asked, engine: Engine): boolean {
 }
 
 /** Shortens the file to `valid` bytes: because of a time, `until`, or after asking because of damage. */
-function shorten({ path, isLast, sealed }: Part, size: number, valid: number, until: number | null): boolean {
+function shorten({ path, isLast, summed }: Part, size: number, valid: number, until: number | null): boolean {
   const what = until === null ? `AOF ${path}` : `AOF ${path} to timestamp ${until}`
-  const mayBeEmpty = path.endsWith('.incr.aof') && sealed.of(path).length > 0
+  const mayBeEmpty = path.endsWith('.incr.aof') && summed.of(path).length > 0
   if (!isLast || (valid === 0 && !mayBeEmpty)) {
     const why = isLast ? 'nothing would be left, aborting...' : 'it is not the last file'
     say(`Failed to truncate ${what} because ${why}`)

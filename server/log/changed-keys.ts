@@ -4,7 +4,7 @@
  * makes a read wait longer, never shorter. A change that names no key concerns all of them.
  *
  * A command's place in the log is known only after it: on a replica, and in a transaction, some time after.
- * So a change is first *open*, and `seal` gives all open changes their offset.
+ * So a change is first *open*, and `stamp` gives all open changes their offset.
  */
 import { hashBytes } from '../../shared/bytes/hash.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
@@ -50,7 +50,7 @@ export class ChangedKeys {
   }
 
   /** Between commands: all changes so far are logged before that offset. */
-  seal(end: number): void {
+  stamp(end: number): void {
     if (this.latest !== OPEN) return
     this.latest = end
     if (this.all === OPEN) this.all = end

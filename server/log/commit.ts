@@ -189,7 +189,7 @@ export class Commit {
   /** Between commands: the changes and pieces of those that have ended get their offset. */
   settle(): void {
     const { end } = this.log
-    this.changes?.seal(end)
+    this.changes?.stamp(end)
     for (const piece of this.pieces) if (piece.offset > end) piece.offset = end
     this.release()
   }

@@ -48,7 +48,7 @@ export function controlRecord(kind: ControlKind, ...body: Word[]): Word[] {
 /** Null for any other request. */
 export function controlKind(args: Args): ControlKind | null {
   if (args.argc !== 2 || !args.is(0, 'PING')) return null
-  // Behind a proxy every write has a record, so this makes no string.
+  // Behind a proxy every write has a trailer, so this makes no string.
   for (const { kind, prefix } of KINDS) {
     if (args.len[1]! >= prefix.length && sameBytes(args.buf, args.off[1]!, prefix, 0, prefix.length))
       return kind

@@ -1,7 +1,7 @@
 /**
- * The large replies of the session table, which its records mark as missing. They come as *parts*, in control
- * records of the kind `reply` in the same transaction. A part is its kind (1), the number of its request (6)
- * and the size of its body (4), which follows.
+ * The large replies of the session table, which its trailers mark as missing. They come as *parts*, in
+ * control records of the kind `reply` in the same transaction. A part is its kind (1), the number of its
+ * request (6) and the size of its body (4), which follows.
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'

@@ -3,9 +3,9 @@
  * one which the proxy may lack. The table follows from the control records of the kind `proxy`, so all
  * servers have the same at the same offset, except for what each has had to forget.
  *
- * A record is a list of items. Each has the session's ID, the log offset, the number of replies that the
+ * A trailer is a list of items. Each has the session's ID, the log offset, the number of replies that the
  * proxy has acknowledged, the number of its first reply (0 ends the session), and the size of its replies,
- * which follow. A snapshot holds one record without replies.
+ * which follow. A snapshot holds one trailer without replies.
  */
 
 import { assert } from '../../shared/bytes/assert.ts'
@@ -28,7 +28,7 @@ export const NO_SESSION: string = '\0'.repeat(ID_BYTES)
 export const MISSING = 0xffff
 /** The most bytes of the others that are kept for one session. */
 export const SMALL_REPLIES_MAX: number = 1 << 20
-/** So many bytes of replies are worth a record that only frees them. */
+/** So many bytes of replies are worth a trailer that only frees them. */
 export const RELEASED_MIN: number = 16 * 1024
 
 const SESSIONS_MAX = 65_536
@@ -40,7 +40,7 @@ export class Replies {
   /** The numbers of their requests; without replies, `first` is `last + 1`. */
   first = 1
   last = 0
-  /** In the table: the log offset of the last record. */
+  /** In the table: the log offset of the last trailer. */
   offset = 0
 
   /** @param size may be `MISSING` */
@@ -117,20 +117,20 @@ export function addItem(
   buf.view.setUint32(at + 24, size)
 }
 
-/** The log offsets in the items of a record. */
-export function* offsetsIn(record: Uint8Array): Generator<number> {
-  const view = viewOf(record)
-  for (let at = 0; at + ITEM_BYTES <= record.length; at += ITEM_BYTES + view.getUint32(at + ITEM_BYTES - 4))
+/** The log offsets in the items of a trailer. */
+export function* offsetsIn(trailer: Uint8Array): Generator<number> {
+  const view = viewOf(trailer)
+  for (let at = 0; at + ITEM_BYTES <= trailer.length; at += ITEM_BYTES + view.getUint32(at + ITEM_BYTES - 4))
     yield view.getFloat64(at + ID_BYTES)
 }
 
 export class SessionTable {
-  /** A session without an entry has no record after this offset. Before it, nothing is known. */
+  /** A session without an entry has no trailer after this offset. Before it, nothing is known. */
   completeFrom: number = Number.POSITIVE_INFINITY
   readonly entries: Map<string, Replies> = new Map()
   readonly parts: ReplyParts = new ReplyParts()
   private bytes = 0
-  /** The records of a transaction that has not ended. */
+  /** The trailers of a transaction that has not ended. */
   private readonly staged = new ByteQueue()
   private readonly messages: MessageLog | undefined
 
@@ -149,18 +149,18 @@ export class SessionTable {
     this.apply(Buffer.from(field, 'latin1'), 0, field.length)
   }
 
-  /** The record for a snapshot; null if no proxy has been here. */
+  /** The trailer for a snapshot; null if no proxy has been here. */
   snapshot(): string | null {
     if (this.completeFrom === Number.POSITIVE_INFINITY) return null
-    const record = new ByteQueue()
-    addItem(record, NO_SESSION, this.completeFrom, this.messages?.last ?? 0, 0, 0)
-    for (const [id, { offset, last }] of this.entries) addItem(record, id, offset, last, last + 1, 0)
-    return latin1(record.buf, 0, record.end)
+    const trailer = new ByteQueue()
+    addItem(trailer, NO_SESSION, this.completeFrom, this.messages?.last ?? 0, 0, 0)
+    for (const [id, { offset, last }] of this.entries) addItem(trailer, id, offset, last, last + 1, 0)
+    return latin1(trailer.buf, 0, trailer.end)
   }
 
-  /** For a reader of the log: a record counts only with the `commit` at the end of its transaction. */
-  stage(record: Uint8Array): void {
-    this.staged.append(record, 0, record.length)
+  /** For a reader of the log: a trailer counts only with the `commit` at the end of its transaction. */
+  stage(trailer: Uint8Array): void {
+    this.staged.append(trailer, 0, trailer.length)
   }
 
   commit(): void {
@@ -174,7 +174,7 @@ export class SessionTable {
     this.staged.drop(this.staged.length)
   }
 
-  /** A malformed record leaves nothing known. `knownId` saves reading that of a single item. */
+  /** A malformed trailer leaves nothing known. `knownId` saves reading that of a single item. */
   apply(buf: Uint8Array, from: number, to: number, knownId?: string): void {
     const view = viewOf(buf)
     for (let at = from; at < to; ) {

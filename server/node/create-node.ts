@@ -162,7 +162,7 @@ export function createNode(
   const quorum = new Quorum(replication, {
     files,
     bootId: ports.process.bootId,
-    seal: aof.files.seal,
+    sumFile: aof.files.sumFile,
     after,
     outsideScript,
   })
@@ -174,7 +174,7 @@ export function createNode(
     hasOlderReplica: () => replication.primary.peers.values().some(peer => peer.knocks && !peer.knowsParts),
     setId() {
       const { set } = quorum.memberState
-      return governs(set) ? (pairing.site?.ticket ?? set.id) : ''
+      return governs(set) ? (pairing.site?.tokenSet ?? set.id) : ''
     },
     historyId: () => replication.history.id,
   }

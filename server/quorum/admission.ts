@@ -219,7 +219,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     const { changes, offset } = this.commit
     if (changes === null || isLoggedForSure(flags)) return EVERYTHING
     // A file that ends inside a transaction has none of it, so an offset there would promise too much.
-    if (this.server.replicationLog.openAt < 0) changes.seal(this.server.replicationLog.end)
+    if (this.server.replicationLog.openAt < 0) changes.stamp(this.server.replicationLog.end)
     if (entry.name !== 'exec' || client.queue === null)
       return changes.latest <= offset ? changes.latest : changes.shownBy(entry, args)
     // A transaction that is aborted shows that a watched key has changed.

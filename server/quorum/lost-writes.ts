@@ -4,31 +4,31 @@
  * member was away.
  */
 import type { Server } from '../engine/server.ts'
-import type { KnownCommit } from '../persistence/aof/seal.ts'
-import type { MemberState, Milestone } from './core/member-state.ts'
-import { milestonesOf } from './core/milestones.ts'
+import type { KnownCommit } from '../persistence/aof/checksums.ts'
+import { epochHistoryOf } from './core/epoch-history.ts'
+import type { EpochStart, MemberState } from './core/member-state.ts'
 import type { Heartbeat } from './messages.ts'
 import type { Witness } from './state-file.ts'
 import { isRatified } from './sync-set.ts'
 
-/** The seal has little room. */
+/** The checksum file has little room. */
 const ID_CHARS = 8
 
 export class LostWrites {
   /** The last leader's table. Ours lacks the epochs that a full sync has skipped. */
-  private heard: { readonly replid: string; readonly milestones: readonly Milestone[] } | null = null
+  private heard: { readonly replid: string; readonly epochs: readonly EpochStart[] } | null = null
   /** The end of our log in the stream of the known commit offset. */
   private end = -1
   private readonly server: Server
-  private readonly seal: Witness
+  private readonly sumFile: Witness
 
-  constructor(server: Server, seal: Witness) {
+  constructor(server: Server, sumFile: Witness) {
     this.server = server
-    this.seal = seal
+    this.sumFile = sumFile
   }
 
   hear({ milestones, replid }: Heartbeat): void {
-    if (milestones !== undefined) this.heard = { replid, milestones }
+    if (milestones !== undefined) this.heard = { replid, epochs: milestones }
   }
 
   /** At the start, and then a few times a second with the replication ID of our log. */
@@ -37,7 +37,7 @@ export class LostWrites {
     const { dataEpoch, intact, replid, set } = state
     if (set === null || !isRatified(set)) return
     const setId = set.id.slice(0, ID_CHARS)
-    const known = this.seal.commit?.[0] === setId ? this.seal.commit : undefined
+    const known = this.sumFile.commit?.[0] === setId ? this.sumFile.commit : undefined
     // Only an epoch that our data has reached is certain to last.
     if (!intact || stream !== replid) return
     const isSame = known?.[1] === dataEpoch && replid.startsWith(known[2])
@@ -45,15 +45,15 @@ export class LostWrites {
     if (known !== undefined && !replid.startsWith(known[2])) this.compare(known, state)
     const offset = Math.max(confirmation.commit.offset, isSame ? known[3] : -1)
     if (!isSame || offset > known[3])
-      this.seal.noteCommit([setId, dataEpoch, replid.slice(0, ID_CHARS), offset])
+      this.sumFile.noteCommit([setId, dataEpoch, replid.slice(0, ID_CHARS), offset])
     this.end = replicationLog.committed
   }
 
   private compare([, epoch, stream, commit]: KnownCommit, state: MemberState): void {
     const { damage, logger } = this.server
     const ours = { epoch: state.dataEpoch, offset: state.dataOffset, replid: state.replid }
-    const heard = this.heard?.replid === state.replid ? this.heard.milestones : []
-    const next = [...heard, ...milestonesOf(state), ours].find(
+    const heard = this.heard?.replid === state.replid ? this.heard.epochs : []
+    const next = [...heard, ...epochHistoryOf(state), ours].find(
       each => each.epoch >= epoch && each.replid?.startsWith(stream) === false,
     )
     if (next === undefined || next.offset >= Math.max(commit, this.end)) return

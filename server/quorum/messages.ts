@@ -19,7 +19,7 @@ import {
 } from '../../shared/replication/schema.ts'
 import { QUORUM_MODES } from '../config/settings.ts'
 import type { Address } from '../peers/address.ts'
-import type { Milestone, Term } from './core/member-state.ts'
+import type { EpochStart, Term } from './core/member-state.ts'
 import { MEMBERS_MAX, type Member, type SyncSet } from './sync-set.ts'
 
 /** Asks for the server's state; it binds nobody. A `join` also asks a primary to contact the sender. */
@@ -56,8 +56,8 @@ export interface Heartbeat {
    */
   readonly stalledMs?: number
   readonly needed?: number
-  /** Of the earlier epochs in the leader's log. 0.3 sends none. */
-  readonly milestones?: readonly Milestone[] | undefined
+  /** The epoch history of the leader's log. 0.3 sends none. */
+  readonly milestones?: readonly EpochStart[] | undefined
 }
 
 /** From a leader that has resigned: the receiver should stand for election. */
@@ -112,8 +112,8 @@ export interface Report extends Receipt {
   readonly dataEpoch: number
   /** Later while an intact member catches up: elections go by the epoch that it has saved. Not from 0.3. */
   readonly heldEpoch?: number
-  /** For a candidate that copies the data. Not from 0.3. */
-  readonly milestones?: readonly Milestone[]
+  /** The epoch history, for a candidate that copies the data. Not from 0.3. */
+  readonly milestones?: readonly EpochStart[]
   readonly replid: string
   readonly offset: number
   /** The last lease that it granted: to whom, for how much longer, and whether that server has hung up. */
@@ -167,8 +167,8 @@ export const syncSet: Schema = record({
   shard: optional(shardRecord),
 })
 
-const milestone = record({ epoch: count, offset: count, replid: optional(id) })
-export const milestones: Schema = list => Array.isArray(list) && list.every(milestone)
+const epochStart = record({ epoch: count, offset: count, replid: optional(id) })
+export const epochHistory: Schema = list => Array.isArray(list) && list.every(epochStart)
 
 const PRE_VOTE = record({
   kind: oneOf(['probe', 'join']),
@@ -188,7 +188,7 @@ const HEARTBEAT = record({
   end: count,
   stalledMs: optional(count),
   needed: optional(count),
-  milestones: optional(milestones),
+  milestones: optional(epochHistory),
 })
 
 const RECEIPT_FIELDS = { id, accepted: flag, setId: id, epoch: count, backs: id, waiting: flag, seen: word }
@@ -203,7 +203,7 @@ const REPORT = record({
   lostTerm: optional(record({ epoch: count, replid: id, from: count })),
   dataEpoch: count,
   heldEpoch: optional(count),
-  milestones: optional(milestones),
+  milestones: optional(epochHistory),
   replid: id,
   offset: count,
   leaseHolder: id,

@@ -40,7 +40,7 @@ import { troubleOf } from './trouble.ts'
 interface QuorumWorld {
   readonly files: Files
   readonly bootId: string
-  readonly seal: Witness
+  readonly sumFile: Witness
   /** Runs `work` in a turn in `ms`. */
   after(ms: number, work: () => void): void
   /** Runs `work` in a turn: now, or after the script that is suspended. */
@@ -93,7 +93,7 @@ export class Quorum {
     this.server = server
     this.replication = replication
     this.world = world
-    this.file = new StateFile(server, world.files, world.seal)
+    this.file = new StateFile(server, world.files, world.sumFile)
     this.links = new MemberLinks(wiring, event => this.handle(event))
     this.retention = new Retention(server)
     this.survivors = new Survivors(now)
@@ -109,7 +109,7 @@ export class Quorum {
     this.performer = new Performer(this)
     this.stream = new QuorumStream(replication, this.protocol, this)
     this.displaced = new DisplacedData(server, world.files)
-    this.lostWrites = new LostWrites(server, world.seal)
+    this.lostWrites = new LostWrites(server, world.sumFile)
     this.remedy = new Remedy({ server, now })
     this.admission = new QuorumAdmission(replication, {
       now,

@@ -7,8 +7,8 @@
  *
  * A line begins with `{"format":"<CRC32 of the rest> <number of the save>[ sealed]",`. JSON lets the second
  * `format` override that, so an earlier release or an operator's tool drops it instead of leaving it stale.
- * This file and the seal of the append only file vouch for each other: the seal has the number of the last
- * save, and `sealed` says that there is a seal.
+ * This file and the checksum file vouch for each other: that one has the number of the last
+ * save, and `sealed` says that there is a checksum file.
  */
 
 import { trim } from '../../shared/bytes/ascii.ts'
@@ -33,11 +33,11 @@ import {
 } from '../../shared/replication/schema.ts'
 import { EVIDENCE, type KeptFile, type Summed } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
-import type { KnownCommit } from '../persistence/aof/seal.ts'
+import type { KnownCommit } from '../persistence/aof/checksums.ts'
 import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import { NO_BYTES } from '../persistence/files/running-sum.ts'
 import { Level, type MemberState } from './core/member-state.ts'
-import { milestones, mode, syncSet } from './messages.ts'
+import { epochHistory, mode, syncSet } from './messages.ts'
 import { siteState } from './site-schema.ts'
 
 const STATE = record({
@@ -51,7 +51,7 @@ const STATE = record({
   dataEpoch: count,
   replid: id,
   dataOffset: count,
-  earlierData: optional(milestones),
+  earlierData: optional(epochHistory),
   intact: flag,
   level: oneOf(Object.values(Level)),
   bootId: word,
@@ -65,7 +65,7 @@ const SUMMED = /^\{"format":"(\w{8})( (\d+)( sealed)?",.*)/s
 
 type Owner = Pick<Server, 'damage' | 'logger' | 'settings' | 'store'>
 
-/** See `SealFile`. */
+/** See `ChecksumFile`. */
 export interface Witness {
   readonly exists: boolean
   readonly saves: number
@@ -75,12 +75,12 @@ export interface Witness {
 }
 
 export class StateFile {
-  /** Whether the append only file had a seal when the state that was read was saved. */
-  hadSeal = false
+  /** Whether the append only file had a checksum file when the state that was read was saved. */
+  hadSums = false
   private saves = 0
   /** Whether the file was set aside as damaged, by this process or an earlier one, and no other is saved. */
   private isSetAside = false
-  private readonly seal: Witness
+  private readonly sumFile: Witness
   private hasFailed = false
   private line: Uint8Array = new Uint8Array(0)
   /** The file that ends with our last line, and its size; null if there is none, or a save is under way. */
@@ -91,8 +91,8 @@ export class StateFile {
   private readonly files: Files
   private readonly whole: SavedFile
 
-  constructor(server: Owner, files: Files, seal: Witness) {
-    this.seal = seal
+  constructor(server: Owner, files: Files, sumFile: Witness) {
+    this.sumFile = sumFile
     this.server = server
     this.files = files
     this.whole = new SavedFile(files, () => ({
@@ -119,13 +119,13 @@ export class StateFile {
       return bytes.code === 'ENOENT' ? null : this.setAside(what)
     }
     const line = trim(lastLine(plainText(latin1(bytes))))
-    const [, sum, rest = '', saves, sealed] = SUMMED.exec(line) ?? []
+    const [, sum, rest = '', saves, hasSums] = SUMMED.exec(line) ?? []
     const isRight = sum === sumOf(rest)
     // Damage may have hit either sign of a sum.
     if (!isRight && (sum !== undefined || line.includes('","format":'))) return this.setAside(WRONG_SUM)
-    if (Number(saves) < this.seal.saves) return this.setAside('it lacks its last saves')
+    if (Number(saves) < this.sumFile.saves) return this.setAside('it lacks its last saves')
     this.saves = Number(saves ?? 0)
-    this.hadSeal = sealed !== undefined
+    this.hadSums = hasSums !== undefined
     const state = parsed<MemberState>(line, STATE)
     const isLater = isRight || (sum === undefined && /^\{"format":[2-9]/.test(line))
     return state ?? (isLater ? this.refusal() : this.setAside('it cannot be parsed'))
@@ -219,7 +219,7 @@ export class StateFile {
     this.hasFailed = failure !== null
     if (failure !== null) return failure
     this.isSetAside = false
-    this.seal.noteSaves(this.saves)
+    this.sumFile.noteSaves(this.saves)
     server.damage.mended(path)
     return null
   }
@@ -231,7 +231,7 @@ export class StateFile {
   }
 
   private lineOf(state: MemberState): Uint8Array {
-    const { exists, saves } = this.seal
+    const { exists, saves } = this.sumFile
     this.saves = Math.max(this.saves, saves) + 1
     const rest = ` ${this.saves}${exists ? ' sealed' : ''}",${JSON.stringify(state).slice(1)}`
     return latin1Bytes(`{"format":"${sumOf(rest)}${rest}\n`)

@@ -1,13 +1,13 @@
 /**
  * FAILOVER: a planned change of roles without data loss. Writes are paused until a replica has everything;
  * then PSYNC ... FAILOVER tells it to take over, and this server becomes its replica. Every step can be
- * undone. What clients see of it depends on whether they are drained first (`Draining`).
+ * undone. What clients see of it depends on whether they are wound down first (`WindDown`).
  */
 
-import type { Draining } from './draining.ts'
 import type { Primary } from './primary.ts'
 import type { PrimaryLink } from './primary-link.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
+import type { WindDown } from './wind-down.ts'
 import type { Wiring } from './wiring.ts'
 
 /** With INFO's names. */
@@ -21,7 +21,7 @@ export class Failover {
   private readonly wiring: Wiring
   private readonly primary: Primary
   private readonly link: PrimaryLink
-  private readonly draining: Draining
+  private readonly windDown: WindDown
   /** Makes this server a replica of a host and port. */
   private readonly stepDown: (host: string, port: number) => void
   /** Makes this server a primary again. */
@@ -37,7 +37,7 @@ export class Failover {
     wiring: Wiring,
     primary: Primary,
     link: PrimaryLink,
-    draining: Draining,
+    windDown: WindDown,
     stepDown: (host: string, port: number) => void,
     stepUp: () => void,
   ) {
@@ -45,7 +45,7 @@ export class Failover {
     this.wiring = wiring
     this.primary = primary
     this.link = link
-    this.draining = draining
+    this.windDown = windDown
     this.stepDown = stepDown
     this.stepUp = stepUp
     this.target = null
@@ -88,7 +88,7 @@ export class Failover {
 
   /** Called at the end of a turn. */
   work(): void {
-    if (this.state === 'no-failover' || this.draining.awaitsConsumers) return
+    if (this.state === 'no-failover' || this.windDown.awaitsConsumers) return
     if (!this.asked) this.primary.requestAcks()
     this.asked = true
     const { wiring } = this
@@ -154,7 +154,7 @@ export class Failover {
     this.wiring.server.logger.notice(`FAILOVER to ${this.targetName} aborted: ${reason}`)
     const inProgress = this.state === 'failover-in-progress'
     this.end()
-    this.draining.end()
+    this.windDown.end()
     if (inProgress && this.wiring.consensus.governs) this.wiring.consensus.stand()
     else if (inProgress) this.stepUp()
   }

@@ -25,13 +25,13 @@ import type { Server } from '../engine/server.ts'
 import type { Branch, LoadedEnd } from '../log/ancestry.ts'
 import type { CommandLog } from '../log/command-log.ts'
 import type { StreamPlace } from '../persistence/rdb-start.ts'
-import { Draining } from './draining.ts'
 import { Failover } from './failover.ts'
 import type { History } from './history.ts'
 import { checkInvariants } from './invariants.ts'
 import { Primary } from './primary.ts'
 import { PrimaryLink } from './primary-link.ts'
 import { RollCall } from './roll-call.ts'
+import { WindDown } from './wind-down.ts'
 import { type ReplicationWorld, type Saves, Wiring } from './wiring.ts'
 
 export class Replication {
@@ -42,7 +42,7 @@ export class Replication {
   readonly primary: Primary
   readonly link: PrimaryLink
   readonly failover: Failover
-  readonly draining: Draining
+  readonly windDown: WindDown
   /** Called whenever this server has become a primary or a replica; `isReplica()` returns which. */
   readonly onRole: (() => void)[]
   private readonly rollCall = new RollCall()
@@ -59,14 +59,14 @@ export class Replication {
       historyChanged: () => this.primary.dropAll(),
       failoverAnswered: taken => this.failover.answered(taken),
       // The pause of a handover is meant for the old primary's clients only.
-      paused: () => server.pauses.has('client') && !this.draining.running,
+      paused: () => server.pauses.has('client') && !this.windDown.running,
     })
     this.primary = new Primary(wiring, {
       isReplica: () => this.isReplica(),
       streamDb: () => this.streamDb(),
       acknowledged: () => wiring.wake(),
     })
-    this.draining = new Draining(wiring, {
+    this.windDown = new WindDown(wiring, {
       isReplica: () => this.isReplica(),
       changing: () => this.failover.running,
     })
@@ -74,7 +74,7 @@ export class Replication {
       wiring,
       this.primary,
       this.link,
-      this.draining,
+      this.windDown,
       (host, port) => this.follow(host, port),
       () => this.promote(),
     )
@@ -223,14 +223,14 @@ export class Replication {
 
   /** Becomes a replica of another primary; tries to continue from our own history. */
   follow(host: string, port: number): void {
-    const { draining, server } = this
+    const { windDown, server } = this
     // Replies wait for writes that no majority has yet, and the new primary may lack those. Its commit offset
     // would later pass theirs with other data, so they are given up.
     if (!this.isReplica()) server.confirmation.commit.giveUp()
     // The clients of a cluster are redirected instead.
-    if (!this.isReplica() && server.confirmation.commit.isEnforced && !server.inCluster) draining.depose()
-    draining.demoted()
-    this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => draining.spares(client))
+    if (!this.isReplica() && server.confirmation.commit.isEnforced && !server.inCluster) windDown.depose()
+    windDown.demoted()
+    this.wiring.engine.waiting.refuseAll(`${host}:${port}`, client => windDown.spares(client))
     if (!this.isReplica()) {
       this.wiring.failovers.demoted()
       this.link.streamDb = this.streamDb()
@@ -263,7 +263,7 @@ export class Replication {
     const hasLog = this.wiring.hasPlace
     this.link.leave()
     server.divergence.end()
-    this.draining.end()
+    this.windDown.end()
     if (hasLog) server.logger.notice('Discarding previously cached master state.')
     if (hasLog) {
       history.branch(replicationLog.end)
@@ -324,7 +324,7 @@ export class Replication {
   /** The work that may change the role, add to the log or begin a snapshot. */
   private advance(): void {
     this.link.work()
-    this.draining.work()
+    this.windDown.work()
     this.failover.work()
     this.primary.work()
   }
@@ -340,7 +340,7 @@ export class Replication {
     this.replicationLog.onDisk.isAwaited = this.rollCall.isAnyMissing(peers, now) || mayLead
     // A full sync may have been waiting for a delay that is over now.
     if (this.server.keyspace.snapshotRunning || this.primary.fullSync.running) this.wiring.wake()
-    if (this.failover.running || this.draining.running) this.wiring.wake()
+    if (this.failover.running || this.windDown.running) this.wiring.wake()
     if (now - this.secondAt < 1000) return
     this.secondAt = now
     this.link.second(now)

@@ -92,8 +92,8 @@ export class Site implements SiteRules {
     return (isStandby && this.observer.followed) || undefined
   }
 
-  /** What the tickets of proxies call the sync set, while one governs. */
-  get ticket(): string {
+  /** What the resume tokens of proxies call the sync set, while one governs. */
+  get tokenSet(): string {
     return charterOf(this.observer).ticket
   }
 

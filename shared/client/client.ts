@@ -139,7 +139,7 @@ export interface ProxiedClient {
   /** Its wait has ended with this reply. */
   answered(reply: Uint8Array): void
   /** The server turns to something else; with `mayShare`, to the next connection's requests. */
-  seal(mayShare?: boolean): void
+  endBatch(mayShare?: boolean): void
   /** It will be closed for a change of role; and its last reply has been sent. */
   moves(): void
   sayFarewell(): void

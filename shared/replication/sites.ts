@@ -14,7 +14,7 @@ interface Charter {
   readonly generation: number
   readonly mode: 'optional' | 'receipt' | 'fsync'
   readonly leaseMs: number
-  /** What the tickets of proxies call that set. A switch keeps the name, because it loses nothing. */
+  /** What the resume tokens of proxies call that set. A switch keeps the name, because it loses nothing. */
   readonly ticket: string
 }
 

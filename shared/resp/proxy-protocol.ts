@@ -35,7 +35,7 @@ export interface Attachment {
   /** These two can only take rights away. */
   readonly isRemote: boolean
   readonly lacksCertificate: boolean
-  /** What the server has answered to the last attachment; '' if it did not record. */
+  /** The resume token that the server gave to the last attachment; '' if it did not record. */
   readonly ticket: string
   /** The history and offset of its last write that was answered without a quorum; '' and 0 for none. */
   readonly wroteIn: string

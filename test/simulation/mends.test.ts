@@ -212,7 +212,7 @@ test('a shutdown that waits for the first base ends the delay after failed rewri
   expect(a.exitCode, 'the exit code').toBe(0)
 })
 
-test('an asynchronous primary whose seal is damaged too waits for its replicas', () => {
+test('an asynchronous primary whose checksum file is damaged too waits for its replicas', () => {
   const it = new Trio('', 2)
   const [a] = it.servers
   it.demand(a, 'SET k 1')

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Entry } from '../../../server/engine/metadata/format.ts'
-import { SealedDirectory } from '../../../server/io/sealed-directory.ts'
+import { SummedDirectory } from '../../../server/io/summed-directory.ts'
 import { AofError } from '../../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest, partsOf } from '../../../server/persistence/aof/manifest.ts'
@@ -31,11 +31,11 @@ interface Options {
   readonly quiet: boolean
 }
 
-function filesOf(path: string, sealed: SealedDirectory): string[] {
+function filesOf(path: string, summed: SummedDirectory): string[] {
   if (!path.endsWith('.manifest')) return [path]
   try {
     const manifest = parseManifest(orCannot(`read ${path}`, () => readFileSync(path, 'latin1')))
-    const omission = sealed.omissionIn(manifest)
+    const omission = summed.omissionIn(manifest)
     if (omission !== null) throw new ManifestError(omission, 0, null)
     return partsOf(manifest).map(({ name }) => join(dirname(path), name))
   } catch (error) {
@@ -49,11 +49,11 @@ function filesOf(path: string, sealed: SealedDirectory): string[] {
 export async function writeAppendOnly(path: string, sink: RdbSink, options: Options): Promise<Entry[]> {
   const { untilMs, skipsUnsupported, quiet } = options
   using opened = new DisposableStack()
-  const sealed = attempt(() => new SealedDirectory(path))
-  if (sealed instanceof FileError) throw new Mistake(sentence(sealed.message))
-  const files = filesOf(path, sealed)
+  const summed = attempt(() => new SummedDirectory(path))
+  if (summed instanceof FileError) throw new Mistake(sentence(summed.message))
+  const files = filesOf(path, summed)
     .map(part => opened.use(new OpenFile(part)))
-    .filter(file => file.size > 0 || sealed.of(file.path).some(({ size }) => size > 0))
+    .filter(file => file.size > 0 || summed.of(file.path).some(({ size }) => size > 0))
   const engine = scratchEngine({
     databases: String(DATABASES),
     'skip-unsupported-keys': skipsUnsupported ? 'yes' : 'no',
@@ -70,7 +70,7 @@ export async function writeAppendOnly(path: string, sink: RdbSink, options: Opti
           engine,
           Math.floor(untilMs / 1000) - 1,
           null,
-          new PartCheck(sealed.of(file.path)),
+          new PartCheck(summed.of(file.path)),
         )
         loaders.push(loader)
         load(file, loader, file === files.at(-1), bytes => advance((done += bytes)))

@@ -139,7 +139,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   if (setId !== '') links.announce()
   const { commit } = server.confirmation
   const confirms = commit.rule?.applies(client) ?? false
-  // The next primary would not know a ticket that is older than its table.
+  // The next primary would not know a resume token that is older than its table.
   const isTableNew = confirms && commit.offset <= server.sessionTable.completeFrom
   // What the log has, and what it lacks, is final only when its end is committed.
   if (setId !== '' && (hasDoubts(wish) || isTableNew)) {
@@ -172,10 +172,10 @@ function recover(
   setId: string,
 ): [boolean, Uint8Array[]] {
   const { entries, completeFrom } = server.sessionTable
-  const [ticketSet, ticketOffset] = wish.ticket.split(':')
-  const wasRecorded = setId !== '' && ticketSet === setId && hasDoubts(wish)
+  const [tokenSet, tokenOffset] = wish.ticket.split(':')
+  const wasRecorded = setId !== '' && tokenSet === setId && hasDoubts(wish)
   const entry = wasRecorded ? entries.get(id) : undefined
-  const isKnown = entry !== undefined || (wasRecorded && completeFrom <= Number(ticketOffset))
+  const isKnown = entry !== undefined || (wasRecorded && completeFrom <= Number(tokenOffset))
   const replies = entry?.after(wish.answered, largeReplies(server.sessionTable, id, wish)) ?? []
   const settled = wish.answered + replies.length
   const isHarmless = ([name, last]: [string, number]): boolean => {

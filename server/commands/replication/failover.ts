@@ -66,7 +66,7 @@ function abort(replication: Replication): string | null {
 
 function begin(replication: Replication, client: Client, options: Options): string | null {
   const { host, port, timeout, force } = options
-  const { failover, draining, primary } = replication
+  const { failover, windDown, primary } = replication
   if (failover.running) return 'ERR FAILOVER already in progress.'
   if (replication.isReplica()) return 'ERR FAILOVER is not valid when server is a replica.'
   if (force && (timeout === 0 || host === null)) {
@@ -80,6 +80,6 @@ function begin(replication: Replication, client: Client, options: Options): stri
   }
   if (primary.peers.size === 0) return 'ERR FAILOVER requires connected replicas.'
   failover.begin(host === null ? null : { host, port }, timeout, force)
-  if (draining.isAskedBy(client)) draining.begin(timeout)
+  if (windDown.isAskedBy(client)) windDown.begin(timeout)
   return null
 }

@@ -1,5 +1,5 @@
 /**
- * The transaction of the log that holds writes of proxies' sessions, and ends with the one record that has
+ * The transaction of the log that holds writes of proxies' sessions, and ends with the one trailer that has
  * their replies. The sessions in one read from a trunk take turns in it. Between two of them it is *vacant*,
  * and whatever else wants to run has to close it first.
  */
@@ -27,7 +27,7 @@ export class Batch {
   private isVacant = false
   private readonly server: Server
   private readonly propagation: Propagation
-  /** Those of the record. */
+  /** Those of the trailer. */
   private readonly items = new ByteQueue()
   /** The clients that have added to the log, and have left. */
   private readonly writers: Client[] = []
@@ -51,7 +51,7 @@ export class Batch {
     const { propagation, server } = this
     if (!this.isVacant) {
       if (propagation.inTransaction) return false
-      server.confirmation.commit.changes?.seal(server.replicationLog.end)
+      server.confirmation.commit.changes?.stamp(server.replicationLog.end)
       propagation.beginBatch()
     }
     this.isVacant = false
@@ -69,12 +69,12 @@ export class Batch {
   close(): void {
     if (!this.isVacant) return
     this.isVacant = false
-    this.logRecord()
+    this.logTrailer()
     this.propagation.commit()
     while (this.writers.length > 0) this.writers.pop()!.logged = this.server.replicationLog.end
   }
 
-  /** Adds the first `size` bytes of a session's replies to the record, and to our own table. */
+  /** Adds the first `size` bytes of a session's replies to the trailer, and to our own table. */
   add(id: string, acked: number, replies: Replies | null, size: number): void {
     const { items } = this
     const { replicationLog, sessionTable } = this.server
@@ -85,7 +85,7 @@ export class Batch {
     sessionTable.apply(items.buf, at, items.end, id)
   }
 
-  logRecord(): void {
+  logTrailer(): void {
     const { items } = this
     const { replicationLog } = this.server
     if (items.end === 0) return

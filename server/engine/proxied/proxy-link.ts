@@ -173,7 +173,7 @@ export class ProxyLink implements ProxiedClient {
     const answered = args.argc === 4 && !this.isStarted ? args.integer(2) : -1
     const starts = args.is(1, 'START') && answered >= 0 && answered < START_MAX
     if (!starts && !args.is(1, 'END')) return false
-    this.seal()
+    this.endBatch()
     this.recorder?.end()
     this.isStarted = true
     if (starts) this.number = answered
@@ -200,7 +200,7 @@ export class ProxyLink implements ProxiedClient {
 
   runs(entry: CommandEntry): void {
     if (this.server.busy === null) this.links.running.begin(this.tag, this.number)
-    // A record lacks the messages before a mark, so the next write has to wait until the proxy has them.
+    // A trailer lacks the messages before a mark, so the next write has to wait until the proxy has them.
     if (this.feed?.marksReply(entry) && this.client.has(subscribed)) this.recorder?.omit()
     if (this.isStarted && !this.isRaw && this.lastWrite?.runs(entry)) this.beginPart()
     this.recorder?.runs(entry)
@@ -236,8 +236,8 @@ export class ProxyLink implements ProxiedClient {
     this.recorder?.answered(reply)
   }
 
-  seal(mayShare = false): void {
-    this.recorder?.seal(mayShare && this.links.batch.isShared && this.sharesBatch)
+  endBatch(mayShare = false): void {
+    this.recorder?.endBatch(mayShare && this.links.batch.isShared && this.sharesBatch)
     if (this.isStarted && !this.isRaw) this.lastWrite?.tell()
   }
 

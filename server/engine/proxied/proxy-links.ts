@@ -1,4 +1,4 @@
-/** The connections of proxies on this server, and the records that they add to the log. */
+/** The connections of proxies on this server, and the trailers that they add to the log. */
 
 import type { ProxiedClient } from '../../../shared/client/client.ts'
 import { NO_SESSION, RELEASED_MIN, Replies } from '../../log/session-table.ts'
@@ -23,7 +23,7 @@ const SWEEP_S = 5
 interface Reign {
   setId(): string
   historyId(): string
-  /** Whether a replica of release 0.4.0 follows, which knows only the replies in records. */
+  /** Whether a replica of release 0.4.0 follows, which knows only the replies in trailers. */
   hasOlderReplica(): boolean
 }
 
@@ -124,7 +124,7 @@ export class ProxyLinks {
     if (isDue && this.logAlone(NO_SESSION)) this.announcedIn = historyId
   }
 
-  /** Whether a ticket would be worthless now, because the log cannot get the first record. */
+  /** Whether a resume token would be worthless now, because the log cannot get the first trailer. */
   get awaitsTable(): boolean {
     return this.reign.setId() !== '' && !this.hasTable && !mayAppend(this.server, 'mark')
   }
@@ -151,12 +151,12 @@ export class ProxyLinks {
 
   private logAlone(id: string, replies: Replies | null = null): boolean {
     const { server, propagation } = this
-    // The first record does not wait for CLIENT PAUSE, during which a new session may read.
+    // The first trailer does not wait for CLIENT PAUSE, during which a new session may read.
     const mayLog = mayAppend(server, this.hasTable || this.reign.setId() === '' ? 'change' : 'mark')
     if (!mayLog || !server.replicationLog.active || propagation.inTransaction) return false
     const { end } = server.replicationLog
     this.batch.add(id, id === NO_SESSION ? this.lastMessage() : (replies?.last ?? 0), replies, 0)
-    this.batch.logRecord()
+    this.batch.logTrailer()
     server.replicationLog.pass(end)
     propagation.wake()
     return true

@@ -1,6 +1,6 @@
 /**
  * Keeps the replies of a proxy's connection, with quorum writes. Requests that run one after the other form a
- * *batch*: one transaction of the log, whose last command is the record with their replies. So a write and
+ * *batch*: one transaction of the log, whose last command is the trailer with their replies. So a write and
  * its reply are committed together, or neither is.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
@@ -22,7 +22,7 @@ const { admin, no_mandatory_keys: isScript, noscript, readonly } = flagBit
 
 /** The flags of commands that may add to the log; those that run scripts have the last one. */
 export const MAY_LOG: number = flagBit.write | flagBit.may_replicate | flagBit.no_mandatory_keys
-/** From this size a reply goes to the spool, instead of into the record. */
+/** From this size a reply goes to the spool, instead of into the trailer. */
 const LARGE = 256
 const LARGE_FOR_OLDER = 64_001
 /** The most that is kept of one read's reply, and of all. A write waits until the proxy has the others. */
@@ -126,7 +126,7 @@ export class Recorder implements ReplyTap {
     if (isExec(entry) ? this.client.queue?.some(each => isPrivate(each.entry)) : isPrivate(entry)) this.omit()
     // A command without keys may look at the log, save, or change the role. A script may be suspended.
     const isApart = (entry.flags & isScript) !== 0 && (batch.hasWriters || this.batchAt < 0)
-    if (!entry.keys.any || isApart || batch.isFull) this.seal()
+    if (!entry.keys.any || isApart || batch.isFull) this.endBatch()
     this.mayWrite = (entry.flags & MAY_LOG) !== 0 || isExec(entry)
     if (this.mayWrite) this.tried = this.replies.last + 1
     if (!this.mayWrite || !batch.enter()) return
@@ -182,7 +182,7 @@ export class Recorder implements ReplyTap {
     this.collect()
     reply.tap = null
     if (!client.has(blocked | postponed)) return this.complete(true)
-    // It has had its effect, and its reply will come too late for the record.
+    // It has had its effect, and its reply will come too late for the trailer.
     if (this.hasWritten && isAtWork(client) && clients.suspended !== client) this.complete(false)
   }
 
@@ -248,11 +248,11 @@ export class Recorder implements ReplyTap {
       this.lastWrite = replies.last
       this.sizeToLog = bytes.length
     }
-    if (bytes.length > BATCH_BYTES || !this.client.lastCommand?.keys.any) this.seal()
+    if (bytes.length > BATCH_BYTES || !this.client.lastCommand?.keys.any) this.endBatch()
   }
 
   /** @param isShared the batch stays open for the next session */
-  seal(isShared = false): void {
+  endBatch(isShared = false): void {
     if (this.batchAt >= 0 && this.server.clients.suspended !== this.client) this.leaveBatch()
     if (!isShared) this.links.batch.close()
   }

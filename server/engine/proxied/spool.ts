@@ -147,7 +147,7 @@ export class Spool {
     const { record } = this
     const { ctx, propagation } = this.links
     if (record.length === 0) return
-    assert(propagation.inTransaction, 'parts are logged with the record of their batch')
+    assert(propagation.inTransaction, 'parts are logged with the trailer of their batch')
     RECORD.buf = record.buf
     RECORD.len[1] = record.end - RECORD.off[1]!
     // In the database of the running command, so that no SELECT comes between that and its source.

@@ -1,7 +1,7 @@
 /**
  * The commands by which a client takes an element. It then exists only in that client, which usually records
  * it with a write: Celery adds the job to `unacked`, and drops it if that fails. A handover waits for that
- * (server/replication/draining.ts).
+ * (server/replication/wind-down.ts).
  */
 import type { Client } from '../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'

@@ -64,22 +64,22 @@ export function release({ buffer }: Uint8Array): void {
   if (buffer.byteLength > 2 * Buffer.poolSize) discard(buffer as ArrayBuffer)
 }
 
-export function seal(name: string, content: Uint8Array, key: string | undefined): Buffer {
+export function wrap(name: string, content: Uint8Array, key: string | undefined): Buffer {
   // Room for the whole frame: of several chunks, only their copy could be released.
   const chunkSize = 1024 + Math.ceil(1.01 * content.length)
   const frame = zstdCompressSync(content, { params: FASTEST, chunkSize })
   const head = Buffer.from([...Buffer.from(MAGIC), VERSION, key === undefined ? 0 : 1])
   const pieces = [head, ...(key === undefined ? [frame] : encrypt(name, frame, key))]
-  const sealed = Buffer.concat([...pieces, checksum(name, pieces)])
+  const wrapped = Buffer.concat([...pieces, checksum(name, pieces)])
   for (const piece of new Set([frame, ...pieces])) release(piece)
-  return sealed
+  return wrapped
 }
 
 /**
  * With keys, a plain object is refused: anybody who can write to the store could have made it.
  * @throws StoreError
  */
-export function unseal(location: string, name: string, stored: Uint8Array, keys: readonly string[]): Buffer {
+export function unwrap(location: string, name: string, stored: Uint8Array, keys: readonly string[]): Buffer {
   const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.length)
   const unreadable = (why: string): StoreError => new StoreError(why, true)
   if (!checksum(name, [bytes.subarray(0, -SUM_BYTES)]).equals(bytes.subarray(-SUM_BYTES)))

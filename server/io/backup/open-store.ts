@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Verb } from '../../backup/store.ts'
 import { DirectoryStore } from './directory-store.ts'
-import { release, seal, unseal } from './envelope.ts'
+import { release, unwrap, wrap } from './envelope.ts'
 import { type ObjectStore, type StoreOptions, TransientError } from './object-store.ts'
 import { S3Store } from './s3/s3-store.ts'
 
@@ -53,13 +53,13 @@ export function openStore(
 
   return {
     async put(name, bytes) {
-      const sealed = seal(name, bytes, keys[0])
-      await retrying('put', () => plain.put(name, sealed))
+      const wrapped = wrap(name, bytes, keys[0])
+      await retrying('put', () => plain.put(name, wrapped))
       // A socket may still be sending it, for an attempt that was given up.
-      if (plain instanceof DirectoryStore) release(sealed)
+      if (plain instanceof DirectoryStore) release(wrapped)
     },
     get: async name =>
-      unseal(location.replace(/\/$/, ''), name, await retrying('get', () => plain.get(name)), keys),
+      unwrap(location.replace(/\/$/, ''), name, await retrying('get', () => plain.get(name)), keys),
     list: folder => retrying('list', () => plain.list(folder)),
     remove: name => retrying('remove', () => plain.remove(name)),
     [Symbol.dispose]: () => closing.abort(),

@@ -5,7 +5,7 @@
  * sends clients to the old primary, where they would get READONLY errors. So a primary serves this port like
  * its ordinary one, and a replica relays the bytes to its primary without reading them, TLS included. It ends
  * a relayed connection after some seconds; the client reconnects, by then directly to the primary. The
- * clients that a primary had on this port are dismissed when it is demoted (server/replication/draining.ts).
+ * clients that a primary had on this port are dismissed when it is demoted (server/replication/wind-down.ts).
  */
 import { channel } from 'node:diagnostics_channel'
 import type { Server as NetServer, Socket } from 'node:net'

@@ -9,7 +9,7 @@
  * no sentinel is known, the server hands over by itself, like FAILOVER. If no replica takes over within
  * shutdown-timeout, the process ends as without the option.
  *
- * What clients see meanwhile is the business of server/replication/draining.ts.
+ * What clients see meanwhile is the business of server/replication/wind-down.ts.
  *
  * `shutdown-successor host:port` names the replica that the sentinels should promote, if they can.
  */
@@ -59,7 +59,7 @@ export function finalFailover(
     yield* known.length === 0 ? attempt.alone() : attempt.withAny(known)
     yield* turns.scriptEnded()
     if (replication.isReplica()) {
-      replication.draining.leave()
+      replication.windDown.leave()
       const { host, port } = replication.link
       server.logger.notice(`Handed over to ${host}:${port} in ${Math.round(turns.nowMs() - startedAt)} ms.`)
       // A sentinel that does not know of the failover yet would send clients here, where they would get
@@ -69,7 +69,7 @@ export function finalFailover(
       yield* turns.until(() => dismissals.size === 0)
       turns.begin()
     } else {
-      if (!replication.failover.running) replication.draining.end()
+      if (!replication.failover.running) replication.windDown.end()
       server.logger.warning('Nobody took over before the timeout.')
     }
     // The pause lasts until the process ends, unless the process goes on or has become a replica.
@@ -155,11 +155,11 @@ class Attempt {
 
   /** Like FAILOVER, hands over to the first replica that is ready. */
   *alone(): Task {
-    const { failover, draining } = this.replication
+    const { failover, windDown } = this.replication
     const timeout = this.leftMs
     this.turns.begin()
     if (!failover.running) failover.begin(null, timeout, false)
-    draining.begin(timeout)
+    windDown.begin(timeout)
     yield* this.turns.until(() => !failover.running, this.deadline)
   }
 
@@ -233,8 +233,8 @@ class Attempt {
     const { replication, turns } = this
     turns.begin()
     replication.server.pauses.begin('shutdown', this.leftMs + PAUSE_MARGIN_MS, false)
-    replication.draining.begin(this.leftMs)
-    yield* this.until(() => !replication.draining.awaitsConsumers)
+    replication.windDown.begin(this.leftMs)
+    yield* this.until(() => !replication.windDown.awaitsConsumers)
     yield* turns.scriptEnded()
     yield* this.caughtUp()
     const current = yield* link.ask('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName)

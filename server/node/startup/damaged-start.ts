@@ -43,7 +43,7 @@ export function isMember({ quorum: { set } }: LoadContext): boolean {
 
 export function hasOtherCopies(context: LoadContext): boolean {
   const { deployment, persistence, quorum, replication, server } = context
-  const { found } = persistence.aof.files.seal
+  const { found } = persistence.aof.files.sumFile
   if (replication.isReplica() || isMember(context)) return true
   if (deployment.record !== null && membersOf(deployment.record, 'server').length > 1) return true
   if (quorum.enforced && deployment.record === null) return server.store.number('quorum-min-servers') > 1
@@ -63,7 +63,7 @@ export function onPurpose({ files, persistence }: LoadContext): string {
 }
 
 /**
- * `mayHaveCopies`: as with a damaged seal, nothing says that the server was alone.
+ * `mayHaveCopies`: as with a damaged checksum file, nothing says that the server was alone.
  * @throws Fatal on a server alone
  */
 export function reportDamage(
@@ -73,7 +73,9 @@ export function reportDamage(
 ): void {
   const { damage, logger } = context.server
   const mends =
-    mayHaveCopies || hasOtherCopies(context) || typeof context.persistence.aof.files.seal.found === 'string'
+    mayHaveCopies ||
+    hasOtherCopies(context) ||
+    typeof context.persistence.aof.files.sumFile.found === 'string'
   const next = mends
     ? 'This server serves no data until another has sent it a full copy. Leave its files as they are.'
     : 'This server knows of no other copy.'

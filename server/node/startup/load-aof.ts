@@ -10,8 +10,8 @@ import { EVIDENCE } from '../../engine/damage.ts'
 import { upTo } from '../../log/ancestry.ts'
 import { sumLine } from '../../log/frame.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
+import { type Checksums, expectedOf, omissionIn, summedNames } from '../../persistence/aof/checksums.ts'
 import { EMPTY_MANIFEST, partsOf } from '../../persistence/aof/manifest.ts'
-import { omissionIn, type Seal, sealedNames, sealedOf } from '../../persistence/aof/seal.ts'
 import { compareFile } from '../../persistence/files/compare-file.ts'
 import { cutOff } from '../../persistence/files/cut-off.ts'
 import { emptyData } from '../../persistence/replace-data.ts'
@@ -28,17 +28,17 @@ export class AofLoad {
   private readonly aof: Aof
   private readonly finder: FindAof
   private readonly manifestPath: string
-  private seal: Seal | null
+  private sumFile: Checksums | null
   private manifest = EMPTY_MANIFEST
 
   constructor(context: LoadContext) {
     const { aof } = context.persistence
-    const { directory, seal } = aof.files
+    const { directory, sumFile } = aof.files
     this.context = context
     this.aof = aof
     this.finder = new FindAof(aof.files, context.server, context.files)
     this.manifestPath = directory.file(directory.manifestName)
-    this.seal = typeof seal.found === 'string' ? null : seal.found
+    this.sumFile = typeof sumFile.found === 'string' ? null : sumFile.found
   }
 
   /**
@@ -54,7 +54,7 @@ export class AofLoad {
       if (!(error instanceof Damaged)) throw error
       if (yield* this.isReplaced()) {
         server.logger.warning('The append only file is not the one that this server has last written.')
-        this.seal = null
+        this.sumFile = null
         this.unload()
         return yield* this.run()
       }
@@ -65,21 +65,21 @@ export class AofLoad {
 
   /** @throws Damaged */
   private *start(): Task {
-    const { context, finder, seal } = this
+    const { context, finder, sumFile } = this
     const { replication, server, turns } = context
     const startedAt = turns.clock.wallMs()
     const manifest = finder.manifest()
-    const load = new PartsLoad(context, finder, seal)
+    const load = new PartsLoad(context, finder, sumFile)
     this.manifest = manifest
-    this.checkSeal()
+    this.checkSums()
     if (manifest === EMPTY_MANIFEST) yield* this.loadSaved(load)
     else yield* load.all(manifest)
     if (server.damage.withholdsData) return this.aof.awaitData(manifest)
     context.quorum.handle({ type: 'opening', lacksWritten: load.lacksWritten })
     finder.adoptOldFile()
     // Edited data belongs to no history that a replica could continue, so it gets new files.
-    const isEdited = seal?.changed === 'edited' && seal.replicated
-    if (!isEdited) yield* this.sealAndCut(load)
+    const isEdited = sumFile?.changed === 'edited' && sumFile.replicated
+    if (!isEdited) yield* this.sumAndCut(load)
     if (load.sums.size > 0) {
       if (load.hasSkipped) this.keepSkipped()
       server.logger.notice(`DB loaded from append only file: ${secondsSince(context, startedAt)} seconds`)
@@ -134,19 +134,19 @@ export class AofLoad {
     if (unkept !== null) throw new Fatal(unkept)
   }
 
-  /** The seal comes first: after a crash in between, it must not claim what was cut off. */
-  private *sealAndCut({ excess, log, sums }: PartsLoad): Task {
-    const { directory, seal } = this.aof.files
+  /** The checksum file comes first: after a crash in between, it must not claim what was cut off. */
+  private *sumAndCut({ excess, log, sums }: PartsLoad): Task {
+    const { directory, sumFile } = this.aof.files
     const size = excess?.sums.size ?? 0
     if (excess !== null) this.shorten(excess)
-    if (seal.found === null && log.branches.length > 0) seal.noteCopies()
-    for (const [name, each] of sums) seal.sums.set(name, each)
-    yield* waitFor(resume => seal.describe(directory, this.manifest, resume))
+    if (sumFile.found === null && log.branches.length > 0) sumFile.noteCopies()
+    for (const [name, each] of sums) sumFile.sums.set(name, each)
+    yield* waitFor(resume => sumFile.describe(directory, this.manifest, resume))
     if (excess !== null) this.cut(excess, size - excess.valid)
     if (excess?.splitsFrame) this.closeFrame(excess)
   }
 
-  /** Otherwise only the seal would tell the rest of the frame from a torn write. */
+  /** Otherwise only the checksum file would tell the rest of the frame from a torn write. */
   private closeFrame({ part, sums }: Excess): void {
     const line = sumLine(sums.sum)
     const file = this.context.files.openNow(this.finder.pathOf(part), 'append')
@@ -186,44 +186,51 @@ export class AofLoad {
 
   // Damage --------------------------------------------------------------------------------------------------
 
-  /** @throws Damaged for what the seal shows before any part is read */
-  private checkSeal(): void {
-    const { context, manifest, seal } = this
-    const { directory, seal: file } = this.aof.files
+  /** @throws Damaged for what the checksum file shows before any part is read */
+  private checkSums(): void {
+    const { context, manifest, sumFile } = this
+    const { directory, sumFile: file } = this.aof.files
     const path = file.pathIn(directory)
-    const isLost = file.found === null && context.quorum.file.hadSeal && isMember(context)
+    const isLost = file.found === null && context.quorum.file.hadSums && isMember(context)
     const wrong = isLost ? 'it is missing' : typeof file.found === 'string' ? file.found : null
     // Without any part the server knows that it lacks its data.
     if (wrong !== null && manifest !== EMPTY_MANIFEST) throw new Damaged(path, wrong, [])
     if (wrong !== null && !isLost) context.server.damage.found(path, wrong, 'It is made anew.')
-    if (seal === null) return
+    if (sumFile === null) return
     if (manifest === EMPTY_MANIFEST) {
-      if (seal.last !== null && !this.aof.files.isOutdated)
+      if (sumFile.last !== null && !this.aof.files.isOutdated)
         context.server.logger.warning(`The append only file that was in ${directory.path} is gone.`)
       return
     }
-    const decides = seal.changed === 'edited' && !isMember(context) && !context.replication.isReplica()
-    if (seal.changed !== undefined && hasOtherCopies(context) && !decides)
-      throw new Damaged(path, `check-aof has noted there that the append only file was ${seal.changed}`, [])
-    const omission = omissionIn(manifest, seal)
+    const decides = sumFile.changed === 'edited' && !isMember(context) && !context.replication.isReplica()
+    if (sumFile.changed !== undefined && hasOtherCopies(context) && !decides)
+      throw new Damaged(
+        path,
+        `check-aof has noted there that the append only file was ${sumFile.changed}`,
+        [],
+      )
+    const omission = omissionIn(manifest, sumFile)
     if (omission === null) return
     throw new Damaged(this.manifestPath, omission, [
-      `Put back a manifest that names ${sealedNames(seal).join(', ')}. ${onPurpose(context)}`,
+      `Put back a manifest that names ${summedNames(sumFile).join(', ')}. ${onPurpose(context)}`,
     ])
   }
 
-  /** Whether an operator has put another append only file in the place of ours: no sealed part is left. */
+  /** Whether an operator has put another append only file in the place of ours: no summed part is left. */
   private *isReplaced(): Task<boolean> {
-    const { context, seal } = this
-    if (seal === null || seal.changed !== undefined || seal.replicated || isMember(context)) return false
+    const { context, sumFile } = this
+    if (sumFile === null || sumFile.changed !== undefined || sumFile.replicated || isMember(context))
+      return false
     if (this.finder.hasOldFile) return true
     const named = partsOf(this.manifest)
-    if (named.length > 0 && !named.some(({ name }) => sealedNames(seal).includes(name))) return true
+    if (named.length > 0 && !named.some(({ name }) => summedNames(sumFile).includes(name))) return true
     // Otherwise the next load would take a damaged base, which has no checksum of its own.
     if (!this.manifest.base?.name.endsWith('.rdb') || !context.server.store.bool('rdbchecksum')) return false
-    for (const name of sealedNames(seal)) {
-      const sealed = sealedOf(seal, name, this.aof.files.seal.bootId).findLast(({ certain }) => certain)!
-      if ((yield* compareFile(context.files, this.aof.files.directory.file(name), sealed)) === null)
+    for (const name of summedNames(sumFile)) {
+      const expected = expectedOf(sumFile, name, this.aof.files.sumFile.bootId).findLast(
+        ({ certain }) => certain,
+      )!
+      if ((yield* compareFile(context.files, this.aof.files.directory.file(name), expected)) === null)
         return false
     }
     return true
@@ -233,7 +240,7 @@ export class AofLoad {
   private *withhold(damaged: Damaged): Task {
     const { aof, context, finder, manifestPath } = this
     const { files, server } = context
-    reportDamage(context, damaged, this.seal === null && (yield* this.showsCopies(damaged)))
+    reportDamage(context, damaged, this.sumFile === null && (yield* this.showsCopies(damaged)))
     const isManifest = damaged.path === manifestPath
     const manifest = isManifest ? finder.reconstruct() : this.manifest
     const text = isManifest ? orNull(() => files.readNow(manifestPath)) : null
@@ -242,10 +249,10 @@ export class AofLoad {
     const name = isManifest ? aof.files.directory.manifestName : part?.name
     if (name !== undefined) aof.files.repair.add(name, files.resolve(damaged.path))
 
-    const sealed = this.seal === null ? [] : sealedNames(this.seal).map(name => ({ name, seq: 0 }))
-    const load = new PartsLoad(context, finder, this.seal)
+    const expected = this.sumFile === null ? [] : summedNames(this.sumFile).map(name => ({ name, seq: 0 }))
+    const load = new PartsLoad(context, finder, this.sumFile)
     this.unload()
-    const isLoaded = yield* load.before(isManifest ? sealed : partsOf(manifest), damaged)
+    const isLoaded = yield* load.before(isManifest ? expected : partsOf(manifest), damaged)
     if (!isLoaded) this.unload()
     server.replicationLog.reset(isLoaded ? load.offset : 0)
     server.divergence.withhold()
@@ -257,11 +264,11 @@ export class AofLoad {
     aof.awaitData(manifest, isLoaded ? verified : null)
   }
 
-  /** Without a seal: whether anything else says that this server was not alone. */
+  /** Without a checksum file: whether anything else says that this server was not alone. */
   private *showsCopies({ path }: Damaged): Task<boolean> {
     const { context, finder } = this
     const { cluster } = context
-    if (hasOtherCopies(context) || typeof this.aof.files.seal.found === 'string') return true
+    if (hasOtherCopies(context) || typeof this.aof.files.sumFile.found === 'string') return true
     if (finder.namesHistory()) return true
     if (cluster !== null)
       return cluster.state.peers().some(node => node.shardId === cluster.state.myself.shardId)

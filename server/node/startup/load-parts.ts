@@ -5,10 +5,10 @@ import { FileError } from '../../../shared/ports/files.ts'
 import { DOES_NOT_FIT } from '../../memory/reserve.ts'
 import { AofError } from '../../persistence/aof/aof-error.ts'
 import { type AofEnd, AofLoader } from '../../persistence/aof/aof-loader.ts'
+import { type Checksums, type ExpectedSum, expectedOf } from '../../persistence/aof/checksums.ts'
 import { LoadedLog } from '../../persistence/aof/loaded-log.ts'
 import { type AofPart, type Manifest, partsOf } from '../../persistence/aof/manifest.ts'
 import { PartCheck, WrongSum } from '../../persistence/aof/part-check.ts'
-import { type Seal, type Sealed, sealedOf } from '../../persistence/aof/seal.ts'
 import { compareFile } from '../../persistence/files/compare-file.ts'
 import type { RunningSum } from '../../persistence/files/running-sum.ts'
 import { reportAof } from '../../persistence/load-report.ts'
@@ -54,15 +54,15 @@ export class PartsLoad {
   readonly log: LoadedLog = new LoadedLog()
   private readonly context: LoadContext
   private readonly finder: FindAof
-  private readonly seal: Seal | null
+  private readonly sumFile: Checksums | null
   private readonly progress: LoadProgress & { totalBytes: number }
   /** The leader is asked when fewer bytes than this are left to load. */
   private askBelow = Number.POSITIVE_INFINITY
 
-  constructor(context: LoadContext, finder: FindAof, seal: Seal | null) {
+  constructor(context: LoadContext, finder: FindAof, sumFile: Checksums | null) {
     this.context = context
     this.finder = finder
-    this.seal = seal
+    this.sumFile = sumFile
     this.progress = { startedAt: context.turns.clock.wallMs(), totalBytes: 0, loadedBytes: 0 }
   }
 
@@ -87,7 +87,7 @@ export class PartsLoad {
   *before(parts: readonly AofPart[], { path, loadable }: Damaged): Task<boolean> {
     for (const part of parts) {
       const isDamaged = this.finder.pathOf(part) === path
-      const loader = this.loaderOf(part, isDamaged ? [] : this.sealed(part))
+      const loader = this.loaderOf(part, isDamaged ? [] : this.expected(part))
       try {
         if (!isDamaged || loadable > 0) yield* this.feed(part, loader, isDamaged ? loadable : undefined)
       } catch (error) {
@@ -101,18 +101,18 @@ export class PartsLoad {
     return true
   }
 
-  private sealed({ name }: AofPart): Sealed[] {
-    return sealedOf(this.seal, name, this.context.persistence.aof.files.seal.bootId)
+  private expected({ name }: AofPart): ExpectedSum[] {
+    return expectedOf(this.sumFile, name, this.context.persistence.aof.files.sumFile.bootId)
   }
 
-  private loaderOf({ name }: AofPart, sealed: readonly Sealed[]): AofLoader {
-    const check = new PartCheck(sealed)
+  private loaderOf({ name }: AofPart, expected: readonly ExpectedSum[]): AofLoader {
+    const check = new PartCheck(expected)
     this.sums.set(name, check.sums)
     return new AofLoader(this.context.engine, undefined, this.log, check)
   }
 
   private *whole(part: AofPart, isLast: boolean): Task {
-    const loader = this.loaderOf(part, this.sealed(part))
+    const loader = this.loaderOf(part, this.expected(part))
     const mayBeCut = isLast && !WRITTEN_WHOLE.test(part.name)
     try {
       const end = yield* this.feed(part, loader, undefined, mayBeCut ? left => this.findCut(left) : undefined)
@@ -194,7 +194,7 @@ export class PartsLoad {
     throw new Fatal(unexpectedEnd(name))
   }
 
-  /** A flipped bit may look like an unknown command or a later version, so the seal is asked too. */
+  /** A flipped bit may look like an unknown command or a later version, so the checksum file is asked too. */
   private *explain(
     part: AofPart,
     loader: AofLoader,
@@ -214,10 +214,10 @@ export class PartsLoad {
     const advice = isSum ? `${repair}. ${onPurpose(this.context)}` : repair
     const lines = linesOf(log => reportAof(log, part.name, error, advice))
     if (error.image !== null && isDamage(error.image)) lines.unshift(`Put back a copy of ${part.name}.`)
-    const sealed = this.sealed(part).find(({ size }) => size > error.offset)
+    const expected = this.expected(part).find(({ size }) => size > error.offset)
     const isWrong =
       (error.image === null ? error.isDamage : isDamage(error.image)) ||
-      (sealed === undefined ? this.isSuspect(error) : (yield* compareFile(files, path, sealed)) !== null)
+      (expected === undefined ? this.isSuspect(error) : (yield* compareFile(files, path, expected)) !== null)
     const place = isSum || error.image !== null ? '' : ` at byte offset ${error.offset}`
     if (isWrong) return new Damaged(path, error.message + place, lines, verified)
     for (const line of lines) server.logger.warning(line)
@@ -227,16 +227,16 @@ export class PartsLoad {
   /** Whether an error in unverified bytes counts as damage. A full sync does no harm if it is none. */
   private isSuspect({ isUnsupported, message }: AofError): boolean {
     if (/^unknown command '.*[^\w.|-].*'$/s.test(message)) return true
-    const isOurs = this.seal === null ? this.finder.namesHistory() : hasOtherCopies(this.context)
+    const isOurs = this.sumFile === null ? this.finder.namesHistory() : hasOtherCopies(this.context)
     return isOurs && !isUnsupported && !message.startsWith(DOES_NOT_FIT)
   }
 
   /** What to do about a part that is whole up to byte `valid`. Redis's own advice stays the last line. */
   private repairOf(part: AofPart, valid: number, isLast: boolean): string {
     const path = this.context.files.resolve(this.finder.pathOf(part))
-    if (valid === 0 && WRITTEN_WHOLE.test(part.name) && this.seal !== null)
+    if (valid === 0 && WRITTEN_WHOLE.test(part.name) && this.checksums !== null)
       return `Put back a copy of ${path}`
-    if (valid === 0 && this.seal === null) {
+    if (valid === 0 && this.sumFile === null) {
       return `Nothing in ${path} can be loaded. Put back a copy; or, to give it up, put an empty file there`
     }
     const gap = isLast ? '' : ', which the later parts may build on'

@@ -94,8 +94,8 @@ function* listen(parts: Parts, ports: NodePorts): Task {
     check(yield* clusterMode.findItself())
   }
   replication.takeRole()
-  const { directory, seal } = parts.persistence.aof.files
-  seal.read(directory)
+  const { directory, sumFile } = parts.persistence.aof.files
+  sumFile.read(directory)
   check(quorum.load() ?? parts.deployment.load() ?? parts.pairing.load())
   gates.refresh()
   if (!isLost) check(yield* waitFor(resume => listeners.open(resume)))

@@ -1,11 +1,11 @@
 /**
- * Puts the cursor's next bytes into the append only file, one write at a time, and has the seal follow. A
- * write that fails is cut off.
+ * Puts the cursor's next bytes into the append only file, one write at a time, and has the checksum file
+ * follow. A write that fails is cut off.
  */
 import type { Server } from '../../engine/server.ts'
 import { sumLine } from '../../log/frame.ts'
 import type { AofCursor } from './aof-cursor.ts'
-import type { SealFile } from './seal-file.ts'
+import type { ChecksumFile } from './checksum-file.ts'
 import type { WriteFailures } from './write-failures.ts'
 
 const FULL = 'No space left on device'
@@ -14,7 +14,7 @@ const FULL = 'No space left on device'
 export interface WriterParts {
   readonly server: Server
   readonly cursor: AofCursor
-  readonly seal: SealFile
+  readonly sumFile: ChecksumFile
   readonly failures: WriteFailures
   /** `failures` has changed. */
   progress(): void
@@ -35,7 +35,7 @@ export class AofAppender {
 
   /** Writes the next bytes before that log offset, and returns their number; 0 after a failure. */
   writeNow(limit: number): number {
-    const { cursor, seal, server } = this.parts
+    const { cursor, sumFile, server } = this.parts
     const { clock, observe } = server.parts
     const bytes = cursor.peek(limit)
     const before = clock.monotonicUs()
@@ -46,7 +46,7 @@ export class AofAppender {
       cursor.advance()
       return result
     }
-    seal.follow()
+    sumFile.follow()
     if (typeof result === 'string') this.cutOff(0, bytes, result)
     else this.cutOff(result, bytes, null)
     return 0
@@ -54,7 +54,7 @@ export class AofAppender {
 
   /** Has another thread do the same. Calls `done` only after a success. */
   write(limit: number, done: () => void): void {
-    const { cursor, seal, server } = this.parts
+    const { cursor, sumFile, server } = this.parts
     const { clock, observe } = server.parts
     const bytes = cursor.peek(limit)
     const before = clock.monotonicUs()
@@ -69,26 +69,26 @@ export class AofAppender {
         cursor.advance()
         done()
       }
-      if (seal.mustFollow) this.afterSeal(accept)
+      if (sumFile.mustFollow) this.afterSums(accept)
       else accept()
     })
   }
 
   /** Writes a checksum and a line that has to be the last, or else nothing. */
   endWith(line: Uint8Array): boolean {
-    const { cursor, seal } = this.parts
+    const { cursor, sumFile } = this.parts
     const { file, sums } = cursor.segment
     const lines = Buffer.concat([sumLine(sums.sum), line])
     if (cursor.stuck > 0 || !file.writeWholeNow(lines)) return false
     sums.add(lines)
     cursor.goToEnd()
-    seal.writeNow()
+    sumFile.writeNow()
     return true
   }
 
-  /** Nothing is written until the seal has the file's new end. */
-  afterSeal(next: () => void): void {
-    this.during(done => this.parts.seal.write(() => done(null)), next)
+  /** Nothing is written until the checksum file has the file's new end. */
+  afterSums(next: () => void): void {
+    this.during(done => this.parts.sumFile.write(() => done(null)), next)
   }
 
   truncate(size: number, next: (refusal: string | null) => void): void {

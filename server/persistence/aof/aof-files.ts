@@ -20,6 +20,7 @@ import type { Disk, NewFile } from '../disk.ts'
 import { RunningSum } from '../files/running-sum.ts'
 import { AofRepair } from './aof-repair.ts'
 import { type AppendDisk, type AppendFile, Refused } from './append-disk.ts'
+import { ChecksumFile, type ChecksumFileParts } from './checksum-file.ts'
 import {
   type AofPart,
   EMPTY_MANIFEST,
@@ -32,7 +33,6 @@ import {
 } from './manifest.ts'
 import { AofDirectory, draftManifest } from './manifest-file.ts'
 import { type FoundPart, numberedAbove, partsAmong, unnamed } from './part-names.ts'
-import { SealFile, type SealParts } from './seal-file.ts'
 import type { GrowingPart } from './segment.ts'
 
 /** An incremental file that is not in any manifest yet. */
@@ -45,12 +45,12 @@ export interface FileParts {
   /** Writes manifests, which must not wait for a base. */
   readonly manifests: Disk
   readonly appendDisk: AppendDisk
-  readonly system: SealParts
+  readonly system: ChecksumFileParts
 }
 
 export class AofFiles {
   readonly directory: AofDirectory
-  readonly seal: SealFile
+  readonly sumFile: ChecksumFile
   readonly repair: AofRepair
   manifest: Manifest
   /** What the manifest on disk contains; null while that is uncertain. */
@@ -80,7 +80,7 @@ export class AofFiles {
   private readonly cleaned: () => void
 
   constructor(server: Server, { manifests, appendDisk, system }: FileParts, cleaned: () => void) {
-    this.seal = new SealFile(server, system)
+    this.sumFile = new ChecksumFile(server, system)
     this.repair = new AofRepair(server, system.turns, system.files, this)
     this.directory = new AofDirectory(server.store)
     this.manifest = EMPTY_MANIFEST
@@ -123,7 +123,7 @@ export class AofFiles {
 
   /** An incremental file that is about to be written to. */
   growing(name: string, file: AppendFile, sums: RunningSum = new RunningSum()): GrowingPart {
-    this.seal.sums.set(name, sums)
+    this.sumFile.sums.set(name, sums)
     return { file, sums, readable: this.repair.readable(name, sums) }
   }
 
@@ -174,7 +174,7 @@ export class AofFiles {
   /** Stops using the files, so that another server may have them. */
   leave(): void {
     this.forget()
-    this.seal.close()
+    this.sumFile.close()
     this.appendDisk.disclaim()
   }
 
@@ -379,7 +379,7 @@ export class AofFiles {
         this.isOutdated = false
         if (this.planned !== null) this.removePlan()
         this.manifestBytes = printManifest(manifest)
-        if (this.server.store.bool('appendonly')) this.seal.describe(this.directory, manifest)
+        if (this.server.store.bool('appendonly')) this.sumFile.describe(this.directory, manifest)
       }
       done(error)
     })
@@ -398,7 +398,7 @@ export class AofFiles {
       if (--left === 0) this.forgetHistory()
     }
     for (const { name } of history) {
-      this.seal.sums.delete(name)
+      this.sumFile.sums.delete(name)
       if (this.repair.setAside(name, gone)) continue
       logger.notice(`Removing the history file ${name} in the background`)
       this.appendDisk.remove(this.directory.file(name), gone)

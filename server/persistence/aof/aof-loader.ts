@@ -40,7 +40,7 @@ export interface AofEnd {
   readonly valid: number
   /** More bytes follow: the beginning of a command, transaction or frame (`torn-end.ts`), or zeros. */
   readonly torn: boolean
-  /** How it falls short of what the seal says, or null. */
+  /** How it falls short of what the checksum file says, or null. */
   readonly shortfall: string | null
   /** It is a transaction without its EXEC. */
   readonly openTransaction: boolean
@@ -190,7 +190,7 @@ export class AofLoader implements EntryTaker {
     }
   }
 
-  /** Of a torn frame, only what the seal verifies is loaded. */
+  /** Of a torn frame, only what the checksum file verifies is loaded. */
   private endFrame(isTrusted: boolean): void {
     const { check, reader } = this
     const rest = reader.unfinished()

@@ -10,14 +10,14 @@ import type { LogPart } from '../../log/extents.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import { ReadingFile } from '../files/reading-file.ts'
 import { RunningSum } from '../files/running-sum.ts'
+import type { ChecksumFile } from './checksum-file.ts'
 import { type Manifest, partsOf } from './manifest.ts'
 import type { AofDirectory } from './manifest-file.ts'
-import type { SealFile } from './seal-file.ts'
 
 /** `AofFiles`, as far as this file needs it. */
 interface Parts {
   readonly directory: AofDirectory
-  readonly seal: SealFile
+  readonly sumFile: ChecksumFile
   readonly manifest: Manifest
   /** What the manifest on disk contains; null while that is uncertain. */
   readonly manifestBytes: Uint8Array | null
@@ -68,7 +68,7 @@ export class AofRepair {
     const { parts } = this
     const { directory, manifestBytes: bytes } = parts
     if (bytes === null || !isOurs()) return []
-    const all = new Map(partsOf(parts.manifest).map(({ name }) => [name, parts.seal.sums.get(name)]))
+    const all = new Map(partsOf(parts.manifest).map(({ name }) => [name, parts.sumFile.sums.get(name)]))
     all.set(directory.manifestName, { size: bytes.length, sum: crc32(bytes) })
     return [...all].flatMap(([name, sums]) => {
       if (sums === undefined || this.damaged.has(name)) return []

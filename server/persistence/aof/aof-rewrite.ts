@@ -226,7 +226,7 @@ export class AofRewrite {
     this.parts.server.logger.notice(`Created AOF base file ${this.manifest.base!.name}${when}`)
     this.based = true
     const { bytesWritten: size, sum } = this.base!
-    this.parts.files.seal.sums.set(this.manifest.base!.name, { size, sum })
+    this.parts.files.sumFile.sums.set(this.manifest.base!.name, { size, sum })
     this.nameBase()
   }
 

@@ -51,11 +51,11 @@ export class AofSyncer {
 
   /** Calls `ended` whatever the result. */
   sync(ended?: () => void): void {
-    const { cursor, seal, server } = this.parts
+    const { cursor, sumFile, server } = this.parts
     const { clock, observe } = server.parts
     const [written, mark, beganUs] = [cursor.written, cursor.mark(), clock.monotonicUs()]
     this.busy = true
-    seal.syncWith(cursor.segment.file, error => {
+    sumFile.syncWith(cursor.segment.file, error => {
       this.busy = false
       if (this.appender.gone) return ended?.()
       this.lastMs = (clock.monotonicUs() - beganUs) / 1000
@@ -67,12 +67,12 @@ export class AofSyncer {
   }
 
   private succeeded(written: number, mark: FileMark): void {
-    const { cursor, failures, seal } = this.parts
+    const { cursor, failures, sumFile } = this.parts
     assert(written >= this.durable, 'what is synced stays synced')
     this.durable = written
     this.mark = mark
     cursor.segment.sums.durable = mark
-    seal.write()
+    sumFile.write()
     failures.sync = null
     this.events.synced()
   }
@@ -95,7 +95,7 @@ export class AofSyncer {
     if (!this.rewinding) return
     cursor.written = this.durable
     cursor.segment.sums.cutTo(this.mark)
-    appender.afterSeal(() =>
+    appender.afterSums(() =>
       appender.truncate(this.mark.size, refusal => {
         if (refusal !== null) return parts.failed(`Fail to fsync the AOF file: ${refusal}`, false)
         this.rewinding = false

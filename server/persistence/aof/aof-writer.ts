@@ -20,8 +20,8 @@ import { AofAppender, type WriterParts } from './aof-appender.ts'
 import { AofCursor } from './aof-cursor.ts'
 import { AofSyncer } from './aof-syncer.ts'
 import { type AppendFile, SUPERSEDED } from './append-disk.ts'
+import type { ChecksumFile } from './checksum-file.ts'
 import { divergedLine } from './place-line.ts'
-import type { SealFile } from './seal-file.ts'
 import type { Segment } from './segment.ts'
 import { WriteFailures } from './write-failures.ts'
 
@@ -60,7 +60,7 @@ export class AofWriter implements LogReader {
   private readonly server: Server
   private readonly replicationLog: CommandLog
   private readonly events: WriterEvents
-  private readonly seal: SealFile
+  private readonly sumFile: ChecksumFile
   private next: Segment | null
   private readonly cursor: AofCursor
   private readonly failures: WriteFailures
@@ -71,7 +71,7 @@ export class AofWriter implements LogReader {
   private target: number
   private flushing: Flush | null
 
-  constructor(server: Server, events: WriterEvents, seal: SealFile, segment: Segment) {
+  constructor(server: Server, events: WriterEvents, sumFile: ChecksumFile, segment: Segment) {
     const { replicationLog } = server
     this.offset = segment.at
     this.delayed = 0
@@ -79,13 +79,13 @@ export class AofWriter implements LogReader {
     this.server = server
     this.replicationLog = replicationLog
     this.events = events
-    this.seal = seal
+    this.sumFile = sumFile
     this.next = null
     this.cursor = new AofCursor(server, events.origin, segment)
     this.failures = new WriteFailures(server)
     const parts: WriterParts = {
       server,
-      seal,
+      sumFile,
       cursor: this.cursor,
       failures: this.failures,
       progress: () => events.progress(),
@@ -205,7 +205,7 @@ export class AofWriter implements LogReader {
     }
     this.work()
     const isIdle = this.isIdle && this.error === null
-    if (isIdle && this.server.confirmation.quorumSyncs && this.seal.isBehind) this.sync()
+    if (isIdle && this.server.confirmation.quorumSyncs && this.sumFile.isBehind) this.sync()
   }
 
   /**
@@ -266,7 +266,7 @@ export class AofWriter implements LogReader {
       this.keepFrom()
       left -= written
     }
-    if (left < AT_ONCE_MAX) this.seal.follow()
+    if (left < AT_ONCE_MAX) this.sumFile.follow()
     if (this.written > start) this.events.progress()
   }
 

@@ -197,7 +197,7 @@ export class Aof implements LogFile, Rewritten {
         // it was in.
         replicationLog.selected = -1
         this.startWriter(continuing(part, replicationLog, this.parts.streamDb()))
-        files.seal.write()
+        files.sumFile.write()
         files.clean()
         done(null)
       }
@@ -315,7 +315,7 @@ export class Aof implements LogFile, Rewritten {
   private startWriter(segment: Segment): void {
     const { origin } = this.parts
     const events = { progress: () => this.tell(), syncsPaused: () => this.syncsPaused(), origin }
-    this.writer = new AofWriter(this.server, events, this.files.seal, segment)
+    this.writer = new AofWriter(this.server, events, this.files.sumFile, segment)
     this.server.replicationLog.mode({ recorded: true })
   }
 
@@ -361,7 +361,7 @@ export class Aof implements LogFile, Rewritten {
   tick(): void {
     const { rewriter, writer } = this
     writer?.tick()
-    this.files.seal.tick()
+    this.files.sumFile.tick()
     this.tell()
     this.server.confirmation.tick(this.server.keyspace.state.now)
     const needsBase = this.suspect || this.files.repair.isDue

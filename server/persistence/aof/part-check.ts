@@ -1,14 +1,14 @@
 /**
  * Verifies a part of an append only file while it is loaded: by its lines `#CRC:<8 hex digits>`, each with
- * the CRC32 of the whole file before it, and by the seal. Bytes that another program has appended are
- * unverified until we add the next line.
+ * the CRC32 of the whole file before it, and by the checksum file. Bytes that another program has appended
+ * are unverified until we add the next line.
  */
 import { crc32Within } from '../../../shared/bytes/crc32.ts'
 import { FRAME_MAX, putSum, SUM_BYTES } from '../../log/frame.ts'
 import { endsEarly, wrongBytes } from '../files/compare-file.ts'
 import { RunningSum } from '../files/running-sum.ts'
 import { AofError } from './aof-error.ts'
-import type { Sealed } from './seal.ts'
+import type { ExpectedSum } from './checksums.ts'
 
 const LINE = new Uint8Array(SUM_BYTES)
 
@@ -24,9 +24,9 @@ export class PartCheck {
   /** If set, lines with sums are not verified, and their positions are added here. */
   lines: number[] | null = null
   /** Those that the bytes have not reached, and those that they have not matched. */
-  private readonly ahead: Sealed[]
-  private readonly unmet: Sealed[] = []
-  private readonly synced: Sealed | undefined
+  private readonly ahead: ExpectedSum[]
+  private readonly unmet: ExpectedSum[] = []
+  private readonly synced: ExpectedSum | undefined
   /** Only zeros follow this position, as they may after a loss of power. */
   private filled = 0
   private size = 0
@@ -34,9 +34,9 @@ export class PartCheck {
   private readonly unsummed: Uint8Array[] = []
   private skipped = 0
 
-  constructor(sealed: readonly Sealed[] = []) {
-    this.synced = sealed[0]
-    this.ahead = sealed.filter(({ size }) => size > 0)
+  constructor(expected: readonly ExpectedSum[] = []) {
+    this.synced = expected[0]
+    this.ahead = expected.filter(({ size }) => size > 0)
   }
 
   /** At the end: the file lacks bytes that were written to it, even if a loss of power explains that. */
@@ -87,12 +87,12 @@ export class PartCheck {
 
   private reach(position: number): void {
     while (this.ahead.length > 0 && this.ahead[0]!.size <= position) {
-      const sealed = this.ahead.shift()!
-      this.sumUpTo(sealed.size)
-      if (this.sums.sum !== sealed.sum) this.unmet.push(sealed)
+      const expected = this.ahead.shift()!
+      this.sumUpTo(expected.size)
+      if (this.sums.sum !== expected.sum) this.unmet.push(expected)
       else {
-        this.verified = sealed.size
-        if (sealed === this.synced) this.sums.durable = sealed
+        this.verified = expected.size
+        if (expected === this.synced) this.sums.durable = expected
       }
     }
     this.sumUpTo(position)
@@ -110,7 +110,7 @@ export class PartCheck {
   }
 
   private refuse(end: number): never {
-    // Its own lines are right, but it is not the file that was sealed.
+    // Its own lines are right, but it is not the file that was summed.
     if (this.verified >= end) this.verified = this.lastLine = 0
     throw new WrongSum(wrongBytes(this.verified, end), this.verified)
   }

@@ -11,10 +11,10 @@
 import { assert } from '../../../shared/bytes/assert.ts'
 import { governs, type SyncSet } from '../sync-set.ts'
 import type { Context } from './context.ts'
+import { epochHistoryOf, latestOf } from './epoch-history.ts'
 import type { Started } from './events.ts'
 import { sharedEnd } from './facts.ts'
-import { Level, type MemberState, type Milestone, type Term } from './member-state.ts'
-import { latestOf, milestonesOf } from './milestones.ts'
+import { type EpochStart, Level, type MemberState, type Term } from './member-state.ts'
 
 /** For so long a member in doubt makes elections wait for one more vote, which may never come. */
 const UNSURE_MS = 10_000
@@ -67,7 +67,7 @@ export class Durability {
    */
   get dataEpoch(): number {
     const { facts, state } = this.ctx
-    const passed = milestonesOf(state).filter(({ offset }) => offset <= facts.complete)
+    const passed = epochHistoryOf(state).filter(({ offset }) => offset <= facts.complete)
     // An abandoned branch may have the offsets of later epochs, so they decide only if no ID is known.
     const proven = passed.findLast(each => this.hasPassed(each))
     if (state.intact) return Math.max(state.dataEpoch, proven?.epoch ?? 0)
@@ -76,28 +76,29 @@ export class Durability {
   }
 
   /** Of the epochs that our log is known to have. */
-  get milestones(): Milestone[] {
-    return milestonesOf(this.ctx.state).filter(each => this.hasPassed(each))
+  get epochHistory(): EpochStart[] {
+    return epochHistoryOf(this.ctx.state).filter(each => this.hasPassed(each))
   }
 
   /** Our table with the epochs of another log, but for those that a full sync has skipped. */
-  tableWith(heard: readonly Milestone[]): Milestone[] {
+  tableWith(heard: readonly EpochStart[]): EpochStart[] {
     const { state } = this.ctx
-    const known = milestonesOf(state)
+    const known = epochHistoryOf(state)
     // A partial resync teaches the log the IDs from before its full sync too.
-    const wasOurs = (each: Milestone): boolean => each.epoch >= (known[0]?.epoch ?? 0) && this.hasPassed(each)
+    const wasOurs = (each: EpochStart): boolean =>
+      each.epoch >= (known[0]?.epoch ?? 0) && this.hasPassed(each)
     const wanted = heard.filter(each => each.epoch > state.dataEpoch || wasOurs(each))
     return latestOf(wanted, known, state.dataEpoch)
   }
 
-  private hasPassed({ replid, offset }: Milestone): boolean {
+  private hasPassed({ replid, offset }: EpochStart): boolean {
     return replid !== undefined && sharedEnd(this.ctx.facts, replid) >= offset
   }
 
   /** The last stream that the data is known to have reached. */
   get lastTerm(): Term {
     const { state } = this.ctx
-    const from = milestonesOf(state).find(({ epoch }) => epoch === state.dataEpoch)?.offset ?? 0
+    const from = epochHistoryOf(state).find(({ epoch }) => epoch === state.dataEpoch)?.offset ?? 0
     return { epoch: state.dataEpoch, replid: state.replid, from }
   }
 
@@ -112,7 +113,7 @@ export class Durability {
   reached({ epoch, from, replid }: Term): Partial<MemberState> {
     const { state } = this.ctx
     // An epoch that we have only heard of may have been abandoned.
-    const own = milestonesOf(state).filter(each => each.epoch <= state.dataEpoch || this.hasPassed(each))
+    const own = epochHistoryOf(state).filter(each => each.epoch <= state.dataEpoch || this.hasPassed(each))
     const earlierData = latestOf([{ epoch, offset: from, replid }], own, epoch)
     return { dataEpoch: epoch, replid, dataOffset: from, earlierData }
   }

@@ -9,7 +9,7 @@ import type { Heartbeat, Receipt, Report, RequestVote } from '../messages.ts'
 import { governs, isMember, isRatified, replaces, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
-import { BLANK, type Milestone, type Term } from './member-state.ts'
+import { BLANK, type EpochStart, type Term } from './member-state.ts'
 import { isPaired, isPassive } from './site-state.ts'
 
 export class Follower {
@@ -100,7 +100,7 @@ export class Follower {
   }
 
   /** Makes this our set. Promises and data of another one mean nothing in it. */
-  adopt(set: SyncSet, epoch = 0, heard: readonly Milestone[] = [], isFounder = false): void {
+  adopt(set: SyncSet, epoch = 0, heard: readonly EpochStart[] = [], isFounder = false): void {
     const { ctx } = this
     const before = ctx.state.set
     const same = before?.id === set.id
@@ -198,7 +198,7 @@ export class Follower {
   }
 
   /** We are about to take a log with these epochs. A failover would wait for a needless save. */
-  noteEpochs(heard: readonly Milestone[], except = 0): void {
+  noteEpochs(heard: readonly EpochStart[], except = 0): void {
     const { dataEpoch, intact } = this.ctx.state
     if (!intact || heard.some(({ epoch }) => epoch > dataEpoch && epoch !== except))
       this.ctx.save({ earlierData: this.durability.tableWith(heard) })
@@ -304,7 +304,7 @@ export class Follower {
       ...((this.hasLost || isLeaderless) && { lostTerm: durability.lastTerm }),
       dataEpoch: ctx.state.intact ? ctx.state.dataEpoch : durability.dataEpoch,
       heldEpoch: durability.dataEpoch,
-      milestones: durability.milestones,
+      milestones: durability.epochHistory,
       replid: ctx.facts.replid,
       offset: ctx.facts.complete,
       leaseHolder: holder,

@@ -21,7 +21,7 @@ import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import type { Ask, Confirmation, Link } from './events.ts'
 import { replicasOf } from './facts.ts'
-import { Level, type Milestone, type Term } from './member-state.ts'
+import { type EpochStart, Level, type Term } from './member-state.ts'
 import { Contact, Progress } from './progress.ts'
 import { Reconfiguration } from './reconfiguration.ts'
 
@@ -58,7 +58,7 @@ export class Leader {
   /** The offset after the entry that goes with the last record. */
   private recordedAt: number
   /** Of the earlier epochs in our log. */
-  private readonly milestones: readonly Milestone[]
+  private readonly epochHistory: readonly EpochStart[]
 
   /** The state has the set with the new epoch. The replication ID must be one that no epoch has used. */
   constructor(ctx: Context, durability: Durability, outdated: (epoch: number) => void) {
@@ -69,7 +69,7 @@ export class Leader {
     this.since = ctx.now
     this.set = ctx.state.set!
     this.isRatified = isRatified(this.set)
-    this.milestones = durability.milestones
+    this.epochHistory = durability.epochHistory
     // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
     // elected again and copies its write to a majority. If that committed it, B could still win with its
     // later data epoch, and undo it. So inherited writes are committed only with this first entry of our own
@@ -161,7 +161,7 @@ export class Leader {
       end: complete,
       needed: this.needed,
       stalledMs: commitOffset > commit.offset ? 0 : Math.ceil(commit.stalledMs),
-      milestones: isBrief ? undefined : this.milestones,
+      milestones: isBrief ? undefined : this.epochHistory,
     }
     ctx.ask(link, beat, 'lease', this)
   }

@@ -18,7 +18,7 @@ export interface Term {
 }
 
 /** An epoch's first entry. 0.3 has noted a later offset for a member that joined late, and no ID. */
-export interface Milestone {
+export interface EpochStart {
   readonly epoch: number
   readonly offset: number
   readonly replid?: string
@@ -40,7 +40,7 @@ export interface MemberState {
   readonly replid: string
   readonly dataOffset: number
   /** Where the epochs that it has heard of begin, oldest first: after a crash the data may end in any. */
-  readonly earlierData?: readonly Milestone[] | undefined
+  readonly earlierData?: readonly EpochStart[] | undefined
   /** It has everything that it ever confirmed. */
   readonly intact: boolean
   /** All of that has at least this level. */

@@ -48,7 +48,7 @@ test.each([0, 15, 500])('Redis goes on with our file less %i bytes, and we with 
   await ours.kill9()
   const file = part('appendonly.aof.1.incr.aof')
   const bytes = readFileSync(file)
-  // As after a loss of power, the seal does not know the torn write.
+  // As after a loss of power, the checksum file does not know the torn write.
   if (lost > 0) rmSync(join(directory, 'appendonlydir.seal'))
   writeFileSync(file, bytes.subarray(0, bytes.length - lost))
   const theirs = await startRedis({ directory, args: ON })

@@ -1,7 +1,7 @@
 /* The judge's world on virtual time. The tools read real files, so backups are copied into real directories. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { seal } from '../../../server/io/backup/envelope.ts'
+import { wrap } from '../../../server/io/backup/envelope.ts'
 import type { JournalEntry } from '../../../shared/journal/entry.ts'
 import { EPOCH_MS } from '../../simulation/world/host.ts'
 import { Life } from '../../simulation/world/life.ts'
@@ -88,7 +88,7 @@ export class SimulatedTestbed implements Testbed {
         const path = join(location, name)
         if (bytes === undefined) return rmSync(path, { force: true })
         mkdirSync(dirname(path), { recursive: true })
-        writeFileSync(path, seal(name, bytes, undefined))
+        writeFileSync(path, wrap(name, bytes, undefined))
       }
       return store
     })

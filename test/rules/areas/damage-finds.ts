@@ -7,11 +7,11 @@ const ofSet = rowsIn('simulation/quorum/mends.test.ts')
 
 export const rules: Rule[] = [
   ofAsync(
-    'an asynchronous primary whose seal is damaged too waits for its replicas',
+    'an asynchronous primary whose checksum file is damaged too waits for its replicas',
     /the exit code: expected 1/,
     [
       'server/node/startup/damaged-start.ts',
-      "mayHaveCopies || hasOtherCopies(context) || typeof context.persistence.aof.files.seal.found === 'string'",
+      "mayHaveCopies || hasOtherCopies(context) || typeof context.persistence.aof.files.sumFile.found === 'string'",
       'hasOtherCopies(context)',
     ],
   ),

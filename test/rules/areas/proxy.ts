@@ -13,17 +13,17 @@ const NO_REPLIES = /the replies: expected \[\]/
 const rule = rowsIn('simulation/proxy/safety.test.ts')
 
 export const rules: Rule[] = [
-  rule('a record is one transaction with its writes', TWICE, [
+  rule('a trailer is one transaction with its writes', TWICE, [
     RECORDER,
     'this.spool.flush()',
     'this.spool.flush(); links.propagation.commit(); links.propagation.beginBatch()',
   ]),
-  rule('a record counts only with the end of its transaction', NEVER, [
+  rule('a trailer counts only with the end of its transaction', NEVER, [
     'server/log/session-table.ts',
-    'this.staged.append(record,',
-    'this.apply(record,',
+    'this.staged.append(trailer,',
+    'this.apply(trailer,',
   ]),
-  rule('a record has the earlier replies that the proxy may lack', NO_REPLIES, [
+  rule('a trailer has the earlier replies that the proxy may lack', NO_REPLIES, [
     RECORDER,
     'this.replies.trim(this.acked)',
     'this.replies.trim(this.replies.last)',
@@ -39,17 +39,17 @@ export const rules: Rule[] = [
     TWICE,
     [LINK, 'this.historyId !== reign.historyId()', 'false'],
     // The server also sends its proxies away while it copies what the other leader has committed.
-    ['server/replication/draining.ts', 'if (chosen(client))', 'if (chosen(client) && client.link === null)'],
+    ['server/replication/wind-down.ts', 'if (chosen(client))', 'if (chosen(client) && client.link === null)'],
   ),
   rule('the answer waits until the end of the log is committed', NEVER, [
     ATTACH,
     'client.awaited = EVERYTHING',
     '',
   ]),
-  rule('a forgotten entry means unknown', TWICE, [ATTACH, '&& completeFrom <= Number(ticketOffset)', '']),
-  rule('a ticket holds only in its sync set', /the replies: expected \[ ':1' \]/, [
+  rule('a forgotten entry means unknown', TWICE, [ATTACH, '&& completeFrom <= Number(tokenOffset)', '']),
+  rule('a resume token holds only in its sync set', /the replies: expected \[ ':1' \]/, [
     ATTACH,
-    '&& ticketSet === setId',
+    '&& tokenSet === setId',
     '',
   ]),
   rowsIn('simulation/proxy/trunk.test.ts')(

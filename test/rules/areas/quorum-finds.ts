@@ -81,7 +81,7 @@ export const rules: Rule[] = [
     name: 'a new member whose file has lost its end may have the latest data',
     off: [
       [`${CORE}/follower.ts`, 'offset: beat.mark', 'offset: beat.end'],
-      [`${CORE}/milestones.ts`, 'a.offset - b.offset', 'b.offset - a.offset'],
+      [`${CORE}/epoch-history.ts`, 'a.offset - b.offset', 'b.offset - a.offset'],
     ],
     scenario: [LOST_DISKS, 'in which a server has joined keeps that epoch through many crashes'],
     fails: /expected '1' to be '2'/,

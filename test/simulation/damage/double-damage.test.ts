@@ -86,7 +86,7 @@ describe('without a sound nodes.conf', () => {
   })
 })
 
-describe('an asynchronous primary without its seal and its incremental file takes the data of a replica', () => {
+describe('an asynchronous primary without its checksum file and its incremental file takes the data of a replica', () => {
   function lose(server: Machine, files = /\.(seal|incr\.aof)$/): void {
     const medium = new VirtualMedium(server.disk)
     server.kill()
@@ -94,7 +94,7 @@ describe('an asynchronous primary without its seal and its incremental file take
     server.boot()
   }
 
-  test.each(['a sentinel', 'its base', 'the seal that it has just made anew'])(
+  test.each(['a sentinel', 'its base', 'the checksum file that it has just made anew'])(
     'of which %s tells it',
     witness => {
       const directives = ['appendonly yes', 'save ""']
@@ -123,7 +123,7 @@ describe('an asynchronous primary without its seal and its incremental file take
       }
       ask(`SET ${KEY} 1`)
       world.run(500)
-      if (witness === 'the seal that it has just made anew') {
+      if (witness === 'the checksum file that it has just made anew') {
         lose(server, /\.seal$/)
         world.runUntil(() => server.isReady)
         lose(server, /\.incr\.aof$/)

@@ -3,7 +3,7 @@ import { keepFinds } from '../keep-finds.ts'
 
 keepFinds([
   [
-    'an asynchronous primary whose seal is damaged too waits for its replicas',
+    'an asynchronous primary whose checksum file is damaged too waits for its replicas',
     'appendonlydir.seal (',
     {
       seed: 155,

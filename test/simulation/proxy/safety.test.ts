@@ -27,8 +27,8 @@ function expectOnce(it: Scene): void {
 }
 
 test.each([
-  ['a record is one transaction with its writes', 'holdfast-proxy'],
-  ['a record counts only with the end of its transaction', 'EXEC'],
+  ['a trailer is one transaction with its writes', 'holdfast-proxy'],
+  ['a trailer counts only with the end of its transaction', 'EXEC'],
 ])('%s', (_, firstLost) => {
   const it = start()
   const [primary, ...replicas] = it.servers
@@ -51,7 +51,7 @@ test.each([
 })
 
 test.each([
-  ['a record has the earlier replies that the proxy may lack', 10],
+  ['a trailer has the earlier replies that the proxy may lack', 10],
   ['a write waits until the proxy has the large replies before it', 500_000],
 ])('%s', (_, size) => {
   const it = start()
@@ -130,7 +130,7 @@ test('a forgotten entry means unknown', () => {
   expect([client.replies, it.reasons()]).toEqual([[], ['unknown-outcome']])
 })
 
-test('a ticket holds only in its sync set', () => {
+test('a resume token holds only in its sync set', () => {
   const it = start()
   const [primary, survivor, third] = it.servers
   // A connection that has had replies is closed for the accepted loss anyway.

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { parseInfo } from '../../../cli/tools/connect/fields.ts'
 import { sumLine } from '../../../server/log/frame.ts'
-import { sealPrinter } from '../../../server/persistence/aof/seal.ts'
+import { checksumsPrinter } from '../../../server/persistence/aof/checksums.ts'
 import { NO_BYTES } from '../../../server/persistence/files/running-sum.ts'
 import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
@@ -138,9 +138,9 @@ test.each(['kill', 'losePower'])('a member that had not finished catching up kno
   it.isolate(c)
   fallBack(c, 4, end)
   c.disk.install('/quorum.state', `${states.findLast(line => line.includes('"dataEpoch":1'))}\n`)
-  // The files stand for those of an earlier moment, so the seal must not know better.
-  const seal = sealPrinter({ bootId: '', replicated: true, saves: 0, whole: [], last: null })
-  c.disk.install('/appendonlydir.seal', seal(NO_BYTES, NO_BYTES).latin1Slice())
+  // The files stand for those of an earlier moment, so the checksum file must not know better.
+  const sumFile = checksumsPrinter({ bootId: '', replicated: true, saves: 0, whole: [], last: null })
+  c.disk.install('/appendonlydir.seal', sumFile(NO_BYTES, NO_BYTES).latin1Slice())
   c.boot()
   it.world.run(3000)
   expect([it.info(c, 'intact'), it.info(c, 'data_epoch')]).toEqual([end === 'kill' ? '1' : '0', '2'])

@@ -47,7 +47,7 @@ test('a site that hears of a promotion and goes on', async () => {
 })
 
 test('a connection that outlives its writes', async () => {
-  vi.spyOn(Site.prototype, 'ticket', 'get').mockReturnValue('0'.repeat(40))
+  vi.spyOn(Site.prototype, 'tokenSet', 'get').mockReturnValue('0'.repeat(40))
   await expectBroken(/exactly once/, 'parted sites', 'forced promotion')
 })
 

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { readTime } from '../../../cli/backups/times.ts'
 import { checkEndpoint, checkLocation } from '../../../server/config/directives/backup.ts'
 import { DirectoryStore } from '../../../server/io/backup/directory-store.ts'
-import { seal, unseal } from '../../../server/io/backup/envelope.ts'
+import { unwrap, wrap } from '../../../server/io/backup/envelope.ts'
 import { readCredentials, readKeys } from '../../../server/io/backup/secret-files.ts'
 
 const NOW = Date.UTC(2026, 2, 1, 23, 30)
@@ -71,14 +71,14 @@ test('a key is the same however its file was saved, and a short one is refused w
 })
 
 test('an envelope notices any changed byte, another name, and a lack of encryption', () => {
-  const sealed = seal('a', Buffer.from('content'), 'key')
-  expect(sealed.includes('content')).toBe(false)
-  expect(String(unseal('here', 'a', sealed, ['other', 'key']))).toBe('content')
-  for (const at of sealed.keys()) {
-    expect(() => unseal('here', 'a', sealed.with(at, sealed[at] ^ 1), ['key'])).toThrow('here/a is damaged')
-    expect(() => unseal('here', 'a', sealed.subarray(0, at), ['key'])).toThrow('here/a is damaged')
+  const wrapped = wrap('a', Buffer.from('content'), 'key')
+  expect(wrapped.includes('content')).toBe(false)
+  expect(String(unwrap('here', 'a', wrapped, ['other', 'key']))).toBe('content')
+  for (const at of wrapped.keys()) {
+    expect(() => unwrap('here', 'a', wrapped.with(at, wrapped[at] ^ 1), ['key'])).toThrow('here/a is damaged')
+    expect(() => unwrap('here', 'a', wrapped.subarray(0, at), ['key'])).toThrow('here/a is damaged')
   }
-  expect(() => unseal('here', 'b', sealed, ['key'])).toThrow('here/b is damaged')
-  expect(() => unseal('here', 'a', sealed, [])).toThrow('is encrypted, and no key file')
-  expect(() => unseal('here', 'a', seal('a', sealed, undefined), ['key'])).toThrow('is not encrypted')
+  expect(() => unwrap('here', 'b', wrapped, ['key'])).toThrow('here/b is damaged')
+  expect(() => unwrap('here', 'a', wrapped, [])).toThrow('is encrypted, and no key file')
+  expect(() => unwrap('here', 'a', wrap('a', wrapped, undefined), ['key'])).toThrow('is not encrypted')
 })

@@ -4,7 +4,7 @@ import type { ServerResponse } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { isWorthRetrying, openForTool } from '../../../cli/backups/store-access.ts'
-import { seal } from '../../../server/io/backup/envelope.ts'
+import { wrap } from '../../../server/io/backup/envelope.ts'
 import { TransientError } from '../../../server/io/backup/object-store.ts'
 import { Patience } from '../../../server/io/backup/patience.ts'
 import { bucketOf, S3Store } from '../../../server/io/backup/s3/s3-store.ts'
@@ -87,7 +87,7 @@ test.each<[string, (response: ServerResponse) => unknown]>([
   ['silence', () => vi.advanceTimersByTime(5000)],
 ])('a tool reads on after %s', async (_, fail) => {
   const { options } = await mockHttp((response, count) =>
-    count < 3 ? fail(response) : response.end(seal('a', abc, undefined)),
+    count < 3 ? fail(response) : response.end(wrap('a', abc, undefined)),
   )
   expect(await openForTool(options).get('a')).toEqual(abc)
 })

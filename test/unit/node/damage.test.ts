@@ -1,6 +1,6 @@
 /* A server alone with damaged files. The simulation's damage modes try servers that have other copies. */
 import { describe, expect, test } from 'vitest'
-import { sealPrinter } from '../../../server/persistence/aof/seal.ts'
+import { checksumsPrinter } from '../../../server/persistence/aof/checksums.ts'
 import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { VirtualMedium } from '../../simulation/world/medium.ts'
@@ -9,7 +9,7 @@ import { NodeGroup } from './group.ts'
 const [BASE, INCR, MANIFEST] = ['2.base.rdb', '2.incr.aof', 'manifest'].map(
   end => `appendonlydir/appendonly.aof.${end}`,
 )
-const SEAL = 'appendonlydir.seal'
+const CHECKSUMS = 'appendonlydir.seal'
 
 class Scene extends NodeGroup {
   constructor(config = '') {
@@ -18,7 +18,7 @@ class Scene extends NodeGroup {
     this.say('BGREWRITEAOF')
     this.world.run(300)
     this.say('SET', 'balance', 'EUR-1000')
-    // Until the seal has it.
+    // Until the checksum file has it.
     this.world.run(100)
   }
 
@@ -67,11 +67,11 @@ describe('at the start', () => {
     expect(it.start()).not.toContain('Damage')
   })
 
-  test('a copy without the seal is verified by its own lines', () => {
+  test('a copy without the checksum file is verified by its own lines', () => {
     const it = new Scene()
     it.fill()
     it.a.kill()
-    it.a.disk.root.names.delete(SEAL)
+    it.a.disk.root.names.delete(CHECKSUMS)
     it.edit(INCR, forged)
     expect(it.refusal()).toMatch(/the bytes 38 to 100 do not match.*--accept-edits/s)
   })
@@ -115,7 +115,7 @@ describe('at the start', () => {
     it.say('SET', 'k', 'v')
     replica.kill()
     it.edit(INCR, forged)
-    const files = () => [BASE, INCR, MANIFEST, SEAL, 'dump.rdb'].map(path => it.a.disk.text(path))
+    const files = () => [BASE, INCR, MANIFEST, CHECKSUMS, 'dump.rdb'].map(path => it.a.disk.text(path))
     const before = files()
     expect(it.start()).not.toContain('--fix')
     for (const line of ['GET old', 'SET k w', 'SAVE', 'BGREWRITEAOF', 'PSYNC ? -1', 'DBSIZE'])
@@ -134,18 +134,18 @@ describe('at the start', () => {
   })
 })
 
-describe('after the end that the seal knows', () => {
+describe('after the end that the checksum file knows', () => {
   const SELECT = '*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n'
   const SET = '*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\nlater\r\n'
 
   /** One more write, of that many bytes. Returns a function that starts with a changed version of it. */
-  function unsealed(it: Scene, bytes = 0) {
-    const [seal, { length }] = [it.a.disk.text(SEAL), it.a.disk.text(INCR)]
+  function unsummed(it: Scene, bytes = 0) {
+    const [sumFile, { length }] = [it.a.disk.text(CHECKSUMS), it.a.disk.text(INCR)]
     it.say('MSET', 'balance', 'CHF-1000', 'filler', 'x'.repeat(bytes))
     const whole = it.a.disk.text(INCR)
     return (change: (write: string) => string) => {
       it.a.kill()
-      it.edit(SEAL, () => seal)
+      it.edit(CHECKSUMS, () => sumFile)
       it.edit(INCR, () => whole.slice(0, length) + change(whole.slice(length)))
       return it.start()
     }
@@ -153,7 +153,7 @@ describe('after the end that the seal knows', () => {
 
   test.each([0, 100_000, 700_000])('a write of %i bytes counts only with its checksum', bytes => {
     const it = new Scene()
-    const startWith = unsealed(it, bytes)
+    const startWith = unsummed(it, bytes)
     expect(startWith(forged)).toContain('Damage found')
     for (const [lost, zeros] of [
       [1, 0],
@@ -173,62 +173,62 @@ describe('after the end that the seal knows', () => {
     ['#W:', '#W:9'],
     ['$0', '$90'],
   ])('%s changed to %s is no torn end', (right, wrong) => {
-    expect(unsealed(new Scene())(write => write.replace(right, wrong))).toContain('Damage found')
+    expect(unsummed(new Scene())(write => write.replace(right, wrong))).toContain('Damage found')
   })
 
   test.each([0, 1000, 700_000])('another program may go on after a torn write of %i bytes', bytes => {
     for (const first of [SELECT, '#OFFSET:7\r\n']) {
       const it = new Scene()
-      unsealed(it, bytes)(write => write.slice(0, write.indexOf('*')) + first + SET)
+      unsummed(it, bytes)(write => write.slice(0, write.indexOf('*')) + first + SET)
       it.say('SET', 'ours', 'again')
       expect(it.start()).not.toMatch(/Damage|cut off/)
       expect(it.say('EXISTS', 'k', 'ours')).toBe(':2')
     }
   })
 
-  test('a frame keeps what the seal verifies, and then needs the seal no more', () => {
+  test('a frame keeps what the checksum file verifies, and then needs the checksum file no more', () => {
     const it = new Scene()
     it.a.kill()
-    const sealed = Buffer.from(`${it.a.disk.text(INCR)}#W:99\r\n${SET}`, 'latin1')
-    const summed = { size: sealed.length, sum: crc32(sealed) }
-    it.edit(INCR, () => sealed.latin1Slice() + SET.replace('later', 'lager'))
-    it.edit(SEAL, text => latin1(sealPrinter(JSON.parse(text.slice(28)))(summed, summed)))
+    const expected = Buffer.from(`${it.a.disk.text(INCR)}#W:99\r\n${SET}`, 'latin1')
+    const summed = { size: expected.length, sum: crc32(expected) }
+    it.edit(INCR, () => expected.latin1Slice() + SET.replace('later', 'lager'))
+    it.edit(CHECKSUMS, text => latin1(checksumsPrinter(JSON.parse(text.slice(28)))(summed, summed)))
     expect(it.start()).toContain('cut off')
-    it.a.disk.root.names.delete(SEAL)
+    it.a.disk.root.names.delete(CHECKSUMS)
     expect(it.start()).not.toMatch(/Damage|cut off/)
     expect(it.say('GET', 'k')).toBe('$5\r\nlater')
   })
 
-  test('a primary that has lost its seal still waits for its replica', () => {
+  test('a primary that has lost its checksum file still waits for its replica', () => {
     const it = new Scene()
     it.replica('b')
     it.say('SET', 'k', 'v')
     it.a.kill()
-    it.a.disk.root.names.delete(SEAL)
+    it.a.disk.root.names.delete(CHECKSUMS)
     it.edit(BASE, forged)
     expect(it.start()).toContain('until another has sent it a full copy')
   })
 })
 
-test('a failed sync of the seal is reported once', () => {
+test('a failed sync of the checksum file is reported once', () => {
   const it = new Scene()
   it.a.disk.failsSyncs = true
   it.world.run(4000)
-  expect(it.a.log.filter(line => line.includes(`Can't sync /${SEAL}`))).toHaveLength(1)
+  expect(it.a.log.filter(line => line.includes(`Can't sync /${CHECKSUMS}`))).toHaveLength(1)
 })
 
 describe('the scrub', () => {
-  test('finds an unreadable seal while that is written again and again', () => {
+  test('finds an unreadable checksum file while that is written again and again', () => {
     const it = new Scene('scrub-interval 1')
-    new VirtualMedium(it.a.disk).spoil(SEAL, 0, 512)
+    new VirtualMedium(it.a.disk).spoil(CHECKSUMS, 0, 512)
     for (let i = 0; i < 30_000; i++) {
-      it.a.node.persistence.aof.files.seal.writeNow()
+      it.a.node.persistence.aof.files.sumFile.writeNow()
       it.world.run(0.05)
     }
     expect(it.a.node.server.damage.count).toBe(1)
   })
 
-  test.each([BASE, INCR, MANIFEST, SEAL, 'dump.rdb'])('repairs %s from memory', path => {
+  test.each([BASE, INCR, MANIFEST, CHECKSUMS, 'dump.rdb'])('repairs %s from memory', path => {
     const it = new Scene('scrub-interval 1')
     it.say('SAVE')
     it.world.run(2500)

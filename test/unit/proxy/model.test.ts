@@ -6,8 +6,8 @@
 import { expect, test } from 'vitest'
 
 const RULES = [
-  'a record is one transaction with its write',
-  'a record has the earlier replies that the proxy may lack',
+  'a trailer is one transaction with its write',
+  'a trailer has the earlier replies that the proxy may lack',
   'an attachment ends the older connections',
   'a connection ends with its epoch',
   'the answer waits for the commit',
@@ -33,7 +33,7 @@ const START = {
   links: [{ server: 0, epoch: 0, next: 0, unlogged: {}, isEnded: false }] as Link[],
   /** On the way to the proxy on its current connection: a reply, and the offset that it waits for. */
   held: [] as [number, number][],
-  ticket: 0,
+  resumeToken: 0,
   got: [] as number[],
   isClosed: false,
 }
@@ -47,11 +47,11 @@ function run(s: State, at: number, has: (rule: Rule) => boolean): void {
   if (link.epoch !== s.epoch && has('a connection ends with its epoch')) return
   const n = link.next++
   const reply = sum(s.log) + Math.sign(n)
-  if (n > 0 || has('a record has the earlier replies that the proxy may lack')) link.unlogged[n] = reply
+  if (n > 0 || has('a trailer has the earlier replies that the proxy may lack')) link.unlogged[n] = reply
   if (n > 0) {
     const replies = link.unlogged
     link.unlogged = {}
-    if (has('a record is one transaction with its write')) s.log.push({ adds: 1, replies })
+    if (has('a trailer is one transaction with its write')) s.log.push({ adds: 1, replies })
     else s.log.push({ adds: 1, replies: {} }, { adds: 0, replies })
   }
   if (at === s.links.length - 1 && link.epoch === s.epoch) s.held.push([reply, s.log.length])
@@ -68,10 +68,10 @@ function attach(s: State, has: (rule: Rule) => boolean): void {
   while (s.got.length in replies) s.got.push(replies[s.got.length])
   s.isClosed =
     last < 0
-      ? s.forgotten > s.ticket && has('a forgotten entry means unknown')
+      ? s.forgotten > s.resumeToken && has('a forgotten entry means unknown')
       : s.got.length <= last && has('a missing reply means unknown')
   s.held = []
-  s.ticket = s.log.length
+  s.resumeToken = s.log.length
   s.links.push({ server: s.leader, epoch: s.epoch, next: s.got.length, unlogged: {}, isEnded: s.isClosed })
 }
 

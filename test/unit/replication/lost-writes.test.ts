@@ -13,8 +13,8 @@ function warningsAfter(replid: string): string[] {
     damage: { count: 0 },
     logger: { warning: text => warnings.push(text) },
   }
-  const seal = { commit: undefined, noteCommit: commit => (seal.commit = commit) }
-  const lost = new LostWrites(server, seal)
+  const sumFile = { commit: undefined, noteCommit: commit => (sumFile.commit = commit) }
+  const lost = new LostWrites(server, sumFile)
   const state = {
     set: { id: FIRST, mode: 'fsync', founding: false, epoch: 2, version: 2 },
     intact: true,

@@ -39,7 +39,7 @@ describe('when it is safe', () => {
     it.say('SET', 'b', 1)
     it.say('SET', 'c', 1)
     expect(it.heard()).toBe('')
-    // The first sync includes the seal.
+    // The first sync includes the checksum file.
     it.steps(2)
     expect(it.heard()).toBe(`${OK}$1\r\n1\r\n`)
     it.step()
@@ -84,7 +84,8 @@ describe('when it is safe', () => {
     it.say('EXEC')
     readerSays('GET', 'b')
     expect([it.heard(), readerHears(), blockedHears()]).toEqual(['', '$1\r\n1\r\n', ''])
-    // The syncs of the file and its seal end; then the write that began meanwhile; then later writes.
+    // The syncs of the file and its checksum file end; then the write that began meanwhile; then later
+    // writes.
     it.steps(2)
     expect([it.heard(), it.aof.syncsPending]).toEqual(['', 0])
     it.step()

@@ -1,24 +1,24 @@
-/** The seal of an append only file, and the checksums within it, for tools. */
+/** The checksum file of an append only file, and the checksums within it, for tools. */
 import { closeSync, fsyncSync, openSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { crc32 } from '../../shared/bytes/crc32.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { sumLine } from '../log/frame.ts'
-import type { Manifest } from '../persistence/aof/manifest.ts'
 import {
+  type Checksums,
+  checksumsPath,
+  checksumsPrinter,
+  type ExpectedSum,
+  expectedOf,
   omissionIn,
-  readSeal,
-  type Seal,
-  type Sealed,
-  sealedOf,
-  sealPath,
-  sealPrinter,
-} from '../persistence/aof/seal.ts'
+  readChecksums,
+} from '../persistence/aof/checksums.ts'
+import type { Manifest } from '../persistence/aof/manifest.ts'
 import { bootId } from './process/system-process.ts'
 
-export class SealedDirectory {
+export class SummedDirectory {
   private readonly path: string
-  private readonly seal: Seal | null
+  private readonly sumFile: Checksums | null
 
   /**
    * @param file a manifest or a part
@@ -26,34 +26,34 @@ export class SealedDirectory {
    */
   constructor(file: string) {
     const stem = basename(file).replace(/\.(manifest|\d+\.(base|incr)\.(rdb|aof))$/, '')
-    this.path = sealPath(dirname(resolve(file)), stem)
-    const seal = readSeal(new SystemFiles(), this.path)
-    this.seal = typeof seal === 'string' ? null : seal
+    this.path = checksumsPath(dirname(resolve(file)), stem)
+    const sumFile = readChecksums(new SystemFiles(), this.path)
+    this.sumFile = typeof sumFile === 'string' ? null : sumFile
   }
 
-  of(path: string): Sealed[] {
-    return sealedOf(this.seal, basename(path), bootId())
+  of(path: string): ExpectedSum[] {
+    return expectedOf(this.sumFile, basename(path), bootId())
   }
 
   omissionIn(manifest: Manifest): string | null {
-    return this.seal && omissionIn(manifest, this.seal)
+    return this.sumFile && omissionIn(manifest, this.sumFile)
   }
 
   /**
-   * Takes a part out of the seal, or all parts for a manifest. A `torn` end was never confirmed, so cutting
-   * it changes nothing. Returns what the operator must know.
+   * Takes a part out of the checksum file, or all parts for a manifest. A `torn` end was never confirmed, so
+   * cutting it changes nothing. Returns what the operator must know.
    */
   noteChange(path: string, change: 'torn' | 'cut' | 'edited'): string | null {
-    if (this.seal === null) {
+    if (this.sumFile === null) {
       // It may be damaged.
       if (change === 'edited') rmSync(this.path, { force: true })
       return null
     }
-    const { durable, written, ...text } = this.seal
+    const { durable, written, ...text } = this.sumFile
     const changed = change === 'torn' ? text.changed : change
     const stays = (name: string | null): boolean => name !== basename(path) && !path.endsWith('.manifest')
     const whole = text.whole.filter(([name]) => stays(name))
-    const print = sealPrinter({ ...text, changed, whole, last: stays(text.last) ? text.last : null })
+    const print = checksumsPrinter({ ...text, changed, whole, last: stays(text.last) ? text.last : null })
     // In place, so that it keeps its owner.
     writeFileSync(this.path, print(written, durable), { flag: 'r+', flush: true })
     if (!text.replicated || change === 'torn') return null

@@ -3,7 +3,7 @@
  * they see of a failover by Redis's sentinels, so it is all that many of them can deal with; a Celery worker
  * exits on UNBLOCKED. A plain FAILOVER or REPLICAOF answers with errors, as in Redis.
  *
- *   draining   Blocking pops wait, and other writes go on until the consumers have recorded what they popped.
+ *   finishing  Blocking pops wait, and other writes go on until the consumers have recorded what they popped.
  *   switching  Writes are paused and the roles change. Blocked clients stay blocked, and requests that a
  *              replica would refuse wait. If the change fails, all of them go on here.
  *   settling   The clients have been dismissed. One that was told this address just before, and sends such a
@@ -23,7 +23,7 @@ import type { Wiring } from './wiring.ts'
  * How long consumers are waited for, from the beginning of the handover. The age of a pop says nothing: its
  * reply may have waited for the disk, or for this server to load the API that asks for the handover.
  */
-const DRAIN_MS = 1000
+const FINISH_MS = 1000
 const SETTLE_MS = 500
 
 interface Role {
@@ -32,15 +32,15 @@ interface Role {
   changing(): boolean
 }
 
-export class Draining {
-  private phase: 'none' | 'draining' | 'switching' | 'settling'
+export class WindDown {
+  private phase: 'none' | 'finishing' | 'switching' | 'settling'
   private readonly wiring: Wiring
   private readonly role: Role
   /** The end of the address at which the clients of `primary-port` arrive; null without that port. */
   private readonly primaryPort: string | null
   /** Whether that port or a proxy may have clients of this server, which is a replica. */
   private strays: boolean
-  /** When draining ends at the latest, or settling does. */
+  /** When finishing ends at the latest, or settling does. */
   private until: number
 
   constructor(wiring: Wiring, role: Role) {
@@ -60,7 +60,7 @@ export class Draining {
   }
 
   get awaitsConsumers(): boolean {
-    return this.phase === 'draining'
+    return this.phase === 'finishing'
   }
 
   /** Whether this client's FAILOVER is a handover: the control plane's, or a sentinel's in its pause. */
@@ -70,15 +70,15 @@ export class Draining {
 
   /**
    * Begins a handover that may take `timeoutMs`, 0 for any time. The pauses that have just begun for it take
-   * effect after the draining.
+   * effect after that phase.
    */
   begin(timeoutMs: number): void {
-    if (this.phase === 'draining' || this.phase === 'switching') return
+    if (this.phase === 'finishing' || this.phase === 'switching') return
     const { engine, server, world } = this.wiring
-    const patience = timeoutMs === 0 ? DRAIN_MS : Math.min(DRAIN_MS, timeoutMs / 4)
+    const patience = timeoutMs === 0 ? FINISH_MS : Math.min(FINISH_MS, timeoutMs / 4)
     this.until = this.wiring.now() + patience
     engine.waiting.dismissals.replaceKills = true
-    this.phase = this.drained() ? 'switching' : 'draining'
+    this.phase = this.isFinished() ? 'switching' : 'finishing'
     if (this.phase === 'switching') return
     server.pauses.defer()
     world.later(patience)
@@ -93,13 +93,13 @@ export class Draining {
 
   /** This primary is about to follow an elected one: its clients are dismissed as after a handover. */
   depose(): void {
-    if (this.phase !== 'draining') this.phase = 'switching'
+    if (this.phase !== 'finishing') this.phase = 'switching'
   }
 
   /** This server becomes a replica. */
   demoted(): void {
     this.strays = this.primaryPort !== null || this.wiring.engine.proxyLinks.open.size > 0
-    if (this.phase === 'draining') this.stopDraining()
+    if (this.phase === 'finishing') this.stopFinishing()
   }
 
   /** Whether a blocked client will be dismissed, and so must not get an error for the change of role. */
@@ -110,7 +110,7 @@ export class Draining {
   /** At the end of a turn. */
   work(): void {
     const { role, wiring } = this
-    if (this.phase === 'draining' && this.drained()) this.stopDraining()
+    if (this.phase === 'finishing' && this.isFinished()) this.stopFinishing()
     if (this.phase === 'settling' && wiring.now() >= this.until) this.end()
     if (!role.isReplica() || role.changing()) return
     if (this.strays) this.dismiss(client => this.expectsPrimary(client))
@@ -131,11 +131,11 @@ export class Draining {
     this.until = this.wiring.now() + SETTLE_MS
   }
 
-  private drained(): boolean {
+  private isFinished(): boolean {
     return this.wiring.engine.waiting.consumers.size === 0 || this.wiring.now() >= this.until
   }
 
-  private stopDraining(): void {
+  private stopFinishing(): void {
     this.phase = 'switching'
     this.wiring.server.pauses.enforce()
   }
@@ -153,7 +153,7 @@ export class Draining {
     if (this.phase === 'none' && this.primaryPort === null && client.link === null) return false
     const { role, wiring } = this
     const { waiting } = wiring.engine
-    if (this.phase === 'draining') {
+    if (this.phase === 'finishing') {
       if (!isBlockingPop(entry) || client.has(clientState.multi)) return false
       if (waiting.consumers.delete(client)) wiring.wake()
       return true

@@ -100,7 +100,7 @@ test('a consumer gets its second even if its pop is old, because the server may 
   expect([replica.replication.isReplica(), replica.ask('SCARD taken')]).toEqual([false, ':1\r\n'])
 })
 
-test('a pause from before the handover holds while it drains', () => {
+test('a pause from before the handover holds during the wind-down', () => {
   const { world, primary, app } = scene()
   const worker = app()
   worker.say('LPUSH jobs a', 'BRPOP jobs 0', 'CLIENT PAUSE 60000 WRITE')

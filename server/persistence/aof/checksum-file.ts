@@ -1,7 +1,7 @@
 /**
- * Keeps the seal (`seal.ts`) up to date. It is written after the bytes that it describes: a few times a
- * second, and in a sync set before anybody is told of them. A seal that cannot be written or synced stops
- * nothing: an old one only proves less.
+ * Keeps the checksum file (`checksums.ts`) up to date. It is written after the bytes that it describes: a few
+ * times a second, and in a sync set before anybody is told of them. A checksum file that cannot be written or
+ * synced stops nothing: an old one only proves less.
  */
 
 import { crc32 } from '../../../shared/bytes/crc32.ts'
@@ -13,9 +13,16 @@ import type { Server } from '../../engine/server.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 import { RunningSum } from '../files/running-sum.ts'
 import type { AppendFile } from './append-disk.ts'
+import {
+  type Checksums,
+  type ChecksumsText,
+  checksumsPath,
+  checksumsPrinter,
+  type KnownCommit,
+  readChecksums,
+} from './checksums.ts'
 import { type Manifest, partsOf } from './manifest.ts'
 import type { AofDirectory } from './manifest-file.ts'
-import { type KnownCommit, readSeal, type Seal, type SealText, sealPath, sealPrinter } from './seal.ts'
 
 /** Less than the time between two syncs of `appendfsync everysec`. */
 const SYNC_MS = 500
@@ -23,7 +30,7 @@ const RETRY_MS = 1000
 const PROVES_LESS = 'If the append only file loses its end, that may go unnoticed.'
 const NOBODY = (): void => {}
 
-export interface SealParts {
+export interface ChecksumFileParts {
   readonly turns: Turns
   readonly files: Files
   readonly bootId: string
@@ -31,10 +38,10 @@ export interface SealParts {
   readonly hasCopies: () => boolean
 }
 
-export class SealFile {
-  /** What the start has found; see `readSeal`. */
-  found: Seal | string | null = null
-  /** Whether a later start can count on finding a seal. */
+export class ChecksumFile {
+  /** What the start has found; see `readChecksums`. */
+  found: Checksums | string | null = null
+  /** Whether a later start can count on finding a checksum file. */
   exists = false
   /** By name: the parts that this process has loaded or written. */
   readonly sums: Map<string, Summed> = new Map()
@@ -49,10 +56,10 @@ export class SealFile {
   private file: OpenFile | null = null
   /** Counts the calls of `close`, after each of which earlier work is void. */
   private closings = 0
-  private text: SealText
-  private print: ReturnType<typeof sealPrinter>
+  private text: ChecksumsText
+  private print: ReturnType<typeof checksumsPrinter>
   private last = new RunningSum()
-  /** What the last sync of the seal has made known as durable. */
+  /** What the last sync of the checksum file has made known as durable. */
   private synced: Summed | null = null
   private syncedAt = Number.NEGATIVE_INFINITY
   private writes = 0
@@ -64,7 +71,7 @@ export class SealFile {
   private waiting: (() => void)[] | null = null
   private failure: FileError | null = null
 
-  constructor(server: Server, { turns, files, bootId, hasCopies }: SealParts) {
+  constructor(server: Server, { turns, files, bootId, hasCopies }: ChecksumFileParts) {
     this.hasCopies = hasCopies
     this.server = server
     this.turns = turns
@@ -72,24 +79,24 @@ export class SealFile {
     this.bootId = bootId
     // What changes often comes first, within the first sector.
     this.text = { commit: undefined, bootId, replicated: false, saves: 0, whole: [], last: null }
-    this.print = sealPrinter(this.text)
+    this.print = checksumsPrinter(this.text)
     server.damage.keepers.push(() => this.kept())
   }
 
   pathIn({ path, stem }: AofDirectory): string {
-    return this.files.resolve(sealPath(path, stem))
+    return this.files.resolve(checksumsPath(path, stem))
   }
 
   /** @throws FileError */
   read(directory: AofDirectory): void {
-    const found = readSeal(this.files, this.pathIn(directory))
+    const found = readChecksums(this.files, this.pathIn(directory))
     this.found = found
     if (found === null || typeof found === 'string') return
     this.exists = true
     this.change({ commit: found.commit, saves: found.saves, replicated: found.replicated })
   }
 
-  /** See `SealText`. */
+  /** See `ChecksumsText`. */
   get saves(): number {
     return this.text.saves
   }
@@ -98,7 +105,7 @@ export class SealFile {
     return this.text.commit
   }
 
-  /** The seal was lost, and the parts show that other servers had the data. */
+  /** The checksum file was lost, and the parts show that other servers had the data. */
   noteCopies(): void {
     this.change({ replicated: true })
   }
@@ -124,7 +131,7 @@ export class SealFile {
     this.write()
   }
 
-  /** Whether a loss of power would now leave a seal that knows less than what is durable. */
+  /** Whether a loss of power would now leave a checksum file that knows less than what is durable. */
   get isBehind(): boolean {
     return this.file !== null && this.synced?.size !== this.last.durable.size
   }
@@ -147,9 +154,9 @@ export class SealFile {
     else this.open(path, done)
   }
 
-  private change(changes: Partial<SealText>): void {
+  private change(changes: Partial<ChecksumsText>): void {
     this.text = { ...this.text, ...changes }
-    this.print = sealPrinter(this.text)
+    this.print = checksumsPrinter(this.text)
   }
 
   private open(path: string, done: () => void): void {
@@ -257,7 +264,10 @@ export class SealFile {
     })
   }
 
-  /** Syncs a part, and at the same time the seal: always if a sync set relies on it, otherwise at times. */
+  /**
+   * Syncs a part, and at the same time the checksum file: always if a sync set relies on it, otherwise at
+   * times.
+   */
   syncWith(part: AppendFile, done: (error: string | null) => void): void {
     const now = this.turns.nowMs()
     if (!this.server.confirmation.quorumSyncs && now - this.syncedAt < SYNC_MS) return part.sync(done)
