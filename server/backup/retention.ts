@@ -110,9 +110,12 @@ export class Pruning {
       each => each.timeline !== timeline && Math.abs(each.lastMs - nowMs) < QUIET_MS,
     )
     if (other === undefined) return true
-    const isEarlier = (each: Segment): boolean =>
-      each.timeline === timeline && each.firstMs < other.lastMs - QUIET_MS
-    if (!segments.some(isEarlier)) return false
+    const ours = segments.filter(each => each.timeline === timeline)
+    const { firstMs } = segments.find(each => each.timeline === other.timeline)!
+    const isPredecessor = ours.every(each => each.firstMs >= other.lastMs - QUIET_MS)
+    // A primary that is cut off from its members may still reach the store.
+    const isSuccessor = ours.every(each => each.lastMs <= firstMs)
+    if (isPredecessor || isSuccessor) return false
     throw new StoreError(
       `Another primary archives to ${this.own.name} too and needs its own backup-to, or a clock was set back`,
     )

@@ -145,6 +145,17 @@ test('a replica that is made a primary beside its own deletes nothing, and its f
   expect(await precious(LATEST, { beforeFlush: true, timeline: info().backup_timeline })).toBe('yes')
 })
 
+test('a primary that is cut off takes its successor for no rival', () => {
+  const { trio, world, servers, primary, churn } = deployment('quorum-writes receipt', 3)
+  churn(16)
+  trio.isolate(primary)
+  world.run(3000)
+  trio.elect(servers[1])
+  churn(8, servers[1])
+  expect(primary.log.join()).toContain('this server archives')
+  expect(primary.log.join()).not.toContain('Another primary archives to')
+})
+
 test('a store that refuses to delete is a failure on the primary, and no reason for another archiver', () => {
   const { world, store, info, churn } = deployment(SMALL, 3)
   const archiver = info().backup_archiver
