@@ -28,7 +28,7 @@ test('a seed repeats exactly, with its files and secrets', async () => {
 })
 
 test('hosts change under the writes of an application that has its own proxy', () =>
-  pass('renamed add-proxy+replace+drain:dry-run'))
+  pass('renamed add-proxy+replace+drain+restore-file:dry-run'))
 
 test('a cluster takes an emptied host back before its nodes have missed it, and replaces a host', () =>
   pass('shards reinstall+replace:dry-run', 1, {

@@ -214,12 +214,23 @@ export class Destination {
     const errors = [
       await session.errorOf('SET', key, ''),
       needs.fieldExpiry ? await session.errorOf('HPEXPIREAT', key, '1', 'FIELDS', '1', '') : null,
-      flushes ? await session.errorOf(this.dbs === null ? 'FLUSHALL' : 'FLUSHDB', 'ASYNC') : null,
     ]
     this.takesMset = !this.isShard && (await session.errorOf('MSET', key, '')) === null
     await session.ask('DISCARD')
     const error = errors.find(each => each !== null && !(getsRoom && each.startsWith('OOM')))
     if (error) throw cannot(error)
+    const unflushed = flushes ? await this.flushRefusal() : null
+    if (unflushed !== null)
+      throw cannot(`--replace cannot delete its keys (${unflushed}); --merge restores without that`)
+  }
+
+  /** Why `empty` would fail, as when the command is renamed away; or null. */
+  async flushRefusal(): Promise<string | null> {
+    const { session } = this
+    await session.ask('MULTI')
+    const error = await session.errorOf(this.dbs === null ? 'FLUSHALL' : 'FLUSHDB', 'ASYNC')
+    await session.ask('DISCARD')
+    return error === null || error.startsWith('OOM') ? null : error.replace(/, with args .*/s, '')
   }
 
   /** Returns why it takes no chunks, or null. A server that would take them finds these two out of order. */

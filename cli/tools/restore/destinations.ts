@@ -38,7 +38,8 @@ export class Destinations implements Disposable {
       const holdings = await destination.holdings()
       // A flush leaves the functions.
       if (holdings === null || (holdings === 'functions' && flags.beforeFlush)) continue
-      const replace = destination.isShard && !isWhole ? '' : '--replace deletes them, '
+      const canReplace = (isWhole || !destination.isShard) && (await destination.flushRefusal()) === null
+      const replace = canReplace ? '--replace deletes them, ' : ''
       const source = isWhole ? 'backup' : 'file'
       const some = isWhole ? ', and --match or --only-db some of those' : ''
       const merge = keepsExisting(flags)
