@@ -71,11 +71,11 @@ function addNodes(program: Command): void {
 }
 
 /** `-v` is Redis's letter; a subcommand may have another use for it. */
-function addVersion(command: Command): void {
-  const { version, commit, redisVersion } = readBuild()
+function addVersion(command: Command, build = readBuild()): void {
+  const { version, commit, redisVersion } = build
   const flags = command.options.some(({ short }) => short === '-v') ? '--version' : '-v, --version'
   command.version(`holdfast ${version} (${commit}), compatible with Redis ${redisVersion}`, flags)
-  for (const each of command.commands) addVersion(each)
+  for (const each of command.commands) addVersion(each, build)
 }
 
 /** Commander's "error: unknown option '--x'\n(Did you mean --y?)" as one line that is a sentence. */

@@ -25,9 +25,9 @@ export function skewOf(a: ClockOffset, b: ClockOffset): number {
   return least > TOLERATED_MS || most < -TOLERATED_MS ? Math.round((least + most) / 2000) : 0
 }
 
-/** An observer keeps the offset with the fields of the INFO. */
+/** An observer adds the offset to the fields of an INFO, in place: copying hundreds of them costs more than parsing. */
 export function withClock<T extends Fields>(info: T, offset: ClockOffset): T {
-  return { ...info, observed_clock: offset.join(' ') }
+  return Object.assign(info, { observed_clock: offset.join(' ') })
 }
 
 function offsetIn(info: Fields | null): ClockOffset {

@@ -18,10 +18,9 @@ function parseParts(value: string): Fields {
 
 /** The lines whose names match `pattern`: its first group, and the parts of the value. */
 export function linesOf(info: Fields, pattern: RegExp): [name: string, parts: Fields][] {
-  return Object.entries(info).flatMap(([name, value = '']): [string, Fields][] => {
-    const found = pattern.exec(name)
-    return found === null ? [] : [[found[1]!, parseParts(value)]]
-  })
+  return Object.keys(info)
+    .filter(name => pattern.test(name))
+    .map(name => [pattern.exec(name)![1]!, parseParts(info[name] ?? '')])
 }
 
 /** A reply of the form name, value, name, value. */
