@@ -234,7 +234,7 @@ export class PartsLoad {
   /** What to do about a part that is whole up to byte `valid`. Redis's own advice stays the last line. */
   private repairOf(part: AofPart, valid: number, isLast: boolean): string {
     const path = this.context.files.resolve(this.finder.pathOf(part))
-    if (valid === 0 && WRITTEN_WHOLE.test(part.name) && this.checksums !== null)
+    if (valid === 0 && WRITTEN_WHOLE.test(part.name) && this.sumFile !== null)
       return `Put back a copy of ${path}`
     if (valid === 0 && this.sumFile === null) {
       return `Nothing in ${path} can be loaded. Put back a copy; or, to give it up, put an empty file there`
