@@ -5,9 +5,11 @@ import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { ConfigError } from '../../shared/config/error.ts'
 import { isOfJournal } from '../../shared/config/journal.ts'
 import { fromUtf8, quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
+import { readReceiver } from '../../shared/config/webhook-url.ts'
 import { Mistake } from '../mistake.ts'
 import { commandsOf } from '../tools/check/configuration.ts'
 import { sentence } from '../tools/failure.ts'
+import { warn } from '../tools/output.ts'
 import { firstHazards, refuseHazards } from '../tools/settings/hazards.ts'
 import { OF_ALL_KINDS, plainArguments } from '../tools/settings/values.ts'
 import type { InitFlags, Service } from './plan.ts'
@@ -55,6 +57,7 @@ export function wishesOf({ cache, maxmemory, set = [], force }: InitFlags, repli
       if (!(error instanceof ConfigError)) throw error
       throw new Mistake(sentence(`The directive ${name} is refused: ${error.reason}`))
     }
+    if (name === 'journal-webhook' && values[0]) readReceiver(values[0]).warnings.forEach(warn)
   }
   refuseHazards(firstHazards(lines, replicas, cache), force)
   return lines.map(argv => argv.map(quoteIfNeeded).join(' '))

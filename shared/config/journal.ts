@@ -4,11 +4,11 @@ import type { Log } from '../ports/log.ts'
 import { type Directive, directive } from './directive.ts'
 import { oneOf, text } from './kinds.ts'
 import type { ConfigStore } from './store.ts'
-import { readReceiver } from './webhook-url.ts'
 
-function checkWebhook(value: string): string | null {
-  const receiver = value === '' ? null : readReceiver(value)
-  return typeof receiver === 'string' ? receiver : null
+/** Options after a `#` are not checked here: up to release 0.5.0 a process started with any fragment. */
+function checkWebhook(url: string): string | null {
+  const isUrl = /^https?:\/\/[!-~]+$/.test(url) && URL.canParse(url)
+  return url === '' || isUrl ? null : 'it must be an http:// or https:// URL'
 }
 
 export const journalDirectives: readonly Directive[] = [

@@ -17,6 +17,8 @@ export interface Receiver {
   readonly key: string | undefined
   /** Each signs every request. */
   readonly secrets: readonly string[]
+  /** A sentence for each option that is ignored. None repeats anything of the value. */
+  readonly warnings: readonly string[]
 }
 
 const oneOf = (words: readonly string[]): [RegExp, string] => [
@@ -32,22 +34,28 @@ const OPTIONS: ReadonlyMap<string, [form: RegExp, inWords: string]> = new Map([
   ['secret', [/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/, 'whsec_ and 24 to 64 bytes in base64']],
 ])
 
-/** A text says what is wrong, and repeats nothing of the value. */
-export function readReceiver(value: string): Receiver | string {
-  if (!/^https?:\/\/[!-~]+$/.test(value) || !URL.canParse(value))
-    return 'it must be an http:// or https:// URL'
+/** @param value has passed the directive's check */
+export function readReceiver(value: string): Receiver {
   const url = new URL(value)
   // Base64 has plus signs, which are no blanks here.
-  const options = new URLSearchParams(url.hash.includes('=') ? url.hash.slice(1).replaceAll('+', '%2B') : '')
-  for (const [option, given] of options) {
+  const options = new URLSearchParams(url.hash.slice(1).replaceAll('+', '%2B'))
+  const faults = new Set<string>()
+  for (const [option, given] of [...options]) {
     const [form, inWords] = OPTIONS.get(option) ?? []
-    if (form === undefined) return `the options after its # are ${[...OPTIONS.keys()].join(', ')}`
-    if (!form.test(given)) return `its option ${option} must be ${inWords}`
+    if (form?.test(given)) continue
+    options.delete(option, given)
+    faults.add(form ? `${option} must be ${inWords}` : `the options are ${[...OPTIONS.keys()].join(', ')}`)
+  }
+  if (options.has('format', 'pagerduty') !== options.has('key')) {
+    options.delete('format', 'pagerduty')
+    options.delete('key')
+    faults.add('format=pagerduty and key need each other')
   }
   const { format = 'holdfast', severity, name, key } = Object.fromEntries(options) as Partial<Receiver>
-  if ((format === 'pagerduty') !== (key !== undefined))
-    return 'its options format=pagerduty and key need each other'
   url.hash = ''
   const usual = format === 'alertmanager' ? 'warning' : 'info'
-  return { url, format, severity: severity ?? usual, name, key, secrets: options.getAll('secret') }
+  const warnings = [...faults].map(
+    fault => `An option after the # of journal-webhook has no effect: ${fault}.`,
+  )
+  return { url, format, severity: severity ?? usual, name, key, secrets: options.getAll('secret'), warnings }
 }

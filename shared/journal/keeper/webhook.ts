@@ -57,7 +57,8 @@ export class Webhook {
 
   /** @param url a value of `journal-webhook` that has passed its check */
   constructor(url: string, journal: Journal, parts: WebhookParts) {
-    this.receiver = readReceiver(url) as Receiver
+    this.receiver = readReceiver(url)
+    for (const line of this.receiver.warnings) parts.log.warning(line)
     this.journal = journal
     this.parts = parts
     this.drawTurn()

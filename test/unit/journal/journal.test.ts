@@ -1,6 +1,7 @@
 /* Copies of the journal, on clocks that the test moves. */
 import { expect, test } from 'vitest'
 import { ConfigError, formatConfigError } from '../../../shared/config/error.ts'
+import { journalDirectives } from '../../../shared/config/journal.ts'
 import { readReceiver } from '../../../shared/config/webhook-url.ts'
 import { systemClock, systemRandom } from '../../../shared/io/system.ts'
 import { ConditionWatch } from '../../../shared/journal/condition-watch.ts'
@@ -278,13 +279,18 @@ test('a receiver gets the pause that it asks for', () => {
 
 test.each([
   ['format=s3cret', 'format must be one of holdfast, discord'],
-  ['s3cret=1', 'options after its # are format'],
+  ['s3cret=1', 'options are format'],
+  ['s3cret', 'options are format'],
   ['secret=s3cret', 'whsec_'],
   ['format=pagerduty', 'need each other'],
-])('the option %s is refused', (option, words) => {
-  const refusal = readReceiver(`http://127.0.0.1/#${option}`)
-  expect(refusal).toContain(words)
-  expect(refusal).not.toContain('s3cret')
+])('the option %s stops no start, and the log says that it has no effect', (option, words) => {
+  const url = `http://127.0.0.1/#name=shop&${option}`
+  expect(journalDirectives.at(-1).kind.parse([url], [''], true)).toEqual([url])
+  expect(readReceiver(url)).toMatchObject({ format: 'holdfast', name: 'shop', secrets: [] })
+  const lines: string[] = []
+  new Webhook(url, null, { log: { warning: line => lines.push(line) }, random: { below: () => 0 } })
+  expect(lines).toEqual([expect.stringMatching(`has no effect: .*${words}`)])
+  expect(lines[0]).not.toContain('s3cret')
 })
 
 test('a start that fails at the webhook does not log its value', () => {
