@@ -86,6 +86,13 @@ etc=${CONFIG_DIRECTORY}
 units='${own.map(({ unit }) => `${unit}.service`).join(' ')}'
 fail() { echo "$*" >&2; exit 1; }
 own() { install -o ${USER} -g ${USER} "$@"; }
+system=/etc/systemd/system
+# A unit says where its server may write, so it changes only together with the settings.
+put_unit() {
+  install -m 0644 "$unit" "$system/$unit.next"
+  mv "$system/$unit.next" "$system/$unit"
+  systemctl daemon-reload
+}
 
 case $mode in '' | --update | --replace) ;; *) fail 'This takes only --update or --replace.' ;; esac
 [ "$(id -u)" = 0 ] || fail 'Run this as root.'
@@ -99,12 +106,11 @@ esac
 id ${USER} >/dev/null 2>&1 ||
   useradd --system --user-group --home-dir /nonexistent --no-create-home --shell /bin/false ${USER}
 ${tls ? INSTALL_TLS : ''}own -d -m 0750 $etc
-install -m 0644 $units /etc/systemd/system/
-systemctl daemon-reload
 set -- $units
 for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
   unit=$1
   shift
+  [ -e "$system/$unit" ] || put_unit
   if [ ! -e "$etc/$file" ] || [ "$mode" = --replace ]; then
     [ ! -e "$etc/$file" ] || systemctl stop "$unit"
     own -m 0600 "$file" $etc/
@@ -119,19 +125,24 @@ for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
     own -m 0600 former "$etc/$file.former"
     (umask 077 && grep -aviE "^($(head -n 1 "$file.set")) " former >next && sed 1d "$file.set" >>next)
     own -m 0600 next "$etc/$file.next"
+    install -m 0644 "$system/$unit" "$system/$unit.former"
+    put_unit
     mv "$etc/$file.next" "$etc/$file"
     trap - EXIT
     systemctl start "$unit" || {
       mv "$etc/$file.former" "$etc/$file"
+      mv "$system/$unit.former" "$system/$unit"
+      systemctl daemon-reload
       systemctl restart "$unit"
       fail "$unit does not start with the new settings, and has its former ones; see journalctl -u $unit."
     }
-    rm "$etc/$file.former" former next
+    rm "$etc/$file.former" "$system/$unit.former" former next
     echo "$unit has the new settings."
   else
     echo "$etc/$file stays as it is, and lacks new settings: update.sh gives them to one host at a time."
     continue
   fi
+  cmp -s "$unit" "$system/$unit" || put_unit
   [ ! -e "$file.set" ] || own -m 0600 "$file.set" $etc/
 done
 systemctl enable --now $units

@@ -54,14 +54,29 @@ settle() {
   echo 'Stopped, because no host may fail now. Mend that, and run this again.' >&2
   exit 1
 }
+# Reads the members, and names those of $host that are not drained.
+undrained() {
+  names= all=$host
+  while read -r kind address state; do
+    [ "\${address%:*}" = "$host" ] || [ "\${address%:*}" = "[$host]" ] || continue
+    case $state in
+      *drained) all= && echo "The $kind $address was drained before, and stays so." >&2 ;;
+      *) names=$names,$kind=$address ;;
+    esac
+  done
+  echo "\${all:-\${names#,}}"
+}
+resume() { [ -z "$serving" ] || tool members resume "$serving"; }
 
 for host in ${plan.hosts.join(' ')}; do
   settle
-  trap 'tool members resume "$host"' EXIT
+  members=$(tool members list)
+  serving=$(echo "$members" | undrained)
+  trap resume EXIT
   tool members drain "$host"
 ${deliveryOf('.', 'sh holdfast-init/$host/install.sh --update').join('\n')}
   trap - EXIT
-  tool members resume "$host"
+  resume
 done
 settle
 tool status || true

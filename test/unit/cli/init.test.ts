@@ -17,6 +17,7 @@ import { placeNodes } from '../../../cli/cluster/plan.ts'
 import { init } from '../../../cli/init/init.ts'
 import { planOf } from '../../../cli/init/plan.ts'
 import { replaceSecrets } from '../../../cli/init/rotation.ts'
+import { memberLines } from '../../../cli/members/listing.ts'
 import { checkConfigFile } from '../../../cli/tools/check/configuration.ts'
 import { Findings } from '../../../cli/tools/check/findings.ts'
 
@@ -313,34 +314,59 @@ test("a standby takes the other site's password, also if it ends in a quote", ()
 })
 
 test.each([
-  ['none', 0, 'stop start', 'backup-to /mnt/b\n'],
-  ['disk', 1, 'stop start', ''],
-  ['link', 1, 'stop start', ''],
-  ['start', 1, 'stop start restart', ''],
-])('install.sh --update keeps the roles and starts the server; fault: %s', (fault, code, calls, added) => {
-  run({ set: ['backup-to /mnt/b'] })
-  mkdirSync(path('etc'))
-  writeFileSync(path('etc/redis.conf'), 'replicaof c 6379\n')
-  const [loop] = /^for file in .*^done$/ms.exec(read('a/install.sh'))
-  const host = `set -eu; cd a; etc=../etc; mode=--update; set -- one two three
+  ['--update', 'none', 0, 'stop start', 'backup-to /mnt/b\n'],
+  ['--update', 'disk', 1, 'stop start', ''],
+  ['--update', 'link', 1, 'stop start', ''],
+  ['--update', 'start', 1, 'stop start restart', ''],
+  ['', 'none', 0, '', ''],
+])(
+  'install.sh %s keeps the roles, and a unit fits its file; fault: %s',
+  (mode, fault, code, calls, added) => {
+    run({ set: ['backup-to /mnt/b'] })
+    mkdirSync(path('etc'))
+    writeFileSync(path('etc/redis.conf'), 'replicaof c 6379\n')
+    for (const name of ['etc/holdfast.service', 'loaded']) writeFileSync(path(name), 'former')
+    const script = read('a/install.sh').replaceAll(/\/etc\/(holdfast|systemd\/system)/g, '../etc')
+    const host = `set -eu; cd a; mode=${mode}; : >../calls
+    ${/^etc=.*?\n\n/ms.exec(script)}
     [ ${fault} != link ] || { mv $etc/redis.conf $etc/other; ln -s other $etc/redis.conf; }
-    fail() { exit 1; }
-    systemctl() { echo $1 >>../calls; [ $1 != ${fault} ]; }
+    systemctl() {
+      if [ $1 = daemon-reload ]; then cat $etc/holdfast.service >../loaded; else echo $1 >>../calls; fi
+      [ $1 != ${fault} ]
+    }
     own() { if [ $3-${fault} = next-disk ]; then : >$4; false; else install "$@"; fi; }`
-  expect(exec('sh', '-c', `${host}\n${loop}`).status).toBe(code)
-  expect(read('etc/redis.conf')).toBe(`replicaof c 6379\n${added}`)
-  expect(read('calls').trim().split('\n')).toEqual(calls.split(' '))
-})
+    expect(exec('sh', '-c', `${host}\n${/^own -d .*^done$/ms.exec(script)}`).status).toBe(code)
+    expect(read('etc/redis.conf')).toBe(`replicaof c 6379\n${added}`)
+    for (const name of ['etc/holdfast.service', 'loaded'])
+      expect(read(name)).toBe(added ? read('a/holdfast.service') : 'former')
+    expect(read('calls').trim().split('\n')).toEqual(calls.split(' '))
+  },
+)
 
-test('an interrupted update.sh resumes the host that it has drained', () => {
-  run()
-  const tool = `tool() { echo "$*" '"tolerated": 1'; }; tar() { :; }; ssh() { [ "$1" != -t ] || kill $$; }`
+/** The arguments of each `members resume`, if the operator had drained these members. */
+function resumedByUpdate(hosts: string[], drained: string[], ssh = ':'): string[] {
+  run({ hosts })
+  const members = planOf({ hosts }).services.map(each => ({
+    ...each,
+    drained: drained.includes(each.host) || drained.includes(`${each.kind}=${each.host}`),
+  }))
+  writeFileSync(path('members'), memberLines(members).join('\n'))
+  const tool = `tool() { if [ "$*" = 'members list' ]; then cat members; else echo "$*" '"tolerated": 1'; fi; }
+    tar() { :; }; ssh() { ${ssh}; }`
   writeFileSync(
     path('update.sh'),
     read('update.sh').replace(/^tool\(\).*/m, () => tool),
   )
-  expect(exec('sh', 'update.sh').stdout.match(/members \w+ \w/g)).toEqual([
-    'members drain a',
-    'members resume a',
-  ])
+  return exec('sh', 'update.sh').stdout.match(/(?<=^members resume )\S+/gm)
+}
+
+test('an interrupted update.sh resumes the host that it has drained', () => {
+  expect(resumedByUpdate(['a,b,c'], [], '[ "$1" != -t ] || kill $$')).toEqual(['a'])
+})
+
+test.each([
+  [['a', 'ab', 'b'], 'server=ab:6379,sentinel=ab:26379'],
+  [['fd::1', 'fd::1:2', 'fd::3'], 'server=[fd::1:2]:6379,sentinel=[fd::1:2]:26379'],
+])('update.sh resumes nothing that the operator had drained: %s', (hosts, others) => {
+  expect(resumedByUpdate(hosts, [`proxy=${hosts[1]}`, hosts[2]])).toEqual([hosts[0], others])
 })
