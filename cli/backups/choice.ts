@@ -73,6 +73,12 @@ export async function* choices(
         `For the last state of this site, add --at ${end}.`,
     )
   }
+  // A site that was lost has recorded no successor.
+  if (askedMs === LATEST && (histories[0]!.hasLeft || (histories[0]!.isOfSite && !source.isOwn)))
+    warn(
+      'These are the backups of one of two sites. If the other has taken over since, it has later data; ' +
+        'name its backups with --from or --history.',
+    )
   const moments =
     askedMs === LATEST && recipient
       ? lastMoments(histories, untilMs, isUpToDate && isOpen)

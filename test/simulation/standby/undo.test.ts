@@ -88,6 +88,13 @@ test('the end of the backups of a lost site is not the latest state, also after 
   onTestFinished(() => rmSync(location, { recursive: true }))
   using copy = openForTool(storeOptions({}, { location }, true))
   for (const [name, bytes] of it.world.store.objects) if (name.startsWith(folder)) await copy.put(name, bytes)
+  const elsewhere = Pair.joined('quorum-writes receipt')
+  elsewhere.world.run(4000)
+  const words = ['restore', `${elsewhere.primary().host}:6379`, '--from', location, '--replace', '--quiet']
+  expect(await holdfast(elsewhere.world, words)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('one of two sites'),
+  })
   it.order(it.west[0], 'PROMOTE')
   const primary = it.primary()
   const restore = (...more: string[]) =>
