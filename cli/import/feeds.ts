@@ -9,7 +9,6 @@ import { keysOfRequest } from '../tools/request-keys.ts'
 import { setting } from '../tools/restore/destination.ts'
 import { ANY_DB, type Changes } from './changes.ts'
 import { bytesOf } from './readers/reader.ts'
-import type { ShutdownWatch } from './replication.ts'
 
 /** A replica that is silent for longer counts as lagging. */
 const BEAT_MS = { log: 1000, notifications: 4000 }
@@ -36,6 +35,7 @@ function listen(
 }
 
 export const BY_TRACKING = 'the notifications of CLIENT TRACKING'
+export const BY_COMPARING = 'slow comparisons alone, because the source refuses notifications'
 
 /** Returns what it follows by, in words. It changes no setting of the source. */
 export async function followNotifications(session: Session, changes: Changes): Promise<string> {
@@ -60,14 +60,14 @@ export async function followNotifications(session: Session, changes: Changes): P
     }
   })
   if (tracks) return BY_TRACKING
-  if (!isSubscribed) return 'slow comparisons alone, because the source refuses notifications'
+  if (!isSubscribed) return BY_COMPARING
   const areOn = /A/.test(events ?? '') && /[KE]/.test(events ?? '')
   if (areOn) return 'keyspace notifications'
   return 'keyspace notifications, which come only if you set notify-keyspace-events to EA at the source'
 }
 
 /** After the snapshot. It confirms no offset, so that no WAIT at the source takes the tool for a copy. */
-export async function followLog(session: Session, changes: Changes, watch: ShutdownWatch): Promise<void> {
+export async function followLog(session: Session, changes: Changes, onReplconf: () => void): Promise<void> {
   const commands = (await import('../tools/check/configuration.ts')).commandsOf('server')
   // A replica passes its primary's log on, which need not begin with SELECT.
   let db = ANY_DB
@@ -77,7 +77,7 @@ export async function followLog(session: Session, changes: Changes, watch: Shutd
     const words = message as string[]
     const name = upperCase(words[0] ?? 'PING')
     if (name === 'SELECT') db = Number(words[1])
-    else if (name === 'REPLCONF') watch.suspect()
+    else if (name === 'REPLCONF') onReplconf()
     else if (/^FLUSH(ALL|DB)$/.test(name)) changes.wasFlushed = true
     else if (name === 'SWAPDB') changes.needsSweep = true
     else if (/^(FUNCTION$|_?FT\.(?!SUG))/.test(name)) changes.needsDefinitions = true

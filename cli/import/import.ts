@@ -17,11 +17,11 @@ import { Announcement, tellUndo } from '../tools/restore/announcement.ts'
 import { Changes } from './changes.ts'
 import { claim, expectAnnounced, Unsafe } from './claim.ts'
 import { Definitions, indexesOf, recipesIn, UNTOLD } from './definitions.ts'
-import { followLog, followNotifications } from './feeds.ts'
+import { followLog } from './feeds.ts'
 import type { ImportFlags } from './flags.ts'
 import { Follower } from './follower.ts'
 import { limitGarbage } from './garbage.ts'
-import { LateWrites } from './late-writes.ts'
+import { hasLateWrites, listenForWrites } from './late-writes.ts'
 import { leftBehind } from './left-behind.ts'
 import { catchUp, copyAll, evictedBetween, type Outcome, reconcile } from './passes.ts'
 import {
@@ -165,23 +165,24 @@ class Import {
     if (destinations[0]!.pending !== null) route.announced = this.announced = this.announcement.id
     if (!this.isFresh && this.disturbances === 0) await tellUndo(destinations, undoMs, flags)
     for (const destination of destinations) await destination.askForChunks()
+    // The source's token may expire during the copy.
+    if (!flags.follow && !this.replicates) await listenForWrites(route)
     if (flags.follow && !this.cutOver.signal.aborted) await this.follow(route)
     else if (!flags.follow) await this.copy(route, null)
-    this.source.unfollow()
+    await listenForWrites(route)
     // Even these questions may make a full source evict, so they precede the comparison.
     const behind = await leftBehind(route)
-    using lateWrites = new LateWrites(route)
-    await lateWrites.listen()
     for (let round = 1; ; round++) {
       const startMs = wallMs()
-      const outcome = await reconcile(route, this.definitions, round === 1 ? 'Comparing' : 'Comparing again')
+      const outcome = await reconcile(route, this.definitions, round === 1)
       this.deleted += outcome.deleted
-      const wasWritten = outcome.wasWritten ?? (await lateWrites.found())
+      const wasWritten = outcome.wasWritten ?? (await hasLateWrites(route))
       if (wasWritten) outcome.wasWritten = true
       // Not every write has a notification, so without INFO two comparisons must agree as well.
       const isSettled =
         !outcome.isEvicting && !(outcome.wasWritten ?? (round === 1 || outcome.mended + outcome.deleted > 0))
-      if ((!isSettled || outcome.isBlurred || outcome.lacked > 0) && round < COMPARISONS_MAX) continue
+      const isDoubtful = outcome.isBlurred || outcome.unseen > 0 || outcome.lacked > 0
+      if ((!isSettled || isDoubtful) && round < COMPARISONS_MAX) continue
       for (const line of behind) warn(line)
       return this.conclude(route, outcome, isSettled, wasWritten === null ? startMs : null)
     }
@@ -200,7 +201,7 @@ class Import {
       using file = await download(route, session)
       watch.isReceiving = false
       if (changes === null) this.source.hangUp(session)
-      else await followLog(session, changes, watch)
+      else await followLog(session, changes, () => watch.suspect())
       this.isFresh = false
       if (isFresh || lacksIndexes) this.definitions.prefer(await load(route, file, isFresh))
     }
@@ -212,15 +213,16 @@ class Import {
   private async follow(route: Route): Promise<void> {
     const { replicates, source } = this
     const copiesAll = this.isFresh && source.feed === null
-    if (source.feed === null) {
-      const feed = { name: 'the replication log', changes: new Changes() }
-      for (const session of replicates ? [] : await source.linkAll())
-        feed.name = await followNotifications(session, feed.changes)
-      if (!replicates) source.feed = feed
-      await this.copy(route, feed.changes)
-      source.feed = feed
-    } else await this.definitions.carry(route)
-    const { name, changes } = source.feed
+    if (source.feed !== null) await this.definitions.carry(route)
+    else if (replicates) {
+      const changes = new Changes()
+      await this.copy(route, changes)
+      source.feed = { name: 'the replication log', changes, subscribers: [] }
+    } else {
+      await source.subscribe()
+      await this.copy(route, null)
+    }
+    const { name, changes } = source.feed!
     this.isFresh = false
     if (!copiesAll) this.deleted += await catchUp(route)
     if (!this.hasFollowed) for (const line of await leftBehind(route)) this.tell(line)

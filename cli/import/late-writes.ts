@@ -2,63 +2,44 @@
  * Finds writes behind the scan of a comparison, where the source's INFO does not count them. Notifications
  * also name the keys that expire, so only a key that now differs counts.
  */
-import { Mistake } from '../mistake.ts'
 import { until } from '../operation/patience.ts'
-import type { Session } from '../tools/connect/session.ts'
 import { attempt } from '../tools/failure.ts'
-import { Changes } from './changes.ts'
 import { Comparison } from './comparison.ts'
-import { BY_TRACKING, followNotifications } from './feeds.ts'
-import { wasWritten } from './passes.ts'
+import { BY_TRACKING } from './feeds.ts'
+import { countsWrites } from './passes.ts'
 import type { Route } from './route.ts'
 
-export class LateWrites implements Disposable {
-  private readonly route: Route
-  private readonly changes = new Changes()
-  /** To all shards, if all of them notify. */
-  private links: Session[] = []
+/** Ends a feed that is of no use for that. One that is stays: the token may have expired for a new one. */
+export async function listenForWrites({ origin, portions, sourceInfos }: Route): Promise<void> {
+  // A full source would evict keys for the notifications.
+  if (portions.isFull || countsWrites(sourceInfos)) return origin.unfollow()
+  if (origin.feed?.changes.failure === null && !origin.feed.changes.areComplete) return
+  origin.unfollow()
+  await attempt(origin.subscribe())
+}
 
-  constructor(route: Route) {
-    this.route = route
-  }
-
-  /** Keyspace notifications may be switched off, and the source's token may have expired. */
-  async listen(): Promise<void> {
-    const { portions, sourceInfos } = this.route
-    // A full source would evict keys for the notifications.
-    if (portions.isFull || wasWritten(sourceInfos, sourceInfos) !== null) return
-    const links = await attempt(this.route.origin.linkAll())
-    if (links instanceof Mistake) return
-    const feeds = await Promise.all(links.map(link => attempt(followNotifications(link, this.changes))))
-    if (feeds.every(feed => feed === BY_TRACKING)) this.links = links
-  }
-
-  /** Whether there were any since `listen` or the last call; null if that is unknown. */
-  async found(): Promise<boolean | null> {
-    const { changes, links, route } = this
-    if (links.length === 0) return null
-    changes.echoes = 0
-    for (const link of links) link.send(['PING', 'end'])
-    const underWay = async (): Promise<string | null> =>
-      changes.echoes < links.length && changes.failure === null ? 'notifications are under way' : null
-    await attempt(until(underWay, { waitMs: links[0]!.patienceMs }))
-    const { wasFlushed } = changes
-    changes.wasFlushed = false
-    if (wasFlushed) return true
-    const [, keys = []] = changes.take(Infinity) ?? []
-    const sides = keys.length > 0 ? [route.source, route.target] : []
-    // No notification names the database, which may be empty at the source by now.
-    for (const db of new Set((await Promise.all(sides.map(side => route.databases(side)))).flat())) {
-      if ((await route.source.whyNotDatabase(db)) !== null) continue
-      for (let at = 0; at < keys.length; at += route.batchKeys) {
-        const { faults } = await new Comparison(route, db).run(keys.slice(at, at + route.batchKeys))
-        if (faults.size > 0) return true
-      }
+/** Since the last call; null if that is unknown. Keyspace notifications may be off, so they only prove one. */
+export async function hasLateWrites(route: Route): Promise<boolean | null> {
+  if (!route.origin.feed?.subscribers.length) return null
+  const { name, changes, subscribers } = route.origin.feed
+  changes.echoes = 0
+  for (const link of subscribers) link.send(['PING', 'end'])
+  const underWay = async (): Promise<string | null> =>
+    changes.echoes < subscribers.length && changes.failure === null ? 'notifications are under way' : null
+  await attempt(until(underWay, { waitMs: subscribers[0]!.patienceMs }))
+  const { wasFlushed, needsSweep } = changes
+  changes.wasFlushed = changes.needsSweep = false
+  if (wasFlushed) return true
+  let keys: string[] = []
+  while (changes.size > 0) keys = keys.concat(changes.take(Infinity)![1])
+  const sides = keys.length > 0 ? [route.source, route.target] : []
+  // Tracking does not name the database, which may be empty at the source by now.
+  for (const db of new Set((await Promise.all(sides.map(side => route.databases(side)))).flat())) {
+    if ((await route.source.whyNotDatabase(db)) !== null) continue
+    for (let at = 0; at < keys.length; at += route.batchKeys) {
+      const { faults } = await new Comparison(route, db).run(keys.slice(at, at + route.batchKeys))
+      if (faults.size > 0) return true
     }
-    return changes.echoes < links.length || changes.needsSweep ? null : false
   }
-
-  [Symbol.dispose](): void {
-    this.route.origin.unfollow()
-  }
+  return name === BY_TRACKING && changes.echoes >= subscribers.length && !needsSweep ? false : null
 }

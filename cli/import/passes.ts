@@ -3,7 +3,7 @@
 import { sleep } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import type { Fields } from '../tools/connect/fields.ts'
-import { errorIn } from '../tools/connect/values.ts'
+import { errorIn, pairsIn } from '../tools/connect/values.ts'
 import { KeysByType } from '../tools/keys-by-type.ts'
 import { count } from '../tools/output.ts'
 import { Progress } from '../tools/progress.ts'
@@ -12,6 +12,7 @@ import { isDraft } from './builder.ts'
 import { Comparison } from './comparison.ts'
 import { Copy } from './copy.ts'
 import type { Definitions } from './definitions.ts'
+import { BY_TRACKING } from './feeds.ts'
 import type { Route } from './route.ts'
 import { Batch, brief, type Side } from './side.ts'
 import { ABSENT } from './whole.ts'
@@ -157,12 +158,16 @@ export async function catchUp(route: Route): Promise<number> {
 }
 
 /** Compares all keys. One that differs is copied, and compared again. */
-export async function reconcile(route: Route, definitions: Definitions, label: string): Promise<Outcome> {
+export async function reconcile(route: Route, definitions: Definitions, isFirst: boolean): Promise<Outcome> {
   const { source } = route
   const before = await source.infos()
+  // Where only a scan can find a write, the quiet time comes before the last one.
+  const isWatched = countsWrites(before) || route.origin.feed?.name === BY_TRACKING
+  if (!isWatched && !isFirst) await sleep(QUIET_MS)
   await route.apportion(before)
   await definitions.carry(route)
   const outcome = await deleteStrays(route)
+  const label = isFirst ? 'Comparing' : 'Comparing again'
   outcome.keys = await walk(route, source, { label }, async (db, keys) => {
     const first = await new Comparison(route, db).run(keys)
     const differing = [...first.faults.keys()]
@@ -172,11 +177,12 @@ export async function reconcile(route: Route, definitions: Definitions, label: s
     for (const [key, fault] of new Map([...first.losses, ...losses, ...faults]))
       outcome.faults.add(db, key, copy.faults.get(key) ?? fault)
   })
-  await sleep(QUIET_MS)
+  if (isWatched) await sleep(QUIET_MS)
   await route.expectSteady()
   const lasting = await lastingKeys(route)
-  outcome.unseen = lasting - outcome.keys
-  if (outcome.faults.lines.length === 0) outcome.lacked = lasting - (await countKeys(route, route.target))
+  outcome.unseen = (lasting ?? (await keysOfPrimary(route))) - outcome.keys
+  if (lasting !== null && outcome.faults.lines.length === 0)
+    outcome.lacked = lasting - (await countKeys(route, route.target))
   await deleteLateStrays(route, before, outcome)
   outcome.wasWritten = wasWritten(before, outcome.infos)
   outcome.isBlurred = String(before.map(countersOf)) !== String(outcome.infos.map(countersOf))
@@ -200,10 +206,19 @@ async function deleteLateStrays(route: Route, before: Fields[], outcome: Outcome
   }
 }
 
-/** The least that a scan of the source must name. INFO also counts keys that have expired. */
-async function lastingKeys({ source, origin }: Route): Promise<number> {
+/** Without INFO. On a primary a scan deletes the expired keys, so it has named all that are left. */
+async function keysOfPrimary(route: Route): Promise<number> {
+  const { source } = route
+  const isPrimary = pairsIn(await source.probe(0, 'HELLO')).role === 'master'
+  return isPrimary ? source.keyCount(await route.databases(source)) : 0
+}
+
+/** The least that a scan of the source must name; null without INFO, which also counts expired keys. */
+async function lastingKeys({ source, origin }: Route): Promise<number | null> {
+  const lines = await source.keyspace()
+  if (lines === null) return null
   let sum = 0
-  for (const [db, { keys, expires, subexpiry, keys_with_volatile_items }] of (await source.keyspace()) ?? [])
+  for (const [db, { keys, expires, subexpiry, keys_with_volatile_items }] of lines)
     if ((origin.db ?? Number(db)) === Number(db))
       sum += Number(keys) - Number(expires) - Number(subexpiry ?? keys_with_volatile_items ?? 0)
   return sum
@@ -214,6 +229,10 @@ export function evictedBetween(before: readonly Fields[], after: readonly Fields
     const old = before[shard]
     return sum + (run_id === old?.run_id ? Number(evicted_keys) - Number(old?.evicted_keys) || 0 : 0)
   }, 0)
+}
+
+export function countsWrites(infos: readonly Fields[]): boolean {
+  return wasWritten(infos, infos) !== null
 }
 
 /** Between two replies of each shard to INFO; null if they do not tell. */

@@ -13,7 +13,8 @@ import { bareTarget, login, readTls, type Target } from '../tools/connect/target
 import { errorIn } from '../tools/connect/values.ts'
 import { attempt } from '../tools/failure.ts'
 import type { TargetFlags } from '../tools/flags.ts'
-import type { Changes } from './changes.ts'
+import { Changes } from './changes.ts'
+import { BY_COMPARING, BY_TRACKING, followNotifications } from './feeds.ts'
 import type { ImportFlags } from './flags.ts'
 import { Pace } from './pace.ts'
 import { ShardFinder } from './shards.ts'
@@ -43,6 +44,13 @@ function tlsOf(flags: ImportFlags, byScheme: boolean): Target['tls'] {
   }
 }
 
+interface Feed {
+  readonly name: string
+  readonly changes: Changes
+  /** The links that get notifications. */
+  readonly subscribers: readonly Session[]
+}
+
 export class Source {
   /** The database in its URL; null for all. */
   readonly db: number | null
@@ -50,7 +58,7 @@ export class Source {
   readonly identity: string
   readonly bandwidth: Pace
   /** What it is followed by, once every shard is. */
-  feed: { readonly name: string; readonly changes: Changes } | null = null
+  feed: Feed | null = null
   /** What it did not tell at the last look, as clauses. */
   doubts: string[] = []
   private readonly finder: ShardFinder
@@ -134,6 +142,14 @@ export class Source {
   /** One to each shard, before a token can expire. */
   async linkAll(): Promise<Session[]> {
     return Array.fromAsync(this.side!.shards.keys(), shard => this.link(shard))
+  }
+
+  /** Makes the notifications of all shards its feed. */
+  async subscribe(): Promise<void> {
+    const [links, changes] = [await this.linkAll(), new Changes()]
+    const names = await Array.fromAsync(links, link => followNotifications(link, changes))
+    const subscribers = links.filter((_, shard) => names[shard] !== BY_COMPARING)
+    this.feed = { name: names.find(name => name !== BY_TRACKING) ?? BY_TRACKING, changes, subscribers }
   }
 
   hangUp(session: Session): void {

@@ -53,7 +53,7 @@ export async function follow(...args: string[]) {
 }
 
 /** A way to the server on which `edit` sees the requests first. */
-export async function through(server: ServerProcess, edit: (text: string) => string | Promise<string>) {
+export async function through(server: { port: number }, edit: (text: string) => string | Promise<string>) {
   async function* edited(requests: AsyncIterable<Buffer>) {
     for await (const bytes of requests) yield Buffer.from(await edit(bytes.latin1Slice()), 'latin1')
   }

@@ -1,10 +1,10 @@
 /* `holdfast import` does not call two sides equal that have changed behind its comparison. */
 import type { AddressInfo } from 'node:net'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { hasOracles } from '../../../support/oracles.ts'
 import type { ServerProcess } from '../../../support/servers.ts'
 import { ask, at, holdfast } from '../tool.ts'
-import { ours, redis, through, url, useServers } from './sides.ts'
+import { ours, redis, through, url, useServers, withUsers } from './sides.ts'
 
 /** A write precedes the next request every two seconds, at any load. */
 function withSlowWriter(server: ServerProcess): Promise<AddressInfo> {
@@ -64,6 +64,33 @@ describe.skipIf(!hasOracles)('the verdict', () => {
     expect(result.code, result.out).toBe(code)
     expect(result.out).not.toContain('as of')
     expect(await ask(ours, 'MGET n new')).toEqual(await ask(redis, 'MGET n new'))
+  })
+
+  test.each([
+    ['SET new 1', ''],
+    ['INCR n', 'EA'],
+  ])('without INFO and tracking, a late %s is noticed with the events "%s"', async (request, events) => {
+    onTestFinished(() => ask(redis, ['CONFIG', 'SET', 'notify-keyspace-events', '']))
+    await ask(redis, 'SET n 0', ['CONFIG', 'SET', 'notify-keyspace-events', events])
+    const way = await afterComparisons(redis, round => round === 2 && ask(redis, request))
+    expect(await holdfast('import', url(way, 'blind'), at(ours))).toMatchObject({
+      code: 2,
+      out: expect.stringContaining('still being written to'),
+    })
+  })
+
+  test('without INFO, a late write is noticed although the token has expired during the copy', async () => {
+    onTestFinished(() => withUsers(redis))
+    await ask(redis, 'SET n 0')
+    const late = await afterComparisons(redis, round => round === 2 && ask(redis, 'INCR n'))
+    const way = await through(late, async text => {
+      if (text.includes('MGET')) await ask(redis, 'ACL SETUSER least resetpass >next')
+      return text
+    })
+    expect(await holdfast('import', url(way, 'least'), at(ours))).toMatchObject({
+      code: 2,
+      out: expect.stringContaining('still being written to'),
+    })
   })
 
   test('without INFO and notifications, the verdict names a time before the late write', async () => {
