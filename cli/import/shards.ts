@@ -1,13 +1,18 @@
-/** Finds the servers that hold the keys behind an address, with no more rights than an application has. */
+/**
+ * Finds the servers that hold the keys behind an address, with no more rights than an application has.
+ * Sentinels are asked as by any tool. The survey of a cluster would need INFO and CLUSTER NODES, and would
+ * take the login to each announced address, which behind a tunnel is another server's.
+ */
 
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { addressOf } from '../../shared/io/net/look-up.ts'
-import { NotASentinel } from '../deployment/seeds.ts'
+import { Connections } from '../deployment/connections.ts'
+import { askSeeds, NotASentinel } from '../deployment/seeds.ts'
 import { Mistake } from '../mistake.ts'
 import { expectOwnPrimary } from '../site/refusal.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
 import { addressIn, parseInfo, parsePairs } from '../tools/connect/fields.ts'
-import { askSentinel, choosePrimary, locate } from '../tools/connect/locate.ts'
+import { choosePrimary, locate } from '../tools/connect/locate.ts'
 import { Declined } from '../tools/connect/questioner.ts'
 import { Session } from '../tools/connect/session.ts'
 import type { Target } from '../tools/connect/target.ts'
@@ -27,7 +32,7 @@ export class ShardFinder {
   private known: Address[] = []
   private mustBeActive: boolean
   /** To the sentinels that lead to the server; null without those. */
-  private sentinels: Session[] | null = null
+  private sentinels: Connections | null = null
 
   /** @param mustBeActive at the first look; a switch of the sites is then followed like a failover */
   constructor(target: Target, mustBeActive = false) {
@@ -55,15 +60,12 @@ export class ShardFinder {
   async haveMoved(shards: readonly Shard[], session: Session): Promise<boolean> {
     if (shards[0]!.slots !== null) return layoutOf(await this.askNode(session)) !== layoutOf(shards)
     if (this.sentinels === null) return false
-    const answers = await Promise.all(this.sentinels.map(each => attempt(askSentinel(each))))
-    const watchers = answers.flatMap(answer => (answer instanceof Mistake ? [] : [answer]))
-    if (watchers.length === 0 || watchers.length < answers.length)
-      return layoutOf(await this.find()) !== layoutOf(shards)
-    return addressText(addressIn(choosePrimary(watchers, this.target).row)) !== session.where
+    const { row } = choosePrimary(await askSeeds(this.sentinels), this.target)
+    return addressText(addressIn(row)) !== session.where
   }
 
   close(): void {
-    for (const session of this.sentinels ?? []) session.close()
+    this.sentinels?.close()
   }
 
   private async entries(): Promise<readonly Address[]> {
@@ -73,14 +75,8 @@ export class ShardFinder {
     if (located instanceof Mistake) throw located
     if (this.mustBeActive) expectOwnPrimary(located.through?.row['site-role'], 'Loading data')
     this.mustBeActive = false
-    if (located.through !== null) {
-      const { addresses, appliance } = this.target
-      const all = addresses.length > 0 ? addresses : (appliance?.entries ?? [])
-      const kind = this.target.sentinels || addresses.length !== 1 ? 'sentinel' : 'either'
-      const opened = await Promise.all(all.map(each => attempt(Session.open(each, kind, this.target))))
-      this.close()
-      this.sentinels = opened.filter(each => each instanceof Session)
-    }
+    this.close()
+    this.sentinels = located.through && new Connections(this.target)
     return [located.address]
   }
 

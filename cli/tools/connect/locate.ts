@@ -18,7 +18,7 @@ export interface Located {
   readonly through: { readonly sentinel: Address; readonly name: string; readonly row: Fields } | null
 }
 
-export async function askSentinel(session: Session): Promise<Seed> {
+async function askSentinel(session: Session): Promise<Seed> {
   return { address: session.address, primaries: await primariesAt(session) }
 }
 
