@@ -5,10 +5,10 @@
 import { randomUUID } from 'node:crypto'
 import { CHUNK_LISTS } from '../../server/keyspace/chunk-lists.ts'
 import { chunkListOf } from '../../server/persistence/commands/chunk-commands.ts'
+import { slotOfName } from '../../shared/bytes/key-slot.ts'
 import { PIECE_BYTES } from './portions.ts'
 import { bytesOf } from './readers/reader.ts'
 import type { Receiver } from './readers/run.ts'
-import { slotOf } from './side.ts'
 import { ABSENT, NEVER } from './whole.ts'
 
 const DRAFTS = 'holdfast:import:'
@@ -38,7 +38,7 @@ export class Builder implements Receiver {
     this.held.push([command, args])
     if (this.draft === null) this.heldBytes += bytesOf(args) + WORD_BYTES * args.length
     if (this.heldBytes < PIECE_BYTES) return
-    this.draft ??= chunkListOf(slotOf(this.key), randomUUID()).replace(CHUNK_LISTS, DRAFTS)
+    this.draft ??= chunkListOf(slotOfName(this.key), randomUUID()).replace(CHUNK_LISTS, DRAFTS)
     this.release(this.draft)
   }
 

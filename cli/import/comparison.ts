@@ -3,10 +3,10 @@ import { FOOTER } from '../../server/rdb/dump-payload.ts'
 import { typeName } from '../../server/rdb/rdb-format.ts'
 import { TOO_LARGE } from '../tools/connect/values.ts'
 import { PayloadDigests, ValueDigest } from './digests.ts'
-import { KeyTask, type ReadWhole } from './key-task.ts'
+import { KeyTask } from './key-task.ts'
 import { runReaders } from './readers/run.ts'
 import type { Side } from './side.ts'
-import { ABSENT, NEVER, type Whole } from './whole.ts'
+import { ABSENT, type Means, NEVER, readWhole, type Whole } from './whole.ts'
 
 /** Clocks may differ by so much. What expires within this time need not be on both sides. */
 export const SKEW_MS = 1000
@@ -20,9 +20,10 @@ export class Comparison extends KeyTask {
   /** What copying again would not mend. */
   readonly losses = new Map<string, string>()
 
-  protected async whole(keys: readonly string[], read: ReadWhole): Promise<string[]> {
+  protected async whole(keys: readonly string[], means: Means): Promise<string[]> {
     const { source, target } = this.route
-    const [originals, copies] = await Promise.all([read(source, keys), read(target, keys)])
+    const read = (side: Side): Promise<Whole[]> => readWhole(side, this.db, keys, means)
+    const [originals, copies] = await Promise.all([read(source), read(target)])
     const now = source.now + SKEW_MS
     // A payload still has the fields that have expired by the target's clock.
     const isAhead = target.now > now
@@ -40,14 +41,14 @@ export class Comparison extends KeyTask {
       else {
         const [x, y] = [digestOf(a), digestOf(b)]
         if (y !== '' && (x === null || y === null)) return true
-        this.judge(key, now, x === '' ? ABSENT : a.expiry, y === '' ? ABSENT : b.expiry, x === y)
+        this.judge(key, now, expiryOf(a, x), expiryOf(b, y), x === y)
       }
       return false
     })
   }
 
   protected async inPieces(keys: readonly string[], isLarge: boolean): Promise<void> {
-    const { source, target, countsEntries, portions } = this.route
+    const { source, target } = this.route
     if (isLarge) {
       const [here, there] = await Promise.all(
         [source, target].map(side => side.askEach(this.db, ['EXISTS'], keys)),
@@ -57,7 +58,7 @@ export class Comparison extends KeyTask {
     const start = source.now
     const read = async (side: Side): Promise<ValueDigest[]> => {
       const digests = keys.map(key => new ValueDigest(key, start))
-      await runReaders(side, this.db, digests, { isLarge, countsEntries, pieceBytes: portions.pieceBytes })
+      await runReaders(this.route, side, this.db, digests, isLarge)
       return digests
     }
     const [originals, copies] = await Promise.all([read(source), read(target)])
@@ -69,13 +70,7 @@ export class Comparison extends KeyTask {
       else if (failure !== null) this.faults.set(key, `not compared: ${failure}`)
       else {
         const [x, y] = [a.textAt(now), b.textAt(now)]
-        this.judge(
-          key,
-          now,
-          x === '' ? ABSENT : a.expiry,
-          y === '' ? ABSENT : b.expiry,
-          x === y && a.hasVectorsOf(b),
-        )
+        this.judge(key, now, expiryOf(a, x), expiryOf(b, y), x === y && a.hasVectorsOf(b))
         if (a.lacking !== null && b.lacking === null) this.losses.set(key, `copied without ${a.lacking}`)
       }
     }
@@ -93,6 +88,11 @@ export class Comparison extends KeyTask {
     else if (Math.abs(Number(original) - Number(copy)) > errorMs)
       this.faults.set(key, 'with another expiry time')
   }
+}
+
+/** A hash whose fields have all expired is absent too. */
+function expiryOf({ expiry }: Whole | ValueDigest, digest: string | null): string {
+  return digest === '' ? ABSENT : expiry
 }
 
 function areSameBytes(a: Whole, b: Whole): boolean {

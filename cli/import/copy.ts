@@ -6,13 +6,14 @@ import {
   WHOLE_PAYLOAD_MAX,
 } from '../../server/persistence/commands/chunk-commands.ts'
 import { TYPE_MODULE_2, typeName } from '../../server/rdb/rdb-format.ts'
+import { slotOfName } from '../../shared/bytes/key-slot.ts'
 import { isOurs } from '../tools/connect/fields.ts'
 import { TOO_LARGE } from '../tools/connect/values.ts'
 import { Builder } from './builder.ts'
-import { KeyTask, type ReadWhole } from './key-task.ts'
+import { KeyTask } from './key-task.ts'
 import { runReaders } from './readers/run.ts'
-import { Batch, slotOf } from './side.ts'
-import { NEVER, type Whole } from './whole.ts'
+import { Batch } from './side.ts'
+import { type Means, NEVER, readWhole, type Whole } from './whole.ts'
 
 /** A peer accepts these from another release, and may crash when it reads them (docs/internals/rdb.md). */
 function mayHaveEdges({ form, data }: Whole): boolean {
@@ -41,8 +42,8 @@ export class Copy extends KeyTask {
     return [...rest, ...(await route.write(batch)).keys()]
   }
 
-  protected async whole(keys: readonly string[], read: ReadWhole): Promise<string[]> {
-    return this.store(await read(this.route.source, keys))
+  protected async whole(keys: readonly string[], means: Means): Promise<string[]> {
+    return this.store(await readWhole(this.route.source, this.db, keys, means))
   }
 
   protected async inPieces(keys: readonly string[], isLarge: boolean): Promise<void> {
@@ -55,12 +56,7 @@ export class Copy extends KeyTask {
       for (const [key, error] of await route.write(full)) refused.getOrInsert(key, error)
     }
     const builders = keys.map(key => new Builder(key, words => batch.add(key, words)))
-    await runReaders(route.source, db, builders, {
-      isLarge,
-      countsEntries: route.countsEntries,
-      pieceBytes: route.portions.pieceBytes,
-      afterStep,
-    })
+    await runReaders(route, route.source, db, builders, isLarge, afterStep)
     for (const { key, failure } of builders) {
       if (failure === TOO_LARGE.error) this.large.push(key)
       else if (failure !== null) faults.set(key, `not copied: ${failure}`)
@@ -78,7 +74,7 @@ export class Copy extends KeyTask {
     const isPaged = data.length > WHOLE_PAYLOAD_MAX && data.charCodeAt(0) === TYPE_MODULE_2
     if (!isPaged || !destinations[target.shardOf(key)]!.takesChunks)
       return batch.add(key, ['RESTORE', key, expiry === NEVER ? '0' : expiry, data, 'REPLACE', 'ABSTTL'])
-    const list = chunkListOf(slotOf(key), randomUUID())
+    const list = chunkListOf(slotOfName(key), randomUUID())
     for (let at = 0; at < data.length; at += CHUNK_BYTES)
       batch.add(key, ['RESTORE-CHUNK', list, String(at / CHUNK_BYTES), data.slice(at, at + CHUNK_BYTES)])
     batch.add(key, ['RESTORE-FINISH', list, key, 'REPLACE', ...(expiry === NEVER ? [] : ['PXAT', expiry])])

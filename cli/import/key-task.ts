@@ -3,10 +3,7 @@
  * one alone.
  */
 import type { Route } from './route.ts'
-import type { Side } from './side.ts'
-import { bySize, ROOM_BYTES, readWhole, roomToDump, sizesOf, type Whole } from './whole.ts'
-
-export type ReadWhole = (side: Side, keys: readonly string[]) => Promise<Whole[]>
+import { bySize, type Means, ROOM_BYTES, roomToDump, sizesOf } from './whole.ts'
 
 export abstract class KeyTask {
   /** What is wrong with a key, as a clause. */
@@ -35,24 +32,19 @@ export abstract class KeyTask {
     this.large.push(...large)
     for (const group of groups) {
       const means = { dumps: route.dumps, usesMget: route.usesMget, room: ROOM_BYTES }
-      const rest = await this.whole(group, (side, some) => readWhole(side, db, some, means))
+      const rest = await this.whole(group, means)
       if (rest.length > 0) await this.inPieces(rest, false)
     }
   }
 
   private async runLarge(key: string): Promise<void> {
     const { route, db } = this
-    const means = {
-      dumps: true,
-      usesMget: false,
-      room: route.dumps ? await roomToDump(route.source, db, key, route.portions.streamBytes) : 0,
-    }
-    const rest =
-      means.room > 0 ? await this.whole([key], (side, some) => readWhole(side, db, some, means)) : [key]
+    const room = route.dumps ? await roomToDump(route.source, db, key, route.portions.streamBytes) : 0
+    const rest = room > 0 ? await this.whole([key], { dumps: true, usesMget: false, room }) : [key]
     if (rest.length + this.large.splice(0).length > 0) await this.inPieces([key], true)
   }
 
   /** Returns the keys that need the commands of their types. Both methods may add to `large`. */
-  protected abstract whole(keys: readonly string[], read: ReadWhole): Promise<string[]>
+  protected abstract whole(keys: readonly string[], means: Means): Promise<string[]>
   protected abstract inPieces(keys: readonly string[], isLarge: boolean): Promise<void>
 }

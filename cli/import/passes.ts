@@ -102,42 +102,30 @@ export async function findStrays(route: Route, manner: Manner, visit: Visit): Pr
   })
 }
 
-export interface Outcome {
-  keys: number
+export class Outcome {
+  keys = 0
   /** How many keys were copied again, deleted from the target, or left there by `--merge`. */
-  mended: number
-  deleted: number
-  kept: number
-  readonly faults: Faults
+  mended = 0
+  deleted = 0
+  kept = 0
+  readonly faults: Faults = new Faults()
   /** Whether clients have written to the source meanwhile; null if it does not tell. */
-  wasWritten: boolean | null
+  wasWritten: boolean | null = null
   /** Whether its counters have moved: a save, or the expiries of a replica, may hide a write. */
-  isBlurred: boolean
+  isBlurred = false
   /** Whether it has evicted keys that the target may still have. */
-  isEvicting: boolean
+  isEvicting = false
   /** Its INFO at the end. */
-  infos: Fields[]
+  infos: Fields[] = []
   /** How many keys it counts beyond those that SCAN has named. */
-  unseen: number
+  unseen = 0
   /** The least that the target lacks at the end, if no fault explains that. */
-  lacked: number
+  lacked = 0
 }
 
-async function deleteStrays(route: Route, faults = new Faults()): Promise<Outcome> {
+async function deleteStrays(route: Route, outcome = new Outcome()): Promise<Outcome> {
   const { target, flags } = route
-  const outcome: Outcome = {
-    keys: 0,
-    mended: 0,
-    deleted: 0,
-    kept: 0,
-    faults,
-    wasWritten: null,
-    isBlurred: false,
-    isEvicting: false,
-    infos: [],
-    unseen: 0,
-    lacked: 0,
-  }
+  outcome.kept = 0
   await findStrays(route, {}, async (db, keys) => {
     const batch = new Batch(target, db)
     for (const key of flags.merge ? keys.filter(isDraft) : keys) batch.add(key, ['UNLINK', key])
@@ -198,9 +186,7 @@ async function deleteLateStrays(route: Route, before: Fields[], outcome: Outcome
     outcome.isEvicting = evictedBetween(last, outcome.infos) > 0
     if (walks === LATE_WALKS_MAX || wasWritten(before, outcome.infos)) return
     if (!outcome.isEvicting && !(hasMore && walks === 0)) return
-    const { deleted, kept } = await deleteStrays(route, outcome.faults)
-    outcome.deleted += deleted
-    outcome.kept = kept
+    await deleteStrays(route, outcome)
     outcome.keys = Math.min(outcome.keys, await countKeys(route, source))
     await route.expectSteady()
   }

@@ -1,6 +1,6 @@
 /** The source or the target as one keyspace: a request goes to the shard and the database of its key. */
 import { randomUUID } from 'node:crypto'
-import { keySlot, SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { SLOT_COUNT, slotOfName } from '../../shared/bytes/key-slot.ts'
 import { sleep, wallMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import { type Fields, linesOf, parseInfo } from '../tools/connect/fields.ts'
@@ -28,10 +28,6 @@ export function isLacking(error: string): boolean {
 /** An error without the arguments that it repeats. */
 export function brief(error: string): string {
   return error.split(', with args')[0]!
-}
-
-export function slotOf(key: string): number {
-  return keySlot(Buffer.from(key, 'latin1'), 0, key.length)
 }
 
 export class Side {
@@ -98,7 +94,7 @@ export class Side {
   }
 
   shardOf(key: string): number {
-    return this.sessions.length === 1 ? 0 : this.owners[slotOf(key)]!
+    return this.sessions.length === 1 ? 0 : this.owners[slotOfName(key)]!
   }
 
   async exchange(shard: number, db: number, requests: Pipeline, room?: number): Promise<Value[]> {

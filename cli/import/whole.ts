@@ -36,7 +36,7 @@ export interface Whole {
   readonly expiry: string
 }
 
-interface Means {
+export interface Means {
   readonly dumps: boolean
   readonly usesMget: boolean
   readonly room: number

@@ -1,6 +1,7 @@
 /** Runs the readers of many keys in step, with one round trip for each step. */
 import { typeNames } from '../../../server/rdb/types/all.ts'
 import { errorIn, type Value } from '../../tools/connect/values.ts'
+import type { Route } from '../route.ts'
 import { Batch, brief, type Side } from '../side.ts'
 import { ABSENT, ROOM_BYTES } from '../whole.ts'
 import { readHash, readList, readSet, readSortedSet, readString } from './basic.ts'
@@ -32,13 +33,6 @@ export interface Receiver extends Output {
   fail(reason: string): void
 }
 
-interface Options {
-  readonly isLarge: boolean
-  readonly countsEntries: boolean
-  readonly pieceBytes: number
-  afterStep?(): Promise<void>
-}
-
 /** Null if keys of this type come over. */
 export function whyNotType(type: string, dumps: boolean): string | null {
   if (!typeNames.includes(type)) return `Holdfast lacks the type ${type}`
@@ -55,11 +49,14 @@ function* readKey(side: Side, context: Context): Reading<string> {
 }
 
 export async function runReaders(
+  { countsEntries, portions }: Route,
   side: Side,
   db: number,
   receivers: readonly Receiver[],
-  { isLarge, countsEntries, pieceBytes, afterStep }: Options,
+  isLarge: boolean,
+  afterStep?: () => Promise<void>,
 ): Promise<void> {
+  const { pieceBytes } = portions
   const hasTimedFields = await side.hasTimedFields(db)
   const hasTimedMembers = side.can.expireMembers
   let running = receivers.map(out => {
