@@ -79,9 +79,9 @@ export async function setConfig(words: string[], flags: ConfigFlags): Promise<nu
       )
       return own[0] && [...(kind === 'server' ? [] : ['SENTINEL']), 'CONFIG', 'SET', ...own.flat()]
     },
-    async preview(sessions) {
+    async preview(sessions, deployment) {
       // First, because --each does not help a directive that needs a restart.
-      const preview = await previewDirectives(sessions, pairs, target.appliance !== undefined)
+      const preview = await previewDirectives(sessions, deployment, pairs, target.appliance !== undefined)
       const own = names.find(name => !isShared(name))
       if (own === undefined || flags.each) return preview
       throw new Mistake(`${own} is each server's own; add --each to give all of them this value.`)

@@ -74,7 +74,7 @@ interface Order {
   readonly isForced: boolean | undefined
   /** What a sentinel or a standby's server gets of it, if anything. By default that server gets all. */
   partFor?(member: Member, shares: boolean): readonly string[] | undefined
-  preview(sessions: readonly Questioner[]): Promise<Preview>
+  preview(sessions: readonly Questioner[], deployment: Deployment): Promise<Preview>
   /** Says that it is done, with these lines on how to revert it. */
   report(notes: string[], members: readonly Member[]): void
 }
@@ -95,7 +95,7 @@ export function changeEverywhere(target: Target, flags: JobFlags, order: Order):
       await protectNodeLogin(sessions, order)
       members.push(...(await standbyOf(op, deployment)))
     }
-    const { hazards, reverts } = await order.preview(sessions)
+    const { hazards, reverts } = await order.preview(sessions, deployment)
     for (const server of isShared ? [] : servers) if (!answers(server)) throw unreached(server)
     refuseHazards(hazards, order.isForced)
     const notes = reverts.map(revertNote)

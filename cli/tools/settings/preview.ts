@@ -3,9 +3,10 @@ import { directiveName, isShared } from '../../../server/config/shared-directive
 import { capacityAdvice } from '../../../server/memory/granule.ts'
 import { fromUtf8, utf8 } from '../../../shared/config/split-args.ts'
 import { hashRule } from '../../appliance/access.ts'
+import { answers, type Deployment, serversOf } from '../../deployment/model.ts'
 import { commandLine, shellWord } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
-import { type Fields, isOurs, linesOf, listedReplicas, parseInfo } from '../connect/fields.ts'
+import { type Fields, isOurs, linesOf, listedReplicas } from '../connect/fields.ts'
 import type { Questioner } from '../connect/questioner.ts'
 import { attempt } from '../failure.ts'
 import { warn } from '../output.ts'
@@ -35,13 +36,6 @@ function situationOf(infos: readonly Fields[]): Situation {
   }
 }
 
-async function infoOf(session: Questioner): Promise<Fields> {
-  const info = await session.info()
-  return info.cluster_enabled === '1'
-    ? { ...info, ...parseInfo(await session.textOf('CLUSTER', 'INFO')) }
-    : info
-}
-
 /** For directives that a running server does not take. */
 function restartAdvice(pairs: readonly string[][], hazards: readonly string[], isOfUp: boolean): string {
   const flags = pairs.flatMap(([name = '', value = '']) => setFlag(name, fromUtf8(value))).map(utf8)
@@ -59,10 +53,12 @@ function restartAdvice(pairs: readonly string[][], hazards: readonly string[], i
  */
 export async function previewDirectives(
   sessions: readonly Questioner[],
+  deployment: Deployment,
   pairs: readonly string[][],
   isOfUp: boolean,
 ): Promise<Preview> {
-  const infos = await Promise.all(sessions.map(infoOf))
+  const servers = serversOf(deployment).filter(answers)
+  const infos = servers.map(({ fields, table }) => ({ ...fields, ...table?.clusterInfo }))
   const situation = situationOf(infos)
   const setups = (await Promise.all(sessions.map(directivesLike('*')))).map(values => new Setup(values))
   const password = pairs.find(([name]) => directiveName(name!) === 'requirepass')?.[1]

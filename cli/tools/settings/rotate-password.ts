@@ -230,11 +230,8 @@ async function warnOfOtherSource(server: Questioner): Promise<void> {
 }
 
 async function inspect(op: Operation, members: readonly Member[]): Promise<Process[]> {
-  const sessionsOf = (kind: string): Promise<Questioner[]> =>
-    Promise.all(
-      members.filter(each => each.kind === kind && answers(each)).map(each => op.connections.session(each)),
-    )
-  const [servers, sentinels] = [await sessionsOf('server'), await sessionsOf('sentinel')]
+  const { server: live = [], sentinel: sentinels = [] } = Object.groupBy(members.filter(answers), m => m.kind)
+  const servers = await Promise.all(live.map(each => op.connections.session(each)))
   await expectConfig(servers)
   // A sentinel does not tell its auth-user, but the servers see it.
   const lists = await Promise.all(servers.map(each => each.ask<string>('CLIENT', 'LIST', 'TYPE', 'pubsub')))
@@ -243,29 +240,28 @@ async function inspect(op: Operation, members: readonly Member[]): Promise<Proce
     .filter(isSentinel)
   if (sentinels.length === 0 && watchers.length > 0)
     throw new Mistake('Sentinels watch these servers, and need the password too; name them as the target.')
-  const loginsOf = async (session: Questioner) => {
-    if (servers.includes(session))
-      return {
-        serverUser: (await directiveOf(session, 'masteruser')) || DEFAULT_USER,
-        sentinelUser: DEFAULT_USER,
-      }
-    const id = (await session.ask<string>('SENTINEL', 'MYID')).slice(0, 8)
-    const serverUser = watchers.find(({ name }) => name.startsWith(`sentinel-${id}-`))?.user
+  const loginsOf = async ({ kind, memberId }: Member, session: Questioner): Promise<[string, string]> => {
+    if (kind === 'server') return [(await directiveOf(session, 'masteruser')) || DEFAULT_USER, DEFAULT_USER]
+    const serverUser = watchers.find(({ name }) =>
+      name.startsWith(`sentinel-${memberId?.slice(0, 8)}-`),
+    )?.user
     if (serverUser === undefined)
       throw new Mistake(
         `Nothing was changed, because the sentinel ${session.where} is logged in to no server.`,
       )
     const config = parsePairs(await session.ask('SENTINEL', 'CONFIG', 'GET', 'sentinel-user'))
-    return { serverUser, sentinelUser: config['sentinel-user'] || DEFAULT_USER }
+    return [serverUser, config['sentinel-user'] || DEFAULT_USER]
   }
   return Promise.all(
-    [...servers, ...sentinels].map(async session => {
+    [...live, ...sentinels].map(async member => {
+      const session = await op.connections.session(member)
       const hashes = new Map<string, string[]>()
       for (const [name, rules = ''] of await readUsers(session)) {
         const found = rules.split(' ').filter(rule => rule.startsWith('#'))
         if (found.length > 0) hashes.set(name, found)
       }
-      return { session, isServer: servers.includes(session), hashes, ...(await loginsOf(session)) }
+      const [serverUser, sentinelUser] = await loginsOf(member, session)
+      return { session, isServer: member.kind === 'server', hashes, serverUser, sentinelUser }
     }),
   )
 }
