@@ -45,7 +45,7 @@ export function wishesOf({ cache, maxmemory, set = [], force }: InitFlags, repli
     const [name = '', ...values] = argv
     const instead = TAKEN.find(([names]) => names.test(name))?.[1]
     if (instead !== undefined) throw new Mistake(`--set cannot change ${name}: ${instead}.`)
-    if (/^backup-(to|.*-file)$/.test(name) && !/^(s3:.*|\/(?!(home|root|tmp)\/)[\w./-]+)$/.test(values[0]!))
+    if (/^backup-(to|.*-file)$/.test(name) && !/^(|s3:.*|\/(?!(home|root|tmp)\/)[\w./-]+)$/.test(values[0]!))
       throw new Mistake(`${name} needs a plain absolute path on the hosts, outside /home, /root and /tmp.`)
     if (name === 'user' && new Users(commandsOf('server')).refusal(values) !== null) {
       throw new Mistake('The directive user is refused: it has a rule that ACL SETUSER does not take.')
@@ -63,9 +63,14 @@ export function wishesOf({ cache, maxmemory, set = [], force }: InitFlags, repli
   return lines.map(argv => argv.map(quoteIfNeeded).join(' '))
 }
 
-/** `name value` or `name=value`. */
+/** `name value` or `name=value`, where the value may be empty. */
 function wordsOf(text: string): string[] {
-  const [name = '', ...values] = splitArgs(fromUtf8(text).replace(/^([\w-]+)=/, '$1 ')) ?? []
+  const [name = '', ...values] =
+    splitArgs(
+      fromUtf8(text)
+        .replace(/^[\w-]+=$/, '$&""')
+        .replace(/^([\w-]+)=/, '$1 '),
+    ) ?? []
   if (/^[\w-]+$/.test(name) && values.length > 0) return [lowerCase(name), ...values]
   throw new Mistake('--set takes a directive and its value, as in --set "appendfsync always".')
 }

@@ -20,6 +20,7 @@ import { replaceSecrets } from '../../../cli/init/rotation.ts'
 import { memberLines } from '../../../cli/members/listing.ts'
 import { checkConfigFile } from '../../../cli/tools/check/configuration.ts'
 import { Findings } from '../../../cli/tools/check/findings.ts'
+import { setFlag } from '../../../cli/tools/settings/values.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'holdfast-test-init-'))
 const output = join(parent, 'my hosts')
@@ -292,6 +293,12 @@ test('a later run says what running hosts need, and lists what their restart rep
   expect(read('a/proxy.conf.set')).toBe('loglevel\nloglevel debug\n')
   run({ force: true, drop: true, set: [set[0]] })
   expect(read('a/redis.conf.set')).toBe('backup-to|journal-webhook\nbackup-to /mnt/b\n')
+})
+
+test('init takes the flag that config set names for switching the backups off', () => {
+  run({ set: ['backup-to /mnt/b'] })
+  run({ force: true, set: [setFlag('backup-to', '')[1]] })
+  expect(read('a/redis.conf.set')).toBe('backup-to\nbackup-to ""\n')
 })
 
 test('a rotation that cannot write every file replaces none, and can be repeated', () => {
