@@ -18,7 +18,7 @@ export async function listenForWrites({ origin, portions, sourceInfos }: Route):
   await attempt(origin.subscribe())
 }
 
-/** Since the last call; null if that is unknown. Keyspace notifications may be off, so they only prove one. */
+/** Since the last call; null if unknown. Keyspace notifications may be off, so they rule out none. */
 export async function hasLateWrites(route: Route): Promise<boolean | null> {
   if (!route.origin.feed?.subscribers.length) return null
   const { name, changes, subscribers } = route.origin.feed
