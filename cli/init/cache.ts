@@ -5,7 +5,7 @@
 import { quoteIfNeeded } from '../../shared/config/split-args.ts'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
 import type { LastRun } from './last-run.ts'
-import { COPIES, type Plan, type Service } from './plan.ts'
+import { inShards, type Plan, type Service } from './plan.ts'
 
 interface FirstMembers {
   /** The programs whose files end with the text. */
@@ -38,7 +38,7 @@ function recordLine({ name, services }: Plan, id: string): string {
 function shardsLine({ services }: Plan): string {
   const leading: string[] = []
   const load = ({ host }: Service): number => leading.filter(each => each === host).length
-  const shards = [...Map.groupBy(services, (_, at) => Math.floor(at / COPIES)).values()].map(nodes => {
+  const shards = inShards(services).map(nodes => {
     nodes.sort((a, b) => load(a) - load(b))
     leading.push(nodes[0]!.host)
     return nodes.map(({ host, port, busPort }) => `${host}:${port}@${busPort}`).join()

@@ -15,6 +15,7 @@ import { Output } from './output.ts'
 import { COPIES, type InitFlags, planOf } from './plan.ts'
 import { changedTopics, configurationIn, describeReplacement } from './replacement.ts'
 import { ROTATION_FILE, SECRETS, secretsIn } from './secrets.ts'
+import { changeOfNodes } from './shards.ts'
 import { shareSecrets } from './standby.ts'
 import { installedConfigs, installerOf, unitOf } from './systemd.ts'
 import { describeUpdate, putConfiguration, UPDATER, updaterOf } from './update.ts'
@@ -32,14 +33,19 @@ export function init(given: InitFlags): string[] {
     )
   }
   const flags = { ...given, cache: given.cache === true || last.isCache === true }
-  const plan = planOf(flags)
+  const nodes = changeOfNodes(output, last, planOf(flags))
+  const plan = planOf(flags, nodes?.to.flat())
   const clash = plan.hosts.find(host => [SECRETS, CA_FILE, UPDATER].includes(host))
   if (clash !== undefined) throw new Mistake(`The output has its own ${clash}; give that host another name.`)
   const wishes = wishesOf(flags, (plan.shards > 0 ? COPIES : plan.hosts.length) - 1)
   const active = shareSecrets(output, plan, flags)
-  const before = configurationIn(output, plan)
+  // The ports of a node that comes or goes are no change of settings.
+  const lasting =
+    nodes &&
+    plan.services.map(each => `${each.host}/${each.configFile}`).filter(file => last.files?.includes(file))
+  const before = configurationIn(output, plan, lasting)
   const former = serverIn(output, last.hosts)
-  const origin = noteHosts(output, last, plan.hosts)
+  const origin = noteHosts(output, last, plan.hosts, nodes)
   const secrets = secretsIn(output, plan, flags, last.deploymentId)
   const first = firstMembers(plan, secrets('deployment-id'), last)
   for (const service of plan.services) {
@@ -52,7 +58,7 @@ export function init(given: InitFlags): string[] {
   for (const host of plan.hosts) output.put(`${host}/install.sh`, installerOf(plan, host))
   output.put(UPDATER, fromUtf8(updaterOf(plan)), true)
   const expiry = plan.tls ? addCertificates(output, plan.hosts) : undefined
-  const after = configurationIn(output, plan)
+  const after = configurationIn(output, plan, lasting)
   const replaced = describeReplacement(before, after, flags.drop === true)
   const now = serverIn(output, plan.hosts)
   const topics = changedTopics(before, after)

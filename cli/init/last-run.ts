@@ -1,12 +1,18 @@
 /* What an earlier run of `holdfast init` has left in the output. */
+import type { Layout, LayoutChange } from '../cluster/layout.ts'
 import type { Output } from './output.ts'
+import { COPIES, inShards } from './plan.ts'
 import { installedConfigs } from './systemd.ts'
 
 /** The directories of former hosts stay, so they do not tell. */
 const HOSTS_FILE = '.hosts'
-/** The run before the last change of hosts: a line of hosts, and one with the ID. */
+/**
+ * The run before the last change of hosts or shards: a line of hosts, and one with the ID. For a cluster two
+ * more have its nodes before and after that change, shard by shard.
+ */
 export const FORMER_FILE = '.former-hosts'
 const HOST = /[\w.:-]+/g
+const NODE = /([\w.:-]+)\/(\d+)/g
 
 export interface LastRun {
   /** Empty if there was none. */
@@ -19,6 +25,8 @@ export interface LastRun {
   readonly isCache?: boolean
   /** The steps from these hosts were printed before. */
   readonly isRepeated?: boolean
+  /** In a cluster, how the nodes have changed since. */
+  readonly nodes?: LayoutChange | undefined
 }
 
 export function lastRunIn(output: Output): LastRun {
@@ -36,14 +44,36 @@ export function lastRunIn(output: Output): LastRun {
 }
 
 /** Returns the run from which the next steps lead. Nothing here tells whether a change was carried out. */
-export function noteHosts(output: Output, last: LastRun, hosts: readonly string[]): LastRun {
+export function noteHosts(
+  output: Output,
+  last: LastRun,
+  hosts: readonly string[],
+  nodes?: LayoutChange,
+): LastRun {
   output.put(HOSTS_FILE, `${hosts.join('\n')}\n`, true)
   if (last.hosts.length === 0) return last
-  if (last.hosts.toSorted().join() !== hosts.toSorted().join()) {
-    output.put(FORMER_FILE, `${last.hosts.join(' ')}\n${last.deploymentId ?? ''}\n`, true)
-    return last
+  const hasOtherShards = nodes !== undefined && nodes.to.flat().length !== last.files?.length
+  if (hasOtherShards || last.hosts.toSorted().join() !== hosts.toSorted().join()) {
+    const layouts = nodes === undefined ? [] : [nodes.from, nodes.to].map(layoutText)
+    output.put(FORMER_FILE, [last.hosts.join(' '), last.deploymentId ?? '', ...layouts, ''].join('\n'), true)
+    return { ...last, nodes }
   }
-  const [line, id] = output.read(FORMER_FILE)?.split('\n') ?? []
-  const former = line?.match(HOST)
-  return former ? { hosts: former, deploymentId: id || undefined, isRepeated: true } : last
+  return { ...(formerRunIn(output) ?? last), nodes }
+}
+
+export function formerRunIn(output: Output): LastRun | undefined {
+  const [line, id, ...layouts] = output.read(FORMER_FILE)?.split('\n') ?? []
+  const hosts = line?.match(HOST)
+  if (!hosts) return undefined
+  const [from, to] = layouts.map(layoutIn)
+  return { hosts, deploymentId: id || undefined, isRepeated: true, nodes: from && to && { from, to } }
+}
+
+function layoutText(layout: Layout): string {
+  return layout.flatMap(shard => shard.map(({ host, port }) => `${host}/${port}`)).join(' ')
+}
+
+function layoutIn(line: string): Layout | undefined {
+  const nodes = [...line.matchAll(NODE)].map(([, host, port]) => ({ host: host!, port: Number(port) }))
+  return nodes.length > 0 && nodes.length % COPIES === 0 ? inShards(nodes) : undefined
 }

@@ -4,10 +4,20 @@ import { addressText } from '../tools/connect/address.ts'
 import { CA_FILE } from './certificates.ts'
 import { FORMER_FILE, type LastRun } from './last-run.ts'
 import type { Output } from './output.ts'
-import { COPIES, type Plan, portsOf, type Service } from './plan.ts'
+import { COPIES, clusterNode, type Plan, portsOf, type Service } from './plan.ts'
 import { SECRETS } from './secrets.ts'
+import { commandsFor, except } from './shards.ts'
 
 type Step = readonly [text: string, ...commands: string[]]
+
+interface Change {
+  /** The hosts that get new processes. */
+  readonly growing: readonly string[]
+  /** The words after `holdfast`. */
+  readonly commands: readonly string[]
+  /** The nodes that leave a host that stays. */
+  readonly ending: readonly Service[]
+}
 
 /** @param active the sentinels of the site that this one is to follow */
 export function nextSteps(
@@ -18,7 +28,7 @@ export function nextSteps(
   foundsItself: boolean,
 ): string[] {
   const { hosts, shards, tls, name } = plan
-  const control = addressText({ host: hosts[0]!, port: entryOf(plan).controlPort })
+  const control = addressText({ host: hosts[0]!, port: entryOf(plan, hosts[0]!).controlPort })
   const page = `${tls ? 'https' : 'http'}://${control}/ui/`
   return [
     ...stepsOf(plan, last, file => shellWord(output.path(file)), active, foundsItself).flatMap(
@@ -36,13 +46,14 @@ export function nextSteps(
   ]
 }
 
-/** Where tools and clients begin. */
-function entryOf({ services, shards }: Plan): Service {
-  return services.find(({ kind }) => shards > 0 || kind === 'sentinel')!
+/** Where tools and clients begin. A former host is taken to be like the first one. */
+function entryOf({ services, shards }: Plan, host: string): Service {
+  const entries = services.filter(({ kind }) => shards > 0 || kind === 'sentinel')
+  return entries.find(each => each.host === host) ?? entries[0]!
 }
 
 export function targetOf(plan: Plan, hosts: readonly string[] = plan.hosts): string {
-  return shellWord(hosts.map(host => addressText({ host, port: entryOf(plan).port })).join())
+  return shellWord(hosts.map(host => addressText({ host, port: entryOf(plan, host).port })).join())
 }
 
 /** The body of a loop that copies its directory to `$host`, and runs a command there as root. */
@@ -74,24 +85,27 @@ function stepsOf(
       `--id "$(cat ${path(`${SECRETS}/deployment-id`)})" -u ${target(some)}`,
     ].join(' ')
   const isOld = last.hosts.length > 0 && last.deploymentId === undefined
-  const changes = last.hosts.length === 0 ? [] : changesBetween(last.hosts, hosts)
-  if (changes.length > 0) {
+  const change = changeSince(last, plan)
+  if (change.commands.length > 0) {
     const adoption: Step = [
       'Upgrade the former hosts, and give them a record of their members; leave out a host that is lost:',
       ...run(found(last.hosts)),
     ]
-    const staying = hosts.filter(host => last.hosts.includes(host))
-    const fresh = hosts.filter(host => last.isRepeated || !last.hosts.includes(host))
+    const fresh = last.isRepeated ? hosts : change.growing
+    const noun = fresh.some(host => last.isRepeated || last.hosts.includes(host)) ? 'host' : 'new host'
+    const stopping: Step = [
+      'When that has succeeded, stop the nodes that have left:',
+      ...change.ending.map(({ host, unit }) => `ssh -t ${host} sudo systemctl disable --now ${unit}.service`),
+    ]
     return [
       ...(isOld ? [adoption] : []),
-      ...(fresh.length > 0 ? installation(plan, fresh, last.isRepeated ? 'host' : 'new host', path) : []),
+      ...(fresh.length > 0 ? installation(plan, fresh, noun, path) : []),
       [
         `Change the members${last.isRepeated ? ', unless that is done' : ''}.\n` +
           `(If nothing was ever founded, delete ${path(FORMER_FILE)} and repeat this init.)`,
-        ...run(
-          ...changes.map(words => `members ${words} -u ${target(staying.length > 0 ? staying : last.hosts)}`),
-        ),
+        ...run(...change.commands),
       ],
+      ...(change.ending.length > 0 ? [stopping] : []),
     ]
   }
   if (foundsItself) {
@@ -123,6 +137,28 @@ function stepsOf(
       ...run(`site follow ${shellWord(active)} -u ${target(hosts)}`),
     ])
   return steps
+}
+
+function changeSince({ hosts: before, nodes }: LastRun, plan: Plan): Change {
+  const { hosts, shards } = plan
+  if (nodes !== undefined && (nodes.from.length !== shards || before.length !== hosts.length)) {
+    const [from, to] = [nodes.from.flat(), nodes.to.flat()]
+    return {
+      growing: [...new Set(except(to, from).map(({ host }) => host))],
+      commands: commandsFor(nodes),
+      ending: except(from, to)
+        .filter(({ host }) => hosts.includes(host))
+        .map(clusterNode),
+    }
+  }
+  const staying = hosts.filter(host => before.includes(host))
+  const target = targetOf(plan, staying.length > 0 ? staying : before)
+  const changes = before.length === 0 ? [] : changesBetween(before, hosts)
+  return {
+    growing: hosts.filter(host => !before.includes(host)),
+    commands: changes.map(words => `members ${words} -u ${target}`),
+    ending: [],
+  }
 }
 
 /** The words after `holdfast members`. */

@@ -8,6 +8,7 @@ import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
 import { masterName, proxyOffset } from '../appliance/layout.ts'
 import type { Program } from '../become.ts'
 import { cacheConflict } from '../cache.ts'
+import type { Place } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { SENTINEL_PORT, SERVER_PORT } from '../tools/connect/address.ts'
 import { count } from '../tools/output.ts'
@@ -73,8 +74,11 @@ export interface Plan {
   readonly program: string
 }
 
-/** @throws Mistake */
-export function planOf(flags: InitFlags): Plan {
+/**
+ * @param nodes those of a cluster that has changed since its first run
+ * @throws Mistake
+ */
+export function planOf(flags: InitFlags, nodes?: readonly Place[]): Plan {
   const { shards = 0, tls = false, name = masterName, cache = false, program = 'holdfast' } = flags
   const { quorumWrites = cache ? 'no' : 'receipt' } = flags
   const conflict = cache ? cacheConflict(flags) : undefined
@@ -87,8 +91,9 @@ export function planOf(flags: InitFlags): Plan {
   if (!/^(holdfast|(\/[\w.@+-]+)+)$/.test(program)) {
     throw new Mistake('--program must be an absolute path of letters, digits and . @ + - _ only.')
   }
-  const services = flags.shards === undefined ? withSentinels(hosts, flags) : asCluster(hosts, shards, flags)
-  const problem = portProblem(services.filter(({ host }) => host === hosts[0]))
+  const first = flags.shards === undefined ? withSentinels(hosts, flags) : asCluster(hosts, shards, flags)
+  const services = nodes?.map(clusterNode) ?? first
+  const problem = [...Map.groupBy(services, ({ host }) => host).values()].map(portProblem).find(Boolean)
   if (problem !== undefined) throw new Mistake(problem)
   return { hosts, hasNames: isIP(hosts[0]!) === 0, services, shards, tls, name, quorumWrites, cache, program }
 }
@@ -167,9 +172,18 @@ function asCluster(hosts: readonly string[], shards: number, flags: InitFlags): 
   }
   return Array.from({ length: shards * COPIES }, (_, at) => {
     const port = (flags.port ?? SERVER_PORT) + Math.floor(at / hosts.length)
-    const node = service('server', hosts[at % hosts.length]!, port, `holdfast-${port}`, `redis-${port}.conf`)
-    return { ...node, busPort: port + BUS_PORT_OFFSET }
+    return clusterNode({ host: hosts[at % hosts.length]!, port })
   })
+}
+
+export function clusterNode({ host, port }: Place): Service {
+  const node = service('server', host, port, `holdfast-${port}`, `redis-${port}.conf`)
+  return { ...node, busPort: port + BUS_PORT_OFFSET }
+}
+
+/** Neighbours form a shard. */
+export function inShards<Node>(nodes: readonly Node[]): Node[][] {
+  return [...Map.groupBy(nodes, (_, at) => Math.floor(at / COPIES)).values()]
 }
 
 /** The units may not open a port below 1024. */

@@ -18,10 +18,16 @@ const OF_TLS = /^tls-|^control-tls$/
 /** For each host, the lines by their topics. */
 type Configuration = ReadonlyMap<string, Line[]>[]
 
-export function configurationIn(output: Output, { hosts, services }: Plan): Configuration {
+/** @param only the files that count, if not all do */
+export function configurationIn(
+  output: Output,
+  { hosts, services }: Plan,
+  only?: readonly string[],
+): Configuration {
   return hosts.map(host => {
     const planned = services.filter(each => each.host === host).map(({ configFile }) => configFile)
     const lines = [...new Set([...installedConfigs(output.read(`${host}/install.sh`)), ...planned])]
+      .filter(name => only?.includes(`${host}/${name}`) ?? true)
       .flatMap(name => output.read(`${host}/${name}`)?.split('\n') ?? [])
       .map(trimLine)
       .filter(line => /^\w/.test(line))
