@@ -29,7 +29,8 @@ const BRISK_FOR_MS = 250
 
 export class Scene {
   readonly bed: Testbed
-  readonly variant: Variant
+  /** Jobs change its number of shards. */
+  variant: Variant
   readonly random: SeededRandom
   active!: Site
   standby: Site | null = null

@@ -28,6 +28,8 @@ export interface Host {
   readonly units: readonly Unit[]
   /** Does what the install.sh of that directory does, which starts its units. */
   install(directory: string, mode?: '--update'): Promise<void>
+  /** `systemctl disable --now`: it is no longer among `units`. */
+  disable(unit: Unit): Promise<void>
   /** Its processes end, and no peer is told. */
   losePower(): Promise<void>
   /** Nothing passes between it and the other hosts. */

@@ -27,7 +27,8 @@ async function untruthOf(scene: Scene, operator: Operator, site: Site): Promise<
   demand(!(ok && hasLoss), 'status', () => 'it is healthy while a host is lost')
   if (!ok && !hasLoss) return `it has ${problems.map(each => `${each.code}: ${each.message}`).join(' ')}`
 
-  const spare = Math.floor((site.hosts.length - 1) / 2) - (hasLoss ? 1 : 0)
+  const copies = cluster ? 3 : site.hosts.length
+  const spare = Math.floor((copies - 1) / 2) - (hasLoss ? 1 : 0)
   const rows = members.map(row => `${row.kind} ${named(row)} ${row.state}${row.drained ? ' drained' : ''}`)
   const known = scene
     .members(site)

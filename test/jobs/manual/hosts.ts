@@ -44,7 +44,7 @@ async function changeHosts(
   if (going) await switchOff(scene, going)
 }
 
-async function switchOff(scene: Scene, host: Host): Promise<void> {
+export async function switchOff(scene: Scene, host: Host): Promise<void> {
   await scene.bed.sleep(scene.random.pick([0, 0, 0, 3000, 20_000]))
   await shutDown(host)
   await host.losePower()

@@ -49,7 +49,16 @@ const WITH_SENTINELS: Jobs = {
   'wrong-site': sites.mistakeSite,
 }
 
-const WITH_SHARDS: Jobs = { failover: shards.failover, rebalance: shards.rebalance }
+const WITH_SHARDS: Jobs = {
+  failover: shards.failover,
+  rebalance: shards.rebalance,
+  add: shards.addHost,
+  remove: shards.removeHost,
+  'remove-dead': shards.removeDeadHost,
+  'add-shard': shards.addShard,
+  'remove-shard': shards.removeShard,
+  'drain-too-many': shards.drainTooMany,
+}
 
 const WITH_TLS: Jobs = { renew: certificates.renew, 'new-ca': certificates.replaceCa }
 

@@ -199,6 +199,11 @@ export class RealHost implements Host {
     return 0
   }
 
+  async disable(unit: Unit): Promise<void> {
+    await unit.stop('SIGTERM')
+    for (const [name, each] of this.byName) if (each === unit) this.byName.delete(name)
+  }
+
   async losePower(): Promise<void> {
     await this.cutOff()
     await Promise.all(this.units.map(unit => unit.stop('SIGKILL')))

@@ -1,6 +1,6 @@
 /* A host of the simulator: one machine for each unit of `holdfast init`, all at one address. */
 import { createHmac } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { demand } from '../../simulation/checkers/violation.ts'
 import { PROCESS } from '../../simulation/world/host.ts'
@@ -117,9 +117,7 @@ export class SimulatedHost implements Host {
 
   async install(directory: string, mode?: '--update'): Promise<void> {
     const read = (name: string): string => readFileSync(join(directory, name), 'latin1')
-    for (const service of readdirSync(directory)
-      .filter(name => name.endsWith('.service'))
-      .sort()) {
+    for (const service of /^units='(.*)'/m.exec(read('install.sh'))[1].split(' ').sort()) {
       const [, kind, file] = /^ExecStart=\S+ (\w+) \S+\/(\S+)/m.exec(read(service))
       const updates = existsSync(join(directory, `${file}.set`)) ? read(`${file}.set`) : ''
       if (!this.byFile.has(file))
@@ -130,6 +128,11 @@ export class SimulatedHost implements Host {
       else if (mode === '--update') await this.byFile.get(file).update(updates)
     }
     await boot(this)
+  }
+
+  async disable(unit: Unit): Promise<void> {
+    await unit.stop('SIGTERM')
+    for (const [file, each] of this.byFile) if (each === unit) this.byFile.delete(file)
   }
 
   async losePower(): Promise<void> {
