@@ -92,12 +92,22 @@ function causeOf({ myself, manual, options, isOrphaned, facts: { syncSet } }: Cl
   return myself.primary.has(NodeFlag.fail) ? 'failed' : 'lost-data'
 }
 
+/**
+ * Whether this replica is no member, and its shard may have a sync set. If it has never heard its primary, the
+ * other replicas tell; and an empty one that waits to become a member has nothing to offer anyway.
+ */
+export function isOutsideSyncSet({ myself, facts }: ClusterState): boolean {
+  const primary = myself.primary!
+  if (facts.syncSet.governs) return false
+  if (primary.claim !== null) return primary.hasSyncSet
+  return primary.replicas.some(node => node.hasSyncSet) || (facts.syncSet.keepsShard && facts.keys() === 0)
+}
+
 function isHindered(state: ClusterState, cause: Cause): boolean {
   const { facts } = state
   let obstacle = facts.unfitness()
   if (state.saving.retryAt !== null) obstacle ??= 'The cluster config file cannot be saved.'
-  if (state.myself.primary!.hasSyncSet && !facts.syncSet.governs)
-    obstacle ??= 'It has not joined the sync set of its shard.'
+  if (isOutsideSyncSet(state)) obstacle ??= 'It has not joined the sync set of its shard.'
   // Only an operator may give up the shard's data, and only when its primary is gone.
   const isLastResort = cause === 'manual' && state.myself.primary!.isFailing
   if (state.hasForeignData && cause !== 'lost-data' && !isLastResort)

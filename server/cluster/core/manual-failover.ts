@@ -9,6 +9,7 @@
  */
 import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
+import { isOutsideSyncSet } from './election.ts'
 import { bumpEpoch } from './ownership/epochs.ts'
 import { replacePrimary } from './ownership/leaders.ts'
 import { header, sendHeartbeat } from './packets.ts'
@@ -32,12 +33,11 @@ export function failOver(state: ClusterState, mode: FailoverMode): string | null
   }
   if (state.options.standing === 'learner' && mode !== 'takeover')
     return 'ERR This replica is no voter of its shard; "holdfast members add" makes it one'
-  const isMember = state.facts.syncSet.governs
-  if (primary.hasSyncSet && !isMember) return 'ERR This replica has not joined the sync set of its shard'
+  if (isOutsideSyncSet(state)) return 'ERR This replica has not joined the sync set of its shard'
   // A plain failover waits until the data is complete.
   const unfitness = mode === 'plain' ? null : state.facts.unfitness()
   if (unfitness !== null) return `ERR This replica cannot be promoted now. ${unfitness}`
-  if (mode === 'takeover' && !isMember) {
+  if (mode === 'takeover' && !state.facts.syncSet.governs) {
     log.notice('Taking over the master (user request).')
     bumpEpoch(state)
     replacePrimary(state)
