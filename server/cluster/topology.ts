@@ -27,7 +27,9 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
   readonly migrating = new Map<number, Node>()
   /** Slots that are moving to us, with their sources. Changed only through `setImporting`. */
   readonly importing = new Map<number, Node>()
-  /** 1 for each slot that we own and that is not moving: if `isUp`, its requests need no other check. */
+  /** The nodes of other shards that have keys of a slot after an accepted loss (`core/strays.ts`). */
+  strayHolders: ReadonlyMap<number, readonly Node[]> = new Map()
+  /** 1 for each slot that we own and that is wholly here: if `isUp`, its requests need no other check. */
   readonly settled = new Uint8Array(SLOT_COUNT)
   /**
    * Called in a turn, outside scripts, after owners, moving slots, `isUp` or our role have changed: blocked
@@ -104,8 +106,15 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
     this.changed(slot)
   }
 
+  setStrayHolders(holders: ReadonlyMap<number, readonly Node[]>): void {
+    const slots = [...this.strayHolders.keys(), ...holders.keys()]
+    this.strayHolders = holders
+    for (const slot of slots) this.changed(slot)
+  }
+
   private changed(slot: number): void {
-    this.settled[slot] = this.owners[slot] === this.myself && !this.isOpen(slot) ? 1 : 0
+    const isOurs = this.owners[slot] === this.myself
+    this.settled[slot] = isOurs && !this.isOpen(slot) && !this.strayHolders.has(slot) ? 1 : 0
     this.version++
   }
 }

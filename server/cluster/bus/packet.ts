@@ -129,6 +129,8 @@ export interface Extensions {
   backupSuffix?: string
   /** Only to a node that has said `HoldfastFlag.lost`. */
   reminder?: string
+  /** Only to Holdfast; see `core/strays.ts`. */
+  strays?: string
 }
 
 export interface Heartbeat {
@@ -229,6 +231,7 @@ export const ExtensionType = {
   registers: HOLDFAST_MARK + 1,
   backupSuffix: HOLDFAST_MARK + 2,
   reminder: HOLDFAST_MARK + 3,
+  strays: HOLDFAST_MARK + 4,
 } as const
 
 export function hasSlot(bitmap: Uint8Array, slot: number): boolean {

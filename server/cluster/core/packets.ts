@@ -88,8 +88,9 @@ export function sendHeartbeat(
   const { node } = link
   const extensions = extensionsFor(state, node)
   // On one link only, so that they arrive in order.
-  if (!link.isInbound && node!.claim?.holdfastFlags != null && node!.primary === state.myself) {
-    extensions.openSlots = openSlotsOf(state)
+  if (!link.isInbound && node!.claim?.holdfastFlags != null) {
+    if (node!.primary === state.myself) extensions.openSlots = openSlotsOf(state)
+    if (state.strays.own !== '') extensions.strays = state.strays.own
   }
   if (lacksRegisters(state, node)) extensions.registers = registersOf(state).text
   else if (node === null && state.usesRegisters && link.digest >= Digest.waiting)

@@ -32,6 +32,7 @@ import { remind } from './reminders.ts'
 import { hearRole } from './roles.ts'
 import { changed } from './saving.ts'
 import type { ClusterState, Link, Member } from './state.ts'
+import { hearStrays } from './strays.ts'
 
 /** A ban that we hear of lasts no longer than a day. */
 const BAN_MAX_S = 86_400
@@ -160,6 +161,7 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
       hearPrimary(state, header)
       if (link.isInbound) hearOpenSlots(state, packet.extensions.openSlots ?? [])
     }
+    if (link.isInbound) hearStrays(state, sender, packet.extensions.strays)
     const wasUnsure = !sender.readsExtensions
     hearExtensions(state, sender, header, packet.extensions)
     // Our first PING had no extensions. A replica must not be promoted before it has its shard's ID.

@@ -158,6 +158,10 @@ export interface SyncSetFacts {
   readonly keepsShard: boolean
   /** Whether every later leader will know our slots as they are; true without a sync set. */
   readonly isInCharge: boolean
+  /** Whether we are a member that neither serves as the leader nor follows one. */
+  readonly isLeaderless: boolean
+  /** Whether our sync set has ever gone on after a loss. */
+  readonly hasAcceptedLoss: boolean
   /** A new epoch covers all our slots, so a member that may have been replaced must not take one. */
   mayTakeEpoch(): boolean
   /** Whether an election there is under way, or has a winner that is not our primary yet. */
@@ -279,6 +283,8 @@ export class ClusterState {
   stoppedAt: number | null = null
   /** A node that has taken us for a member, though we have never been in a cluster. */
   caller: Place | null = null
+  /** See `strays.ts`: what we tell, what others have told by their IDs, and what the router has of that. */
+  readonly strays = { own: '', told: new Map<string, string>(), applied: '' }
   /** Every node is to get a PONG at the end of this step. */
   hasNews = false
   /** After a restart, until we first serve: when the data was last seen to be loading. */

@@ -25,6 +25,7 @@ import { migrateIfNeeded } from './replica-migration.ts'
 import { carryOut, type Request } from './requests.ts'
 import { changed, saved, saveIfNeeded } from './saving.ts'
 import type { Action, ClusterState, Link } from './state.ts'
+import { applyStrays, findStrays } from './strays.ts'
 
 export const TICK_MS = 100
 /** A longer time between two ticks means that this process has not run. */
@@ -49,6 +50,7 @@ export function step(state: ClusterState, event: Event, now: number): Action[] {
   obeyLeader(state)
   redirectOpenSlots(state)
   detectFailures(state)
+  applyStrays(state)
   advanceManualFailover(state)
   standForElection(state)
   updateHealth(state)
@@ -110,6 +112,7 @@ function tick(state: ClusterState): void {
   repeatMeetings(state)
   pingPeers(state)
   migrateIfNeeded(state)
+  findStrays(state)
   advise(state)
 }
 

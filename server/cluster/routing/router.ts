@@ -18,6 +18,7 @@ import type { RoutedScript, Router } from '../../engine/router.ts'
 import type { Server } from '../../engine/server.ts'
 import { usesIpv6, usesTls } from '../client-network.ts'
 import type { ClusterNode } from '../cluster-node.ts'
+import { whereIs } from '../core/advice.ts'
 import type { Topology } from '../topology.ts'
 import { SlotStats } from './slot-stats.ts'
 
@@ -83,6 +84,10 @@ export class SlotRouter implements Router {
       target === undefined && topology.importing.has(slot) && (mayRead || topology.myself.isPrimary)
     // MIGRATE moves what is here, and can move keys back.
     if ((importing || target !== undefined) && entry.name === 'migrate') return null
+    const holder = topology.strayHolders.get(slot)?.find(node => node.shardId !== target?.shardId)
+    // RESTORE-ASKING may be bringing that very key.
+    if (here && holder !== undefined && (flags & flagBit.asking) === 0 && this.presence(requests).missing)
+      return strayed(whereIs(holder))
     if (target !== undefined) {
       // EXEC decides for all keys. After an ASK for one, the client would write the others at the target too,
       // where a failed MIGRATE may have left their copies.
@@ -166,6 +171,11 @@ export class SlotRouter implements Router {
     }
     return found
   }
+}
+
+function strayed(where: string): string {
+  const remedy = `"holdfast cluster fix ${where}" gathers the keys of its slot`
+  return `TRYAGAIN After an accepted loss the key may be in another shard; ${remedy}`
 }
 
 function firstSlot({ entry, args }: Queued): number {

@@ -95,6 +95,14 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     return this.quorum.state !== 'off'
   }
 
+  get isLeaderless(): boolean {
+    return this.governs && !this.isEstablished && this.quorum.core.follower.leader === null
+  }
+
+  get hasAcceptedLoss(): boolean {
+    return this.governs && this.quorum.set!.generation > 1
+  }
+
   mayTakeEpoch(): boolean {
     if (!this.governs) return true
     const { leader } = this.quorum.core.leadership

@@ -26,6 +26,48 @@ test('keys that an accepted loss brings back to the source of a migration are no
   expect(it.ask(source, 'CLUSTER NODES'), 'the slot is open for fix').toContain(`[${SLOT}-<-${idOf(target)}]`)
 })
 
+test('a key whose move an accepted loss has undone in both shards never reads as missing', async () => {
+  const it = new Scene(2, [MODE, 'appendonly no'])
+  const [source, target] = [it.a[0], it.b[0]]
+  for (const line of [`SET ${KEY} 1`, 'SAVE']) it.demand(source, line)
+  it.migrate(source, target)
+  it.until(() => it.job(source).state === 'success')
+  it.world.run(500)
+  for (const server of it.servers) server.losePower()
+  for (const server of it.servers) server.boot()
+  it.world.run(3000)
+  for (const server of [target, source]) {
+    it.demand(server, 'QUORUM ACCEPT-LOSS')
+    it.until(() => isServing(server))
+    for (const ms of [0, 1000]) {
+      it.world.run(ms)
+      for (const line of [`GET ${KEY}`, `APPEND ${KEY} 2`])
+        expect(it.ask(target, line)).toMatch(/^-TRYAGAIN .*"holdfast cluster fix 10\./)
+    }
+    expect(it.ask(target, 'SET a 1'), 'another slot').toBe('+OK')
+  }
+  await useTool(it, cluster => recover(cluster, []))
+  expect(it.ask(it.owner(KEY), `GET ${KEY}`)).toBe(ONE)
+  expect(it.ask(it.owner(KEY), `SET {${KEY}}new 1`)).toBe('+OK')
+})
+
+test.each([
+  ['has the directive', 'receipt', 3],
+  ['hears another member', 'no', 2],
+])('an empty newcomer that has never heard its primary does not take over if it %s', (_, mode, dead) => {
+  const it = new Scene(2)
+  const id = idOf(it.a[0])
+  const newcomer = it.addServer(`quorum-writes ${mode}`)
+  for (const server of it.a.slice(0, dead)) server.kill()
+  newcomer.boot()
+  it.until(() => newcomer.isReady)
+  it.demand(newcomer, `CLUSTER MEET ${it.b[0].host} ${PORT}`)
+  it.world.run(4000)
+  it.demand(newcomer, `CLUSTER REPLICATE ${id}`)
+  for (const way of ['TAKEOVER', 'FORCE'])
+    expect(it.ask(newcomer, `CLUSTER FAILOVER ${way}`)).toContain('has not joined the sync set')
+})
+
 test('fix finds the latest data at a former primary that has not become a replica', async () => {
   const it = new Scene(2, [MODE, 'appendonly no'])
   const [former, ...others] = it.a

@@ -1,0 +1,60 @@
+/**
+ * An accepted loss can undo a migration in the data, while the slot stays with its new owner. The keys are
+ * then *strays* at the source, until `holdfast cluster fix` has moved the slot there. Their holders tell all
+ * nodes, so that the owner does not answer that such a key is missing.
+ *
+ * The owner's shard may accept its loss first. So members without a leader tell their strays too, as
+ * tentative ones, which count only in a shard that has accepted a loss.
+ */
+import { HoldfastFlag } from '../bus/packet.ts'
+import { formatRanges, parseRanges } from '../slot-ranges.ts'
+import { primaryOfShard } from './ownership/registers.ts'
+import type { ClusterState, Member } from './state.ts'
+
+/** Stands before the ranges. */
+const TENTATIVE = '?'
+
+/** At each tick. */
+export function findStrays(state: ClusterState): void {
+  const { facts, myself, strays, topology } = state
+  const { isLeaderless, hasAcceptedLoss } = facts.syncSet
+  const slots: number[] = []
+  const imports = hasAcceptedLoss && myself.isPrimary && topology.importing.size > 0
+  for (const { owner, first, last } of isLeaderless || imports ? topology.ranges() : []) {
+    if (owner.shardId === myself.shardId) continue
+    for (let slot = first; slot <= last; slot++)
+      if (facts.keysInSlot(slot) > 0 && (isLeaderless || topology.importing.has(slot))) slots.push(slot)
+  }
+  const text = (isLeaderless && slots.length > 0 ? TENTATIVE : '') + formatRanges(slots)
+  state.hasNews ||= text !== strays.own
+  strays.own = text
+}
+
+export function hearStrays({ strays }: ClusterState, sender: Member, text: string | undefined): void {
+  if (text === undefined) strays.told.delete(sender.id)
+  else strays.told.set(sender.id, text)
+}
+
+/** After each event: tells the router what counts of that. */
+export function applyStrays(state: ClusterState): void {
+  const { members, strays, topology } = state
+  if (strays.told.size === 0 && strays.applied === '') return
+  for (const id of strays.told.keys()) if (!members.has(id)) strays.told.delete(id)
+  const counting = [...strays.told].filter(([id, text]) => counts(state, members.get(id)!, text))
+  if (String(counting) === strays.applied) return
+  strays.applied = String(counting)
+  const holders = new Map<number, Member[]>()
+  for (const [id, text] of counting)
+    for (const slot of parseRanges(text.replace(TENTATIVE, '')) ?? [])
+      holders.set(slot, [...(holders.get(slot) ?? []), members.get(id)!])
+  topology.setStrayHolders(holders)
+}
+
+function counts(state: ClusterState, holder: Member, text: string): boolean {
+  if (holder.isFailing || holder.shardId === state.myself.shardId) return false
+  if (!text.startsWith(TENTATIVE)) return true
+  // A member that only lags behind its leader will delete them.
+  const primary = primaryOfShard(state, holder.shardId) ?? holder
+  const isInCharge = primary.hasSyncSet && (primary.claim!.holdfastFlags! & HoldfastFlag.unrecorded) === 0
+  return state.facts.syncSet.hasAcceptedLoss && (primary === holder || primary.isFailing || !isInCharge)
+}
