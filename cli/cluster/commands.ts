@@ -1,7 +1,7 @@
 /** The subcommands of `holdfast cluster` that change one: their arguments, and what they print. */
 
 import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
-import { ports } from '../io/ports.ts'
+import { nowMs, ports, sleep } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import { runJob } from '../operation/command.ts'
 import type { JobFlags } from '../operation/flags.ts'
@@ -16,7 +16,7 @@ import { failOver } from './failover.ts'
 import { addReplica, addShard, create } from './grow.ts'
 import { locationsOf } from './hosts.ts'
 import { nodeAt, servingCluster } from './job.ts'
-import { findNode, hasSlots, idsOf, isBlank, isHeard, shardOf } from './nodes.ts'
+import { findNode, hasSlots, idsOf, isBlank, isHeard, isSyncing, shardOf } from './nodes.ts'
 import { placeNodes, placeReplica, planBalance } from './plan.ts'
 import { clusterProblems } from './problems.ts'
 import { switchClusterMode } from './quorum-writes.ts'
@@ -36,13 +36,18 @@ interface Flags extends JobFlags, Moving, Waivers {
 
 /** Each pair of nodes is introduced and has two links. */
 const NODES_MAX = 1000
+const SETTLING = { pollMs: 250, quietMs: 10_000 }
 
-/** Tells the steps on stderr, and then prints the cluster as it has become. A dry run prints its plan. */
+/**
+ * Tells the steps on stderr, and then prints the cluster as it has become. A dry run prints its plan.
+ * @param surveyIn for a job that has taken the last survey itself
+ */
 function change<T>(
   verb: string,
   argument: string,
   flags: Flags,
   job: (op: Operation) => Promise<T>,
+  surveyIn?: (result: T) => Cluster | undefined,
 ): Promise<T> {
   let bar: Progress | undefined
   const endBar = (): void => {
@@ -60,7 +65,7 @@ function change<T>(
   return runJob(`cluster ${verb}`, readTarget(argument, flags, 'server'), flags, async op => {
     if (flags.quiet || op.dryRun) return job(op)
     const result = await job(op.within({ tell, progress })).finally(endBar)
-    const cluster = await op.cluster()
+    const cluster = surveyIn?.(result) ?? (await op.cluster())
     if (/^(create|add-)/.test(verb)) warnOfZones(cluster)
     print(...describeCluster(clusterReport(cluster, clusterProblems(cluster))))
     return result
@@ -231,13 +236,28 @@ export async function quorumWrites(mode: string, argument: string, flags: Flags)
   return isSaved ? exitCodes.ok : exitCodes.problems
 }
 
-export function fix(argument: string, flags: Flags): Promise<void> {
-  return change('fix', argument, flags, async op => {
+/** Its exit code is that of `cluster check` for the cluster that it leaves. */
+export async function fix(argument: string, flags: Flags): Promise<number> {
+  const job = async (op: Operation): Promise<Cluster | undefined> => {
     const cluster = await servingCluster(op)
     const accepted: string[] = []
     for (const name of flags.acceptLoss?.split(',') ?? []) {
       accepted.push(name === UNASSIGNED ? name : (await resolveShard(op, cluster, name)).primary.id)
     }
     await recover(op, accepted)
-  })
+    return op.dryRun ? undefined : whenSettled(op)
+  }
+  const left = await change('fix', argument, flags, job, cluster => cluster)
+  return left !== undefined && clusterProblems(left).length > 0 ? exitCodes.problems : exitCodes.ok
+}
+
+/** Gives the problems that pass by themselves some time, and a replica's sync all that `--wait` allows. */
+async function whenSettled(op: Operation): Promise<Cluster> {
+  const deadline = nowMs() + (op.options.waitMs ?? 0)
+  for (let busyAt = nowMs(); ; await sleep(SETTLING.pollMs)) {
+    const cluster = await op.cluster()
+    if (cluster.nodes.some(isSyncing)) busyAt = nowMs()
+    const isLate = nowMs() >= Math.min(deadline, busyAt + SETTLING.quietMs)
+    if (isLate || clusterProblems(cluster).length === 0) return cluster
+  }
 }

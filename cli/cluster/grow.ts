@@ -18,6 +18,7 @@ import {
   infoOf,
   isHeard,
   isLinked,
+  isSyncing,
   knows,
   lackOfAgreement,
   lackOfService,
@@ -373,10 +374,6 @@ function untilJoined(op: Operation, joining: readonly ClusterNode[], areShards: 
 /** Null for a primary that has loaded its data, and for a replica that has its primary's. */
 export function lackOfData(op: Operation, node: ClusterNode, primary = node): string | null {
   if (infoOf(node).role === 'master' || isLinked(node)) return null
-  const signs = [
-    node.fields?.loading,
-    node.fields?.master_sync_in_progress,
-    infoOf(primary).rdb_bgsave_in_progress,
-  ]
-  return busyIf(op, signs.includes('1'), `${node.where} has no link to its primary; see its log`)
+  const isBusy = isSyncing(node) || infoOf(primary).rdb_bgsave_in_progress === '1'
+  return busyIf(op, isBusy, `${node.where} has no link to its primary; see its log`)
 }

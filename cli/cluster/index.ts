@@ -6,6 +6,7 @@ import { addLoginFlags, wholeNumber } from '../tools/flags.ts'
 import { addStatusFlags, run, tool } from '../tools/subcommand.ts'
 
 const DONE = '0 done, 1 otherwise; run it again to go on'
+const FIXED = '0 healthy, 2 problems are left, 1 otherwise; run it again to go on'
 const CLUSTER = 'a node of the cluster: host:port or a URL; several with commas'
 const NODE = 'host:port, or the ID'
 
@@ -13,8 +14,8 @@ const commands = () => import('./commands.ts')
 
 export function addCluster(program: Command): void {
   const cluster = program.command('cluster').description('create, check, grow, shrink or rebalance a cluster')
-  const change = (name: string, summary: string): Command =>
-    addJobFlags(tool(cluster, name, summary, DONE)).option('-q, --quiet', 'print only errors')
+  const change = (name: string, summary: string, exits = DONE): Command =>
+    addJobFlags(tool(cluster, name, summary, exits)).option('-q, --quiet', 'print only errors')
   const moving = (name: string, summary: string): Command =>
     change(name, summary)
       .argument('<cluster>', CLUSTER)
@@ -57,7 +58,11 @@ export function addCluster(program: Command): void {
     .addArgument(new Argument('<mode>', 'the value of quorum-writes').choices(QUORUM_MODES))
     .argument('<cluster>', CLUSTER)
     .action((mode, target, flags) => run(async () => (await commands()).quorumWrites(mode, target, flags)))
-  change('fix', 'bring back nodes that have moved or come back empty, and finish the moves of open slots')
+  change(
+    'fix',
+    'bring back nodes that have moved or come back empty, and finish the moves of open slots',
+    FIXED,
+  )
     .argument('<cluster>', CLUSTER)
     .option(
       '--accept-loss <shards>',

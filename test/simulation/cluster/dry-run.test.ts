@@ -20,13 +20,12 @@ async function twice({ world }: Shards, line: string) {
     line,
   ).toEqual([])
   const real = await holdfast(world, line.split(' '))
-  expect(dry.code, `${line}\n${dry.stderr}${real.stderr}`).toBe(real.code)
   return { dry, real }
 }
 
-async function expectPlan(shards: Shards, line: string, part: string): Promise<void> {
+async function expectPlan(shards: Shards, line: string, part: string, code = 0): Promise<void> {
   const { dry, real } = await twice(shards, line)
-  expect(real.code, real.stderr).toBe(0)
+  expect([dry.code, real.code], `${line}\n${dry.stderr}${real.stderr}`).toEqual([0, code])
   expect(dry.stdout).toContain(part)
   expect(stepsIn(real.stderr + real.stdout)).toEqual(stepsIn(dry.stdout))
 }
@@ -66,5 +65,17 @@ test('of a shard that has no room, a replica that cannot log in, and a loss', as
   c.kill()
   world.run(3000)
   await expectRefusal(shards, `cluster fix ${at(a)}`, 'Nothing was given up')
-  await expectPlan(shards, `cluster fix ${at(a)} --accept-loss ${lost}`, '-16383 begin empty.')
+  // The shards that are left have no replicas.
+  await expectPlan(shards, `cluster fix ${at(a)} --accept-loss ${lost}`, '-16383 begin empty.', 2)
+})
+
+test('fix exits with 0 only if it reports no problem', async () => {
+  const { world, a, ofA } = formed({ nodeTimeoutMs: 1000 })
+  const fix = (...flags: string[]) => holdfast(world, ['cluster', 'fix', at(a), ...flags])
+  ofA.kill()
+  world.run(3000)
+  expect(await fix('--wait', '1')).toMatchObject({ code: 2, stdout: expect.stringContaining('down') })
+  expect(await fix('--wait', '1', '--quiet')).toMatchObject({ code: 2, stdout: '' })
+  ofA.boot()
+  expect(await fix()).toMatchObject({ code: 0, stdout: expect.stringContaining('cluster: healthy') })
 })
