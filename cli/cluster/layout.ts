@@ -1,4 +1,4 @@
-/** Where the nodes of a cluster go when its hosts or its number of shards change. Nothing here talks to one. */
+/** Where the nodes of a cluster go when its hosts or its number of shards change. */
 import type { Place } from '../deployment/model.ts'
 
 /** The nodes of each shard. No shard has a host twice. */

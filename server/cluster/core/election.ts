@@ -93,7 +93,7 @@ function causeOf({ myself, manual, options, isOrphaned, facts: { syncSet } }: Cl
 }
 
 /**
- * Whether this replica is no member, and its shard may have a sync set. If it has never heard its primary, the
+ * Whether this replica is no member, and its shard may have a sync set. If it has not heard its primary, the
  * other replicas tell; and an empty one that waits to become a member has nothing to offer anyway.
  */
 export function isOutsideSyncSet({ myself, facts }: ClusterState): boolean {
