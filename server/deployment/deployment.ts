@@ -109,7 +109,11 @@ export class Deployment implements Roster {
   }
 
   private readLogged(): void {
-    this.logged = readRecord(this.server.metadata.get('deployment', this.id))
+    const { metadata, store } = this.server
+    const record = readRecord(metadata.get('deployment', this.id))
+    // A copy of a deployment may have its ID, and must not call its members.
+    const domain = store.text('deployment-domain')
+    this.logged = !domain || record?.members.some(({ host }) => host.endsWith(`.${domain}`)) ? record : null
     this.loggedBy = null
   }
 

@@ -204,6 +204,13 @@ export const holdfast = [
     about: 'the deployment that this server belongs to; an empty server then waits for `holdfast members`',
   }),
   directive({
+    name: 'deployment-domain',
+    kind: text(),
+    default: '',
+    flags: ['immutable'],
+    about: "the members' DNS domain; a record in copied data that has none there is ignored",
+  }),
+  directive({
     name: 'cache-mode',
     kind: bool(),
     default: 'no',
