@@ -12,6 +12,8 @@ import type { Logins } from '../config/sentinel-file.ts'
 export interface ProxyPorts {
   /** The release of this program. */
   readonly version?: string
+  /** The name that it announces for its host. */
+  readonly machine?: string
   readonly clock: Clock
   readonly timers: Timers
   readonly random: Random

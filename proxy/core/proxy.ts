@@ -73,6 +73,7 @@ export class ProxyNode implements Hub {
         clients: this.sessions.size,
         capacity: this.room.capacity,
         version: ports.version,
+        machine: ports.machine || undefined,
       }),
       report: () => (this.isDraining ? 'gone' : this.unreadiness === null ? 'ok' : 'unready'),
       moved: () => this.moved(),

@@ -1,5 +1,7 @@
 /** What the core asks the machine. Every call returns at once. */
 export interface Environment {
+  /** Its name, if this process announces one. */
+  readonly machine?: string
   /** Whether the file exists and is executable (notification-script, client-reconfig-script). */
   canExecute(path: string): boolean
   /** Whether the host is an IP address or, if resolve-hostnames is on, a name that resolves. */

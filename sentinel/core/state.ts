@@ -86,6 +86,7 @@ export function createInstance(
     runId: '',
     host,
     port,
+    machine: '',
     command: createLink(now),
     pubsub: createLink(now),
     localAddress: '',

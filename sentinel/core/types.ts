@@ -111,6 +111,8 @@ export interface Instance {
   runId: string
   host: string
   port: number
+  /** The last that it has announced; '' for none. */
+  machine: string
   command: Link
   pubsub: Link
   /** Our own end of the command link. */

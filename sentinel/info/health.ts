@@ -58,7 +58,7 @@ export function observe(
   const rowOf = (instance: Instance): Fields => parsePairs(fieldsOf(state, master, instance, now))
   const replicas = [...master.replicas.values()]
   const newest: View = {
-    info: { ...info, sentinel_tilt: state.tilt ? '1' : '0' },
+    info: { ...info, sentinel_tilt: state.tilt ? '1' : '0', holdfast_machine: state.environment.machine },
     primary: rowOf(master.primary),
     replicas: replicas.map(rowOf),
     sentinels: [...master.sentinels.values()].map(rowOf),

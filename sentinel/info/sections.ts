@@ -42,6 +42,7 @@ const SERVER: Fields = [
   field('monotonic_clock', () => 'POSIX clock_gettime'),
   field('multiplexing_api', () => 'libuv'),
   field('holdfast_version', s => s.process.version),
+  field('holdfast_machine', s => s.sentinel.state.environment.machine || null),
   field('node_version', s => s.process.nodeVersion),
   field('process_id', s => s.process.pid, gauge('redis_process_id', 'Process ID.')),
   field('process_supervised', () => 'no'),

@@ -18,7 +18,7 @@ export function isAmong(servers: readonly Identified[], { id }: Identified): boo
 
 /**
  * The record with the servers as they are now: a known ID moves to its new address, and a new ID at a listed
- * address takes that entry. Returns its argument if nothing has changed.
+ * address takes that entry. Each gets its machine. Returns its argument if nothing has changed.
  */
 export function tracked(record: DeploymentRecord, present: Present): DeploymentRecord {
   const members = [...record.members]
@@ -39,6 +39,11 @@ export function tracked(record: DeploymentRecord, present: Present): DeploymentR
   for (const server of present.filter(each => !isAmong(members, each))) {
     const at = indexOf(entry => sameAddress(entry, server) && !isAmong(present, entry))
     if (at >= 0) members[at] = { ...members[at]!, id: server.id }
+  }
+  for (const [at, entry] of members.entries()) {
+    const machine = present.find(({ id }) => id === entry.id)?.machine
+    if (machine !== undefined && machine !== (entry.announcedMachine ?? ''))
+      members[at] = { ...entry, announcedMachine: machine || undefined }
   }
   return members.every((each, i) => each === record.members[i]) ? record : { ...record, members }
 }

@@ -44,6 +44,8 @@ const NO_CACHE =
 export class Deployment implements Roster {
   readonly introductions: Introductions
   readonly removal: Removal
+  /** The one that this server announces; '' for none. */
+  readonly machine: string
   id: string
   /** Whether this primary has learned that it was removed while it was away. */
   isRemoved = false
@@ -63,11 +65,12 @@ export class Deployment implements Roster {
   private readonly quorum: Quorum
   private readonly server: Server
 
-  constructor(quorum: Quorum) {
+  constructor(quorum: Quorum, machine = '') {
     const { replication, server } = quorum
     const { metadata, store } = server
     this.quorum = quorum
     this.server = server
+    this.machine = machine
     this.id = store.text(DIRECTIVE)
     quorum.founding.roster = this
     this.introductions = new Introductions(quorum, this)

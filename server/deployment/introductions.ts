@@ -1,6 +1,7 @@
 /**
- * `REPLCONF DEPLOYMENT "<deployment ID> <member ID> <demand>"`, in a replica's handshake. A member's address
- * may pass to an empty server or to another deployment, whose data would replace ours. So a replica demands:
+ * `REPLCONF DEPLOYMENT "<deployment ID> <member ID> <demand> [<machine>]"`, in a replica's handshake. A
+ * member's address may pass to an empty server or to another deployment, whose data would replace ours. So a
+ * replica demands:
  *
  *   any    the record, of whoever is at this listed address
  *   own    the record, if the primary is of our deployment
@@ -9,6 +10,7 @@
  *   none   nothing; a sync set and the cluster bus have their own checks
  */
 import { type DeploymentRecord, membersOf } from '../../shared/replication/deployment.ts'
+import { word } from '../../shared/replication/schema.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import { sameAddress } from '../quorum/sync-set.ts'
 import type { Identity } from '../replication/handshake.ts'
@@ -16,6 +18,7 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 
 interface Own {
   readonly id: string
+  readonly machine: string
   readonly record: DeploymentRecord | null
   /** It serves nothing for lack of a record. */
   readonly mustJoin: boolean
@@ -44,7 +47,8 @@ export class Introductions implements Identity {
   }
 
   introduction(): string | null {
-    return this.own.id === '' ? null : `${this.own.id} ${this.quorum.memberId} ${this.demand()}`
+    const { id, machine } = this.own
+    return id === '' ? null : `${id} ${this.quorum.memberId} ${this.demand()}${machine && ` ${machine}`}`
   }
 
   private demand(): string {
@@ -63,10 +67,12 @@ export class Introductions implements Identity {
 
   answer(peer: ReplicaPeer, text: string): { readonly status: string } | { readonly error: string } {
     const { own, quorum } = this
-    const [, id, memberId, demand] = /^([\w.-]{1,64}) ([0-9a-f]{40}) (\w+)/.exec(text) ?? []
+    const [, id, memberId, demand, machine] =
+      /^([\w.-]{1,64}) ([0-9a-f]{40}) (\w+) ?([!-~]*)/.exec(text) ?? []
     if (id === undefined) return { error: 'ERR REPLCONF DEPLOYMENT: not an introduction of a replica' }
     peer.deploymentId = id
     peer.memberId = memberId!
+    peer.machine = word(machine) ? machine! : ''
     const { active, standby } = quorum.memberState.site?.record ?? {}
     if (demand === 'site' || (id !== own.id && (id === active?.id || id === standby?.id))) {
       peer.isStandby = demand === 'site' && id === standby?.id && quorum.leader !== null

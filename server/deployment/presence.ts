@@ -4,11 +4,17 @@ import type { Quorum } from '../quorum/quorum.ts'
 import { type Member, sameAddress } from '../quorum/sync-set.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 
+interface Attendee extends Member {
+  /** '' if it announces none; absent if we cannot know. */
+  readonly machine?: string
+}
+
 /** The primary, and then those that follow it. The primary's host may be ''. */
-export type Present = readonly [Member, ...Member[]]
+export type Present = readonly [Attendee, ...Attendee[]]
 
 export interface Own {
   readonly id: string
+  readonly machine: string
   readonly record: DeploymentRecord | null
 }
 
@@ -36,7 +42,12 @@ export function presentAt(quorum: Quorum, own: Own, offset = 0): Present {
       peer.ackOffset >= offset &&
       peer.lagSeconds(now) <= LAG_MAX_SECONDS,
   )
-  const replicas = peers.map(peer => ({ id: memberIdOf(quorum, own, peer), host: peer.ip, port: peer.port }))
+  const replicas = peers.map(peer => ({
+    id: memberIdOf(quorum, own, peer),
+    host: peer.ip,
+    port: peer.port,
+    machine: peer.machine,
+  }))
   const isAmongServers = (replica: Member): boolean =>
     own.record?.members.some(each => each.id === replica.id || sameAddress(each, replica)) === true
   // Without an announced host, ours is that of our entry. If we have none, or no replica reaches us at its IP
@@ -45,5 +56,8 @@ export function presentAt(quorum: Quorum, own: Own, offset = 0): Present {
   const hosts = peers.map(({ client }) => client.laddr.replace(/^\[|\]?:\d+$/g, ''))
   const isListed = listed !== undefined && (hosts.includes(listed) || !/^[\d.]+$|:/.test(listed))
   const reachedAt = isListed ? '' : (hosts.find((_, i) => isAmongServers(replicas[i]!)) ?? '')
-  return [{ ...self, host: self.host || reachedAt }, ...replicas.filter(({ id }) => id !== '')]
+  return [
+    { ...self, host: self.host || reachedAt, machine: own.machine },
+    ...replicas.filter(({ id }) => id !== ''),
+  ]
 }

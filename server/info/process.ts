@@ -60,6 +60,7 @@ export const SERVER: readonly InfoField<Subject>[] = [
     metrics: [],
   }),
   field('holdfast_version', s => s.process.version),
+  field('holdfast_machine', s => s.context.node.deployment.machine || null),
   field('node_version', s => s.process.nodeVersion),
   metricOnly(
     s => s.server.startedAt / 1000,

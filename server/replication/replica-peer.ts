@@ -112,6 +112,7 @@ export class ReplicaPeer implements LogReader {
   /** From REPLCONF DEPLOYMENT; '' without that. */
   deploymentId = ''
   memberId = ''
+  machine = ''
 
   constructor(client: Client) {
     this.client = client

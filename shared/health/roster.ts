@@ -2,11 +2,12 @@
  * Who belongs to a deployment or a shard, on which machine, and what is needed of them. Without a record the
  * members are those that the sentinels or nodes remember.
  */
-import { type DeploymentMember, type DeploymentRecord, membersOf } from '../replication/deployment.ts'
+import { type DeploymentMember, membersOf } from '../replication/deployment.ts'
 import { listedMembers, summarizeSyncSet } from '../replication/sync-set-summary.ts'
 import type { Fields } from './fields.ts'
-import { addressOf, entryOf, isBlank, isUnlisted, recordIn, serverEntry } from './listing.ts'
+import { addressOf, entryOf, isBlank, isUnlisted, serverEntry } from './listing.ts'
 import { answerOf, type Heard, infosOf, type Observation, whereIn } from './observation.ts'
+import { machineOf, type Placement, placementIn } from './placement.ts'
 import { minReplicasOf } from './process.ts'
 import { isDown, isModeKnown, type ReplicaRow, type Report, type ServerRow } from './report.ts'
 import { majorityOf, type Need, type Resilience, resilienceOf } from './resilience.ts'
@@ -63,33 +64,27 @@ export function joined(rosters: readonly Roster[]): Roster {
 }
 
 export function deploymentRoster(seen: Observation, report: Report): Roster {
-  const record = recordIn(seen)
+  const placement = placementIn(seen)
   return joined([
     isPassive(seen)
-      ? standbyRoster(seen, report, record)
-      : serverRoster({ ...report, servers: seen.servers }, record),
-    sentinelRoster(seen, report, record),
-    proxyRoster(seen, record),
+      ? standbyRoster(seen, report, placement)
+      : serverRoster({ ...report, servers: seen.servers }, placement),
+    sentinelRoster(seen, report, placement),
+    proxyRoster(seen, placement),
   ])
 }
 
-export function hostIn(address: string): string {
-  return address.replace(/:\d+$/, '').replace(/^\[|\]$/g, '')
-}
-
 function rowOf(
-  record: DeploymentRecord | null,
+  placement: Placement,
   kind: Kind,
   where: string,
   state: MemberRow['state'],
-  entry: DeploymentMember | undefined = entryOf(record, kind, where),
+  entry: DeploymentMember | undefined = entryOf(placement.record, kind, where),
 ): MemberRow {
-  const host = entry?.host ?? hostIn(where)
-  const machine = (entry ?? record?.members.find(each => each.host === host))?.machine
   return {
     kind,
     address: entry === undefined ? where : addressOf(entry),
-    machine: machine ?? (/^(localhost|::1|\/.*|)$/.test(host) ? '127.0.0.1' : host),
+    machine: machineOf(placement, where, entry),
     role: kind !== 'server' || entry === undefined ? null : entry.role === 'voter' ? 'voter' : 'learner',
     listed: entry !== undefined,
     drained: entry?.drained === true,
@@ -100,12 +95,13 @@ function rowOf(
 /** One row for each member, also for those of the record of which nothing was heard. */
 function completed(
   rows: readonly MemberRow[],
-  record: DeploymentRecord | null,
+  placement: Placement,
   kind: Kind,
   state: MemberRow['state'] = 'down',
 ): MemberRow[] {
+  const { record } = placement
   const listed = record === null ? [] : membersOf(record, kind)
-  const all = [...rows, ...listed.map(entry => rowOf(record, kind, addressOf(entry), state, entry))]
+  const all = [...rows, ...listed.map(entry => rowOf(placement, kind, addressOf(entry), state, entry))]
   return all.filter((row, at) => all.findIndex(({ address }) => address === row.address) === at)
 }
 
@@ -123,12 +119,13 @@ function stateOf(row: ServerRow | ReplicaRow): MemberRow['state'] {
 }
 
 /** The primary's row is the first. */
-export function serverRoster(seen: SeenServers, record: DeploymentRecord | null = recordIn(seen)): Roster {
+export function serverRoster(seen: SeenServers, placement: Placement = placementIn(seen)): Roster {
   const { servers, primary, replicas } = seen
+  const { record } = placement
   const rows = [primary, ...replicas].map((row, at) =>
-    rowOf(record, 'server', row.address, stateOf(row), serverEntry(record, servers[at]!)),
+    rowOf(placement, 'server', row.address, stateOf(row), serverEntry(record, servers[at]!)),
   )
-  const members = completed(rows, record, 'server')
+  const members = completed(rows, placement, 'server')
   const set = summarizeSyncSet(infosOf(seen))
   if (!isModeKnown(set, [primary, ...replicas])) return { members, needs: null }
   const voters = members.filter(({ role }) => record === null || role === 'voter')
@@ -152,7 +149,7 @@ export function serverRoster(seen: SeenServers, record: DeploymentRecord | null 
     return (
       row ??
       members.find(each => each.address === address) ??
-      rowOf(record, 'server', address, 'unknown', entryOf(record, 'server', address, id))
+      rowOf(placement, 'server', address, 'unknown', entryOf(record, 'server', address, id))
     )
   })
   const counting = inSet.filter(
@@ -164,11 +161,11 @@ export function serverRoster(seen: SeenServers, record: DeploymentRecord | null 
 }
 
 /** To take over, it needs most of its voters, whether or not they have a link. */
-function standbyRoster(seen: Observation, { replicas }: Report, record: DeploymentRecord | null): Roster {
+function standbyRoster(seen: Observation, { replicas }: Report, placement: Placement): Roster {
   const rows = ownServers(seen).map((server, at) =>
-    rowOf(record, 'server', server.where, stateOf(replicas[at]!), serverEntry(record, server)),
+    rowOf(placement, 'server', server.where, stateOf(replicas[at]!), serverEntry(placement.record, server)),
   )
-  const members = completed(rows, record, 'server')
+  const members = completed(rows, placement, 'server')
   const voters = members.filter(({ role }) => role === 'voter')
   const running = voters.filter(({ state }) => state !== 'down')
   return { members, needs: [needOf('voters', (voters.length >> 1) + 1, running, voters)] }
@@ -181,10 +178,16 @@ function ownAddress({ sentinels, newest }: Observation, where: string): string {
   return own === undefined || peers.some(row => whereIn(row) === where) ? where : whereIn(own)
 }
 
-function sentinelRoster(seen: Observation, report: Report, record: DeploymentRecord | null): Roster {
+function sentinelRoster(seen: Observation, report: Report, placement: Placement): Roster {
   const { newest, sentinels } = seen
   const row = (where: string, id: string | undefined, isUp: boolean): MemberRow =>
-    rowOf(record, 'sentinel', where, isUp ? 'up' : 'down', entryOf(record, 'sentinel', where, id))
+    rowOf(
+      placement,
+      'sentinel',
+      where,
+      isUp ? 'up' : 'down',
+      entryOf(placement.record, 'sentinel', where, id),
+    )
   const asked = sentinels.find(({ answer }) => answer === newest)!
   const unlisted = [
     ...sentinels.filter(isUnlisted).map(({ where }) => where),
@@ -195,7 +198,7 @@ function sentinelRoster(seen: Observation, report: Report, record: DeploymentRec
     ...newest.sentinels.map(peer => row(whereIn(peer), peer.runid, !isDown(peer))),
     ...unlisted.map(where => row(where, undefined, true)),
   ]
-  const members = completed(rows, record, 'sentinel')
+  const members = completed(rows, placement, 'sentinel')
   // A sentinel that lacks the record counts every peer that it has ever known.
   const counted = newest.record ? members.filter(({ listed }) => listed) : rows.slice(0, report.quorum.known)
   return { members, needs: [needOf('sentinels', report.quorum.needed, counted.filter(works), counted)] }
@@ -218,7 +221,7 @@ const PROXY_STATES = [
   ['down', 'down'],
 ] as const
 
-function proxyRoster({ sentinels, hungProxies = [] }: Observation, record: DeploymentRecord | null): Roster {
+function proxyRoster({ sentinels, hungProxies = [] }: Observation, placement: Placement): Roster {
   const lists = sentinels
     .filter(each => sentinels.every(isUnlisted) || !isUnlisted(each))
     .map(each => answerOf(each)?.proxies)
@@ -227,13 +230,13 @@ function proxyRoster({ sentinels, hungProxies = [] }: Observation, record: Deplo
     heard
       .filter(row => row.state === said)
       .map(row => ({
-        ...rowOf(record, 'proxy', whereIn(row), state),
+        ...rowOf(placement, 'proxy', whereIn(row), state),
         ...(row.version && { version: `Holdfast ${row.version}` }),
         ...(row.url && { url: row.url }),
       })),
   )
-  const hung = hungProxies.map(where => rowOf(record, 'proxy', where, 'down'))
-  const members = completed([...hung, ...rows], record, 'proxy', lists.some(Boolean) ? 'down' : 'unknown')
+  const hung = hungProxies.map(where => rowOf(placement, 'proxy', where, 'down'))
+  const members = completed([...hung, ...rows], placement, 'proxy', lists.some(Boolean) ? 'down' : 'unknown')
   const ready = members.filter(row => works(row) && !row.drained)
   return {
     members: members.sort((a, b) => (a.address < b.address ? -1 : 1)),

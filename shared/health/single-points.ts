@@ -1,7 +1,8 @@
-/** Settings and placements by which one host could stop a deployment that has the hosts to survive that. */
+/** Settings and placements by which one host could stop a deployment that was made to survive that. */
+import { machineByAddress } from './placement.ts'
 import type { Report } from './report.ts'
 import { type Lack, lossesIn, type Need, resilienceOf } from './resilience.ts'
-import type { Roster } from './roster.ts'
+import type { MemberRow, Roster } from './roster.ts'
 import { type Problems, problem } from './verdict.ts'
 import { shellWord } from './words.ts'
 
@@ -18,20 +19,36 @@ const REMEDIES: Remedies = {
   proxy: 'Start a proxy on another host.',
 }
 
+const MOVE_APART =
+  'Spread the processes over more hosts. On Kubernetes that takes three nodes or more; ' +
+  '"antiAffinity: hard" in the values of the chart keeps the pods of a kind apart.'
+
+const hostsOf = (rows: readonly MemberRow[]): Set<string> => new Set(rows.map(({ machine }) => machine))
+
+/** How many hosts these seem to have, as pods do. Whoever gives all one address has chosen one host. */
+const seemingHosts = (rows: readonly MemberRow[]): number =>
+  new Set(rows.map(({ address }) => machineByAddress(address))).size
+
 /** They hold even if every member works; `fragile` tells of those that do not. */
 export function* ofSinglePoints({ members, needs }: Roster, remedies: Remedies): Problems {
-  const hosts = new Set(members.filter(({ kind }) => kind !== 'proxy').map(({ machine }) => machine))
-  if (needs === null || hosts.size < HOSTS_MIN) return
-  // An unlisted proxy may serve only the application beside it. A lone heir is `nobody-promotable`.
+  const { server = [], sentinel = [], proxy = [] } = Object.groupBy(members, ({ kind }) => kind)
+  const hosts = hostsOf([...server, ...sentinel])
+  if (needs === null || Math.max(hosts.size, seemingHosts([...server, ...sentinel])) < HOSTS_MIN) return
+  // A lone unlisted proxy may serve only the application beside it. A lone heir is `nobody-promotable`.
   const counts = ({ of, planned }: Need): boolean =>
     of === 'proxy'
-      ? members.some(({ kind, listed }) => kind === 'proxy' && listed)
+      ? proxy.some(({ listed }) => listed) || seemingHosts(proxy) > 1
       : of !== 'server' || planned.machines.length > 1
   const whole = needs.filter(counts).map(need => ({ ...need, now: need.planned }))
   const resilience = resilienceOf(whole, [...hosts])
-  const facts = lossesIn(resilience).join(' ')
-  if (facts === '') return
-  const advice = resilience.machines.flatMap(({ lacks }) => lacks.map(of => remedies[of] ?? REMEDIES[of]))
+  const adviceOn = (host: string, of: Lack): string | undefined => {
+    const rows = of === 'proxy' ? proxy : of === 'sentinels' ? sentinel : server
+    const isCrowded = seemingHosts(rows.filter(({ machine }) => machine === host)) > 1
+    return isCrowded ? MOVE_APART : (remedies[of] ?? REMEDIES[of])
+  }
+  const advice = resilience.machines.flatMap(({ name, lacks }) => lacks.map(of => adviceOn(name, of)))
+  if (advice.length === 0 || resilience.lacks.length > 0) return
+  const facts = lossesIn(resilience).join(' ') || `All servers run on one host, ${[...hosts]}.`
   yield problem('single-point', null, facts, { remedy: [...new Set(advice)].join(' ') })
 }
 

@@ -72,6 +72,8 @@ export interface Process {
    */
   readonly bootId: string
   readonly hostName: string
+  /** The name that it announces for its host, which in a container is not `hostName`. */
+  readonly machine?: string
   info(): ProcessInfo
   /** Ends the process. A simulated one returns from this and the next two: the caller does nothing more. */
   exit(code: number): void

@@ -18,6 +18,7 @@ export interface ProxyDetails {
   /** The most clients that its own `maxclients` and its limit on open files allow. */
   readonly capacity: number
   readonly version?: string | undefined
+  readonly machine?: string | undefined
   /** For applications. */
   readonly url?: string | undefined
 }
@@ -27,6 +28,7 @@ const details = record({
   clients: count,
   capacity: count,
   version: optional(word),
+  machine: optional(word),
   url: optional(word),
 })
 

@@ -16,8 +16,10 @@ export interface DeploymentMember {
   readonly role?: 'voter' | 'learner' | undefined
   /** A server's member ID, which a wiped disk does not have; a sentinel's own ID. */
   readonly id?: string | undefined
-  /** What it fails together with; by default its host. */
+  /** What it fails together with; by default the machine that it announces, or else its host. */
   readonly machine?: string | undefined
+  /** Of a server, as its primary last heard it. */
+  readonly announcedMachine?: string | undefined
   /** It is about to be stopped. It still votes, but clients are kept away from it. */
   readonly drained?: boolean | undefined
 }
@@ -56,6 +58,7 @@ export const deploymentRecord: Schema = record({
       role: optional(word),
       id: optional(id),
       machine: optional(word),
+      announcedMachine: optional(word),
       drained: optional(flag),
     }),
   ),

@@ -14,8 +14,9 @@ class Hosts extends SimulatedTestbed {
   private readonly output = join(this.directory, 'hosts')
 
   /** The first has the primary, and the tools ask the second. */
-  static async founded(): Promise<Hosts> {
+  static async founded(machines?: Record<string, string>): Promise<Hosts> {
     const it = new Hosts(Number(process.env.HOLDFAST_SEED ?? 1))
+    it.world.machines = machines
     for (let i = 0; i < 3; i++) await it.addHost(false)
     await it.install(it.hosts, it.hosts)
     await it.must(`members found ${it.hosts.map(({ name }) => name).join(' ')} --proxy-port 16379`)
@@ -247,4 +248,52 @@ test('a test tells whether the receiver has taken it', async () => {
   it.world.receiver = receiver
   await it.must('events --test')
   expect(await it.news(0)).toEqual(['test webhook', 'test webhook'])
+})
+
+/** The machines that the processes at each address announce, as pods do. */
+const onNodes = (...names: string[]) =>
+  Object.fromEntries(names.map((name, at) => [`10.0.${at + 1}.2`, name]))
+
+test('pods on one node are an alarm until they have moved, and a dead node is remembered', async () => {
+  using it = await Hosts.founded(onNodes('a', 'a', 'a'))
+  const alarms = async () => (await it.news()).filter(each => !each.startsWith('member '))
+  const { code, stdout } = await it.run('status')
+  expect(stdout).toMatch(/everything runs on one\nwarning: All servers run on one host, a\..*antiAffinity/s)
+  expect(code).toBe(2)
+  expect(await alarms()).toEqual(['warning single-point'])
+  it.world.machines = onNodes('a', 'b', 'c')
+  for (const [at, spare] of [
+    [1, 'only b'],
+    [2, 'any one host'],
+  ]) {
+    await shutDown(it.hosts[at])
+    await boot(it.hosts[at])
+    await it.sleep(5000)
+    expect((await it.run('status')).stdout).toContain(`what can fail now: ${spare}\n`)
+  }
+  expect(await alarms()).toEqual(['ended single-point'])
+  await it.hosts[2].losePower()
+  expect(await alarms()).toEqual(['warning host-down c'])
+  for (const host of it.hosts.slice(0, 2)) {
+    await unit(host, 'sentinel').stop('SIGTERM')
+    await unit(host, 'sentinel').start()
+    await it.sleep(5000)
+  }
+  expect(await alarms()).toEqual([])
+  expect(it.client(it.hosts[0], 26379).ask('SENTINEL SENTINELS mymaster')).toMatch(/machine(\W|\d)+c\b/)
+  expect((await it.run('status')).stdout).toContain('no other host, with c down')
+})
+
+test('a cluster knows which pods share a node, and the node of dead ones', async () => {
+  using it = new Hosts(1)
+  it.world.machines = onNodes('a', 'b', 'b')
+  for (let i = 0; i < 3; i++) await it.addHost(false)
+  const printed = await it.install(it.hosts, it.hosts, '--shards', '3')
+  expect(await it.holdfast(/cluster create .*/.exec(printed)[0].split(' '), it)).toMatchObject({ code: 0 })
+  const status = async () => (await it.holdfast(['status', '10.0.2.2:6379'], it)).stdout
+  await it.sleep(2000)
+  expect(await status()).toMatch(/what can fail now: only a\nwarning: The loss of b would/)
+  await kill(it.hosts[0])
+  await it.sleep(15_000)
+  expect(await status()).toMatch(/no other host, with a down.*The host a is down/s)
 })

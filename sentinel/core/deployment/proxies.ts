@@ -26,6 +26,8 @@ interface ProxyRow {
   readonly isListed: boolean
   readonly details: ProxyDetails | undefined
   readonly login: ProxyLogin | undefined
+  /** Unlike the other details, it outlasts the proxy. */
+  readonly machine: string | undefined
 }
 
 interface Report {
@@ -91,7 +93,8 @@ export function proxiesOf(state: SentinelState, master: Master, now: number, has
   return [
     ...entries.map(({ host, port, drained }): ProxyRow => {
       const proxy = heard.findLast(each => samePlace(state, each, { host, port }))
-      const isMute = hasOld && !master.proxies.values().some(each => samePlace(state, each, { host, port }))
+      const last = proxy ?? master.proxies.values().find(each => samePlace(state, each, { host, port }))
+      const isMute = hasOld && last === undefined
       return {
         host,
         port,
@@ -99,6 +102,7 @@ export function proxiesOf(state: SentinelState, master: Master, now: number, has
         isListed: true,
         details: detailsOf(proxy),
         login: proxy?.login(),
+        machine: last?.details?.machine,
       }
     }),
     ...others.map(proxy => ({
@@ -108,6 +112,7 @@ export function proxiesOf(state: SentinelState, master: Master, now: number, has
       isListed: false,
       details: detailsOf(proxy),
       login: proxy.login(),
+      machine: proxy.details?.machine,
     })),
   ]
 }
@@ -122,7 +127,7 @@ export function silentProxies(state: SentinelState, master: Master, now: number)
 }
 
 /** Names and values, as in SENTINEL PROXIES. */
-export function proxyFields({ host, port, state, isListed, details, login }: ProxyRow): string[] {
+export function proxyFields({ host, port, state, isListed, details, login, machine }: ProxyRow): string[] {
   const load = details ? ['clients', `${details.clients}`, 'capacity', `${details.capacity}`] : []
   const standing = login && state !== 'down' ? ['login', login] : []
   const about = (['version', 'url'] as const).flatMap(name => (details?.[name] ? [name, details[name]] : []))
@@ -138,6 +143,7 @@ export function proxyFields({ host, port, state, isListed, details, login }: Pro
     ...load,
     ...standing,
     ...about,
+    ...(machine ? ['machine', machine] : []),
   ]
 }
 

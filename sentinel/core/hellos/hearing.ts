@@ -27,6 +27,7 @@ import { addressKey } from '../state.ts'
 import type { Instance, Master } from '../types.ts'
 import { followHearsay, followPeer, raiseEpoch } from './configuration.ts'
 import { type Badge, type Hello, parseBadge, parseHello } from './hello.ts'
+import { noteMachines } from './machines.ts'
 import { findOrAddPeer, knownPeer } from './peers.ts'
 import { answerChallenge, CHALLENGE, challenge, PROOF, provenHello } from './proof.ts'
 
@@ -88,6 +89,7 @@ function hearBadge(step: Step, master: Master, badge: Badge, isOnPort: boolean):
   const { hello, record } = badge
   if (master.deploymentId === '' || hello.masterName !== master.name || !isUsable(step, hello)) return
   noteBadge(step, master, badge, isOnPort)
+  if (isOnPort) noteMachines(master, hello.runId, badge.machines)
   if (isOnPort && record !== null) mirrorPeer(step, master, hello, record)
 }
 

@@ -18,6 +18,7 @@ import { helloCommand } from '../context.ts'
 import { isPassive } from '../site/role.ts'
 import { announced, currentAddress, listed } from '../state.ts'
 import type { Instance, Master } from '../types.ts'
+import { formatMachines, type Machines, parseMachines } from './machines.ts'
 
 export interface Hello {
   host: string
@@ -39,6 +40,7 @@ export interface Badge {
   readonly listsSentinels: boolean
   readonly hello: Hello
   readonly record: DeploymentRecord | null
+  readonly machines: Machines
 }
 
 export function formatHello(step: Step, master: Master, inst: Instance): string {
@@ -59,7 +61,7 @@ export function sendHello(step: Step, master: Master, inst: Instance): void {
 /** Publishes a hello or a proof, after our badge. Returns whether it was sent. */
 export function introduce(step: Step, master: Master, inst: Instance, text: string): boolean {
   if (master.isUnlisted) return false
-  const texts = master.deploymentId === '' ? [text] : [formatBadge(step, master, inst), text]
+  const texts = master.deploymentId === '' ? [text] : [...formatBadges(step, master, inst), text]
   return step.send(
     inst,
     'hello',
@@ -67,11 +69,13 @@ export function introduce(step: Step, master: Master, inst: Instance, text: stri
   )
 }
 
-function formatBadge(step: Step, master: Master, inst: Instance): string {
+function formatBadges(step: Step, master: Master, inst: Instance): string[] {
   const { deploymentId, record } = master
   const head = `${BADGE}${deploymentId},${record?.generation ?? 0},${listed(master, 'sentinel').length}`
-  const shown = record !== null && inst.kind === 'sentinel' ? JSON.stringify(record) : ''
-  return `${head},${formatHello(step, master, inst)},${shown}`
+  const shown = [record !== null && inst.kind === 'sentinel' ? JSON.stringify(record) : '']
+  if (inst.kind === 'sentinel' && step.state.environment.machine)
+    shown.push(formatMachines(step.state, master))
+  return shown.map(each => `${head},${formatHello(step, master, inst)},${each}`)
 }
 
 /** null: the text is no badge. */
@@ -79,9 +83,17 @@ export function parseBadge(text: string): Badge | null {
   if (!text.startsWith(BADGE)) return null
   const [, id = '', generation, sentinels, ...rest] = text.split(',')
   const hello = parseHello(rest.splice(0, 8).join())
-  const record = readRecord(rest.join() || undefined)
+  const shown = rest.join()
+  const [record, machines] = [readRecord(shown || undefined), parseMachines(shown)]
   return (
-    hello && { id, generation: Number(generation) || 0, listsSentinels: sentinels !== '0', hello, record }
+    hello && {
+      id,
+      generation: Number(generation) || 0,
+      listsSentinels: sentinels !== '0',
+      hello,
+      record,
+      machines,
+    }
   )
 }
 

@@ -103,7 +103,7 @@ function answerMember(ctx: NodeContext, args: Args): void {
 function answerIntroduction({ client, node, reply, server }: NodeContext, args: Args): void {
   if (!maySpeakAsMember(server, client))
     return reply.error(`NOPERM ${notMember(server, client, 'REPLCONF DEPLOYMENT')}`)
-  const answer = node.deployment.introductions.answer(ReplicaPeer.of(client), args.text(2, HOST_MAX))
+  const answer = node.deployment.introductions.answer(ReplicaPeer.of(client), args.text(2, 2 * HOST_MAX))
   if ('error' in answer) reply.error(answer.error)
   else reply.status(answer.status)
 }

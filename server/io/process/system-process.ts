@@ -5,6 +5,7 @@ import { getHeapStatistics } from 'node:v8'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import { sysctl } from '../../../shared/io/libc.ts'
 import type { Build } from '../../../shared/io/log/startup.ts'
+import { announcedMachine } from '../../../shared/io/process/machine.ts'
 import { writePidFile } from '../../../shared/io/process/process-marks.ts'
 import type { Supervision } from '../../../shared/io/process/supervision.ts'
 import type { Log } from '../../../shared/ports/log.ts'
@@ -45,6 +46,7 @@ export function systemProcess(
     pid: process.pid,
     bootId: bootId(),
     hostName: hostname(),
+    machine: announcedMachine(),
     info,
     exit(code) {
       beforeEnd()

@@ -47,6 +47,8 @@ export interface Surroundings {
   readonly store: VirtualStore
   /** Gets what is posted to `journal-webhook`, and answers with '' or a failure. */
   receiver?: (host: string, body: string, answer: (problem: string) => void) => void
+  /** HOLDFAST_MACHINE of the processes that start at an address. */
+  machines?: Readonly<Record<string, string>>
   /** Adds a line to the trace. */
   note(who: string, text: string): void
 }

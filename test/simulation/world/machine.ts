@@ -135,6 +135,7 @@ export class Machine extends Host {
         pid: PROCESS.pid,
         bootId: this.bootId,
         hostName: this.host,
+        machine: this.world.machines?.[this.host],
         exit: code => {
           if (!life.alive) return
           for (const run of atExit) run()

@@ -70,6 +70,7 @@ export class SentinelMachine extends Host {
       seed: ports.random.below(2 ** 32),
       now,
       environment: {
+        machine: this.world.machines?.[this.host],
         canExecute: () => false,
         canResolve: () => true,
         addressOf: host => this.addressOf(host),

@@ -146,7 +146,9 @@ test.each([
     answer,
     isFragile,
   ])
-  expect(verdict.status === 'healthy').toBe(!('down' in given) && !/^(no host|only b or c)$/.test(answer))
+  expect(verdict.status === 'healthy').toBe(
+    !('down' in given) && !('machines' in given) && !/^(no host|only b or c)$/.test(answer),
+  )
 })
 
 test.each([
@@ -298,7 +300,12 @@ test.each([
   ['abc acb cab', { hasSet: false }, 'only b or c', ['primaries-gathered']],
   ['abc def', { down: ['f'] }, 'only a or b or c', ['replica-down', 'fragile']],
   ['abc def', { down: ['f'], hasRecord: false }, 'only a or b or c', ['replica-down', 'fragile']],
-  ['abc bca cab', { ...ONE_MACHINE, hasSet: false }, 'no host, because everything runs on one', []],
+  [
+    'abc bca cab',
+    { ...ONE_MACHINE, hasSet: false },
+    'no host, because everything runs on one',
+    ['single-point'],
+  ],
 ])('the shards %s, %j: %s can fail', (layout, given, answer, codes) => {
   const seen = ({ answer }) => ({ isDown: answer === SILENT, isLinked: null })
   const shards = layout.split(' ').map(voters => {
@@ -407,4 +414,18 @@ test('a planned failover goes to no replica that would bring a new critical cond
     expect(heirIn(seen, 'b:1', true, { force: true })).toBe('b:1')
   }
   expect(heirIn(observed({ infos: { all: full } }), 'b:1', true)).toBe('b:1')
+})
+
+test("a process's own word on its machine outranks what is remembered, also if it has none", () => {
+  const seen = observed({ infos: { a: { holdfast_machine: 'new' }, b: { run_id: 'b' } }, down: ['c:1'] })
+  for (const row of [seen.newest.primary, ...seen.newest.replicas]) row.machine = 'old'
+  const servers = deploymentVerdict(seen).members.filter(({ kind }) => kind === 'server')
+  expect(servers.map(({ machine }) => machine)).toEqual(['new', 'b', 'old'])
+})
+
+test('unlisted proxies that share a machine are a single point of failure', () => {
+  const seen = observed({ hasRecord: false, proxies: 'xy' })
+  expect(codesOf(deploymentVerdict(seen))).toEqual([])
+  for (const row of seen.newest.proxies) row.machine = 'b'
+  expect(deploymentVerdict(seen).problems[0].message).toMatch(/^The loss of b would leave no proxy. Spread/)
 })
