@@ -14,6 +14,8 @@ route:
       receiver: log
       repeat_interval: 7d
 
+# Each holds within one job, because another job may be another deployment. If a label of yours names the deployment on
+# all its jobs, put that in the place of `job`: then the alerts of servers and of sentinels also inhibit each other.
 inhibit_rules:
   # Without a primary, replicas have no link, sentinels see it down, and nobody is ready.
   - source_matchers: [alertname="HoldfastNoPrimary"]
@@ -22,15 +24,15 @@ inhibit_rules:
   # A server that is away is missed by its primary and by every sentinel.
   - source_matchers: [alertname="HoldfastDown"]
     target_matchers: [alertname=~"HoldfastSentinelSeesReplicaDown|HoldfastSentinelMissing|HoldfastNoReplica"]
-    equal: [namespace]
+    equal: [namespace, job]
   # With a host, its server, its sentinel and its proxy are missing.
   - source_matchers: [alertname="HoldfastHostDown"]
     target_matchers: [alertname=~"HoldfastMemberDown|HoldfastProxyDown|HoldfastFragile"]
-    equal: [namespace]
+    equal: [namespace, job]
   # Without a replica, none can be promoted.
   - source_matchers: [alertname="HoldfastNoReplica"]
     target_matchers: [alertname="HoldfastNobodyPromotable"]
-    equal: [namespace]
+    equal: [namespace, job]
   # While a cluster is down, none of its nodes is ready.
   - source_matchers: [alertname="HoldfastClusterDown"]
     target_matchers: [alertname=~"HoldfastNotReady|HoldfastErrorReplies"]

@@ -15,8 +15,8 @@ import {
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard'
 import { DataqueryBuilder } from '@grafana/grafana-foundation-sdk/prometheus'
-import { datasource } from './panels.ts'
-import { seen } from './selectors.ts'
+import { datasource, withDeployment } from './panels.ts'
+import { by, seen } from './selectors.ts'
 
 export interface DashboardSpec {
   /** Also the name of its file, and its uid after `holdfast-`. */
@@ -28,10 +28,9 @@ export interface DashboardSpec {
 
 const tag = 'holdfast'
 
-/**
- * The labels come from holdfast_build_info, which only our processes export. `All` is `.*`, so that it also
- * matches series without the label, such as `namespace` outside Kubernetes.
- */
+/** Only our processes export these; the second is a proxy's. */
+const ours = '__name__=~"holdfast_build_info|holdfast_proxy_clients"'
+
 function variable(name: string, label: string, query: string, description: string): QueryVariableBuilder {
   return new QueryVariableBuilder(name)
     .label(label)
@@ -43,7 +42,7 @@ function variable(name: string, label: string, query: string, description: strin
     .sort(VariableSort.AlphabeticalAsc)
     .multi(true)
     .includeAll(true)
-    .allValue('.*')
+    .allValue('.+')
     .current({ text: 'All', value: '$__all', selected: true })
 }
 
@@ -54,19 +53,19 @@ const variables = [
   variable(
     'namespace',
     'Namespace',
-    'label_values(holdfast_build_info, namespace)',
+    `label_values({${ours}}, namespace)`,
     'Kubernetes namespace; All where there are none.',
-  ),
+  ).allValue('.*'),
   variable(
     'job',
-    'Deployment',
-    `label_values(holdfast_build_info{${inNamespace}}, job)`,
-    'Scrape job: the servers of one deployment.',
+    'Job',
+    `label_values({${ours},${inNamespace}}, job)`,
+    'Scrape jobs. For one deployment, select those of its servers, sentinels and proxies.',
   ),
   variable(
     'instance',
     'Instance',
-    `label_values(holdfast_build_info{${inNamespace},job=~"$job"}, instance)`,
+    `label_values({${ours},${inNamespace},job=~"$job"}, instance)`,
     'Address that is scraped.',
   ),
   variable(
@@ -78,7 +77,7 @@ const variables = [
 ]
 
 /** Marks the times when a primary was replaced: the value of the series is the time of the mark. */
-const switched = `1000 * max by (master_name) (${seen('holdfast_sentinel_last_switch_timestamp_seconds')})`
+const switched = `1000 * max ${by('master_name')} (${seen('holdfast_sentinel_last_switch_timestamp_seconds')})`
 
 const failovers = new AnnotationQueryBuilder()
   .name('Change of primary')
@@ -88,7 +87,7 @@ const failovers = new AnnotationQueryBuilder()
   .target(new DataqueryBuilder().refId('Switched').datasource(datasource).expr(switched).range())
   .expr(switched)
   .useValueForTime(true)
-  .titleFormat('{{master_name}} has another primary')
+  .titleFormat(withDeployment('{{master_name}} has another primary'))
 
 export function buildDashboard({ name, title, description, rows }: DashboardSpec): Dashboard {
   const dashboard = new DashboardBuilder(title)

@@ -65,13 +65,18 @@ export function words(texts: Record<number, [text: string, color: string]>): Val
   return [{ type: 'value', options: Object.fromEntries(options) } as ValueMapping]
 }
 
+/** Releases of one name have the same jobs and instances in each namespace. */
+export function withDeployment(legend: string): string {
+  return `{{namespace}} ${/{{(job|instance)}}/.test(legend) ? '' : '{{job}} '}${legend}`
+}
+
 function targets(queries: Query[], instant: boolean): Builder<object>[] {
   return queries.map(([expr, legend], at) => {
     const query = new DataqueryBuilder()
       .refId(String.fromCharCode(65 + at))
       .datasource(datasource)
       .expr(expr)
-      .legendFormat(legend)
+      .legendFormat(withDeployment(legend))
     return instant ? query.instant() : query.range()
   })
 }

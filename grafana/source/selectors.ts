@@ -1,13 +1,18 @@
 /*
- * The series that a dashboard selects. One deployment is one scrape job of servers (see grafana/README.md).
- * The sentinels may have a separate job, so their series are selected by the name of the master.
+ * The series that a dashboard selects, and how it groups them. A scrape job in a namespace belongs to one
+ * deployment (see grafana/README.md), so every selector and every grouping has both labels.
  */
 
-/** Series of servers, or of every process, by the dashboard's variables. */
+/** Series of any process, by the dashboard's variables. */
 export const process = 'namespace=~"$namespace",job=~"$job",instance=~"$instance"'
 
 /** Series that sentinels export about a master. */
-export const monitored = 'namespace=~"$namespace",master_name=~"$master"'
+export const monitored = `${process},master_name=~"$master"`
+
+/** The clause of an aggregation within each deployment. */
+export function by(...labels: string[]): string {
+  return `by (${['namespace', 'job', ...labels].join(', ')})`
+}
 
 /** Series of one metric: `of('redis_up')`, `of('redis_errors_total', 'err="OOM"')`. */
 export function of(metric: string, more = ''): string {
@@ -25,11 +30,11 @@ export function rate(metric: string, more = ''): string {
 }
 
 /** A quantile of a histogram per instance, over the same window. */
-export function quantile(q: number, histogram: string, by = 'instance'): string {
-  return `histogram_quantile(${q}, sum by (${by}, le) (${rate(`${histogram}_bucket`)}))`
+export function quantile(q: number, histogram: string): string {
+  return `histogram_quantile(${q}, sum ${by('instance', 'le')} (${rate(`${histogram}_bucket`)}))`
 }
 
 /** A quantile over the whole visible range, for events that happen a few times per hour. */
-export function quantileOfRange(q: number, histogram: string, by = 'instance'): string {
-  return `histogram_quantile(${q}, sum by (${by}, le) (increase(${of(`${histogram}_bucket`)}[$__range])))`
+export function quantileOfRange(q: number, histogram: string, labels: string[] = ['instance']): string {
+  return `histogram_quantile(${q}, sum ${by(...labels, 'le')} (increase(${of(`${histogram}_bucket`)}[$__range])))`
 }

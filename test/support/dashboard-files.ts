@@ -29,6 +29,15 @@ export function readDashboards(): DashboardFile[] {
     .map(name => JSON.parse(readFileSync(join(directory, name), 'utf8')) as DashboardFile)
 }
 
+/** Those of all panels and annotations, each once. */
+export function dashboardQueries(): string[] {
+  const targets = readDashboards().flatMap(({ panels, annotations }) => [
+    ...panels.flatMap(panel => panel.targets ?? []),
+    ...annotations.list.map(({ target }) => target),
+  ])
+  return [...new Set(targets.map(({ expr }) => expr))]
+}
+
 export const ruleFiles = ['alerts', 'recordings'].map(name => join(grafanaDirectory, `alerts/${name}.yaml`))
 
 /** The query that Grafana would send with every variable set to All and a range of a minute. */

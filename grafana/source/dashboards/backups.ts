@@ -1,6 +1,6 @@
 /* The row about continuous backups. Without `backup-to` it has no data. */
 import { series } from '../panels.ts'
-import { of } from '../selectors.ts'
+import { by, of } from '../selectors.ts'
 
 const panels = [
   series({
@@ -21,8 +21,8 @@ const panels = [
     description: 'One server of each shard archives. A failure is reported by that one and by its primary.',
     unit: 'short',
     queries: [
-      [`sum by (job) (${of('holdfast_backup_archiving')})`, '{{job}} archiving'],
-      [`sum by (job) (1 - ${of('holdfast_backup_status')})`, '{{job}} failing'],
+      [`sum ${by()} (${of('holdfast_backup_archiving')})`, '{{job}} archiving'],
+      [`sum ${by()} (1 - ${of('holdfast_backup_status')})`, '{{job}} failing'],
     ],
   }),
   series({

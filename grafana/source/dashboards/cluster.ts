@@ -1,7 +1,7 @@
 /* A cluster: whether all slots are served, how evenly its shards are loaded, resharding, and the bus. */
 import type { DashboardSpec } from '../dashboard.ts'
 import { series, stat, words } from '../panels.ts'
-import { of, rate } from '../selectors.ts'
+import { by, of, rate } from '../selectors.ts'
 import { serviceLevels } from './slo.ts'
 
 const owners = `${of('holdfast_cluster_slots_owned')} > 0`
@@ -14,7 +14,7 @@ const state = [
     title: 'State',
     description: 'cluster_state, the worst of all primaries with slots. Down: they answer CLUSTERDOWN.',
     unit: 'none',
-    queries: [[`min by (job) (${ofShards(of('redis_cluster_state'))})`, '{{job}}']],
+    queries: [[`min ${by()} (${ofShards(of('redis_cluster_state'))})`, '{{job}}']],
     words: words({ 0: ['down', 'red'], 1: ['up', 'green'] }),
     none: 'no cluster',
   }),
@@ -22,7 +22,7 @@ const state = [
     title: 'Slots served',
     description: 'Slots with a working primary, as the node with the best view sees them. All are 16384.',
     unit: 'none',
-    queries: [[`max by (job) (${of('redis_cluster_slots_ok')})`, '{{job}}']],
+    queries: [[`max ${by()} (${of('redis_cluster_slots_ok')})`, '{{job}}']],
     steps: ['red', [16_384, 'green']],
     none: 'no cluster',
   }),
@@ -30,7 +30,7 @@ const state = [
     title: 'Failed nodes',
     description: 'Nodes that a majority of the primaries cannot reach.',
     unit: 'none',
-    queries: [[`max by (job) (${of('redis_cluster_nodes_fail')})`, '{{job}}']],
+    queries: [[`max ${by()} (${of('redis_cluster_nodes_fail')})`, '{{job}}']],
     steps: ['green', [1, 'orange']],
     none: 'no cluster',
   }),
@@ -77,7 +77,7 @@ const shards = [
     unit: 'ops',
     queries: [
       [
-        `sum by (err) (${rate('redis_errors_total', 'err=~"MOVED|ASK|TRYAGAIN|CROSSSLOT|CLUSTERDOWN"')})`,
+        `sum ${by('err')} (${rate('redis_errors_total', 'err=~"MOVED|ASK|TRYAGAIN|CROSSSLOT|CLUSTERDOWN"')})`,
         '{{err}}',
       ],
     ],
@@ -98,7 +98,7 @@ const resharding = [
     unit: 'none',
     queries: [
       [
-        `sum by (outcome) (increase(${of('holdfast_cluster_migrations_ended_total', 'operation="export"')}[$__rate_interval]))`,
+        `sum ${by('outcome')} (increase(${of('holdfast_cluster_migrations_ended_total', 'operation="export"')}[$__rate_interval]))`,
         '{{outcome}}',
       ],
     ],
@@ -108,7 +108,7 @@ const resharding = [
     description: 'Slots that are moving key by key, with MIGRATE. One that stays open was interrupted.',
     unit: 'none',
     decimals: 0,
-    queries: [[`sum by (direction) (${of('holdfast_cluster_open_slots')})`, '{{direction}}']],
+    queries: [[`sum ${by('direction')} (${of('holdfast_cluster_open_slots')})`, '{{direction}}']],
   }),
 ]
 
@@ -135,7 +135,7 @@ const bus = [
     description: 'It rises with every election and every migration.',
     unit: 'none',
     decimals: 0,
-    queries: [[`max by (job) (${of('redis_cluster_current_epoch')})`, '{{job}}']],
+    queries: [[`max ${by()} (${of('redis_cluster_current_epoch')})`, '{{job}}']],
     width: 6,
   }),
   series({
@@ -143,8 +143,8 @@ const bus = [
     description: 'Packets per second on the bus: heartbeats, and every PUBLISH once for each node.',
     unit: 'pps',
     queries: [
-      [`sum by (job) (${rate('redis_cluster_messages_sent_total')})`, '{{job}} sent'],
-      [`sum by (job) (${rate('redis_cluster_messages_received_total')})`, '{{job}} received'],
+      [`sum ${by()} (${rate('redis_cluster_messages_sent_total')})`, '{{job}} sent'],
+      [`sum ${by()} (${rate('redis_cluster_messages_received_total')})`, '{{job}} received'],
     ],
     width: 6,
   }),

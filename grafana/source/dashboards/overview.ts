@@ -1,7 +1,7 @@
 /* An overview of the deployment: traffic, clients, keys, and the resources that its processes use. */
 import type { DashboardSpec } from '../dashboard.ts'
 import { series, stat, words } from '../panels.ts'
-import { of, quantile, rate } from '../selectors.ts'
+import { by, of, quantile, rate } from '../selectors.ts'
 import { slo } from './slo.ts'
 
 const hits = rate('redis_keyspace_hits_total')
@@ -18,7 +18,7 @@ const traffic = [
     title: 'Commands by name',
     description: 'The ten commands that are called most, calls per second.',
     unit: 'ops',
-    queries: [[`topk(10, sum by (cmd) (${rate('redis_commands_total')}))`, '{{cmd}}']],
+    queries: [[`topk ${by()} (10, sum ${by('cmd')} (${rate('redis_commands_total')}))`, '{{cmd}}']],
     stacked: true,
   }),
   series({
@@ -28,8 +28,8 @@ const traffic = [
     unit: 's',
     queries: [
       [
-        `topk(10, sum by (cmd) (${rate('redis_commands_duration_seconds_total')})\n` +
-          `/ sum by (cmd) (${rate('redis_commands_total')}))`,
+        `topk ${by()} (10, sum ${by('cmd')} (${rate('redis_commands_duration_seconds_total')})\n` +
+          `/ sum ${by('cmd')} (${rate('redis_commands_total')}))`,
         '{{cmd}}',
       ],
     ],
@@ -41,7 +41,7 @@ const traffic = [
     unit: 'percentunit',
     queries: [
       [
-        `topk(10, sum by (instance, cmd) (${rate('redis_commands_duration_seconds_total')}))`,
+        `topk ${by()} (10, sum ${by('instance', 'cmd')} (${rate('redis_commands_duration_seconds_total')}))`,
         '{{instance}} {{cmd}}',
       ],
     ],
@@ -67,7 +67,7 @@ const traffic = [
     title: 'Error replies',
     description: 'Error replies per second by their first word: OOM, READONLY, LOADING, WRONGTYPE ...',
     unit: 'ops',
-    queries: [[`sum by (instance, err) (${rate('redis_errors_total')})`, '{{instance}} {{err}}']],
+    queries: [[`sum ${by('instance', 'err')} (${rate('redis_errors_total')})`, '{{instance}} {{err}}']],
   }),
   series({
     title: 'Calls refused or failed',
@@ -75,8 +75,8 @@ const traffic = [
       'Calls per second that were refused before they ran (role, memory, rights), or ended in an error.',
     unit: 'ops',
     queries: [
-      [`sum by (instance) (${rate('redis_commands_rejected_calls_total')})`, '{{instance}} refused'],
-      [`sum by (instance) (${rate('redis_commands_failed_calls_total')})`, '{{instance}} failed'],
+      [`sum ${by('instance')} (${rate('redis_commands_rejected_calls_total')})`, '{{instance}} refused'],
+      [`sum ${by('instance')} (${rate('redis_commands_failed_calls_total')})`, '{{instance}} failed'],
     ],
   }),
   series({
@@ -94,7 +94,7 @@ const clients = [
     unit: 'short',
     queries: [
       [of('redis_connected_clients'), '{{instance}}'],
-      [`max by (job) (${of('redis_config_maxclients')})`, '{{job}} maxclients'],
+      [`max ${by()} (${of('redis_config_maxclients')})`, '{{job}} maxclients'],
     ],
   }),
   series({
@@ -131,7 +131,7 @@ const keys = [
     unit: 'percentunit',
     queries: [
       [
-        `sum by (instance) (${of('redis_db_keys_expiring')})\n/ (sum by (instance) (${of('redis_db_keys')}) > 0)`,
+        `sum ${by('instance')} (${of('redis_db_keys_expiring')})\n/ (sum ${by('instance')} (${of('redis_db_keys')}) > 0)`,
         '{{instance}}',
       ],
     ],
@@ -165,7 +165,7 @@ const processes = [
       'Share of the time that garbage collections of each kind took. The data is not in their heap.',
     unit: 'percentunit',
     queries: [
-      [`sum by (instance, kind) (${rate('holdfast_gc_pause_seconds_sum')})`, '{{instance}} {{kind}}'],
+      [`sum ${by('instance', 'kind')} (${rate('holdfast_gc_pause_seconds_sum')})`, '{{instance}} {{kind}}'],
     ],
   }),
   series({
@@ -207,7 +207,7 @@ const processes = [
       'Processes of each version and commit. Two of them are a rolling update on its way, or one that stopped.',
     unit: 'none',
     queries: [
-      [`count by (version, commit) (${of('holdfast_build_info')})`, 'Holdfast {{version}} {{commit}}'],
+      [`count ${by('version', 'commit')} (${of('holdfast_build_info')})`, 'Holdfast {{version}} {{commit}}'],
     ],
     width: 12,
     name: true,
@@ -216,7 +216,7 @@ const processes = [
     title: 'Loading',
     description: 'Servers that load their data set and answer LOADING meanwhile.',
     unit: 'none',
-    queries: [[`max by (instance) (${of('redis_loading_dump_file')})`, '{{instance}}']],
+    queries: [[`max ${by('instance')} (${of('redis_loading_dump_file')})`, '{{instance}}']],
     words: words({ 0: ['loaded', 'green'], 1: ['loading', 'orange'] }),
     width: 12,
     name: true,

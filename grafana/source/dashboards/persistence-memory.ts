@@ -4,7 +4,7 @@
  */
 import type { DashboardSpec } from '../dashboard.ts'
 import { series, stat, words } from '../panels.ts'
-import { of, quantile, quantileOfRange, rate } from '../selectors.ts'
+import { by, of, quantile, quantileOfRange, rate } from '../selectors.ts'
 import { backups } from './backups.ts'
 import { slo } from './slo.ts'
 
@@ -15,7 +15,7 @@ const snapshots = [
     title: 'Last save',
     description: 'Whether the last BGSAVE of each server succeeded.',
     unit: 'none',
-    queries: [[`min by (instance) (${of('redis_rdb_last_bgsave_status')})`, '{{instance}}']],
+    queries: [[`min ${by('instance')} (${of('redis_rdb_last_bgsave_status')})`, '{{instance}}']],
     words: ok,
     width: 12,
     name: true,
@@ -24,7 +24,7 @@ const snapshots = [
     title: 'Last write to the append only file',
     description: 'Whether the last write to the append only file of each server succeeded.',
     unit: 'none',
-    queries: [[`min by (instance) (${of('redis_aof_last_write_status')})`, '{{instance}}']],
+    queries: [[`min ${by('instance')} (${of('redis_aof_last_write_status')})`, '{{instance}}']],
     words: ok,
     width: 12,
     name: true,
@@ -161,9 +161,9 @@ const memory = [
       'Keys and values, what is needed to find and serve them, and what was used before the first key.',
     unit: 'bytes',
     queries: [
-      [`sum by (job) (${of('redis_memory_used_dataset_bytes')})`, '{{job}} keys and values'],
-      [`sum by (job) (${of('redis_memory_used_overhead_bytes')})`, '{{job}} overhead'],
-      [`sum by (job) (${of('redis_memory_used_startup_bytes')})`, '{{job}} at start (in overhead)'],
+      [`sum ${by()} (${of('redis_memory_used_dataset_bytes')})`, '{{job}} keys and values'],
+      [`sum ${by()} (${of('redis_memory_used_overhead_bytes')})`, '{{job}} overhead'],
+      [`sum ${by()} (${of('redis_memory_used_startup_bytes')})`, '{{job}} at start (in overhead)'],
     ],
   }),
   series({
@@ -216,7 +216,9 @@ const eviction = [
     title: 'Evictions by policy',
     description: 'Keys per second that were evicted, by the policy in force.',
     unit: 'ops',
-    queries: [[`sum by (instance, policy) (${rate('holdfast_evictions_total')})`, '{{instance}} {{policy}}']],
+    queries: [
+      [`sum ${by('instance', 'policy')} (${rate('holdfast_evictions_total')})`, '{{instance}} {{policy}}'],
+    ],
   }),
   series({
     title: 'Expiries',

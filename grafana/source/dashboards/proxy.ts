@@ -1,8 +1,6 @@
-/* The row about proxies. They have a scrape job of their own, so only the namespace selects them. */
+/* The row about proxies. */
 import { series } from '../panels.ts'
-
-const of = (metric: string, more = '') => `holdfast_proxy_${metric}{namespace=~"$namespace"${more}}`
-const rate = (metric: string, more = '') => `rate(${of(metric, more)}[$__rate_interval])`
+import { by, of, rate } from '../selectors.ts'
 
 const panels = [
   series({
@@ -10,8 +8,8 @@ const panels = [
     description: 'Open connections, and those that wait for a primary. They wait only during a failover.',
     unit: 'short',
     queries: [
-      [of('clients'), '{{instance}} open'],
-      [of('waiting_clients'), '{{instance}} waiting'],
+      [of('holdfast_proxy_clients'), '{{instance}} open'],
+      [of('holdfast_proxy_waiting_clients'), '{{instance}} waiting'],
     ],
   }),
   series({
@@ -19,22 +17,27 @@ const panels = [
     description: 'All requests, and those in flight at a failover: answered from the log, or sent again.',
     unit: 'ops',
     queries: [
-      [rate('requests_total'), '{{instance}} all'],
-      [rate('recovered_replies_total'), '{{instance}} recovered'],
-      [rate('resent_requests_total'), '{{instance}} sent again'],
+      [rate('holdfast_proxy_requests_total'), '{{instance}} all'],
+      [rate('holdfast_proxy_recovered_replies_total'), '{{instance}} recovered'],
+      [rate('holdfast_proxy_resent_requests_total'), '{{instance}} sent again'],
     ],
   }),
   series({
     title: 'Connections that a proxy closed',
     description: 'By reason. Applications notice these, and may not know whether their last requests ran.',
     unit: 'ops',
-    queries: [[`sum by (job, reason) (${rate('closed_total', ',reason!="client"')})`, '{{job}} {{reason}}']],
+    queries: [
+      [
+        `sum ${by('reason')} (${rate('holdfast_proxy_closed_total', 'reason!="client"')})`,
+        '{{job}} {{reason}}',
+      ],
+    ],
   }),
   series({
     title: 'Sentinels of each proxy',
     description: 'How many it is connected to. With none it cannot follow a failover.',
     unit: 'short',
-    queries: [[of('sentinels_connected'), '{{instance}}']],
+    queries: [[of('holdfast_proxy_sentinels_connected'), '{{instance}}']],
   }),
 ]
 

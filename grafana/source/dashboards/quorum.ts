@@ -1,15 +1,15 @@
 /* The row about quorum writes. With the mode off, only its first panel has data. */
 import { series, stat } from '../panels.ts'
-import { of, rate } from '../selectors.ts'
+import { by, of, rate } from '../selectors.ts'
 
-const ofJob = (metric: string) => `max by (job) (${of(metric)})`
+const ofJob = (metric: string) => `max ${by()} (${of(metric)})`
 
 const panels = [
   stat({
     title: 'Mode and states',
     description: 'How many servers are in each state. A healthy sync set has one leader, and followers.',
     unit: 'none',
-    queries: [[`count by (mode, state) (${of('holdfast_quorum_info')})`, '{{mode}}: {{state}}']],
+    queries: [[`count ${by('mode', 'state')} (${of('holdfast_quorum_info')})`, '{{mode}}: {{state}}']],
     width: 24,
     name: true,
   }),
@@ -21,7 +21,7 @@ const panels = [
       [ofJob('holdfast_quorum_members'), '{{job}} members'],
       [ofJob('holdfast_quorum_members_online'), '{{job}} online'],
       [ofJob('holdfast_quorum_members_needed'), '{{job}} needed'],
-      [`sum by (job) (${of('holdfast_quorum_intact')})`, '{{job}} intact'],
+      [`sum ${by()} (${of('holdfast_quorum_intact')})`, '{{job}} intact'],
     ],
   }),
   series({

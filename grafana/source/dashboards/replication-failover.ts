@@ -4,7 +4,7 @@
  */
 import type { DashboardSpec } from '../dashboard.ts'
 import { series, stat, words } from '../panels.ts'
-import { of, rate, seen } from '../selectors.ts'
+import { by, of, rate, seen } from '../selectors.ts'
 import { proxies } from './proxy.ts'
 import { quorumWrites } from './quorum.ts'
 import { sites } from './sites.ts'
@@ -26,7 +26,7 @@ const sentinels = [
     unit: 'none',
     queries: [
       [
-        `count by (master_name, master_address) (${seen('redis_sentinel_master_config_epoch')})`,
+        `count ${by('master_name', 'master_address')} (${seen('redis_sentinel_master_config_epoch')})`,
         '{{master_name}} {{master_address}}',
       ],
     ],
@@ -37,19 +37,19 @@ const sentinels = [
     title: 'Primary, as sentinels see it',
     description: 'Whether any sentinel takes the primary for down, subjectively or objectively.',
     unit: 'none',
-    queries: [[`min by (master_name) (${seen('redis_sentinel_master_status')})`, '{{master_name}}']],
+    queries: [[`min ${by('master_name')} (${seen('redis_sentinel_master_status')})`, '{{master_name}}']],
     words: words({ 0: ['down', 'red'], 1: ['up', 'green'] }),
     width: 6,
-    none: 'no sentinel',
+    none: 'no sentinel selected',
   }),
   stat({
     title: 'TILT',
     description: 'Sentinels that distrust their clock and only watch.',
     unit: 'none',
-    queries: [['sum(redis_sentinel_tilt{namespace=~"$namespace"})', 'in TILT']],
+    queries: [[`sum ${by()} (${of('redis_sentinel_tilt')})`, 'in TILT']],
     steps: ['green', [1, 'red']],
     width: 6,
-    none: 'no sentinel',
+    none: 'no sentinel selected',
   }),
   series({
     title: 'Quorum by sentinel',
@@ -87,7 +87,7 @@ const sentinels = [
     queries: [
       [seen('redis_sentinel_master_last_ok_ping_reply_seconds'), byInstance],
       [
-        `max by (master_name) (${seen('redis_sentinel_master_setting_down_after_milliseconds')}) / 1000`,
+        `max ${by('master_name')} (${seen('redis_sentinel_master_setting_down_after_milliseconds')}) / 1000`,
         '{{master_name}} down-after',
       ],
     ],
@@ -104,8 +104,8 @@ const sentinels = [
     description: 'The current epoch of each sentinel, and how often it entered TILT since its start.',
     unit: 'short',
     queries: [
-      ['holdfast_sentinel_current_epoch{namespace=~"$namespace"}', '{{instance}} epoch'],
-      ['holdfast_sentinel_tilt_total{namespace=~"$namespace"}', '{{instance}} TILT'],
+      [of('holdfast_sentinel_current_epoch'), '{{instance}} epoch'],
+      [of('holdfast_sentinel_tilt_total'), '{{instance}} TILT'],
     ],
   }),
 ]
@@ -116,7 +116,10 @@ const failovers = [
     description: 'How often sentinels saw the primary replaced within the range shown.',
     unit: 'short',
     queries: [
-      [`max by (master_name) (${inRange('holdfast_sentinel_switches_total')})`, '{{master_name}} replaced'],
+      [
+        `max ${by('master_name')} (${inRange('holdfast_sentinel_switches_total')})`,
+        '{{master_name}} replaced',
+      ],
     ],
   }),
   series({
@@ -126,7 +129,7 @@ const failovers = [
     unit: 'short',
     queries: [
       [
-        `sum by (master_name, outcome) (${inRange('holdfast_failovers_total')})`,
+        `sum ${by('master_name', 'outcome')} (${inRange('holdfast_failovers_total')})`,
         '{{master_name}} {{outcome}}',
       ],
     ],
@@ -152,8 +155,8 @@ const failovers = [
     unit: 's',
     queries: [
       [
-        'sum by (phase) (holdfast_failover_phase_seconds_sum{namespace=~"$namespace"})\n' +
-          '/ sum by (phase) (holdfast_failover_phase_seconds_count{namespace=~"$namespace"})',
+        `sum ${by('phase')} (${of('holdfast_failover_phase_seconds_sum')})\n` +
+          `/ sum ${by('phase')} (${of('holdfast_failover_phase_seconds_count')})`,
         '{{phase}}',
       ],
     ],
@@ -201,7 +204,7 @@ const replication = [
     description: 'The offset of the primary and those its replicas acknowledged. Lines that part are lag.',
     unit: 'short',
     queries: [
-      [`max by (job) (${of('redis_master_repl_offset')})`, '{{job}} log'],
+      [`max ${by()} (${of('redis_master_repl_offset')})`, '{{job}} log'],
       [of('redis_connected_slave_offset_bytes'), `${replica} acknowledged`],
     ],
   }),
@@ -271,7 +274,10 @@ const replication = [
     description: 'Clients per second that were closed because they did not take their replies, by class.',
     unit: 'ops',
     queries: [
-      [`sum by (instance, class) (${rate('holdfast_output_buffer_drops_total')})`, '{{instance}} {{class}}'],
+      [
+        `sum ${by('instance', 'class')} (${rate('holdfast_output_buffer_drops_total')})`,
+        '{{instance}} {{class}}',
+      ],
     ],
   }),
   series({

@@ -1,10 +1,15 @@
 /* The row about a standby in a second site. The servers of both sites have these series. */
 import { series } from '../panels.ts'
-import { of } from '../selectors.ts'
+import { by, of } from '../selectors.ts'
 
-/** A server that is cut off from the primary counts its silence as lag, so the best view is the true one. */
+const isPrimary = `on (namespace, job, instance) ${of('redis_instance_info', 'role="master"')}`
+
+/**
+ * The primary measures these. Another server counts its own silence as lag, from its start if it has heard
+ * nothing, so their best view is shown only for a site without a primary.
+ */
 const best = (how: string, metric: string): [string, string][] => [
-  [`${how} by (job) (${of(metric)})`, '{{job}}'],
+  [`max ${by()} (${of(metric)} and ${isPrimary})\nor ${how} ${by()} (${of(metric)})`, '{{job}}'],
 ]
 
 const panels = [
@@ -31,7 +36,7 @@ const panels = [
     title: 'Roles of the sites',
     description: 'The number of servers in each role.',
     unit: 'short',
-    queries: [[`sum by (job, site_role) (${of('holdfast_site_info')})`, '{{job}} {{site_role}}']],
+    queries: [[`sum ${by('site_role')} (${of('holdfast_site_info')})`, '{{job}} {{site_role}}']],
   }),
 ]
 

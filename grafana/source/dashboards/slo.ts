@@ -1,6 +1,6 @@
 /* The top row of every dashboard: whether the service levels are met, and the role of each server. */
 import { series, stat, timeline, words } from '../panels.ts'
-import { of, quantileOfRange, rate, seen } from '../selectors.ts'
+import { by, of, quantileOfRange, rate, seen } from '../selectors.ts'
 
 const servers = of('redis_instance_info', 'role=~"master|slave"')
 
@@ -9,15 +9,15 @@ const isPrimary = `${of('redis_instance_info', 'role="master"')} or 0 * ${of('re
 
 /** A cluster has as many primaries with slots as it has shards. */
 const primaries = [
-  `sum by (namespace, job) (${of('holdfast_cluster_slots_owned')} > bool 0)`,
-  `/ max by (namespace, job) (${of('redis_cluster_size')})`,
-  `or sum by (namespace, job) (${isPrimary})`,
+  `sum ${by()} (${of('holdfast_cluster_slots_owned')} > bool 0)`,
+  `/ max ${by()} (${of('redis_cluster_size')})`,
+  `or sum ${by()} (${isPrimary})`,
 ].join('\n')
 
 const roles = [
-  `2 * max by (instance) (${of('redis_instance_info', 'role="master"')})`,
-  `1 * max by (instance) (${of('redis_instance_info', 'role="slave"')})`,
-  `0 * max by (instance) (last_over_time(${servers}[1h]))`,
+  `2 * max ${by('instance')} (${of('redis_instance_info', 'role="master"')})`,
+  `1 * max ${by('instance')} (${of('redis_instance_info', 'role="slave"')})`,
+  `0 * max ${by('instance')} (last_over_time(${servers}[1h]))`,
 ].join('\nor ')
 
 const withSentinels = [
@@ -25,7 +25,7 @@ const withSentinels = [
     title: 'Primaries',
     description: 'Servers that say they are the primary; in a cluster, per shard. Exactly one is right.',
     unit: 'none',
-    queries: [[primaries, '{{namespace}} {{job}}']],
+    queries: [[primaries, '{{job}}']],
     steps: ['red', [1, 'green'], [2, 'red']],
   }),
   stat({
@@ -33,9 +33,11 @@ const withSentinels = [
     description:
       'What SENTINEL CKQUORUM says, the worst of all sentinels: whether a failover could be authorised now.',
     unit: 'none',
-    queries: [[`min by (master_name) (${seen('redis_sentinel_master_ckquorum_status')})`, '{{master_name}}']],
+    queries: [
+      [`min ${by('master_name')} (${seen('redis_sentinel_master_ckquorum_status')})`, '{{master_name}}'],
+    ],
     words: words({ 0: ['lost', 'red'], 1: ['reached', 'green'] }),
-    none: 'no sentinel',
+    none: 'no sentinel selected',
   }),
   stat({
     title: 'Last failover',
@@ -43,7 +45,7 @@ const withSentinels = [
     unit: 'dateTimeFromNow',
     queries: [
       [
-        `1000 * max by (master_name) (${seen('holdfast_sentinel_last_switch_timestamp_seconds')})`,
+        `1000 * max ${by('master_name')} (${seen('holdfast_sentinel_last_switch_timestamp_seconds')})`,
         '{{master_name}}',
       ],
     ],
@@ -59,7 +61,7 @@ export const serviceLevels = [
       'The pause that starts a snapshot, over the range shown. In Redis this is the time of a fork; here there ' +
       'is none.',
     unit: 's',
-    queries: [[quantileOfRange(0.99, 'holdfast_snapshot_start_seconds', 'job'), '{{job}}']],
+    queries: [[quantileOfRange(0.99, 'holdfast_snapshot_start_seconds', []), '{{job}}']],
     steps: ['green', [0.005, 'orange'], [0.02, 'red']],
     none: 'no snapshot',
   }),
@@ -67,7 +69,7 @@ export const serviceLevels = [
     title: 'Fsync, p99',
     description: 'How long the disk took to make the append only file durable, over the range shown.',
     unit: 's',
-    queries: [[quantileOfRange(0.99, 'holdfast_fsync_seconds', 'job'), '{{job}}']],
+    queries: [[quantileOfRange(0.99, 'holdfast_fsync_seconds', []), '{{job}}']],
     steps: ['green', [0.05, 'orange'], [0.25, 'red']],
     none: 'no fsync',
   }),
@@ -75,7 +77,7 @@ export const serviceLevels = [
     title: 'Replication lag',
     description: 'Seconds since the replica that is furthest behind last acknowledged.',
     unit: 's',
-    queries: [[`max by (job) (${of('holdfast_replication_lag_seconds')})`, '{{job}}']],
+    queries: [[`max ${by()} (${of('holdfast_replication_lag_seconds')})`, '{{job}}']],
     steps: ['green', [3, 'orange'], [10, 'red']],
     none: 'no replica',
   }),
@@ -83,7 +85,7 @@ export const serviceLevels = [
     title: 'Replication lag, bytes',
     description: 'Bytes of the log that the replica that is furthest behind has not acknowledged.',
     unit: 'bytes',
-    queries: [[`max by (job) (${of('holdfast_replication_lag_bytes')})`, '{{job}}']],
+    queries: [[`max ${by()} (${of('holdfast_replication_lag_bytes')})`, '{{job}}']],
     steps: ['green', [1 << 20, 'orange'], [64 << 20, 'red']],
     none: 'no replica',
   }),
@@ -91,7 +93,7 @@ export const serviceLevels = [
     title: 'Evictions',
     description: 'Keys per second that were evicted to stay under maxmemory.',
     unit: 'ops',
-    queries: [[`sum by (job) (${rate('redis_evicted_keys_total')})`, '{{job}}']],
+    queries: [[`sum ${by()} (${rate('redis_evicted_keys_total')})`, '{{job}}']],
     steps: ['green', [1, 'orange'], [1000, 'red']],
   }),
   timeline({

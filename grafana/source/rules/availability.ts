@@ -10,10 +10,14 @@ export const availability: Group<Alert> = {
       name: 'HoldfastAbsent',
       of: 'holdfast_build_info',
       when: 'absent',
+      // Other deployments must not hide that one has gone. A job that still has targets is HoldfastDown.
+      or:
+        'group by (namespace, job) (last_over_time(holdfast_build_info[1h]))\n' +
+        'unless on (namespace, job) (up or holdfast_build_info)\nand on () holdfast_build_info',
       for: '5m',
       severity: 'critical',
       component: 'availability',
-      summary: 'Prometheus scrapes no Holdfast process',
+      summary: 'Prometheus scrapes no Holdfast process{{ with $labels.job }} of {{ . }}{{ end }}',
       description:
         'Either all processes are away or Prometheus no longer finds them; none of the other alerts can fire.',
     },

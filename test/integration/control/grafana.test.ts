@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, recordings } from '../../../grafana/source/build.ts'
 import { until } from '../../support/appliance.ts'
 import { ClusterServer, eventually } from '../../support/cluster.ts'
-import { interpolated, readDashboards, ruleFiles } from '../../support/dashboard-files.ts'
+import { dashboardQueries, interpolated, ruleFiles } from '../../support/dashboard-files.ts'
 import { freePort } from '../../support/free-port.ts'
 import { KNOWN_FINDINGS, lint, withAllSampled } from '../../support/metrics-lint.ts'
 import { Prometheus, type Series } from '../../support/prometheus.ts'
@@ -238,10 +238,7 @@ async function empty(expressions: Iterable<string>): Promise<string[]> {
 }
 
 test('every expression of every panel has values', async () => {
-  const dashboards = readDashboards()
-  const panels = dashboards.flatMap(dashboard => dashboard.panels.flatMap(panel => panel.targets ?? []))
-  const marks = dashboards.flatMap(dashboard => dashboard.annotations.list.map(({ target }) => target))
-  expect(await empty([...panels, ...marks].map(({ expr }) => expr))).toEqual([])
+  expect(await empty(dashboardQueries())).toEqual([])
 })
 
 test('every recording rule has values', async () => {

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, alertRule, conditions } from '../../../grafana/source/build.ts'
 import { CONDITIONS } from '../../../shared/health/conditions.ts'
 import { OF_A_DEPLOYMENT } from '../../../shared/health/observed-conditions.ts'
-import { grafanaDirectory, ruleFiles } from '../../support/dashboard-files.ts'
+import { dashboardQueries, grafanaDirectory, interpolated, ruleFiles } from '../../support/dashboard-files.ts'
 import { type AlertCase, alertCases as commonCases, flat } from './alert-cases.ts'
 import { clusterCases, healthyCluster, leaderlessShard } from './cluster-cases.ts'
 
@@ -32,10 +32,13 @@ function run(tool: string, ...args: string[]): string {
 type Texts = Record<string, string>
 
 /** The series of a case as those of a process in that job. */
-function inputs(job: string, series: Texts) {
+function inputs(job: string, series: Texts, namespace = 'n') {
   const labels = `namespace="n",job="${job}",instance="a:1"`
   const named = Object.entries(series).map(([name, values]) => [name.replace('@', labels), values] as const)
-  return named.map(([name, values]) => ({ series: name.replace('"JOB"', `"${job}"`), values }))
+  return named.map(([name, values]) => ({
+    series: name.replace('"JOB"', `"${job}"`).replace('namespace="n"', `namespace="${namespace}"`),
+    values,
+  }))
 }
 
 function ofJob(texts: Texts, job: string): Texts {
@@ -55,12 +58,13 @@ function firing(name: string, given: AlertCase, job: string) {
 
 const ours = { 'holdfast_build_info{@}': flat(1) }
 
-/** Three jobs: one where it fires, one without its reason, and one whose processes are not Holdfast's. */
+/** It fires in one job. Another and a namesake lack its reason, and the last is not Holdfast's. */
 function inputsOf([name, given]: [string, AlertCase]) {
   const shared = alerts.find(alert => alert.name === name)?.shared === true
   return [
     ...inputs(name, { ...ours, ...given.series }),
     ...inputs(`${name}-quiet`, { ...ours, ...given.series, ...given.quiet }),
+    ...inputs(name, { ...ours, ...given.series, ...given.quiet }, 'other'),
     ...(shared ? inputs(`${name}-foreign`, given.series) : []),
   ]
 }
@@ -122,9 +126,9 @@ test('each condition fires the alert that is made from it, with its own cause an
   ])
 })
 
-function expectToPass(tests: object[]): void {
+function expectToPass(tests: object[], rules = ruleFiles): void {
   const file = join(directory, 'tests.json')
-  writeFileSync(file, JSON.stringify({ rule_files: ruleFiles, evaluation_interval: '1m', tests }))
+  writeFileSync(file, JSON.stringify({ rule_files: rules, evaluation_interval: '1m', tests }))
   expect(run('promtool', 'test', 'rules', file)).toContain('SUCCESS')
 }
 
@@ -159,6 +163,55 @@ test('a healthy cluster has no alert, and one shard without a leader is named', 
       alert_rule_test: [firing('HoldfastNoLeader', leaderlessShard, 'x')],
     },
   ])
+})
+
+test('a deployment that vanishes is missed beside its namesake', () => {
+  const given = { ...alertCases.HoldfastAbsent, only: { namespace: 'n', job: 'x' } }
+  const summary = `${given.summary} of x`
+  expectToPass([
+    {
+      interval: '15s',
+      input_series: [...inputs('x', given.series), ...inputs('x', ours, 'other')],
+      alert_rule_test: [firing('HoldfastAbsent', { ...given, summary }, 'x')],
+    },
+  ])
+})
+
+/** Series for each selector of these queries, which rise by `step`. */
+function seriesFor(queries: string[], step: number): Texts {
+  const names = [...queries.join().matchAll(/(\w+)\{(.*?)\}/g)].flatMap(([, metric, matchers]) => {
+    const fixed = [...matchers.matchAll(/(\w+)=~?"(\w+)/g)].map(([, label, value]) => `,${label}="${value}"`)
+    const buckets = metric.endsWith('_bucket') ? [`,le="${step}"`, ',le="+Inf"'] : ['']
+    return buckets.map(le => `${metric}{@,master_name="m"${fixed.join('')}${le}}`)
+  })
+  return Object.fromEntries(names.map(name => [name, `${step}+${step}x8`]))
+}
+
+test('every panel shows the same of a deployment, whether or not others are selected too', () => {
+  const queries = dashboardQueries().map(expr => expr.replaceAll('$__rate_interval', '1m'))
+  const alone = (expr: string) => expr.replaceAll('$namespace', 'n').replaceAll('$job', 'x')
+  const input_series = [
+    ...inputs('x', seriesFor(queries, 2)),
+    ...inputs('x', seriesFor(queries, 1), 'other'),
+    ...inputs('y', seriesFor(queries, 5)),
+  ]
+  const promql_expr_test = queries.map(expr => ({
+    expr: interpolated(`min by (namespace, job) ((${expr}) == bool (${alone(expr)}))`),
+    eval_time: '2m',
+    exp_samples: [{ labels: '{namespace="n",job="x"}', value: 1 }],
+  }))
+  expectToPass([{ interval: '15s', input_series, promql_expr_test }], [])
+})
+
+test('a server that has just started does not hide the lag of the standby', () => {
+  const input_series = inputs('x', {
+    'redis_instance_info{@,role="master"}': '1',
+    'holdfast_site_lag_seconds{@}': '600',
+    'holdfast_site_lag_seconds{namespace="n",job="x",instance="b:1"}': '0',
+  })
+  const expr = interpolated(dashboardQueries().find(each => each.includes('site_lag_seconds')))
+  const exp_samples = [{ labels: '{namespace="n",job="x"}', value: 600 }]
+  expectToPass([{ interval: '15s', input_series, promql_expr_test: [{ expr, exp_samples }] }], [])
 })
 
 test('promtool finds nothing wrong with the rules, nor with the example configuration', () => {

@@ -431,13 +431,17 @@ groups:
   - name: "holdfast-availability"
     rules:
       - alert: "HoldfastAbsent"
-        expr: "absent(holdfast_build_info)"
+        expr: |-
+          absent(holdfast_build_info)
+          or group by (namespace, job) (last_over_time(holdfast_build_info[1h]))
+          unless on (namespace, job) (up or holdfast_build_info)
+          and on () holdfast_build_info
         for: "5m"
         labels:
           severity: "critical"
           component: "availability"
         annotations:
-          summary: "Prometheus scrapes no Holdfast process"
+          summary: "Prometheus scrapes no Holdfast process{{ with $labels.job }} of {{ . }}{{ end }}"
           description: "Either all processes are away or Prometheus no longer finds them; none of the other alerts can fire."
           runbook_url: "docs/runbook.md#holdfastabsent"
       - alert: "HoldfastDown"
