@@ -1,5 +1,5 @@
 /** What a sentinel sees wrong with one deployment, for its journal. */
-import { SENTINEL_CODES, SERVER_CODES } from '../../shared/health/conditions.ts'
+import { rowOf, SENTINEL_CODES, SERVER_CODES } from '../../shared/health/conditions.ts'
 import { deploymentVerdict } from '../../shared/health/deployment.ts'
 import { TICK_MS } from '../../shared/journal/keeper/keeper.ts'
 import {
@@ -38,6 +38,27 @@ function isWaiting(master: Master): boolean {
   const heard = serversOf(master).filter(({ info }) => info !== '')
   if (heard.length === 0) return master.replicas.size === 0
   return heard.every(each => isUnfounded(each) || each.deployment?.record)
+}
+
+/**
+ * A whole deployment is up and empty, with as many sentinels as its quorum was made for. Either it is new, or
+ * every host has lost its disk. Fewer may be new hosts of one that serves.
+ */
+function isEmptied(master: Master): boolean {
+  const heard = serversOf(master).filter(({ info }) => info !== '')
+  const isWhole = master.sentinels.size + 1 >= 2 * master.quorum - 1
+  return master.record === null && isWhole && heard.length > 0 && heard.every(isUnfounded)
+}
+
+const EMPTIED: Sighting = {
+  code: 'not-founded',
+  address: '',
+  severity: 'critical',
+  text:
+    'All servers are empty, and refuse writes. If the deployment is not new, it has lost its data: ' +
+    'bring the disks back, or found it again and restore a backup. "holdfast status" says how to found it.',
+  // The operator of a new one has this long to found it.
+  holdMs: 120_000,
 }
 
 export class Lookout {
@@ -84,13 +105,17 @@ export class Lookout {
     if (isUnsettled || absences !== this.absences || now - this.comparedAt >= COMPARE_MS)
       this.compare(self, now)
     this.absences = absences
+    const isEmpty = isEmptied(master)
+    const hasDeadHost = this.compared.some(({ code }) => code === 'host-down')
     return {
       self,
-      sightings: [...down, ...this.own(self), ...this.compared],
+      sightings: isEmpty ? [EMPTIED] : [...down, ...this.own(self), ...this.compared],
       record: master.record,
-      isWaiting: isWaiting(master),
+      isWaiting: isWaiting(master) && !isEmpty,
       turnMs,
       delayOf(code, address) {
+        // These are alarms of a later release, and that of 0.5.0 for all hosts.
+        if (rowOf(code) === undefined || (code === 'host-down' && address === '' && hasDeadHost)) return null
         if (!NOT_COMPARED.has(code)) return 2 * COMPARE_MS + master.downAfter
         const isOurs = isOwn(code, address, self) && SENTINEL_CODES.some(each => each === code)
         return isOurs || (DOWN.includes(code) && address !== self) ? SETTLE_MS + master.downAfter : null

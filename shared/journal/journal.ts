@@ -5,6 +5,7 @@
 import { listOf, optional, parsed, record, type Schema, word } from '../replication/schema.ts'
 import { type JournalEntry, journalEntry, KINDS } from './entry.ts'
 import { fingerprint } from './fingerprint.ts'
+import { fromStored, toStored } from './stored-form.ts'
 
 export const KIND_MAX = 200
 export const TOPIC_MAX = 25
@@ -66,8 +67,8 @@ export class Journal {
   /** Passes over what is no entry. */
   merge(values: readonly unknown[]): void {
     const taken: JournalEntry[] = []
-    for (const entry of values.filter(journalEntry) as JournalEntry[]) {
-      const json = JSON.stringify(entry)
+    for (const entry of (values.filter(journalEntry) as JournalEntry[]).map(fromStored)) {
+      const json = JSON.stringify(toStored(entry))
       const [ours, theirs] = [this.held.get(entry.id), { entry, print: fingerprint(json) }]
       // An entry that could not take the webhook's mark would be sent for ever.
       const length = json.length - (entry.webhook ? `,"webhook":"${entry.webhook}"`.length : 0)
@@ -95,7 +96,7 @@ export class Journal {
 
   /** A request that hands these to another copy. */
   offer(entries: readonly JournalEntry[], prints: readonly string[] = []): string {
-    return this.write({ entries, prints })
+    return this.write({ entries: entries.map(toStored), prints })
   }
 
   /** Null for a text that is no request of this deployment. */
@@ -105,7 +106,7 @@ export class Journal {
     if (asked.digest !== undefined)
       return this.write(asked.digest === this.digest ? {} : { prints: [...this.prints()] })
     this.merge(asked.entries ?? [])
-    return this.write({ entries: this.withPrints(new Set(asked.prints)) })
+    return this.write({ entries: this.withPrints(new Set(asked.prints)).map(toStored) })
   }
 
   /** Yields requests, and takes the `answer` of another copy to each. */

@@ -297,3 +297,30 @@ test('a cluster knows which pods share a node, and the node of dead ones', async
   await it.sleep(15_000)
   expect(await status()).toMatch(/no other host, with a down.*The host a is down/s)
 })
+
+test('hosts that all return empty are a critical alarm, until they are founded again', async () => {
+  using it = await Hosts.founded()
+  const alarms = async (ms: number) => (await it.news(ms)).filter(each => !/^(member|job) /.test(each))
+  for (const host of it.hosts) await host.losePower()
+  for (const host of it.hosts) host.format()
+  for (const host of it.hosts) await host.reconnect()
+  await it.install(it.hosts, it.hosts)
+  expect(await alarms(100_000)).toEqual([])
+  expect(await alarms(ALL_MS)).toEqual(['critical not-founded'])
+  await it.must(`members found ${it.hosts.map(({ name }) => name).join(' ')} --proxy-port 16379`)
+  expect(await alarms(30_000)).toEqual(['ended not-founded'])
+})
+
+test('nobody ends the alarm of a later release', async () => {
+  using it = await Hosts.founded()
+  const client = it.client(it.hosts[0], 26379)
+  const { deployment, entries } = JSON.parse(/{.*}/.exec(client.ask('SENTINEL EVENTS mymaster'))[0])
+  const { at, order, node } = entries.at(-1)
+  const alarms = ['of-tomorrow', 'fragile'].map(code => ({
+    ...{ at, order, node, id: code, kind: 'condition', topic: code, severity: 'warning', text: '' },
+    webhook: 'delivered',
+    condition: { code, address: '', state: 'began' },
+  }))
+  client.ask(`SENTINEL JOURNAL mymaster ${JSON.stringify({ deployment, entries: alarms })}`)
+  expect(await it.news()).toEqual(['ended fragile'])
+})

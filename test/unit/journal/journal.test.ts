@@ -3,12 +3,14 @@ import { expect, test } from 'vitest'
 import { ConfigError, formatConfigError } from '../../../shared/config/error.ts'
 import { journalDirectives } from '../../../shared/config/journal.ts'
 import { readReceiver } from '../../../shared/config/webhook-url.ts'
+import { CONDITIONS } from '../../../shared/health/conditions.ts'
 import { systemClock, systemRandom } from '../../../shared/io/system.ts'
 import { ConditionWatch } from '../../../shared/journal/condition-watch.ts'
 import { JobWatch } from '../../../shared/journal/job-watch.ts'
 import { Journal, KIND_MAX, TOPIC_MAX } from '../../../shared/journal/journal.ts'
 import { Webhook } from '../../../shared/journal/keeper/webhook.ts'
 import { Recorder } from '../../../shared/journal/recorder.ts'
+import { LATER_CODES } from '../../../shared/journal/stored-form.ts'
 
 /** It answers at once. */
 function newReceiver(refuses = (_: { topic: string }) => false) {
@@ -296,4 +298,22 @@ test.each([
 test('a start that fails at the webhook does not log its value', () => {
   const place = { file: 'a.conf', line: 1, text: 'Journal-Webhook "http://127.0.0.1/s3cret#format=x"' }
   expect(formatConfigError(new ConfigError(place, 'why'), '')).toContain("'Journal-Webhook (hidden)'\nwhy")
+})
+
+test.each([
+  ['single-point', '', 'holds'],
+  ['host-down', 'a', 'holds'],
+  ['host-down', '', 'began'],
+  ['fragile', '', 'began'],
+])('the alarm "%s %s" goes to peers as one that %s, for sentinels of 0.5.0', (code, address, state) => {
+  const [a, b] = [member('a'), member('b')]
+  const condition = { code, address, state: 'began' }
+  const entry = a.record({ kind: 'condition', topic: code, severity: 'warning', text: '', condition })
+  expect(JSON.parse(a.journal.offer([entry])).entries[0].condition.state).toBe(state)
+  b.meet(a)
+  expect([b.states(), b.journal.digest]).toEqual([['began'], a.journal.digest])
+})
+
+test('each condition that release 0.5.0 lacks is among LATER_CODES', () => {
+  expect(Object.keys(CONDITIONS).filter(code => !LATER_CODES.includes(code))).toHaveLength(99)
 })
