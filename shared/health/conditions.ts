@@ -45,7 +45,7 @@ const OF_A_PROCESS = {
     severity: 'by role',
     cause: 'A server has started on damaged files',
     remedy:
-      'A full sync from a primary repairs it. If no other server has the data, its log names the way out.',
+      'A full sync from a primary repairs it. If no other server has the data, its log says what to do.',
     writes: 'refused',
     unready: true,
     sheds: 'always',
@@ -211,7 +211,7 @@ const OF_A_PROCESS = {
   'rival-sync-sets': {
     severity: 'critical',
     cause: 'Two sync sets have confirmed writes',
-    remedy: 'Send QUORUM ACCEPT-LOSS to the server whose data counts.',
+    remedy: 'Send QUORUM ACCEPT-LOSS to the server whose data should survive.',
     writes: 'refused',
     unready: true,
     alert: 'HoldfastNoLeader',
@@ -341,7 +341,7 @@ const OF_A_PROCESS = {
   'sync-set-trouble': {
     severity: 'warning',
     cause: 'The sync set is in trouble',
-    remedy: 'Remove the cause that the server names.',
+    remedy: 'Remove the cause that quorum_trouble in INFO quorum names.',
     alert: 'HoldfastSyncSetTrouble',
   },
   'certificate-expiring': {
@@ -354,7 +354,7 @@ const OF_A_PROCESS = {
   'backup-failing': {
     severity: 'warning',
     cause: 'Backups fail',
-    remedy: 'Repair the store, or the way to it.',
+    remedy: 'Repair the backup store, or the connection to it.',
     alert: 'HoldfastBackupFailing',
   },
   'backup-behind': {

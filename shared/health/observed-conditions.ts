@@ -41,7 +41,7 @@ export const OF_A_DEPLOYMENT = {
   ),
   'nobody-promotable': critical(
     'No replica could take over',
-    'One that is no learner must answer, have the data, and have a priority above 0.',
+    'At least one voter must be reachable, have the data, and have a replica-priority above 0.',
     'HoldfastNobodyPromotable',
   ),
   'stale-sync-set': critical(
@@ -94,7 +94,7 @@ export const OF_A_DEPLOYMENT = {
     advisory: true,
     alert: 'HoldfastClockSkew',
   },
-  unreachable: warning('A process cannot be asked', 'Its state is unknown until it can.'),
+  unreachable: warning('A process cannot be asked', 'Check the network and the login.'),
   'sentinel-down': warning('A sentinel is missing', START_OR_REACH, 'HoldfastSentinelMissing'),
   'sentinel-cut-off': warning('A sentinel does not reach the others', NETWORK, 'HoldfastSentinelMissing'),
   'proxy-down': warning(
@@ -171,7 +171,7 @@ export const OF_A_DEPLOYMENT = {
   ),
   'backup-differs': warning(
     'A replica has another backup-to',
-    'Give all servers the same.',
+    'Set the same backup-to on all servers.',
     'HoldfastReplicaAstray',
   ),
   'backup-replaced': warning(
@@ -184,7 +184,10 @@ export const OF_A_DEPLOYMENT = {
     'Run "holdfast cluster fix".',
     'HoldfastClusterNodeFailed',
   ),
-  'nodes-moved': warning('Nodes have old addresses of each other', 'Run "holdfast cluster fix" with all.'),
+  'nodes-moved': warning(
+    'Nodes have old addresses of each other',
+    'Run "holdfast cluster fix" with the addresses of all nodes.',
+  ),
   'node-suspected': warning('Nodes do not reach another', NETWORK),
   'nodes-disagree': warning(
     'The nodes disagree',

@@ -37,7 +37,8 @@ export const OF_SITES = {
   'standby-behind': {
     severity: 'warning',
     cause: 'The standby is behind',
-    remedy: 'A forced promotion would lose that much. "holdfast site status" shows its servers.',
+    remedy:
+      'A forced promotion would lose the writes that it lacks. "holdfast site status" shows its servers.',
     advisory: true,
     alert: 'HoldfastStandbyBehind',
   },

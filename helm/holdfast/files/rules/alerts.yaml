@@ -120,7 +120,7 @@ groups:
           component: "replication"
         annotations:
           summary: "The sync set is in trouble: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "Remove the cause that the server names."
+          description: "Remove the cause that quorum_trouble in INFO quorum names."
           runbook_url: "docs/runbook.md#holdfastsyncsettrouble"
       - alert: "HoldfastCertificateExpiring"
         expr: "holdfast_condition{code=\"certificate-expiring\"} == 1"
@@ -140,7 +140,7 @@ groups:
           component: "persistence"
         annotations:
           summary: "Backups fail: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "Repair the store, or the way to it."
+          description: "Repair the backup store, or the connection to it."
           runbook_url: "docs/runbook.md#holdfastbackupfailing"
       - alert: "HoldfastBackupGap"
         expr: "holdfast_condition{code=\"backup-gap\"} == 1"
@@ -220,7 +220,7 @@ groups:
           component: "replication"
         annotations:
           summary: "The standby is behind: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "A forced promotion would lose that much. \"holdfast site status\" shows its servers."
+          description: "A forced promotion would lose the writes that it lacks. \"holdfast site status\" shows its servers."
           runbook_url: "docs/runbook.md#holdfaststandbybehind"
       - alert: "HoldfastDiskFull"
         expr: "holdfast_condition{code=\"disk-full\"} == 1"
@@ -343,7 +343,7 @@ groups:
           component: "replication"
         annotations:
           summary: "No replica could take over: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
-          description: "One that is no learner must answer, have the data, and have a priority above 0."
+          description: "At least one voter must be reachable, have the data, and have a replica-priority above 0."
           runbook_url: "docs/runbook.md#holdfastnobodypromotable"
       - alert: "HoldfastNoProxy"
         expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=\"no-proxy\"}) >= 0.5"
@@ -363,7 +363,7 @@ groups:
           component: "replication"
         annotations:
           summary: "{{ if eq $labels.code \"replica-errors\" }}A replica of Redis or Valkey has skipped commands{{ end }}{{ if eq $labels.code \"wrong-primary\" }}A server does not follow the primary{{ end }}{{ if eq $labels.code \"backup-differs\" }}A replica has another backup-to{{ end }}{{ if eq $labels.code \"backup-replaced\" }}A server has started from a backup that the others did not get{{ end }}: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
-          description: "{{ if eq $labels.code \"replica-errors\" }}Its log names them, and CONFIG RESETSTAT clears the count.{{ end }}{{ if eq $labels.code \"wrong-primary\" }}If that lasts, send it REPLICAOF.{{ end }}{{ if eq $labels.code \"backup-differs\" }}Give all servers the same.{{ end }}{{ if eq $labels.code \"backup-replaced\" }}\"holdfast restore --replace\" gives it to all; removing the file ends the warning.{{ end }}"
+          description: "{{ if eq $labels.code \"replica-errors\" }}Its log names them, and CONFIG RESETSTAT clears the count.{{ end }}{{ if eq $labels.code \"wrong-primary\" }}If that lasts, send it REPLICAOF.{{ end }}{{ if eq $labels.code \"backup-differs\" }}Set the same backup-to on all servers.{{ end }}{{ if eq $labels.code \"backup-replaced\" }}\"holdfast restore --replace\" gives it to all; removing the file ends the warning.{{ end }}"
           runbook_url: "docs/runbook.md#holdfastreplicaastray"
       - alert: "HoldfastClockSkew"
         expr: |-
