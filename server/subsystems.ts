@@ -80,6 +80,7 @@ export interface LazyCode {
   }
   similar(): { replySimilar: Run }
   sort(): { sortKey(ctx: NodeContext, args: Args, readOnly: boolean): void }
+  memoryStats(): { replyStats: Run }
   streamInfo(): { replyStream: Run }
 }
 

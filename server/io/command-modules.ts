@@ -9,6 +9,7 @@ import type * as Sort from '../commands/keys/sort-key.ts'
 import type * as Sites from '../commands/replication/site-orders.ts'
 
 import type * as Debug from '../commands/server/debug/subcommands.ts'
+import type * as MemoryStats from '../commands/server/memory/reply-stats.ts'
 import type * as StreamInfo from '../commands/stream/info/reply-stream.ts'
 import type * as Lcs from '../commands/string/reply-common.ts'
 import type * as Series from '../commands/time-series/queries.ts'
@@ -30,6 +31,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
   geo: lazyModule<typeof Geo>(() => createRequire(import.meta.url)('../commands/geo/search.ts')),
   json: lazyModule<typeof Json>(() => createRequire(import.meta.url)('../values/json/code.ts')),
   lcs: lazyModule<typeof Lcs>(() => createRequire(import.meta.url)('../commands/string/reply-common.ts')),
+  memoryStats: lazyModule<typeof MemoryStats>(() =>
+    createRequire(import.meta.url)('../commands/server/memory/reply-stats.ts'),
+  ),
   migrations: lazyModule<typeof Migrate>(() => createRequire(import.meta.url)('../migration/migrations.ts')),
   posix: lazyModule<typeof Posix>(() =>
     createRequire(import.meta.url)('../values/array/posix-expression.ts'),
