@@ -65,6 +65,7 @@ export class SharedState {
       entries: this.ledger.all().filter(({ kind }) => kind !== 'script'),
       edits: this.edits.all().filter(edit => this.pendingEdit(edit)),
       ...this.own.saved(),
+      ...(this.isSuperseded && { superseded: true }),
     }))
     this.own = new OwnFiles(server)
     for (const kind of SHARED_KINDS)
@@ -85,6 +86,7 @@ export class SharedState {
     const saved = this.file.load()
     if (typeof saved === 'string') return saved
     if (saved === null && server.store.bool('shared-config-same-files')) this.blankSince = this.now()
+    this.isSuperseded = saved?.superseded === true
     for (const entry of saved?.entries ?? []) ledger.merge(entry)
     for (const edit of saved?.edits ?? []) edits.merge(edit)
     for (const edit of this.own.read(saved)) this.noteEdit(edit, this.nextTime(edit))
@@ -107,7 +109,10 @@ export class SharedState {
   cron(): void {
     if (!this.isLoaded) return
     this.noteRole()
+    // The entries that decide it may have come before a restart.
+    if (this.isSuperseded && this.local.replication.linkUp()) this.heard('user', new Set(), false)
     if (!this.isReplica) {
+      this.isUnsaved ||= this.isSuperseded
       this.isSuperseded = false
       const replacing = this.edits.all().filter(edit => this.ledger.get(edit) !== undefined)
       this.merge(replacing.map(edit => this.latest(edit)!))
@@ -206,10 +211,13 @@ export class SharedState {
     const { metadata } = this.server
     const stored = (topic: Topic): Entry | null => parseEntry(topic, metadata.get(topic.kind, topic.name))
     const topics = [...names].filter(name => name !== PROMOTED).map(name => ({ kind, name }))
-    this.isSuperseded ||= isWhole && this.isReplica && this.isLoaded
+    const supersedes = isWhole && this.isReplica && this.isLoaded && ledger.all().length > 0
+    this.isSuperseded ||= supersedes
     // A primary without any entries may be one that keeps none, and must not take the passwords away.
     const undoes =
-      this.isSuperseded && metadata.entries('user').length + metadata.entries('setting').length > 0
+      this.isSuperseded &&
+      this.isLoaded &&
+      metadata.entries('user').length + metadata.entries('setting').length > 0
     const undone = undoes ? ledger.all().filter(entry => entry.stamp !== stored(entry)?.stamp) : []
     if (undoes) {
       this.isSuperseded = false
@@ -225,6 +233,8 @@ export class SharedState {
       if (stored(topic)?.stamp === ledger.get(topic)?.stamp) this.unlogged.delete(keyOf(topic))
       else this.unlogged.set(keyOf(topic), topic)
     }
+    // Not by the cron: once the new data is on disk, a restart needs no further full sync.
+    if (supersedes || undoes) this.save()
   }
 
   /** @param isLate the changes are older than any connection may be, whatever the clocks say */

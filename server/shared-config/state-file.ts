@@ -17,6 +17,8 @@ export interface SavedState {
   readonly unedited: readonly [key: string, values: string[]][]
   /** `acl-pubsub-default` when the files' users were last read. */
   readonly allChannels?: boolean
+  /** The entries are from before a full sync, which may have undone them. */
+  readonly superseded?: boolean
 }
 
 /** Among a user's unedited values: the passwords in the files count as edited, whatever they are. */

@@ -138,6 +138,19 @@ describe('a replica', () => {
   })
 })
 
+test('a restart between a full sync and the first entry of its primary keeps no undone user', () => {
+  const { world, a, b, ask } = scene('appendonly yes')
+  ask(a, 'ACL SETUSER undone')
+  const other = world.boot('10.0.2.1', `${SHARED}\nappendonly yes`)
+  ask(b, 'REPLICAOF 10.0.2.1 6379')
+  world.runUntil(() => b.node.replication.linkUp())
+  ask(other, 'SET k v')
+  restart(world, b, config => config.replace(a.host, other.host))
+  expect(b.log.join()).toContain('Successful partial resynchronization')
+  ask(other, 'ACL SETUSER shop')
+  expect([...knows([b], 'shop'), ...knows([b], 'undone')]).toEqual([true, false])
+})
+
 test('a change waits for the quorum, and is undone if it has none', () => {
   const { trio, world, servers, a, b, ask } = scene('quorum-writes receipt')
   const clients = ['ACL SETUSER lost', 'CONFIG SET timeout 9', 'SCRIPT LOAD return'].map(line => ({
