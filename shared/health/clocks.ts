@@ -25,7 +25,7 @@ export function skewOf(a: ClockOffset, b: ClockOffset): number {
   return least > TOLERATED_MS || most < -TOLERATED_MS ? Math.round((least + most) / 2000) : 0
 }
 
-/** An observer adds the offset to the fields of an INFO, in place: copying hundreds of them costs more than parsing. */
+/** An observer adds the offset to the fields of an INFO. It does so in place, since they are hundreds. */
 export function withClock<T extends Fields>(info: T, offset: ClockOffset): T {
   return Object.assign(info, { observed_clock: offset.join(' ') })
 }
