@@ -9,7 +9,7 @@ import { nameOf, Refusal, silenceOf } from '../operation/refusal.ts'
 import { lackOfLink } from '../site/settle.ts'
 import { attempt } from '../tools/failure.ts'
 import { checkChange, heirsIn, refuseAlias, refuseUnfit } from './checks.ts'
-import { catchUp, giveId, loadingOf } from './enlist.ts'
+import { catchUp, giveId, giveMode, loadingOf } from './enlist.ts'
 import { type Kept, situationIn, withKeeper, writeRecord } from './keeper.ts'
 import { lackInSentinels, lackInServers, lackOfRelief, sentinelsIn } from './settle.ts'
 import { after, describe, type Edit, isVoter, type Members, refuseStop, stepsTo, together } from './steps.ts'
@@ -19,6 +19,7 @@ interface Wish {
   readonly put: Members
   readonly dropped: Members
   readonly newProxies: Members
+  readonly keepsMode: boolean
 }
 
 interface Options {
@@ -26,6 +27,8 @@ interface Options {
   readonly willStop?: ((member: DeploymentMember) => boolean) | undefined
   /** Which members replace others, even if an earlier run has listed them. */
   readonly isNew?: ((member: DeploymentMember) => boolean) | undefined
+  /** The files of a new voter may be older than the last change of `quorum-writes`. */
+  readonly keepsMode?: boolean
 }
 
 /**
@@ -35,7 +38,7 @@ interface Options {
 export async function changeMembers(
   op: Operation,
   wanted: Members | ((present: Members) => Members),
-  { willStop, isNew }: Options = {},
+  { willStop, ...options }: Options = {},
 ): Promise<DeploymentRecord> {
   let { seeds } = op.options
   const survey = async (also: Members): Promise<Kept> => {
@@ -50,7 +53,7 @@ export async function changeMembers(
   let { record: first } = await op.until(() => survey(typeof wanted === 'function' ? [] : wanted))
   for (;;) {
     const members = typeof wanted === 'function' ? wanted(first.members) : wanted
-    const wish = wishOf(first.members, members, isNew)
+    const wish = wishOf(first.members, members, options)
     const last = await op.carryOut(
       () => survey(wish.put),
       (now, hasBegun) => {
@@ -72,7 +75,7 @@ function movedSince(first: DeploymentRecord, last: DeploymentRecord): Members {
   )
 }
 
-function wishOf(present: Members, wanted: Members, isNew: Options['isNew']): Wish {
+function wishOf(present: Members, wanted: Members, { isNew, keepsMode = false }: Options): Wish {
   const isThere = (member: DeploymentMember, entry = entryOf(present, member)): boolean =>
     entry !== undefined &&
     isVoter(entry) === isVoter(member) &&
@@ -82,6 +85,7 @@ function wishOf(present: Members, wanted: Members, isNew: Options['isNew']): Wis
     put: wanted.filter(member => !isThere(member)),
     dropped: present.filter(entry => !entryOf(wanted, entry)),
     newProxies: wanted.filter(each => each.kind === 'proxy' && (!entryOf(present, each) || isNew?.(each))),
+    keepsMode,
   }
 }
 
@@ -115,8 +119,11 @@ function planOf(op: Operation, now: Kept, wish: Wish): Plan<DeploymentRecord> {
     result: now.record,
     steps: steps.map((step, at) => ({
       what: describe(step),
-      take: async () =>
-        lackOfRelief(now, step, newProxies) ?? take(op, now, wanted, step, steps.slice(at + 1)),
+      async take() {
+        if (wish.keepsMode && step.act === 'promote')
+          await giveMode(op, memberAt(now, step.member), now.keeper)
+        return lackOfRelief(now, step, newProxies) ?? take(op, now, wanted, step, steps.slice(at + 1))
+      },
     })),
     check: () => checkChange(op, now, { wanted, steps, newProxies }),
     async settle() {

@@ -129,7 +129,11 @@ async function change(
   const willStop = (member: DeploymentMember): boolean =>
     (verb === 'drain' ? names : leaving).some(name => means(name, member))
   const isNew = (member: DeploymentMember): boolean => verb === 'replace' && means(names[1]!, member)
-  const record = await changeMembers(op, wanted, { isNew, ...(verb === 'drain' && { willStop }) })
+  const record = await changeMembers(op, wanted, {
+    isNew,
+    keepsMode: true,
+    ...(verb === 'drain' && { willStop }),
+  })
   for (const name of leaving) if (!before.some(member => means(name, member))) warn(nothingToRemove(name))
   warnIfFrail(flags.dryRun ? edits[verb](before) : record.members)
   if (flags.dryRun) return

@@ -74,6 +74,15 @@ export async function giveId(op: Operation, seen: Member, id: string): Promise<v
   else await askAndSave(op, seen, 'CONFIG', 'SET', 'deployment-id', id)
 }
 
+/** A sync set passes its mode on. Without one, a server's own mode would count once it is promoted. */
+export async function giveMode(op: Operation, server: Member, primary: Member): Promise<void> {
+  const own = server.fields?.quorum_mode ?? 'no'
+  if (primary.fields!.quorum_mode !== 'no' || own === 'no') return
+  const failure = await attempt(askAndSave(op, server, 'CONFIG', 'SET', 'quorum-writes', 'no'))
+  if (failure !== undefined)
+    op.warn(`Put "quorum-writes no" into the file of ${nameOf(server)}, or its promotion changes the mode.`)
+}
+
 /** Null when the server follows the primary itself, and closely; else what is still missing. */
 export async function catchUp(
   op: Operation,

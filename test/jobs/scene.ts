@@ -42,6 +42,8 @@ export class Scene {
   /** In an unfinished rotation, the other valid password. */
   formerPassword: string | null = null
   quorumWrites = 'receipt'
+  /** Whether the operator gives `init` that mode too. */
+  tellsMode = false
   /** The passwords of users, and the logins that must fail. */
   readonly users = new Map<string, string>()
   readonly revoked: [user: string, password: string][] = []

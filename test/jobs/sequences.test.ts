@@ -47,6 +47,11 @@ test('without quorum writes, the sentinels give roles to servers that lack CONFI
     'quorum-writes': (scene, operator) => setQuorumWrites(scene, operator, 'no'),
   }))
 
+test('a new host does not bring back the quorum writes of its files', () =>
+  pass('quorum-writes+replace', 1, {
+    'quorum-writes': (scene, operator) => setQuorumWrites(scene, operator, 'no'),
+  }))
+
 test('a dead host that is replaced counts no longer, and a new first host is no second primary', () =>
   pass('replace-dead:twice replace', 1, {
     replace: (scene, operator, site) =>

@@ -40,8 +40,13 @@ export async function checkSettings(scene: Scene): Promise<void> {
       demand(member.unit.isRunning, 'crash', () => `${member.address} has ended by itself`)
       await checkLogins(scene, member)
       if (member.unit.kind !== 'server') continue
-      const info = await scene.info(member, 'memory', 'persistence')
-      for (const [name, value] of [...scene.settings, ['backup_location', site.directives.get('backup-to')]])
+      const info = await scene.info(member, 'memory', 'persistence', 'quorum')
+      const mode = site === scene.active ? [['quorum_mode', scene.quorumWrites]] : []
+      for (const [name, value] of [
+        ...scene.settings,
+        ...mode,
+        ['backup_location', site.directives.get('backup-to')],
+      ])
         demand(
           info[name] === value,
           'settings',

@@ -6,7 +6,7 @@ import { bringBack, inTrouble, lose, strike } from '../faults.ts'
 import type { Operator } from '../operator.ts'
 import type { Member, Scene, Site } from '../scene.ts'
 import { boot, type Host, shutDown } from '../testbed.ts'
-import { followSteps, init, install } from './init.ts'
+import { fileMode, followSteps, init, install } from './init.ts'
 
 const HOSTS_MAX = 5
 
@@ -86,6 +86,7 @@ export function replaceDeadHost(scene: Scene, operator: Operator, site: Site): P
 export function reinstallHost(scene: Scene, operator: Operator, site: Site): Promise<void> {
   return withDeadHost(scene, operator, site, async host => {
     scene.retireWriter(host)
+    if (scene.quorumWrites === 'no') await fileMode(scene, operator)
     host.format()
     await bringBack(scene, host)
     await install(site, host)

@@ -22,10 +22,17 @@ export function init(
   const options = [
     ...(tls ? ['--tls'] : []),
     ...(shards > 0 ? ['--shards', String(shards)] : []),
+    ...(scene.tellsMode ? ['--quorum-writes', scene.quorumWrites] : []),
     ...lines.flatMap(line => ['--set', line.join(' ')]),
   ]
   const names = hosts.map(({ name }) => name).join()
   return operator.run(['init', '--hosts', names, '--output', site.output, ...options, ...flags], { env: {} })
+}
+
+/** Gives the files the present mode, which a host that starts from them would not learn otherwise. */
+export async function fileMode(scene: Scene, operator: Operator): Promise<void> {
+  scene.tellsMode = true
+  for (const site of scene.sites) await init(scene, operator, site, site.hosts, '--force')
 }
 
 export function install(site: Site, host: Host): Promise<void> {

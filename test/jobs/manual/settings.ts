@@ -5,7 +5,7 @@ import { bringBack } from '../faults.ts'
 import { commandsIn, type Operator } from '../operator.ts'
 import type { Scene, Site } from '../scene.ts'
 import { loginLine, primariesLast, restart, untilReady, withDeadHost } from './hosts.ts'
-import { init } from './init.ts'
+import { fileMode, init } from './init.ts'
 
 /** Where CONFIG is renamed away, the command is refused, and the operator brings it back as the refusal says. */
 async function needConfig(scene: Scene, operator: Operator, words: readonly string[]): Promise<void> {
@@ -63,6 +63,7 @@ export async function setQuorumWrites(scene: Scene, operator: Operator, mode: st
     for (const server of await primariesLast(scene, scene.active)) await restart(scene, server, `${line}\n`)
   } else await operator.change(operator.at(scene.active, ...words))
   scene.quorumWrites = mode
+  if (scene.tellsMode || scene.renamed.includes('CONFIG')) await fileMode(scene, operator)
 }
 
 export function switchQuorumWrites(scene: Scene, operator: Operator): Promise<void> {
