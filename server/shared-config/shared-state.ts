@@ -222,8 +222,11 @@ export class SharedState {
     if (undoes) {
       this.isSuperseded = false
       // A primary that has lost its disk is no successor, and may have confirmed changes in its own files.
+      // An active site always is one for its standby.
       const isSuccessor =
-        metadata.get('setting', PROMOTED) !== undefined || undone.length < ledger.all().length
+        this.local.replication.wiring.gates.admission.isStandby?.() ||
+        metadata.get('setting', PROMOTED) !== undefined ||
+        undone.length < ledger.all().length
       for (const entry of undone) if (isSuccessor && stored(entry) === null) this.own.undo(entry)
     }
     for (const entry of undone) ledger.put(entry, undefined)

@@ -107,6 +107,17 @@ test('a user that a promotion has undone leaves the files, also if the first pri
   }
 })
 
+test('a user that a standby had before it joined does not return from its rewritten files', () => {
+  const it = new Pair('quorum-writes receipt\nshared-config yes\nmasteruser holdfast-node\nmasterauth inner')
+  it.demand(it.east[0], 'SET k first', 'ACL SETUSER other')
+  it.demand(it.west[0], 'ACL SETUSER undone on >secret', 'CONFIG REWRITE')
+  it.insist(it.east[0], it.joining())
+  it.untilFollowing(it.west)
+  it.world.run(500)
+  it.restart(it.west[0])
+  expect(it.ask(it.west[0], 'AUTH undone secret')).toMatch(/^-WRONGPASS/)
+})
+
 test('the active site compares its data with the standby in the background', () => {
   const it = Pair.joined('quorum-writes receipt\nverify-interval 5')
   it.world.run(12_000)
