@@ -23,7 +23,7 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Member } from './member.ts'
 import { type Order, OTHER_SNAPSHOT, type Report } from './messages.ts'
-import { logOrder, mayOrder, replicasOf, standbysOf } from './orders.ts'
+import { hasLeft, logOrder, mayOrder, replicasOf, standbysOf } from './orders.ts'
 import type { VerifyParts } from './parts.ts'
 import { Seat } from './seat.ts'
 import { verdictsOf } from './verdicts.ts'
@@ -73,7 +73,8 @@ export class Check {
   /** @throws Abandoned */
   *run(): Task<Outcome> {
     yield* this.sleep(0)
-    const seats = [null, ...replicasOf(this.parts)].map(peer => new Seat(this.parts, peer))
+    const peers = replicasOf(this.parts).filter(peer => !hasLeft(this.parts, peer))
+    const seats = [null, ...peers].map(peer => new Seat(this.parts, peer))
     this.seats = seats
     const absent = this.absentMembers()
     yield* this.tally(ALL_KEYS)

@@ -7,11 +7,21 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Order } from './messages.ts'
 import type { VerifyParts } from './parts.ts'
 
+const SILENT_MS = 2000
+
 /** With the servers of a standby, which come last, and without tools that read the log. */
 export function replicasOf({ replication }: VerifyParts): ReplicaPeer[] {
   const peers = [...replication.primary.peers]
   const own = peers.filter(peer => !peer.isReader && !peer.rdbOnly && peer.port > 0)
   return [...own, ...peers.filter(peer => peer.isStandby)]
+}
+
+/** A dead server that has been replaced keeps its link until `repl-timeout`. */
+export function hasLeft(parts: VerifyParts, { ackAt, memberId, state }: ReplicaPeer): boolean {
+  const { deployment } = parts.quorum.memberState
+  if (deployment === undefined || memberId === '' || state !== 'online') return false
+  const isListed = [...deployment.members, ...standbysOf(parts)].some(({ id }) => id === memberId)
+  return !isListed && parts.replication.wiring.now() - ackAt > SILENT_MS
 }
 
 /** As the site record lists them. */

@@ -84,6 +84,8 @@ test('the printed steps pair two sites, and a standby that has replaced a host t
       expect(await operator.refused(operator.at(site, ...follow))).toContain('each site needs its own')
       await followSteps(operator, site, printed)
       await replaceDeadHost(scene, operator, site)
+      await scene.bed.sleep(2000)
+      await operator.run(operator.at(scene.active, 'verify'))
     },
     switch: (scene, operator) =>
       withDeadHost(scene, operator, scene.standby, async dead => {
