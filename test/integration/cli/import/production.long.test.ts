@@ -1,10 +1,11 @@
 /* `holdfast import` spares its source, and copes with what that hides. */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { asArguments, Certificates } from '../../../support/certificates.ts'
 import { eventually } from '../../../support/cluster.ts'
 import { freePort } from '../../../support/free-port.ts'
 import { hasOracles } from '../../../support/oracles.ts'
 import { type ServerProcess, startServer } from '../../../support/servers.ts'
-import { ask, at, holdfast } from '../tool.ts'
+import { ask, at, holdfast, mistake } from '../tool.ts'
 import {
   EQUAL,
   expectSame,
@@ -96,6 +97,23 @@ describe.skipIf(!hasOracles)('a source in production', () => {
     await ask(source, 'SET a 2')
     await eventually(() => expectSame(source))
     expect(await run.cutOver()).toEqual(EQUAL)
+    await source.stop()
+  })
+
+  test('has TLS, and each refusal names the flag that leads on', async () => {
+    const files = new Certificates()
+    onTestFinished(() => files.remove())
+    const port = await freePort()
+    const source = await startServer('holdfast', {
+      args: asArguments({ ...files.directives, 'tls-port': port }),
+    })
+    expect(await mistake('import', at({ port }), at(ours))).toContain('use rediss://.')
+    const command = ['import', `rediss://${at({ port })}`, at(ours), '--dry-run']
+    expect(await mistake(...command)).toContain('with --source-cacert')
+    command.push('--source-cacert', files.path('ca.crt'))
+    expect(await mistake(...command)).toContain('--source-cert and --source-key')
+    command.push('--source-cert', files.path('client.crt'), '--source-key', files.path('client.key'))
+    expect(await holdfast(...command)).toMatchObject({ code: 0 })
     await source.stop()
   })
 
