@@ -10,10 +10,11 @@ import { summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import { addReplica, create } from '../cluster/grow.ts'
 import { busyIf, untilCluster, untilNone } from '../cluster/job.ts'
 import { replaceShard } from '../cluster/lost-slots.ts'
-import { hasSlots, idsOf, infoOf, isHeard, shardOf, slotsText } from '../cluster/nodes.ts'
+import { hasSlots, idsOf, isHeard, shardOf, slotsText } from '../cluster/nodes.ts'
 import { acceptingLoss } from '../cluster/quorum-writes.ts'
 import { shardRow, suspectersOf } from '../cluster/report.ts'
 import { removeNodes } from '../cluster/shrink.ts'
+import { survivorAmong } from '../cluster/stops.ts'
 import { answers, type Cluster, type ClusterNode, type ClusterShard, contactAt } from '../deployment/model.ts'
 import { question } from '../deployment/question.ts'
 import { nowMs, sleep } from '../io/ports.ts'
@@ -190,8 +191,7 @@ async function forceFailover(
   { primary, replicas }: ClusterShard,
   ghosts: readonly ClusterNode[],
 ): Promise<void> {
-  const offset = (node: ClusterNode): number => Number(infoOf(node).master_repl_offset ?? -1)
-  const [best] = replicas.toSorted((a, b) => offset(b) - offset(a))
+  const best = survivorAmong(replicas)
   const way = ghosts.some(({ id }) => id === primary.id) ? 'TAKEOVER' : 'FORCE'
   if (best !== undefined) await attempt(op.ask(best, 'CLUSTER', 'FAILOVER', way))
 }

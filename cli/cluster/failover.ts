@@ -5,7 +5,7 @@ import type { Cluster } from '../deployment/model.ts'
 import type { Scope } from '../deployment/survey.ts'
 import { nowMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
-import { chooseHeir, type Waivers } from '../operation/handover.ts'
+import { chooseHeir, orderHandover, type Waivers } from '../operation/handover.ts'
 import type { Operation, Plan } from '../operation/operation.ts'
 import { examined } from '../operation/prospect.ts'
 import { lackOfData } from './grow.ts'
@@ -37,8 +37,8 @@ export function failOver(op: Operation, id: string, waivers?: Waivers, scope?: S
       chooseHeir(present!, heirs, { ...waivers, command: 'cluster failover' })
     }
     const take = async (): Promise<string> => {
-      const isDue = nowMs() - askedAtMs > FAILOVER_AGAIN_MS
-      if (isDue && (await op.ask(node, 'CLUSTER', 'FAILOVER').catch(unlessTransient))) askedAtMs = nowMs()
+      if (nowMs() - askedAtMs > FAILOVER_AGAIN_MS)
+        askedAtMs = (await orderHandover(op, node, []).then(nowMs, unlessTransient)) ?? askedAtMs
       return `${node.where} has not been elected; see its log`
     }
     const what = `Let ${node.where} take over from ${primary.where}.`
@@ -48,6 +48,6 @@ export function failOver(op: Operation, id: string, waivers?: Waivers, scope?: S
 }
 
 /** A replica whose link of the bus is not open yet takes its primary for down. */
-function unlessTransient(error: Error): void {
+function unlessTransient(error: Error): undefined {
   if (!/is down or failed|send CLUSTER FAILOVER to a replica/.test(error.message)) throw error
 }

@@ -64,13 +64,12 @@ export async function rehearsed(
   return { what, take: () => job(inside(op)) }
 }
 
-/** Sends subcommands of CLUSTER; several are one transaction. */
+/** Sends subcommands of CLUSTER as one transaction. */
 export async function transact(
   op: Operation,
   node: ClusterNode,
   commands: readonly (readonly (string | number)[])[],
 ): Promise<void> {
-  if (commands.length === 1) return op.ask(node, 'CLUSTER', ...commands[0]!)
   await op.ask(node, 'MULTI')
   for (const words of commands) await op.ask(node, 'CLUSTER', ...words)
   const refusal = (await op.ask<unknown[]>(node, 'EXEC')).find(reply => reply instanceof Error)

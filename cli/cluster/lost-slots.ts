@@ -37,8 +37,10 @@ export async function replaceShard(
   if (heirId !== null) await untilLeading(op, heirId)
   const cluster = await op.cluster()
   const owners = heirId === null ? servingPrimaries(cluster) : [shardOf(cluster, heirId)!.primary]
-  // Afterwards nothing would show that they are missing.
-  if (heirId !== null && model !== undefined) await copyFunctions(op, model, owners[0]!)
+  // Afterwards nothing would show that they are missing. The other shards may have only replicas left.
+  const library =
+    [model ?? [], cluster.nodes].flat().find(node => Number(infoOf(node).number_of_libraries) > 0) ?? model
+  if (heirId !== null && library !== undefined) await copyFunctions(op, library, owners[0]!)
   await deal(op, slots, owners)
   const gone = lost.servers.filter(node => !isHeard(node))
   await forget(op, idsOf(gone))

@@ -89,10 +89,10 @@ export function planBalance(holdings: readonly Holding[]): Move[] {
 }
 
 /** Moves only the slots of those without weight, to those that have the fewest. */
-export function planDrain(holdings: readonly Holding[]): Move[] {
+export function planEmptying(holdings: readonly Holding[]): Move[] {
   const quotas = quotasOf(holdings)
   const involved = holdings.filter(({ slots, weight }, at) => weight === 0 || slots.length <= quotas[at]!)
-  return involved.length === holdings.length ? planBalance(holdings) : planDrain(involved)
+  return involved.length === holdings.length ? planBalance(holdings) : planEmptying(involved)
 }
 
 /** What rounding leaves over stays where it is if it can, so a balanced cluster has no plan. */

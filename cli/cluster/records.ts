@@ -17,7 +17,7 @@ import {
 import { changeMembers } from '../members/change.ts'
 import { giveId } from '../members/enlist.ts'
 import { found } from '../members/found.ts'
-import { isVoter } from '../members/steps.ts'
+import { isVoter, type Members } from '../members/steps.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import { addressText } from '../tools/connect/address.ts'
@@ -27,7 +27,6 @@ import { rehearsed, servingCluster, untilCluster } from './job.ts'
 import { hasSlots, idsOf, infoOf, isHeard, nodesText, placesOf, shardOf, shardWith } from './nodes.ts'
 import { hasQuorumWrites, lackOfLeader, refuseSmallShard } from './sync-sets.ts'
 
-type Members = readonly DeploymentMember[]
 export type Edit = (present: Members) => Members
 export type Role = DeploymentMember['role']
 

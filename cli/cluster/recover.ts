@@ -8,7 +8,6 @@ import { answers, type Cluster, type ClusterNode, type ClusterShard, isAt } from
 import { nowMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation, Step } from '../operation/operation.ts'
-import { byMostData } from '../tools/appoint.ts'
 import type { Address } from '../tools/connect/address.ts'
 import { keyCount } from '../tools/connect/fields.ts'
 import { attempt, sentence } from '../tools/failure.ts'
@@ -40,9 +39,10 @@ import {
   lastResort,
   stoppedShards,
   strangers,
+  survivorAmong,
   UNASSIGNED,
 } from './stops.ts'
-import { hasQuorumWrites } from './sync-sets.ts'
+import { isInSyncSet } from './sync-sets.ts'
 
 /** @param accepted the ID of a node of each shard whose loss is accepted, or `UNASSIGNED` */
 export async function recover(op: Operation, accepted: readonly string[]): Promise<void> {
@@ -152,16 +152,15 @@ function revival(
       take: () => op.ask(candidate, 'CLUSTER', 'FAILOVER', 'FORCE').then(() => untilOwner(op, candidate)),
     }
   }
-  const holder = servers.find(node => Number(infoOf(node).quorum_generation) > 0)
+  const holder = servers.find(isInSyncSet)
   if (holder !== undefined) {
     const { what, take } = acceptingLoss(op, cluster, shard)
     return { what, take: () => take().then(() => holder.id) }
   }
   // It waits for replicas, until `untilLeading` lets it go on.
   if (isHeard(primary)) return { what: `Keep ${primary.where} as the primary.`, take: async () => primary.id }
-  const [best] = replicas.filter(isHeard).sort((a, b) => byMostData(infoOf(a), infoOf(b)))
-  // A replica outside the sync set of its shard cannot take over.
-  if (best === undefined || (hasQuorumWrites(best) && keyCount(infoOf(best)) === 0)) {
+  const best = survivorAmong(replicas)
+  if (best === undefined) {
     const what = `Let the slots ${slotsText(slots)} begin empty.`
     return { what, take: async () => replaceShard(op, shard, await emptiedOf(op, cluster, shard)) }
   }

@@ -21,7 +21,7 @@ import {
   shardOf,
   shardWith,
 } from './nodes.ts'
-import { planDrain } from './plan.ts'
+import { planEmptying } from './plan.ts'
 import { entryFor, unlisting } from './records.ts'
 import { type Moving, resharding } from './reshard.ts'
 import { lastResort } from './stops.ts'
@@ -51,11 +51,11 @@ export async function removeNodes(op: Operation, ids: readonly string[], moving:
       what: `See that ${primary.where} has handed over.`,
       take: () => relieve(op, primary.id, leaves),
     })
-  const drained = ending.filter(hasSlots).flatMap(({ servers }) => servers)
+  const emptied = ending.filter(hasSlots).flatMap(({ servers }) => servers)
   // A living primary without slots may be getting some. A handover to a dead one rests only after FORGET.
   if (ending.some(({ primary }) => answers(primary))) {
-    const move = resharding(op, cluster, new Map(drained.map(({ id }) => [id, 0])), planDrain, moving)
-    steps.push({ ...move, take: () => pin(op, drained).then(move.take) })
+    const move = resharding(op, cluster, new Map(emptied.map(({ id }) => [id, 0])), planEmptying, moving)
+    steps.push({ ...move, take: () => pin(op, emptied).then(move.take) })
   }
   const what = `Take ${nodesText(cluster.nodes.filter(leaves))} out of the cluster.`
   await op.perform([...steps, { what, take: () => dismiss(op, leaves) }])

@@ -4,10 +4,12 @@ import { giveUpShards, IF_GONE } from '../../shared/replication/remedies.ts'
 import { has } from '../deployment/cluster.ts'
 import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
-import { linesOf } from '../tools/connect/fields.ts'
+import { byMostData } from '../tools/appoint.ts'
+import { keyCount, linesOf } from '../tools/connect/fields.ts'
 import { Refused } from '../tools/failure.ts'
-import { isHeard } from './nodes.ts'
+import { infoOf, isHeard } from './nodes.ts'
 import { shardRow } from './report.ts'
+import { hasQuorumWrites, isInSyncSet } from './sync-sets.ts'
 
 /** Stands for the slots without an owner, where a shard is named. */
 export const UNASSIGNED = 'unassigned'
@@ -29,6 +31,16 @@ export function isStopped(cluster: Cluster, shard: ClusterShard): boolean {
 
 export function stoppedShards(cluster: Cluster): ClusterShard[] {
   return cluster.shards.filter(shard => isStopped(cluster, shard))
+}
+
+/** The replica with the most data, for a shard whose primary is gone; undefined if none could take over. */
+export function survivorAmong<Node extends ClusterNode>(replicas: readonly Node[]): Node | undefined {
+  // An empty replica outside the sync set of its shard cannot.
+  const isOutsider = (node: Node): boolean =>
+    hasQuorumWrites(node) && !isInSyncSet(node) && keyCount(infoOf(node)) === 0
+  return replicas
+    .filter(node => isHeard(node) && !isOutsider(node))
+    .sort((a, b) => byMostData(infoOf(a), infoOf(b)) || (a.id < b.id ? -1 : 1))[0]
 }
 
 export function seedOf({ nodes }: Cluster): string {

@@ -1,9 +1,10 @@
 /** What a shard with quorum writes needs when nodes come and go. */
 
+import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
 import type { ClusterNode } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
-import { linesOf, parsePairs } from '../tools/connect/fields.ts'
+import { parsePairs } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import { untilCluster } from './job.ts'
@@ -19,6 +20,10 @@ function modeOf(node: ClusterNode): string {
 
 export function hasQuorumWrites(node: ClusterNode): boolean {
   return modeOf(node) !== 'no'
+}
+
+export function isInSyncSet(node: ClusterNode): boolean {
+  return Number(infoOf(node).quorum_generation) > 0
 }
 
 /** Slots move only between shards that both have the mode or both lack it. */
@@ -77,8 +82,8 @@ export async function untilSpared(
       return `${primary.where} does not answer, so ${gone.at(-1)!.where} may have the last copy`
     if (!hasQuorumWrites(primary)) return null
     const info = infoOf(primary)
-    const confirming = linesOf(info, /^quorum_member(\d+)$/).filter(
-      ([, { id, state }]) => (state === 'leader' || state === 'online') && !ids.includes(id),
+    const confirming = listedMembers(info).filter(
+      ({ id, state }) => (state === 'leader' || state === 'online') && !ids.includes(id),
     )
     if (confirming.length >= (Number(info.quorum_members_needed) || 0)) return null
     return `the sync set of ${primary.where} needs ${gone.at(-1)!.where} for its majority`

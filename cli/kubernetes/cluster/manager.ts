@@ -5,8 +5,8 @@
  */
 import { createServer } from 'node:http'
 import type { Peer } from '../../../shared/io/net/conversation.ts'
-import { addShard, copyFunctions, create } from '../../cluster/grow.ts'
-import { transact } from '../../cluster/job.ts'
+import { addShard, create } from '../../cluster/grow.ts'
+import { replaceShard } from '../../cluster/lost-slots.ts'
 import { shardWith } from '../../cluster/nodes.ts'
 import { changeShard, recordShard } from '../../cluster/records.ts'
 import { reshard } from '../../cluster/reshard.ts'
@@ -40,6 +40,7 @@ const PROMOTE_AFTER_MS = 3000
 /** The command under whose name the journal tells an operation, and what /readyz says meanwhile. */
 const TASKS: Partial<Record<Step['kind'], readonly [title: string, pending: string]>> = {
   create: ['cluster create', 'The cluster is being formed.'],
+  replace: ['cluster fix', 'A shard without data is beginning anew.'],
   record: ['members', 'A shard is recording its members.'],
   balance: ['cluster rebalance', 'Slots are being moved.'],
   remove: ['cluster remove-shard', 'Slots are being moved.'],
@@ -176,13 +177,8 @@ export class Manager {
   }
 
   /** One that fails does not hold up the others. */
-  private async repair({ pod, commands, why, functionsFrom }: Repair): Promise<void> {
-    const asking = this.asking!
-    const send = async (): Promise<void> => {
-      if (functionsFrom !== undefined) await copyFunctions(asking, functionsFrom, pod)
-      await transact(asking, pod, commands)
-    }
-    const failure = await attempt(send())
+  private async repair({ pod, command, why }: Repair): Promise<void> {
+    const failure = await attempt(this.asking!.ask(pod, 'CLUSTER', ...command))
     if (failure instanceof Mistake) this.tell(failure.message)
     else if (why !== '') this.tell(why)
   }
@@ -199,6 +195,7 @@ export class Manager {
       waitMs: OPERATION_MS / 4,
       gaveUp: lack => lack,
       tell: line => this.tell(line),
+      warn: line => this.tell(line),
       progress: (done, total) => this.tell(`${total - done} slots are left to move.`),
     }
     const failure = await attempt(operate(targetOf(this.env, seeds), options, op => this.perform(op, step)))
@@ -216,7 +213,10 @@ export class Manager {
     const addressesOf = (set: ShardSet): Peer[] => this.podsOf(set)
     if (step.kind === 'create') await create(op, step.sets.map(addressesOf))
     else if (step.kind === 'remove') await removeNodes(op, step.leaving)
-    else if (step.kind === 'record') {
+    else if (step.kind === 'replace') {
+      op.tell(`${step.why}: its slots begin empty.`)
+      await replaceShard(op, step.shard, step.pods)
+    } else if (step.kind === 'record') {
       await recordShard(op, step.primary)
       const shard = shardWith(await op.cluster(), step.primary)
       await changeShard(op, shard, present => wantedOf(present, step.pods))

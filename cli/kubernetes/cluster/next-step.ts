@@ -7,7 +7,7 @@ import { idsOf, infoOf, isHeard, isLinked, lackOfAgreement, lackOfService } from
 import { planOf } from '../../cluster/reshard.ts'
 import { isAsWanted, type Members, memberAt } from '../members/wanted.ts'
 import { heardOf, type Inventory, podOf } from './inventory.ts'
-import { findings, ownersIn, type Repair, silence } from './repairs.ts'
+import { findings, type Loss, ownersIn, type Repair, silence } from './repairs.ts'
 import type { ShardSet } from './stateful-sets.ts'
 
 /** As in the chart's schema. These shards are never removed, and the manager may not change them. */
@@ -17,6 +17,7 @@ export type Step =
   | { readonly kind: 'rest' }
   | { readonly kind: 'wait'; readonly why: string }
   | { readonly kind: 'repair'; readonly repairs: readonly Repair[]; readonly why: string }
+  | Loss
   | { readonly kind: 'keep' | 'create' | 'delete'; readonly sets: readonly ShardSet[] }
   /** Founds the shard of this primary, or brings its record to these pods. */
   | { readonly kind: 'record'; readonly primary: string; readonly pods: Members }
@@ -42,9 +43,11 @@ export function nextStep(inventory: Inventory, sets: readonly ShardSet[], shards
     return why === undefined ? { kind: 'create', sets: wanted } : { kind: 'wait', why }
   }
   const found = [...missing, ...findings(inventory, sets, shards)]
-  const repairs = found.filter(each => typeof each !== 'string')
+  const repairs = found.filter(each => typeof each !== 'string').filter(each => 'command' in each)
   const why = found.find(each => typeof each === 'string')
   if (repairs.length > 0) return { kind: 'repair', repairs, why: why ?? 'Pods are joining their shards.' }
+  const loss = found.filter(each => typeof each !== 'string').find(each => 'kind' in each)
+  if (loss !== undefined) return loss
   const [recording] = wanted.flatMap(set => recordStep(inventory, set) ?? [])
   if (recording !== undefined) return recording
   if (why !== undefined) return { kind: 'wait', why }
@@ -77,9 +80,7 @@ function recordStep(inventory: Inventory, set: ShardSet): Step | null {
 export function withoutLoss(step: Step, remedy: string): Step {
   if (step.kind === 'create')
     return { kind: 'wait', why: `No pod has the cluster that was founded. ${remedy}` }
-  if (step.kind !== 'repair') return step
-  const lost = step.repairs.find(({ breaksPromise }) => breaksPromise)
-  if (lost === undefined) return step
-  const why = `All pods of ${lost.pod.shard.name} have lost their volumes. ${remedy}`
-  return { ...step, repairs: step.repairs.filter(({ breaksPromise }) => !breaksPromise), why }
+  return step.kind === 'replace' && step.breaksPromise
+    ? { kind: 'wait', why: `${step.why}. ${remedy}` }
+    : step
 }

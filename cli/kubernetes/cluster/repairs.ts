@@ -4,8 +4,9 @@
  * alone never leads to a command that could lose data.
  */
 import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
-import { hasSlots, isHeard, knows, rangesOf, shardOf } from '../../cluster/nodes.ts'
-import { hasQuorumWrites, lackOfLeader } from '../../cluster/sync-sets.ts'
+import { hasSlots, idsOf, isHeard, knows, shardOf } from '../../cluster/nodes.ts'
+import { survivorAmong } from '../../cluster/stops.ts'
+import { hasQuorumWrites } from '../../cluster/sync-sets.ts'
 import { has } from '../../deployment/cluster.ts'
 import type { ClusterNode, ClusterShard } from '../../deployment/model.ts'
 import { Mistake } from '../../mistake.ts'
@@ -15,20 +16,28 @@ import type { ShardSet } from './stateful-sets.ts'
 
 export interface Repair {
   readonly pod: HeardPod
-  /** Subcommands of CLUSTER; several are one transaction. */
-  readonly commands: readonly (readonly (string | number)[])[]
+  /** A subcommand of CLUSTER. */
+  readonly command: readonly (string | number)[]
   /** A sentence for the log; '' for a command that is not worth one. */
   readonly why: string
   /** It makes a primary. The cluster may be about to do that itself, so it gets a moment. */
   readonly isPromotion?: boolean
-  /** It gives up writes that a sync set has confirmed, which needs the operator's consent. */
-  readonly breaksPromise?: boolean
-  /** The pod gets the function libraries of this one first. */
-  readonly functionsFrom?: HeardPod | undefined
 }
 
-/** A repair, or a sentence about what is wrong. */
-export type Finding = Repair | string
+/** No pod has data of this shard any more, so its slots begin empty. */
+export interface Loss {
+  readonly kind: 'replace'
+  readonly shard: ClusterShard
+  /** Those that are no replicas of the lost primary. */
+  readonly pods: readonly HeardPod[]
+  /** A clause for the log. */
+  readonly why: string
+  /** It gives up writes that a sync set has confirmed, which needs the operator's consent. */
+  readonly breaksPromise: boolean
+}
+
+/** What to do, or a sentence about what is wrong. */
+export type Finding = Repair | Loss | string
 
 export function* findings(
   inventory: Inventory,
@@ -95,7 +104,7 @@ function* introduce({ members }: Inventory, pod: HeardPod): Generator<Repair> {
   for (const member of members) {
     const [from, to] = knows(member, pod.id) ? [pod, member] : [member, pod]
     if (knows(from, to.id)) continue
-    yield { pod: from, commands: [['MEET', to.line.ip, to.line.tcpPort, to.line.busPort]], why: '' }
+    yield { pod: from, command: ['MEET', to.line.ip, to.line.tcpPort, to.line.busPort], why: '' }
   }
 }
 
@@ -118,7 +127,7 @@ function* join(
     yield `${pod.name} is no replica of ${primary.where} yet.`
   } else {
     const why = `${pod.name} becomes a replica of ${primary.where}.`
-    yield { pod, commands: [['REPLICATE', primary.id]], why }
+    yield { pod, command: ['REPLICATE', primary.id], why }
   }
 }
 
@@ -137,8 +146,7 @@ function* ofEmptyShard(inventory: Inventory, pods: readonly HeardPod[]): Generat
     const isStale = !isMember && pod.table!.lines.some(({ id }) => !current.has(id))
     if (!isAstray && !isStale) continue
     if (mayBeNeeded(inventory, pod)) yield `${pod.name} follows a primary of another shard, which is missing.`
-    else
-      yield { pod, commands: [['RESET', 'HARD']], why: `${pod.name} begins anew, in a shard without slots.` }
+    else yield { pod, command: ['RESET', 'HARD'], why: `${pod.name} begins anew, in a shard without slots.` }
   }
 }
 
@@ -146,56 +154,30 @@ function* ofEmptyShard(inventory: Inventory, pods: readonly HeardPod[]): Generat
 function* succeed(inventory: Inventory, owner: ClusterShard, pods: HeardPod[]): Generator<Finding> {
   const { primary, replicas } = owner
   const lost = `${primary.where} has lost its volume`
-  const [best] = pods.filter(({ line }) => line.primary === primary.id).sort(byData)
+  const following = pods.filter(({ line }) => line.primary === primary.id)
+  const best = survivorAmong(following)
   if (best !== undefined && Number(best.fields!.quorum_members) > 0) {
     yield `${lost}, and its sync set has not elected another primary: see INFO quorum of ${best.name}.`
   } else if (best !== undefined) {
     const voters = inventory.cluster.shards.filter(hasSlots)
     const hasMajority = 2 * voters.filter(shard => isHeard(shard.primary)).length > voters.length
-    const commands = [['FAILOVER', hasMajority ? 'FORCE' : 'TAKEOVER']]
-    yield { pod: best, commands, why: `${lost}; ${best.name} takes over.`, isPromotion: true }
-  } else if (replicas.some(node => !isReplaced(inventory, node)) || pods.some(hasKeys)) {
+    const command = ['FAILOVER', hasMajority ? 'FORCE' : 'TAKEOVER']
+    yield { pod: best, command, why: `${lost}; ${best.name} takes over.`, isPromotion: true }
+  } else if (
+    replicas.some(node => !isReplaced(inventory, node) && !idsOf(following).includes(node.id)) ||
+    pods.some(hasKeys)
+  ) {
     yield `${lost}, and its data may be on a pod that is missing or cannot take over.`
-  } else yield* beginEmpty(inventory, owner, pods)
-}
-
-/** The functions come before the slots: afterwards nothing would show that they are missing. */
-function* beginEmpty(
-  inventory: Inventory,
-  { primary, slots }: ClusterShard,
-  pods: HeardPod[],
-): Generator<Finding> {
-  const first = pods.find(({ fields }) => fields!.quorum_state === 'leader') ?? pods[0]!
-  const meetings = [...introduce(inventory, first)]
-  yield* meetings
-  if (meetings.length > 0) return
-  const lost = `All pods of ${first.shard.name} have lost their volumes`
-  const holders = inventory.members.filter(
-    ({ shard, fields }) => shard !== first.shard && Number(fields!.number_of_libraries) > 0,
-  )
-  const functionsFrom = holders.find(({ line }) => line.slots.length > 0) ?? holders[0]
-  if (functionsFrom !== undefined && lackOfLeader(first) !== null) {
-    yield `${lost}, and need a sync set before they take the function libraries.`
-    for (const pod of pods) yield* join(inventory, pod, first, true)
-    return
+  } else {
+    for (const pod of pods) yield* introduce(inventory, pod)
+    const why = `All pods of ${pods[0]!.shard.name} have lost their volumes`
+    const blank = pods.filter(pod => !following.includes(pod))
+    yield { kind: 'replace', shard: owner, pods: blank, why, breaksPromise: pods.some(hasQuorumWrites) }
   }
-  const commands = [
-    ...(knows(first, primary.id) ? [['FORGET', primary.id]] : []),
-    ['ADDSLOTSRANGE', ...rangesOf(slots).flat()],
-    ['BUMPEPOCH'],
-  ]
-  const why = `${lost}: its slots begin empty.`
-  yield { pod: first, commands, why, isPromotion: true, breaksPromise: hasQuorumWrites(first), functionsFrom }
 }
 
 function hasKeys({ fields }: HeardPod): boolean {
   return keyCount(fields!) > 0
-}
-
-/** In the order of the cluster's own elections; after a restart the offsets may be unknown. */
-function byData(a: HeardPod, b: HeardPod): number {
-  const offset = ({ fields }: HeardPod): number => Number(fields!.slave_repl_offset) || 0
-  return offset(b) - offset(a) || keyCount(b.fields!) - keyCount(a.fields!) || (a.id < b.id ? -1 : 1)
 }
 
 function* forgetGone(inventory: Inventory): Generator<Finding> {
@@ -220,7 +202,7 @@ function* forgetGone(inventory: Inventory): Generator<Finding> {
       continue
     }
     for (const [at, pod] of members.filter(member => knows(member, id)).entries()) {
-      yield { pod, commands: [['FORGET', id]], why: at > 0 ? '' : `The node that was ${where} is forgotten.` }
+      yield { pod, command: ['FORGET', id], why: at > 0 ? '' : `The node that was ${where} is forgotten.` }
     }
   }
 }

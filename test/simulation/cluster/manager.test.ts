@@ -61,9 +61,9 @@ class Release {
     return new ToolProcess(this.world).finish(() => this.manage())
   }
 
-  async ask(line: string): Promise<string> {
+  async ask(line: string, ...words: string[]): Promise<string> {
     const args = `cli -c -u ${this.env.HOLDFAST_CLUSTER_SERVICE} ${line}`.split(' ')
-    const { stdout, stderr } = await holdfast(this.world, args)
+    const { stdout, stderr } = await holdfast(this.world, [...args, ...words])
     return stdout + stderr
   }
 
@@ -100,4 +100,18 @@ test('an asynchronous release changes the size of its shards, and outlives all v
   const log = await release.renew('r-shard-0-0', 'r-shard-1-0', 'r-shard-1-1')
   expect(log).toContain('All pods of r-shard-1 have lost their volumes')
   expect(await release.ask('GET b')).toContain('kept')
+})
+
+test.each(['', 'receipt'])('shards that begin empty get the functions of another: mode "%s"', async mode => {
+  const release = new Release(mode)
+  using _api = vi.spyOn(Api.prototype, 'ask').mockImplementation(release.api)
+  const [shards, size] = mode === '' ? [3, 1] : [2, 3]
+  await release.scale(shards, size)
+  await release.ask(
+    'FUNCTION LOAD',
+    "#!lua name=shop\nredis.register_function('f', function() return 42 end)",
+  )
+  const lost = mode === '' ? ['1-0', '2-0'] : ['1-0', '1-1', '1-2']
+  await release.renew(...lost.map(pod => `r-shard-${pod}`))
+  expect(await release.ask('FCALL f 1 a')).toMatch(/^42$/m)
 })

@@ -8,7 +8,7 @@ import {
   placeNodes,
   placeReplica,
   planBalance,
-  planDrain,
+  planEmptying,
 } from '../../../cli/cluster/plan.ts'
 
 /** Shards with so many slots and such a weight each. */
@@ -63,7 +63,7 @@ test('a balance gives each shard its share, and no shard both gives and takes', 
   fc.assert(fc.property(clusters, check), { seed: 1, numRuns: 200 })
 })
 
-test.each([planBalance, planDrain])('%o after a part of its plan is the rest of it', plan => {
+test.each([planBalance, planEmptying])('%o after a part of its plan is the rest of it', plan => {
   const check = (holdings: Holding[]): void => {
     const moves = plan(holdings)
     expect(plan(after(holdings, moves))).toEqual([])
@@ -75,7 +75,7 @@ test.each([planBalance, planDrain])('%o after a part of its plan is the rest of 
 
 test('a drain moves only the slots of those that leave, to those with the fewest', () => {
   const holdings = holdingsOf([100, 1], [10, 1], [20, 1], [30, 0])
-  expect(sizes(after(holdings, planDrain(holdings)))).toEqual([100, 30, 30, 0])
+  expect(sizes(after(holdings, planEmptying(holdings)))).toEqual([100, 30, 30, 0])
 })
 
 /** `Xa1` is a node on the host `a` in the zone `X`; `a1` has no zone. */

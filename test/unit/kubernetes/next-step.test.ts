@@ -79,12 +79,11 @@ function stepIn({
   const next = nextStep(inventoryOf(pods), sets, shards)
   const step = isMarked ? withoutLoss(next, 'Accept it.') : next
   if (step.kind === 'wait') return `wait: ${step.why}`
+  if (step.kind === 'replace') return `begin empty on ${step.pods.map(({ name }) => name)}`
   if (step.kind !== 'repair')
     return `${step.kind} ${'sets' in step ? step.sets.map(({ name }) => name) : ''}`.trim()
   const shown = (words: readonly unknown[]) => words.slice(0, words[0] === 'FAILOVER' ? 2 : 1).join(' ')
-  const told = step.repairs.map(({ pod, commands, functionsFrom: from }) => {
-    return `${pod.name} ${commands.map(shown).join('+')}${from ? ` with the functions of ${from.name}` : ''}`
-  })
+  const told = step.repairs.map(({ pod, command }) => `${pod.name} ${shown(command)}`)
   return told.join(', ') || `wait: ${step.why}`
 }
 
@@ -160,22 +159,12 @@ test('a primary that returns empty is replaced by the replica with the most data
 test('slots begin empty only when every copy is known to be gone', () => {
   const lost = { ...a, isDown: true }
   const again: Node = { pod: '0-0', volume: 'b' }
-  expect(stepIn({ known: [lost, again, b, c] })).toBe('s0-0 FORGET+ADDSLOTSRANGE+BUMPEPOCH')
+  expect(stepIn({ known: [lost, again, b, c] })).toBe('begin empty on s0-0')
+  const outsider: Node = { pod: '0-1', follows: lost, info: { quorum_mode: 'receipt' } }
+  expect(stepIn({ known: [lost, again, outsider, b, c], sizes: [2, 1, 1] })).toBe('begin empty on s0-0')
   const removed: Node = { pod: '0-1', follows: lost, isDown: true }
   expect(stepIn({ known: [lost, removed, again, b, c] })).toMatch(/^wait/)
   expect(stepIn({ known: [lost, { ...again, info: { db0: 'keys=1' } }, b, c] })).toMatch(/^wait/)
-})
-
-test('a shard that begins empty gets the functions first, which with quorum writes takes a leader', () => {
-  const others = [{ ...a, isDown: true }, b, { ...c, info: { number_of_libraries: '1' } }]
-  const stepWith = (info: Record<string, string>) => {
-    const pods = ['0-0', '0-1'].map(pod => ({ pod, volume: 'b', info }))
-    return stepIn({ known: [...others, ...pods], sizes: [2, 1, 1] })
-  }
-  const begins = 's0-0 FORGET+ADDSLOTSRANGE+BUMPEPOCH with the functions of s2-0'
-  expect(stepWith({})).toBe(begins)
-  expect(stepWith({ quorum_state: 'forming' })).toBe('s0-1 REPLICATE')
-  expect(stepWith({ quorum_state: 'leader' })).toBe(begins)
 })
 
 test('a volume of another cluster is never introduced', () => {
@@ -206,8 +195,8 @@ test('once the release is founded, neither it nor a shard with quorum writes beg
       isMarked,
     })
   expect(stepWith('receipt', true)).toMatch(/^wait: All pods of s0 .*Accept it/)
-  expect(stepWith('receipt', false)).toContain('ADDSLOTSRANGE')
-  expect(stepWith('no', true)).toContain('ADDSLOTSRANGE')
+  expect(stepWith('receipt', false)).toContain('begin empty')
+  expect(stepWith('no', true)).toContain('begin empty')
 })
 
 test('a record follows the pods of its shard, once all of them are upgraded and linked', () => {
