@@ -236,7 +236,7 @@ export async function quorumWrites(mode: string, argument: string, flags: Flags)
   return isSaved ? exitCodes.ok : exitCodes.problems
 }
 
-/** Its exit code is that of `cluster check` for the cluster that it leaves. */
+/** Its exit code says whether the report at its end has problems. */
 export async function fix(argument: string, flags: Flags): Promise<number> {
   const job = async (op: Operation): Promise<Cluster | undefined> => {
     const cluster = await servingCluster(op)

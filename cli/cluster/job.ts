@@ -9,6 +9,7 @@ import { question } from '../deployment/question.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import type { Address } from '../tools/connect/address.ts'
+import { Declined } from '../tools/connect/questioner.ts'
 import { hasSlots } from './nodes.ts'
 
 /** What a wait still lacks, as a clause; null if nothing. */
@@ -72,6 +73,6 @@ export async function transact(
 ): Promise<void> {
   await op.ask(node, 'MULTI')
   for (const words of commands) await op.ask(node, 'CLUSTER', ...words)
-  const refusal = (await op.ask<unknown[]>(node, 'EXEC')).find(reply => reply instanceof Error)
-  if (refusal !== undefined) throw new Mistake(`${node.where} refused CLUSTER: ${refusal.message}.`)
+  const refusal = (await op.ask<unknown[]>(node, 'EXEC')).find(reply => reply instanceof Declined)
+  if (refusal !== undefined) throw new Mistake(`${node.where} refused CLUSTER: ${refusal.text}.`)
 }

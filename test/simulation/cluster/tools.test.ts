@@ -1,6 +1,7 @@
 /* The code of `holdfast cluster`, in states that real processes reach only by chance. */
 import { expect, test } from 'vitest'
 import { create } from '../../../cli/cluster/grow.ts'
+import { transact } from '../../../cli/cluster/job.ts'
 import { recover } from '../../../cli/cluster/recover.ts'
 import { VirtualClient } from '../world/client.ts'
 import { formed } from './formed.ts'
@@ -47,4 +48,12 @@ test('create waits for primaries that are slow to meet', async () => {
   const groups = servers.map(({ host }) => [{ host, port: PORT }])
   await useTool(shards, op => create(op, groups))
   for (const key of keys) shards.demand(shards.owner(key)!, `SET ${key} 1`)
+})
+
+test('a command that is refused inside a transaction fails it', async () => {
+  const { shards } = formed({ servers: 3 })
+  const claim = useTool(shards, async op =>
+    transact(op, (await op.cluster()).nodes[0], [['ADDSLOTS', 0], ['BUMPEPOCH']]),
+  )
+  await expect(claim).rejects.toThrow('already busy')
 })
