@@ -2,6 +2,7 @@
 
 import { Command, CommanderError } from 'commander'
 import { trim, upperCase } from '../shared/bytes/ascii.ts'
+import { printable } from '../shared/bytes/printable.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { addAppliance } from './appliance/index.ts'
 import { addCluster } from './cluster/index.ts'
@@ -41,7 +42,7 @@ function holdfast(): Command {
     .configureOutput({
       writeOut: text => shell().stdout.write(text),
       writeErr: text => shell().stderr.write(text),
-      outputError: (text, write) => write(`${sentence(text)}\n`),
+      outputError: (text, write) => write(`${sentence(withoutSecrets(text))}\n`),
     })
   addAppliance(program)
   addInit(program)
@@ -85,4 +86,13 @@ function sentence(text: string): string {
     .replace(/\.?\n\(Did you mean (.*)\)$/, '; did you mean $1')
     .replace(' is invalid. ', ' is invalid: ')
   return `${upperCase(line.slice(0, 1))}${line.slice(1)}${/[.?]$/.test(line) ? '' : '.'}`
+}
+
+/** An error does not repeat a password that was typed in the wrong place. */
+function withoutSecrets(text: string): string {
+  const censored = text
+    .replace(/(unknown option '(?:--[^=']*(?==)|-[^-]))[^\n]*'/, "$1'")
+    .replace(/(too many arguments.* but got \d+).*/s, '$1')
+    .replace(/:\/\/.*@/, '://')
+  return printable(censored, '\n')
 }

@@ -1,7 +1,7 @@
 /* `holdfast up` and `holdfast down`, as subcommands. */
 
 import { type Command, Option } from 'commander'
-import { withoutSecrets } from '../tools/subcommand.ts'
+import { collect } from '../tools/flags.ts'
 import type { Given } from './up.ts'
 import { holdfastWords, makeWords, USUAL } from './wording.ts'
 
@@ -9,7 +9,8 @@ type Options = Given & { readonly fromMake?: boolean }
 
 export function addAppliance(program: Command): void {
   const declare = (name: string, description: string) =>
-    withoutSecrets(program.command(name))
+    program
+      .command(name)
       .description(description)
       .option(
         '-d, --data <directory>',
@@ -43,11 +44,7 @@ export function addAppliance(program: Command): void {
     .option('--accept-loss', 'go on with the data that is left after a power failure')
     .option('--standby-of <directory>', 'a new appliance is the standby of the one that runs there')
     .option('--maxmemory <bytes>', 'the limit of each server, such as 2gb')
-    .option(
-      '--set <directive=value>',
-      'any directive for all servers; may be repeated',
-      (text: string, earlier: string[] = []) => [...earlier, text],
-    )
+    .option('--set <directive=value>', 'any directive for all servers; may be repeated', collect)
     .option('--force', 'take a directive that destroys data or locks out; or apply repeated flags again')
     .option('--tls', 'a new appliance speaks only TLS, with a certificate that it makes')
     .option('--cert <file>', 'the same with this certificate')

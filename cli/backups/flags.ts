@@ -4,6 +4,7 @@ import { S3_ADDRESSINGS, S3_AUTHS } from '../../server/config/directives/backup.
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { shellWord } from '../hints.ts'
 import type { TargetFlags } from '../tools/flags.ts'
+import { collect } from '../tools/flags.ts'
 
 export interface StoreFlags {
   readonly from?: string
@@ -76,6 +77,5 @@ export function addMomentFlags(command: Command): Command {
 }
 
 export function addMatchFlag(command: Command): Command {
-  const collect = (value: string, before: string[] = []): string[] => [...before, value]
   return command.option('--match <pattern>', 'only the keys that match, as in SCAN; may be repeated', collect)
 }

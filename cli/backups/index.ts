@@ -1,17 +1,19 @@
 /* `holdfast backups` and its subcommands. */
 import type { Command } from 'commander'
 import { addTargetFlags } from '../tools/flags.ts'
-import { run, tool, withoutSecrets } from '../tools/subcommand.ts'
+import { run, tool } from '../tools/subcommand.ts'
 import { addMatchFlag, addMomentFlags, addStoreFlags } from './flags.ts'
 
 const TARGET = 'a server, its sentinels, or a node of a cluster; not needed with --from'
 
 export function addBackups(program: Command): void {
   const commands = () => import('./commands.ts')
-  const backups = withoutSecrets(program.command('backups'))
+  const backups = program
+    .command('backups')
     .description('list, verify or export what the servers have archived')
     .helpOption('--help')
-  const list = withoutSecrets(backups.command('list', { isDefault: true }))
+  const list = backups
+    .command('list', { isDefault: true })
     .description('show the times that can be restored, the flushes and the restores (the default)')
     .addHelpText('afterAll', '\nExit code: 0 listed, 2 a segment is missing, 1 otherwise.')
     .argument('[target]', TARGET)

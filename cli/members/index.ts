@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander'
 import { DEPLOYMENT_ID } from '../../shared/replication/deployment.ts'
 import { addJobFlags } from '../operation/flags.ts'
 import { addTargetFlags, wholeNumber } from '../tools/flags.ts'
-import { run, tool, withoutSecrets } from '../tools/subcommand.ts'
+import { run, tool } from '../tools/subcommand.ts'
 import type { Verb } from './command.ts'
 
 const NAMES = 'hosts, or single processes: host:port, sentinel=host:port, proxy=host:port'
@@ -14,12 +14,10 @@ export function addMembers(program: Command): void {
     .enablePositionalOptions()
     .helpOption('--help')
   const verb = (name: Verb, description: string): Command => {
-    const command = withoutSecrets(members.command(name, { isDefault: name === 'list' }))
-    return command
-      .description(description)
-      .action(() =>
-        run(async () => (await import('./command.ts')).members(name, command.args, command.opts())),
-      )
+    const command = members.command(name, { isDefault: name === 'list' }).description(description)
+    return command.action(() =>
+      run(async () => (await import('./command.ts')).members(name, command.args, command.opts())),
+    )
   }
   const change = (name: Verb, description: string): Command => addJobFlags(verb(name, description))
   verb('list', 'show the members and their states (the default)')

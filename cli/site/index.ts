@@ -1,8 +1,8 @@
 /* `holdfast site`, as a subcommand. */
 import type { Command } from 'commander'
 import { addJobFlags } from '../operation/flags.ts'
-import { addTargetFlags } from '../tools/flags.ts'
-import { run, tool, withoutSecrets } from '../tools/subcommand.ts'
+import { addTargetFlags, collect } from '../tools/flags.ts'
+import { run, tool } from '../tools/subcommand.ts'
 import type { Verb } from './command.ts'
 
 export function addSite(program: Command): void {
@@ -16,12 +16,10 @@ export function addSite(program: Command): void {
     .enablePositionalOptions()
     .helpOption('--help')
   const verb = (name: Verb, description: string): Command => {
-    const command = withoutSecrets(site.command(name, { isDefault: name === 'status' }))
-    return command
-      .description(description)
-      .action(() =>
-        run(async () => (await import('./command.ts')).site(name, command.args[0], command.opts())),
-      )
+    const command = site.command(name, { isDefault: name === 'status' }).description(description)
+    return command.action(() =>
+      run(async () => (await import('./command.ts')).site(name, command.args[0], command.opts())),
+    )
   }
   const change = (name: Verb, description: string): Command => addJobFlags(verb(name, description))
   verb('status', 'show both sites, their roles and the lag (the default)').option('--json', 'print JSON')
@@ -40,7 +38,8 @@ export function addSite(program: Command): void {
     '--force',
     'also if the standby still follows, or may have been promoted',
   )
-  withoutSecrets(site.command('lost'))
+  site
+    .command('lost')
     .description('print the writes that a forced promotion has lost, or replay them')
     .argument('<file>', 'as a server has kept it or as it was printed, or - for stdin')
     .option(
@@ -48,11 +47,7 @@ export function addSite(program: Command): void {
       'apply each once, except to keys that have changed since; exit code 2 if some are left',
     )
     .option('--dry-run', 'list the keys that have changed, and write nothing')
-    .option(
-      '--overwrite <pattern>',
-      'also to the changed keys that match; may be repeated',
-      (pattern, earlier: string[] = []) => [...earlier, pattern],
-    )
+    .option('--overwrite <pattern>', 'also to the changed keys that match; may be repeated', collect)
     .option('--split', 'also the rest of a transaction that has a changed key')
     .option('--skip <commands>', 'leave these out, such as DEL,UNLINK')
     .option('--force', 'also replay flushes, and changes of users and settings')

@@ -51,13 +51,15 @@ export function wholeNumber(text: string): number {
   throw new InvalidArgumentError('It must be a whole number.')
 }
 
+/** For a flag that may be repeated. */
+export const collect = (value: string, before: string[] = []): string[] => [...before, value]
+
 const TARGET_HELP = `
 A target is host:port, ./path of a socket, or a URL: redis://user:password@host:port/db,
 rediss:// (TLS), valkey://, unix:///path, redis+sentinel://host:port,host:port/name.
 List several sentinels with commas. The default is HOLDFAST_URL, else the appliance in ./data.`
 
 export function addTargetFlags(command: Command): Command {
-  const collect = (value: string, before: string[] = []) => [...before, value]
   command
     .helpOption('--help')
     .optionsGroup('Target:')

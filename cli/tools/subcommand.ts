@@ -10,22 +10,7 @@ import { bytes, seconds } from './flags.ts'
 const CLOSED_PIPE = 141
 
 export function tool(program: Command, name: string, summary: string, exitCodes: string): Command {
-  return withoutSecrets(program.command(name))
-    .description(summary)
-    .addHelpText('afterAll', `\nExit code: ${exitCodes}.`)
-}
-
-/** Its errors do not repeat a password that was typed in the wrong place. */
-export function withoutSecrets(command: Command): Command {
-  const { outputError } = command.configureOutput()
-  const censored = (text: string) =>
-    text
-      .replace(/(unknown option '(?:--[^=']*(?==)|-[^-]))[^\n]*'/, "$1'")
-      .replace(/(too many arguments.* but got \d+).*/s, '$1')
-      .replace(/:\/\/.*@/, '://')
-  return command.configureOutput({
-    outputError: (text, write) => outputError!(printable(censored(text), '\n'), write),
-  })
+  return program.command(name).description(summary).addHelpText('afterAll', `\nExit code: ${exitCodes}.`)
 }
 
 /** Runs a tool, which returns its exit code. */

@@ -1,7 +1,7 @@
 /* `holdfast user`, `config` and `rotate-password`, as subcommands. Each is loaded when it runs. */
 import { type Command, Option } from 'commander'
 import { addTargetFlags } from '../flags.ts'
-import { run, tool, withoutSecrets } from '../subcommand.ts'
+import { run, tool } from '../subcommand.ts'
 
 const LISTED = '0 the servers agree, 2 they differ, 1 nobody could be asked'
 const CHANGED = '0 done, 2 not made or not saved on every server, 1 otherwise'
@@ -10,7 +10,7 @@ const FORCE = 'also if it destroys data or locks somebody out, or if there is no
 
 export function addSettings(program: Command): void {
   const group = (name: string, summary: string) =>
-    withoutSecrets(program.command(name)).description(summary).enablePositionalOptions()
+    program.command(name).description(summary).enablePositionalOptions()
   addUser(group('user', 'list, set and delete the users of all servers'))
   addConfig(group('config', 'get and set the directives of all servers'))
   const summary = 'change the passwords of clients, replicas and sentinels while the deployment serves'
