@@ -1,7 +1,7 @@
 /** `holdfast backups list`, `verify` and `export`. */
 import { spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
-import { readTarget } from '../tools/connect/target.ts'
+import { readTarget, type Target } from '../tools/connect/target.ts'
 import { exitCodes } from '../tools/failure.ts'
 import { writeNewFiles } from '../tools/new-file.ts'
 import { count, print, printJson, size, table, warn } from '../tools/output.ts'
@@ -9,7 +9,7 @@ import type { BackupsFlags } from './flags.ts'
 import { flushText } from './moment.ts'
 import { Undecided } from './owners.ts'
 import type { ShardHistory } from './shard-history.ts'
-import { withSource } from './source.ts'
+import { type Source, withSource } from './source.ts'
 import { timeText } from './times.ts'
 import { writeMoment } from './write-moment.ts'
 
@@ -49,7 +49,7 @@ function lastOf(title: string, rows: readonly string[][]): string[] {
 
 export async function list(argument: string | undefined, flags: BackupsFlags): Promise<number> {
   try {
-    return await listOne(argument, flags)
+    return await withSource(flags, targetOf(argument, flags), source => listOne(source, flags))
   } catch (error) {
     if (!(error instanceof Undecided) || flags.json) throw error
     print(
@@ -60,73 +60,63 @@ export async function list(argument: string | undefined, flags: BackupsFlags): P
   }
 }
 
-function listOne(argument: string | undefined, flags: BackupsFlags): Promise<number> {
-  return withSource(
-    flags,
-    () => readTarget(argument, flags, 'server'),
-    async ({ location, histories, id, others, lag, problem, hasSwitched }) => {
-      const shards = await Promise.all(histories.map(describe))
-      const lines = shards.flatMap(({ periods, snapshots, flushes, restores, damage }, at) => [
-        '',
-        `Moments${histories[at]!.ofShard} that can be restored:`,
-        ...periods.map(({ from, until }) => `  ${from} to ${until}`),
-        ...lastOf(
-          'Snapshots',
-          snapshots.map(({ time, keys, bytes }) => [time, count(keys, 'key'), size(bytes)]),
-        ),
-        ...lastOf(
-          'Flushes',
-          flushes.map(({ time, command, keys }) => [time, command, count(keys, 'key')]),
-        ),
-        ...lastOf(
-          'Restores, each with the time for --at that undoes it',
-          restores.map(({ time, source, complete }) => [
-            time,
-            `of ${source ?? 'a file'}${complete ? '' : ', incomplete'}`,
-          ]),
-        ),
-        ...damage,
-      ])
-      if (hasSwitched)
-        lines.push(
-          '',
-          'The other site has the times in which it was active; a restore turns to its backups for them.',
-        )
-      if (others.length > 0)
-        lines.push('', 'Histories of other deployments, for --history:', ...others.map(each => `  ${each}`))
-      if ((flags.from ?? flags.history) === undefined && shards.some(({ flushes }) => flushes.length > 0))
-        lines.push('', spelled('"holdfast restore --before-flush" undoes the last flush.'))
-      if (flags.json) printJson({ location, history: id, shards, others })
-      else print(`Backups in ${location}`, ...lines)
-      if (lag ?? problem) warn(lag ?? problem!)
-      return shards.some(({ damage }) => damage.length > 0) ? exitCodes.problems : exitCodes.ok
-    },
-  )
+async function listOne(source: Source, flags: BackupsFlags): Promise<number> {
+  const { location, histories, id, others, lag, problem, hasSwitched } = source
+  const shards = await Promise.all(histories.map(describe))
+  const lines = shards.flatMap(({ periods, snapshots, flushes, restores, damage }, at) => [
+    '',
+    `Moments${histories[at]!.ofShard} that can be restored:`,
+    ...periods.map(({ from, until }) => `  ${from} to ${until}`),
+    ...lastOf(
+      'Snapshots',
+      snapshots.map(({ time, keys, bytes }) => [time, count(keys, 'key'), size(bytes)]),
+    ),
+    ...lastOf(
+      'Flushes',
+      flushes.map(({ time, command, keys }) => [time, command, count(keys, 'key')]),
+    ),
+    ...lastOf(
+      'Restores, each with the time for --at that undoes it',
+      restores.map(({ time, source, complete }) => [
+        time,
+        `of ${source ?? 'a file'}${complete ? '' : ', incomplete'}`,
+      ]),
+    ),
+    ...damage,
+  ])
+  if (hasSwitched)
+    lines.push(
+      '',
+      'The other site has the times in which it was active; a restore turns to its backups for them.',
+    )
+  if (others.length > 0)
+    lines.push('', 'Histories of other deployments, for --history:', ...others.map(each => `  ${each}`))
+  if ((flags.from ?? flags.history) === undefined && shards.some(({ flushes }) => flushes.length > 0))
+    lines.push('', spelled('"holdfast restore --before-flush" undoes the last flush.'))
+  if (flags.json) printJson({ location, history: id, shards, others })
+  else print(`Backups in ${location}`, ...lines)
+  if (lag ?? problem) warn(lag ?? problem!)
+  return shards.some(({ damage }) => damage.length > 0) ? exitCodes.problems : exitCodes.ok
 }
 
-export async function verify(argument: string | undefined, flags: BackupsFlags): Promise<number> {
-  const { text, failure } = await writeMoment(
-    flags,
-    () => readTarget(argument, flags, 'server'),
-    () => {},
-  )
+export async function verify(argument: string | undefined, flags: BackupsFlags): Promise<void> {
+  const { text, failure } = await writeMoment(flags, targetOf(argument, flags), () => {})
   if (failure !== undefined) throw new Mistake(`Loaded ${text}, but archiving does not work. ${failure}`)
   if (!flags.quiet) print(`The backup is sound: loaded ${text}.`)
-  return exitCodes.ok
 }
 
 export async function exportTo(
   path: string,
   argument: string | undefined,
   flags: BackupsFlags,
-): Promise<number> {
+): Promise<void> {
   const { text } = await writeNewFiles([path], flags.force === true, ([write]) =>
-    writeMoment(
-      flags,
-      () => readTarget(argument, flags, 'server'),
-      (chunk, length) => write!(chunk.subarray(0, length)),
-    ),
+    writeMoment(flags, targetOf(argument, flags), (chunk, length) => write!(chunk.subarray(0, length))),
   )
   if (!flags.quiet) print(`Saved ${path}: ${text}.`)
-  return exitCodes.ok
+}
+
+/** With `--from` it is never read. */
+function targetOf(argument: string | undefined, flags: BackupsFlags): () => Target {
+  return () => readTarget(argument, flags, 'server')
 }

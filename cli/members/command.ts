@@ -12,7 +12,7 @@ import { type Operation, operate } from '../operation/operation.ts'
 import { nameOf } from '../operation/refusal.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { readCertainTarget, readTarget } from '../tools/connect/target.ts'
-import { attempt, exitCodes } from '../tools/failure.ts'
+import { attempt } from '../tools/failure.ts'
 import { print, printJson, warn } from '../tools/output.ts'
 import { changeMembers } from './change.ts'
 import { refuseOutdated } from './enlist.ts'
@@ -41,7 +41,7 @@ interface MembersFlags extends JobFlags {
   readonly proxyPort?: number
 }
 
-export async function members(verb: Verb, words: readonly string[], flags: MembersFlags): Promise<number> {
+export async function members(verb: Verb, words: readonly string[], flags: MembersFlags): Promise<void> {
   const target =
     verb === 'list'
       ? readTarget(words[0], flags, 'sentinel')
@@ -60,7 +60,6 @@ export async function members(verb: Verb, words: readonly string[], flags: Membe
       : change(op, verb, readNames(words), flags)
   }
   await (verb === 'list' ? operate(target, {}, job) : runJob(`members ${verb}`, target, flags, job))
-  return exitCodes.ok
 }
 
 /** @param areNew their hosts may still be starting */

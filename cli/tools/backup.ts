@@ -14,7 +14,6 @@ import { addressIn, listedReplicas } from './connect/fields.ts'
 import { type Located, linkedReplicas, locate } from './connect/locate.ts'
 import { Session } from './connect/session.ts'
 import { readTarget, type Target } from './connect/target.ts'
-import { exitCodes } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { notRegular, writeNewFiles } from './new-file.ts'
 import { print, warn, writeOut } from './output.ts'
@@ -28,11 +27,7 @@ interface BackupFlags extends TargetFlags {
   readonly quiet?: boolean
 }
 
-export async function backup(
-  path: string,
-  argument: string | undefined,
-  flags: BackupFlags,
-): Promise<number> {
+export async function backup(path: string, argument: string | undefined, flags: BackupFlags): Promise<void> {
   if (path.includes('://')) throw new Mistake('The file comes first: "holdfast backup <file> [target]".')
   const target = readTarget(argument, flags, 'server')
   const toStdout = path === '-'
@@ -46,11 +41,10 @@ export async function backup(
     return download(address, target, flags, write!)
   }
   const saved = await (toStdout ? fill([writeOut]) : writeNewFiles([path], flags.force === true, fill))
-  if (flags.quiet) return exitCodes.ok
+  if (flags.quiet) return
   const summary = shard ? `${saved}; it has only ${shard}` : saved
   if (toStdout) warn(`Sent ${summary}.`)
   else print(`Saved ${path}: ${summary}.`)
-  return exitCodes.ok
 }
 
 async function backUpCluster(
@@ -58,7 +52,7 @@ async function backUpCluster(
   addresses: readonly Address[],
   target: Target,
   flags: BackupFlags,
-): Promise<number> {
+): Promise<void> {
   if (path === '-') {
     throw new Mistake('A cluster takes one file for each shard: name a file, or add --one-shard.')
   }
@@ -76,7 +70,6 @@ async function backUpCluster(
       return saved
     })
     if (!flags.quiet) print(...lines)
-    return exitCodes.ok
   })
 }
 

@@ -2,13 +2,12 @@
 import { readable } from '../../shared/bytes/text.ts'
 import { shell } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
-import { exitCodes } from './failure.ts'
 import { openInput } from './input-file.ts'
 import { count, print, size } from './output.ts'
 import { withProgress } from './progress.ts'
 import { type Contents, damageText, readRdb, writerOf } from './rdb-file.ts'
 
-export async function checkRdb(given: string): Promise<number> {
+export async function checkRdb(given: string): Promise<void> {
   using file = await openInput(given)
   const { path } = file
   const progress = { label: 'Checking', total: file.size, quiet: !shell().stderr.isTTY }
@@ -20,7 +19,6 @@ export async function checkRdb(given: string): Promise<number> {
   }
   const sum = contents.hasChecksum ? 'its checksum is right' : 'it has no checksum'
   print(`${path} is valid; ${contents.isCompressed ? 'it is compressed, and any checksums are right' : sum}.`)
-  return exitCodes.ok
 }
 
 function describe(contents: Contents): string[] {

@@ -13,7 +13,7 @@ import { until } from '../operation/patience.ts'
 import type { Questioner } from './connect/questioner.ts'
 import { Declined } from './connect/questioner.ts'
 import { readTarget } from './connect/target.ts'
-import { attempt, exitCodes, sentence } from './failure.ts'
+import { attempt, sentence } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
 import { print, printJson, warn } from './output.ts'
 
@@ -72,7 +72,7 @@ class Copy {
   }
 }
 
-export async function events(argument: string | undefined, flags: EventsFlags): Promise<number> {
+export async function events(argument: string | undefined, flags: EventsFlags): Promise<void> {
   const sinceMs = flags.since === undefined ? 0 : readTime(flags.since)
   const connections = new Connections(readTarget(argument, flags, 'sentinel'))
   const journal = new Journal()
@@ -93,7 +93,7 @@ export async function events(argument: string | undefined, flags: EventsFlags): 
       else if (chosen().length > 0)
         print(...withSteps(chosen()).flatMap(({ entry, steps }) => linesOf(entry, steps)))
       else warn('There are no such events.')
-      return exitCodes.ok
+      return
     }
     for (let polls = 1, shown = new Set<string>(), wasCutOff = false; ; polls++) {
       for (const entry of chosen().filter(({ id }) => !shown.has(id))) {
@@ -127,7 +127,7 @@ async function findCopies(connections: Connections, copies: Map<string, Copy>): 
   return serversOf(deployment)
 }
 
-async function testWebhook(connections: Connections, servers: readonly Server[]): Promise<number> {
+async function testWebhook(connections: Connections, servers: readonly Server[]): Promise<void> {
   const session = await connections.session(servers.find(answerOf) ?? servers[0]!)
   const id = await session.ask<string>('DEPLOYMENT', 'TEST-WEBHOOK')
   const look = async (): Promise<string | null> => {
@@ -139,7 +139,6 @@ async function testWebhook(connections: Connections, servers: readonly Server[])
   }
   await until(look, { strict: true })
   print(`The receiver has taken a test from ${session.where}.`)
-  return exitCodes.ok
 }
 
 function warnOfWebhook(servers: readonly Server[]): void {

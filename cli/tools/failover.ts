@@ -28,7 +28,7 @@ import { type ActiveSite, activeSite } from '../site/refusal.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
 import { addressIn, type Fields, hasFlag, isOurs, parsePairs } from './connect/fields.ts'
 import { readCertainTarget, readTarget } from './connect/target.ts'
-import { exitCodes, sentence } from './failure.ts'
+import { sentence } from './failure.ts'
 import { print, printJson } from './output.ts'
 import { acceptLoss } from './quorum/accept-loss.ts'
 import { driftProblems } from './settings/holdings.ts'
@@ -55,7 +55,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   NOGOODSLAVE: 'The sentinel finds no replica fit to be promoted; "holdfast status" shows why.',
 }
 
-export async function failover(argument: string | undefined, flags: FailoverFlags): Promise<number> {
+export async function failover(argument: string | undefined, flags: FailoverFlags): Promise<void> {
   const target = (flags.acceptLoss ? readCertainTarget : readTarget)(argument, flags, 'sentinel')
   const job = async (op: Operation): Promise<void> => {
     const outcome = await promote(op, flags)
@@ -63,7 +63,6 @@ export async function failover(argument: string | undefined, flags: FailoverFlag
     else if (!op.dryRun || !op.hasPlanned) print(lineOf(outcome, flags))
   }
   await runJob('failover', target, { ...flags, quiet: true }, job, INTERRUPTED)
-  return exitCodes.ok
 }
 
 function lineOf({ name, primary, formerPrimary, coordinated }: Outcome, flags: FailoverFlags): string {

@@ -19,7 +19,7 @@ import { appointment, byMostData, refuseUnfitSentinels, relocation, serving } fr
 import { addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
 import { type Fields, isSentinel, keyCount } from './connect/fields.ts'
 import { readCertainTarget } from './connect/target.ts'
-import { attempt, exitCodes } from './failure.ts'
+import { attempt } from './failure.ts'
 import { print } from './output.ts'
 
 interface RelocateFlags extends JobFlags {
@@ -31,10 +31,9 @@ interface Moved extends Server {
   readonly answer: Fields
 }
 
-export async function relocate(argument: string | undefined, flags: RelocateFlags): Promise<number> {
+export async function relocate(argument: string | undefined, flags: RelocateFlags): Promise<void> {
   const target = readCertainTarget(argument, flags, 'sentinel')
   await runJob('relocate', target, { ...flags, quiet: true }, op => relocateTo(op, flags))
-  return exitCodes.ok
 }
 
 async function relocateTo(op: Operation, flags: RelocateFlags): Promise<void> {

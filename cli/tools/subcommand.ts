@@ -13,7 +13,7 @@ export function tool(program: Command, name: string, summary: string, exitCodes:
   return program.command(name).description(summary).addHelpText('afterAll', `\nExit code: ${exitCodes}.`)
 }
 
-/** Runs a tool, which returns its exit code. */
+/** Runs a tool, which may return an exit code. */
 export async function run(work: () => Promise<number | undefined> | Promise<void>): Promise<void> {
   shell().stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') process.exit(CLOSED_PIPE)
@@ -23,7 +23,7 @@ export async function run(work: () => Promise<number | undefined> | Promise<void
   // Progress that nobody reads is no reason to stop half way.
   shell().stderr.on('error', () => {})
   try {
-    shell().exitCode = (await work()) ?? shell().exitCode
+    shell().exitCode = (await work()) ?? shell().exitCode ?? 0
   } catch (error) {
     throw error instanceof Mistake ? new Mistake(printable(error.message), error.exitCode) : error
   }
