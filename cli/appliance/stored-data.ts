@@ -63,10 +63,7 @@ function load(server: Access, setup: Setup): Contents {
   for (const path of filesOf(server)) {
     using file = new OpenFile(path)
     const loader = new AofLoader(engine)
-    for (let at = 0, piece = file.read(0); piece.length > 0; piece = file.read(at)) {
-      loader.push(withView(piece), 0, piece.length)
-      at += piece.length
-    }
+    for (const piece of file.pieces()) loader.push(withView(piece), 0, piece.length)
     loader.finish()
   }
   const databases = 1 + engine.server.keyspace.databases.findLastIndex(({ table }) => table.count > 0)

@@ -83,8 +83,7 @@ function* keptCommands(file: OpenFile): Generator<string[]> {
   const parser = new RequestParser()
   const { args } = parser
   parser.maxBulk = LOGGED_BULK_MAX
-  for (let at = 0, piece = file.read(0); piece.length > 0; piece = file.read(at)) {
-    at += piece.length
+  for (const piece of file.pieces()) {
     parser.feed(piece, piece.length)
     for (let found = parser.next(); found !== MORE; found = parser.next()) {
       if (found === BAD) throw new Mistake(`${file.path} is damaged: ${parser.error}.`)

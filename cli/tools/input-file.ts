@@ -30,20 +30,13 @@ export async function openInput(path: string): Promise<OpenFile> {
   const file = await openPlain(path)
   if (!file.read(0, GZIP.length).equals(GZIP)) return file
   using packed = file
-  return await copyOf(packed.path, fill => pipeline(piecesOf(packed), createGunzip(), fill))
+  return await copyOf(packed.path, fill => pipeline(packed.pieces(), createGunzip(), fill))
 }
 
 async function openPlain(path: string): Promise<OpenFile> {
   if (path === '-') return copyOf('stdin', fill => fill(shell().stdin))
   const isPipe = orCannot(`read ${path}`, () => statSync(path)).isFIFO()
   return isPipe ? copyOf(path, fill => fill(createReadStream(path))) : new OpenFile(path)
-}
-
-function* piecesOf(file: OpenFile): Generator<Buffer> {
-  for (let at = 0, piece = file.read(0); piece.length > 0; piece = file.read(at)) {
-    at += piece.length
-    yield piece
-  }
 }
 
 type Fill = (pieces: AsyncIterable<Buffer>) => Promise<void>

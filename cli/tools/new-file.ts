@@ -1,5 +1,4 @@
-/** Files that a tool writes for its user: they appear whole or not at all, and only their owner may read
-/** them. */
+/** Files that a tool writes for its user. They appear whole or not at all, and only the owner reads them. */
 import { randomBytes } from 'node:crypto'
 import { linkSync, realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -21,9 +20,14 @@ export async function writeNewFiles<T>(
   overwrite: boolean,
   fill: (writes: Write[]) => Promise<T>,
 ): Promise<T> {
-  const files: NewFile[] = []
+  const drafts: AtomicFile[] = []
+  const checked = (at: number, act: (draft: AtomicFile) => void): void => {
+    act(drafts[at]!)
+    const { error } = drafts[at]!
+    if (error !== null) throw new Mistake(`Cannot write ${paths[at]}: ${error}.`)
+  }
   const remove = () => {
-    for (const { draft } of files) draft.abandon()
+    for (const draft of drafts) draft.abandon()
   }
   const interrupted = (signal: NodeJS.Signals) => {
     remove()
@@ -32,10 +36,12 @@ export async function writeNewFiles<T>(
   for (const signal of SIGNALS) process.once(signal, interrupted)
   process.once('exit', remove)
   try {
-    for (const path of paths) files.push(new NewFile(path, overwrite))
-    const result = await fill(files.map(file => bytes => file.write(bytes)))
-    for (const file of files) file.sync()
-    for (const file of files) file.name()
+    for (const path of paths) drafts.push(draftOf(path, overwrite))
+    const result = await fill(
+      paths.map((_, at) => bytes => checked(at, draft => draft.write(bytes, bytes.length))),
+    )
+    for (const at of paths.keys()) checked(at, draft => draft.syncNow())
+    for (const at of paths.keys()) checked(at, draft => draft.publish())
     return result
   } finally {
     remove()
@@ -43,41 +49,16 @@ export async function writeNewFiles<T>(
   }
 }
 
-class NewFile {
-  readonly draft: AtomicFile
-  private readonly given: string
-
-  constructor(given: string, overwrite: boolean) {
-    const existing = orCannot(`write ${given}`, () => statSync(given, { throwIfNoEntry: false }))
-    if (existing?.isFile() === false || /(^|\/)$/.test(given)) throw notRegular(given)
-    if (existing !== undefined && !overwrite) throw exists(given)
-    const name = existing === undefined ? given : realpathSync(given)
-    const temporary = join(dirname(name), `.holdfast-${randomBytes(6).toString('hex')}.part`)
-    const files = overwrite ? new SystemFiles() : new FilesThatKeepNames()
-    this.given = given
-    this.draft = new AtomicFile(files, { temporary, name, permissions: { bits: 0o600 } })
-    this.check()
-  }
-
-  write(bytes: Uint8Array): void {
-    this.draft.write(bytes, bytes.length)
-    this.check()
-  }
-
-  sync(): void {
-    this.draft.syncNow()
-    this.check()
-  }
-
-  name(): void {
-    this.draft.publish()
-    this.check()
-  }
-
-  private check(): void {
-    const { error } = this.draft
-    if (error !== null) throw new Mistake(`Cannot write ${this.given}: ${error}.`)
-  }
+function draftOf(given: string, overwrite: boolean): AtomicFile {
+  const existing = orCannot(`write ${given}`, () => statSync(given, { throwIfNoEntry: false }))
+  if (existing?.isFile() === false || /(^|\/)$/.test(given)) throw notRegular(given)
+  if (existing !== undefined && !overwrite) throw exists(given)
+  const name = existing === undefined ? given : realpathSync(given)
+  const temporary = join(dirname(name), `.holdfast-${randomBytes(6).toString('hex')}.part`)
+  const files = overwrite ? new SystemFiles() : new FilesThatKeepNames()
+  const draft = new AtomicFile(files, { temporary, name, permissions: { bits: 0o600 } })
+  if (draft.error !== null) throw new Mistake(`Cannot write ${given}: ${draft.error}.`)
+  return draft
 }
 
 export function notRegular(path: string): Mistake {

@@ -133,6 +133,14 @@ export class OpenFile implements Disposable {
     )
   }
 
+  /** Up to the size that it had when it was opened, because a server may still append to it. */
+  *pieces(from = 0): Generator<Buffer> {
+    for (let at = from, piece = this.read(at); piece.length > 0 && at < this.size; piece = this.read(at)) {
+      at += piece.length
+      yield piece
+    }
+  }
+
   [Symbol.dispose](): void {
     closeSync(this.fd)
   }

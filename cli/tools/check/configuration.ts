@@ -23,6 +23,7 @@ import { type ConfigLine, type ConfigReader, readConfig } from '../../../shared/
 import { fromUtf8, utf8 } from '../../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import { configFiles } from '../../../shared/io/disk/config-files.ts'
+import { type Fields } from '../connect/fields.ts'
 import { orCannot, sentence } from '../failure.ts'
 import type { Findings } from './findings.ts'
 
@@ -59,10 +60,10 @@ function noteIgnored(store: ConfigStore, place: string, findings: Findings): voi
 }
 
 /** The values of CONFIG GET. They include defaults, which the server's file need not contain. */
-export function checkSettings(settings: [name: string, value: string][], where: string, findings: Findings) {
+export function checkSettings(settings: Fields, where: string, findings: Findings): void {
   const { store } = createServerConfig()
   const unknown: string[] = []
-  for (const [name, value] of settings) {
+  for (const [name, value = ''] of Object.entries(settings)) {
     if (!store.has(name)) unknown.push(name)
     if (!store.has(name) || value === '') continue
     const error = errorOf(() => store.load([{ argv: [name, value], place: { file: '', line: 0, text: '' } }]))

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { AofError } from '../../../server/persistence/aof/aof-error.ts'
 import { MAGICS } from '../../../server/persistence/aof/aof-loader.ts'
 import { AofReader } from '../../../server/persistence/aof/aof-reader.ts'
-import { ManifestError, parseManifest } from '../../../server/persistence/aof/manifest.ts'
+import { ManifestError, parseManifest, partsOf } from '../../../server/persistence/aof/manifest.ts'
 import { storedForm } from '../../../server/search/stored.ts'
 import { textsOf } from '../../../server/search/words.ts'
 import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
@@ -28,9 +28,8 @@ const CREATES_INDEX = /^_?FT\.(CREATE|_CREATEIFNX)$/i
 
 export async function checkManifest(path: string, findings: Findings): Promise<void> {
   try {
-    const { base, incremental } = parseManifest(orCannot(`read ${path}`, () => readFileSync(path, 'latin1')))
-    for (const part of [base, ...incremental]) {
-      if (part === null) continue
+    const manifest = parseManifest(orCannot(`read ${path}`, () => readFileSync(path, 'latin1')))
+    for (const part of partsOf(manifest)) {
       using file = new OpenFile(join(dirname(path), readable(part.name)))
       await checkDataFile(file, findings)
     }
@@ -111,7 +110,7 @@ function eachCommand(
   const reader = new AofReader({ done: false, takeCommand, takeAnnotation() {} })
   reader.skip(from)
   try {
-    for (let piece = file.read(from); piece.length > 0; piece = file.read(reader.size)) {
+    for (const piece of file.pieces(from)) {
       reader.push(withView(piece), piece.length)
       advance(reader.size)
     }
@@ -132,6 +131,7 @@ function whatIsLacking(commands: CommandTable, args: Args): string | null {
   const hasSubcommand = container.subcommands !== null && args.argc > 1
   const entry = hasSubcommand ? container.subcommands!.get(lowerCase(args.text(1))) : container
   if (entry === undefined) return named(2)
-  const fits = entry.arity > 0 ? args.argc === entry.arity : args.argc >= -entry.arity
-  return fits ? null : `${named(hasSubcommand ? 2 : 1)} with ${count(args.argc - 1, 'argument')}`
+  return entry.takes(args.argc)
+    ? null
+    : `${named(hasSubcommand ? 2 : 1)} with ${count(args.argc - 1, 'argument')}`
 }

@@ -3,6 +3,7 @@ import { SearchError } from '../../../server/search/error.ts'
 import { parseDefinition } from '../../../server/search/schema/parse-definition.ts'
 import { partsOf, storedForm } from '../../../server/search/stored.ts'
 import { readable } from '../../../shared/bytes/text.ts'
+import { listIn, pairsIn, type Value } from '../connect/values.ts'
 import { sentence } from '../failure.ts'
 import type { Findings } from './findings.ts'
 
@@ -33,30 +34,22 @@ export function checkIndex(name: string, stored: string, place: string, findings
   if (why !== null) findings.add('blocker', 'module', place, why)
 }
 
-/** The value after a name in a flat list. */
-function after(list: unknown, name: string): unknown {
-  const at = Array.isArray(list) ? list.findIndex((each, i) => i % 2 === 0 && each === name) : -1
-  return at < 0 ? undefined : (list as unknown[])[at + 1]
-}
-
-function wordsOfField(attribute: unknown): string[] {
-  const text = (name: string): string => String(after(attribute, name))
+function wordsOfField(attribute: Value): string[] {
+  const text = (name: string): string => String(pairsIn(attribute)[name])
   const words = [text('identifier'), 'AS', text('attribute'), text('type')]
   if (text('type') !== 'VECTOR') return words
   // Before RediSearch 2.8 the reply does not describe vectors.
-  if (after(attribute, 'algorithm') === undefined) return words.with(3, 'TAG')
+  if (pairsIn(attribute).algorithm === undefined) return words.with(3, 'TAG')
   const sizes = ['TYPE', text('data_type'), 'DIM', text('dim'), 'DISTANCE_METRIC', text('distance_metric')]
   return [...words, text('algorithm'), String(sizes.length), ...sizes]
 }
 
 /** What may be refused of an index that FT.INFO describes in RESP2, in the stored form. */
-export function definitionIn(info: unknown): string {
-  const attributes = after(info, 'attributes')
+export function definitionIn(info: Value): string {
+  const { attributes, index_definition } = pairsIn(info)
   const options = Object.entries(OPTIONS).flatMap(([name, option]) => {
-    const value = after(after(info, 'index_definition'), name)
+    const value = pairsIn(index_definition)[name]
     return value === undefined ? [] : [option, String(value)]
   })
-  return storedForm([
-    [...options, 'SCHEMA', ...(Array.isArray(attributes) ? attributes : []).flatMap(wordsOfField)],
-  ])
+  return storedForm([[...options, 'SCHEMA', ...listIn<Value>(attributes).flatMap(wordsOfField)]])
 }

@@ -15,6 +15,7 @@ import {
   keyCount,
   linesOf,
   parseInfo,
+  parsePairs,
   parseRows,
   product,
 } from '../connect/fields.ts'
@@ -23,6 +24,7 @@ import type { Kind } from '../connect/log-in.ts'
 import { Declined } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
+import { type Value } from '../connect/values.ts'
 import { attempt, sentence } from '../failure.ts'
 import { KeysByType } from '../keys-by-type.ts'
 import { count, size } from '../output.ts'
@@ -111,16 +113,11 @@ async function checkProcess(session: Session, withKeys: boolean, findings: Findi
   checkModules(modules, where, findings)
   const hasSearch = modules.some(({ name }) => name === 'search')
   for (const name of (hasSearch && (await read<string[]>('the indexes', 0, ['FT._LIST']))) || []) {
-    const described = await read(`the index ${name}`, 0, ['FT.INFO', name])
+    const described = await read<Value>(`the index ${name}`, 0, ['FT.INFO', name])
     if (described !== null) checkIndex(name, definitionIn(described), where, findings)
   }
   const words = (await read<Buffer[]>('the directives', 0, ['CONFIG', 'GET', '*'], true)) ?? []
-  const texts = words.map(word => word.latin1Slice())
-  checkSettings(
-    texts.flatMap((name, at): [string, string][] => (at % 2 === 0 ? [[name, texts[at + 1]!]] : [])),
-    where,
-    findings,
-  )
+  checkSettings(parsePairs(words.map(word => word.latin1Slice())), where, findings)
   const scanned = withKeys ? await attempt(scanTypes(session, info, findings)) : null
   if (scanned instanceof Mistake) findings.add('unchecked', 'access', where, scanned.message)
   const refusal = await whyNoReplication(session, major)

@@ -89,9 +89,8 @@ export async function writeAppendOnly(path: string, sink: RdbSink, options: Opti
 
 function load(file: OpenFile, loader: AofLoader, isLast: boolean, advance: (bytes: number) => void): void {
   try {
-    for (let at = 0, piece = file.read(0); piece.length > 0 && at < file.size; piece = file.read(at)) {
+    for (const piece of file.pieces()) {
       loader.push(withView(piece), 0, piece.length)
-      at += piece.length
       advance(piece.length)
     }
     const { shortfall, torn } = loader.finish()
