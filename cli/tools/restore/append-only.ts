@@ -20,16 +20,10 @@ import { orCannot, sentence } from '../failure.ts'
 import { warn } from '../output.ts'
 import { withProgress } from '../progress.ts'
 import { OpenFile } from '../rdb-file.ts'
+import { type RestoreFlags } from './flags.ts'
 
 /** The file does not say how many its server had. */
 const DATABASES = 1024
-
-interface Options {
-  readonly untilMs: number
-  readonly skipsUnsupported: boolean
-  readonly isRelaxed?: boolean
-  readonly quiet: boolean
-}
 
 function filesOf(path: string, summed: SummedDirectory): string[] {
   if (!path.endsWith('.manifest')) return [path]
@@ -46,8 +40,13 @@ function filesOf(path: string, summed: SummedDirectory): string[] {
 }
 
 /** `path` is a manifest, or a single file. Returns the metadata. */
-export async function writeAppendOnly(path: string, sink: RdbSink, options: Options): Promise<Entry[]> {
-  const { untilMs, skipsUnsupported, quiet } = options
+export async function writeAppendOnly(
+  path: string,
+  sink: RdbSink,
+  untilMs: number,
+  flags: RestoreFlags,
+): Promise<Entry[]> {
+  const { skipUnsupported, rdbVersionCheck = 'strict', quiet = false } = flags
   using opened = new DisposableStack()
   const summed = attempt(() => new SummedDirectory(path))
   if (summed instanceof FileError) throw new Mistake(sentence(summed.message))
@@ -56,8 +55,8 @@ export async function writeAppendOnly(path: string, sink: RdbSink, options: Opti
     .filter(file => file.size > 0 || summed.of(file.path).some(({ size }) => size > 0))
   const engine = scratchEngine({
     databases: String(DATABASES),
-    'skip-unsupported-keys': skipsUnsupported ? 'yes' : 'no',
-    'rdb-version-check': options.isRelaxed ? 'relaxed' : 'strict',
+    'skip-unsupported-keys': skipUnsupported ? 'yes' : 'no',
+    'rdb-version-check': rdbVersionCheck,
   })
   const loaders: AofLoader[] = []
   let done = 0

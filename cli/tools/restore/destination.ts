@@ -81,15 +81,14 @@ export class Destination {
   /** After a failure: whether it has ended the connection or stopped being the primary. */
   async isGone(): Promise<boolean> {
     const { session } = this
-    const role = async () => {
-      session.send(['INFO', 'replication'])
-      // Replies to earlier writes may come first.
-      for (;;) {
-        const { role } = parseInfo(textOf(await session.reply()))
-        if (role !== undefined) return role
-      }
+    session.send(['INFO', 'replication'])
+    // Replies to earlier writes may come first.
+    for (;;) {
+      const reply = await attempt(session.reply())
+      if (reply instanceof Mistake) return true
+      const { role } = parseInfo(textOf(reply))
+      if (role !== undefined) return role !== 'master'
     }
-    return (await attempt(role())) !== 'master'
   }
 
   private static async of(session: Session, slots: Slots): Promise<Destination> {

@@ -90,26 +90,20 @@ export async function restoreIndexes(
   indexes: readonly StoredIndex[],
 ): Promise<number> {
   const created = new Set<string>()
-  for (const session of sessions) await define(session, indexes, created)
-  return created.size
-}
-
-async function define(
-  session: Session,
-  indexes: readonly StoredIndex[],
-  created: Set<string>,
-): Promise<void> {
-  if (indexes.length > 0) await session.call('SELECT', '0')
-  for (const { name, requests } of indexes) {
-    for (const words of requests) {
-      const error = await session.errorOf(...words.map(word => Buffer.from(word, 'latin1')))
-      const what = words[0] === 'FT.DICTADD' ? 'dictionary' : 'index'
-      const why = error?.split(', with args')[0]
-      if (why !== undefined && !why.includes('Index already exists'))
-        warn(sentence(`${session.where} refused ${words[0]} for the ${what} ${readable(name)}: ${why}`))
-      if (words[0] !== 'FT.CREATE') continue
-      if (error !== null) break
-      created.add(name)
+  for (const session of sessions) {
+    if (indexes.length > 0) await session.call('SELECT', '0')
+    for (const { name, requests } of indexes) {
+      for (const words of requests) {
+        const error = await session.errorOf(...words.map(word => Buffer.from(word, 'latin1')))
+        const what = words[0] === 'FT.DICTADD' ? 'dictionary' : 'index'
+        const why = error?.split(', with args')[0]
+        if (why !== undefined && !why.includes('Index already exists'))
+          warn(sentence(`${session.where} refused ${words[0]} for the ${what} ${readable(name)}: ${why}`))
+        if (words[0] !== 'FT.CREATE') continue
+        if (error !== null) break
+        created.add(name)
+      }
     }
   }
+  return created.size
 }

@@ -41,7 +41,7 @@ function kindOf(path: string): 'append-only' | 'file' | null {
 
 /** With a flag for backups, a single argument is the target. */
 export function originOf(first: string | undefined, second: string | undefined, flags: RestoreFlags): Origin {
-  const { at, beforeFlush, from, quiet = false, skipUnsupported: skipsUnsupported = false } = flags
+  const { at, beforeFlush, from } = flags
   const isRelaxed = flags.rdbVersionCheck === 'relaxed'
   const untilMs = at === undefined ? LATEST : readTime(at)
   const kind = first === undefined ? null : kindOf(first)
@@ -51,12 +51,7 @@ export function originOf(first: string | undefined, second: string | undefined, 
       const { writeAppendOnly } = await import('./append-only.ts')
       let metadata: Entry[] = []
       const file = await temporaryFile(path, async sink => {
-        metadata = await writeAppendOnly(path, sink, {
-          untilMs: pin.untilMs,
-          skipsUnsupported,
-          isRelaxed,
-          quiet,
-        })
+        metadata = await writeAppendOnly(path, sink, pin.untilMs, flags)
       })
       return { file, metadata, ...(untilMs !== LATEST && { pin }) }
     }

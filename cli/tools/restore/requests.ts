@@ -19,6 +19,8 @@ import { keepsExisting, type RestoreFlags } from './flags.ts'
 
 /** How many requests may be unanswered while the next ones are made. */
 const WINDOW = 1024
+/** How far the replicas may fall behind. */
+const AHEAD_BYTES = 16 * 1024 * 1024
 /** The most keys of an MSET, and the most bytes of each. Together they fit into a writer's buffer. */
 const PAIRS_MAX = 100
 const PAIR_BYTES_MAX = 512
@@ -26,10 +28,13 @@ const PAIR_BYTES_MAX = 512
 export class Requests extends CommandWriter {
   /** How many keys the target had already, with `keepsExisting`. */
   kept = 0
+  sent = 0
+  expired = 0
+  readonly destination: Destination
+  private confirmedBytes = 0
   private readonly keepsExisting: boolean
   private readonly isUndo: boolean
   private readonly session: Session
-  private readonly destination: Destination
   /** The key of each request whose reply has not been read. */
   private unanswered: Uint8Array[] = []
   private key: Uint8Array = new Uint8Array(0)
@@ -58,6 +63,8 @@ export class Requests extends CommandWriter {
 
   add(visited: Visited): void {
     const { db, value, expireAtMs } = visited
+    if (this.destination.hasPassed(expireAtMs)) return void this.expired++
+    this.sent++
     if (db !== this.db) this.endPairs()
     else if (value instanceof ByteSlice && expireAtMs < 0 && visited.bytes <= PAIR_BYTES_MAX) {
       if (this.destination.takesMset && !this.keepsExisting) return this.addPair(visited.key, value)
@@ -124,13 +131,18 @@ export class Requests extends CommandWriter {
       }
       if (reply.kind !== 'error') continue
       // The server drops the requests of a closed connection, and so would keep a list of chunks.
-      if (this.hasSentChunks) await attempt(this.skipReplies(due.length - n - 1 + this.unanswered.length))
+      if (this.hasSentChunks) await attempt(this.session.values(due.length - n - 1 + this.unanswered.length))
       throw new Mistake(sentence(`${this.session.where} refused the key ${keyText(key)}: ${reply.bytes}`))
     }
   }
 
-  private async skipReplies(count: number): Promise<void> {
-    for (let n = 0; n < count; n++) await this.session.reply()
+  /** Like `settle`, and waits for the replicas if they may be far behind. */
+  async pace(): Promise<void> {
+    const isAhead = this.bytesWritten - this.confirmedBytes > AHEAD_BYTES
+    await this.settle(isAhead)
+    if (!isAhead) return
+    await this.destination.awaitReplicas()
+    this.confirmedBytes = this.bytesWritten
   }
 
   private addChunks(payload: Uint8Array, expireAtMs: number): void {

@@ -33,21 +33,6 @@ import { type Opened, type Origin, originOf } from './origin.ts'
 import { Requests } from './requests.ts'
 import { expectRoom, Footprint } from './room.ts'
 
-/** What one primary has got. */
-interface Outcome {
-  readonly where: string
-  readonly sent: number
-  readonly expired: number
-  /** Those that the target had, and keeps. */
-  readonly kept: number
-  /** Those of a cluster count for its first shard. */
-  readonly indexes: number
-  /** Where its data is, in words. */
-  readonly places: readonly string[]
-}
-
-/** How far the replicas may fall behind. */
-const AHEAD_BYTES = 16 * 1024 * 1024
 /** A paged value that takes less memory than this has a payload that every server takes whole. */
 const SMALL_BYTES = 32 * 1024
 /** A failover ends a try. */
@@ -101,7 +86,7 @@ export async function restore(
   // Clients may have written since the first try, and no flag has allowed to overwrite that.
   else if (announcement.isAdmitted && !flags.beforeFlush) await tellUndo(all, 0, flags)
   const outcomes = await write({ opened, libraries, indexes, announcement }, destinations, target, flags)
-  if (!flags.quiet) print(...outcomes.map(outcome => summary(libraries ?? [], outcome)))
+  if (!flags.quiet) print(...outcomes)
   await belongings.restore(all)
   await announcement.end(all, opened)
   if (!flags.quiet) print(...belongings.counts.map(what => `Restored ${what}.`))
@@ -183,16 +168,17 @@ interface Load {
 
 /** The first change is that of the functions, all or none on each primary. */
 async function write(
-  { opened, libraries, indexes, announcement }: Load,
+  load: Load,
   { all, isFollowed }: Destinations,
   target: Target,
   flags: RestoreFlags,
-): Promise<Outcome[]> {
-  const { file, scope = EVERYTHING } = opened
+): Promise<string[]> {
+  const { opened, libraries, announcement } = load
+  const { scope = EVERYTHING } = opened
   const again = againText(opened, all[0]!, flags)
   for (const destination of all) await destination.loadFunctions(libraries, flags.replace === true)
   warnOnInterrupt(again)
-  let result = await attempt(transfer(file, indexes, all, flags))
+  let result = await attempt(transfer(load, all, flags))
   for (let tries = 1; result instanceof Mistake; tries++) {
     const follows = isFollowed && tries < MAX_TRIES && (await all[0]!.isGone())
     const next = follows ? await nextPrimary(target) : null
@@ -206,7 +192,7 @@ async function write(
     const functions = announcement
       .begin(all, opened)
       .then(() => next.loadFunctions(libraries, flags.replace === true))
-    result = await attempt(functions.then(() => transfer(file, indexes, all, flags)))
+    result = await attempt(functions.then(() => transfer(load, all, flags)))
   }
   return result
 }
@@ -275,12 +261,12 @@ async function inspect(
   return { contents, parts }
 }
 
+/** Returns a sentence for each primary. */
 async function transfer(
-  file: OpenFile,
-  indexes: readonly StoredIndex[],
+  { opened: { file }, libraries, indexes }: Load,
   destinations: readonly Destination[],
   flags: RestoreFlags,
-): Promise<Outcome[]> {
+): Promise<string[]> {
   const { replace, match, onlyDb, quiet = false } = flags
   const emptied = destinations.filter(({ dbs }) => replace && dbs?.length !== 0)
   for (const destination of emptied) await destination.empty()
@@ -289,57 +275,37 @@ async function transfer(
     definers.map(({ session }) => session),
     indexes,
   )
-  const parts = destinations.map(destination => ({
-    destination,
-    requests: new Requests(destination, flags),
-    keys: { sent: 0, expired: 0 },
-    confirmedBytes: 0,
-  }))
-  const visit = (visited: Visited) => {
-    const { destination, requests, keys } = parts.find(part => part.destination.takes(visited.key))!
-    if (destination.hasPassed(visited.expireAtMs)) keys.expired++
-    else {
-      keys.sent++
-      requests.add(visited)
-    }
-  }
+  const parts = destinations.map(destination => new Requests(destination, flags))
+  const visit = (visited: Visited): void =>
+    parts.find(part => part.destination.takes(visited.key))!.add(visited)
   const contents = await withProgress({ label: 'Restoring', total: file.size, quiet }, advance => {
     const afterPiece = async (done: number) => {
-      for (const part of parts) {
-        const isAhead = part.requests.bytesWritten - part.confirmedBytes > AHEAD_BYTES
-        await part.requests.settle(isAhead)
-        if (!isAhead) continue
-        await part.destination.awaitReplicas()
-        part.confirmedBytes = part.requests.bytesWritten
-      }
+      for (const part of parts) await part.pace()
       advance(done)
     }
     return readRdb(file, afterPiece, visit, { db: onlyDb, names: keyFilter(match) })
   })
-  for (const { requests } of parts) await requests.settle(true)
+  for (const part of parts) await part.settle(true)
   if (contents.damage !== null) throw new Mistake(`${file.path} has changed since it was checked.`)
-  const outcomes: Outcome[] = []
-  for (const { destination, keys, requests } of parts) {
-    const places = await destination.secure()
-    outcomes.push({
-      where: destination.session.where,
-      sent: keys.sent - requests.kept,
-      expired: keys.expired,
-      kept: requests.kept,
-      indexes: outcomes.length === 0 ? created : 0,
-      places,
-    })
-  }
-  return outcomes
+  const functions = libraries?.length
+    ? ` and ${count(libraries.length, 'library', 'libraries')} of functions`
+    : ''
+  return Array.fromAsync(destinations, async (destination, at) => {
+    // Those of a cluster count for its first shard.
+    const defined = at === 0 && created > 0 ? ` and ${count(created, 'index', 'indexes')}` : ''
+    return summary(parts[at]!, functions + defined, destination.session.where, await destination.secure())
+  })
 }
 
-function summary(libraries: readonly Uint8Array[], done: Outcome): string {
-  const functions =
-    libraries.length > 0 ? ` and ${count(libraries.length, 'library', 'libraries')} of functions` : ''
-  const indexes = done.indexes > 0 ? ` and ${count(done.indexes, 'index', 'indexes')}` : ''
-  const expired = done.expired > 0 ? ` (${done.expired} more had expired)` : ''
-  const kept = done.kept > 0 ? `, which keeps its own value of ${count(done.kept, 'key')}` : ''
-  const places = done.places.length > 0 ? `; the data is ${done.places.join(' and ')}` : ''
-  const keys = `${count(done.sent, 'key')}${expired}`
-  return `Restored ${keys}${functions}${indexes} to ${done.where}${kept}${places}.`
+/** What one primary has got. @param places where its data is */
+function summary(
+  { sent, expired, kept }: Requests,
+  others: string,
+  where: string,
+  places: readonly string[],
+): string {
+  const keys = `${count(sent - kept, 'key')}${expired > 0 ? ` (${expired} more had expired)` : ''}`
+  const own = kept > 0 ? `, which keeps its own value of ${count(kept, 'key')}` : ''
+  const safety = places.length > 0 ? `; the data is ${places.join(' and ')}` : ''
+  return `Restored ${keys}${others} to ${where}${own}${safety}.`
 }
