@@ -16,7 +16,7 @@ import { PRIVATE, replace } from './edit-config.ts'
 import { keptPartner } from './identity.ts'
 import { BACKUPS, type Layout, type Node, type Program } from './layout.ts'
 import type { StandbyFlags } from './standby.ts'
-import { commandFor, type Settings, type Words } from './wording.ts'
+import { commandFor, type Settings, setting, type Words } from './wording.ts'
 
 const FOLDER = 'cache'
 
@@ -80,7 +80,7 @@ export function wantsCache(
     const other = commandFor(words, 'up', { ...settings, data: `${dataDirectory}-cache` })
     throw new Mistake(
       `Nothing was changed, because ${settings.data} holds a store, whose keys a cache would lose. ` +
-        `Run ${other} ${words.cache} for a cache in another directory.`,
+        `Run ${other} ${setting(words, 'cache')} for a cache in another directory.`,
     )
   }
   const conflict = cacheConflict({ ...flags, shards: settings.shards })

@@ -34,7 +34,7 @@ import {
   type Program,
   proxyIn,
 } from './layout.ts'
-import { commandFor, setting, USUAL, type Words } from './wording.ts'
+import { commandFor, flagName, setting, USUAL, type Words } from './wording.ts'
 
 /** The title of the supervisor's process. */
 const supervisorTitle = 'holdfast up'
@@ -45,7 +45,7 @@ const supervisorMarks = [supervisorTitle, 'appliance/main.ts']
 export function resolveDirectory(data: string, words: Words): string {
   if (trim(data) !== '') return resolve(data)
   const example = setting(words, 'data', USUAL.data)
-  throw new Mistake(`${words.names.data} is empty: it must name a directory, for example ${example}.`)
+  throw new Mistake(`${flagName(words, 'data')} is empty: it must name a directory, for example ${example}.`)
 }
 
 const SHARDS_FILE = 'shards'

@@ -12,7 +12,7 @@ import {
   supervisorPid,
 } from './directory.ts'
 import type { Program } from './layout.ts'
-import { USUAL, type Words } from './wording.ts'
+import { flagName, USUAL, type Words } from './wording.ts'
 
 /** Sentinels, replicas and the primary are stopped one after the other, and servers save their data first. */
 const stopPatienceMs = 400_000
@@ -27,7 +27,7 @@ export async function down(data: string, words: Words): Promise<void> {
   }
   const left = orphans(plan)
   if (left.length === 0) {
-    const remedy = `name another directory with ${words.names.data}`
+    const remedy = `name another directory with ${flagName(words, 'data')}`
     const nothing = `No appliance is running in ${plan.dataDirectory}; ${remedy}.`
     // The name is probably misspelled, and the appliance that was meant still runs.
     if (data !== USUAL.data && !holdsAppliance(plan.dataDirectory)) throw new Mistake(nothing)

@@ -3,7 +3,7 @@
 import { type Command, Option } from 'commander'
 import { collect } from '../tools/flags.ts'
 import type { Given } from './up.ts'
-import { holdfastWords, makeWords, USUAL } from './wording.ts'
+import { USUAL } from './wording.ts'
 
 type Options = Given & { readonly fromMake?: boolean }
 
@@ -20,7 +20,7 @@ export function addAppliance(program: Command): void {
       .addOption(
         new Option('--from-make', 'give hints as make commands, and stop when make exits').hideHelp(),
       )
-  const wordsOf = ({ fromMake }: Options) => (fromMake ? makeWords : holdfastWords)
+  const wordsOf = ({ fromMake }: Options) => (fromMake ? 'make' : 'holdfast')
   const firstOf = (what: string, port: number) =>
     `the first of the ${what}' ports (default: that of the last run, else ${port})`
 

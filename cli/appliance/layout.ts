@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { CACHE_LINES } from '../cache.ts'
-import { type Settings, setting, type Words } from './wording.ts'
+import { flagName, type Settings, setting, type Words } from './wording.ts'
 
 export const host = '127.0.0.1'
 
@@ -143,7 +143,7 @@ export function portProblem(settings: Settings, words: Words): string | undefine
   for (const name of hasUsualBus ? (['port'] as const) : (['port', second] as const)) {
     const value = settings[name]
     if (!Number.isInteger(value) || value < 1 || value > highest[name]) {
-      return `${words.names[name]} must be a number from 1 to ${highest[name]}.`
+      return `${flagName(words, name)} must be a number from 1 to ${highest[name]}.`
     }
   }
   const ports = layout(settings, '').nodes.flatMap(node =>

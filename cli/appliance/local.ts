@@ -19,7 +19,7 @@ import {
 import { keptPartner } from './identity.ts'
 import { host, type Layout, layout, type Node, proxyIn } from './layout.ts'
 import { authorityOf, clientTls } from './tls.ts'
-import { holdfastWords, USUAL } from './wording.ts'
+import { USUAL } from './wording.ts'
 
 export class LocalAppliance {
   /** As the user has named it. */
@@ -45,7 +45,7 @@ export class LocalAppliance {
 
   /** Undefined if `holdfast up` has not run there: a directory of that name may be anybody's. */
   static in(data: string): LocalAppliance | undefined {
-    const directory = resolveDirectory(data, holdfastWords)
+    const directory = resolveDirectory(data, 'holdfast')
     return holdsAppliance(directory) ? new LocalAppliance(data, directory) : undefined
   }
 

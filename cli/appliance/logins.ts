@@ -17,7 +17,7 @@ import {
   hidePasswords,
   setPasswords,
 } from './passwords.ts'
-import { commandFor, type Settings, type Words } from './wording.ts'
+import { commandFor, type Settings, setting, type Words } from './wording.ts'
 
 export interface LoginFlags
   extends Pick<TargetFlags, 'user' | 'password' | 'sentinelUser' | 'sentinelPassword'> {
@@ -96,9 +96,9 @@ export function applyPasswords(
   hidePasswords(nodes)
   closeControlPorts(nodes)
   const all = accessOf(nodes)
-  if (!isRepeated) for (const kind of KINDS) checkGiven(kind, nodes, flags, words.setPassword)
+  if (!isRepeated) for (const kind of KINDS) checkGiven(kind, nodes, flags, setting(words, 'setPassword'))
   else if (server !== '' && all[0]!.password(all) !== server)
-    console.log(last.keeping('the password', flags.setPassword ? undefined : words.setPassword))
+    console.log(last.keeping('the password', flags.setPassword ? undefined : setting(words, 'setPassword')))
 }
 
 /** Nobody should take a password for set that is not. */

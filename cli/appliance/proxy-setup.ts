@@ -20,16 +20,19 @@ import { proxyUrl } from './local.ts'
 import type { Supervisor } from './supervisor.ts'
 import { authorityOf, tlsLines } from './tls.ts'
 import type { Words } from './wording.ts'
+import { flagName } from './wording.ts'
 
 const HIGHEST_PORT = 65535 - controlOffset
 const READY_WITHIN_MS = 30_000
 
 /** @throws Mistake unless the flag is absent, 0 or a port */
-export function checkProxyFlag(given: string | undefined, { shards }: Layout, { names }: Words): void {
+export function checkProxyFlag(given: string | undefined, { shards }: Layout, words: Words): void {
   if (given === undefined) return
-  if (shards > 0) throw new Mistake(`A cluster has no proxy: leave out ${names.proxyPort}.`)
+  if (shards > 0) throw new Mistake(`A cluster has no proxy: leave out ${flagName(words, 'proxyPort')}.`)
   if (!/^\d+$/.test(given) || Number(given) > HIGHEST_PORT)
-    throw new Mistake(`${names.proxyPort} must be a number from 1 to ${HIGHEST_PORT}, or 0 for no proxy.`)
+    throw new Mistake(
+      `${flagName(words, 'proxyPort')} must be a number from 1 to ${HIGHEST_PORT}, or 0 for no proxy.`,
+    )
 }
 
 /**
@@ -45,7 +48,7 @@ export async function chooseProxyPort(
   const port = Number(given ?? keptProxyPort(plan) ?? plan.nodes[0]!.port + proxyOffset)
   const problem = port === 0 ? undefined : await problemOf(port, plan)
   if (problem === undefined) return port
-  const why = `${problem}; choose another with ${words.names.proxyPort}.`
+  const why = `${problem}; choose another with ${flagName(words, 'proxyPort')}.`
   if (given !== undefined) throw new Mistake(`Nothing was started, because the proxy's ${why}`)
   return `There is no proxy, because its ${why}`
 }

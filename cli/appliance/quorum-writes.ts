@@ -9,7 +9,7 @@ export function explainHalt(settings: Settings, words: Words): string {
     'Backups can be restored after the next step.',
     'Nothing was changed. To go on with the latest data that is left:',
     '',
-    `  ${commandFor(words, 'up', settings)} ${words.acceptLoss}`,
+    `  ${commandFor(words, 'up', settings)} ${setting(words, 'acceptLoss')}`,
     '',
     `With ${setting(words, 'quorumWrites', 'fsync')} writes wait for the disk, and outlast a power failure.`,
   ].join('\n')

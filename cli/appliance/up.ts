@@ -62,7 +62,7 @@ import { Startup } from './startup.ts'
 import { StoredSetup } from './stored-setup.ts'
 import { Supervisor } from './supervisor.ts'
 import { applyTls, authorityOf, type Pems, wishedTls } from './tls.ts'
-import { commandFor, type Settings, setting, USUAL, type Words } from './wording.ts'
+import { commandFor, flagName, type Settings, setting, USUAL, type Words } from './wording.ts'
 
 const starterPollMs = 500
 
@@ -120,7 +120,7 @@ export async function up(given: Given, words: Words): Promise<void> {
   }
   // The program that read our output may have ended before us.
   process.stdout.on('error', () => {})
-  stopWithStarter(stop, words.program === 'make')
+  stopWithStarter(stop, words === 'make')
 
   const what =
     plan.shards > 0 ? `${count(plan.shards, 'shard')} of three servers` : 'three servers and three sentinels'
@@ -195,17 +195,19 @@ function settingsOf(given: Given, dataDirectory: string, words: Words): Settings
     given.shards !== undefined &&
     !(/^[1-9]\d?$/.test(given.shards) && Number(given.shards) <= mostShards)
   ) {
-    throw new Mistake(`${words.names.shards} must be a number from 1 to ${mostShards}.`)
+    throw new Mistake(`${flagName(words, 'shards')} must be a number from 1 to ${mostShards}.`)
   }
   const shards = Number(given.shards ?? keptShards(dataDirectory) ?? 0)
   // make always passes a port for the sentinels.
-  const isUsual = words.program === 'make' && Number(given.sentinelPort) === USUAL.sentinelPort
+  const isUsual = words === 'make' && Number(given.sentinelPort) === USUAL.sentinelPort
   if (shards > 0 && given.sentinelPort !== undefined && !isUsual) {
     const cluster = given.shards === undefined ? `${given.data} holds a cluster, which` : 'A cluster'
-    throw new Mistake(`${cluster} has no sentinels: leave out ${words.names.sentinelPort}.`)
+    throw new Mistake(`${cluster} has no sentinels: leave out ${flagName(words, 'sentinelPort')}.`)
   }
   if (shards === 0 && given.busPort !== undefined) {
-    throw new Mistake(`Only a cluster has a bus: ${words.names.busPort} needs ${words.names.shards}.`)
+    throw new Mistake(
+      `Only a cluster has a bus: ${flagName(words, 'busPort')} needs ${flagName(words, 'shards')}.`,
+    )
   }
   const kept = keptPorts(dataDirectory)
   const portOf = (name: keyof typeof kept) => Number(given[name] ?? (kept[name] || USUAL[name]))
@@ -241,7 +243,7 @@ async function obstacle(
     data: otherDirectory(plan, data),
   })
   const following = standbyOf === undefined ? '' : ` --standby-of ${shellWord(standbyOf)}`
-  const more = cache ? ` ${words.cache}` : following
+  const more = cache ? ` ${setting(words, 'cache')}` : following
   const hint = orphans(plan).length
     ? `Nodes of an earlier run are still there; ${down} stops them.`
     : `Nothing was started; choose other ports, for example: ${elsewhere}${more}.`

@@ -7,7 +7,7 @@ import { identifyProxy } from '../../../cli/appliance/identity.ts'
 import { layout, masterName, proxyIn } from '../../../cli/appliance/layout.ts'
 import { writeProxyConfig } from '../../../cli/appliance/proxy-setup.ts'
 import { writeNodeFiles } from '../../../cli/appliance/up.ts'
-import { holdfastWords, USUAL } from '../../../cli/appliance/wording.ts'
+import { USUAL } from '../../../cli/appliance/wording.ts'
 import { quoteIfNeeded } from '../../../shared/config/split-args.ts'
 import { USUAL_LIMIT } from '../scenarios/strains.ts'
 import type { Written } from '../world/host.ts'
@@ -27,7 +27,7 @@ export function writtenByUp(mode: string, shards: number): Promise<Written> {
       const plan = layout({ ...USUAL, shards }, path, mode)
       const wishes = { lines: [['maxmemory', `${USUAL_LIMIT}`]], pems: null, model: undefined }
       // Otherwise the environment could give passwords.
-      await writeNodeFiles(plan, { data: path, password: '', sentinelPassword: '' }, wishes, holdfastWords)
+      await writeNodeFiles(plan, { data: path, password: '', sentinelPassword: '' }, wishes, 'holdfast')
       const server = linesOf(plan.nodes[0])
       if (shards > 0) return { server, sentinel: [], proxy: [] }
       writeProxyConfig(plan, USUAL.port)

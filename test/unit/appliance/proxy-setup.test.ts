@@ -15,7 +15,7 @@ import {
   hasStarted,
   writeProxyConfig,
 } from '../../../cli/appliance/proxy-setup.ts'
-import { USUAL, holdfastWords as words } from '../../../cli/appliance/wording.ts'
+import { USUAL } from '../../../cli/appliance/wording.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'holdfast-test-proxy-setup-'))
 afterAll(() => rmSync(parent, { recursive: true }))
@@ -25,16 +25,18 @@ test.each([
   [16_379, 'port 26379 belongs to sentinel-1'],
   [60_000, 'port 70000 is above 62535'],
 ])('with --port %i the appliance starts without it', async (port, why) => {
-  expect(await chooseProxyPort(undefined, planOf({ port }), words)).toContain(`no proxy, because its ${why}`)
+  expect(await chooseProxyPort(undefined, planOf({ port }), 'holdfast')).toContain(
+    `no proxy, because its ${why}`,
+  )
 })
 
 test('a taken port is refused only if it is asked for', async () => {
   await using holder = createServer(socket => socket.destroy()).listen(0, '127.0.0.1')
   await once(holder, 'listening')
   const [{ port }, plan] = [holder.address(), planOf()]
-  await expect(chooseProxyPort(`${port}`, plan, words)).rejects.toThrow(`Nothing was started`)
+  await expect(chooseProxyPort(`${port}`, plan, 'holdfast')).rejects.toThrow(`Nothing was started`)
   writeProxyConfig(plan, port)
-  expect(await chooseProxyPort(undefined, plan, words)).toContain(`no proxy, because its port ${port}`)
+  expect(await chooseProxyPort(undefined, plan, 'holdfast')).toContain(`no proxy, because its port ${port}`)
 })
 
 test('a directory keeps the wish for no proxy', async () => {
@@ -42,15 +44,15 @@ test('a directory keeps the wish for no proxy', async () => {
   writeProxyConfig(plan, 7000)
   expect(proxyUrl(plan)).toBe('redis://127.0.0.1:7000')
   writeProxyConfig(plan, 0)
-  expect([proxyUrl(plan), await chooseProxyPort(undefined, plan, words)]).toEqual([undefined, 0])
+  expect([proxyUrl(plan), await chooseProxyPort(undefined, plan, 'holdfast')]).toEqual([undefined, 0])
 })
 
 test('a cluster has none, and the flag takes only ports', async () => {
   const cluster = planOf({ shards: 3 })
-  expect(await chooseProxyPort(undefined, cluster, words)).toBe(0)
-  expect(() => checkProxyFlag('7000', cluster, words)).toThrow('A cluster has no proxy')
+  expect(await chooseProxyPort(undefined, cluster, 'holdfast')).toBe(0)
+  expect(() => checkProxyFlag('7000', cluster, 'holdfast')).toThrow('A cluster has no proxy')
   for (const given of ['', '-1', 'no', '65535'])
-    expect(() => checkProxyFlag(given, planOf(), words)).toThrow('must be a number')
+    expect(() => checkProxyFlag(given, planOf(), 'holdfast')).toThrow('must be a number')
 })
 
 test.each([
