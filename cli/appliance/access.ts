@@ -83,6 +83,11 @@ export class Access {
     return this.users.findLast(([, name]) => name === 'default')?.slice(2)
   }
 
+  /** The file in `dir` that a directive names. */
+  dataPath(directive: string, usual: string): string {
+    return resolve(this.node.directory, this.value('dir'), this.value(directive) || usual)
+  }
+
   get statePath(): string {
     return resolve(this.node.directory, this.value('shared-config-state-file') || 'shared-config.state')
   }

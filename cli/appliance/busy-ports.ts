@@ -1,5 +1,5 @@
 /* Finds out which ports are in use, before anything is started. */
-import { connect, createServer } from 'node:net'
+import { connect, createServer, type Server } from 'node:net'
 import { host, type Node } from './layout.ts'
 
 /** @returns one line per port in use, with the port and the node that needs it */
@@ -19,7 +19,8 @@ export async function busyPorts(nodes: Node[]): Promise<string[]> {
 }
 
 export async function isFree(port: number): Promise<boolean> {
-  return !(await answers(port)) && (await canListen(port))
+  const server = (await answers(port)) ? undefined : await listenOn(port)
+  return server !== undefined && new Promise(resolve => server.close(() => resolve(true)))
 }
 
 /** Some systems allow a second program to listen on loopback while another uses the port on all addresses. */
@@ -34,10 +35,11 @@ function answers(port: number): Promise<boolean> {
   })
 }
 
-function canListen(port: number): Promise<boolean> {
+/** `exclusive`, or the workers of a cluster would share the port. */
+export function listenOn(port: number): Promise<Server | undefined> {
   return new Promise(resolve => {
     const server = createServer(socket => socket.destroy())
-    server.once('error', () => resolve(false))
-    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(true)))
+    server.on('error', () => resolve(undefined))
+    server.listen({ host, port, exclusive: true }, () => resolve(server))
   })
 }

@@ -3,15 +3,14 @@
  * say who a node is. With those, a node whose directory is lost starts again by itself.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
-import { utf8 } from '../../shared/config/split-args.ts'
+import { basename, join } from 'node:path'
 import { existsChecked } from '../../shared/io/disk/checked-files.ts'
 import { writeFileNow } from '../../shared/io/disk/small-files.ts'
 import { cacheConflict } from '../cache.ts'
 import { Mistake } from '../mistake.ts'
 import { Setup } from '../tools/settings/setup.ts'
 import { Access, accessOf } from './access.ts'
-import { holdsAppliance, keptLayout } from './directory.ts'
+import { holdsAppliance, keptLayout, keptServers } from './directory.ts'
 import { PRIVATE, replace } from './edit-config.ts'
 import { keptPartner } from './identity.ts'
 import { BACKUPS, type Layout, type Node, type Program } from './layout.ts'
@@ -20,14 +19,13 @@ import { commandFor, type Settings, setting, type Words } from './wording.ts'
 
 const FOLDER = 'cache'
 
-function setupsIn({ nodes }: Layout): Setup[] {
-  const servers = nodes.filter(({ kind, configPath }) => kind === 'server' && existsSync(configPath))
-  return servers.map(node => new Setup().with(new Access(node).lines))
+function setupsIn(plan: Layout): Setup[] {
+  return accessOf(keptServers(plan)).map(({ lines }) => new Setup().with(lines))
 }
 
 /** One such server is enough, because its data may count. A file that has been emptied says nothing. */
-function holdsStore({ nodes }: Layout): boolean {
-  return accessOf(nodes.filter(({ kind }) => kind === 'server')).some(
+function holdsStore(plan: Layout): boolean {
+  return accessOf(keptServers(plan)).some(
     ({ lines }) => lines.length > 0 && !isOfCache(new Setup().with(lines)),
   )
 }
@@ -51,17 +49,14 @@ export function storeStartsEmpty(plan: Layout, tell: (line: string) => void): bo
   // A second site may still have the data.
   if (!keepsNoFiles(plan) || keptPartner(plan.nodes) !== null) return false
   // SAVE writes one whatever the configuration says, and going back to it is a loss to ask about.
-  const snapshots = plan.nodes.map(snapshotOf).filter(existsSync)
+  const snapshots = accessOf(plan.nodes)
+    .map(access => access.dataPath('dbfilename', 'dump.rdb'))
+    .filter(existsSync)
   for (const path of snapshots)
     tell(`${path} is loaded, but no save point keeps it up to date. Remove it to start empty.`)
   if (snapshots.length > 0) return false
   tell('With appendonly no and save "", the servers keep no keys from one run to the next.')
   return true
-}
-
-function snapshotOf(node: Node): string {
-  const access = new Access(node)
-  return resolve(node.directory, utf8(access.value('dir')), utf8(access.value('dbfilename') || 'dump.rdb'))
 }
 
 /**

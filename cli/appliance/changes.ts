@@ -1,5 +1,3 @@
-/* Which of the directives of `holdfast up` are changes, whether they may be made, and how to revert them. */
-import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import { commandLine, revertNote } from '../hints.ts'
@@ -17,6 +15,7 @@ import { passwordRules, userHazards, userRevert } from '../tools/settings/user-c
 import { isSecret, setFlag } from '../tools/settings/values.ts'
 import { type Access, accessOf, type Line, topicOf } from './access.ts'
 import { type DirectiveFlags, isBackupPath, topicsSet } from './directives.ts'
+import { keptServers } from './directory.ts'
 import type { LastFlags } from './last-flags.ts'
 import type { Layout } from './layout.ts'
 import { OF_PASSWORDS } from './passwords.ts'
@@ -41,7 +40,7 @@ export function changesOf(
   last: LastFlags,
   { cache, force: isForced }: DirectiveFlags,
 ): Changes {
-  const servers = accessOf(plan.nodes.filter(node => node.kind === 'server' && existsSync(node.configPath)))
+  const servers = accessOf(keptServers(plan))
   if (servers.length === 0) {
     refuseHazards(firstHazards(given, REPLICAS, cache), isForced)
     return { lines: [...given], notes: [] }

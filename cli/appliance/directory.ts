@@ -54,11 +54,20 @@ const SHARDS_FILE = 'shards'
 export function keptShards(dataDirectory: string): number | undefined {
   const path = join(dataDirectory, SHARDS_FILE)
   if (!existsSync(path)) {
-    return layout(USUAL, dataDirectory).nodes.some(node => existsSync(node.configPath)) ? 0 : undefined
+    return layout(USUAL, dataDirectory).nodes.some(hasConfig) ? 0 : undefined
   }
   const shards = Number(trim(readEdited(path)))
   if (Number.isInteger(shards) && shards >= 1 && shards <= mostShards) return shards
   throw new Mistake(`${path} must hold the number of shards that the cluster was first started with.`)
+}
+
+export function hasConfig({ configPath }: Program): boolean {
+  return existsSync(configPath)
+}
+
+/** The servers that still have their configuration. */
+export function keptServers({ nodes }: Layout): Node[] {
+  return nodes.filter(node => node.kind === 'server' && hasConfig(node))
 }
 
 /** The names and files of the nodes of an earlier run; their ports are not those of that run. */
@@ -89,9 +98,9 @@ export function keptPorts(
 
 /** `quorum-writes` of an earlier run in this directory, for a server that has lost its configuration. */
 export function keptMode(dataDirectory: string): string | undefined {
-  const modes = keptLayout(dataDirectory)
-    .nodes.filter(({ kind, configPath }) => kind === 'server' && existsSync(configPath))
-    .map(({ configPath }) => /^quorum-writes[ \t]+(\w+)/m.exec(readEdited(configPath))?.[1] ?? 'no')
+  const modes = keptServers(keptLayout(dataDirectory)).map(
+    ({ configPath }) => /^quorum-writes[ \t]+(\w+)/m.exec(readEdited(configPath))?.[1] ?? 'no',
+  )
   return modes.find(mode => mode !== 'no') ?? modes[0]
 }
 
@@ -99,7 +108,7 @@ export function keptMode(dataDirectory: string): string | undefined {
 export function keptPrimary({ nodes }: Layout): number | undefined {
   const servers = nodes.filter(({ kind }) => kind === 'server')
   const named = servers
-    .filter(({ configPath }) => existsSync(configPath))
+    .filter(hasConfig)
     .map(node => Number(new Access(node).value('replicaof') || node.port))
     // One server of a standby follows the other site.
     .filter(port => servers.some(node => node.port === port))
@@ -185,7 +194,7 @@ function makeDirectory(path: string): void {
 export function restoreConfigs(dataDirectory: string, warn: (text: string) => void): void {
   for (const { kind, configPath } of layout(USUAL, dataDirectory).nodes)
     if (kind === 'sentinel') restoreConfigFile(configPath, warn)
-  const nodes = keptLayout(dataDirectory).nodes.filter(({ configPath }) => existsSync(configPath))
+  const nodes = keptLayout(dataDirectory).nodes.filter(hasConfig)
   const zeroed = nodes.filter(({ configPath }) => /\0{4}/.test(readEdited(configPath)))
   for (const { kind, configPath } of zeroed) {
     // The new file gets its passwords from another.

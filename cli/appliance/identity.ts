@@ -5,7 +5,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { trim } from '../../shared/bytes/ascii.ts'
 import { existsChecked } from '../../shared/io/disk/checked-files.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
@@ -47,10 +47,7 @@ export function keptPartner(nodes: readonly Node[]): DeploymentRecord | null {
 }
 
 function hasState(node: Node): boolean {
-  const access = new Access(node)
-  return existsChecked(
-    resolve(node.directory, access.value('dir'), access.value('quorum-state-file') || 'quorum.state'),
-  )
+  return existsChecked(new Access(node).dataPath('quorum-state-file', 'quorum.state'))
 }
 
 /**

@@ -27,7 +27,6 @@ export class LocalAppliance {
   readonly isCluster: boolean
   readonly tls: ConnectionOptions | null
   private readonly plan: Layout
-  private readonly nodes: readonly Node[]
 
   private constructor(data: string, directory: string) {
     const shards = keptShards(directory) ?? 0
@@ -37,10 +36,8 @@ export class LocalAppliance {
     }
     this.data = data
     this.isCluster = shards > 0
-    const plan = layout({ ...USUAL, port, sentinelPort, shards }, directory)
-    this.plan = plan
-    this.nodes = plan.nodes
-    this.tls = clientTls(plan)
+    this.plan = layout({ ...USUAL, port, sentinelPort, shards }, directory)
+    this.tls = clientTls(this.plan)
   }
 
   /** Undefined if `holdfast up` has not run there: a directory of that name may be anybody's. */
@@ -51,7 +48,7 @@ export class LocalAppliance {
 
   /** Where a tool begins: the sentinels, or the nodes of a cluster. */
   get entries(): { host: string; port: number }[] {
-    const nodes = this.nodes.filter(({ kind }) => this.isCluster || kind === 'sentinel')
+    const nodes = this.plan.nodes.filter(({ kind }) => this.isCluster || kind === 'sentinel')
     return nodes.map(({ port }) => ({ host, port }))
   }
 
@@ -64,7 +61,7 @@ export class LocalAppliance {
 
   /** Its configuration file. */
   get firstServer(): Access {
-    return new Access(this.nodes[0]!)
+    return new Access(this.plan.nodes[0]!)
   }
 
   /** Those of `entries` that run. */
@@ -74,41 +71,43 @@ export class LocalAppliance {
 
   /** @throws Mistake if no node runs */
   expectRunning(): void {
-    if (this.nodes.some(nodePid)) return
+    if (this.plan.nodes.some(nodePid)) return
     throw new Mistake(`The appliance in ${this.data} is not running; run "holdfast up", or name a target.`)
   }
 
   nodeAt(address: Address): Node | undefined {
-    return this.nodes.find(({ port }) =>
+    return this.plan.nodes.find(({ port }) =>
       [`${host}:${port}`, `localhost:${port}`].includes(addressText(address)),
     )
   }
 
   /** Those for its servers and its sentinels. */
   get logins(): Login[] {
-    const all = accessOf(this.nodes)
+    const all = accessOf(this.plan.nodes)
     return [all[0]!, all.at(-1)!].flatMap(access => access.logins(all).slice(0, 1))
   }
 
-  /** See `Access.nodeLogin`; for a node that runs. */
+  /** `Access.nodeLogin`, or else `loginAt`; for a node that runs. */
   nodeLoginAt(address: Address): Login | undefined {
     const node = this.runningAt(address)
-    return node && new Access(node).nodeLogin
+    return node && (new Access(node).nodeLogin ?? this.loginAt(address))
   }
 
   /** For a member of the other site, to which the nodes give their logins too: a node of the same kind. */
   private runningAt(address: Address): Node | undefined {
     const own = this.nodeAt(address)
     if (own !== undefined) return nodePid(own) === undefined ? undefined : own
-    const abroad = keptPartner(this.nodes)?.members.find(each => addressText(each) === addressText(address))
-    return this.nodes.find(node => node.kind === abroad?.kind && nodePid(node) !== undefined)
+    const abroad = keptPartner(this.plan.nodes)?.members.find(
+      each => addressText(each) === addressText(address),
+    )
+    return this.plan.nodes.find(node => node.kind === abroad?.kind && nodePid(node) !== undefined)
   }
 
   /** The login of the user `default`, for a node that runs. */
   loginAt(address: Address): Login | undefined {
     const node = this.runningAt(address)
     if (node === undefined) return undefined
-    const all = accessOf(this.nodes)
+    const all = accessOf(this.plan.nodes)
     const password = all.find(access => access.node === node)!.password(all)
     return password === undefined ? undefined : { user: '', password }
   }

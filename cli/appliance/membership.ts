@@ -3,11 +3,10 @@ import { type DeploymentMember, readRecord } from '../../shared/replication/depl
 import { entryOf } from '../deployment/model.ts'
 import { changeMembers } from '../members/change.ts'
 import { found } from '../members/found.ts'
+import { type Members } from '../members/steps.ts'
 import type { Operation } from '../operation/operation.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { host } from './layout.ts'
-
-type Members = readonly DeploymentMember[]
 
 /**
  * Does what the record needs now, and returns whether there was anything.

@@ -3,7 +3,6 @@
  * other, starts empty, and is paired. From then on the servers know their role, and the flag does nothing.
  */
 
-import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
 import { realPath } from '../hints.ts'
@@ -12,7 +11,7 @@ import { operate } from '../operation/operation.ts'
 import { follow } from '../site/follow.ts'
 import { targetIn } from '../site/target.ts'
 import { Access, accessOf } from './access.ts'
-import { keptLayout, keptMode } from './directory.ts'
+import { hasConfig, keptLayout, keptMode } from './directory.ts'
 import { writeLines } from './edit-config.ts'
 import type { Layout } from './layout.ts'
 import { LocalAppliance } from './local.ts'
@@ -35,7 +34,7 @@ export function modelOf(flags: StandbyFlags, dataDirectory: string, shards: numb
   if (shards > 0) throw new Mistake('A cluster cannot be a standby: only an appliance with sentinels can.')
   if (realPath(standbyOf) === (realPath(dataDirectory) ?? dataDirectory))
     throw new Mistake('--standby-of names this appliance; give the standby its own --data and ports.')
-  if (keptLayout(dataDirectory).nodes.some(node => existsSync(node.configPath))) return undefined
+  if (keptLayout(dataDirectory).nodes.some(hasConfig)) return undefined
   activeIn(standbyOf)
   const model = keptLayout(resolve(standbyOf))
   if (quorumWrites === 'no' || keptMode(model.dataDirectory) === 'no')

@@ -1,7 +1,7 @@
 /* `holdfast up`: checks ports and directory, then supervises the appliance until it is told to stop. */
 
 import { existsSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { join, relative } from 'node:path'
 import { isatty } from 'node:tty'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { replacedBackup } from '../../shared/health/sync-set.ts'
@@ -19,12 +19,14 @@ import { applyDirectives, type DirectiveFlags, givenDirectives, statementsOf } f
 import {
   becomeSupervisor,
   directoryProblem,
+  hasConfig,
   keptConfigProblem,
   keptLayout,
   keptMode,
   keptPorts,
   keptPrimary,
   keptProxyPort,
+  keptServers,
   keptShards,
   orphans,
   pageLink,
@@ -74,7 +76,6 @@ export interface Given extends LoginFlags, DirectiveFlags, StandbyFlags {
   readonly shards?: string
   readonly busPort?: string
   readonly data: string
-  readonly quorumWrites?: string
   readonly acceptLoss?: boolean
 }
 
@@ -182,11 +183,10 @@ export async function writeNodeFiles(
   return last
 }
 
-function lastFlags({ nodes, dataDirectory }: Layout, given: Given, lines: readonly Line[]): LastFlags {
+function lastFlags(plan: Layout, given: Given, lines: readonly Line[]): LastFlags {
   const others = Object.entries({ password: passwordStatement(given), 'quorum-writes': given.quorumWrites })
   const said = new Map([...statementsOf(lines), ...others.filter(([, value]) => value !== undefined)])
-  const isNew = !nodes.some(node => node.kind === 'server' && existsSync(node.configPath))
-  return new LastFlags(dataDirectory, said, given.force === true, isNew)
+  return new LastFlags(plan.dataDirectory, said, given.force === true, keptServers(plan).length === 0)
 }
 
 /** What is not given is as in the last run, or else as usual. */
@@ -240,7 +240,8 @@ async function obstacle(
     sentinelPort: 27001,
     shards: plan.shards,
     busPort: USUAL.busPort,
-    data: otherDirectory(plan, data),
+    // A directory with configurations is tied to their ports.
+    data: plan.nodes.some(hasConfig) ? `${data}-2` : data,
   })
   const following = standbyOf === undefined ? '' : ` --standby-of ${shellWord(standbyOf)}`
   const more = cache ? ` ${setting(words, 'cache')}` : following
@@ -267,11 +268,6 @@ function stopWithStarter(stop: () => Promise<void>, fromMake: boolean): void {
   look.unref()
 }
 
-/** A directory with configurations is tied to their ports. */
-function otherDirectory({ nodes }: Layout, data: string): string {
-  return nodes.some(node => existsSync(node.configPath)) ? `${data}-2` : data
-}
-
 function welcome(supervisor: Supervisor, startup: Startup, settings: Settings, words: Words): void {
   const { plan, observer } = supervisor
   const down = commandFor(words, 'down', { ...settings, data: plan.dataDirectory })
@@ -296,8 +292,8 @@ function welcome(supervisor: Supervisor, startup: Startup, settings: Settings, w
   for (const line of describePasswords(plan.nodes)) console.log(line)
   const authority = authorityOf(plan)
   if (authority !== undefined) console.log(`Clients need TLS, and must trust ${fromHere(authority)}.`)
-  for (const { name, configPath } of plan.nodes) {
-    const kept = join(dirname(configPath), 'dump.rdb.replaced')
+  for (const { name, directory } of plan.nodes) {
+    const kept = join(directory, 'dump.rdb.replaced')
     if (existsSync(kept)) warn(replacedBackup(name, kept))
   }
   console.log(`\nOpen the dashboard: ${pageLink(dashboard)}`)

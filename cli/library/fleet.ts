@@ -6,7 +6,7 @@ import { membersFor } from '../appliance/members.ts'
 import type { Program } from '../become.ts'
 import type { Place } from '../deployment/model.ts'
 import { type Operation, operate } from '../operation/operation.ts'
-import { bareTarget, type Target } from '../tools/connect/target.ts'
+import { bareTarget, login, type Target } from '../tools/connect/target.ts'
 import type * as api from './api.d.ts'
 import { hasQuorumWrites } from './defaults.ts'
 import { TIMEOUT_MS } from './options.ts'
@@ -123,9 +123,7 @@ export abstract class Fleet<Options extends api.ApplianceOptions> {
   /** With the logins of a second site too, which has the same passwords. */
   protected get target(): Target {
     const { name = masterName, password, sentinelPassword } = this.given
-    const [server, sentinel] = [password, sentinelPassword].map(each =>
-      each ? { user: '', password: each } : undefined,
-    )
+    const [server, sentinel] = [login('', password), login('', sentinelPassword)]
     const seeds = this.sentinels.length > 0 ? this.sentinels : this.servers
     return { ...bareTarget(seeds.map(addressOf)), name, logins: { url: undefined, server, sentinel } }
   }

@@ -1,12 +1,4 @@
-/*
- * Free ports that stay free while their server is down. Otherwise a parallel test could take the port of a
- * killed server, and that server's sentinels would make the newcomer a replica.
- *
- * The ports are even, and below those that the kernel hands out. Whoever listens on the odd port after one
- * owns it, which works across processes and ends with the owner.
- */
-import { createServer, type Server } from 'node:net'
-import { isFree } from '../appliance/busy-ports.ts'
+import { isFree, listenOn } from '../appliance/busy-ports.ts'
 import { host } from '../appliance/layout.ts'
 
 const LOWEST = 10_000
@@ -21,19 +13,10 @@ export async function reservePort(): Promise<Reservation> {
   const first = Math.floor(Math.random() * PAIRS)
   for (let i = 0; i < PAIRS; i++) {
     const port = LOWEST + 2 * ((first + i) % PAIRS)
-    const lock = await listenOn(port + 1)
+    const lock = (await listenOn(port + 1))?.unref()
     if (lock === undefined) continue
     if (await isFree(port)) return { port, release: () => void lock.close() }
     lock.close()
   }
   throw new Error(`No port from ${LOWEST} to ${LOWEST + 2 * PAIRS - 1} is free on ${host}.`)
-}
-
-/** `exclusive`, or the workers of a cluster would share the port. */
-function listenOn(port: number): Promise<Server | undefined> {
-  return new Promise(resolve => {
-    const lock = createServer(socket => socket.destroy())
-    lock.on('error', () => resolve(undefined))
-    lock.listen({ host, port, exclusive: true }, () => resolve(lock.unref()))
-  })
 }

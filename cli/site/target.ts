@@ -20,7 +20,7 @@ export async function expectSentinels(op: Operation): Promise<void> {
 }
 
 export function targetIn(appliance: LocalAppliance): Target {
-  const loginAt = (address: Address) => appliance.nodeLoginAt(address) ?? appliance.loginAt(address)
+  const loginAt = (address: Address) => appliance.nodeLoginAt(address)
   return { ...bareTarget([]), appliance, sentinels: true, tls: appliance.tls, loginAt }
 }
 

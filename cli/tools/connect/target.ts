@@ -112,7 +112,7 @@ export function readTarget(
         flags.sentinelPassword ?? env.HOLDFAST_SENTINEL_PASSWORD,
       ),
     },
-    loginAt: address => appliance?.nodeLoginAt(address) ?? appliance?.loginAt(address),
+    loginAt: address => appliance?.nodeLoginAt(address),
     tls: readTls(flags, named.tls === true),
     timeoutMs: (flags.timeout ?? TIMEOUT_S) * 1000,
     patienceMs: (flags.timeout ?? PATIENCE_S) * 1000,
