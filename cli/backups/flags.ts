@@ -31,7 +31,6 @@ export interface BackupsFlags extends TargetFlags, StoreFlags, MomentFlags {
   readonly match?: readonly string[]
   readonly json?: boolean
   readonly force?: boolean
-  readonly quiet?: boolean
 }
 
 /** Those of these flags that were given, for another command line; each begins with a space. */

@@ -49,65 +49,44 @@ export interface Route {
   readonly pieces: readonly Piece[]
 }
 
-interface Contents {
-  readonly snapshots: StoredSnapshot[]
-  readonly hours: number[]
-  readonly facts: Fact[]
-  /** Where retention deletes, which is also before the first snapshot of each folder. */
-  readonly holes: Interval[]
-}
-
-async function contentsOf(store: StoreReader, folders: readonly Folder[]): Promise<Contents> {
-  const all: Contents = { snapshots: [], hours: [], facts: [], holes: [] }
-  for (const { name, facts } of folders) {
-    const snapshots = snapshotsIn(await store.list(`${name}/snapshots/`))
-    const hours = (await store.list(`${name}/log/`)).map(hour => timeIn(hour.name))
-    const beganMs = name === shardOf(name) || folders.length === 1 ? 0 : (facts[0]?.timeMs ?? 0)
-    all.snapshots.push(...snapshots)
-    all.hours.push(...hours.filter(hour => Number.isFinite(hour) && !all.hours.includes(hour)))
-    all.facts.push(...facts)
-    all.holes.push(...holesIn(facts).filter(({ fromMs }) => fromMs > 0))
-    if (snapshots.length > 0) all.holes.push({ fromMs: beganMs, untilMs: snapshots[0]!.timeMs })
-  }
-  all.snapshots.sort((a, b) => a.timeMs - b.timeMs)
-  all.hours.sort((a, b) => a - b)
-  return all
-}
-
 export class ShardHistory {
   readonly store: StoreReader
   /** `UNSHARDED` stands for all folders of a deployment without cluster mode. */
   readonly shard: string
   readonly folders: readonly string[]
-  readonly snapshots: readonly StoredSnapshot[]
+  readonly snapshots: StoredSnapshot[] = []
   /** When its deployment began; 0 if that is not recorded. */
   readonly beganMs: number
   /** Whether a second site may have been active where this history has nothing. */
-  isOfSite: boolean
+  isOfSite = false
   /** The target knows that the other site has taken over, which a site that was lost has not recorded. */
   isSucceeded = false
   private readonly timelines = new Timelines()
-  private readonly hours: readonly number[]
-  private readonly facts: readonly Fact[]
-  private readonly holes: readonly Interval[]
+  private readonly hours: number[] = []
+  private readonly facts: Fact[] = []
+  /** Where retention deletes, which is also before the first snapshot of each folder. */
+  private readonly holes: Interval[] = []
   private readonly listed = new Set<number>()
 
-  private constructor(
-    store: StoreReader,
-    shard: string,
-    folders: readonly string[],
-    beganMs: number,
-    { snapshots, hours, facts, holes }: Contents,
-  ) {
+  private constructor(store: StoreReader, shard: string, folders: readonly string[], beganMs: number) {
     this.store = store
     this.shard = shard
     this.folders = folders
     this.beganMs = beganMs
-    this.snapshots = snapshots
-    this.hours = hours
-    this.facts = facts
-    this.isOfSite = facts.some(({ kind }) => kind === 'site')
-    this.holes = holes
+  }
+
+  private async add(store: StoreReader, { name, facts }: Folder): Promise<void> {
+    const snapshots = snapshotsIn(await store.list(`${name}/snapshots/`))
+    const hours = (await store.list(`${name}/log/`)).map(hour => timeIn(hour.name))
+    const beganMs = name === shardOf(name) || this.folders.length === 1 ? 0 : (facts[0]?.timeMs ?? 0)
+    this.snapshots.push(...snapshots)
+    this.snapshots.sort((a, b) => a.timeMs - b.timeMs)
+    this.hours.push(...hours.filter(hour => Number.isFinite(hour) && !this.hours.includes(hour)))
+    this.hours.sort((a, b) => a - b)
+    this.facts.push(...facts)
+    this.isOfSite ||= facts.some(({ kind }) => kind === 'site')
+    this.holes.push(...holesIn(facts).filter(({ fromMs }) => fromMs > 0))
+    if (snapshots.length > 0) this.holes.push({ fromMs: beganMs, untilMs: snapshots[0]!.timeMs })
   }
 
   /**
@@ -119,11 +98,11 @@ export class ShardHistory {
     const all: ShardHistory[] = []
     const deployments = deploymentsOf(folders)
     for (const [shard, own] of Map.groupBy(folders, ({ name }) => shardOf(name))) {
-      const contents = await contentsOf(store, own)
       const names = own.map(({ name }) => name)
       const { beganMs } = ownerOf(names[0]!, deployments)!
-      if (contents.snapshots.length > 0)
-        all.push(new ShardHistory(joinFolders(store, names), shard, names, beganMs, contents))
+      const history = new ShardHistory(joinFolders(store, names), shard, names, beganMs)
+      for (const folder of own) await history.add(store, folder)
+      if (history.snapshots.length > 0) all.push(history)
     }
     return all.sort((a, b) => (a.shard < b.shard ? -1 : 1))
   }

@@ -5,12 +5,10 @@
 import { isIPv6, SocketAddress } from 'node:net'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
-import { entryOf } from '../deployment/model.ts'
+import { entryOf, type Kind } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { parseAddress } from '../tools/connect/address.ts'
 import type { Members } from './steps.ts'
-
-type Kind = DeploymentMember['kind']
 
 export interface Name {
   readonly text: string

@@ -8,6 +8,9 @@ import { attempt } from '../tools/failure.ts'
 import type { Operation } from './operation.ts'
 import { nameOf, Refusal } from './refusal.ts'
 
+/** In an error reply, or in the `Refused` that quotes one. */
+const LACKS_COMMAND = /(^|: )(ERR unknown command|NOPERM)/
+
 /** Empty if the server does not tell. */
 export async function directivesOf(op: Operation, server: Contact, ...names: string[]): Promise<Fields> {
   return parsePairs(await (await op.connections.session(server)).request(['CONFIG', 'GET', ...names]))
@@ -16,7 +19,7 @@ export async function directivesOf(op: Operation, server: Contact, ...names: str
 /** Before the first change of a job that sets this directive. */
 export async function refuseWithoutConfig(op: Operation, server: Contact, line: string): Promise<void> {
   const error = await op.errorOf(server, 'CONFIG', 'GET', 'port')
-  if (/^(ERR unknown command|NOPERM)/.test(error ?? ''))
+  if (LACKS_COMMAND.test(error ?? ''))
     throw new Refusal(
       `${nameOf(server)} lacks CONFIG, or this user may not run it; put "${line}" into the files of the ` +
         'servers, and restart them one by one, the primary last',
@@ -37,7 +40,7 @@ export async function askAndSave(
 export async function replicate(op: Operation, server: Contact, primary: Place | null): Promise<void> {
   const words = primary === null ? ['NO', 'ONE'] : [primary.host, primary.port]
   await askAndSave(op, server, 'REPLICAOF', ...words).catch((error: Error) => {
-    if (!/: (ERR unknown command|NOPERM)/.test(error.message)) throw error
+    if (!LACKS_COMMAND.test(error.message)) throw error
     return askAndSave(op, server, 'SLAVEOF', ...words)
   })
 }

@@ -47,8 +47,8 @@ function lackOfRecord(seeds: readonly Member[]): Mistake {
   return seed.deployment === undefined ? new Refusal(why) : new Mistake(why)
 }
 
-export async function pairedSite(op: Operation, scope?: Scope): Promise<PairedSite> {
-  const site = await ownSite(op, scope)
+export async function pairedSite(op: Operation): Promise<PairedSite> {
+  const site = await ownSite(op)
   if (isPaired(site)) return site
   throw new Refusal('this deployment has no second site; see "holdfast site follow --help"')
 }

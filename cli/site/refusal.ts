@@ -4,7 +4,6 @@
  */
 import { hasOwnPrimary, type SiteRole } from '../../shared/replication/sites.ts'
 import type { Server, Site, Watch } from '../deployment/model.ts'
-import type { Scope } from '../deployment/survey.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
 import { STANDING } from './words.ts'
@@ -28,8 +27,8 @@ export interface ActiveSite extends Site {
 }
 
 /** Surveys the target for a job that needs its sentinels and its own primary. */
-export async function activeSite(op: Operation, what: string, scope?: Scope): Promise<ActiveSite> {
-  const site = await op.site(scope)
+export async function activeSite(op: Operation, what: string): Promise<ActiveSite> {
+  const site = await op.site()
   if (site.watch === null) throw site.sentinels[0]!.answer
   expectOwnPrimary(site.watch.newest.primary['site-role'], what)
   return site as ActiveSite

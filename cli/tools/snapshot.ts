@@ -32,7 +32,7 @@ export async function whyNoReplication(
 export async function receiveSnapshot(session: Session, quiet: boolean, write: Write): Promise<string> {
   if (!quiet) warn(`Waiting for a snapshot of ${session.where} ...`)
   const { total, mark } = await readHeader(session)
-  const snapshot = new Snapshot(session.where)
+  const snapshot = new Snapshot()
   await withProgress({ label: 'Receiving', total, quiet }, async advance => {
     for await (const bytes of total === null ? untilMark(session, mark) : counted(session, total)) {
       snapshot.add(bytes)
@@ -40,7 +40,7 @@ export async function receiveSnapshot(session: Session, quiet: boolean, write: W
       advance(snapshot.length)
     }
   })
-  return `${size(snapshot.length)} from ${session.where}, ${snapshot.verify()}`
+  return `${size(snapshot.length)} from ${session.where}, ${snapshot.verify(session.where)}`
 }
 
 /** Older servers refuse some of this, and send a snapshot all the same. */
@@ -88,15 +88,10 @@ async function* untilMark(session: Session, mark: Buffer): AsyncGenerator<Buffer
 /** Sums up a snapshot as it passes. */
 class Snapshot {
   length = 0
-  private readonly where: string
   private readonly crc = new Crc64()
   private head = ''
   /** The last opcode and the checksum, if the snapshot ends here; not yet in the sum. */
   private tail = Buffer.alloc(0)
-
-  constructor(where: string) {
-    this.where = where
-  }
 
   add(bytes: Buffer): void {
     this.length += bytes.length
@@ -108,14 +103,14 @@ class Snapshot {
   }
 
   /** Returns how far it could be verified, in words. */
-  verify(): string {
+  verify(where: string): string {
     const { tail, crc } = this
     if (!/^(REDIS|VALKEY)/.test(this.head) || tail[0] !== END_OF_FILE) {
-      throw new Mistake(`What ${this.where} sent is not a complete RDB file.`)
+      throw new Mistake(`What ${where} sent is not a complete RDB file.`)
     }
     if (tail.subarray(1).every(byte => byte === 0)) return 'without a checksum (rdbchecksum is off)'
     crc.update(tail, 0, 1)
     if (crc.matches(tail, 1)) return 'checksum verified'
-    throw new Mistake(`The snapshot from ${this.where} has a wrong checksum.`)
+    throw new Mistake(`The snapshot from ${where} has a wrong checksum.`)
   }
 }
