@@ -27,7 +27,7 @@ async function obstacle(env: NodeJS.ProcessEnv, flags: TargetFlags): Promise<str
   return (info.quorum_state ?? 'leader') === 'leader' ? null : 'there is no sync set'
 }
 
-export async function restoreRelease(env: NodeJS.ProcessEnv, log: (text: string) => void): Promise<number> {
+export async function restoreRelease(env: NodeJS.ProcessEnv, log: (text: string) => void): Promise<void> {
   const flags = targetFlagsOf(env)
   const look = () => obstacle(env, flags).catch((error: Error) => error.message)
   const gaveUp = (why: string): string => `the release takes no writes: ${why}`
