@@ -1,3 +1,4 @@
+/* Which of the directives of `holdfast up` are changes, whether they may be made, and how to revert them. */
 import { resolve } from 'node:path'
 import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import { commandLine, revertNote } from '../hints.ts'

@@ -3,7 +3,7 @@ import { type DeploymentMember, readRecord } from '../../shared/replication/depl
 import { entryOf } from '../deployment/model.ts'
 import { changeMembers } from '../members/change.ts'
 import { found } from '../members/found.ts'
-import { type Members } from '../members/steps.ts'
+import type { Members } from '../members/steps.ts'
 import type { Operation } from '../operation/operation.ts'
 import type { Fields } from '../tools/connect/fields.ts'
 import { host } from './layout.ts'

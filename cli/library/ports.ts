@@ -1,3 +1,10 @@
+/*
+ * Free ports that stay free while their server is down. Otherwise a parallel test could take the port of a
+ * killed server, and that server's sentinels would make the newcomer a replica.
+ *
+ * The ports are even, and below those that the kernel hands out. Whoever listens on the odd port after one
+ * owns it, which works across processes and ends with the owner.
+ */
 import { isFree, listenOn } from '../appliance/busy-ports.ts'
 import { host } from '../appliance/layout.ts'
 

@@ -23,7 +23,7 @@ import { type ConfigLine, type ConfigReader, readConfig } from '../../../shared/
 import { fromUtf8, utf8 } from '../../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import { configFiles } from '../../../shared/io/disk/config-files.ts'
-import { type Fields } from '../connect/fields.ts'
+import type { Fields } from '../connect/fields.ts'
 import { orCannot, sentence } from '../failure.ts'
 import type { Findings } from './findings.ts'
 

@@ -20,7 +20,7 @@ import { orCannot, sentence } from '../failure.ts'
 import { warn } from '../output.ts'
 import { withProgress } from '../progress.ts'
 import { OpenFile } from '../rdb-file.ts'
-import { type RestoreFlags } from './flags.ts'
+import type { RestoreFlags } from './flags.ts'
 
 /** The file does not say how many its server had. */
 const DATABASES = 1024
