@@ -33,6 +33,8 @@ export class Primary {
   readonly peers: Set<ReplicaPeer>
   readonly fullSync: FullSync
   readonly feeder: Feeder
+  /** The full syncs that replicas of this site have begun. Backups do not count, and nothing resets it. */
+  copies = 0
   private readonly wiring: Wiring
   private readonly around: PrimarySurroundings
   private readonly repair: MetadataRepair
@@ -120,6 +122,7 @@ export class Primary {
     const peer = ReplicaPeer.of(client)
     logger.notice(`Full resync requested by replica ${peer.name}`)
     server.stats.syncFull++
+    if (!(oldProtocol || peer.rdbOnly || peer.isStandby)) this.copies++
     if (!replicationLog.backlog && !this.around.isReplica()) {
       // Earlier writes are not in any log, so no replica can continue from there under the old ID.
       history.renew()

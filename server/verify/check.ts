@@ -81,7 +81,9 @@ export class Check {
     const totals = seats.map(({ sums }) => sums?.buckets.join())
     const present = seats.map(({ address, peer, runId, reason, sums }, at) => {
       const group = sums === null ? null : totals.indexOf(totals[at])
-      return { address, isStandby: peer?.isStandby, runId, group, reason, keys: sums?.keys ?? null }
+      const hasSpread = (peer === null && this.own.hasSpread) || undefined
+      const keys = sums?.keys ?? null
+      return { address, isStandby: peer?.isStandby, hasSpread, runId, group, reason, keys }
     })
     const { id, offset } = this
     const wasDisturbed = seats.some(seat => seat.isDisturbed)

@@ -42,10 +42,17 @@ export class Member {
   private walk: Walk | null = null
   /** The last check that has seen all of the present data. */
   private seenBy = ''
+  /** The full syncs that it had given when it was first found to differ. */
+  private copies = 0
 
   constructor(parts: VerifyParts) {
     this.parts = parts
     this.wake = parts.background.add({ slice: budgetUs => this.slice(budgetUs) })
+  }
+
+  /** See `MemberOutcome.hasSpread`. */
+  get hasSpread(): boolean {
+    return this.difference !== null && this.parts.replication.primary.copies > this.copies
   }
 
   /** Must be called when the data is that of the order's offset. */
@@ -92,6 +99,7 @@ export class Member {
     if (order.isUrgent) this.holdRoutineWalks()
     tell(null, refusal)
     if (refusal !== null) return
+    if (this.difference === null && order.scope.depth === 0) this.copies = replication.primary.copies
     const tally = new Tally(order.scope)
     tally.addLibraries(server.scripts.functions().codes())
     const snapshot = new Snapshot(server.keyspace, digestForm(tally, order.now), 'noeviction')

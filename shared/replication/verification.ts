@@ -20,6 +20,8 @@ export interface MemberOutcome {
   readonly address: string
   /** It belongs to the standby site. */
   readonly isStandby?: boolean | undefined
+  /** Of the primary: it has given a full sync since an earlier check found it to differ. */
+  readonly hasSpread?: boolean | undefined
   /** '' if it has not said. */
   readonly runId: string
   /** Members with equal data have the same number. Null for one that was not compared. */
@@ -45,16 +47,18 @@ export interface Outcome {
 /** The answer to REPLCONF VERIFY-RESULT. */
 export type Progress = { readonly waitsFor: string } | { readonly failure: string } | Outcome
 
-type Grouped = readonly Pick<MemberOutcome, 'group' | 'isStandby'>[]
+type Grouped = readonly Pick<MemberOutcome, 'group' | 'isStandby' | 'hasSpread'>[]
 
 /**
  * The group of more than half of the members, of which those that were not compared count too. A standby's
- * servers have no say: they may all be copies of one that is wrong.
+ * servers have no say: they may all be copies of one that is wrong. For the same reason, a version that has
+ * spread by a full sync outvotes nobody.
  */
 export function majorityOf(all: Grouped): number | null {
   const members = all.filter(({ isStandby }) => !isStandby)
   const sizeOf = (group: number | null): number => members.filter(each => each.group === group).length
-  return members.find(({ group }) => 2 * sizeOf(group) > members.length)?.group ?? null
+  const first = members.find(({ group }) => 2 * sizeOf(group) > members.length)
+  return first?.hasSpread && haveDifferentData(all) ? null : (first?.group ?? null)
 }
 
 export function haveDifferentData(members: Grouped): boolean {

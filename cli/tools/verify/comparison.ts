@@ -24,6 +24,7 @@ export interface Compared {
   readonly role: 'primary' | 'replica' | 'standby'
   /** `disputed`: the data differs, and no majority says whose is right. `alone`: no other was compared. */
   readonly state: 'equal' | 'differs' | 'disputed' | 'alone' | 'absent'
+  readonly hasSpread?: MemberOutcome['hasSpread']
   readonly reason: string | null
   readonly keys: number | null
   readonly differences: readonly DifferingKey[]
@@ -36,6 +37,10 @@ export interface Comparison {
   readonly members: readonly Compared[]
   readonly hasMoreKeys: boolean
 }
+
+export const SPREAD =
+  'The primary has given a full sync since it was found to differ, so those that agree with it may be its ' +
+  'copies. Read these keys on each server, and write the right values on the primary.'
 
 /** @param outcome null if no check could be made */
 export function comparisonOf(servers: readonly Server[], outcome: Outcome | null): Comparison {

@@ -13,7 +13,7 @@ import { Declined, type Questioner } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import { attempt, Refused, sentence } from '../failure.ts'
 import { warn } from '../output.ts'
-import { type Compared, type Comparison, comparisonOf, obstacleOf } from './comparison.ts'
+import { type Compared, type Comparison, comparisonOf, obstacleOf, SPREAD } from './comparison.ts'
 import type { Group } from './groups.ts'
 
 export interface Verified extends Comparison {
@@ -108,6 +108,7 @@ export class Verification {
     await this.compare()
     for (let hasHandedOver = false; this.comparison.result === 'different'; ) {
       const odd = this.comparison.members.find(({ state }) => state === 'differs')
+      if (odd === undefined && this.comparison.members[0]!.hasSpread) throw new Mistake(SPREAD)
       if (odd === undefined)
         throw new Mistake(
           'A repair needs a majority of the members that agrees. Write the keys again on the primary.',

@@ -8,7 +8,7 @@ import { readCertainTarget, readTarget } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
 import { count, print, printJson, table } from '../output.ts'
-import type { Compared } from './comparison.ts'
+import { type Compared, SPREAD } from './comparison.ts'
 import { findGroups } from './groups.ts'
 import { Verification, type Verified } from './verification.ts'
 
@@ -66,6 +66,7 @@ function describe({ name, result, offset, members, hasMoreKeys, repaired, error 
 function adviceFor(members: readonly Compared[]): string | null {
   const has = (wanted: Compared['state']): boolean => members.some(({ state }) => state === wanted)
   if (members.length === 1) return 'This server has no replica to compare with.'
+  if (has('disputed') && members[0]!.hasSpread) return SPREAD
   if (has('disputed')) return 'No majority agrees. Bring back the absent members, or write these keys again.'
   if (members[0]!.state === 'differs')
     return (

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { Args } from '../../../shared/resp/args.ts'
+import { resync } from '../full-sync/helpers.ts'
 import { Trio } from '../quorum/trio.ts'
 import { verify } from './tool.ts'
 
@@ -69,6 +70,24 @@ test('a primary that differs is no source of a repair: it hands over first', asy
     repaired: [{ address: '10.0.1.1:6379', role: 'replica' }],
   })
   expect(scene.servers.map(server => scene.ask(server, 'GET key:1'))).toEqual(Array(3).fill('$1\r\n1'))
+})
+
+test('a primary that differs gains no majority by a full sync', async () => {
+  const scene = new Scene()
+  const [a, b, c] = scene.servers
+  scene.spoil(a, 'SET key:1 x')
+  await scene.verify()
+  resync(b)
+  scene.world.runUntil(() => scene.ask(b, 'GET key:1') === '$1\r\nx')
+  await scene.verify()
+  const found = await scene.verify({ repair: true })
+  expect([states(found), scene.ask(c, 'GET key:1')]).toEqual(['disputed disputed disputed', '$1\r\n1'])
+  expect(found.error).toContain('has given a full sync')
+  expect(a.node.verifier.checks.repair(found.check, found.members[2].runId)).toContain('No majority agrees')
+  scene.ask(a, 'SET key:1 1')
+  expect((await scene.verify()).result).toBe('equal')
+  scene.spoil(c, 'SET key:1 y')
+  expect((await scene.verify({ repair: true })).result).toBe('equal')
 })
 
 test('two of five are repaired one after the other', async () => {
