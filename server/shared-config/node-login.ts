@@ -14,6 +14,16 @@ export function provideNodeUser({ host: { users }, store }: Server): void {
     users.set(NODE_USER, ['on', `>${password}`, '~*', '&*', '+@all'])
 }
 
+/** A line that a rewrite has left cannot be told from one that a person has written, so it stays in force. */
+export function warnOfFormerSecret({ host: { users }, logger, store }: Server): void {
+  const hashes = store.text('masteruser') === NODE_USER ? (users.get(NODE_USER)?.hashes() ?? []) : []
+  if (hashes.length === 0 || hashes.includes(hashOf(latin1Bytes(store.text('masterauth'))))) return
+  logger.warning(
+    `Shared config: the line 'user ${NODE_USER}' in this server's files keeps a password other than ` +
+      'masterauth valid. If no node uses that one any more, remove the line and restart.',
+  )
+}
+
 /**
  * Besides its own passwords the nodes' user takes `masterauth`, and those of a `default` who may do
  * everything anyway. So Redis's habit of one password for `requirepass`, `masterauth` and `auth-pass` works,

@@ -228,6 +228,12 @@ export class SharedState {
         metadata.get('setting', PROMOTED) !== undefined ||
         undone.length < ledger.all().length
       for (const entry of undone) if (isSuccessor && stored(entry) === null) this.own.undo(entry)
+      const lost = undone.filter(
+        entry => entry.kind !== 'script' && entry.stamp > (stored(entry)?.stamp ?? ''),
+      )
+      const list = shown(lost.map(keyOf).join(', '))
+      if (lost.length > 0)
+        this.server.logger.warning(`Shared config: the primary lacks changes, so they are undone: ${list}`)
     }
     for (const entry of undone) ledger.put(entry, undefined)
     const found = [...topics, ...undone].flatMap(topic => stored(topic) ?? [])

@@ -25,7 +25,7 @@ import type { Scripting } from '../scripting/scripting.ts'
 import { type Change, type Pairs, resolve, valueIn } from './change.ts'
 import { type Entry, type Fact, FLUSH } from './entry.ts'
 import { enforceUsers, valueOfUser } from './in-force.ts'
-import { admitsAsNode, lockOut, provideNodeUser } from './node-login.ts'
+import { admitsAsNode, lockOut, provideNodeUser, warnOfFormerSecret } from './node-login.ts'
 import { codecOf, type Verb } from './protocol.ts'
 import { SharedState } from './shared-state.ts'
 
@@ -62,6 +62,7 @@ export class Sharing implements SharedUsers {
     if (store.text('masteruser') === NODE_USER && store.text('masterauth') === '')
       return `'masteruser ${NODE_USER}' needs a masterauth, which is the same on all servers.`
     provideNodeUser(this.server)
+    warnOfFormerSecret(this.server)
     return this.state.load()
   }
 

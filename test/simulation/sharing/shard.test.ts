@@ -98,6 +98,20 @@ describe('passwords', () => {
       expect(ask(a, line)).toContain('would lock them out')
   })
 
+  test('a server warns if a rewritten file keeps the secret from before an edit of masterauth', () => {
+    const { world, b, ask } = scene()
+    const warns = edit => {
+      const { length } = b.log
+      restart(world, b, edit)
+      return b.log.slice(length).join().includes('a password other than masterauth')
+    }
+    ask(b, 'CONFIG REWRITE')
+    expect(warns(config => config)).toBe(false)
+    expect(warns(config => config.replace('inner', 'fresh'))).toBe(true)
+    expect(warns(config => config.replace(/^user holdfast-node.*/m, ''))).toBe(false)
+    expect(ask(b)).toMatch(/^-WRONGPASS/)
+  })
+
   test('without that user, a change that would lock the servers out is refused', () => {
     const { trio, a } = scene('', 'shared-config yes')
     for (const line of ['CONFIG SET requirepass x', 'ACL SETUSER default -@dangerous'])
@@ -170,6 +184,7 @@ test('a change waits for the quorum, and is undone if it has none', () => {
   world.runUntil(() => a.node.replication.linkUp())
   expect(knows(servers, 'lost')).toEqual([false, false, false])
   expect(settingOf(servers, 'timeout')).toEqual(['0', '0', '0'])
+  expect(a.log.find(line => line.includes('so they are undone'))).toMatch(/user lost/)
 })
 
 test('with appendfsync always a confirmed change outlasts the power', () => {
