@@ -80,10 +80,13 @@ function configuration(): string {
 
 ${GENERATED}
 
-Directives stand in a file (\`holdfast server redis.conf\`) or on the command line (\`--maxmemory 2gb\`). \`CONFIG SET\` changes
+Directives go into a file (\`holdfast server redis.conf\`) or on the command line (\`--maxmemory 2gb\`). \`CONFIG SET\` changes
 those that are not marked *at start*, and \`CONFIG REWRITE\` writes them into the file. Names, defaults and bounds are
 those of Redis 7.2. The directives that Redis 8.8 and Valkey 9.1 add exist too; their own files explain them. A directive
 without an effect here is accepted and kept, so existing files work; the log names those in use.
+
+The defaults below are those of \`holdfast server\`. \`holdfast up\`, \`holdfast init\` and the chart override some of them, such as
+\`quorum-writes\`, \`appendonly\` and \`shared-config\`.
 
 With [\`shared-config\`](shared-config.md), a change of a directive that is marked *shared* reaches all servers. All others are
 each server's own.
@@ -99,7 +102,7 @@ ${chapters.join('\n\n')}
 ## Sentinel
 
 \`sentinel monitor <name> <host> <port> <quorum>\` and all other \`sentinel ...\` lines are those of Redis Sentinel, also
-in Valkey's spelling. Three are Holdfast's own:
+in Valkey's spelling. These are Holdfast's own:
 
 | line | default | |
 |---|---|---|

@@ -20,7 +20,7 @@ export const tlsDirectives: readonly Directive[] = [
     name: 'tls-auto-reload-interval',
     kind: integer(0),
     default: '60',
-    about: "seconds between two looks for changed files; 0, Valkey's default: none",
+    about: "seconds between checks for changed certificates; 0, Valkey's default, disables them",
   }),
   directive({ name: 'tls-prefer-server-ciphers', kind: bool(), default: 'no' }),
   directive({ name: 'tls-session-caching', kind: bool(), default: 'yes' }),

@@ -135,7 +135,8 @@ export const backup = [
     name: 'backup-spool-size',
     kind: memory(0),
     default: '4gb',
-    about: 'the most room in `dir` for waiting log that outgrows half of `backup-buffer-size`; 0 for none',
+    about:
+      'disk space in `dir` for log that is not yet in the store, beyond half of `backup-buffer-size`; 0: none',
   }),
 ]
 

@@ -52,7 +52,7 @@ export const general = [
     kind: text({ check: name => (name === '' ? 'it must not be empty' : null) }),
     default: 'journal.events',
     flags: ['immutable'],
-    about: "This server's copy of the journal, relative to `dir`",
+    about: "this server's copy of the journal, relative to `dir`",
   }),
   directive({
     name: 'hide-user-data-from-log',

@@ -39,7 +39,7 @@ export const persistence = [
     name: 'repl-dialect',
     kind: dialect,
     default: 'auto',
-    about: 'the same for the full sync of replicas that do not tell their version',
+    about: 'the RDB dialect for the full sync of replicas that do not tell their version',
   }),
   directive({
     name: 'skip-unsupported-keys',

@@ -45,7 +45,7 @@ export const search = [
     name: 'search-max-prefix-expansions',
     kind: integer(1, 2n ** 63n - 1n),
     default: '200',
-    about: 'a pattern stands for its first so many words or tags; from 200000 on, more are an error',
+    about: 'the most words or tags to which a pattern expands; from 200000 on, more are an error',
   }),
   directive({
     name: 'search-multi-text-slop',
@@ -57,7 +57,7 @@ export const search = [
     name: 'search-max-search-results',
     kind: integer(-1, 2 ** 31),
     default: '1000000',
-    about: 'the last place that the `LIMIT` of `FT.SEARCH` may reach; -1 for any',
+    about: 'the highest offset plus count in the `LIMIT` of `FT.SEARCH`; -1 for any',
   }),
   directive({
     name: 'search-max-aggregate-results',

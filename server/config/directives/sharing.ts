@@ -25,6 +25,6 @@ export const sharing: readonly Directive[] = [
     flags: ['immutable'],
     about:
       'all servers start from the latest version of one configuration, so that one without a state file ' +
-      'can [tell an edit](shared-config.md#what-wins) too',
+      'can [detect an edited configuration](shared-config.md#what-wins) too',
   }),
 ]
