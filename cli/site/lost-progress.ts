@@ -29,7 +29,7 @@ export class Progress {
       throw new Mistake(
         `Nothing was changed: up to ${count(earlier, 'write')} of this loss came from ` +
           `${this.taken < earlier ? 'a longer' : 'a different'} file already. To replay this one too, ` +
-          `delete the key ${key}; the keys that were replayed then count as changed.`,
+          `delete the key ${key} and add --start-over; the keys that were replayed then count as changed.`,
       )
     const bits = bitmap === undefined ? null : inflateSync(Buffer.from(bitmap, 'base64'))
     this.mark(writes.filter(write => write.index < earlier && (bits === null || isSet(bits, write))))

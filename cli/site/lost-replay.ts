@@ -29,6 +29,8 @@ interface Options {
   /** Patterns of the keys that get their writes even if they have changed. */
   readonly overwrite?: readonly string[] | undefined
   readonly split?: boolean | undefined
+  /** Goes on if the progress of an earlier replay is gone. Progress that is there still counts. */
+  readonly startOver?: boolean | undefined
   readonly dryRun?: boolean | undefined
   print(line: string): void
   warn(line: string): void
@@ -64,6 +66,12 @@ export class Replay {
     const { counts, key, options, target } = this
     await target.open(new Set(writes.map(({ db }) => db)))
     this.stored = (await target.ask([['GET', key]]))[0]!
+    if (this.stored === null && !options.startOver && (await target.recalls(key)))
+      throw new Mistake(
+        `Nothing was changed: the key ${key}, in which a replay stores its progress, may have been evicted, ` +
+          'deleted or flushed. To replay without it, add --start-over; --overwrite then repeats any writes ' +
+          'that were replayed before.',
+      )
     const progress = (this.progress = new Progress(writes, key, this.stored as string | null))
     const skipped = writes.filter(write => !progress.has(write) && options.skips.has(write.request[0]))
     progress.mark(skipped)

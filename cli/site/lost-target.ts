@@ -86,6 +86,11 @@ export class LostTarget {
     return changed
   }
 
+  /** Whether the server's record of changes has that key of database 0. False without such a record. */
+  async recalls(name: string): Promise<boolean> {
+    return this.doubt === null && (await this.changedAmong([{ db: '0', name, only: null }])).size > 0
+  }
+
   /** Of a stream; undefined for another key. */
   async lastIdOf({ db, name }: Key): Promise<string | undefined> {
     const replies = await this.connection.exchange(inDatabases([{ db, request: ['XINFO', 'STREAM', name] }]))

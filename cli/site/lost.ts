@@ -20,6 +20,7 @@ interface LostFlags extends TargetFlags {
   readonly force?: boolean
   readonly overwrite?: readonly string[]
   readonly split?: boolean
+  readonly startOver?: boolean
   readonly dryRun?: boolean
 }
 
@@ -31,9 +32,10 @@ const TEXT_BYTES = 64 * 1024
 export async function lost(path: string, flags: LostFlags): Promise<number> {
   if (
     !flags.replay &&
-    (flags.force ?? flags.skip ?? flags.overwrite ?? flags.split ?? flags.dryRun) !== undefined
+    (flags.force ?? flags.skip ?? flags.overwrite ?? flags.split ?? flags.startOver ?? flags.dryRun) !==
+      undefined
   )
-    throw new Mistake('--overwrite, --split, --dry-run, --skip and --force need --replay.')
+    throw new Mistake('--overwrite, --split, --start-over, --dry-run, --skip and --force need --replay.')
   using file = await openInput(path)
   const title = titleOf(file)
   if (flags.replay) return await replay(file, title, flags)

@@ -142,6 +142,17 @@ test('a key that changes during the replay is spared, and an interrupted replay 
   expect(['GET raced', 'STRLEN a', 'STRLEN c'].map(read)).toEqual(['west', ':20000', ':20000'])
 })
 
+test('a replay whose progress is gone applies nothing again, unless it is told to', async () => {
+  const { replay, read } = forked({ lost: ['INCR n'], later: ['INCR n'] })
+  const overwrite = ['n']
+  await replay({ overwrite })
+  read(`DEL ${read('KEYS holdfast:*')}`)
+  await expect(replay({ overwrite })).rejects.toThrow('add --start-over')
+  expect(read('GET n')).toBe('2')
+  for (const applied of [1, 0])
+    expect(await replay({ overwrite, startOver: true })).toMatchObject({ applied })
+})
+
 test('the changes are known after restarts, rewrites and a switch back, but not after another promotion', async () => {
   const many = prefix => `MSET ${Array.from({ length: 2000 }, (_, n) => `${prefix}${n} 1`).join(' ')}`
   const { it, replay } = forked({ lost: ['INCR n', 'INCR m', many('a')], later: ['INCR n', many('b')] })
