@@ -64,7 +64,7 @@ export async function* choices(
       recipient?.pin?.isUndo ??
       (recipient !== undefined &&
         (!(flags.from ?? flags.history) || ((source.isOwn || isUpToDate) && !recipient.isEmpty)))
-    return yield await chooseFlush(source, flags, { untilMs, isUndo }, askedMs === LATEST)
+    return yield await chooseFlush(source, flags, { untilMs, isUndo }, askedMs === LATEST, recipient)
   }
   if (recipient && untilMs === LATEST && histories[0]!.hasLeft) {
     const end = timeText((await momentAt(histories, LATEST)).points[0]!.timeMs)
@@ -103,6 +103,7 @@ async function chooseFlush(
   flags: MomentFlags,
   { untilMs, isUndo }: Pin,
   joins: boolean,
+  recipient: Recipient | undefined,
 ): Promise<Choice> {
   if (term !== undefined && term.flushMs <= untilMs) await expectFlush(histories[0]!, term.flushMs)
   // A later one in that history is among the writes that a forced promotion has lost.
@@ -119,6 +120,8 @@ async function chooseFlush(
       throw new Mistake(
         `${doubt} on the other site. To undo one of this site, use ${waysTo([...rounds, other])}.`,
       )
+    if (gaps.includes(true) && recipient !== undefined)
+      throw new Mistake(`${doubt}. To undo one that the backups have, use ${waysTo([...rounds, other])}.`)
     if (gaps.includes(true)) warn(`${doubt}.`)
   }
   if (joins && untilMs !== LATEST) await mindLaterFlush(histories, rounds.flat(), flags)

@@ -100,6 +100,20 @@ test('an interrupted undo is not taken for that of a later and larger flush', as
   await expect(chosen(world, UNDO, { pin })).rejects.toThrow(/deleted 4 keys.*for the interrupted undo/)
 })
 
+test('an earlier flush is not undone in place of one that the backups have missed', async () => {
+  const { world, a } = new Scene(2, ['backup-to s3://bucket'], 2)
+  world.run(3000)
+  send(world, a[0], `SET ${KEY} 1`, 'FLUSHALL', `SET ${KEY} 2`)
+  const archived = world.store.names('')
+  send(world, a[0], 'FLUSHALL')
+  for (const name of world.store.names('')) if (!archived.includes(name)) world.store.objects.delete(name)
+  send(world, a[0], `SET ${KEY} 3`)
+  const refusal = await chosen(world, UNDO).catch(String)
+  expect(refusal).toEqual(expect.stringContaining('may hide a later flush'))
+  const [, at] = /--at (\S+)/.exec(refusal)
+  expect((await chosen(world, { ...UNDO, at })).keys).toBe(1)
+})
+
 test('a shard that was empty belongs to the flush that is nearest, and alone is no flush', async () => {
   const { world, a, b } = new Scene(2, ['backup-to s3://bucket'], 2)
   const emptied = async () => (await chosen(world, UNDO)).scope.slots.size
