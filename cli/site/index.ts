@@ -50,6 +50,7 @@ export function addSite(program: Command): void {
     .option('--overwrite <pattern>', 'also to the changed keys that match; may be repeated', collect)
     .option('--split', 'also the rest of a transaction that has a changed key')
     .option('--skip <commands>', 'leave these out, such as DEL,UNLINK')
+    .option('--start-over', 'also if the progress of an earlier replay is gone')
     .option('--force', 'also replay flushes, and changes of users and settings')
     .action((file, flags) => run(async () => (await import('./lost.ts')).lost(file, flags)))
   for (const command of site.commands) addTargetFlags(command)
