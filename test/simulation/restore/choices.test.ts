@@ -29,10 +29,10 @@ function send(world, { host }, ...lines) {
 }
 
 /** The first choice with keys. `names` are like `0 key`, with the database. */
-async function chosen(world, flags, more = {}) {
+async function chosen(world, flags, { term = undefined, ...more } = {}) {
   const histories = await ShardHistory.allIn(world.store.forTools)
   const recipient = { timelines: [], isEmpty: false, lag: null, ...more }
-  for await (const choice of choices({ histories, lag: null }, flags, recipient)) {
+  for await (const choice of choices({ histories, lag: null, term }, flags, recipient)) {
     const engine = scratchEngine({})
     const loader = new AofLoader(engine)
     const sink = (chunk, length) => loader.push(chunk, 0, length)
@@ -83,7 +83,9 @@ test('a merge goes on without a damaged log after the flush, and says so', async
   send(world, primary, 'FLUSHALL')
   for (const key of 'ab') send(world, primary, `SET ${key} 1`, `DEL ${key}`)
   store.objects.delete(store.names('/log/').sort().at(-2))
-  expect(await chosen(world, MERGE)).toMatchObject({
+  // Outside a cluster the primary tells the time of its last flush.
+  const [{ timeMs }] = await (await ShardHistory.allIn(store.forTools))[0].flushes()
+  expect(await chosen(world, MERGE, { term: { flushMs: timeMs, isCertain: true } })).toMatchObject({
     keys: 3,
     warnings: [expect.stringContaining('may come back')],
   })

@@ -101,9 +101,9 @@ describe('passwords', () => {
   test('a server warns if a rewritten file keeps the secret from before an edit of masterauth', () => {
     const { world, b, ask } = scene()
     const warns = edit => {
-      const { length } = b.log
+      b.log.length = 0
       restart(world, b, edit)
-      return b.log.slice(length).join().includes('a password other than masterauth')
+      return b.log.join().includes('a password other than masterauth')
     }
     ask(b, 'CONFIG REWRITE')
     expect(warns(config => config)).toBe(false)
