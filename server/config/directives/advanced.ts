@@ -242,7 +242,8 @@ export const holdfast = [
     kind: integer(1, 9),
     default: '3',
     about:
-      'without `deployment-id`: a sync set is founded with at least this many servers, and keeps as many',
+      'without `deployment-id`: a sync set starts with at least this many servers, ' +
+      'and never shrinks below that',
   }),
   directive({
     name: 'quorum-lease',
@@ -261,14 +262,15 @@ export const holdfast = [
     kind: integer(0, 3_600_000),
     default: '1500',
     about:
-      'milliseconds for which a primary waits for its disk before it hands over to a faster one; 0: never',
+      'milliseconds for which a primary waits for its disk before it hands over to a replica with a ' +
+      'faster disk; 0: never',
   }),
   directive({
     name: 'quorum-state-file',
     kind: baseName('quorum-state-file', 'filename'),
     default: 'quorum.state',
     flags: ['immutable'],
-    about: 'the file in `dir` in which a member keeps its ID, its sync set and its promises',
+    about: 'the file in `dir` in which a member keeps its ID, its sync set and its votes',
   }),
   directive({
     name: 'replica-promote-diverged',

@@ -135,8 +135,7 @@ export const backup = [
     name: 'backup-spool-size',
     kind: memory(0),
     default: '4gb',
-    about:
-      'disk space in `dir` for log that is not yet in the store, beyond half of `backup-buffer-size`; 0: none',
+    about: 'disk space in `dir` for log not yet in the store, beyond half of `backup-buffer-size`; 0: none',
   }),
 ]
 
