@@ -85,8 +85,8 @@ those that are not marked *at start*, and \`CONFIG REWRITE\` writes them into th
 those of Redis 7.2. The directives that Redis 8.8 and Valkey 9.1 add exist too; their own files explain them. A directive
 without an effect here is accepted and kept, so existing files work; the log names those in use.
 
-The defaults below are those of \`holdfast server\`. \`holdfast up\`, \`holdfast init\` and the chart override some of them, such as
-\`quorum-writes\`, \`appendonly\` and \`shared-config\`.
+The defaults below are those of \`holdfast server\`. \`holdfast up\`, \`holdfast init\` and the chart
+override some of them, such as \`quorum-writes\`, \`appendonly\` and \`shared-config\`.
 
 With [\`shared-config\`](shared-config.md), a change of a directive that is marked *shared* reaches all servers. All others are
 each server's own.

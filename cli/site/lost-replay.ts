@@ -68,7 +68,7 @@ export class Replay {
     this.stored = (await target.ask([['GET', key]]))[0]!
     if (this.stored === null && !options.startOver && (await target.recalls(key)))
       throw new Mistake(
-        `Nothing was changed: the key ${key}, in which a replay stores its progress, may have been evicted, ` +
+        `Nothing was changed: the key ${key}, which has the progress of a replay, may have been evicted, ` +
           'deleted or flushed. To replay without it, add --start-over; --overwrite then repeats any writes ' +
           'that were replayed before.',
       )

@@ -101,7 +101,6 @@ describe('passwords', () => {
   test('a server warns if a rewritten file keeps the secret from before an edit of masterauth', () => {
     const { world, b, ask } = scene()
     const warns = edit => {
-      b.log.length = 0
       restart(world, b, edit)
       return b.log.join().includes('a password other than masterauth')
     }
