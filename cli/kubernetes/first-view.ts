@@ -32,11 +32,30 @@ export function firstPrimary(
     const named = await Promise.all(others.map(other => askSentinel(pod, other).catch(() => null)))
     const [latest] = named.filter(each => each !== null).sort((a, b) => b.epoch - a.epoch)
     if (latest !== undefined) return hasOwnPrimary(latest.siteRole) ? latest : first
-    const chosen = choosePrimary(answers.map(atHome), performance.now() - startedAt)
+    const chosen =
+      chooseAmongAdopted(answers, servers) ??
+      choosePrimary(answers.map(atHome), performance.now() - startedAt)
     const silent = servers.filter((_, at) => answers[at] === null).map(({ host }) => host)
     return chosen === 'wait' ? `servers have to report which was the primary: ${silent.join(', ')}` : chosen
   }
   return until(look, { waitMs: Number.POSITIVE_INFINITY, pollMs: RETRY_MS, tell: log })
+}
+
+/**
+ * For volumes of another release (adoption.ts), whose notes name its pods: the server with the number of the
+ * last primary, or the one with the latest note if that volume is missing. All must answer, because no sync
+ * set would correct the choice. Null for other volumes.
+ */
+export function chooseAmongAdopted(
+  answers: readonly (LastPrimary | null)[],
+  servers: readonly Peer[],
+): Peer | 'wait' | null {
+  const [latest] = answers.filter(answer => answer !== null).sort((a, b) => b.since - a.since)
+  if (latest === undefined || latest.since === RUNNING || !isAbroad(latest.primary, servers[0]!)) return null
+  if (answers.includes(null)) return 'wait'
+  const numberOf = ({ host }: Peer): string | undefined => /\d+(?=\.)/.exec(host)?.[0]
+  const at = servers.findIndex(server => numberOf(server) === numberOf(latest.primary!))
+  return servers[answers[at]?.primary ? at : answers.indexOf(latest)]!
 }
 
 /**

@@ -28,10 +28,11 @@ import { isAbroad, primaryNotes, showingNote } from './last-primary.ts'
 import { keepRecord } from './members/keeper.ts'
 import { foundWithinMs, type Pod, readOwnPod, readPod, readSecret, readServers, required } from './pod.ts'
 import { resolvePodNames } from './pod-names.ts'
-import { renderNode, renderSentinel, renderServer } from './render.ts'
+import { formerOwner, renderNode, renderSentinel, renderServer } from './render.ts'
 import { forgetFormerPasswords, forgetRemovedSentinels, hasState, writeFirstState } from './sentinel-state.ts'
 import { followRole } from './services.ts'
 import { awaitPairing } from './site/newcomer.ts'
+import { freeRollout } from './stalled-rollout.ts'
 
 const FAILURES = new Map([
   ['password', 'No new password'],
@@ -150,8 +151,27 @@ function endOnSignals(role: string): void {
   }
 }
 
+/** Before a pod of a StatefulSet or a Deployment talks to any other. */
+async function prepare(role: string, env: NodeJS.ProcessEnv): Promise<void> {
+  endOnSignals(role)
+  const home = /\.([^.]+)\.svc\./.exec(env.HOLDFAST_DOMAIN ?? env.HOLDFAST_ANNOUNCE_URL ?? '')?.[1]
+  if (home !== undefined && home !== (env.POD_NAMESPACE ?? home)) {
+    throw new Error(
+      `its manifest has the addresses of the namespace ${home}. Delete the copied objects except the ` +
+        `volume claims, and install the chart with --namespace ${env.POD_NAMESPACE}`,
+    )
+  }
+  for (const name of env.HOLDFAST_STATEFUL_SETS?.split(',') ?? [])
+    void freeRollout(new Api(env), required(env, 'POD_NAMESPACE'), name, log)
+  if (role === 'proxy' || role === 'manager') return
+  const pod = readOwnPod(env)
+  const former = formerOwner(pod)
+  if (former !== undefined) await (await import('./adoption.ts')).adoptVolume(env, pod, former, log)
+}
+
 async function run(role = ''): Promise<void> {
-  if (['server', 'sentinel', 'proxy', 'cluster-node', 'manager'].includes(role)) endOnSignals(role)
+  if (['server', 'sentinel', 'proxy', 'cluster-node', 'manager'].includes(role))
+    await prepare(role, process.env)
   const endpoints = followEndpoints(process.env)
   if (role === 'server') await startServer(endpoints)
   else if (role === 'sentinel') await startSentinel()

@@ -4,6 +4,7 @@
  * and contains passwords, so only its owner may read it.
  */
 
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { hashOf } from '../../shared/acl/user.ts'
@@ -12,11 +13,20 @@ import { fromUtf8, quoteArg } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Peer } from '../../shared/io/net/conversation.ts'
 import { type OwnPod, type Pod, TLS_FILES } from './pod.ts'
+import { serviceOf } from './pod-names.ts'
 import { writePrivate } from './volume.ts'
 
 /** A directive and its arguments as one line (latin1, the encoding of configuration files). */
 function line(...words: string[]): string {
   return words.map((word, at) => (at === 0 ? word : quoteArg(fromUtf8(word)))).join(' ')
+}
+
+/** The pod of another release that has written the configuration on this volume, if any. */
+export function formerOwner(pod: OwnPod): string | undefined {
+  const path = ['holdfast.conf', 'sentinel.conf'].map(name => join(pod.dataDirectory, name)).find(existsSync)
+  const text = path === undefined ? '' : readFileSync(path, 'latin1')
+  const host = /^(?:replica-announce-ip|sentinel "announce-ip") "([\w.-]+)"$/m.exec(text)?.[1]
+  return host && serviceOf(host) !== serviceOf(pod.host) ? host : undefined
 }
 
 /** @param primary the server to follow; null when this one is the primary */
@@ -35,7 +45,8 @@ export function renderNode(pod: OwnPod, ip: string, busSecret: string): string {
 
 function writeServer(pod: OwnPod, last: readonly string[]): string {
   const lines = [line('replica-announce-ip', pod.host), `replica-announce-port ${pod.port}`]
-  if (pod.deploymentId) lines.push(line('deployment-id', pod.deploymentId))
+  if (pod.deploymentId)
+    lines.push(line('deployment-id', pod.deploymentId), line('deployment-domain', serviceOf(pod.host)))
   if (pod.password !== '') {
     lines.push(line('requirepass', pod.password), line('masterauth', pod.password))
   }

@@ -12,10 +12,10 @@ import { readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Peer } from '../../shared/io/net/conversation.ts'
 import { readRecord } from '../../shared/replication/deployment.ts'
 import { samePeer } from './find-primary.ts'
-import type { Pod } from './pod.ts'
+import type { OwnPod, Pod } from './pod.ts'
 import { writeWithTwin } from './volume.ts'
 
-function statePath(pod: Pod): string {
+export function statePath(pod: OwnPod): string {
   return join(pod.dataDirectory, 'sentinel.conf.state')
 }
 

@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import type { ConnectionOptions } from 'node:tls'
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest'
-import { parseInfo } from '../../cli/tools/connect/fields.ts'
+import { parseInfo } from '../../shared/health/fields.ts'
 import { Conversation } from '../../shared/io/net/conversation.ts'
 import { readRecord } from '../../shared/replication/deployment.ts'
 import { chartDirectory, type Values, valueArgs } from '../support/kubernetes/manifest.ts'
@@ -112,10 +112,34 @@ export class Release {
     await this.kubectl(['delete', 'pod', '--grace-period=1', ...names])
   }
 
+  /** Before the installation: gives it claims with copies of these pods' volumes, one after the other. */
+  async copyVolumes(pods: readonly Pod[]): Promise<void> {
+    for (const { name: pod, namespace } of pods) {
+      const name = `data-${pod}`
+      const claimIn = (where: string) => get(`/api/v1/namespaces/${where}/persistentvolumeclaims/${name}`)
+      const from = await claimIn(namespace)
+      const metadata = { name, labels: from.metadata.labels }
+      await this.kubectl(
+        'create -f -',
+        JSON.stringify({ ...from, metadata, spec: { ...from.spec, volumeName: '' } }),
+      )
+      const to = await claimIn(this.namespace)
+      await until('the volume exists', () => get(`/api/v1/persistentvolumes/pvc-${to.metadata.uid}`))
+      await run('cp', [
+        '-aT',
+        ...[from, to].map(claim => join(directory, 'state/volumes', claim.metadata.uid)),
+      ])
+    }
+  }
+
   /** Empties all volumes, sees that the release waits, and lets it begin anew as its log says. */
   async beginEmpty(): Promise<void> {
     await this.kubectl('delete pvc --all --wait=false')
     await this.kubectl('delete pod --all --grace-period=1 --wait=false')
+    await this.unmarkAsAdvised()
+  }
+
+  async unmarkAsAdvised(): Promise<void> {
     const advice = async () =>
       /kubectl (annotate .*-)$/m.exec([...(await this.logs(30)).values()].join('\n'))?.[1]
     await this.kubectl((await until('a pod names the way out', advice))!)
@@ -240,7 +264,7 @@ export function useRelease(name: string, values: Values): Release {
   })
   afterAll(async () => {
     if (process.env.KEEP === 'yes') return
-    await release.kubectl('delete statefulset,deployment --all --cascade=orphan')
+    await release.kubectl('delete statefulset,deployment,replicaset --all --cascade=orphan')
     await release.kubectl('delete pod --all --grace-period=1')
     await release.kubectl(`delete namespace ${namespace} --wait=false`)
   })

@@ -35,10 +35,14 @@ export class Roster {
     this.isEphemeral = env.HOLDFAST_EPHEMERAL === 'yes'
   }
 
+  /** The command that removes the mark. */
+  get unmarking(): string {
+    return `kubectl annotate --namespace ${this.namespace} configmap ${this.name} ${FOUNDED}-`
+  }
+
   /** Follows a sentence that says which volumes are empty. */
   get remedy(): string {
-    const command = `kubectl annotate --namespace ${this.namespace} configmap ${this.name} ${FOUNDED}-`
-    return `If the data is lost for good, begin empty with: ${command}`
+    return `If the data is lost for good, begin empty with: ${this.unmarking}`
   }
 
   /** Rejects if the API fails: that must not pass for a new release. */

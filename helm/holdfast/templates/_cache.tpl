@@ -5,7 +5,7 @@
 
 {{- /* Refuses what a cache cannot have, and a change between a cache and a store. */ -}}
 {{- define "holdfast.guardCache" -}}
-{{- $running := include "holdfast.runningConfig" . -}}
+{{- $running := include "holdfast.installedConfig" . -}}
 {{- $wasCache := contains "\ncache-mode yes\n" $running -}}
 {{- if not .Values.cache -}}
 {{- if $wasCache }}{{ include "holdfast.refuse" "cache: this release is a cache, and stays one. Add --set cache=true, or install the store as another release" }}{{ end -}}

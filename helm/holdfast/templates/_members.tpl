@@ -15,10 +15,24 @@
 {{ include "holdfast.fullname" . }}-members
 {{- end -}}
 
+{{- /* The number of pods of each StatefulSet, by its name, as JSON. */ -}}
+{{- define "holdfast.statefulSets" -}}
+{{- $sets := dict -}}
+{{- range include "holdfast.shards" . | fromJsonArray -}}
+{{- $_ := set $sets (include "holdfast.serverSet" (dict "root" $ "shard" .)) $.Values.server.replicas -}}
+{{- end -}}
+{{- if not (include "holdfast.isCluster" .) -}}
+{{- $_ := set $sets (printf "%s-sentinel" (include "holdfast.fullname" .)) .Values.sentinel.replicas -}}
+{{- end -}}
+{{- toJson $sets -}}
+{{- end -}}
+
 {{- /* For the pods that found the deployment: the servers, or the manager of a cluster. */ -}}
 {{- define "holdfast.rosterEnvironment" -}}
 - name: HOLDFAST_ROSTER
   value: {{ include "holdfast.roster" . }}
+- name: HOLDFAST_STATEFUL_SETS
+  value: {{ include "holdfast.statefulSets" . | fromJson | keys | sortAlpha | join "," | quote }}
 {{- if not (include "holdfast.hasVolumes" .) }}
 - name: HOLDFAST_EPHEMERAL
   value: "yes"

@@ -70,8 +70,10 @@ them, but nothing that it has had, or that data from elsewhere may need.
 {{- if and (include "holdfast.backupTo" $root) (lt $less .usual) (ge (mul 2 $less) .usual) -}}
 {{- $kept := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" $root) (include "holdfast.modesConfigMap" $root) | default dict | dig "data" "maxmemory" "" -}}
 {{- $before := include "holdfast.runningConfig" $root | regexFind "(?m)^maxmemory \\w+" | trimPrefix "maxmemory " | default $kept | lower | include "holdfast.bytes" | int64 -}}
-{{- $hasData := or ($root.Values.backup.restore).from ($root.Values.follow).host ($root.Values.site).standbyOf (include "holdfast.hasLeftovers" $root) -}}
-{{- if or $before (and $root.Release.IsInstall (include "holdfast.seesCluster" $root) (not $hasData)) -}}
+{{- $hasData := or ($root.Values.backup.restore).from ($root.Values.follow).host ($root.Values.site).standbyOf -}}
+{{- $isFresh := include "holdfast.isFresh" $root -}}
+{{- if $isFresh }}{{ $before = 0 }}{{ end -}}
+{{- if or $before (and $isFresh (not $hasData)) -}}
 {{- $amount = max $less $before | min .usual -}}
 {{- end -}}
 {{- end -}}

@@ -14,9 +14,11 @@ the cluster cannot tell a new release from one that runs, and so turns nothing o
 {{- if eq (dig "metadata" "labels" "app.kubernetes.io/component" "" $service) "proxy" }}{{ $_ := set $earlier "proxy" "true" }}{{ end -}}
 {{- end -}}
 {{- else -}}
-{{- if and .Release.IsInstall (include "holdfast.seesCluster" .) (not (include "holdfast.hasKeptVolumes" .)) -}}
-{{- $other := lookup "v1" "Service" $namespace (printf "%s-proxy" (include "holdfast.fullname" .)) -}}
-{{- $earlier = dict "isNew" true "isNameTaken" (not (empty $other)) -}}
+{{- $stage := include "holdfast.stage" . -}}
+{{- if or (eq $stage "stalled") (and (eq $stage "absent") (not (include "holdfast.hasKeptVolumes" .))) -}}
+{{- $other := lookup "v1" "Service" $namespace (printf "%s-proxy" (include "holdfast.fullname" .)) | default dict -}}
+{{- $isOurs := and (eq $stage "stalled") (eq (dig "metadata" "labels" "app.kubernetes.io/component" "" $other) "proxy") -}}
+{{- $earlier = dict "isNew" true "isNameTaken" (not (or (empty $other) $isOurs)) -}}
 {{- else -}}
 {{- $earlier = lookup "v1" "ConfigMap" $namespace (include "holdfast.modesConfigMap" .) | default dict | dig "data" dict -}}
 {{- end -}}
@@ -26,12 +28,44 @@ the cluster cannot tell a new release from one that runs, and so turns nothing o
 {{- toJson .Values.server.earlier -}}
 {{- end -}}
 
+{{- /*
+How far the servers have come. Helm's verb does not tell: an upgrade may add this chart to a release, or correct an
+installation that failed. Looked up once per rendering.
+
+  absent   they have neither a StatefulSet nor a configuration
+  stalled  they were installed as a new release, which is not founded, and none of them is ready
+  (empty)  they may have served, or this rendering does not see the cluster
+*/ -}}
+{{- define "holdfast.stage" -}}
+{{- if not (hasKey .Values.server "stage") -}}
+{{- $namespace := include "holdfast.namespaceName" . -}}
+{{- $servers := lookup "apps/v1" "StatefulSet" $namespace (include "holdfast.firstServerSet" .) | default dict -}}
+{{- $stage := "" -}}
+{{- if not (or $servers (include "holdfast.installedConfig" .)) -}}
+{{- if include "holdfast.seesCluster" . }}{{ $stage = "absent" }}{{ end -}}
+{{- else if and $servers.status (not (dig "status" "readyReplicas" 0 $servers)) -}}
+{{- $roster := lookup "v1" "ConfigMap" $namespace (include "holdfast.roster" .) | default dict -}}
+{{- $modes := lookup "v1" "ConfigMap" $namespace (include "holdfast.modesConfigMap" .) | default dict -}}
+{{- if and (dig "data" "wasNew" "" $modes) $roster (not (dig "metadata" "annotations" "holdfast.io/founded" "" $roster)) -}}
+{{- $stage = "stalled" -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set .Values.server "stage" $stage -}}
+{{- end -}}
+{{- .Values.server.stage -}}
+{{- end -}}
+
 {{- /* The configuration that the servers have in the cluster, or nothing. Looked up once per rendering. */ -}}
-{{- define "holdfast.runningConfig" -}}
+{{- define "holdfast.installedConfig" -}}
 {{- if not (hasKey .Values.server "running") -}}
 {{- $_ := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" .) (include "holdfast.serverConfigMap" .) | default dict | dig "data" "server.conf" "" | set .Values.server "running" -}}
 {{- end -}}
 {{- .Values.server.running -}}
+{{- end -}}
+
+{{- /* The same, if they may have served with it. */ -}}
+{{- define "holdfast.runningConfig" -}}
+{{- if not (include "holdfast.stage" .) }}{{ include "holdfast.installedConfig" . }}{{ end -}}
 {{- end -}}
 
 {{- define "holdfast.firstServerSet" -}}
@@ -60,6 +94,12 @@ lookup that is forbidden ends the rendering, and nothing else in the chart needs
 {{- $labels := lookup "v1" "Secret" $namespace . | default dict | dig "metadata" "labels" dict -}}
 {{- if get $labels "helm.sh/chart" | hasPrefix (print $.Chart.Name "-") }}true{{ end -}}
 {{- end -}}
+{{- end -}}
+
+{{- /* Not empty if the release is known to be new without a look at the claims. */ -}}
+{{- define "holdfast.isFresh" -}}
+{{- $stage := include "holdfast.stage" . -}}
+{{- if or (eq $stage "stalled") (and (eq $stage "absent") (not (include "holdfast.hasLeftovers" .))) }}true{{ end -}}
 {{- end -}}
 
 {{- define "holdfast.modesConfigMap" -}}

@@ -58,12 +58,8 @@ priorityClassName: {{ . }}
 {{- end }}
 {{- end -}}
 
-{{- /* Environment of every pod; takes the root and the part ("server" or "sentinel"). */ -}}
-{{- define "holdfast.environment" -}}
-- name: POD_NAME
-  valueFrom:
-    fieldRef:
-      fieldPath: metadata.name
+{{- /* Where a pod runs. Pods on one node fail together, so that is their machine. */ -}}
+{{- define "holdfast.placeEnvironment" -}}
 - name: POD_NAMESPACE
   valueFrom:
     fieldRef:
@@ -72,6 +68,19 @@ priorityClassName: {{ . }}
   valueFrom:
     fieldRef:
       fieldPath: status.podIP
+- name: HOLDFAST_MACHINE
+  valueFrom:
+    fieldRef:
+      fieldPath: spec.nodeName
+{{- end -}}
+
+{{- /* Environment of every pod; takes the root and the part ("server" or "sentinel"). */ -}}
+{{- define "holdfast.environment" -}}
+- name: POD_NAME
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.name
+{{ include "holdfast.placeEnvironment" . }}
 {{ include "holdfast.idEnvironment" .root }}
 - name: HOLDFAST_BIND
   value: {{ .root.Values.listen | quote }}

@@ -8,7 +8,7 @@
 {{- $mode = $earlier.quorumWrites | default "no" -}}
 {{- if and $earlier.isNew (not (include "holdfast.againstQuorum" .)) }}{{ $mode = "receipt" }}{{ end -}}
 {{- $advice = ". The release keeps its quorum writes until you set server.quorumWrites=no, in a step of its own" -}}
-{{- if .Release.IsInstall -}}
+{{- if include "holdfast.stage" . -}}
 {{- $advice = ". The volumes of an earlier release have quorum writes. Delete them to begin empty, or install with that release's values and then set server.quorumWrites=no" -}}
 {{- end -}}
 {{- end -}}

@@ -12,7 +12,7 @@ install and upgrade can tell a new release from one that runs.
 {{- $running = regexMatch "(?m)^user holdfast-node " $config | ternary "prepare" "yes" -}}
 {{- end -}}
 {{- if eq (default "auto" $wish) "auto" -}}
-{{- if and (not $config) .Release.IsInstall (include "holdfast.seesCluster" .) }}yes{{ else }}{{ $running }}{{ end -}}
+{{- if include "holdfast.stage" . }}yes{{ else }}{{ $running }}{{ end -}}
 {{- else -}}
 {{- if and $config .Values.auth.enabled (has (list $running $wish) (list (list "no" "yes") (list "yes" "no"))) -}}
 {{- include "holdfast.refuse" (printf "server.sharedConfig: between %s and %s, restarted pods and the others could not log in to each other. Upgrade to prepare first, and wait until all pods are replaced" $running $wish) -}}

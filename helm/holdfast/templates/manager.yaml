@@ -33,14 +33,7 @@ spec:
         - name: manager
           command: [node, /app/kubernetes/main.js, manager]
           {{- include "holdfast.taskContainer" . | nindent 10 }}
-            - name: POD_NAMESPACE
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.namespace
-            - name: POD_IP
-              valueFrom:
-                fieldRef:
-                  fieldPath: status.podIP
+            {{- include "holdfast.placeEnvironment" . | nindent 12 }}
             - name: HOLDFAST_FULLNAME
               value: {{ $name | quote }}
             - name: HOLDFAST_DOMAIN

@@ -16,5 +16,7 @@ data:
   quorumWrites: {{ include "holdfast.quorumWrites" . | quote }}
   maxmemory: {{ include "holdfast.maxmemory" . | quote }}
   proxy: {{ include "holdfast.hasProxy" . | quote }}
+  {{- /* With Roles of the user's, the pods may be unable to mark the founding. */}}
+  wasNew: "{{ if and .Values.rbac.create (or (.Values.server.earlier).isNew (include "holdfast.isFresh" .)) }}true{{ end }}"
 {{- end }}
 {{- end }}

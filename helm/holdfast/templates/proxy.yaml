@@ -57,10 +57,7 @@ spec:
             - {{ quote $value }}
             {{- end }}
           env:
-            - name: POD_IP
-              valueFrom:
-                fieldRef:
-                  fieldPath: status.podIP
+            {{- include "holdfast.placeEnvironment" . | nindent 12 }}
             {{- /* As an argument, it would stop an image of 0.5.0. */}}
             - name: HOLDFAST_ANNOUNCE_URL
               value: "redis{{ if .Values.tls.enabled }}s{{ end }}://{{ include "holdfast.proxyHost" . }}:{{ int .Values.services.proxy.port }}"

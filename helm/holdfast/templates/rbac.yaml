@@ -46,7 +46,7 @@ rules:
       - {{ include "holdfast.serverSet" (dict "root" $ "shard" (toString .)) }}
       {{- end }}
   {{- else }}
-  # A server labels its own pod, and that of a primary that died and that it replaced. It cannot even read any.
+  # A server labels its own pod, and that of a primary that died and that it replaced.
   - apiGroups: [""]
     resources: [pods]
     verbs: [patch]
@@ -55,6 +55,21 @@ rules:
       - {{ include "holdfast.fullname" $ }}-{{ $i }}
       {{- end }}
   {{- end }}
+  {{- $sets := include "holdfast.statefulSets" . | fromJson }}
+  # After an installation that failed, Kubernetes would replace only the last pod of each StatefulSet.
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [get]
+    resourceNames: {{ keys $sets | sortAlpha | toJson }}
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get, delete]
+    resourceNames:
+      {{- range $name, $size := $sets }}
+      {{- range until (int $size) }}
+      - {{ $name }}-{{ . }}
+      {{- end }}
+      {{- end }}
   # Who belongs to the deployment, and whether it has been founded.
   - apiGroups: [""]
     resources: [configmaps]

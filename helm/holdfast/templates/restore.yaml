@@ -2,6 +2,9 @@
 {{- $backup := .Values.backup }}
 {{- $at := $backup.restore.at | default "latest" }}
 {{- $reader := include "holdfast.readerAccount" . }}
+{{- /* An upgrade that adds the servers, or corrects their installation or this hook, must not leave them empty. */}}
+{{- $last := lookup "v1" "Pod" (include "holdfast.namespaceName" .) (printf "%s-restore" (include "holdfast.fullname" .)) | default dict }}
+{{- $isDue := or (include "holdfast.stage" .) (has (dig "status" "phase" "" $last) (list "Pending" "Failed")) }}
 # Fills a new release from a backup.
 apiVersion: v1
 kind: Pod
@@ -15,7 +18,7 @@ metadata:
     sidecar.istio.io/inject: "false"
   annotations:
     linkerd.io/inject: disabled
-    helm.sh/hook: post-install
+    helm.sh/hook: post-install{{ if $isDue }},post-upgrade{{ end }}
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
   {{- /* The role for the store belongs to the servers' account. */}}

@@ -1,6 +1,6 @@
 /* What a new release gets, and that it keeps what it has through all that helm does to it. */
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdtempSync, rmSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
@@ -161,6 +161,50 @@ describe('a new release', () => {
       installed.filter(({ metadata }) => metadata.name !== 'holdfast-server-modes'),
     )
   })
+})
+
+const RESTORE = { 'backup.restore.from': 's3://bucket/shop' }
+const restoresNow = async () => (await api.helm('get', 'hooks', 'holdfast')).includes('post-upgrade')
+
+test('as a dependency that an upgrade adds, it is a new release', async () => {
+  const parent = join(scratch, 'shop')
+  mkdirSync(parent)
+  writeFileSync(join(parent, 'Chart.yaml'), '{apiVersion: v2, name: shop, version: 1.0.0}')
+  await install({}, parent)
+  slimCopy(NEW, 'shop/charts/holdfast')
+  await apply('upgrade', parent, { 'holdfast.backup.to': 's3://bucket/shop' })
+  expect([modes(), maxmemory()]).toEqual(['receipt proxy', 564])
+  expect(JSON.stringify(api.objects)).toContain('shared-config yes')
+})
+
+test('a release that has only lost its ConfigMap is not new', async () => {
+  await install(NEITHER)
+  api.objects = api.objects.filter(({ metadata }) => metadata.name !== 'holdfast-server')
+  await upgrade()
+  expect(modes()).toBe('no')
+})
+
+test('an installation that has never come up is still new, and still has to be restored', async () => {
+  const smaller = { ...RESTORE, 'server.replicas': 1 }
+  const setReady = (readyReplicas: number): void => {
+    find(api.objects, 'StatefulSet', 'holdfast').status = { replicas: 3, readyReplicas }
+  }
+  await install(RESTORE)
+  const { metadata: roster } = find(api.objects, 'ConfigMap', 'holdfast-members')
+  setReady(1)
+  await expect(upgrade(smaller)).rejects.toThrow('keeps its quorum writes')
+  setReady(0)
+  roster.annotations!['holdfast.io/founded'] = 'today'
+  await expect(upgrade(smaller)).rejects.toThrow('keeps its quorum writes')
+  delete roster.annotations!['holdfast.io/founded']
+  await upgrade(smaller)
+  expect([modes(), await restoresNow()]).toEqual(['no proxy', true])
+  for (const phase of ['Failed', 'Succeeded']) {
+    setReady(1)
+    api.put({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'holdfast-restore' }, status: { phase } })
+    await upgrade(smaller)
+    expect(await restoresNow()).toBe(phase === 'Failed')
+  }
 })
 
 function testKeeping(values: Values, wanted: string, chart: string): void {

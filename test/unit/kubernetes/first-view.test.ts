@@ -1,6 +1,6 @@
 /* Which primary a sentinel without state begins with. */
 import { expect, test } from 'vitest'
-import { choosePrimary } from '../../../cli/kubernetes/first-view.ts'
+import { chooseAmongAdopted, choosePrimary } from '../../../cli/kubernetes/first-view.ts'
 import { RUNNING } from '../../../cli/kubernetes/last-primary.ts'
 
 const pod = (number: number) => ({ host: `d-${number}`, port: 6379 })
@@ -22,4 +22,20 @@ test.each([
 ])('%s', (_, answers, atOnce, afterAMinute) => {
   expect(choosePrimary(answers, 0)).toEqual(atOnce)
   expect(choosePrimary(answers, 60_000)).toEqual(afterAMinute)
+})
+
+const copied = (number: number, since: number) => ({
+  primary: { host: `r1-${number}.old`, port: 6379 },
+  since,
+})
+const own = [0, 1, 2].map(number => ({ host: `d-${number}.new`, port: 6379 }))
+
+test.each([
+  ['the last primary goes on', [copied(0, 1), copied(2, 3), copied(2, 2)], own[2]],
+  ['an empty volume never does', [empty, copied(0, 1), empty], own[1]],
+  ['there are fewer servers now', [copied(4, 1), copied(4, 2), empty], own[1]],
+  ['a silent server may know better', [copied(0, 1), copied(0, 1), null], 'wait'],
+  ['a later note of this release counts', [copied(0, 1), { primary: own[1]!, since: 2 }, null], null],
+])('with volumes of another release, %s', (_, answers, wanted) => {
+  expect(chooseAmongAdopted(answers, own)).toEqual(wanted)
 })

@@ -282,7 +282,7 @@
       helm.sh/chart: holdfast-0.5.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: 3ae104f84aa6e30d659737ac3b32246cf61e196bcea6bce642c0821d5e1c393a
+    servers: eecfe4e8658e71acbfce98ad5bdebc4e771c940911fa8d82d14665972ca18ed6
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -376,6 +376,29 @@
         - holdfast-4
         - holdfast-5
         - holdfast-6
+    - apiGroups:
+        - apps
+      resources:
+        - statefulsets
+      verbs:
+        - get
+      resourceNames:
+        - holdfast
+        - holdfast-sentinel
+    - apiGroups:
+        - ""
+      resources:
+        - pods
+      verbs:
+        - get
+        - delete
+      resourceNames:
+        - holdfast-0
+        - holdfast-1
+        - holdfast-2
+        - holdfast-sentinel-0
+        - holdfast-sentinel-1
+        - holdfast-sentinel-2
     - apiGroups:
         - ""
       resources:
@@ -658,6 +681,10 @@
                 valueFrom:
                   fieldRef:
                     fieldPath: status.podIP
+              - name: HOLDFAST_MACHINE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: spec.nodeName
               - name: HOLDFAST_DEPLOYMENT_ID
                 value: holdfast.default
               - name: HOLDFAST_BIND
@@ -870,6 +897,10 @@
                 valueFrom:
                   fieldRef:
                     fieldPath: status.podIP
+              - name: HOLDFAST_MACHINE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: spec.nodeName
               - name: HOLDFAST_DEPLOYMENT_ID
                 value: holdfast.default
               - name: HOLDFAST_BIND
@@ -904,6 +935,8 @@
                 value: /etc/holdfast/members/servers
               - name: HOLDFAST_ROSTER
                 value: holdfast-members
+              - name: HOLDFAST_STATEFUL_SETS
+                value: holdfast,holdfast-sentinel
               - name: HOLDFAST_SERVICE_ACCOUNT
                 value: /var/run/secrets/kubernetes.io/serviceaccount
               - name: HOLDFAST_SERVICES
@@ -1068,7 +1101,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: 3ae104f84aa6e30d659737ac3b32246cf61e196bcea6bce642c0821d5e1c393a
+            value: eecfe4e8658e71acbfce98ad5bdebc4e771c940911fa8d82d14665972ca18ed6
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
