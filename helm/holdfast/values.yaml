@@ -17,7 +17,7 @@ clusterDomain: cluster.local
 listen: "* -::*"
 # -- Name under which the sentinels watch the primary, and by which clients ask for it.
 primaryName: mymaster
-# -- The `deployment-id`; empty: `<fullname>.<namespace>`. It cannot change, so set the former one when volumes move.
+# -- The `deployment-id`; empty: `<fullname>.<namespace>`. A release cannot change this.
 deploymentId: ""
 # -- Makes a new release [a cache](../../docs/cache.md): it evicts, its servers have no volumes, and it comes back by
 # itself after any loss, empty if need be. A release cannot change this.
@@ -380,8 +380,8 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # -- Whether the chart makes the Roles: to read endpoints, to note the founding, and to patch the servers' own pods,
-  # or in cluster mode to keep and delete shards.
+  # -- Whether the chart makes the Roles: to read endpoints, to note the founding, to replace pods that never started,
+  # and to label the servers' pods, or in cluster mode to keep and delete shards.
   create: true
 
 # -- Security context of the pods. On OpenShift, which gives each namespace IDs of its own, these three IDs are left out.
