@@ -170,9 +170,9 @@ async function prepare(role: string, env: NodeJS.ProcessEnv): Promise<void> {
 }
 
 async function run(role = ''): Promise<void> {
+  const endpoints = followEndpoints(process.env)
   if (['server', 'sentinel', 'proxy', 'cluster-node', 'manager'].includes(role))
     await prepare(role, process.env)
-  const endpoints = followEndpoints(process.env)
   if (role === 'server') await startServer(endpoints)
   else if (role === 'sentinel') await startSentinel()
   else if (role === 'proxy') await startProxy()

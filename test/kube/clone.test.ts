@@ -60,7 +60,8 @@ function testClone(name: string, original: Release, values: Values, choose: (pod
     const identity = await identityOf(original)
     const callers = await callersDuring(original, async () => {
       await clone.install()
-      await clone.settled()
+      const names = (await clone.settled()).map(({ name }) => name)
+      expect(names).toEqual([first!, ...primaries.slice(1)].map(({ name }) => name))
       expect(await onKeys(clone, 'INCR')).toEqual(counts.map(count => count + 1))
       await clone.helm('test')
     })

@@ -37,8 +37,17 @@ test('upgrades and a rollback replace no pod', async () => {
 test('a new installation over the volumes has the data and both modes', async () => {
   const count = await release.ask(await primary(), 'INCR kill')
   await release.helm('uninstall', '--wait', '--cascade=foreground')
+  const node = { 'kubernetes.io/hostname': 'node-1' }
+  release.values = { 'server.nodeSelector': node, 'sentinel.nodeSelector': node }
   await release.install()
   expect(await release.modes()).toEqual(WHOLE)
   expect(await release.ask(await primary(), 'GET kill')).toBe(count)
   await release.helm('test')
+})
+
+test('status knows that all pods of that installation are on one node', async () => {
+  const status = 'HOLDFAST_PASSWORD=$(cat "$HOLDFAST_PASSWORD_FILE") holdfast status 26379'
+  await expect(release.kubectl(['exec', 'holdfast-sentinel-0', '--', 'sh', '-c', status])).rejects.toThrow(
+    /The loss of one host would stop the deployment.*node-1/s,
+  )
 })

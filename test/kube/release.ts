@@ -141,7 +141,7 @@ export class Release {
 
   async unmarkAsAdvised(): Promise<void> {
     const advice = async () =>
-      /kubectl (annotate .*-)$/m.exec([...(await this.logs(30)).values()].join('\n'))?.[1]
+      /kubectl (annotate .*founded-)/.exec([...(await this.logs(30)).values()].join('\n'))?.[1]
     await this.kubectl((await until('a pod names the way out', advice))!)
     await this.settled()
   }
