@@ -160,8 +160,8 @@ export interface SyncSetFacts {
   readonly isInCharge: boolean
   /** Whether we are a member that neither serves as the leader nor follows one. */
   readonly isLeaderless: boolean
-  /** Whether our sync set has ever gone on after a loss. */
-  readonly hasAcceptedLoss: boolean
+  /** Of our sync set; 0 without one. An accepted loss raises it. */
+  readonly generation: number
   /** A new epoch covers all our slots, so a member that may have been replaced must not take one. */
   mayTakeEpoch(): boolean
   /** Whether an election there is under way, or has a winner that is not our primary yet. */
@@ -285,6 +285,8 @@ export class ClusterState {
   caller: Place | null = null
   /** See `strays.ts`: what we tell, what others have told by their IDs, and what the router has of that. */
   readonly strays = { own: '', told: new Map<string, string>(), applied: '' }
+  /** By shard: the generation of our sync set when we last heard a leader there that had no strays. */
+  readonly strayFreeIn = new Map<string, number>()
   /** Every node is to get a PONG at the end of this step. */
   hasNews = false
   /** After a restart, until we first serve: when the data was last seen to be loading. */

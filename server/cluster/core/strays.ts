@@ -4,7 +4,7 @@
  * nodes, so that the owner does not answer that such a key is missing.
  *
  * The owner's shard may accept its loss first. So members without a leader tell their strays too, as
- * tentative ones, which count only in a shard that has accepted a loss.
+ * tentative ones, which count only in a shard that has accepted a loss, and has not heard their leader since.
  */
 import { HoldfastFlag } from '../bus/packet.ts'
 import { formatRanges, parseRanges } from '../slot-ranges.ts'
@@ -17,9 +17,9 @@ const TENTATIVE = '?'
 /** At each tick. */
 export function findStrays(state: ClusterState): void {
   const { facts, myself, strays, topology } = state
-  const { isLeaderless, hasAcceptedLoss } = facts.syncSet
+  const { isLeaderless, generation } = facts.syncSet
   const slots: number[] = []
-  const imports = hasAcceptedLoss && myself.isPrimary && topology.importing.size > 0
+  const imports = generation > 1 && myself.isPrimary && topology.importing.size > 0
   for (const { owner, first, last } of isLeaderless || imports ? topology.ranges() : []) {
     if (owner.shardId === myself.shardId) continue
     for (let slot = first; slot <= last; slot++)
@@ -30,7 +30,9 @@ export function findStrays(state: ClusterState): void {
   strays.own = text
 }
 
-export function hearStrays({ strays }: ClusterState, sender: Member, text: string | undefined): void {
+export function hearStrays(state: ClusterState, sender: Member, text: string | undefined): void {
+  const { facts, strayFreeIn, strays } = state
+  if (text === undefined && isInCharge(sender)) strayFreeIn.set(sender.shardId, facts.syncSet.generation)
   if (text === undefined) strays.told.delete(sender.id)
   else strays.told.set(sender.id, text)
 }
@@ -53,8 +55,13 @@ export function applyStrays(state: ClusterState): void {
 function counts(state: ClusterState, holder: Member, text: string): boolean {
   if (holder.isFailing || holder.shardId === state.myself.shardId) return false
   if (!text.startsWith(TENTATIVE)) return true
+  const { generation } = state.facts.syncSet
+  if (generation <= 1 || state.strayFreeIn.get(holder.shardId) === generation) return false
   // A member that only lags behind its leader will delete them.
   const primary = primaryOfShard(state, holder.shardId) ?? holder
-  const isInCharge = primary.hasSyncSet && (primary.claim!.holdfastFlags! & HoldfastFlag.unrecorded) === 0
-  return state.facts.syncSet.hasAcceptedLoss && (primary === holder || primary.isFailing || !isInCharge)
+  return primary === holder || primary.isFailing || !isInCharge(primary)
+}
+
+function isInCharge({ claim, hasSyncSet, isPrimary }: Member): boolean {
+  return isPrimary && hasSyncSet && (claim!.holdfastFlags! & HoldfastFlag.unrecorded) === 0
 }

@@ -99,8 +99,8 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     return this.governs && !this.isEstablished && this.quorum.core.follower.leader === null
   }
 
-  get hasAcceptedLoss(): boolean {
-    return this.governs && this.quorum.set!.generation > 1
+  get generation(): number {
+    return this.governs ? this.quorum.set!.generation : 0
   }
 
   mayTakeEpoch(): boolean {

@@ -51,6 +51,25 @@ test('a key whose move an accepted loss has undone in both shards never reads as
   expect(it.ask(it.owner(KEY), `SET {${KEY}}new 1`)).toBe('+OK')
 })
 
+test('long after an accepted loss, a member that has missed a migration makes nobody refuse keys', () => {
+  const it = new Scene(3, [MODE, 'appendonly no', 'cluster-require-full-coverage no'])
+  const [[source, other, late], [target]] = [it.a, it.b]
+  for (const server of it.b) server.losePower()
+  for (const server of it.b) server.boot()
+  it.world.run(3000)
+  it.demand(target, 'QUORUM ACCEPT-LOSS')
+  it.heal()
+  it.demand(source, `SET ${KEY} 1`)
+  it.world.run(1000)
+  it.cut([late], [source, other])
+  it.migrate(source, target)
+  it.until(() => it.job(source).state === 'success')
+  source.kill()
+  it.world.run(2000)
+  expect(clusterOf(target).state.strays.told.get(idOf(late))).toBe(`?${SLOT}-${SLOT}`)
+  expect(it.ask(target, `SET {${KEY}}new 1`)).toBe('+OK')
+})
+
 test.each([
   ['has the directive', 'receipt', 3],
   ['hears another member', 'no', 2],
