@@ -1,5 +1,6 @@
 /** The subcommands of `holdfast cluster` that change one: their arguments, and what they print. */
 
+import { isAdvisory } from '../../shared/health/verdict.ts'
 import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
 import { nowMs, ports, sleep } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
@@ -248,7 +249,12 @@ export async function fix(argument: string, flags: Flags): Promise<number> {
     return op.dryRun ? undefined : whenSettled(op)
   }
   const left = await change('fix', argument, flags, job, cluster => cluster)
-  return left !== undefined && clusterProblems(left).length > 0 ? exitCodes.problems : exitCodes.ok
+  return left === undefined || isFixed(left) ? exitCodes.ok : exitCodes.problems
+}
+
+/** What only warns of trouble to come, as a placement does, is nothing that `fix` could mend. */
+function isFixed(cluster: Cluster): boolean {
+  return clusterProblems(cluster).every(isAdvisory)
 }
 
 /** Gives the problems that pass by themselves some time, and a replica's sync all that `--wait` allows. */
@@ -258,6 +264,6 @@ async function whenSettled(op: Operation): Promise<Cluster> {
     const cluster = await op.cluster()
     if (cluster.nodes.some(isSyncing)) busyAt = nowMs()
     const isLate = nowMs() >= Math.min(deadline, busyAt + SETTLING.quietMs)
-    if (isLate || clusterProblems(cluster).length === 0) return cluster
+    if (isLate || isFixed(cluster)) return cluster
   }
 }

@@ -6,7 +6,7 @@ import { addLoginFlags, wholeNumber } from '../tools/flags.ts'
 import { addStatusFlags, run, tool } from '../tools/subcommand.ts'
 
 const DONE = '0 done, 1 otherwise; run it again to go on'
-const FIXED = '0 healthy, 2 problems are left, 1 otherwise; run it again to go on'
+const FIXED = '0 fixed, 2 problems are left, 1 otherwise; run it again to go on'
 const CLUSTER = 'a node of the cluster: host:port or a URL; several with commas'
 const NODE = 'host:port, or the ID'
 

@@ -69,7 +69,18 @@ test('of a shard that has no room, a replica that cannot log in, and a loss', as
   await expectPlan(shards, `cluster fix ${at(a)} --accept-loss ${lost}`, '-16383 begin empty.', 2)
 })
 
-test('fix exits with 0 only if it reports no problem', async () => {
+test('fix reports that all nodes share a host, and exits with 0', async () => {
+  const shards = new Shards(1, { shards: 3, servers: 6, nodeTimeoutMs: 1000, directives: ['save ""'] })
+  const { world, servers } = shards
+  world.machines = Object.fromEntries(servers.map(({ host }) => [host, 'one']))
+  shards.form()
+  expect(await holdfast(world, ['cluster', 'fix', at(servers[0])])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('Spread the processes'),
+  })
+})
+
+test('fix exits with 2 while a node is down', async () => {
   const { world, a, ofA } = formed({ nodeTimeoutMs: 1000 })
   const fix = (...flags: string[]) => holdfast(world, ['cluster', 'fix', at(a), ...flags])
   ofA.kill()
