@@ -48,6 +48,6 @@ test('a new installation over the volumes has the data and both modes', async ()
 test('status knows that all pods of that installation are on one node', async () => {
   const status = 'HOLDFAST_PASSWORD=$(cat "$HOLDFAST_PASSWORD_FILE") holdfast status 26379'
   await expect(release.kubectl(['exec', 'holdfast-sentinel-0', '--', 'sh', '-c', status])).rejects.toThrow(
-    /The loss of one host would stop the deployment.*node-1/s,
+    /what can fail now: no host.*warning: All servers run on one host, node-1/s,
   )
 })

@@ -4,7 +4,9 @@
 {{- $reader := include "holdfast.readerAccount" . }}
 {{- /* An upgrade that adds the servers, or corrects their installation or this hook, must not leave them empty. */}}
 {{- $last := lookup "v1" "Pod" (include "holdfast.namespaceName" .) (printf "%s-restore" (include "holdfast.fullname" .)) | default dict }}
-{{- $isDue := or (include "holdfast.stage" .) (has (dig "status" "phase" "" $last) (list "Pending" "Failed")) }}
+{{- $hasFailed := has (dig "status" "phase" "" $last) (list "Pending" "Failed") }}
+{{- /* The release of an earlier chart may have been filled by hand since. */}}
+{{- $isDue := or (include "holdfast.stage" .) (and $hasFailed (dig "metadata" "annotations" "holdfast.io/retry" "" $last)) }}
 # Fills a new release from a backup.
 apiVersion: v1
 kind: Pod
@@ -18,6 +20,7 @@ metadata:
     sidecar.istio.io/inject: "false"
   annotations:
     linkerd.io/inject: disabled
+    holdfast.io/retry: "true"
     helm.sh/hook: post-install{{ if $isDue }},post-upgrade{{ end }}
     helm.sh/hook-delete-policy: before-hook-creation
 spec:

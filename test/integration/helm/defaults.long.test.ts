@@ -199,11 +199,17 @@ test('an installation that has never come up is still new, and still has to be r
   delete roster.annotations!['holdfast.io/founded']
   await upgrade(smaller)
   expect([modes(), await restoresNow()]).toEqual(['no proxy', true])
-  for (const phase of ['Failed', 'Succeeded']) {
+  const hook = find(parseManifest(await api.helm('get', 'hooks', 'holdfast')), 'Pod', 'holdfast-restore')
+  const ofEarlierChart = { ...hook, metadata: { name: hook.metadata.name } }
+  for (const [pod, phase, isRepeated] of [
+    [hook, 'Failed', true],
+    [hook, 'Succeeded', false],
+    [ofEarlierChart, 'Failed', false],
+  ] as const) {
     setReady(1)
-    api.put({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'holdfast-restore' }, status: { phase } })
+    api.put({ ...pod, status: { phase } })
     await upgrade(smaller)
-    expect(await restoresNow()).toBe(phase === 'Failed')
+    expect(await restoresNow()).toBe(isRepeated)
   }
 })
 
