@@ -59,8 +59,9 @@ export function assembleSite(hear: Hear, leads: Leads): Omit<Site, 'asked'> {
   const own: Hear = contact => unlessStranger(hear(contact), id)
   // A newcomer may know the primary by another address than the members do.
   for (const newcomer of also.map(own)) if (isLinked(newcomer)) hear(primaryOf(newcomer))
-  const { acting, record } = authorityIn(met, known)
-  const standing = standingOf(met.map(({ fields }) => fields))
+  const { acting, record: latest } = authorityIn(met, known)
+  const standing = standingOf(met)
+  const record = recordOfStandby(standing) ?? latest
 
   const watchers = watchersOf(own, met, seeds)
   const views = viewsOf(watchers)
@@ -113,7 +114,8 @@ function explore(
     if (met.length === before) return { met, id }
     id ??= commonId(met)
     met = met.map(member => unlessStranger(member, id))
-    const listed = ignoresRecord ? [] : (latestIn(met)?.members ?? [])
+    const record = recordOfStandby(standingOf(met)) ?? latestIn(met)
+    const listed = ignoresRecord ? [] : (record?.members ?? [])
     next = [
       // A later release may list further kinds.
       ...listed.filter(({ kind }) => kind === 'server' || kind === 'sentinel'),
@@ -171,9 +173,14 @@ export function authorityIn(
   return { acting, record: isConfirmed(acting) ? acting!.record : latest }
 }
 
-/** @param servers the INFO of those of one site */
-function standingOf(servers: readonly (Fields | null)[]): Standing {
-  const claims = servers.flatMap(fields => {
+/** The active site keeps it. A server's own data may have later versions, which a promotion has undone. */
+function recordOfStandby({ pair, role }: Standing): DeploymentRecord | null {
+  return role === 'standby' ? pair!.standby : null
+}
+
+/** @param members those of one site */
+function standingOf(members: readonly Member[]): Standing {
+  const claims = members.flatMap(({ fields }) => {
     const pair = readSiteRecord(fields?.site_record)
     return pair === null ? [] : [{ pair, role: fields!.site_role as SiteRole }]
   })
