@@ -86,6 +86,8 @@ test('a setting reaches both sites and the sentinels, or the command names who l
 test('without CONFIG a user can be set, and a setting is refused with the way on', async () => {
   const { tool } = await start('no-config')
   expect(await tool('user set shop on')).toContain('exit 0')
+  expect(await tool('user set shop >first')).not.toContain('earlier passwords')
+  expect(await tool('user set shop >second')).toContain('also keeps its earlier passwords')
   expect(await tool('config set timeout 99')).toMatch(/rename-command.*update.sh.*exit 1/s)
 })
 

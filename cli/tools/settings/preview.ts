@@ -116,6 +116,9 @@ export async function previewUser(
   if ((listed.has(name) && old === undefined) || (rules !== null && changed === undefined)) return unknown
   const ofReplicas = sessions.length > 1 ? (await directiveOf(sessions[1]!, 'masteruser')) || 'default' : ''
   const revert = userRevert(name, old, changed)
+  const kept = changed?.hashes().filter(hash => old?.hashes().includes(hash)) ?? []
+  if (kept.length > 0 && kept.length < changed!.hashes().length)
+    warn(`The user ${name} also keeps its earlier passwords. The rule resetpass removes those.`)
   return {
     hazards: userHazards(before, new Map(before).set(name, changed), ofReplicas),
     reverts: revert === null ? [] : [commandLine(revert)],
