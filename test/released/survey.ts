@@ -118,11 +118,19 @@ function* packaged(root) {
   for (const name of Object.keys(bin)) yield `package program ${name}`
   const exported = said('-p', `Object.keys(require('${main}')).join(' ')`)
   for (const name of matches(exported, /(\w+)/g)) yield `package export ${name}`
-  for (const name of matches(said(bin.holdfast, '--help'), /^ {2}([a-z][\w-]*) /gm)) {
-    yield `holdfast ${name}`
-    const options = matches(said(bin.holdfast, name, '--help'), /^ {2}(-[\w-]+(?:, -[\w-]+)?)/gm)
-    for (const option of options.flatMap(both => both.split(', '))) yield `holdfast ${name} ${option}`
+  function* below(path, help) {
+    for (const name of matches(
+      help.split('\nCommands:')[1]?.split('\n\n')[0] ?? '',
+      /^ {2}([a-z][\w-]*) /gm,
+    )) {
+      const words = [...path, name]
+      const own = said(bin.holdfast, ...words, '--help')
+      const options = matches(own, /^ {2}(-[\w-]+(?:, -[\w-]+)?)/gm).flatMap(both => both.split(', '))
+      for (const option of ['', ...options]) yield `holdfast ${words.join(' ')} ${option}`.trim()
+      if (name !== 'help') yield* below(words, own)
+    }
   }
+  yield* below([], said(bin.holdfast, '--help'))
 }
 
 /** These show only while the host is short of processors. */
