@@ -142,7 +142,7 @@ async function upgradeAppliance(released: string): Promise<void> {
 }
 
 test('sentinels with quorum writes, from 0.5.0', () => upgradeAppliance(built(V0_5)))
-test('sentinels with quorum writes, from 0.4.0', () => upgradeAppliance(V0_4))
+test('sentinels with quorum writes, from 0.4.0', { tags: 'release' }, () => upgradeAppliance(V0_4))
 test('sentinels with quorum writes, from 0.3.0', { tags: 'release' }, () => upgradeAppliance(built(V0_3)))
 
 async function upgradeCluster(released: string): Promise<void> {
