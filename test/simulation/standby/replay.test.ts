@@ -32,7 +32,11 @@ function forked({ shared = [], lost, later = [], meanwhile = _ => {} }) {
   it.eventually(() => it.site(it.east[0], 'lost_writes'))
   it.world.run(500)
   const bytes = Buffer.from(it.east[0].disk.text(it.site(it.east[0], 'lost_writes').slice(1)), 'latin1')
-  const file = { size: bytes.length, read: (at, length = bytes.length) => bytes.subarray(at, at + length) }
+  const file = {
+    size: bytes.length,
+    read: (at, length = bytes.length) => bytes.subarray(at, at + length),
+    pieces: () => [bytes],
+  }
   /** `meddle` runs before each transaction, with a connection of its own. */
   const replay = async (options = {}, meddle = async _ => {}) => {
     const { host } = it.primary()
