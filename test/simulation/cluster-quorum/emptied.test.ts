@@ -1,5 +1,5 @@
 /* Nodes that have lost their data: one that has kept its nodes.conf finds its place without an operator. */
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { clusterOf, idOf, PORT } from '../cluster/shards.ts'
 import { KEY, ONE, Scene, SLOT } from './scene.ts'
 
@@ -69,7 +69,15 @@ test.each([
   // It has not heard the leader, and so knows of no sync set.
   emptied.boot()
   it.world.runUntil(() => emptied.isReady)
+  expect(it.ask(emptied, 'CLUSTER FAILOVER TAKEOVER')).toContain('has not joined the sync set')
+  // A node of 0.5.0 takes neither its directive nor the other replicas for signs of one.
+  const { facts, myself } = clusterOf(emptied).state
+  const signs = [
+    vi.spyOn(facts, 'keys').mockReturnValue(1),
+    ...myself.primary.replicas.map(node => vi.spyOn(node, 'hasSyncSet', 'get').mockReturnValue(false)),
+  ]
   it.demand(emptied, 'CLUSTER FAILOVER TAKEOVER')
+  for (const sign of signs) sign.mockRestore()
   it.world.runUntil(() => topology.owner(SLOT) !== topology.myself)
   it.heal()
   expect(it.ask(it.owner(KEY)!, `GET ${KEY}`)).toBe(ONE)
