@@ -1,5 +1,6 @@
 /** The fields of INFO replication that a server with a `deployment-id` or a journal has. */
 import { field, gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
+import { jsonOf } from '../../shared/replication/schema.ts'
 import type { Subject } from './subject.ts'
 
 export const DEPLOYMENT: readonly InfoField<Subject>[] = [
@@ -20,6 +21,6 @@ export const DEPLOYMENT: readonly InfoField<Subject>[] = [
   field('journal_webhook', s => s.server.journal?.kept.webhookState ?? null),
   field('deployment_record', s => {
     const { record } = s.context.node.deployment
-    return record && JSON.stringify(record)
+    return record && jsonOf(record)
   }),
 ]

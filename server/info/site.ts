@@ -1,5 +1,6 @@
 /** The fields of INFO replication that a server in one of two sites has. */
 import { field, gauge, type InfoField, information } from '../../shared/info/field.ts'
+import { jsonOf } from '../../shared/replication/schema.ts'
 import { nameOf } from '../peers/address.ts'
 import type { SiteStatus } from '../site/status.ts'
 import type { Subject } from './subject.ts'
@@ -15,7 +16,7 @@ const FIELDS: readonly InfoField<SiteStatus>[] = [
     s => s.record.epoch,
     gauge('holdfast_site_epoch', 'Rises when the active site changes.'),
   ),
-  field('site_record', s => JSON.stringify(s.record)),
+  field('site_record', s => jsonOf(s.record)),
   field('site_primary', s => (s.primary === null ? '' : nameOf(s.primary))),
   field('site_has_data', s => s.rank[0] > 0),
   field('site_data_rank', s => s.rank.join('.')),

@@ -148,8 +148,8 @@ export class Greetings {
   hear(text: string, dialled = ''): string | null {
     const { last, wiring } = this
     const told = schema.parsed<Greeting>(text, GREETING)
-    if (told === null || /[^ -~]/.test(JSON.stringify(told)) || !isCoherent(told))
-      return 'not a greeting of a server'
+    const isPrintable = !/[^ -~]/.test(text.includes('\\u') ? JSON.stringify(told) : text)
+    if (told === null || !isPrintable || !isCoherent(told)) return 'not a greeting of a server'
     if (this.own.declines(told)) return 'it has data of its own, and a standby must be empty'
     const { id } = told.from
     const listed = told.record?.active.members.find(each => each.id === id)?.host

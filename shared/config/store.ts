@@ -68,7 +68,7 @@ export class ConfigStore {
 
   #slot(name: string): Slot {
     const slot = this.#byName.get(name)
-    assert(slot !== undefined, `a directive named ${name}`)
+    if (slot === undefined) assert(false, `a directive named ${name}`)
     return slot
   }
 
@@ -84,7 +84,8 @@ export class ConfigStore {
 
   /** The value in the format of CONFIG GET, latin1. */
   text(name: string): string {
-    return this.#slot(name).value.join(' ')
+    const { value } = this.#slot(name)
+    return value.length === 1 ? value[0]! : value.join(' ')
   }
 
   /** The value's arguments, in latin1. A text that is not set is `['']`. */

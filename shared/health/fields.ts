@@ -1,4 +1,5 @@
 /** Replies that are names with values: INFO, and the lists of SENTINEL and CONFIG GET. */
+import { numbered } from '../replication/sync-set-summary.ts'
 
 export type Fields = Readonly<Record<string, string | undefined>>
 
@@ -26,7 +27,9 @@ export function linesOf(info: Fields, pattern: RegExp): [name: string, parts: Fi
 /** A reply of the form name, value, name, value. */
 export function parsePairs(reply: unknown): Fields {
   const words = Array.isArray(reply) ? reply.map(String) : []
-  return Object.fromEntries(words.flatMap((word, at) => (at % 2 === 0 ? [[word, words[at + 1]]] : [])))
+  const pairs: [string, string | undefined][] = []
+  for (let at = 0; at < words.length; at += 2) pairs.push([words[at]!, words[at + 1]])
+  return Object.fromEntries(pairs)
 }
 
 /** A reply that lists such replies. */
@@ -45,8 +48,8 @@ export function hasFlag({ flags = '' }: Fields, flag: string): boolean {
 
 /** The replicas in a primary's INFO. One without a port is a backup in progress. */
 export function listedReplicas(info: Fields): Fields[] {
-  return linesOf(info, /^slave(\d+)$/)
-    .map(([, parts]) => parts)
+  return numbered(info, 'slave')
+    .map(parseParts)
     .filter(({ port }) => Number(port) > 0)
 }
 

@@ -1,7 +1,7 @@
 /** What a proxy and a sentinel with a `deployment-id` tell each other in SENTINEL PROXY. */
 
 import { membersOf } from './deployment.ts'
-import { address, count, flag, listOf, optional, parsed, port, record, word } from './schema.ts'
+import { address, count, flag, listOf, optional, port, readerOf, record, word } from './schema.ts'
 import type { SiteRecord } from './sites.ts'
 
 export const PROXY_REPORTS = ['ok', 'unready', 'gone'] as const
@@ -32,9 +32,7 @@ const details = record({
   url: optional(word),
 })
 
-export function readProxyDetails(json: string): ProxyDetails | null {
-  return parsed(json, details)
-}
+export const readProxyDetails: (json: string) => ProxyDetails | null = readerOf(details)
 
 /** The other site of a pair. */
 export interface Partner {
@@ -107,6 +105,4 @@ export function compareSites(a: SiteBriefing | undefined, b: SiteBriefing | unde
   return a.epoch - b.epoch || Number(a.origin > b.origin) - Number(a.origin < b.origin)
 }
 
-export function readBriefing(reply: unknown): Briefing | null {
-  return typeof reply === 'string' ? parsed(reply, briefing) : null
-}
+export const readBriefing: (reply: unknown) => Briefing | null = readerOf(briefing)

@@ -5,7 +5,7 @@
  */
 
 import type { Schema } from './schema.ts'
-import { count, flag, id, listOf, matching, optional, parsed, port, record, word } from './schema.ts'
+import { count, flag, id, listOf, matching, optional, port, readerOf, record, word } from './schema.ts'
 
 export interface DeploymentMember {
   /** A later release may have further kinds and roles. A server with an unknown role is a learner. */
@@ -65,9 +65,7 @@ export const deploymentRecord: Schema = record({
 })
 
 /** From INFO's `deployment_record`, for example. Null if the text is no record. */
-export function readRecord(text: string | undefined): DeploymentRecord | null {
-  return text === undefined ? null : parsed(text, deploymentRecord)
-}
+export const readRecord: (text: string | undefined) => DeploymentRecord | null = readerOf(deploymentRecord)
 
 export function membersOf({ members }: DeploymentRecord, kind: DeploymentMember['kind']): DeploymentMember[] {
   return members.filter(member => member.kind === kind)

@@ -61,3 +61,26 @@ export function parsed<Value>(
     return null
   }
 }
+
+/** Enough for the two sites of a deployment, before and after a change. */
+const REMEMBERED = 8
+const REMEMBERED_LENGTH_MAX = 16_384
+
+/** `parsed` for texts that come again at each poll. Callers share the values, and must not change them. */
+export function readerOf<Value>(schema: Schema): (json: unknown) => Value | null {
+  const known: { readonly json: string; readonly value: Value | null }[] = []
+  return json => {
+    if (typeof json !== 'string') return null
+    for (const each of known) if (each.json === json) return each.value
+    const value = parsed<Value>(json, schema)
+    if (json.length <= REMEMBERED_LENGTH_MAX && known.unshift({ json, value }) > REMEMBERED) known.pop()
+    return value
+  }
+}
+
+const texts = new WeakMap<object, string>()
+
+/** The JSON of a value that never changes, and is shown at each poll. */
+export function jsonOf(value: object): string {
+  return texts.getOrInsertComputed(value, JSON.stringify)
+}

@@ -5,7 +5,7 @@
 
 import { DEPLOYMENT_ID, type DeploymentRecord, deploymentRecord } from './deployment.ts'
 import type { Schema } from './schema.ts'
-import { count, id, matching, oneOf, optional, orNull, parsed, record } from './schema.ts'
+import { count, id, matching, oneOf, optional, orNull, readerOf, record } from './schema.ts'
 
 /** What the first sync set of a site epoch is made from. Its members are the voters of the site. */
 interface Charter {
@@ -80,9 +80,7 @@ export const siteRecord: Schema = record({
 })
 
 /** From INFO's `site_record`, for example. Null if the text is no record. */
-export function readSiteRecord(text: string | undefined): SiteRecord | null {
-  return text === undefined ? null : parsed(text, siteRecord)
-}
+export const readSiteRecord: (text: string | undefined) => SiteRecord | null = readerOf(siteRecord)
 
 /** Above 0 if `a` is of a later site epoch. Two forced promotions can have one number; the origin decides. */
 export function compareEpochs(a: SiteRecord, b: SiteRecord): number {

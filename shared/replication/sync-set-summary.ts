@@ -47,10 +47,18 @@ interface ListedMember extends MemberSummary {
   readonly id: string
 }
 
+/** The values of the fields `name0`, `name1` and so on. */
+export function numbered(info: Info, name: string): string[] {
+  const values: string[] = []
+  for (let value = info[`${name}0`]; value !== undefined; value = info[name + values.length])
+    values.push(value)
+  return values
+}
+
 /** The members of a server's sync set, as that server sees them. */
 export function listedMembers(info: Info): ListedMember[] {
-  return Object.entries(info).flatMap(([name, line = '']) => {
-    const [, id, host, port, state] = (/^quorum_member\d+$/.test(name) && MEMBER.exec(line)) || []
+  return numbered(info, 'quorum_member').flatMap(line => {
+    const [, id, host, port, state] = MEMBER.exec(line) ?? []
     if (id === undefined || state === undefined) return []
     return [{ id, address: host!.includes(':') ? `[${host}]:${port}` : `${host}:${port}`, state }]
   })

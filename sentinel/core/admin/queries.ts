@@ -201,10 +201,10 @@ export function fieldsOf(state: SentinelState, found: Master, inst: Instance, no
     fields.push(...(inst.kind === 'master' ? masterFields(state, found, now) : replicaFields(inst)))
   }
   if (machine !== '') fields.push(['machine', machine])
-  return fields.flatMap(([name, value]) => [
-    name,
-    typeof value === 'number' ? String(Math.round(value)) : value,
-  ])
+  const words: string[] = []
+  for (const [name, value] of fields)
+    words.push(name, typeof value === 'number' ? String(Math.round(value)) : value)
+  return words
 }
 
 function masterFields(state: SentinelState, found: Master, now: number): [string, string | number][] {

@@ -1,5 +1,6 @@
 /* Our copy of the deployment's record: from whom we take one, and what that does to the quorum. */
 import { type DeploymentRecord, isLater, membersOf } from '../../../shared/replication/deployment.ts'
+import { jsonOf } from '../../../shared/replication/schema.ts'
 import type { Step } from '../context.ts'
 import { greetAtOnce } from '../failover/switch.ts'
 import type { Hello } from '../hellos/hello.ts'
@@ -72,7 +73,7 @@ function staysUnfounded({ now }: Step, master: Master): boolean {
 }
 
 function take(step: Step, master: Master, record: DeploymentRecord): void {
-  if (JSON.stringify(record) === JSON.stringify(master.record)) return
+  if (master.record !== null && jsonOf(record) === jsonOf(master.record)) return
   master.quorum = quorumAmong(master, membersOf(record, 'sentinel').length)
   master.record = record
   master.recordOfferedAt = 0

@@ -13,6 +13,7 @@
  */
 
 import { type DeploymentRecord, readRecord } from '../../../shared/replication/deployment.ts'
+import { jsonOf } from '../../../shared/replication/schema.ts'
 import type { Step } from '../context.ts'
 import { helloCommand } from '../context.ts'
 import { isPassive } from '../site/role.ts'
@@ -72,7 +73,7 @@ export function introduce(step: Step, master: Master, inst: Instance, text: stri
 function formatBadges(step: Step, master: Master, inst: Instance): string[] {
   const { deploymentId, record } = master
   const head = `${BADGE}${deploymentId},${record?.generation ?? 0},${listed(master, 'sentinel').length}`
-  const shown = [record !== null && inst.kind === 'sentinel' ? JSON.stringify(record) : '']
+  const shown = [record !== null && inst.kind === 'sentinel' ? jsonOf(record) : '']
   if (inst.kind === 'sentinel' && step.state.environment.machine)
     shown.push(formatMachines(step.state, master))
   return shown.map(each => `${head},${formatHello(step, master, inst)},${each}`)
