@@ -85,8 +85,8 @@ export async function rotatePassword(argument: string | undefined, flags: Rotate
       { what: 'Let the nodes log in with them.', take: () => usePasswords(plan) },
     ]
     if (finishes && !flags.force) {
-      // The proxy of a host that has come back gets the password only in this run.
-      if (plan.processes.every(each => takesNew(plan, each))) await expectProxies(op, plan)
+      // A proxy with `logins-from` has the login of its sentinel, which may get the new one only in this run.
+      if (await isInUse(plan)) await expectProxies(op, plan)
       steps.push({ what: 'Check that no proxy has an old one.', take: () => expectProxies(op, plan) })
     }
     if (finishes) steps.push({ what: 'Remove the old passwords.', take: () => removePasswords(plan) })
@@ -139,6 +139,17 @@ function ruleFor({ onServers, onSentinels }: Plan, { isServer }: Process): strin
 
 function takesNew(plan: Plan, process: Process): boolean {
   return process.hashes.get(DEFAULT_USER)?.includes(ruleFor(plan, process)) !== false
+}
+
+/** Whether all nodes take the new password, and each sentinel logs in with the last that it takes. */
+async function isInUse(plan: Plan): Promise<boolean> {
+  for (const { hashes, isServer, sentinelUser, session } of plan.processes) {
+    if (isServer || !hashes.has(sentinelUser)) continue
+    const [, given = ''] = await session.ask<string[]>('SENTINEL', 'CONFIG', 'GET', 'sentinel-pass')
+    const { passwords = '' } = parsePairs(await session.ask('ACL', 'GETUSER', sentinelUser))
+    if (!passwords.endsWith(hashRule(given).slice(1))) return false
+  }
+  return plan.processes.every(each => takesNew(plan, each))
 }
 
 /** A mistyped password would become the only one, and applications would notice at their next connection. */
