@@ -71,11 +71,20 @@ test('a host that has missed a rotation counts in the next failover, and then ge
     expect(await askAll(kind, `AUTH ${old}`)).toEqual([expect.stringContaining('WRONGPASS')])
 })
 
+test('--finish completes a rotation that was interrupted before the sentinels used the password', async () => {
+  const { bed, tool, askAll } = await start()
+  for (const kind of ['server', 'sentinel'] as const) await askAll(kind, 'ACL SETUSER default >new')
+  await bed.sleep(2000)
+  expect(await tool('rotate-password --finish')).toMatch(/old passwords are removed.*exit 0/s)
+})
+
 test('a setting reaches both sites and the sentinels, or the command names who lacks it', async () => {
   const { scene, operator, tool, askAll } = await start()
   await foundSite(scene, operator)
   const line = 'config set --each maxclients 900 loglevel warning timeout 99 -t 1'
-  expect(await tool(`${line} --dry-run`)).toContain('exit 0')
+  expect(await tool(`${line} --dry-run`)).toMatch(
+    /Change maxclients, loglevel, timeout on .*Change loglevel on .*exit 0/s,
+  )
   expect(await askAll('server', 'CONFIG GET maxclients')).toEqual(['maxclients,10000'])
   await scene.standby.hosts[2].losePower()
   expect(await tool(line)).toMatch(/own loglevel .*: proxy .*10\.0\.6\.2:6379.*lacks the change.*exit 2/s)

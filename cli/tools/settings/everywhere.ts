@@ -106,7 +106,8 @@ export function changeEverywhere(target: Target, flags: JobFlags, order: Order):
       if (request === undefined) return []
       const change = () =>
         isShared ? changeShared(sessions[0]!, order) : changeOne(op, member, request, at === 0)
-      const what = `Change ${member.where}, which ${isShared ? 'tells the others' : 'saves it'}.`
+      const then = isShared ? 'tells the others' : 'saves it'
+      const what = `Change ${subjectOf(request)} on ${member.where}, which ${then}.`
       return [{ what, take: async () => gaps.push(...(await change())) }]
     })
     await op.perform(steps).catch(failure => {
@@ -118,6 +119,13 @@ export function changeEverywhere(target: Target, flags: JobFlags, order: Order):
     if (!op.dryRun) order.report(notes, members)
     return gaps.length === 0 ? exitCodes.ok : exitCodes.problems
   })
+}
+
+/** Without values and rules, which may be secrets. */
+function subjectOf(request: readonly string[]): string {
+  if (request[0] === 'ACL') return `the user ${request[2]}`
+  const pairs = request.slice(request.indexOf('SET') + 1)
+  return pairs.filter((_, at) => at % 2 === 0).join(', ')
 }
 
 async function protectNodeLogin(sessions: readonly Questioner[], { locksOut }: Order): Promise<void> {
