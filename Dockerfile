@@ -36,6 +36,8 @@ ENV NODE_ENV=production
 WORKDIR /app
 # The bundles need nothing beside them: no npm package, no source.
 COPY --from=build /build/dist ./
+# Fills the compile cache, which a container cannot write.
+RUN for program in server sentinel proxy; do node $program/main.js --version; done && chmod -R a+rX node_modules
 # For `docker exec ... holdfast status` and the other tools.
 ENV PATH=/app/bin:$PATH
 RUN mkdir bin && ln -s ../cli/main.js bin/holdfast

@@ -23,10 +23,13 @@
     )
     process.exitCode = 1
   } else {
-    // Compiled code is cached next to the dependencies, where only the installing user can write: this halves
-    // the time of a start. If the directory is read-only, Node does without.
+    // Unless NODE_COMPILE_CACHE names a place, compiled code is kept where only the installing user can
+    // write. A portable cache serves other users too, as in the image.
     const { enableCompileCache } = process.getBuiltinModule('node:module')
-    enableCompileCache(`${__dirname}/../node_modules/.cache/node-compile-cache`)
+    enableCompileCache({
+      directory: `${__dirname}/../node_modules/.cache/node-compile-cache`,
+      portable: true,
+    })
     // By default Node opens its debugger to every local user at this signal.
     process.on('SIGUSR1', () => {})
     // At this signal Redis 7.2 logs its stack and goes on; the default would end the process.

@@ -43,6 +43,8 @@ RestartSec=1
 TimeoutStartSec=${timeout}
 TimeoutStopSec=${timeout}
 LimitNOFILE=65536
+CacheDirectory=${unit}
+Environment=NODE_COMPILE_CACHE=/var/cache/${unit}
 ${writable}ProtectSystem=strict
 ProtectHome=yes
 PrivateTmp=yes

@@ -5,7 +5,16 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
@@ -155,7 +164,12 @@ const debian = {
 }
 
 /** The directories that systemd creates for a unit, by the setting that names them. */
-const CREATED = { RuntimeDirectory: '/run', LogsDirectory: '/var/log', StateDirectory: '/var/lib' }
+const CREATED = {
+  RuntimeDirectory: '/run',
+  LogsDirectory: '/var/log',
+  StateDirectory: '/var/lib',
+  CacheDirectory: '/var/cache',
+}
 
 // Below `own`, only the directories exist that the unit makes writable.
 test.each(Object.entries(debian))("%s.service runs with Debian's configuration", async (name, lines) => {
@@ -171,7 +185,9 @@ test.each(Object.entries(debian))("%s.service runs with Debian's configuration",
   const config = [`port ${await freePort()}`, 'bind 127.0.0.1', ...lines.map(below)]
   writeFileSync(below(args[1]!), config.join('\n'))
   const words = args.map(word => below(word).replace(/^\/opt\/holdfast(?=\/)/, join(root, 'dist')))
-  const child = start(words, { NOTIFY_SOCKET: join(own, 'notify') })
+  const [variable, cache] = setting('Environment')[0].split('=')
+  expect(created).toContain(cache)
+  const child = start(words, { NOTIFY_SOCKET: join(own, 'notify'), [variable]: below(cache) })
   const file = (directive: string) => () => {
     const path = config.find(line => line.startsWith(directive))!.split(' ')[1]!
     return existsSync(path) ? readFileSync(path, 'utf8') : child.said()
@@ -181,4 +197,5 @@ test.each(Object.entries(debian))("%s.service runs with Debian's configuration",
   await expect.poll(file('pidfile'), patience).toBe(`${child.pid}\n`)
   child.kill('SIGTERM')
   expect(await once(child, 'exit')).toEqual([0, null])
+  expect(readdirSync(below(cache), { recursive: true }).length).toBeGreaterThan(1)
 })

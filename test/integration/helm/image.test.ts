@@ -198,7 +198,9 @@ test(
       const port = await freePort()
       const file = "fs.writeFileSync('/data/sentinel.conf', '')"
       if (command[0]!.startsWith('sentinel')) await once(run(['-e', file]), 'exit')
-      const child = run([...command, '--port', String(port), '--bind', '127.0.0.1'])
+      const child = run([...command, '--port', String(port), '--bind', '127.0.0.1'], {
+        NODE_DEBUG_NATIVE: 'COMPILE_CACHE',
+      })
       let said = ''
       for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => (said += chunk))
       const healthy = async () => {
@@ -209,6 +211,7 @@ test(
       child.kill('SIGTERM')
       const [code] = await once(child, 'exit')
       expect(code, said).toBe(0)
+      expect(said).toMatch(/boot\.js was accepted/)
       expect(await healthy()).toBe(false)
     }
   },

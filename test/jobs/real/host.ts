@@ -1,5 +1,5 @@
 /*
- * A host of the lab's network with its own /etc, /run, /var/lib and /usr/local/bin, this checkout as /opt, and
+ * A host of the lab's network with its own /etc, /run, /var and /usr/local/bin, this checkout as /opt, and
  * a /mnt that all hosts share. It stands in for systemd: it runs the units' ExecStart lines as their user,
  * waits for their notice, and serves the `systemctl` and `ssh` of scripts.
  */
@@ -25,7 +25,7 @@ import { DatagramListener } from '../../support/datagrams.ts'
 import { type Host, inStartOrder, type Kind, type Unit } from '../testbed.ts'
 
 const checkout = join(import.meta.dirname, '../../..')
-const OWN = ['etc', 'run', 'var/lib', 'usr/local/bin']
+const OWN = ['etc', 'run', 'var/lib', 'var/cache', 'usr/local/bin']
 /** Not the checkout itself, which may be closed to the units' user. */
 const MOUNT = `set -e
   for d in dist node_modules; do mount --bind "$2/$d" "$1/opt/$d"; done
@@ -78,10 +78,11 @@ class RealUnit implements Unit {
   async start(): Promise<void> {
     const { host, name } = this
     const [state, socket] = [host.path(`var/lib/${this.setting('StateDirectory')}`), host.path(`run/${name}`)]
-    mkdirSync(state, { recursive: true })
+    const cache = host.path(`var/cache/${this.setting('CacheDirectory')}`)
+    for (const path of [state, cache]) mkdirSync(path, { recursive: true })
     rmSync(socket, { force: true })
     const notices = new DatagramListener(socket)
-    for (const path of [state, socket, 'shared']) chownSync(path, uid, uid)
+    for (const path of [state, cache, socket, 'shared']) chownSync(path, uid, uid)
     const log = openSync(`${host.name}.${name}.log`, 'a')
     const user = [
       'setpriv',
@@ -91,7 +92,14 @@ class RealUnit implements Unit {
       this.setting('Group'),
       '--keep-groups',
     ]
-    const command = ['env', '-C', '/', ...user, ...this.setting('ExecStart').split(' ')]
+    const command = [
+      'env',
+      '-C',
+      '/',
+      this.setting('Environment'),
+      ...user,
+      ...this.setting('ExecStart').split(' '),
+    ]
     this.child = host.spawn(command, ['ignore', log, log], { NOTIFY_SOCKET: `/run/${name}` })
     closeSync(log)
     await until(() =>
