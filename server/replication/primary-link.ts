@@ -224,6 +224,7 @@ export class PrimaryLink {
     this.resync = new Resync(this.wiring, this, {
       send: bytes => this.send(bytes),
       historyChanged: () => this.around.historyChanged(),
+      leads: () => this.completeFailover(),
       transfers: () => (this.phase = 'transfer'),
       continued: () => this.connected(true),
       loaded: streamDb => this.loaded(streamDb),
@@ -362,10 +363,13 @@ export class PrimaryLink {
     this.applier = new StreamApplier(this.wiring, client)
     gates.refresh()
     this.acknowledge()
-    if (this.failover) {
-      this.failover = false
-      this.around.failoverAnswered(true)
-    }
+    this.completeFailover()
+  }
+
+  private completeFailover(): void {
+    if (!this.failover) return
+    this.failover = false
+    this.around.failoverAnswered(true)
   }
 
   private stream(chunk: Uint8Array, at: number, n: number): void {

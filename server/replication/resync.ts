@@ -32,6 +32,8 @@ interface ResyncEvents {
   send(bytes: Uint8Array): void
   /** Our replicas must reconnect. */
   historyChanged(): void
+  /** The other server has answered as a primary, so a handover to it has taken place. */
+  leads(): void
   /** A payload follows. */
   transfers(): void
   /** The outcomes, after which it takes no more bytes. The stream follows `continued` and `loaded`. */
@@ -114,6 +116,8 @@ export class Resync {
   private react(verdict: Verdict): void {
     const { events } = this
     if ('replid' in verdict && !this.wiring.consensus.accepts(verdict.replid)) {
+      // A save of our state may be the only obstacle. To lead again would make two primaries.
+      events.leads()
       return events.failed(NOT_THE_LEADER, RETRY.first)
     }
     this.wiring.server.divergence.isPrimaryRedis = this.handshake.isRedis

@@ -338,3 +338,16 @@ describe('the sync set', () => {
     expect([it.info(a, 'members'), it.info(d, 'trouble')]).toEqual(['4', undefined])
   })
 })
+
+test('a handover without quorum writes holds, though the old primary must first save its state', () => {
+  const it = new Trio()
+  const [a, b] = it.servers
+  it.demand(a, 'CONFIG SET quorum-writes no')
+  it.untilLogged(b, 'Quorum: state off')
+  it.demand(a, `FAILOVER TO ${b.host} 6379`)
+  it.world.run(200)
+  expect(it.ask(a, 'SET lost 1')).toMatch(/^-READONLY/)
+  it.demand(b, 'SET kept 1')
+  it.world.run(1000)
+  expect(it.ask(a, 'GET kept')).toBe(ONE)
+})
