@@ -78,6 +78,19 @@ test('--finish completes a rotation that was interrupted before the sentinels us
   expect(await tool('rotate-password --finish')).toMatch(/old passwords are removed.*exit 0/s)
 })
 
+test('a rotation waits for a sentinel that connects anew, but not for one that cannot log in', async () => {
+  const { bed, scene, tool } = await start()
+  const sentinel = scene.connect(scene.reachable('sentinel')[2])
+  const set = ['SENTINEL', 'SET', 'mymaster', 'auth-user']
+  await sentinel.ask([
+    ['AUTH', scene.password],
+    [...set, 'nobody'],
+  ])
+  expect(await tool('rotate-password')).toMatch(/Nothing was changed, .* logged in to no server\.\nexit 1/)
+  bed.after(500, () => sentinel.send([...set, 'holdfast-node'], () => {}))
+  expect(await tool('rotate-password')).toContain('exit 0')
+})
+
 test('a setting reaches both sites and the sentinels, or the command names who lacks it', async () => {
   const { scene, operator, tool, askAll } = await start()
   await foundSite(scene, operator)

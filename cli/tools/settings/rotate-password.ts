@@ -20,6 +20,7 @@ import { Mistake } from '../../mistake.ts'
 import { runJob } from '../../operation/command.ts'
 import type { JobFlags } from '../../operation/flags.ts'
 import type { Operation, Step } from '../../operation/operation.ts'
+import { Fatal } from '../../operation/refusal.ts'
 import { expectOwnPrimary } from '../../site/refusal.ts'
 import type { Questioner } from '../connect/questioner.ts'
 import { readCertainTarget } from '../connect/target.ts'
@@ -31,6 +32,8 @@ import { checkedPassword, passwordOnStdin, randomPassword } from './new-password
 
 /** A proxy with `logins-from` has read and shown a new login by then. */
 const PROXY_WAIT_MS = 6000
+/** A sentinel connects anew when it gets another password, as in the run before this one. */
+const RECONNECT_MS = 3000
 /** At its next tick a primary tells its replicas which connections of proxies have the old password. */
 const TICKS_MS = 250
 
@@ -240,28 +243,38 @@ async function warnOfOtherSource(server: Questioner): Promise<void> {
   )
 }
 
-async function inspect(op: Operation, members: readonly Member[]): Promise<Process[]> {
-  const { server: live = [], sentinel: sentinels = [] } = Object.groupBy(members.filter(answers), m => m.kind)
-  const servers = await Promise.all(live.map(each => op.connections.session(each)))
-  await expectConfig(servers)
-  // A sentinel does not tell its auth-user, but the servers see it.
+/** By their IDs, or what is missing. A sentinel does not tell its `auth-user`, but the servers see it. */
+async function authUsersOf(
+  sentinels: readonly Member[],
+  servers: readonly Questioner[],
+): Promise<Map<Member['memberId'], string> | string> {
   const lists = await Promise.all(servers.map(each => each.ask<string>('CLIENT', 'LIST', 'TYPE', 'pubsub')))
   const watchers = [...lists.join('\n').matchAll(/ name=([^ ]*) .*? user=([^ \n]+)/g)]
     .map(([, name = '', user = '']) => ({ name, user }))
     .filter(isSentinel)
   if (sentinels.length === 0 && watchers.length > 0)
-    throw new Mistake('Sentinels watch these servers, and need the password too; name them as the target.')
+    throw new Fatal('Sentinels watch these servers, and need the password too; name them as the target.')
+  const users = new Map<Member['memberId'], string>()
+  for (const { memberId, where } of sentinels) {
+    const watcher = watchers.find(({ name }) => name.startsWith(`sentinel-${memberId?.slice(0, 8)}-`))
+    if (watcher === undefined) return `the sentinel ${where} is logged in to no server`
+    users.set(memberId, watcher.user)
+  }
+  return users
+}
+
+async function inspect(op: Operation, members: readonly Member[]): Promise<Process[]> {
+  const { server: live = [], sentinel: sentinels = [] } = Object.groupBy(members.filter(answers), m => m.kind)
+  const servers = await Promise.all(live.map(each => op.connections.session(each)))
+  await expectConfig(servers)
+  const authUsers = await op.until(() => authUsersOf(sentinels, servers), {
+    waitMs: RECONNECT_MS,
+    gaveUp: lack => `Nothing was changed, because ${lack}`,
+  })
   const loginsOf = async ({ kind, memberId }: Member, session: Questioner): Promise<[string, string]> => {
     if (kind === 'server') return [(await directiveOf(session, 'masteruser')) || DEFAULT_USER, DEFAULT_USER]
-    const serverUser = watchers.find(({ name }) =>
-      name.startsWith(`sentinel-${memberId?.slice(0, 8)}-`),
-    )?.user
-    if (serverUser === undefined)
-      throw new Mistake(
-        `Nothing was changed, because the sentinel ${session.where} is logged in to no server.`,
-      )
     const config = parsePairs(await session.ask('SENTINEL', 'CONFIG', 'GET', 'sentinel-user'))
-    return [serverUser, config['sentinel-user'] || DEFAULT_USER]
+    return [authUsers.get(memberId)!, config['sentinel-user'] || DEFAULT_USER]
   }
   return Promise.all(
     [...live, ...sentinels].map(async member => {
