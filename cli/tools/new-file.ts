@@ -45,6 +45,7 @@ export async function writeNewFiles<T>(
     return result
   } finally {
     remove()
+    process.off('exit', remove)
     for (const signal of SIGNALS) process.off(signal, interrupted)
   }
 }
