@@ -27,7 +27,7 @@ const UPKEEP = /\t(\d{1,15}) (\d{1,15}) ([ -~]*)/
 export interface Report {
   readonly name: string
   readonly heldFrom: number
-  /** -1 unless it is archiving; only then the rest has a meaning. */
+  /** -1 unless it is archiving; then `progress` is its own, and not that of the last mark. */
   readonly uploaded: number
   readonly progress: Progress | null
   readonly problem: string
@@ -94,6 +94,16 @@ export class Appointment {
       heardAt: now,
       barredUntil: this.candidates.get(peer)?.barredUntil ?? 0,
     })
+  }
+
+  /** The furthest from which a replica can go on. */
+  get reportedProgress(): Progress | null {
+    let best: Progress | null = null
+    for (const peer of this.peers) {
+      const { heldFrom = 0, progress } = this.candidates.get(peer) ?? {}
+      if (progress && progress.offset >= Math.max(heldFrom, best?.offset ?? 0)) best = progress
+    }
+    return best
   }
 
   isVacant(now: number): boolean {

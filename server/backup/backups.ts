@@ -56,6 +56,7 @@ export class Backups implements Member {
   archiver: Archiver | null = null
   progress: Progress | null = null
   isMarkOutdated = false
+  hasMissedMarks = true
   private readonly parts: Parts & ArchiverParts
   private readonly server: Server
   private readonly held: HeldLog
@@ -66,7 +67,7 @@ export class Backups implements Member {
   private lastClockMs = 0
   /** The least that has been held since the buffer was exceeded, and when. */
   private burst: { readonly bytes: number; readonly at: number } | null = null
-  private reported = { text: '', at: 0 }
+  private reported = { text: '', at: 0, replid: '' }
   /** A shutdown has passed its last upload. */
   private isClosed = false
   /** While another site is the active one; and the last time at which that was so. */
@@ -97,7 +98,10 @@ export class Backups implements Member {
     this.name = server.runId.slice(0, 8)
     this.location = to.startsWith('s3://') ? to : files.resolve(to)
     server.replicationLog.mode({ exports: server.replicationLog.exports + 1 })
-    server.replicationLog.onReset.push(() => this.forget())
+    server.replicationLog.onReset.push(() => {
+      this.forget()
+      this.hasMissedMarks = true
+    })
     replication.onRole.push(() => this.marker.endTenure())
     timers.every(MARK_MS, () => turns.outsideScript(this.tick))
   }
@@ -244,6 +248,7 @@ export class Backups implements Member {
     if (this.shard !== undefined) identity.follow(shardOf(this.shard) + suffixOf(note.folder))
     if (cluster !== null) cluster.state.myself.backupSuffix = identity.suffix
     const { startedAt } = this.server
+    this.hasMissedMarks = false
     this.isMarkOutdated = note.timeMs < startedAt && this.nowMs >= startedAt
     if (!this.isMarkOutdated) this.troubles.watchForGap(note)
     if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end, this.nowMs)
@@ -261,6 +266,7 @@ export class Backups implements Member {
     if (!isResting && !this.isResting) return false
     this.isResting = isResting
     this.restedMs = this.nowMs
+    this.hasMissedMarks = false
     if (isResting && archiver?.isUploading) {
       archiver.isHurried = true
       archiver.tick()
@@ -383,10 +389,12 @@ export class Backups implements Member {
     if (!isCopy || server.skippedKeys > 0 || held.last === undefined || !replication.linkUp()) return
     if (held.last.needsQuorum && !server.confirmation.commit.isEnforced) return
     // Our own problem lasts until a snapshot is stored, for which the primary's patience may be too short.
-    const { uploaded = -1, progress = null, problem = '', upkeep = NO_UPKEEP } = archiver ?? {}
+    const { uploaded = -1, progress = this.progress, problem = '', upkeep = NO_UPKEEP } = archiver ?? {}
     const text = reportText({ name, heldFrom: held.offset, uploaded, progress, problem, upkeep })
-    if (text === this.reported.text && turns.nowMs() - this.reported.at < REPORT_MS) return
-    this.reported = { text, at: turns.nowMs() }
+    const { id: replid } = replication.history
+    const isKnown = text === this.reported.text && replid === this.reported.replid
+    if (isKnown && turns.nowMs() - this.reported.at < REPORT_MS) return
+    this.reported = { text, at: turns.nowMs(), replid }
     replication.link.send(encodeRequest(['REPLCONF', 'ACK', text]))
   }
 }

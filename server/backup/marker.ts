@@ -31,7 +31,9 @@ export interface Member {
   readonly location: string
   readonly shard: string | undefined
   readonly archiver: Archiver | null
-  readonly progress: Progress | null
+  progress: Progress | null
+  /** It has got no mark since its start or its last full sync, though others may hold some. */
+  readonly hasMissedMarks: boolean
   readonly archived: number | null
   /** The last mark is older than this process. After a restart of all, nobody holds its log any more. */
   readonly isMarkOutdated: boolean
@@ -41,6 +43,8 @@ export interface Member {
 
 /** Our sentinels demote a replaced primary within this time. Nothing is archived meanwhile. */
 const FIRST_MARK_MS = 2000
+/** A replica that holds marks has reported by then to the leader that it has elected. */
+const FIRST_REPORT_MS = 300
 
 export class Marker {
   readonly appointment: Appointment
@@ -109,6 +113,11 @@ export class Marker {
       beganAt: now,
       markedAt: -Infinity,
     }
+    // A mark without progress would make the replicas give up a history that they can continue.
+    if (this.member.hasMissedMarks && this.isElected) {
+      this.member.progress = appointment.reportedProgress
+      if (this.member.progress === null && now - this.tenure.beganAt < FIRST_REPORT_MS) return
+    }
     const safeUntil = held.safeUntil(server.confirmation.commit.offset)
     const isBusy = archiver?.isSnapshotting === true && archiver.problem === ''
     const overdue = held.offsetAt(this.nowMs - LAG_MAX_MS)
@@ -129,6 +138,11 @@ export class Marker {
     if (!isDue && !isAwaited) return
     this.tenure.markedAt = now
     this.mark(this.tenure.timeline, chosen)
+  }
+
+  private get isElected(): boolean {
+    const { enforced, memberState } = this.parts.quorum
+    return enforced && memberState.epoch > 1
   }
 
   /** No server is known to hold the log since then. A mark would say that the history is whole. */

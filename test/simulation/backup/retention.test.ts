@@ -249,3 +249,18 @@ test('a primary that has just restarted lets a replica go on with the history', 
   expect(info(servers[2])).toMatchObject({ backup_status: 'ok', backup_last_snapshot_time: snapshot })
   expect(await (await history()).survey()).toMatchObject({ periods: { length: 1 }, damage: [] })
 })
+
+test('a primary that restarts and is elected again learns from its replicas how far the history goes', async () => {
+  const { trio, world, primary, servers, ask, info, churn, history, precious } = deployment(
+    'quorum-writes receipt',
+    3,
+  )
+  churn(6)
+  trio.restart(primary)
+  trio.until(primary, 'state', 'leader')
+  ask('SET precious still')
+  world.run(5000)
+  expect(servers.map(server => info(server).backup_gaps)).toEqual(['0', '0', '0'])
+  expect(await (await history()).survey()).toMatchObject({ periods: { length: 1 }, damage: [] })
+  expect(await precious()).toBe('still')
+})
