@@ -29,6 +29,12 @@ import type { Quorum } from '../../quorum/quorum.ts'
 import type { Shard } from '../../quorum/shard.ts'
 import type { Turns } from '../../scheduler/turns.ts'
 
+/**
+ * A member that hears the leader ends our candidacy within a round trip. The next waits for this share of the
+ * time without a leader.
+ */
+const PAUSE_SHARE = 1 / 16
+
 export class ShardQuorum implements Shard, SyncSetFacts {
   /** Set when the core exists. */
   cluster!: Cluster
@@ -45,6 +51,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   private comparedAt = -1
   private isScheduled = false
   private isNominated = false
+  private stoodAt = -Infinity
   private isRecording = false
   /** Whether the bus has been told that we are a member. */
   private isAnnounced = false
@@ -368,8 +375,10 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     else if (isAwake && leadership.election === null && !options.noFailover && !server.loading) {
       const isGone = options.fastFailover && follower.isHolderGone
       const unledMs = now - this.backedAt - headStartMs(this.state)
-      if (unledMs >= 0 && (isGone || unledMs + set!.leaseMs > options.nodeTimeout))
-        this.quorum.handle({ type: 'stand', ordered: false })
+      const isDue = unledMs >= 0 && (isGone || unledMs + set!.leaseMs > options.nodeTimeout)
+      if (!isDue || now - this.stoodAt < Math.min(set!.leaseMs, unledMs * PAUSE_SHARE)) return
+      this.stoodAt = now
+      this.quorum.handle({ type: 'stand', ordered: false })
     }
   }
 
