@@ -29,6 +29,7 @@ import {
   slotsText,
 } from './nodes.ts'
 import { evenSlots, planBalance } from './plan.ts'
+import { raisingMode } from './quorum-writes.ts'
 import { deploymentOf, list, type Role, recordShard, unlistingElsewhere } from './records.ts'
 import { type Moving, resharding } from './reshard.ts'
 import { lackOfLeader, refuseForeignReplica, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
@@ -124,6 +125,7 @@ export async function addShard(
     ...meeting(op, cluster.nodes, nodes),
     ...following(op, cluster.nodes, nodes, primary),
     founding(op, nodes, [primary]),
+    ...(isNew ? raisingMode(op, model, primary) : []),
   ]
   // With quorum writes it takes none before it has its replicas.
   if (isNew)

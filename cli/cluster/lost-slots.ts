@@ -4,11 +4,13 @@ import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
 import type { Address } from '../tools/connect/address.ts'
+import { attempt } from '../tools/failure.ts'
 import { foundWith } from '../tools/quorum/found.ts'
 import { slotsOfferedTo } from './atomic-move.ts'
 import { copyFunctions, enlist } from './grow.ts'
 import { busyIf, inside, nodeAt, transact, untilCluster } from './job.ts'
 import { hasSlots, idsOf, infoOf, isHeard, rangesOf, shardOf, slotsOf, slotsText } from './nodes.ts'
+import { raisingMode } from './quorum-writes.ts'
 import { foundShard } from './records.ts'
 import { forget } from './shrink.ts'
 import { isStopped } from './stops.ts'
@@ -41,6 +43,10 @@ export async function replaceShard(
   const library =
     [model ?? [], cluster.nodes].flat().find(node => Number(infoOf(node).number_of_libraries) > 0) ?? model
   if (heirId !== null && library !== undefined) await copyFunctions(op, library, owners[0]!)
+  for (const { take } of heirId !== null && model !== undefined ? raisingMode(op, model, owners[0]!) : []) {
+    const failure = await attempt(take())
+    if (failure instanceof Mistake) op.warn(`The new shard has weaker quorum writes. ${failure.message}`)
+  }
   await deal(op, slots, owners)
   const gone = lost.servers.filter(node => !isHeard(node))
   await forget(op, idsOf(gone))

@@ -1,14 +1,16 @@
 /** Quorum writes in a cluster, where each shard has a sync set of its own. */
 
+import { QUORUM_MODES, type QuorumMode } from '../../server/config/settings.ts'
 import { infosOf } from '../../shared/health/observation.ts'
-import type { Cluster, ClusterShard } from '../deployment/model.ts'
+import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import { chooseSurvivor } from '../tools/quorum/accept-loss.ts'
 import { switchMode } from '../tools/quorum/switch-mode.ts'
-import { rehearsed, servingCluster, untilCluster } from './job.ts'
+import { inside, rehearsed, servingCluster, untilCluster } from './job.ts'
 import { infoOf, shardWith } from './nodes.ts'
 import { adoptIfDue, inShard } from './records.ts'
 import { shardRow } from './report.ts'
+import { hasQuorumWrites, modeOf } from './sync-sets.ts'
 
 /** Shard by shard. Returns whether every node has the mode, also in its file. */
 export async function switchClusterMode(op: Operation, mode: string): Promise<boolean> {
@@ -24,6 +26,16 @@ export async function switchClusterMode(op: Operation, mode: string): Promise<bo
   }
   await op.perform(steps)
   return complete
+}
+
+/** The files of a new shard may be older than the last change of the mode, which must hold for its keys. */
+export function raisingMode(op: Operation, model: ClusterNode, primary: ClusterNode): Step[] {
+  const mode = modeOf(model)
+  const rankOf = (node: ClusterNode): number => QUORUM_MODES.indexOf(modeOf(node) as QuorumMode)
+  if (!hasQuorumWrites(primary) || rankOf(primary) >= rankOf(model)) return []
+  const take = async (): Promise<boolean> =>
+    switchMode(await inShard(inside(op), shardWith(await op.cluster(), primary.id)), mode)
+  return [{ what: `Give the shard of ${primary.where} the mode ${mode}, which ${model.where} has.`, take }]
 }
 
 /**

@@ -14,7 +14,7 @@ import { infoOf, isHeard, shardOf } from './nodes.ts'
 const MIN_SERVERS = 3
 
 /** Also `no` for Redis and Valkey. */
-function modeOf(node: ClusterNode): string {
+export function modeOf(node: ClusterNode): string {
   return infoOf(node).quorum_mode ?? 'no'
 }
 

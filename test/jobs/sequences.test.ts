@@ -52,6 +52,11 @@ test('a new host does not bring back the quorum writes of its files', () =>
     'quorum-writes': (scene, operator) => setQuorumWrites(scene, operator, 'no'),
   }))
 
+test('a new shard gets the stronger quorum writes that its files do not know of', () =>
+  pass('shards quorum-writes+add-shard', 1, {
+    'quorum-writes': (scene, operator) => setQuorumWrites(scene, operator, 'fsync'),
+  }))
+
 test('a dead host that is replaced counts no longer, and a new first host is no second primary', () =>
   pass('replace-dead:twice replace', 1, {
     replace: (scene, operator, site) =>

@@ -342,3 +342,27 @@ describe('slots that move', () => {
     expect(it.ask(b, `GET ${KEY}`)).toBe(ONE)
   })
 })
+
+test('a replica that only the leader cannot reach floods neither its log nor the others', () => {
+  const it = new Scene(1)
+  const [a, b] = it.a
+  it.cut([a], [b])
+  it.world.run(4000)
+  const candidacies = b.log.filter(line => line.includes('state candidate'))
+  expect(candidacies.length).toBeGreaterThan(0)
+  expect(candidacies.length).toBeLessThan(100)
+  expect(it.ask(a, `SET ${KEY} 1`)).toBe('+OK')
+  a.kill()
+  expect(it.ask(it.successorOf(a), `GET ${KEY}`)).toBe(ONE)
+})
+
+test('a shard that has lost all its disks comes back with the stronger mode of the others', async () => {
+  const it = new Scene(2)
+  const lost = idOf(it.b[0])
+  for (const [primary] of [it.a, it.b]) it.demand(primary, 'CONFIG SET quorum-writes fsync')
+  for (const server of it.b) it.empty(server)
+  for (const server of it.b) server.boot()
+  it.world.run(3000)
+  await useTool(it, cluster => recover(cluster, [lost]))
+  expect(it.b.map(({ node }) => node.quorum.set.mode)).toEqual(['fsync', 'fsync', 'fsync'])
+})
