@@ -162,8 +162,9 @@ export class Resync {
   private awaitPayload(offer: { replid: string; offset: number }): void {
     const { events } = this
     const { address, failover, guard } = this.link
-    if (failover) return events.failed('Failover target answered PSYNC with a full resynchronization', 0)
-    if (this.handshake.described === null && guard.objectsToOffer(address, offer)) {
+    // The target of FAILOVER FORCE lacks our last writes, which the operator has given up.
+    events.leads()
+    if (!failover && this.handshake.described === null && guard.objectsToOffer(address, offer)) {
       return events.failed(null, RETRY.offered)
     }
     events.transfers()

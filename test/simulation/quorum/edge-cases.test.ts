@@ -351,3 +351,14 @@ test('a handover without quorum writes holds, though the old primary must first 
   it.world.run(1000)
   expect(it.ask(a, 'GET kept')).toBe(ONE)
 })
+
+test('after FAILOVER FORCE to a replica that is behind, the old primary takes its data', () => {
+  const it = new Trio('quorum-writes no', 2)
+  const [a, b] = it.servers
+  it.demand(a, 'SET kept 1', 'WAIT 1 0')
+  it.demand(b, 'CLIENT PAUSE 2000 WRITE')
+  it.demand(a, 'SET lost 1', `FAILOVER TO ${b.host} 6379 TIMEOUT 100 FORCE`)
+  it.world.run(4000)
+  expect(it.ask(a, 'SET k 1')).toMatch(/^-READONLY/)
+  expect([it.ask(a, 'GET kept'), it.ask(a, 'EXISTS lost'), it.ask(b, 'SET k 1')]).toEqual([ONE, ':0', '+OK'])
+})
