@@ -84,7 +84,10 @@ export function assembleSite(hear: Hear, leads: Leads): Omit<Site, 'asked'> {
     record,
     primary,
     acting,
-    servers: distinct([...watched, ...rest.filter(each => each.kind === 'server')]),
+    servers: distinct([
+      ...watched.filter(each => !hasLeft(each, primary, record)),
+      ...rest.filter(each => each.kind === 'server'),
+    ]),
     sentinels: distinct([...watchers, ...rest.filter(each => each.kind === 'sentinel')]),
     proxies: leads.ignoresRecord ? [] : proxiesOf(views, record),
     watch: newest
@@ -232,6 +235,13 @@ function replicasOf(hear: Hear, primary: Server | null, views: readonly View[]):
   // The sentinels do not list a replica that is new to them, or that has `replica-announced no`.
   const hasMore = fed.length > views[0]!.replicas.filter(row => row['master-link-status'] === 'ok').length
   return [...serversIn(rows), ...serversIn(hasMore ? fed : []).filter(answers)]
+}
+
+/** Only the sentinels still know of it, until they find it down. No job has to reach it. */
+function hasLeft(server: Server, primary: Server | null, record: DeploymentRecord | null): boolean {
+  if (record === null || server === primary || answers(server) || 'isRefusal' in server.answer) return false
+  const fed = listedReplicas(primary?.fields ?? {}).map(row => contactIn('server', row))
+  return entryOf([...record.members, ...fed], server) === undefined
 }
 
 function proxiesOf(views: readonly View[], record: DeploymentRecord | null): ProxyMember[] {

@@ -5,13 +5,13 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { init } from '../../cli/init/init.ts'
 import { changePassword } from '../../cli/kubernetes/password.ts'
 import { ToolProcess } from '../simulation/world/tool-ports.ts'
-import { addProxy } from './manual/hosts.ts'
+import { addHost, addProxy } from './manual/hosts.ts'
 import { foundSite } from './manual/init.ts'
 import { Operator } from './operator.ts'
 import { planFrom } from './plan.ts'
 import { Scene } from './scene.ts'
 import { SimulatedTestbed } from './simulated/testbed.ts'
-import { boot } from './testbed.ts'
+import { boot, shutDown } from './testbed.ts'
 
 async function start(variant = '') {
   const bed = new SimulatedTestbed(1)
@@ -103,6 +103,19 @@ test('a setting reaches both sites and the sentinels, or the command names who l
   expect(await tool(line)).toMatch(/own loglevel .*: proxy .*10\.0\.6\.2:6379.*lacks the change.*exit 2/s)
   for (const { unit } of scene.reachable('server')) expect(unit.config).toContain('maxclients 900')
   for (const { unit } of scene.reachable('sentinel')) expect(unit.config).toContain('loglevel warning')
+})
+
+test('no job misses a host that was removed and stopped a moment ago', async () => {
+  const { scene, operator, tool } = await start()
+  await addHost(scene, operator, scene.active)
+  const gone = scene.active.hosts.pop()
+  expect(await tool(`members remove ${gone.name}`)).toContain('exit 0')
+  await shutDown(gone)
+  for (const line of ['quorum-writes fsync', 'config set --each maxclients 900', 'rotate-password']) {
+    const said = await tool(line)
+    expect(said).toContain('exit 0')
+    expect(said).not.toContain(`${gone.name}:6379`)
+  }
 })
 
 test('without CONFIG a user can be set, and a setting is refused with the way on', async () => {
