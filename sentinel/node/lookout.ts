@@ -68,6 +68,7 @@ export class Lookout {
   private comparedAt: number
   /** Who was away then. */
   private absences = ''
+  private absencesChangedAt = 0
   /** When comparing last showed something new. That must show at every look until it is recorded. */
   private foundAt = 0
   private readonly own = ownSightings(() => {
@@ -101,6 +102,7 @@ export class Lookout {
     ]
       .map(({ host, port }) => hostAndPort(host, port))
       .join()
+    if (absences !== this.absences) this.absencesChangedAt = now
     const isUnsettled = this.compared.length > 0 && now - this.foundAt < 2 * COMPARE_MS
     if (isUnsettled || absences !== this.absences || now - this.comparedAt >= COMPARE_MS)
       this.compare(self, now)
@@ -129,12 +131,15 @@ export class Lookout {
     const { members, problems } = deploymentVerdict(seen)
     // A proxy that has said that it stops has longer to return.
     const sudden = silentProxies(state, this.master(), now).length > 0 ? ['proxy-down', 'no-proxy'] : []
+    // Only the primary's next INFO shows that a member which has returned counts again.
+    const isOutdated = this.master().primary.infoRefresh < this.absencesChangedAt + TICK_MS
     const before = this.compared.map(topicOf)
     this.comparedAt = now
     this.compared = problems
       .filter(({ code }) => !NOT_COMPARED.has(code))
       .map(({ code, address, severity, processes, message: text }): Sighting => {
-        const holdMs = sudden.includes(code) ? LOSS_MS : COMPARE_MS + TICK_MS
+        const usualMs = sudden.includes(code) ? LOSS_MS : COMPARE_MS + TICK_MS
+        const holdMs = code === 'fragile' && isOutdated ? Infinity : usualMs
         if (code !== 'host-down') return { code, address: address ?? '', severity, text, holdMs }
         // If writes stay stopped, that is an alarm of its own, which ends when they go on.
         const { machine } = members.find(each => each.address === processes![0])!

@@ -324,3 +324,15 @@ test('nobody ends the alarm of a later release', async () => {
   client.ask(`SENTINEL JOURNAL mymaster ${JSON.stringify({ deployment, entries: alarms })}`)
   expect(await it.news()).toEqual(['ended fragile'])
 })
+
+test('short absences in a row raise no alarm when all hosts are back', async () => {
+  using it = await Hosts.founded()
+  // A sentinel asks the primary every 10 s, and may meet an absence each time.
+  for (const host of [1, 2, 1, 2].map(at => it.hosts[at])) {
+    await host.losePower()
+    await it.sleep(7500)
+    await boot(host)
+    await it.sleep(1900)
+  }
+  expect(await it.news(20_000)).not.toContain('warning fragile')
+})
