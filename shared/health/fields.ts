@@ -1,5 +1,5 @@
 /** Replies that are names with values: INFO, and the lists of SENTINEL and CONFIG GET. */
-import { numbered } from '../replication/sync-set-summary.ts'
+import { numbered } from '../replication/numbered-fields.ts'
 
 export type Fields = Readonly<Record<string, string | undefined>>
 

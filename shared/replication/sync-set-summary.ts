@@ -1,4 +1,5 @@
 /** Quorum writes of a whole deployment, from the INFO of its servers: for the tools and the topology page. */
+import { numbered } from './numbered-fields.ts'
 
 type Info = Readonly<Record<string, string | undefined>>
 
@@ -45,14 +46,6 @@ const MEMBER = /^id=(\w+),ip=(.*),port=(\d+),state=(\w+)/
 
 interface ListedMember extends MemberSummary {
   readonly id: string
-}
-
-/** The values of the fields `name0`, `name1` and so on. */
-export function numbered(info: Info, name: string): string[] {
-  const values: string[] = []
-  for (let value = info[`${name}0`]; value !== undefined; value = info[name + values.length])
-    values.push(value)
-  return values
 }
 
 /** The members of a server's sync set, as that server sees them. */
