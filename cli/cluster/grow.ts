@@ -125,7 +125,7 @@ export async function addShard(
     ...meeting(op, cluster.nodes, nodes),
     ...following(op, cluster.nodes, nodes, primary),
     founding(op, nodes, [primary]),
-    ...(isNew ? raisingMode(op, model, primary) : []),
+    ...(isNew ? raisingMode(op, cluster, primary) : []),
   ]
   // With quorum writes it takes none before it has its replicas.
   if (isNew)

@@ -43,7 +43,7 @@ export async function replaceShard(
   const library =
     [model ?? [], cluster.nodes].flat().find(node => Number(infoOf(node).number_of_libraries) > 0) ?? model
   if (heirId !== null && library !== undefined) await copyFunctions(op, library, owners[0]!)
-  for (const { take } of heirId !== null && model !== undefined ? raisingMode(op, model, owners[0]!) : []) {
+  for (const { take } of heirId === null ? [] : raisingMode(op, cluster, owners[0]!)) {
     const failure = await attempt(take())
     if (failure instanceof Mistake) op.warn(`The new shard has weaker quorum writes. ${failure.message}`)
   }

@@ -7,7 +7,7 @@ import type { Operation, Step } from '../operation/operation.ts'
 import { chooseSurvivor } from '../tools/quorum/accept-loss.ts'
 import { switchMode } from '../tools/quorum/switch-mode.ts'
 import { inside, rehearsed, servingCluster, untilCluster } from './job.ts'
-import { infoOf, shardWith } from './nodes.ts'
+import { hasSlots, infoOf, shardWith } from './nodes.ts'
 import { adoptIfDue, inShard } from './records.ts'
 import { shardRow } from './report.ts'
 import { hasQuorumWrites, modeOf } from './sync-sets.ts'
@@ -29,13 +29,15 @@ export async function switchClusterMode(op: Operation, mode: string): Promise<bo
 }
 
 /** The files of a new shard may be older than the last change of the mode, which must hold for its keys. */
-export function raisingMode(op: Operation, model: ClusterNode, primary: ClusterNode): Step[] {
-  const mode = modeOf(model)
+export function raisingMode(op: Operation, { shards }: Cluster, primary: ClusterNode): Step[] {
   const rankOf = (node: ClusterNode): number => QUORUM_MODES.indexOf(modeOf(node) as QuorumMode)
-  if (!hasQuorumWrites(primary) || rankOf(primary) >= rankOf(model)) return []
+  const others = shards.filter(hasSlots).map(shard => shard.primary)
+  const model = others.reduce((best, node) => (rankOf(node) > rankOf(best) ? node : best), primary)
+  if (model === primary || !hasQuorumWrites(primary)) return []
+  const mode = modeOf(model)
   const take = async (): Promise<boolean> =>
     switchMode(await inShard(inside(op), shardWith(await op.cluster(), primary.id)), mode)
-  return [{ what: `Give the shard of ${primary.where} the mode ${mode}, which ${model.where} has.`, take }]
+  return [{ what: `Give the shard of ${primary.where} the mode ${mode}, as the cluster has.`, take }]
 }
 
 /**
