@@ -20,7 +20,6 @@ import { Mistake } from '../../mistake.ts'
 import { runJob } from '../../operation/command.ts'
 import type { JobFlags } from '../../operation/flags.ts'
 import type { Operation, Step } from '../../operation/operation.ts'
-import { Fatal } from '../../operation/refusal.ts'
 import { expectOwnPrimary } from '../../site/refusal.ts'
 import type { Questioner } from '../connect/questioner.ts'
 import { readCertainTarget } from '../connect/target.ts'
@@ -149,7 +148,7 @@ async function isInUse(plan: Plan): Promise<boolean> {
   for (const { hashes, isServer, sentinelUser, session } of plan.processes) {
     if (isServer || !hashes.has(sentinelUser)) continue
     const [, given = ''] = await session.ask<string[]>('SENTINEL', 'CONFIG', 'GET', 'sentinel-pass')
-    const { passwords = '' } = parsePairs(await session.ask('ACL', 'GETUSER', sentinelUser))
+    const { passwords = '' } = parsePairs(await session.request(['ACL', 'GETUSER', sentinelUser]))
     if (!passwords.endsWith(hashRule(given).slice(1))) return false
   }
   return plan.processes.every(each => takesNew(plan, each))
@@ -253,7 +252,7 @@ async function authUsersOf(
     .map(([, name = '', user = '']) => ({ name, user }))
     .filter(isSentinel)
   if (sentinels.length === 0 && watchers.length > 0)
-    throw new Fatal('Sentinels watch these servers, and need the password too; name them as the target.')
+    throw new Mistake('Sentinels watch these servers, and need the password too; name them as the target.')
   const users = new Map<Member['memberId'], string>()
   for (const { memberId, where } of sentinels) {
     const watcher = watchers.find(({ name }) => name.startsWith(`sentinel-${memberId?.slice(0, 8)}-`))
@@ -268,6 +267,7 @@ async function inspect(op: Operation, members: readonly Member[]): Promise<Proce
   const servers = await Promise.all(live.map(each => op.connections.session(each)))
   await expectConfig(servers)
   const authUsers = await op.until(() => authUsersOf(sentinels, servers), {
+    strict: true,
     waitMs: RECONNECT_MS,
     gaveUp: lack => `Nothing was changed, because ${lack}`,
   })
