@@ -2,7 +2,7 @@
 import { Args } from '../../shared/resp/args.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { mayAppend, mayBeReplaced } from '../engine/admission/may-append.ts'
+import { DEMOTION_MS, mayAppend, mayBeReplaced } from '../engine/admission/may-append.ts'
 import type { Server } from '../engine/server.ts'
 import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from '../log/backup-notes.ts'
 import type { Quorum } from '../quorum/quorum.ts'
@@ -41,7 +41,7 @@ export interface Member {
   forget(): void
 }
 
-/** Our sentinels demote a replaced primary within this time. Nothing is archived meanwhile. */
+/** A server without a member record may have no replicas at all, so it waits for one only this long. */
 const FIRST_MARK_MS = 2000
 /** A replica that holds marks has reported by then to the leader that it has elected. */
 const FIRST_REPORT_MS = 300
@@ -63,6 +63,7 @@ export class Marker {
   /** The clients that have announced a restore. */
   private readonly restorers = new WeakSet<object>()
   private claimedVersion = -1
+  private firstLedAt: number | undefined
 
   constructor(parts: MarkerParts, member: Member) {
     this.parts = parts
@@ -103,6 +104,7 @@ export class Marker {
     const { cluster, turns } = this.parts
     if (mayBeReplaced(server, FIRST_MARK_MS)) return
     const now = turns.nowMs()
+    if (this.awaitsReplica(now)) return
     if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.member.forget()
     if (cluster !== null) this.claim(cluster)
     this.ownConfig.log()
@@ -138,6 +140,14 @@ export class Marker {
     if (!isDue && !isAwaited) return
     this.tenure.markedAt = now
     this.mark(this.tenure.timeline, chosen)
+  }
+
+  /** A member that starts as the primary may have been replaced, and its old data must not get a new time. */
+  private awaitsReplica(now: number): boolean {
+    const { enforced, founding } = this.parts.quorum
+    this.firstLedAt ??= now
+    if (enforced || !this.member.hasMissedMarks || now - this.firstLedAt >= DEMOTION_MS) return false
+    return this.server.confirmation.replicas.size === 0 && (founding.roster.voters?.length ?? 0) > 1
   }
 
   private get isElected(): boolean {

@@ -1,6 +1,6 @@
 /* Hosts of `holdfast init` through sequences of jobs, in the simulator. `make sim MODE=jobs` runs random ones. */
 import { expect, test } from 'vitest'
-import { bringBack, inTrouble } from './faults.ts'
+import { bringBack, inTrouble, lose, strike } from './faults.ts'
 import { replaceDeadHost, withDeadHost } from './manual/hosts.ts'
 import { followSteps, init, install, installSite } from './manual/init.ts'
 import { type Jobs, jobsOf } from './manual/jobs.ts'
@@ -51,6 +51,22 @@ test('a new host does not bring back the quorum writes of its files', () =>
   pass('quorum-writes+replace', 1, {
     'quorum-writes': (scene, operator) => setQuorumWrites(scene, operator, 'no'),
   }))
+
+test('a replaced primary that returns and gets a write puts nothing into the backups', async () => {
+  await pass('quorum-writes+backups+restart', 1, {
+    'quorum-writes': (scene, operator) => setQuorumWrites(scene, operator, 'no'),
+    restart: (scene, operator) =>
+      inTrouble(scene, operator, async () => {
+        await scene.bed.sleep(2000)
+        const former = await scene.primary()
+        await strike(scene, () => lose(scene, former.host))
+        await bringBack(scene, former.host)
+        expect(await scene.ask(former, ['SET', 'stray', '1'])).toEqual(['OK'])
+        await scene.bed.sleep(500)
+        expect(await scene.info(former)).toMatchObject({ role: 'master', backup_archiving: '0' })
+      }),
+  })
+})
 
 test('a new shard gets the stronger quorum writes that its files do not know of', () =>
   pass('shards quorum-writes+add-shard', 1, {

@@ -23,7 +23,7 @@ export function logsMessages(server: Server): boolean {
 }
 
 /** Sentinels turn a replaced primary into a replica within this time, ms. */
-const DEMOTION_MS = 15_000
+export const DEMOTION_MS = 15_000
 
 /**
  * A primary has restarted, and has had neither a write nor a replica since. If it has been replaced, anything
