@@ -15,6 +15,8 @@ export interface Variant {
   readonly shards: number
   /** The commands that the servers lack. */
   readonly renamed: readonly string[]
+  /** A save takes long enough for timers and messages to fall into it. */
+  readonly slowDisks: boolean
 }
 
 /** The jobs of one step follow each other without a pause. */
@@ -29,7 +31,7 @@ export interface Plan {
   readonly steps: readonly Step[]
 }
 
-const VARIANTS = ['names', 'tls', 'shards', 'renamed', 'no-config']
+const VARIANTS = ['names', 'tls', 'shards', 'renamed', 'no-config', 'slow-disks']
 const DANGEROUS = ['FLUSHALL', 'FLUSHDB', 'KEYS', 'DEBUG', 'SHUTDOWN', 'MONITOR', 'SAVE', 'BGSAVE', 'SWAPDB']
 const NAMES = namesOf([])
 const LENGTH = 10
@@ -40,7 +42,8 @@ export const LAP = Math.ceil(NAMES.length ** 2 / LENGTH)
 function variantOf(words: readonly string[]): Variant {
   const has = (word: string): boolean => words.includes(word)
   const renamed = [...(has('renamed') ? DANGEROUS : []), ...(has('no-config') ? ['CONFIG'] : [])]
-  return { names: has('names'), tls: has('tls'), shards: has('shards') ? 2 : 0, renamed }
+  const shards = has('shards') ? 2 : 0
+  return { names: has('names'), tls: has('tls'), shards, renamed, slowDisks: has('slow-disks') }
 }
 
 function namesOf(variants: readonly string[]): string[] {

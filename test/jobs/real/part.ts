@@ -8,6 +8,7 @@ export async function runJobs(
   { plans, jobs }: Pick<Options, 'plans' | 'jobs'>,
   directory: string,
 ): Promise<string[]> {
+  if (plans.some(({ variant }) => variant.slowDisks)) return ['slow-disks needs make sim MODE=jobs']
   const complaints: string[] = []
   const waiting = plans.values()
   const work = async (): Promise<void> => {

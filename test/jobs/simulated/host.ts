@@ -63,6 +63,7 @@ class SimulatedUnit implements Unit {
         ? (host.units[0].machine as SentinelMachine)
         : null
     }
+    if (machine instanceof Machine) machine.disk.syncMs = host.bed.syncMs
     machine.boot()
     if (machine instanceof Machine) await this.until('start', () => machine.isReady)
     this.isWanted = true

@@ -9,8 +9,12 @@ export interface Outcome extends Verdict {
   readonly trace: readonly string[]
 }
 
+const SLOW_SYNC_MS = 60
+
+const wordsOf = (seed: number): string => `${seed % 3 === 0 ? 'slow-disks ' : ''}${sequenceOf(seed).words}`
+
 export const JOB_MODES = new Map<string, (seed: number) => Plan>([
-  ['jobs', seed => (process.env.STEPS ? planFrom(seed, process.env.STEPS) : sequenceOf(seed))],
+  ['jobs', seed => planFrom(seed, process.env.STEPS || wordsOf(seed))],
   ['job-pairs', pairsOf],
 ])
 
@@ -26,6 +30,7 @@ export function mistakeInSteps(): string | null {
 
 export async function simulate(plan: Plan, jobs?: Jobs): Promise<Outcome> {
   using bed = new SimulatedTestbed(plan.seed)
+  if (plan.variant.slowDisks) bed.syncMs = SLOW_SYNC_MS
   const verdict = await judge(bed, plan, jobs)
   const short = (text: string): string => text.replaceAll(`${bed.directory}/`, '')
   if (verdict.violation !== null) verdict.violation.message = short(verdict.violation.message)

@@ -18,6 +18,8 @@ const PATH_LENGTH = 120
 export class SimulatedTestbed implements Testbed {
   readonly world: World
   readonly hosts: SimulatedHost[] = []
+  /** What a sync takes on the servers' disks, beyond the usual. */
+  syncMs = 0
   readonly webhook = { url: 'http://webhook.invalid', taken: [] as JournalEntry[] }
   private readonly scratch = scratchDirectory('holdfast-jobs-')
   readonly directory = `${this.scratch}/`.padEnd(PATH_LENGTH, 'x')
