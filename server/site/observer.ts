@@ -53,7 +53,8 @@ export class SiteObserver {
     const { history, link, wiring } = replication
     const { confirmation, replicationLog: log } = server
     if (this.loggedBy?.history !== history.id) this.loggedBy = { history: history.id, offset: log.end }
-    const isLeader = leader?.hasLease === true && leader.isRecorded
+    // The leader of a dissolved set keeps its lease until that is saved.
+    const isLeader = this.set !== null && leader?.hasLease === true && leader.isRecorded
     const isBacking = leader !== null || core.follower.backs !== ''
     const awaitsBytes = ['connecting', 'handshake', 'connected'].includes(link.phase)
     return {

@@ -47,6 +47,19 @@ test('without quorum writes, the sentinels give roles to servers that lack CONFI
     'quorum-writes': (scene, operator) => setQuorumWrites(scene, operator, 'no'),
   }))
 
+test('after a detach, the primary can greet while it saves the end of quorum writes', () =>
+  pass('slow-disks detach+quorum-writes', 1, {
+    async 'quorum-writes'(scene, operator) {
+      const { quorum } = (await scene.primary()).unit.machine.node
+      const { site } = quorum.founding
+      const job = setQuorumWrites(scene, operator, 'no')
+      for (let ms = 0; ms < 60_000 && quorum.memberState.set.mode !== 'no'; ms++) await scene.bed.sleep(1)
+      expect(quorum.leader).not.toBeNull()
+      expect(site.greeting().lead).toBeUndefined()
+      await job
+    },
+  }))
+
 test('a new host does not bring back the quorum writes of its files', () =>
   pass('quorum-writes+replace', 1, {
     'quorum-writes': (scene, operator) => setQuorumWrites(scene, operator, 'no'),
