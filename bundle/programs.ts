@@ -87,6 +87,9 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     input: join(place.root, source),
     platform: 'node',
     tsconfig: false,
+    // A field that is only declared would begin as undefined. V8 would then take it for one of any type: it
+    // would check it at each use, and allocate for each fraction that is stored in it.
+    transform: { typescript: { removeClassFieldsWithoutInitializer: true } },
     preserveEntrySignatures: 'allow-extension',
     checks: { pluginTimings: false },
     plugins: [
