@@ -2,7 +2,8 @@
  * The server's metrics that are not INFO fields: events that must be observed as they happen, because a total
  * read at the scrape would lose the distribution.
  */
-import { Counter, Gauge, Histogram, Registry } from 'prom-client'
+import { Counter, Gauge, Registry } from 'prom-client'
+import { countedHistogram } from '../../shared/control/counted-histogram.ts'
 import { collectProcess } from '../../shared/control/process-metrics.ts'
 import type { Observe } from '../../shared/ports/observe.ts'
 import type { Subject } from '../info/subject.ts'
@@ -33,7 +34,7 @@ export function createServerMetrics(policy: () => string): ServerMetrics {
 function observedMetrics(registry: Registry, policy: () => string): Observe {
   const registers = [registry]
   const histogram = (name: string, help: string, buckets: number[]) =>
-    new Histogram({ name, help, buckets, registers })
+    countedHistogram(registry, name, help, buckets)
   const start = histogram(
     'holdfast_snapshot_start_seconds',
     'The pause that starts a snapshot (fork time in Redis), seconds.',
@@ -72,9 +73,9 @@ function observedMetrics(registry: Registry, policy: () => string): Observe {
   // prom-client starts a gauge at 0, but before the first synchronisation there is no duration and no size.
   for (const metric of [syncSeconds, syncBytes]) metric.remove({})
   return {
-    snapshotStart: seconds => start.observe(seconds),
-    fsync: seconds => fsync.observe(seconds),
-    aofWrite: seconds => write.observe(seconds),
+    snapshotStart: start,
+    fsync,
+    aofWrite: write,
     evicted: (under, keys) => evictions.inc({ policy: under }, keys),
     outputBufferDrop: clientClass => drops.inc({ class: clientClass }),
     fullSync: (seconds, bytes) => {

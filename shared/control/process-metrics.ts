@@ -10,6 +10,7 @@ import { constants, type PerformanceEntry, PerformanceObserver } from 'node:perf
 import { Gauge, Histogram, type Registry } from 'prom-client'
 import { beat } from '../io/beat.ts'
 import { memoryLimit } from '../io/process/resources.ts'
+import { countedHistogram } from './counted-histogram.ts'
 
 const LAG_SAMPLE_MS = 100
 const LAG_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5]
@@ -41,13 +42,9 @@ export function collectProcess(registry: Registry): () => void {
 }
 
 function sampleEventLoopLag(registry: Registry): () => void {
-  const lag = new Histogram({
-    name: 'holdfast_event_loop_lag_seconds',
-    help: 'How late the event loop ran a timer, sampled every 100 ms, seconds.',
-    buckets: LAG_BUCKETS,
-    registers: [registry],
-  })
-  return beat.every(LAG_SAMPLE_MS, lateMs => lag.observe(lateMs / 1000)).cancel
+  const help = 'How late the event loop ran a timer, sampled every 100 ms, seconds.'
+  const observe = countedHistogram(registry, 'holdfast_event_loop_lag_seconds', help, LAG_BUCKETS)
+  return beat.every(LAG_SAMPLE_MS, lateMs => observe(lateMs / 1000)).cancel
 }
 
 function observeGc(registry: Registry): () => void {
