@@ -1,21 +1,13 @@
-/** The proxy's connections to servers and sentinels, which write as cheaply as accepted ones. */
+/** The proxy's connections to servers and sentinels, which never keep the buffer that is sent. */
 import type { ConnectionOptions, SecureContext } from 'node:tls'
 import { Dialled } from '../../shared/io/net/dialled.ts'
-import { descriptorOf } from '../../shared/io/net/socket-handle.ts'
 import { writeCopy } from '../../shared/io/net/write-copy.ts'
-import { writeNow } from '../../shared/io/net/write-now.ts'
 import type { Tls } from '../../shared/io/tls/tls.ts'
 import type { ProxyPorts } from '../core/ports.ts'
 
 class Outgoing extends Dialled {
-  /** -1 if bytes must go through the stream; unknown before the first write. */
-  private fd: number | undefined
-
-  override send(buf: Uint8Array, start: number, end: number): boolean {
-    const { socket } = this
-    this.fd ??= 'encrypted' in socket ? -1 : descriptorOf(socket)
-    const rest = this.fd < 0 ? start : start + writeNow(socket, this.fd, buf, start, end)
-    if (rest < end && socket.writable) writeCopy(socket, buf.subarray(rest, end))
+  protected override enqueue(bytes: Uint8Array): boolean {
+    writeCopy(this.socket, bytes)
     return true
   }
 

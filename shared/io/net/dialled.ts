@@ -8,16 +8,21 @@ import { formatAddress } from './bind-address.ts'
 import { closeAfterSending } from './closing.ts'
 import { type DialOptions, dial, failureOf } from './dial.ts'
 import { onreadOf } from './read-into.ts'
+import { descriptorOf } from './socket-handle.ts'
+import { writeNow } from './write-now.ts'
 
 const READ_BUFFER = viewedBuffer(65536)
 const KEEPALIVE_MS = 60_000
 
 export class Dialled implements Transport {
   readonly socket: Socket
+  /** -1 while bytes must go through the stream. */
+  private fd = -1
 
   constructor(to: DialOptions, secure: ConnectionOptions | null, events: DialEvents) {
     const onread = onreadOf(READ_BUFFER, (bytes, n) => events.data(bytes, n))
     const socket = dial({ ...to, onread }, secure, () => {
+      if (secure === null) this.fd = descriptorOf(socket)
       socket.setNoDelay(true)
       socket.setKeepAlive(true, KEEPALIVE_MS)
       events.opened(
@@ -38,9 +43,14 @@ export class Dialled implements Transport {
 
   send(buf: Uint8Array, start: number, end: number): boolean {
     const { socket } = this
-    if (!socket.writable) return true
-    socket.write(buf.subarray(start, end))
-    return socket.writableLength === 0
+    const rest = this.fd < 0 ? start : start + writeNow(socket, this.fd, buf, start, end)
+    return rest === end || !socket.writable || this.enqueue(buf.subarray(rest, end))
+  }
+
+  /** Takes what the system has not accepted, and returns like `send`. */
+  protected enqueue(bytes: Uint8Array): boolean {
+    this.socket.write(bytes)
+    return this.socket.writableLength === 0
   }
 
   pending(): number {

@@ -22,6 +22,8 @@ export interface Origin {
   readonly isClosed: boolean
   /** Whether it has a send that is not submitted. A second one could overtake the rest of the first. */
   isQueued: boolean
+  /** For a single send, which the ring makes no cheaper. Returns how much of `bytes[0, n)` has left. */
+  writeNow(bytes: Uint8Array, n: number): number
   /** The system has not accepted these bytes, which are valid only during the call. */
   refused(bytes: Uint8Array): void
   /** Follows `refused`, when the sender can be used again. */
@@ -66,7 +68,8 @@ export class Sender {
     const { origins, starts, accepted, count } = this
     if (count === 0) return
     this.count = 0
-    this.send(count)
+    if (count === 1) accepted[0] = origins[0]!.writeNow(this.output, starts[1]!)
+    else this.send(count)
     let stalled: Origin[] | null = null
     for (let entry = 0; entry < count; entry++) {
       const origin = origins[entry]!

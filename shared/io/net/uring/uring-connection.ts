@@ -8,6 +8,7 @@ import type { Socket } from 'node:net'
 import type { SendBatch } from '../../../net/send-batch.ts'
 import { Connection } from '../connection.ts'
 import { writeCopy } from '../write-copy.ts'
+import { writeNow } from '../write-now.ts'
 import { BUFFER_BYTES, type Receiver, type Recipient } from './receiver.ts'
 import { type Origin, SEND_MAX, type Sender } from './sender.ts'
 
@@ -113,6 +114,10 @@ export class UringConnection extends Connection implements Recipient, Origin {
     if (!isShort || !batch.isOpen || socket.writableLength > 0 || !socket.writable) return false
     sender.add(this, buf, start, end)
     return true
+  }
+
+  writeNow(bytes: Uint8Array, n: number): number {
+    return writeNow(this.socket, this.fd, bytes, 0, n)
   }
 
   refused(bytes: Uint8Array): void {
