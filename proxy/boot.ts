@@ -157,17 +157,13 @@ function socketsOf(proxy: ProxyNode, store: ConfigStore, tls: Tls, log: ProcessL
     limit.onRejected()
     connection.refuse(FULL_REPLY)
   }
-  const inOneTurn = (deliver: () => void): void => {
-    deliver()
-    proxy.flush()
-  }
   const uring = new IoUring({
     store,
     log,
     batch: proxy.ports.batch,
     isTight: descriptors.tight,
     accept,
-    inOneTurn,
+    inOneTurn: proxy.inOneTurn,
   })
   return new ListeningSockets({
     store,

@@ -46,7 +46,8 @@ export class ProxyNode implements Hub {
   private readonly restored = new Set<Session>()
   /** Those that go first, and are not restored yet. */
   private readonly preceding = new Set<Session>()
-  private readonly toFlush: Session[] = []
+  private toFlush: Session[] = []
+  private isInTurn = false
   private readonly warned = new Set<string>()
   /** Accepted connections that are not closed yet, with or without a session. */
   private open = 0
@@ -62,7 +63,7 @@ export class ProxyNode implements Hub {
     this.ports = ports
     this.budget = new Budget(store.number('client-buffer-budget'))
     this.reach = new Reach(ports)
-    this.trunks = new Trunks(ports)
+    this.trunks = new Trunks(ports, this.inOneTurn)
     this.usesTls = store.bool('tls-replication')
     this.upAt = this.now()
     this.room = new Room(store, this)
@@ -143,13 +144,21 @@ export class ProxyNode implements Hub {
 
   /** Writes that follow each other wake a sleeping peer once; between reads, each would. */
   flushSoon(session: Session): void {
-    if (this.toFlush.push(session) === 1) this.ports.timers.soon(this.flush)
+    if (this.toFlush.push(session) === 1 && !this.isInTurn) this.ports.timers.soon(this.flush)
   }
 
-  readonly flush = (): void => {
+  /** For bytes of many sessions that have arrived together: what `deliver` causes is sent at once. */
+  readonly inOneTurn = (deliver: () => void): void => {
+    this.isInTurn = true
+    deliver()
+    this.isInTurn = false
+    this.flush()
+  }
+
+  private readonly flush = (): void => {
     this.ports.batch.open()
     for (const session of this.toFlush) session.flush()
-    this.toFlush.length = 0
+    this.toFlush = []
     this.ports.batch.close()
   }
 

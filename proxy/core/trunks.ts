@@ -18,27 +18,34 @@ const IDLE_MAX_S = 30
 const SILENCE_MAX_S = 3
 /** How long sessions wait for a login of another, which makes room on the trunk. */
 const CROWDED_MAX_US = 1e6
+/** After a read of fewer bytes, no more are waiting. */
+const SHORT_READ = 8192
 const ID_MAX = 2 ** 30 - 1
 
 /** The reason of `closed` when the server has refused the trunk; the next `dial` makes a socket. */
 export const NO_TRUNK = 'The server takes no trunk'
 
+/** See `ProxyNode`. It closes the batch. */
+type InOneTurn = (deliver: () => void) => void
+
 export class Trunks {
   /** To the server that has last taken a session. */
   areUnknown = false
   private readonly ports: ProxyPorts
+  private readonly inOneTurn: InOneTurn
   private readonly all = new Set<DialledTrunk>()
   private latest: DialledTrunk | null = null
 
-  constructor(ports: ProxyPorts) {
+  constructor(ports: ProxyPorts, inOneTurn: InOneTurn) {
     this.ports = ports
+    this.inOneTurn = inOneTurn
   }
 
   /** Like `ProxyPorts.dial`. */
   dial(to: Address, events: DialEvents): Transport {
     if (this.latest?.address !== to || this.latest.state === 'retired') {
       this.latest?.retire()
-      this.latest = new DialledTrunk(this.ports, to)
+      this.latest = new DialledTrunk(this.ports, this.inOneTurn, to)
       this.all.add(this.latest)
     }
     return this.latest.state === 'refused' ? this.ports.dial(to, events) : this.latest.open(events)
@@ -73,6 +80,7 @@ class DialledTrunk {
   state: 'asking' | 'open' | 'retired' | 'refused' = 'asking'
   crowdedAt: number | null = null
   private readonly ports: ProxyPorts
+  private readonly inOneTurn: InOneTurn
   private readonly transport: Transport
   private readonly trunk: Trunk
   private ends: [string, string] = ['', '']
@@ -85,8 +93,9 @@ class DialledTrunk {
   private idleS = 0
   private silenceS = 0
 
-  constructor(ports: ProxyPorts, address: Address) {
+  constructor(ports: ProxyPorts, inOneTurn: InOneTurn, address: Address) {
     this.ports = ports
+    this.inOneTurn = inOneTurn
     this.address = address
     this.transport = ports.dial(address, {
       opened: (transport, addr, laddr) => {
@@ -138,6 +147,7 @@ class DialledTrunk {
     if (this.trunk.isSilent) return this.readAnswer(chunk, n)
     if (this.unheard.length > 0) this.unheard = [...this.untold.keys()]
     this.ports.batch.open()
+    if (n < SHORT_READ) return this.inOneTurn(() => this.trunk.received(chunk, n))
     this.trunk.received(chunk, n)
     this.ports.batch.close()
   }
