@@ -154,9 +154,11 @@ class Link implements Transport {
   }
 
   private read(chunk: Uint8Array, n: number): void {
+    // A short read has emptied the socket, and a replica has no other source of writes to wait for.
+    if (n < PACED_READ) return this.turns.during(() => this.events?.data(chunk, n))
     this.turns.begin()
     const bulk = this.events?.data(chunk, n) ?? false
-    if (n < (bulk ? PACED_READ : chunk.length)) return
+    if (!bulk && n < chunk.length) return
     this.socket.pause(true)
     if (bulk) this.readLater()
     else this.turns.timers.soon(() => this.resume())

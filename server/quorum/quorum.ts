@@ -200,8 +200,10 @@ export class Quorum {
     if (this.isStepping) return void this.events.push(event)
     this.isStepping = true
     try {
-      for (let next: AnyEvent | undefined = event; next !== undefined; next = this.events.shift())
+      for (let next = event; ; next = this.events.shift()!) {
         for (const action of this.step(next)) this.performer.perform(action)
+        if (this.events.length === 0) return
+      }
     } finally {
       this.isStepping = false
     }

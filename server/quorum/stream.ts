@@ -1,5 +1,6 @@
 /** The sync set and replication: whose stream this server takes, what it confirms, and what it keeps. */
 
+import type { Word } from '../../shared/resp/repeated-request.ts'
 import type { Server } from '../engine/server.ts'
 import type { LogReader } from '../log/command-log.ts'
 import type { Address } from '../peers/address.ts'
@@ -46,9 +47,11 @@ export class QuorumStream implements Consensus {
   readonly progressed = (): void => {
     const { follower, leadership } = this.core
     const { link } = this.replication
-    if (leadership.leader !== null) this.protocol.handle(PROGRESS)
-    else if (follower.term !== null) {
-      const hasMore = this.confirm(follower.term) > this.acknowledged
+    if (leadership.leader !== null) {
+      if (!leadership.leader.awaitsOthers) this.protocol.handle(PROGRESS)
+    } else if (follower.term !== null) {
+      const { end } = this.replication.server.replicationLog
+      const hasMore = end > this.acknowledged && this.confirm(follower.term) > this.acknowledged
       if (hasMore || link.received - this.reported >= REPORT_BYTES) link.acknowledge()
     }
   }
@@ -70,18 +73,17 @@ export class QuorumStream implements Consensus {
     return !this.core.ctx.isSaving
   }
 
-  confirmation(): string[] {
+  addConfirmation(words: Word[]): void {
     const { ctx, durability, follower } = this.core
     const { link, server } = this.replication
     const { term } = follower
     this.acknowledged = term === null ? -1 : this.confirm(term)
     this.reported = link.received
-    if (term === null) return []
-    const received = ['RECEIVED', String(this.reported)]
-    if (this.acknowledged < 0) return received
-    const waiting = server.confirmation.commit.waiting > 0 ? '1' : '0'
-    const position = [term.epoch, this.acknowledged, durability.level].map(String)
-    return [...received, 'QUORUM', ctx.state.id, ...position, waiting]
+    if (term === null) return
+    words.push('RECEIVED', this.reported)
+    if (this.acknowledged < 0) return
+    const waiting = server.confirmation.commit.waiting > 0 ? 1 : 0
+    words.push('QUORUM', ctx.state.id, term.epoch, this.acknowledged, durability.level, waiting)
   }
 
   roleChanged(): void {

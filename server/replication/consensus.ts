@@ -1,4 +1,6 @@
 /** What replication asks of quorum writes (server/quorum), which decide about roles and streams. */
+
+import type { Word } from '../../shared/resp/repeated-request.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
 
 export interface Consensus {
@@ -8,8 +10,8 @@ export interface Consensus {
   mayConnect(): boolean
   /** Whether we may take the stream of this history. */
   accepts(replid: string): boolean
-  /** What to add to REPLCONF ACK. */
-  confirmation(): string[]
+  /** Adds to the words of REPLCONF ACK. */
+  addConfirmation(words: Word[]): void
   /** The role or the primary has changed, or the data was replaced. */
   roleChanged(): void
   dataReplaced(): void
@@ -25,7 +27,7 @@ export const NO_CONSENSUS: Consensus = {
   governs: false,
   mayConnect: () => true,
   accepts: () => true,
-  confirmation: () => [],
+  addConfirmation() {},
   roleChanged() {},
   dataReplaced() {},
   maySucceed: () => true,

@@ -37,7 +37,7 @@ export class Feeder {
 
   /** After `Primary.work`: sends each replica as much as its socket accepts. */
   feed(): void {
-    for (const peer of [...this.peers]) {
+    for (const peer of this.peers) {
       if (peer.payloadBytes >= 0 && !peer.bulkComplete) this.endPayload(peer)
       if (peer.client.has(clientState.closed)) continue
       if (peer.state === 'send_bulk') this.feedBulk(peer)

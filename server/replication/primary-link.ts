@@ -11,7 +11,7 @@ import { REFUSED } from '../../shared/ports/dial.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { OutsidePrimary } from '../../shared/replication/outside-primary.ts'
 import { hostAndPort } from '../../shared/replication/remedies.ts'
-import { encodeRequest } from '../../shared/resp/request.ts'
+import { RepeatedRequest, type Word } from '../../shared/resp/repeated-request.ts'
 import { LOGGED_BULK_MAX } from '../log/command-log.ts'
 import { FormerData } from './former-data.ts'
 import { addressOf, LineageGuard } from './lineage-guard.ts'
@@ -78,6 +78,7 @@ export class PrimaryLink {
   private resync: Resync | null
   private applier: StreamApplier | null
   private ackWanted: boolean
+  private readonly ack = new RepeatedRequest()
 
   constructor(wiring: Wiring, around: LinkSurroundings) {
     this.phase = 'none'
@@ -415,13 +416,13 @@ export class PrimaryLink {
     this.ackWanted = false
     if (this.client === null) return
     const { confirmation, replicationLog } = this.wiring.server
-    const safe = confirmation.synced < 0 ? [] : ['FACK', String(confirmation.synced)]
-    const quorum = this.wiring.consensus.confirmation()
-    const words = ['REPLCONF', 'ACK', String(replicationLog.end), ...safe, ...quorum]
+    const words: Word[] = ['REPLCONF', 'ACK', replicationLog.end]
+    if (confirmation.synced >= 0) words.push('FACK', confirmation.synced)
+    this.wiring.consensus.addConfirmation(words)
     // Earlier releases look for RECEIVED right after the offsets, and for QUORUM at the end.
     if (this.diskLatencyMs > 0)
-      words.splice(quorum.length > 2 ? -6 : words.length, 0, 'DISK', String(Math.ceil(this.diskLatencyMs)))
-    this.send(encodeRequest(words))
+      words.splice(words.at(-6) === 'QUORUM' ? -6 : words.length, 0, 'DISK', Math.ceil(this.diskLatencyMs))
+    if (this.transport !== null) this.ack.send(this.transport, words)
   }
 
   // Time ----------------------------------------------------------------------------------------------------

@@ -25,8 +25,8 @@ interface PrimarySurroundings {
   isReplica(): boolean
   /** Database selected in our primary's stream; 0 without a primary. */
   streamDb(): number
-  /** A replica has acknowledged a higher offset. */
-  acknowledged(): void
+  /** Whether a handover runs, which waits for what the replicas acknowledge. */
+  handsOver(): boolean
 }
 
 export class Primary {
@@ -170,7 +170,8 @@ export class Primary {
     peer.window.reported(Math.min(received, peer.offset), this.wiring.monotonicMs(), delayMs)
     server.confirmation.acknowledge(peer, offset, aofOffset)
     if (peer.state === 'send_bulk' && peer.bulkComplete && !peer.rdbOnly) this.feeder.goOnline(peer)
-    this.around.acknowledged()
+    const isFed = peer.isCurrent && peer.offset >= server.replicationLog.committed
+    if (!isFed || server.confirmation.waiters.size > 0 || this.around.handsOver()) this.wiring.wake()
   }
 
   /** Asks all replicas for their offset, in the stream. */

@@ -64,7 +64,7 @@ export class Replication {
     this.primary = new Primary(wiring, {
       isReplica: () => this.isReplica(),
       streamDb: () => this.streamDb(),
-      acknowledged: () => wiring.wake(),
+      handsOver: () => this.failover.running || this.windDown.running,
     })
     this.windDown = new WindDown(wiring, {
       isReplica: () => this.isReplica(),

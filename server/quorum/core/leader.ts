@@ -48,6 +48,8 @@ export class Leader {
   private over = false
   /** The offset of our last `commit`. */
   private committed = -1
+  /** The greatest offset that another server has confirmed. */
+  private furthest = -1
   private readonly progress = new Progress()
   /** The commit offset that `tellAll` has sent last. */
   private toldAll = -1
@@ -262,7 +264,8 @@ export class Leader {
     contact.feed = feed
     contact.level = level
     contact.waiting = waiting
-    this.advance()
+    this.furthest = Math.max(this.furthest, offset)
+    if (!this.awaitsOthers) this.advance()
     this.tellCommit(contact)
     if (first) this.reconfigureSoon()
   }
@@ -274,6 +277,11 @@ export class Leader {
     if (id === ctx.state.id) return durability.level >= needed ? durability.confirm(this.term) : -1
     const { confirmed, level } = this.contact(id)
     return level >= needed ? confirmed : -1
+  }
+
+  /** Whether the commit offset cannot advance before another member confirms more. */
+  get awaitsOthers(): boolean {
+    return this.committed >= 0 && this.furthest <= this.committed && this.set.members.length > 1
   }
 
   /** After progress of a member, or of our own file. */
