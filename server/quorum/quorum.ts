@@ -20,6 +20,7 @@ import { Bootstrap } from './bootstrap.ts'
 import type { Action, Event, QuorumState } from './core/events.ts'
 import type { Leader } from './core/leader.ts'
 import { firstState, type MemberState, needsFile } from './core/member-state.ts'
+import { isPaired } from './core/site-state.ts'
 import { Core, step } from './core/step.ts'
 import { DisplacedData } from './displaced-data.ts'
 import { Founding } from './founding.ts'
@@ -226,12 +227,18 @@ export class Quorum {
    * @throws FileError
    */
   load(): string | null {
-    const configured = this.server.settings.quorumWrites
-    const state = this.file.read() ?? this.protocol.ctx.state
-    if (typeof state === 'string') return state
-    const directive = state.configured === configured ? state.directive : configured
-    if (directive !== configured) this.server.store.put('quorum-writes', [directive])
-    this.handle({ type: 'loaded', state: { ...state, configured, directive } })
+    const { logger, settings, store } = this.server
+    const found = this.file.read() ?? this.protocol.ctx.state
+    if (typeof found === 'string') return found
+    const configured = settings.quorumWrites
+    let state = found.configured === configured ? found : { ...found, configured, directive: configured }
+    // It may have missed a detach, of which only a running server can hear.
+    if (state.directive === 'no' && isPaired(found.site) && governs(found.set)) {
+      state = { ...found, directive: found.set.mode }
+      logger.warning("'quorum-writes no' has no effect while this server belongs to one of two sites.")
+    }
+    if (state.directive !== configured) store.put('quorum-writes', [state.directive])
+    this.handle({ type: 'loaded', state: { ...state } })
     return null
   }
 

@@ -72,7 +72,9 @@ export class Site implements SiteRules {
   }
 
   facts(now: number = this.quorum.now()): Facts {
-    return this.observer.all(now, this.greetings.current(now))
+    // After QUORUM LEAVE, the last greetings would bring the server back.
+    const hasLeft = this.observer.state === undefined && this.quorum.server.settings.quorumWrites === 'no'
+    return this.observer.all(now, hasLeft ? [] : this.greetings.current(now))
   }
 
   // For quorum writes ---------------------------------------------------------------------------------------

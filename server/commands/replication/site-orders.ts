@@ -56,7 +56,7 @@ export function answerGreeting(ctx: NodeContext, args: Args): void {
   const { client, node, reply, server } = ctx
   if (!maySpeakAsMember(server, client))
     return reply.error(`NOPERM ${notMember(server, client, 'REPLCONF SITE')}`)
-  const refusal = server.busy ?? unfit(ctx)
+  const refusal = server.busy ?? (node.quorum.memberState.site ? null : unfit(ctx))
   if (refusal !== null) return reply.error(refusal)
   const site = node.pairing.open()
   const wrong = site.greetings.hear(ctx.mayWait() ? args.text(2, GREETING_BYTES_MAX) : '')

@@ -235,8 +235,10 @@ export class Follower {
   }
 
   /** Members that have missed a switch of sites still call with the set from before it. */
-  private isOfSite({ origin }: SyncSet): boolean {
+  private isOfSite({ mode, origin }: SyncSet): boolean {
     const { site } = this.ctx.state
+    // One of two sites has a set, so a server has to hear of the detach first.
+    if (mode === 'no' && isPaired(site)) return false
     return !isPaired(site) || (!isPassive(site) && origin === (site.bid ?? site).record.charter.origin)
   }
 
