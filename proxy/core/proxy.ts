@@ -63,8 +63,8 @@ export class ProxyNode implements Hub {
     this.ports = ports
     this.budget = new Budget(store.number('client-buffer-budget'))
     this.reach = new Reach(ports)
-    this.trunks = new Trunks(ports, this.inOneTurn)
     this.usesTls = store.bool('tls-replication')
+    this.trunks = new Trunks(ports, this.usesTls ? null : this.inOneTurn)
     this.upAt = this.now()
     this.room = new Room(store, this)
     const runId = ports.random.hex(16)

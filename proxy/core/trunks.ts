@@ -25,8 +25,8 @@ const ID_MAX = 2 ** 30 - 1
 /** The reason of `closed` when the server has refused the trunk; the next `dial` makes a socket. */
 export const NO_TRUNK = 'The server takes no trunk'
 
-/** See `ProxyNode`. It closes the batch. */
-type InOneTurn = (deliver: () => void) => void
+/** See `ProxyNode`. It closes the batch. Null with TLS, which passes on one read record by record. */
+type InOneTurn = ((deliver: () => void) => void) | null
 
 export class Trunks {
   /** To the server that has last taken a session. */
@@ -147,7 +147,7 @@ class DialledTrunk {
     if (this.trunk.isSilent) return this.readAnswer(chunk, n)
     if (this.unheard.length > 0) this.unheard = [...this.untold.keys()]
     this.ports.batch.open()
-    if (n < SHORT_READ) return this.inOneTurn(() => this.trunk.received(chunk, n))
+    if (this.inOneTurn && n < SHORT_READ) return this.inOneTurn(() => this.trunk.received(chunk, n))
     this.trunk.received(chunk, n)
     this.ports.batch.close()
   }

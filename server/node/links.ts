@@ -84,8 +84,10 @@ export class Links implements ReplicationWorld {
   }
 
   private open(to: Omit<Destination, 'source'>, events: LinkEvents): Link {
-    const source = this.replication.server.store.path('bind-source-addr')
+    const { store } = this.replication.server
+    const source = store.path('bind-source-addr')
     const link = new Link(this.turns, this.background, this.ports.network, { ...to, source }, events)
+    link.isPlain = !store.bool(to.tls)
     this.links.add(link)
     link.onClosed = () => this.links.delete(link)
     if (this.paused) link.pause(true)
@@ -127,6 +129,8 @@ export class Links implements ReplicationWorld {
 /** One outgoing connection, whose events come in turns. */
 class Link implements Transport {
   onClosed: () => void
+  /** TLS passes on one read record by record, and goes on with that after a pause. */
+  isPlain = false
   private readonly socket: Transport
   private readonly turns: Turns
   /** Continues reading, as background work. */
@@ -155,10 +159,10 @@ class Link implements Transport {
 
   private read(chunk: Uint8Array, n: number): void {
     // A short read has emptied the socket, and a replica has no other source of writes to wait for.
-    if (n < PACED_READ) return this.turns.during(() => this.events?.data(chunk, n))
+    if (this.isPlain && n < PACED_READ) return this.turns.during(() => this.events?.data(chunk, n))
     this.turns.begin()
     const bulk = this.events?.data(chunk, n) ?? false
-    if (!bulk && n < chunk.length) return
+    if (n < (bulk ? PACED_READ : chunk.length)) return
     this.socket.pause(true)
     if (bulk) this.readLater()
     else this.turns.timers.soon(() => this.resume())
