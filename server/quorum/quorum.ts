@@ -87,6 +87,8 @@ export class Quorum {
   private isStepping = false
   private started = false
   private ticking = false
+  /** The file says `quorum-writes no`, which waits for the end of a pairing and of its sync set. */
+  private defersOff = false
 
   constructor(replication: Replication, world: QuorumWorld) {
     const { server, wiring } = replication
@@ -233,8 +235,9 @@ export class Quorum {
     const configured = settings.quorumWrites
     let state = found.configured === configured ? found : { ...found, configured, directive: configured }
     // It may have missed a detach, of which only a running server can hear.
-    if (state.directive === 'no' && isPaired(found.site) && governs(found.set)) {
-      state = { ...found, directive: found.set.mode }
+    if (state.directive === 'no' && isPaired(found.site)) {
+      this.defersOff = true
+      state = { ...found, directive: (governs(found.set) ? found.set : found.site.record.charter).mode }
       logger.warning("'quorum-writes no' has no effect while this server belongs to one of two sites.")
     }
     if (state.directive !== configured) store.put('quorum-writes', [state.directive])
@@ -289,6 +292,7 @@ export class Quorum {
 
   /** After CONFIG SET quorum-writes. */
   directiveChanged(): void {
+    this.defersOff = false
     this.handle({ type: 'directive', mode: this.server.settings.quorumWrites })
     this.foundIfDue()
   }
@@ -312,7 +316,11 @@ export class Quorum {
     // epoch's stream. So it takes a new replication ID.
     if (hasLed && !replication.isReplica()) replication.branch(replication.history.id)
     if (keepsDirective) return this.handle({ type: 'review' })
-    server.store.put('quorum-writes', ['no'])
+    this.switchOff()
+  }
+
+  private switchOff(): void {
+    this.server.store.put('quorum-writes', ['no'])
     this.directiveChanged()
   }
 
@@ -326,6 +334,7 @@ export class Quorum {
       const { confirmation, slowWork } = this.server
       this.ticking = false
       this.links.tick(this.now(), 2 * this.leaseMs)
+      if (this.defersOff && !this.governs && !isPaired(this.memberState.site)) this.switchOff()
       this.handle({ type: 'retrySave' })
       this.handle({ type: 'review' })
       if (this.leader !== null) slowWork.announce(confirmation.commit.graceMs)

@@ -49,18 +49,15 @@ export class Pairing {
     return this.site
   }
 
-  /** After the state file is read, and before the data. Returns null, or why the server must not start. */
-  load(): string | null {
+  /** After the state file is read, and before the data. */
+  load(): void {
     const { memberState, replication, server } = this.quorum
     const { site } = memberState
-    if (site === undefined) return null
-    if (this.isPaired && server.settings.quorumWrites === 'no')
-      return 'This server belongs to one of two sites, and needs quorum-writes. See "holdfast site detach".'
+    if (site === undefined) return
     this.open()
-    if (site.role === 'active' || replication.isReplica()) return null
+    if (site.role === 'active' || replication.isReplica()) return
     const { host, port } = votersOf(site.record.active)[0]!
     server.store.put('replicaof', [host, String(port)])
     replication.takeRole()
-    return null
   }
 }

@@ -96,7 +96,8 @@ function* listen(parts: Parts, ports: NodePorts): Task {
   replication.takeRole()
   const { directory, sumFile } = parts.persistence.aof.files
   sumFile.read(directory)
-  check(quorum.load() ?? parts.deployment.load() ?? parts.pairing.load())
+  check(quorum.load() ?? parts.deployment.load())
+  parts.pairing.load()
   gates.refresh()
   if (!isLost) check(yield* waitFor(resume => listeners.open(resume)))
   // Not earlier: that could overwrite the file of a server that already has the port.

@@ -110,7 +110,9 @@ export class Follower {
     else if (set.mode === 'no' && !ctx.facts.isReplica) ctx.emit({ type: 'giveUp' })
     if (same && before.founding && governs(set) && this.durability.hasStrayed) this.durability.leaveStream()
     const mode = (of: SyncSet | null): QuorumMode | undefined => (of?.ending ? 'no' : of?.mode)
-    const directive = mode(before) === mode(set) ? ctx.state.directive : mode(set)!
+    // Our own directive may be part of a rolling change, unless we have missed a later switch.
+    const isUnchanged = same && set.mode !== 'no' && mode(before) === mode(set)
+    const directive = isUnchanged ? ctx.state.directive : mode(set)!
     if (directive !== ctx.state.directive) ctx.emit({ type: 'setDirective', mode: directive })
     const promised = Math.max(same ? ctx.state.epoch : 0, epoch)
     const earlierData = same ? this.durability.tableWith(heard) : heard

@@ -49,6 +49,19 @@ test('a member that has missed the detach starts with quorum-writes no in its fi
   it.eventually(() => it.ask(away, 'GET k')?.includes('second'))
 })
 
+test('so does a server that went down as part of the standby', () => {
+  const it = Pair.joined()
+  const away = it.west[2]
+  away.kill()
+  it.order(it.east[0], 'SWITCH')
+  const primary = it.primary(it.west)
+  it.untilFollowing(it.east)
+  detachAndEndQuorumWrites(it, primary)
+  bootWithout(away)
+  it.world.run(3000)
+  expectAsynchronous(it, away)
+})
+
 test('that line has no effect while there is a standby', () => {
   const it = Pair.joined()
   for (const each of it.east) each.kill()
