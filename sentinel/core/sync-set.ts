@@ -82,12 +82,18 @@ export function tellKnownServers(step: Step, master: Master, founder: Instance):
     step.send(founder, 'hello', [helloCommand(master, founder, text)])
 }
 
+/** Its listed ID is in one file with the sync set, so it has not merely lost the set. */
+function isAsynchronous({ deployment, quorum }: Instance): boolean {
+  return quorum === null && deployment?.record?.members.some(({ id }) => id === deployment.memberId) === true
+}
+
 /** The highest generation of a sync set among the servers; 0: they have none. */
 export function generationOf(master: Master): number {
   const { primary } = master
   let generation = primary.quorum?.generation ?? 0
   for (const replica of master.replicas.values()) {
-    if (replica.quorum === null) continue
+    // One that loads cannot hear of the end of its set.
+    if (replica.quorum === null || (replica.loading && isAsynchronous(primary))) continue
     // A replica reported a sync set and went down for good; then quorum writes were switched off. Its last
     // report would keep the set alive for us, so a later one of the primary overrules it.
     const outdated = primary.quorum === null && primary.infoRefresh > replica.infoRefresh
@@ -152,6 +158,7 @@ export function hasLostTheLead(state: SentinelState, master: Master, now: number
  */
 function hasLostItsSet(state: SentinelState, master: Master): boolean {
   const { host, port, deployment } = master.primary
+  if (isAsynchronous(master.primary)) return false
   for (const replica of master.replicas.values()) {
     if (!isMember(master, replica) || replica.sdown || !hasCurrentInfo(replica)) continue
     // At a founding the replicas connect anew, and may report the set before our INFO of the founder does.

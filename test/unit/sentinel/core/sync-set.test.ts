@@ -88,6 +88,29 @@ class Watch extends Core {
   }
 }
 
+test('a replica that loads with a set which has ended neither deposes the primary nor blocks a failover', () => {
+  const [a, b, c] = ['a', 'b', 'c'].map(letter => letter.repeat(40))
+  const members = [
+    ...[
+      [A, a],
+      [B, b],
+      [C, c],
+    ].map(([host, id]) => ({ kind: 'server', host, port: 6379, role: 'voter', id })),
+    { kind: 'sentinel', host: '10.0.2.1', port: 26379, id: MYID },
+  ]
+  const record = JSON.stringify({ id: 'shop', generation: 1, version: 1, members })
+  const listed = (id: string) =>
+    `deployment_id:shop deployment_state:confirmed deployment_member_id:${id} deployment_record:${record}`
+  const watch = new Watch(
+    `role:master quorum_mode:no ${listed(a)}`,
+    `${follows('up')} quorum_mode:no ${listed(b)}`,
+    member('follower', 1, `loading:1 slave_repl_offset:0 ${listed(c)}`),
+    ['sentinel deployment-id m shop'],
+  )
+  watch.run(1000)
+  expect({ down: watch.down, choice: watch.choice }).toEqual({ down: false, choice: B })
+})
+
 describe('the choice of a replica', () => {
   const follower = (more: string) => member('follower', 1, more)
   const best = 'slave_priority:1 slave_repl_offset:900'
