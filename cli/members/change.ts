@@ -1,11 +1,11 @@
 /** Brings the record to a wanted list of members, one step at a time, while the deployment serves. */
 
 import type { DeploymentMember, DeploymentRecord } from '../../shared/replication/deployment.ts'
-import { entryOf, isFedBy, type Member, memberAt } from '../deployment/model.ts'
+import { answers, entryOf, isFedBy, type Member, memberAt } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { chooseHeir, orderHandover } from '../operation/handover.ts'
 import type { Operation, Plan } from '../operation/operation.ts'
-import { nameOf, Refusal, silenceOf } from '../operation/refusal.ts'
+import { nameOf, Refusal, silenceOf, troubleOf } from '../operation/refusal.ts'
 import { lackOfLink } from '../site/settle.ts'
 import { attempt } from '../tools/failure.ts'
 import { checkChange, heirsIn, refuseAlias, refuseUnfit } from './checks.ts'
@@ -18,6 +18,7 @@ import { after, describe, type Edit, isVoter, type Members, refuseStop, stepsTo,
 interface Wish {
   readonly put: Members
   readonly dropped: Members
+  readonly resumed: Members
   readonly newProxies: Members
   readonly keepsMode: boolean
 }
@@ -84,6 +85,7 @@ function wishOf(present: Members, wanted: Members, { isNew, keepsMode = false }:
   return {
     put: wanted.filter(member => !isThere(member)),
     dropped: present.filter(entry => !entryOf(wanted, entry)),
+    resumed: wanted.filter(each => isVoter(each) && !each.drained && entryOf(present, each)?.drained),
     newProxies: wanted.filter(each => each.kind === 'proxy' && (!entryOf(present, each) || isNew?.(each))),
     keepsMode,
   }
@@ -128,9 +130,24 @@ function planOf(op: Operation, now: Kept, wish: Wish): Plan<DeploymentRecord> {
     check: () => checkChange(op, now, { wanted, steps, newProxies }),
     async settle() {
       for (const sentinel of sentinelsIn(now)) await attempt(giveId(op, sentinel, now.record.id))
-      return lackInSentinels(now, wanted) ?? (steps.length === 0 ? lackInServers(now) : null)
+      const lack = lackInSentinels(now, wanted)
+      return steps.length > 0 ? lack : (lack ?? lackOfReturn(op, now, wish.resumed) ?? lackInServers(now))
     },
   }
+}
+
+/** A voter that has just been started must follow before the next one can be drained. */
+function lackOfReturn(op: Operation, now: Kept, resumed: Members): string | null {
+  const { isUp } = situationIn(now)
+  const late = resumed
+    .filter(each => !isUp(each))
+    .map(each => memberAt(now, each))
+    .find(answers)
+  if (late === undefined) return null
+  if (now.isStandby) return lackOfLink(op, late)
+  return (
+    loadingOf(op, late) ?? `${nameOf(late)} is resumed, but has no link to the primary. ${troubleOf(late)}`
+  )
 }
 
 /** Returns what is awaited. */

@@ -3,21 +3,10 @@ import { expect, test } from 'vitest'
 import { bringBack, inTrouble, lose, strike } from './faults.ts'
 import { replaceDeadHost, withDeadHost } from './manual/hosts.ts'
 import { followSteps, init, install, installSite } from './manual/init.ts'
-import { type Jobs, jobsOf } from './manual/jobs.ts'
 import { setQuorumWrites } from './manual/settings.ts'
 import { switchSites } from './manual/sites.ts'
 import { commandsIn } from './operator.ts'
-import { planFrom } from './plan.ts'
-import { type Outcome, report, simulate } from './simulated/modes.ts'
-
-/** @param own jobs in place of the usual ones */
-async function pass(words: string, seed = 1, own: Jobs = {}): Promise<Outcome> {
-  const plan = planFrom(seed, words)
-  const outcome = await simulate(plan, { ...jobsOf(plan.variant), ...own })
-  if (outcome.violation !== null) expect.fail(report(plan, outcome))
-  expect(outcome.acknowledged).toBeGreaterThan(0)
-  return outcome
-}
+import { pass } from './simulated/pass.ts'
 
 test('a seed repeats exactly, with its files and secrets', async () => {
   const words = 'names rotate+restore-file:interrupted'
