@@ -202,8 +202,9 @@ async function planDraining(
     if (named.length === 0) continue
     const edit: Edit = present => withDrained(present, named, drained)
     const what = `${drained ? 'Drain' : 'Resume'} ${named.map(({ text }) => text).join(', ')}.`
-    const willStop = drained ? (member: Place): boolean => isMeant(named, member) : undefined
-    steps.push(await rehearsed(op, what, op => changeShard(op, shard, edit, willStop)))
+    const isNamed = (member: Place): boolean => isMeant(named, member)
+    const options = drained ? { willStop: isNamed } : { returns: isNamed }
+    steps.push(await rehearsed(op, what, op => changeShard(op, shard, edit, options)))
   }
   return steps
 }

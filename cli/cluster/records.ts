@@ -14,7 +14,7 @@ import {
   isAt,
   type Place,
 } from '../deployment/model.ts'
-import { changeMembers } from '../members/change.ts'
+import { type ChangeOptions, changeMembers } from '../members/change.ts'
 import { giveId } from '../members/enlist.ts'
 import { found } from '../members/found.ts'
 import { isVoter, type Members } from '../members/steps.ts'
@@ -165,9 +165,9 @@ export async function changeShard(
   op: Operation,
   shard: ClusterShard,
   edit: Edit,
-  willStop?: (member: DeploymentMember) => boolean,
+  options: ChangeOptions = {},
 ): Promise<void> {
-  await changeMembers(await inShard(op, shard), edit, { willStop })
+  await changeMembers(await inShard(op, shard), edit, options)
   if (op.dryRun) return
   const ids = idsOf(shard.servers)
   await untilCluster(op, cluster => {

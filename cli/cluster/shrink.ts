@@ -89,6 +89,8 @@ function refuseRemoval(cluster: Cluster, leaves: Leaves): void {
     throw new Mistake('No shard would be left for the slots; the last one cannot be removed.')
   }
   for (const node of cluster.nodes) {
+    if (leaves(node) && node.fields?.loading === '1' && !isHeard(node))
+      throw new Mistake(`${node.where} is loading its data, and cannot be reset yet: wait, or stop it.`)
     if (leaves(node) || !(node.answer instanceof Mistake)) continue
     const remedy = 'It would bring the others back when it returns: start it, or remove it too'
     throw new Mistake(`${node.answer.message} ${remedy}.`)

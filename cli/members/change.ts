@@ -5,11 +5,11 @@ import { answers, entryOf, isFedBy, type Member, memberAt } from '../deployment/
 import { Mistake } from '../mistake.ts'
 import { chooseHeir, orderHandover } from '../operation/handover.ts'
 import type { Operation, Plan } from '../operation/operation.ts'
-import { nameOf, Refusal, silenceOf, troubleOf } from '../operation/refusal.ts'
+import { nameOf, Refusal, silenceOf } from '../operation/refusal.ts'
 import { lackOfLink } from '../site/settle.ts'
 import { attempt } from '../tools/failure.ts'
 import { checkChange, heirsIn, refuseAlias, refuseUnfit } from './checks.ts'
-import { catchUp, giveId, giveMode, loadingOf } from './enlist.ts'
+import { catchUp, giveId, giveMode, loadingOf, unlinked } from './enlist.ts'
 import { type Kept, situationIn, withKeeper, writeRecord } from './keeper.ts'
 import { lackInSentinels, lackInServers, lackOfRelief, sentinelsIn } from './settle.ts'
 import { after, describe, type Edit, isVoter, type Members, refuseStop, stepsTo, together } from './steps.ts'
@@ -23,9 +23,11 @@ interface Wish {
   readonly keepsMode: boolean
 }
 
-interface Options {
+export interface ChangeOptions {
   /** Which drained members the caller will stop. That is checked even if they were drained before. */
   readonly willStop?: ((member: DeploymentMember) => boolean) | undefined
+  /** Which members return to service, even if an earlier run has resumed them. */
+  readonly returns?: ((member: DeploymentMember) => boolean) | undefined
   /** Which members replace others, even if an earlier run has listed them. */
   readonly isNew?: ((member: DeploymentMember) => boolean) | undefined
   /** The files of a new voter may be older than the last change of `quorum-writes`. */
@@ -39,7 +41,7 @@ interface Options {
 export async function changeMembers(
   op: Operation,
   wanted: Members | ((present: Members) => Members),
-  { willStop, ...options }: Options = {},
+  { willStop, ...options }: ChangeOptions = {},
 ): Promise<DeploymentRecord> {
   let { seeds } = op.options
   const survey = async (also: Members): Promise<Kept> => {
@@ -76,7 +78,11 @@ function movedSince(first: DeploymentRecord, last: DeploymentRecord): Members {
   )
 }
 
-function wishOf(present: Members, wanted: Members, { isNew, keepsMode = false }: Options): Wish {
+function wishOf(
+  present: Members,
+  wanted: Members,
+  { isNew, returns, keepsMode = false }: ChangeOptions,
+): Wish {
   const isThere = (member: DeploymentMember, entry = entryOf(present, member)): boolean =>
     entry !== undefined &&
     isVoter(entry) === isVoter(member) &&
@@ -85,7 +91,7 @@ function wishOf(present: Members, wanted: Members, { isNew, keepsMode = false }:
   return {
     put: wanted.filter(member => !isThere(member)),
     dropped: present.filter(entry => !entryOf(wanted, entry)),
-    resumed: wanted.filter(each => isVoter(each) && !each.drained && entryOf(present, each)?.drained),
+    resumed: wanted.filter(each => isVoter(each) && returns?.(each)),
     newProxies: wanted.filter(each => each.kind === 'proxy' && (!entryOf(present, each) || isNew?.(each))),
     keepsMode,
   }
@@ -144,10 +150,7 @@ function lackOfReturn(op: Operation, now: Kept, resumed: Members): string | null
     .map(each => memberAt(now, each))
     .find(answers)
   if (late === undefined) return null
-  if (now.isStandby) return lackOfLink(op, late)
-  return (
-    loadingOf(op, late) ?? `${nameOf(late)} is resumed, but has no link to the primary. ${troubleOf(late)}`
-  )
+  return now.isStandby ? lackOfLink(op, late) : (loadingOf(op, late) ?? unlinked(op, late, now.keeper))
 }
 
 /** Returns what is awaited. */

@@ -130,6 +130,7 @@ async function change(
   const isNew = (member: DeploymentMember): boolean => verb === 'replace' && means(names[1]!, member)
   const record = await changeMembers(op, wanted, {
     isNew,
+    returns: member => verb === 'resume' && names.some(name => means(name, member)),
     keepsMode: true,
     ...(verb === 'drain' && { willStop }),
   })

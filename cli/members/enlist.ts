@@ -104,13 +104,24 @@ export async function catchUp(
     const lag = Number(primary.fields!.master_repl_offset) - Number(fields.slave_repl_offset)
     return lag > LAG_BYTES_MAX ? `${name} is behind (${size(lag)})` : null
   }
-  return `${name} has no link to the primary ${addressText(primary)}. ${troubleOf(server)}`
+  return unlinked(op, server, primary)
+}
+
+/** A replica that waits for the end of another snapshot shows no progress itself. */
+export function unlinked(op: Operation, server: Member, primary: Member): string {
+  if (Object.values(primary.fields!).some(field => field?.includes(',state=wait_bgsave,'))) op.renew()
+  return `${nameOf(server)} has no link to the primary ${addressText(primary)}. ${troubleOf(server)}`
+}
+
+/** From its files, or from a primary. */
+export function isLoading({ fields }: Member): boolean {
+  return fields?.loading === '1' || fields?.master_sync_in_progress === '1'
 }
 
 /** Null unless the server is loading data. Its progress renews the patience. */
 export function loadingOf(op: Operation, server: Member): string | null {
-  const { loading, master_sync_in_progress, master_sync_read_bytes, loading_loaded_bytes } = server.fields!
-  if (loading !== '1' && master_sync_in_progress !== '1') return null
+  if (!isLoading(server)) return null
+  const { master_sync_read_bytes, loading_loaded_bytes } = server.fields!
   const name = nameOf(server)
   const [read, loaded] = [Number(master_sync_read_bytes ?? 0), Number(loading_loaded_bytes ?? 0)]
   op.advance(`${name} reads`, read)

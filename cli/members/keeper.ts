@@ -8,6 +8,7 @@ import type { Operation } from '../operation/operation.ts'
 import { Refusal } from '../operation/refusal.ts'
 import { follows, isPaired, leaderOf, orderSite, otherSite } from '../site/pair.ts'
 import { STANDING } from '../site/words.ts'
+import { isLoading } from './enlist.ts'
 import { lackOfPrimary, sentinelsIn } from './settle.ts'
 import type { Situation } from './steps.ts'
 
@@ -37,9 +38,11 @@ export function situationIn(now: Kept): Situation {
     if (member.kind === 'sentinel') return entryOf(sentinelsIn(now), member) !== undefined
     return isStandby ? follows(memberAt(now, member)) : isFedBy(memberAt(now, member), keeper)
   }
-  if (isStandby) return { present, hasSyncSet: true, minReplicas: 0, isUp }
+  const loading = present.filter(each => each.kind === 'server' && isLoading(memberAt(now, each)))
+  if (isStandby) return { present, loading, hasSyncSet: true, minReplicas: 0, isUp }
   return {
     present,
+    loading,
     primary: present.find(({ id }) => id === keeper.memberId) ?? keeper,
     hasSyncSet: keeper.fields!.quorum_state === 'leader',
     minReplicas: minReplicasOf(keeper.fields),

@@ -26,6 +26,8 @@ export interface Situation {
   readonly minReplicas: number
   /** True of a newcomer, because its step waits for it. */
   isUp(member: DeploymentMember): boolean
+  /** Those that will be up when they have their data. */
+  readonly loading?: Members
 }
 
 export const isVoter = (member?: DeploymentMember): boolean =>
@@ -113,12 +115,17 @@ export function refuseSize(members: Members): void {
 }
 
 /** Where a majority is missing already, a change that does not make it worse may be the repair. */
-function refuseLoss(wanted: Members, { present, primary, hasSyncSet, minReplicas, isUp }: Situation): void {
+function refuseLoss(wanted: Members, situation: Situation): void {
+  const { present, primary, hasSyncSet, minReplicas, isUp, loading = [] } = situation
+  const stateOf = (each: DeploymentMember): string =>
+    isUp(each) ? 'drained' : entryOf(loading, each) ? 'loading' : 'down'
   refuseSize(wanted)
   const wayOn = (group: Members): string => {
     const staying = group.filter(each => entryOf(wanted, each))
     const drained = staying.find(each => each.drained && isUp(each))
     if (drained) return `first run "holdfast members resume ${drained.host}"`
+    const late = staying.find(each => entryOf(loading, each))
+    if (late) return `first wait until "holdfast status" shows that ${addressText(late)} has its data`
     const down = staying.find(each => !isUp(each))
     if (down === undefined) return 'first run "holdfast members add <new host>"'
     const isHostUp = present.some(each => each.kind !== 'proxy' && each.host === down.host && isUp(each))
@@ -133,7 +140,7 @@ function refuseLoss(wanted: Members, { present, primary, hasSyncSet, minReplicas
     const [before, left] = [present.filter(belongs), wanted.filter(belongs)]
     if (left.length === 0 && before.length > 0) throw new Refusal(`no ${noun} would be left`)
     if (marginOf(left) > 0 || marginOf(left) >= marginOf(before)) continue
-    const away = left.filter(isAway).map(each => `${addressText(each)} ${isUp(each) ? 'drained' : 'down'}`)
+    const away = left.filter(isAway).map(each => `${addressText(each)} ${stateOf(each)}`)
     throw new Refusal(
       `it would leave ${left.length - away.length} of ${count(left.length, noun)}, ` +
         `which is no majority (${away.join(', ')}); ${wayOn(before)}`,

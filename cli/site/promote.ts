@@ -4,6 +4,7 @@ import { hasOwnPrimary } from '../../shared/replication/sites.ts'
 import { timeText } from '../backups/times.ts'
 import { answers, entryOf, type Member, type Server } from '../deployment/model.ts'
 import { wallMs } from '../io/ports.ts'
+import { loadingOf } from '../members/enlist.ts'
 import { isVoter } from '../members/steps.ts'
 import type { Waivers } from '../operation/handover.ts'
 import { type Operation, operate, type Plan } from '../operation/operation.ts'
@@ -58,6 +59,11 @@ export function promote(op: Operation, { force, minority }: Consent): Promise<Pa
     epoch ??= site.pair.epoch
     if (epoch === NO_EPOCH || (site.pair.epoch !== epoch && site.role !== 'candidate'))
       throw new Refusal('somebody else has switched or promoted meanwhile; see "holdfast site status"')
+    // A server that loads takes no part, although it may have the latest writes.
+    const late = answeringIn(site).find(
+      each => isStarting(each) && isVoter(entryOf(site.record.members, each)),
+    )
+    if (late !== undefined && !mostVoters(site, each => !isStarting(each))) return loadingOf(op, late)!
     const server = hasOwnPrimary(site.role) ? primary : bestOf(site)
     const words = ['PROMOTE', String(epoch), ...(minority ? ['MINORITY'] : [])]
     const take = async (): Promise<string | null> => {
@@ -71,6 +77,11 @@ export function promote(op: Operation, { force, minority }: Consent): Promise<Pa
     }
   }
   return op.carryOut(() => pairedSite(op), plan)
+}
+
+/** A full sync from a site that is gone is not worth waiting for. */
+function isStarting({ fields }: Member): boolean {
+  return fields!.loading === '1' && fields!.master_sync_in_progress !== '1'
 }
 
 /** Tells what the promotion would cost. */

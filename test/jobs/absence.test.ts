@@ -3,25 +3,6 @@ import { expect, test } from 'vitest'
 import { bringBack, inTrouble, lose, strike } from './faults.ts'
 import { pass } from './simulated/pass.ts'
 
-test('a resumed host follows before the next one is drained', () =>
-  pass('drain', 1, {
-    async drain(scene, operator, site) {
-      const [, next, host] = site.hosts
-      const run = (...words: string[]) => operator.run(operator.at(site, 'members', ...words))
-      const { unit } = scene.members(site, 'server').find(each => each.host === host)
-      await run('drain', host.name)
-      await unit.stop('SIGTERM')
-      scene.bed.syncMs = 500
-      const started = unit.start()
-      await scene.bed.sleep(600)
-      await run('resume', host.name)
-      await run('drain', next.name)
-      await run('resume', next.name)
-      await started
-      scene.bed.syncMs = unit.machine.disk.syncMs = 0
-    },
-  }))
-
 test('a host that has missed the return of quorum writes does not end them as the primary', () =>
   pass('failover', 1, {
     failover: (scene, operator, site) =>

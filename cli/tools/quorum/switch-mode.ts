@@ -6,7 +6,7 @@
 import { answerOf } from '../../../shared/health/observation.ts'
 import { MODE_UNCONFIRMED } from '../../../shared/replication/remedies.ts'
 import { isFedBy, type Server, type Shard } from '../../deployment/model.ts'
-import { refuseOutdated } from '../../members/enlist.ts'
+import { loadingOf, refuseOutdated } from '../../members/enlist.ts'
 import { Mistake } from '../../mistake.ts'
 import { runJob } from '../../operation/command.ts'
 import { refuseWithoutConfig } from '../../operation/directives.ts'
@@ -51,7 +51,7 @@ export async function switchMode(op: Operation, mode: string): Promise<boolean> 
   const change = async (): Promise<void> => {
     if (!lacksMode(primary)) await setMode(op, primary, mode)
     const gaveUp = (lack: string): string => `${where} has taken the mode ${mode}, but ${lack}`
-    await op.until(async () => obstacleTo(mode, await op.shard()), { gaveUp })
+    await op.until(async () => obstacleTo(op, mode, await op.shard()), { gaveUp })
   }
   let complete = true
   const save = async (): Promise<void> => {
@@ -88,7 +88,7 @@ function lacksMode({ fields }: Server): boolean {
 }
 
 /** Null when the primary keeps the mode, and its members that answer have heard of it. */
-function obstacleTo(mode: string, { servers }: Shard): string | null {
+function obstacleTo(op: Operation, mode: string, { servers }: Shard): string | null {
   const primary = answerOf(servers[0]!)
   if (primary === null) return 'the primary does not answer'
   if ((primary.quorum_mode ?? 'no') !== mode || (mode !== 'no' && primary.quorum_state !== 'leader')) {
@@ -97,5 +97,5 @@ function obstacleTo(mode: string, { servers }: Shard): string | null {
   const behind = servers.find(
     ({ fields }) => fields?.quorum_state === 'follower' && fields.quorum_mode !== mode,
   )
-  return behind === undefined ? null : `${behind.where} has not heard of it`
+  return behind === undefined ? null : (loadingOf(op, behind) ?? `${behind.where} has not heard of it`)
 }
