@@ -49,6 +49,8 @@ export class Webhook {
   private takeOverMs = 0
   /** When another process last delivered an entry of that node. */
   private readonly progressAt = new Map<string, number>()
+  /** The nodes for which this process has stepped in, and no other since. */
+  private readonly takenOver = new Set<string>()
   private readonly owed = new Map<string, Owed>()
   private isSending = false
   private failures = 0
@@ -141,10 +143,10 @@ export class Webhook {
       if (debt.waitMs !== waitMs) Object.assign(debt, { waitMs, dueAt: now + waitMs })
     }
     const isDue = ({ id, node }: JournalEntry): boolean => {
-      const { dueAt } = owed.get(id)!
-      return (
-        now >= (node === self() ? dueAt : Math.max(dueAt, this.progressAt.get(node) ?? 0) + this.takeOverMs)
-      )
+      const { dueAt, since } = owed.get(id)!
+      // An entry that has waited for an earlier one need not wait for its node once more.
+      const isOurs = node === self() || (this.takenOver.has(node) && now >= since + this.takeOverMs)
+      return now >= (isOurs ? dueAt : Math.max(dueAt, this.progressAt.get(node) ?? 0) + this.takeOverMs)
     }
     const round = ({ id }: JournalEntry): number => Math.floor(owed.get(id)!.tries / TRIES_IN_ORDER)
     const [entry] = unmarked.filter(isDue).sort((a, b) => round(a) - round(b))
@@ -159,9 +161,12 @@ export class Webhook {
       this.owed.delete(id)
       if (entry?.webhook !== 'delivered') continue
       this.progressAt.set(node, this.now)
+      this.takenOver.delete(node)
       this.drawTurn()
     }
-    if (this.owed.size === 0) this.progressAt.clear()
+    if (this.owed.size > 0) return
+    this.progressAt.clear()
+    this.takenOver.clear()
   }
 
   private sendNext(): void {
@@ -189,6 +194,7 @@ export class Webhook {
     this.problem = problem
     if (problem === '') {
       this.failures = 0
+      this.takenOver.add(entry.node)
       // If it has a mark already, another process is at work too, and this one gives way.
       if (!journal.get(entry.id)?.webhook) for (const { id } of [entry, ...steps]) this.owed.delete(id)
       return journal.merge([entry, ...steps].map(each => ({ ...each, webhook: 'delivered' })))

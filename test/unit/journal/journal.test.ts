@@ -317,3 +317,12 @@ test.each([
 test('each condition that release 0.5.0 lacks is among LATER_CODES', () => {
   expect(Object.keys(CONDITIONS).filter(code => !LATER_CODES.includes(code))).toHaveLength(99)
 })
+
+test('the alarms of a node that is gone wait for it once, and not one after the other', () => {
+  const [gone, heir, receiver] = [member('gone'), member('heir'), newReceiver()]
+  for (const severity of ['warning', undefined, 'warning', undefined] as const) gone.suffers(severity, 40)
+  heir.meet(gone)
+  const webhook = heir.webhook(receiver)
+  for (let s = 0; s < 40; s++, heir.pass(1000)) webhook.work()
+  expect(receiver.taken.map(({ condition }) => condition.state)).toEqual(['began', 'ended', 'began', 'ended'])
+})
