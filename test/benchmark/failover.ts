@@ -4,6 +4,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fields, until } from '../support/appliance.ts'
+import { asArguments, type Certificates } from '../support/certificates.ts'
+import { freePort } from '../support/free-port.ts'
 import type { RawClient } from '../support/raw-client.ts'
 import { plain } from '../support/reply.ts'
 import { type Maker, type ServerProcess, startSentinel, startServer } from '../support/server-process.ts'
@@ -34,20 +36,33 @@ async function knowsAll(sentinel: ServerProcess): Promise<boolean> {
   return known.get('num-slaves') === '2' && known.get('num-other-sentinels') === '2'
 }
 
+const SECURE_PEERS = { 'tls-replication': 'yes', 'tls-auth-clients': 'no' }
+
+export function portForPeers({ args, port }: ServerProcess): number {
+  return args.includes('--tls-port') ? Number(args[args.indexOf('--tls-port') + 1]) : port
+}
+
 /** @param directives for each server */
-export async function build(maker: Maker, directives: readonly string[] = []): Promise<Appliance> {
-  const start = (args: string[]) => startServer(maker, { args: [...directives, ...args] })
+export async function build(
+  maker: Maker,
+  directives: readonly string[] = [],
+  tls?: Certificates,
+): Promise<Appliance> {
+  const secure = async () =>
+    tls ? asArguments({ ...tls.directives, ...SECURE_PEERS, 'tls-port': await freePort() }) : []
+  const start = async (args: string[]) =>
+    startServer(maker, { args: [...directives, ...(await secure()), ...args] })
   const primary = await start(['--repl-diskless-sync-delay', '0'])
-  const follow = ['--replicaof', `127.0.0.1 ${primary.port}`]
+  const follow = ['--replicaof', `127.0.0.1 ${portForPeers(primary)}`]
   const replicas = [await start(follow), await start(follow)]
   for (const replica of replicas) await until('replica in sync', () => linked(replica))
   const config = [
-    `sentinel monitor mymaster 127.0.0.1 ${primary.port} 2`,
+    `sentinel monitor mymaster 127.0.0.1 ${portForPeers(primary)} 2`,
     'sentinel down-after-milliseconds mymaster 1000',
     'sentinel failover-timeout mymaster 10000',
   ].join('\n')
   const sentinels: ServerProcess[] = []
-  for (let at = 0; at < 3; at++) sentinels.push(await startSentinel({ config }, maker))
+  for (let at = 0; at < 3; at++) sentinels.push(await startSentinel({ config, args: await secure() }, maker))
   for (const sentinel of sentinels) await until('sentinels know each other', () => knowsAll(sentinel))
   return { primary, replicas, sentinels }
 }

@@ -34,6 +34,7 @@ import { sweepReport } from './sweep/report.ts'
 import { type Sweep, sweep } from './sweep/sweep.ts'
 import { markdown, type Row } from './table.ts'
 import { throughput } from './throughput.ts'
+import { turn } from './turn/turn.ts'
 import { atUrl, type UrlOptions } from './url/url.ts'
 import { valueSizes } from './value-sizes.ts'
 import { vectorSets } from './vector-sets.ts'
@@ -121,6 +122,7 @@ try {
   if (options.comparison.rows.length > 0) await compare(options.comparison)
   if (options.sweep.suites.length > 0) await runSweep(options.sweep)
   if (options.url.rows.length > 0) await runUrl(options.url)
+  if (options.turn !== null) console.log(`For one request of a lone client\n\n${await turn(options.turn)}\n`)
   if (options.only.length > 0) await runParts(options)
 } catch (error) {
   console.error((error as Error).message)

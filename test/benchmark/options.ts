@@ -6,6 +6,7 @@ import type { Workload } from './row.ts'
 import { type SizeName, sizes } from './sweep/case.ts'
 import { selectSuites, suites } from './sweep/suites.ts'
 import type { Sweep } from './sweep/sweep.ts'
+import type { TurnOptions } from './turn/turn.ts'
 import { isUrlRowCalled, type UrlOptions, urlRows } from './url/url.ts'
 import { idOf, isCalled, workloads } from './workloads.ts'
 
@@ -62,9 +63,10 @@ export interface Options {
   comparison: Comparison
   sweep: Sweep
   url: UrlOptions
+  turn: TurnOptions | null
 }
 
-const partNames = [...Object.keys(selections), 'sweep', 'url', ...parts]
+const partNames = [...Object.keys(selections), 'sweep', 'url', 'turn', ...parts]
 const groups = Map.groupBy(workloads, ({ group }) => group)
 
 const usage = `usage: make bench ARGS="..."
@@ -79,6 +81,7 @@ For every command (part sweep), which also takes --against:
 For holdfast up beside Valkey behind HAProxy (part url), which also takes --against and --scale:
   --url-rows NAMES  all, rows, or words of them: set,p16,rest
                     ${urlRows.join(' ')}
+The part turn counts instructions with valgrind, and takes --against and --profile.
 For the comparison (part throughput):
   --rows NAMES      all, groups, rows, or their first words: standard,tls,get-p16; also --commands
   --setup SETUPS    ${setups.join(',')}
@@ -125,12 +128,13 @@ export function readOptions(argv: readonly string[]): Options {
   const chosenSizes = names('sizes', values.sizes, word => Object.hasOwn(sizes, word)) as
     | SizeName[]
     | undefined
-  const asksSweep = cases !== undefined || chosenSizes !== undefined || profile
+  const asksSweep = cases !== undefined || chosenSizes !== undefined || (profile && !named?.includes('turn'))
   const urlWords = names('url-rows', values['url-rows'], word =>
     urlRows.some(row => isUrlRowCalled(row, word)),
   )
   const implied = asksSweep ? 'sweep' : urlWords ? 'url' : 'throughput'
   const only = named?.includes('all') ? partNames : (named ?? [implied])
+  const hasTurn = only.includes('turn')
   const hasUrl = only.includes('url')
   if (urlWords && !hasUrl) throw new Error('--url-rows needs the part url')
   const sweeps = only.includes('sweep')
@@ -157,7 +161,7 @@ export function readOptions(argv: readonly string[]): Options {
       .filter(w => wanted.some(word => isCalled(w, word)))
       .map(workload => ({ workload, setup }))
   })
-  if (rows.length === 0 && (write || (against !== undefined && !sweeps && !hasUrl)))
+  if (rows.length === 0 && (write || (against !== undefined && !sweeps && !hasUrl && !hasTurn)))
     throw new Error('--write and --against need the part throughput')
   if (write && against !== undefined)
     throw new Error('--write is for the comparison with the peers, not --against')
@@ -174,6 +178,7 @@ export function readOptions(argv: readonly string[]): Options {
       against,
       profile,
     },
+    turn: hasTurn ? { rounds: rounds ?? 3, against, profile } : null,
     url: {
       rows: urlRows.filter(row => hasUrl && (urlWords ?? ['all']).some(word => isUrlRowCalled(row, word))),
       rounds: rounds ?? (quick ? 2 : 5),

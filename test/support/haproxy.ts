@@ -7,11 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { RawClient } from './raw-client.ts'
 
 /** Resolves when it listens on the port, which the configuration must name. */
-export async function startHaproxy(port: number, config: string, clients = 400) {
+export async function startHaproxy(port: number, config: string, clients = 400, wrapper: string[] = []) {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-test-haproxy-'))
   const file = join(directory, 'haproxy.cfg')
   writeFileSync(file, `global\n  nbthread 1\n  maxconn ${clients}\n${config}\n`)
-  const child = spawn('haproxy', ['-db', '-f', file], { env: { PATH: `${process.env.PATH}:/usr/sbin` } })
+  const [command, ...args] = [...wrapper, 'haproxy', '-db', '-f', file]
+  const child = spawn(command, args, { env: { PATH: `${process.env.PATH}:/usr/sbin` } })
   let said = ''
   const hear = (what: unknown) => {
     said += what

@@ -39,6 +39,8 @@ export interface ProcessOptions {
   program?: string
   /** What is started in place of the maker's program. */
   command?: string
+  /** Precedes the command line, such as `valgrind` with its flags. */
+  wrapper?: readonly string[]
   /** An error reply to PING such as NOAUTH or MASTERDOWN also counts as ready, LOADING does not. */
   readyWithinMs?: number
 }
@@ -107,7 +109,7 @@ export class ServerProcess {
     if (!sentinel && maker === 'holdfast') own.push(...warmUp, ...ioUring)
     if (!sentinel && maker === 'holdfast' && !options.config?.includes('io-threads')) own.push(...ioThreads)
     if (sentinel && maker !== 'holdfast' && maker !== 'redis') own.push('--sentinel')
-    this.isProxy = options.program === program('proxy')
+    this.isProxy = options.program === program('proxy') || /\/proxy\/main\.js$/.test(options.program ?? '')
     if (this.isProxy) own.length = own.indexOf('--dir')
     if (options.bare) own.length = 0
     this.args = [...(hasConfig ? [this.configPath] : []), ...own, ...(options.args ?? [])]
@@ -155,7 +157,7 @@ export class ServerProcess {
 
   /** Starts it without waiting. */
   spawn(stdin?: string): this {
-    const [command, first] = this.commandLine()
+    const [command = '', ...first] = [...(this.options.wrapper ?? []), ...this.commandLine().flat()]
     const limits = Object.entries({ n: this.options.openFiles, d: this.dataKib })
       .map(([flag, most]) => (most === undefined ? '' : `ulimit -${flag} ${most}; `))
       .join('')
@@ -333,7 +335,7 @@ export function startProxy(
   options: ProcessOptions = {},
 ): Promise<ServerProcess> {
   const args = ['--sentinels', ...sentinelPorts.map(port => `127.0.0.1:${port}`), ...(options.args ?? [])]
-  return launch('holdfast', false, { ...options, args, program: program('proxy') })
+  return launch('holdfast', false, { program: program('proxy'), ...options, args })
 }
 
 export function startRedis(options: ProcessOptions = {}): Promise<ServerProcess> {

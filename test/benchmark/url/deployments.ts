@@ -4,10 +4,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { until } from '../../support/appliance.ts'
+import { Certificates } from '../../support/certificates.ts'
 import { freePort, freePorts } from '../../support/free-port.ts'
 import { startHaproxy } from '../../support/haproxy.ts'
 import { node } from '../../support/programs.ts'
-import { build } from '../failover.ts'
+import { build, portForPeers } from '../failover.ts'
 
 export const kinds = ['proxy', 'primary', 'replicas', 'the rest'] as const
 type Kind = (typeof kinds)[number]
@@ -29,11 +30,15 @@ function kill(pidFile: string): void {
 }
 
 /** @param cli the file of the `holdfast` command */
-export async function startUp(cli: string, ...flags: string[]): Promise<Deployment> {
+export function startUp(cli: string, ...flags: string[]): Promise<Deployment> {
+  return startWith([node, cli], flags)
+}
+
+async function startWith([command, ...before]: string[], flags: string[]): Promise<Deployment> {
   const data = mkdtempSync(join(tmpdir(), 'holdfast-bench-up-'))
   const first = await freePorts(7)
   const ports = ['--port', first, '--sentinel-port', first + 3, '--proxy-port', first + 6].map(String)
-  const child = spawn(node, [cli, 'up', '--data', data, ...ports, ...flags])
+  const child = spawn(command!, [...before, 'up', '--data', data, ...ports, ...flags])
   let said = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => (said += chunk))
   const destroy = () => {
@@ -66,8 +71,8 @@ export async function startUp(cli: string, ...flags: string[]): Promise<Deployme
   }
 }
 
-export async function startValkey(clients?: number): Promise<Deployment> {
-  const { primary, replicas, sentinels } = await build('valkey-9.1', ['--appendonly', 'yes'])
+export async function startValkey(clients?: number, tls?: Certificates): Promise<Deployment> {
+  const { primary, replicas, sentinels } = await build('valkey-9.1', ['--appendonly', 'yes'], tls)
   const port = await freePort()
   const config = [
     'listen bench',
@@ -75,13 +80,16 @@ export async function startValkey(clients?: number): Promise<Deployment> {
     'option tcp-check',
     'tcp-check send "INFO replication\\r\\n"',
     'tcp-check expect string role:master',
-    `server primary 127.0.0.1:${primary.port} check inter 1s`,
-    ...replicas.map((replica, at) => `server replica-${at} 127.0.0.1:${replica.port} check inter 1s backup`),
+    `server primary 127.0.0.1:${portForPeers(primary)} check port ${primary.port} inter 1s`,
+    ...replicas.map(
+      (replica, at) =>
+        `server replica-${at} 127.0.0.1:${portForPeers(replica)} check port ${replica.port} inter 1s backup`,
+    ),
   ]
   const haproxy = await startHaproxy(port, config.join('\n  '), clients)
   return {
     port,
-    primaryPort: primary.port,
+    primaryPort: portForPeers(primary),
     pids: {
       proxy: [haproxy.pid],
       primary: [primary.pid],
@@ -94,4 +102,26 @@ export async function startValkey(clients?: number): Promise<Deployment> {
       await Promise.all([...sentinels, ...replicas, primary].map(each => each.stop()))
     },
   }
+}
+
+/** With so few descriptors, neither servers nor proxy use io_uring. Without `cli` it is Valkey's. */
+export function startWithoutRings(cli?: string): Promise<Deployment> {
+  return cli === undefined ? startValkey() : startWith(['prlimit', '--nofile=256', node, cli], [])
+}
+
+/** The load speaks no TLS, so its ports are those of a tunnel, whose CPU time does not count. */
+export async function startWithTls(cli?: string): Promise<Deployment> {
+  await using started = new AsyncDisposableStack()
+  const tls = started.adopt(new Certificates(), each => each.remove())
+  const deployment = started.use(
+    await (cli === undefined ? startValkey(undefined, tls) : startUp(cli, '--tls')),
+  )
+  const [port, primaryPort] = [await freePort(), await freePort()]
+  const tunnel = (from: number, to: number) =>
+    `listen to-${to}\n  bind 127.0.0.1:${from}\n  server it 127.0.0.1:${to} ssl verify none\n`
+  started.use(
+    await startHaproxy(port, tunnel(port, deployment.port) + tunnel(primaryPort, deployment.primaryPort)),
+  )
+  const kept = started.move()
+  return { ...deployment, port, primaryPort, [Symbol.asyncDispose]: () => kept.disposeAsync() }
 }

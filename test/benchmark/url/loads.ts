@@ -5,6 +5,7 @@ import { plain } from '../../support/reply.ts'
 import { familyCpuUs, pssBytes } from '../process-usage.ts'
 import { type Load, redisBenchmark } from '../redis-benchmark.ts'
 import { type Deployment, kinds } from './deployments.ts'
+import { pace } from './pace.ts'
 
 /** By their names, with units. */
 export type Figures = Record<string, number>
@@ -109,6 +110,18 @@ const atRest: Measure = async (deployment, seconds) => {
 const small: Shape = { pipeline: 1, keyspace: 10_000, valueBytes: 64 }
 const large: Shape = { pipeline: 1, keyspace: 200, valueBytes: 50_000 }
 
+export const paced: Measure = async (deployment, seconds) => {
+  const run = (length: number) => pace(deployment.port, length, small.keyspace!, small.valueBytes!)
+  await fill(deployment, small)
+  await run(8 * seconds)
+  const used = cpuMeter(deployment)
+  const times = await run(2 * seconds)
+  const cpu = split('CPU, µs', used(), times.length)
+  await demandSamePrimary(deployment)
+  const at = (share: number) => times[Math.floor(share * times.length)]!
+  return { ...cpu, 'p50, ms': at(0.5), 'p99, ms': at(0.99) }
+}
+
 /** In the order of a round: the large writes come last, because they leave rewrites and backups running. */
 export const loads: Record<string, Measure> = {
   rest: atRest,
@@ -116,6 +129,7 @@ export const loads: Record<string, Measure> = {
   'get-p16': benchmark('GET', { ...small, pipeline: 16 }),
   'set-p1': againstDirect(benchmark('SET', small)),
   'lone-writer': loneWriter,
+  paced,
   'set-p16': benchmark('SET', { ...small, pipeline: 16 }),
   'get-50kb': benchmark('GET', large),
   'set-50kb': benchmark('SET', large),

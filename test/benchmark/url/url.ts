@@ -8,8 +8,8 @@ import { buildEarlier } from '../lineup.ts'
 import { markdownTable, median } from '../table.ts'
 import { ratios, spreadOf } from '../verdict.ts'
 import { crowds } from './crowds.ts'
-import { startUp, startValkey } from './deployments.ts'
-import { type Figures, loads } from './loads.ts'
+import { startUp, startValkey, startWithoutRings, startWithTls } from './deployments.ts'
+import { type Figures, loads, paced } from './loads.ts'
 
 export interface UrlOptions {
   rows: string[]
@@ -27,7 +27,10 @@ interface Contestant {
   results: Record<string, Figures[]>
 }
 
-export const urlRows = [...Object.keys(loads), ...Object.keys(crowds)]
+/** The paced load on other deployments. */
+const variants = { 'paced-epoll': startWithoutRings, 'paced-tls': startWithTls }
+
+export const urlRows = [loads, variants, crowds].flatMap(Object.keys)
 
 /** By its name, or one of its words. */
 export const isUrlRowCalled = (row: string, word: string): boolean =>
@@ -47,6 +50,10 @@ async function takeTurn({ name, cli, results }: Contestant, round: number, { row
   if (loaded.length > 0) {
     await using deployment = await (cli === undefined ? startValkey() : startUp(cli)).catch(note('the start'))
     if (deployment) for (const row of loaded) await record(row, loads[row]!(deployment, seconds))
+  }
+  for (const [row, start] of Object.entries(variants).filter(([row]) => rows.includes(row))) {
+    await using deployment = await start(cli).catch(note(`the start for ${row}`))
+    if (deployment) await record(row, paced(deployment, seconds))
   }
   for (const row of rows) if (cli !== undefined && row in crowds) await record(row, crowds[row]!(cli))
   return failures
