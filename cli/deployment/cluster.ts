@@ -60,8 +60,14 @@ export function assembleCluster(
   if (first === undefined) return whyNoSeed(asked)
   const nodes = new Map([[first.id, first]])
   for (const { table } of nodes.values()) {
-    for (const line of table?.lines ?? [])
-      if (!nodes.has(line.id)) nodes.set(line.id, seeds.find(({ id }) => id === line.id) ?? visit(hear, line))
+    for (const line of table?.lines ?? []) {
+      const { id, hostname } = line
+      const known = nodes.get(id)
+      if (known === undefined) nodes.set(id, seeds.find(seed => seed.id === id) ?? visit(hear, line))
+      // Gossip has no names, so only those who have met a silent node know its name.
+      else if (!answers(known) && known.line.hostname === '' && hostname !== '')
+        nodes.set(id, visit(hear, { ...known.line, hostname }))
+    }
   }
   const stranger = seeds.find(({ id, line }) => !nodes.has(id) && line.slots.length > 0)
   if (stranger === undefined) return clusterOf([...nodes.values()], aliases)
