@@ -75,7 +75,8 @@ async function examine(scene: Scene, operator: Operator, isLast: boolean): Promi
   for (const site of scene.sites) {
     const journal = await journalOf(operator, site)
     checkAlarms(scene, journal)
-    if (site.directives.has('journal-webhook')) await checkWebhook(scene, journal)
+    if (site.directives.has('journal-webhook'))
+      await checkWebhook(scene, journal, () => journalOf(operator, site))
   }
   const site = isLast || scene.random.chance(0.5) ? scene.active : scene.random.pick(scene.sites)
   for (const host of isLast ? site.hosts : [await scene.someHost(site)])

@@ -14,6 +14,7 @@ export async function journalOf(operator: Operator, site: Site): Promise<Journal
 const ACCOUNTS = ['flush', 'restore']
 /** The sentinels take turns to record a proxy's death, when all may be well again. */
 const LOOK_MS = 12_000
+const READ_AGAIN_MS = 10_000
 
 export function checkAlarms({ troubles, bed }: Scene, journal: readonly JournalEntry[]): void {
   const isDue = ({ at, kind, topic, severity }: JournalEntry): boolean =>
@@ -31,15 +32,21 @@ export function checkAlarms({ troubles, bed }: Scene, journal: readonly JournalE
   )
 }
 
-export function checkWebhook(scene: Scene, journal: readonly JournalEntry[]): Promise<void> {
-  return scene.until('webhook', () => {
+export async function checkWebhook(
+  scene: Scene,
+  due: JournalEntry[],
+  read: () => Promise<JournalEntry[]>,
+): Promise<void> {
+  let [latest, readAt] = [due, scene.bed.nowMs()]
+  await scene.until('webhook', async () => {
+    if (scene.bed.nowMs() - readAt > READ_AGAIN_MS) [latest, readAt] = [await read(), scene.bed.nowMs()]
     const taken = new Set(
       scene.bed.webhook.taken.flatMap(entry => [entry, ...(entry.steps ?? [])]).map(({ id }) => id),
     )
     // What a host has seen while it was cut off is not sent afterwards.
-    const missing = journal.find(
-      ({ id, webhook, kind }) => !taken.has(id) && !(webhook === 'abandoned' && kind === 'condition'),
-    )
+    for (const { id, kind, webhook } of latest)
+      if (webhook === 'abandoned' && kind === 'condition') taken.add(id)
+    const missing = due.find(({ id }) => !taken.has(id))
     return missing === undefined ? null : `it has not got: ${missing.text}`
   })
 }
