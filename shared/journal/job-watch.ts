@@ -24,6 +24,11 @@ interface Parts {
   record(draft: Draft): void
 }
 
+/** Steps may outlive their summary in the journal, so those up to this order get none any more. */
+export function horizonOf(entries: readonly JournalEntry[]): number {
+  return entries.filter(({ kind }) => kind === 'job').at(-TOPIC_MAX)?.order ?? 0
+}
+
 export class JobWatch {
   private readonly journal: Journal
   private readonly parts: Parts
@@ -78,9 +83,8 @@ export class JobWatch {
     const { journal, open } = this
     if (this.indexed === journal.entries) return
     this.indexed = journal.entries
-    // Steps may outlive their summary in the journal, and must not get another.
     const summaries = this.indexed.filter(({ kind }) => kind === 'job')
-    const horizon = summaries.at(-TOPIC_MAX)?.order ?? 0
+    const horizon = horizonOf(summaries)
     const steps = this.indexed.filter(
       each => each.job && each.kind !== 'job' && each.order > horizon && !summaryOf(summaries, each),
     )

@@ -6,6 +6,7 @@ import { isAmong, isLoss, processesOf } from '../../health/causes.ts'
 import type { Code } from '../../health/conditions.ts'
 import { type JournalEntry, summaryOf } from '../entry.ts'
 import { fingerprint, idAfter } from '../fingerprint.ts'
+import { horizonOf } from '../job-watch.ts'
 import type { Journal } from '../journal.ts'
 
 /** Two witnesses of one event agree within this time whose entry stands. */
@@ -41,7 +42,10 @@ export const NEVER: Routing = { waitMs: Infinity, isMoot: true }
 
 export function routingOf(journal: Journal, entry: JournalEntry, wallMs: number): Routing {
   const { kind, topic, job } = entry
-  if (job !== undefined && kind !== 'job') return goingWith(summaryOf(journal.entries, entry))
+  if (job !== undefined && kind !== 'job') {
+    const summary = summaryOf(journal.entries, entry)
+    return summary || entry.order > horizonOf(journal.entries) ? goingWith(summary) : { waitMs: 0 }
+  }
   if (kind === 'member' && topic.startsWith('start ')) {
     const loss = lossAround(journal, topic.slice('start '.length), entry.order, 0)
     return loss === undefined ? { waitMs: LEARN_MS } : goingWith(endOf(journal, loss))

@@ -326,3 +326,11 @@ test('the alarms of a node that is gone wait for it once, and not one after the 
   for (let s = 0; s < 40; s++, heir.pass(1000)) webhook.work()
   expect(receiver.taken.map(({ condition }) => condition.state)).toEqual(['began', 'ended', 'began', 'ended'])
 })
+
+test('a step that will get no summary does not wait for one', () => {
+  const [a, receiver] = [member('a'), newReceiver()]
+  for (let i = 0; i <= TOPIC_MAX; i++, a.pass(10_000))
+    a.record({ kind: i ? 'job' : 'member', severity: 'info', topic: `${i}`, text: '', job: `job ${i}` })
+  a.webhook(receiver).work()
+  expect(receiver.taken.map(({ kind }) => kind)).toContain('member')
+})
