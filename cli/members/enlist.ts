@@ -107,9 +107,11 @@ export async function catchUp(
   return unlinked(op, server, primary)
 }
 
-/** A replica that waits for the end of another snapshot shows no progress itself. */
+/** A replica that waits for the end of a save shows no progress itself. */
 export function unlinked(op: Operation, server: Member, primary: Member): string {
-  if (Object.values(primary.fields!).some(field => field?.includes(',state=wait_bgsave,'))) op.renew()
+  const saved = Number(primary.fields!.current_save_keys_processed)
+  const isAwaited = Object.values(primary.fields!).some(field => field?.includes(',state=wait_bgsave,'))
+  if (isAwaited && saved > 0) op.advance(`${nameOf(primary)} saves`, saved)
   return `${nameOf(server)} has no link to the primary ${addressText(primary)}. ${troubleOf(server)}`
 }
 
