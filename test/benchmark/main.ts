@@ -122,8 +122,8 @@ try {
   if (options.comparison.rows.length > 0) await compare(options.comparison)
   if (options.sweep.suites.length > 0) await runSweep(options.sweep)
   if (options.url.rows.length > 0) await runUrl(options.url)
-  if (options.turn !== null) console.log(`For one request of a lone client\n\n${await turn(options.turn)}\n`)
   if (options.only.length > 0) await runParts(options)
+  if (options.turn !== null) console.log(`For one request of a lone client\n\n${await turn(options.turn)}\n`)
 } catch (error) {
   console.error((error as Error).message)
   process.exitCode = 2
