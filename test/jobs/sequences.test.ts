@@ -10,9 +10,9 @@ import { pass } from './simulated/pass.ts'
 
 test('a seed repeats exactly, with its files and secrets', async () => {
   const words = 'names rotate+restore-file:interrupted'
-  // That request has a hash of the temporary directory.
+  // These have a hash of the temporary directory.
   const run = async (): Promise<string[]> =>
-    (await pass(words)).trace.filter(line => !line.includes('RESTORE-BEGIN'))
+    (await pass(words)).trace.filter(line => !/RESTORE-(BEGIN|PENDING)/.test(line))
   expect(await run()).toEqual(await run())
 })
 
@@ -41,11 +41,14 @@ test('after a detach, the primary can greet while it saves the end of quorum wri
     async 'quorum-writes'(scene, operator) {
       const { quorum } = (await scene.primary()).unit.machine.node
       const { site } = quorum.founding
-      const job = setQuorumWrites(scene, operator, 'no')
-      for (let ms = 0; ms < 60_000 && quorum.memberState.set.mode !== 'no'; ms++) await scene.bed.sleep(1)
-      expect(quorum.leader).not.toBeNull()
-      expect(site.greeting().lead).toBeUndefined()
-      await job
+      // The next event may end the window, so it looks right after each.
+      const [handle, leads] = [quorum.handle.bind(quorum), []]
+      quorum.handle = event => {
+        handle(event)
+        if (quorum.leader !== null && quorum.memberState.set.mode === 'no') leads.push(site.greeting().lead)
+      }
+      await setQuorumWrites(scene, operator, 'no')
+      expect(new Set(leads)).toEqual(new Set([undefined]))
     },
   }))
 

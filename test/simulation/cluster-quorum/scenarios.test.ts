@@ -30,6 +30,8 @@ describe('the mode', () => {
     const it = new Scene(1, [])
     const [a, b, c] = it.a
     it.demand(a, `SET ${KEY} 1`)
+    // A ping of the bus during the founding would tell it.
+    it.world.run(70)
     for (const server of [b, c, a]) it.demand(server, 'CONFIG SET quorum-writes receipt')
     it.reach(() => a.node.quorum.governs)
     it.isolate(a)

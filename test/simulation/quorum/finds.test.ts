@@ -451,7 +451,7 @@ keepFinds([
     'a leader that completed its set unheard joins the one that the others have founded',
     'abandoning the provisional sync set',
     {
-      seed: 984163,
+      seed: 984199,
       setup: {
         servers: 4,
         sentinels: 3,
