@@ -1,7 +1,7 @@
 /** The subcommands of `holdfast cluster` that change one: their arguments, and what they print. */
 
 import { isAdvisory } from '../../shared/health/verdict.ts'
-import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
+import { type Cluster, type ClusterNode, type ClusterShard, isSyncing } from '../deployment/model.ts'
 import { nowMs, ports, sleep } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import { runJob } from '../operation/command.ts'
@@ -17,7 +17,7 @@ import { failOver } from './failover.ts'
 import { addReplica, addShard, create } from './grow.ts'
 import { locationsOf } from './hosts.ts'
 import { nodeAt, servingCluster } from './job.ts'
-import { findNode, hasSlots, idsOf, isBlank, isHeard, isSyncing, shardOf } from './nodes.ts'
+import { findNode, hasSlots, idsOf, isBlank, isHeard, shardOf } from './nodes.ts'
 import { placeNodes, placeReplica, planBalance } from './plan.ts'
 import { clusterProblems } from './problems.ts'
 import { switchClusterMode } from './quorum-writes.ts'

@@ -2,7 +2,7 @@
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { isLoopback } from '../../shared/client/local.ts'
 import { clusterOf } from '../deployment/cluster.ts'
-import { answers, type Cluster, type ClusterNode } from '../deployment/model.ts'
+import { answers, type Cluster, type ClusterNode, isSyncing } from '../deployment/model.ts'
 import { question } from '../deployment/question.ts'
 import { refuseLockedOut } from '../members/checks.ts'
 import { Mistake } from '../mistake.ts'
@@ -18,7 +18,6 @@ import {
   infoOf,
   isHeard,
   isLinked,
-  isSyncing,
   knows,
   lackOfAgreement,
   lackOfService,

@@ -35,10 +35,6 @@ export function isLinked(node: Server): boolean {
   return infoOf(node).master_link_status === 'up'
 }
 
-export function isSyncing({ fields }: Server): boolean {
-  return fields?.loading === '1' || fields?.master_sync_in_progress === '1'
-}
-
 export function hasSlots({ slots }: ClusterShard): boolean {
   return slots.length > 0
 }

@@ -170,6 +170,11 @@ export function isAt(a: Place, b: Place): boolean {
   return a.host === b.host && a.port === b.port
 }
 
+/** Whether it loads data, from its files or from a primary. */
+export function isSyncing({ fields }: Member): boolean {
+  return fields?.loading === '1' || fields?.master_sync_in_progress === '1'
+}
+
 export function entryOf<T extends Contact>(all: readonly T[], wanted: Contact): T | undefined {
   return all.find(each => each.kind === wanted.kind && isAt(each, wanted))
 }

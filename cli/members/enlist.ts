@@ -7,6 +7,7 @@ import {
   isConfirmed,
   isFedBy,
   isSameProcess,
+  isSyncing,
   type Member,
   memberAt,
   primaryOf,
@@ -115,14 +116,9 @@ export function unlinked(op: Operation, server: Member, primary: Member): string
   return `${nameOf(server)} has no link to the primary ${addressText(primary)}. ${troubleOf(server)}`
 }
 
-/** From its files, or from a primary. */
-export function isLoading({ fields }: Member): boolean {
-  return fields?.loading === '1' || fields?.master_sync_in_progress === '1'
-}
-
 /** Null unless the server is loading data. Its progress renews the patience. */
 export function loadingOf(op: Operation, server: Member): string | null {
-  if (!isLoading(server)) return null
+  if (!isSyncing(server)) return null
   const { master_sync_read_bytes, loading_loaded_bytes } = server.fields!
   const name = nameOf(server)
   const [read, loaded] = [Number(master_sync_read_bytes ?? 0), Number(loading_loaded_bytes ?? 0)]

@@ -2,13 +2,20 @@
 
 import { minReplicasOf } from '../../shared/health/process.ts'
 import type { DeploymentMember, DeploymentRecord } from '../../shared/replication/deployment.ts'
-import { entryOf, isConfirmed, isFedBy, memberAt, type Server, type Shard } from '../deployment/model.ts'
+import {
+  entryOf,
+  isConfirmed,
+  isFedBy,
+  isSyncing,
+  memberAt,
+  type Server,
+  type Shard,
+} from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
 import { Refusal } from '../operation/refusal.ts'
 import { follows, isPaired, leaderOf, orderSite, otherSite } from '../site/pair.ts'
 import { STANDING } from '../site/words.ts'
-import { isLoading } from './enlist.ts'
 import { lackOfPrimary, sentinelsIn } from './settle.ts'
 import type { Situation } from './steps.ts'
 
@@ -38,7 +45,7 @@ export function situationIn(now: Kept): Situation {
     if (member.kind === 'sentinel') return entryOf(sentinelsIn(now), member) !== undefined
     return isStandby ? follows(memberAt(now, member)) : isFedBy(memberAt(now, member), keeper)
   }
-  const loading = present.filter(each => each.kind === 'server' && isLoading(memberAt(now, each)))
+  const loading = present.filter(each => each.kind === 'server' && isSyncing(memberAt(now, each)))
   if (isStandby) return { present, loading, hasSyncSet: true, minReplicas: 0, isUp }
   return {
     present,
