@@ -78,6 +78,27 @@ test('--finish completes a rotation that was interrupted before the sentinels us
   expect(await tool('rotate-password --finish')).toMatch(/old passwords are removed.*exit 0/s)
 })
 
+test("--finish completes a rotation that was interrupted while a proxy had the nodes' secret", async () => {
+  const { bed, scene, tool, askAll } = await start()
+  const [late] = scene.active.hosts
+  const old = scene.password
+  await late.losePower()
+  await scene.primary()
+  await bed.sleep(2000)
+  await tool('rotate-password -t 1')
+  scene.password = 'new'
+  await tool('rotate-password -t 1 --finish')
+  await boot(late)
+  await bed.sleep(4000)
+  scene.password = old
+  await askAll('sentinel', 'ACL SETUSER default >new')
+  scene.password = 'new'
+  await askAll('sentinel', 'SENTINEL CONFIG SET sentinel-pass new')
+  await askAll('sentinel', 'ACL SETUSER holdfast-node >next')
+  await bed.sleep(2000)
+  expect(await tool('rotate-password --finish')).toMatch(/old passwords are removed.*exit 0/s)
+})
+
 test('a rotation waits for a sentinel that connects anew, but not for one that cannot log in', async () => {
   const { bed, scene, tool } = await start()
   const sentinel = scene.connect(scene.reachable('sentinel')[2])

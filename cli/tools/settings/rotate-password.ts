@@ -150,6 +150,9 @@ async function isInUse(plan: Plan): Promise<boolean> {
     const [, given = ''] = await session.ask<string[]>('SENTINEL', 'CONFIG', 'GET', 'sentinel-pass')
     const { passwords = '' } = parsePairs(await session.request(['ACL', 'GETUSER', sentinelUser]))
     if (!passwords.endsWith(hashRule(given).slice(1))) return false
+    // A proxy that was refused once has changed to the nodes' secret, which each run replaces.
+    const listeners = await session.ask<string>('CLIENT', 'LIST', 'TYPE', 'pubsub')
+    if (sentinelUser !== NODE_USER && listeners.includes(` user=${NODE_USER} `)) return false
   }
   return plan.processes.every(each => takesNew(plan, each))
 }
