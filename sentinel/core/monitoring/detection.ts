@@ -4,7 +4,7 @@
  * Redis asks its peers once a second. Here they are asked as soon as SDOWN is reached and then every 150 ms
  * until the quorum is complete; and when a peer asks about a primary that does not respond to us either, we
  * ask that peer in return. PINGs are sent ten times per down-after (at least once a second, as in Redis), so
- * a frozen server is noticed within 1.1 times down-after. crash.ts notices a dead one sooner.
+ * a frozen primary is noticed within 1.1 times down-after. crash.ts notices a dead one sooner.
  */
 
 import { STUCK, STUCK_EVENT } from '../../../shared/replication/hello.ts'

@@ -5,6 +5,7 @@
  * second), so that a peer that returns is noticed quickly. A link that is up but silent is replaced: after a
  * partition, TCP itself may take much longer to recover than the partition lasted.
  */
+
 import type { Step } from '../context.ts'
 import { commandName } from '../context.ts'
 import type { LinkKind } from '../events.ts'
@@ -12,6 +13,7 @@ import { TICK_PERIOD_MS } from '../events.ts'
 import { peerPassword } from '../state.ts'
 import type { Instance, LinkOwner, Master } from '../types.ts'
 import { isExpectedBack, noteAttempt, noteConnection, noteLoss } from './crash.ts'
+import { pingPeriod } from './detection.ts'
 
 const RETRY_FIRST_MS = 50
 const RETRY_MAX_MS = 1000
@@ -79,8 +81,11 @@ export function linkDown(step: Step, id: number, reason: string, refused: boolea
   const link = instance[kind]
   // A peer that closes each connection right away must not make us spin.
   const lasted = link.connected && now - link.since >= TICK_PERIOD_MS
-  if (kind === 'command' && link.connected) noteLoss(step, master, instance)
-  else if (kind === 'command') noteAttempt(step, instance, refused)
+  if (kind === 'command' && link.connected) {
+    noteLoss(step, master, instance)
+    // The time in which a resting sentinel has sent it no PING is no silence.
+    if (now - instance.lastPingTime > pingPeriod(step, master) + TICK_PERIOD_MS) instance.actPingTime ||= now
+  } else if (kind === 'command') noteAttempt(step, instance, refused)
   if (!link.connected) {
     step.event(
       'debug',

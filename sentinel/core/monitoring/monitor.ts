@@ -13,6 +13,8 @@ import { awaitsReport } from './crash.ts'
 import { pingPeriod, sendPing } from './detection.ts'
 import { checkSilence, openLinks } from './links.ts'
 
+/** At rest the primary gets so many PINGs for one to each other peer. */
+const RESTING_PINGS = 5
 const INFO_EAGER_MS = 1000
 /** INFO follows a change that is not urgent after this time: during a handover, clients come first. */
 const CHANGED_MS = 100
@@ -39,9 +41,24 @@ export function converse(step: Step, master: Master, inst: Instance, aheadMs = 0
     requestInfo(step, master, inst)
   }
   const starting = inst.crash !== null && inst.actPingTime === 0
-  if (starting || now + aheadMs - inst.lastPingTime >= pingPeriod(step, master)) sendPing(step, master, inst)
+  const isDue = starting || now + aheadMs - inst.lastPingTime >= pingPeriod(step, master)
+  if (aheadMs > 0 && inst !== master.primary) pingAtRest(step, master, inst, aheadMs)
+  else if (isDue) sendPing(step, master, inst)
   const greets = inst.lastHelloSent === 0 || now - inst.lastHelloSent >= state.periods.publish
   if (greets && !inst.isRemote && !holdsWrites(master, inst)) sendHello(step, master, inst)
+}
+
+/**
+ * At rest, only the primary is watched closely. When it misses a PING, the others count as asked at the same
+ * time: a peer on its host is then down together with it, and the failover does not wait for that peer.
+ */
+function pingAtRest(step: Step, master: Master, inst: Instance, aheadMs: number): void {
+  const { now, state } = step
+  const askedAt = master.primary.actPingTime
+  const isMissed = askedAt > inst.lastPingTime && askedAt < now
+  const period = Math.min(state.periods.ping, RESTING_PINGS * pingPeriod(step, master))
+  if (isMissed) inst.actPingTime ||= askedAt
+  if (isMissed || now + aheadMs - inst.lastPingTime >= period) sendPing(step, master, inst)
 }
 
 function infoPeriod(step: Step, master: Master, inst: Instance): number {

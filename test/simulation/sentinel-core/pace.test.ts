@@ -61,6 +61,38 @@ test.each<[string, (cluster: Cluster) => void]>([
   for (let seed = 1; seed <= 3; seed++) expect(afterLastPing(seed, true)).toBe(afterLastPing(seed, false))
 })
 
+test('at rest the other peers get fewer PINGs, but go down together with a primary on their host', () => {
+  for (let phaseMs = 0; phaseMs < 500; phaseMs += 100) {
+    const cluster = settled({ rests: true })
+    const { primary, replicas } = cluster.sentinels[1]!.state.masters.get('m')!
+    const replica = replicas.values().next().value!
+    const pings = new Set<number>()
+    for (let ms = 0; ms < 2000; ms += 50) {
+      cluster.run(50)
+      pings.add(replica.lastPingTime)
+    }
+    expect(pings.size).toBeLessThanOrEqual(5)
+    cluster.run(phaseMs)
+    cluster.isolate([primary.host, replica.host])
+    for (let ms = 0; ms < 3000 && !primary.sdown; ms++) cluster.run(1)
+    expect([primary.sdown, replica.sdown]).toEqual([true, true])
+  }
+})
+
+test('a replica that is killed at rest has nearly all of down-after to come back', () => {
+  for (let phaseMs = 0; phaseMs < 500; phaseMs += 100) {
+    const cluster = settled({ rests: true })
+    const { replicas } = cluster.sentinels[1]!.state.masters.get('m')!
+    const isAnyDownIn = (ms: number) => {
+      cluster.run(ms)
+      return replicas.values().some(({ sdown }) => sdown)
+    }
+    cluster.run(phaseMs)
+    cluster.servers[1]!.kill()
+    expect([isAnyDownIn(850), isAnyDownIn(200)]).toEqual([false, true])
+  }
+})
+
 test('they rest again after a failover', () => {
   const cluster = settled({ rests: true })
   cluster.servers[0]!.pause(3000)
