@@ -11,6 +11,7 @@ import type { CommandHost, SharedUsers, UserFile } from '../../shared/command/co
 import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
+import { IdleHellos } from '../log/idle-hellos.ts'
 import type { Gates } from './admission/gates.ts'
 import { logsMessages } from './admission/may-append.ts'
 import type { Propagation } from './propagation.ts'
@@ -36,6 +37,7 @@ export class ServerHost implements CommandHost {
   private readonly server: Server
   private readonly engine: HostEngine
   private readonly gates: Gates
+  private readonly idleHellos = new IdleHellos()
 
   constructor(server: Server, engine: HostEngine, gates: Gates, users: Users) {
     this.mode = server.inCluster ? 'cluster' : 'standalone'
@@ -115,10 +117,17 @@ export class ServerHost implements CommandHost {
   }
 
   replicate(args: Args, message?: 'plain' | 'sharded'): void {
-    const { inCluster, links, pauses } = this.server
-    // Hellos pass a pause, in which the offset must not move for them.
-    if (pauses.until > 0 && message === 'plain' && isHelloChannel(args, 1)) return
+    const { inCluster, links } = this.server
+    if (message === 'plain' && isHelloChannel(args, 1) && this.omitsHello()) return
     if (message === undefined || !inCluster) this.engine.replicate(args, message !== undefined)
     else links.broadcast(message === 'sharded', args.view(1), args.view(2))
+  }
+
+  private omitsHello(): boolean {
+    const { confirmation, inCluster, keyspace, pauses, replicationLog, settings } = this.server
+    // Hellos pass a pause, in which the offset must not move for them.
+    if (pauses.until > 0) return true
+    if (inCluster || !confirmation.commit.isEnforced) return false
+    return this.idleHellos.omits(replicationLog, keyspace.state.steadyNow, settings.replTimeoutSeconds)
   }
 }
