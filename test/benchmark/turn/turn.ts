@@ -1,6 +1,6 @@
 /*
  * The part `turn`: what one request of a lone client costs each process, in counts that do not depend on the
- * speed of the machine (docs/internals/benchmark.md).
+ * speed of the machine (docs/internals/benchmark.md). There is one replica: of two, the slower would batch.
  */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
@@ -44,14 +44,14 @@ async function holdfast(server: string, { wrapper }: Callgrind): Promise<Lineup>
     NODE_OPTIONS: `--perf-basic-prof --import ${import.meta.resolve('./window-on-signal.js')}`,
   }
   const counted = { env, wrapper, readyWithinMs: PATIENCE_MS }
-  const start = async (options: object, ...more: string[]) => {
+  const start = async (...more: string[]) => {
     const args = [...SERVER, ...QUORUM, '--control-port', `${await freePort()}`, ...more]
-    return startServer('holdfast', { ...options, args, program: server })
+    return startServer('holdfast', { ...counted, args, program: server })
   }
-  const primary = await start(counted)
+  const primary = await start('--quorum-min-servers', '2')
   const follow = ['--replicaof', '127.0.0.1', `${primary.port}`]
-  const [replica] = await Promise.all([start(counted, ...follow), start({}, ...follow)])
-  await untilInfo(primary, 'quorum_members_online', count => count === 3, PATIENCE_MS)
+  const replica = await start(...follow)
+  await untilInfo(primary, 'quorum_members_online', count => count === 2, PATIENCE_MS)
   const sentinel = await fixedSentinel(primary.port)
   const proxy = await startProxy([sentinel], { ...counted, program: join(server, '../../proxy/main.js') })
   const processes = { proxy, primary, replica }
@@ -62,8 +62,8 @@ async function valkey({ wrapper }: Callgrind, started: DisposableStack): Promise
   const start = (...more: string[]) => startServer('valkey-9.1', { wrapper, args: [...SERVER, ...more] })
   const primary = await start()
   const follow = ['--replicaof', '127.0.0.1', `${primary.port}`]
-  const [replica] = await Promise.all([start(...follow), start(...follow)])
-  await primary.says(/succeeded[\s\S]*succeeded/)
+  const replica = await start(...follow)
+  await primary.says(/succeeded/)
   const port = await freePort()
   const config = `listen bench\n  bind 127.0.0.1:${port}\n  server primary 127.0.0.1:${primary.port}`
   const proxy = started.use(await startHaproxy(port, config, undefined, wrapper))
