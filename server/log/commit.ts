@@ -6,7 +6,9 @@
  * What a reply waits for is fixed when its command runs, in `Client.awaited`. Replies are sent later, and the
  * requests in between (CLIENT QUORUM OFF, RESET, CONFIG SET) must not release them.
  */
+
 import { type Client, clientState } from '../../shared/client/client.ts'
+import { isSentinel } from '../../shared/client/peers.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import type { SendBatch } from '../../shared/net/send-batch.ts'
 import type { Keeper } from '../../shared/ports/transport.ts'
@@ -17,6 +19,11 @@ import type { CommandLog } from './command-log.ts'
 /** Besides an offset, a reply may wait for nothing, or for the end of the log after its command. */
 export const NOTHING = -1
 export const EVERYTHING: number = Number.POSITIVE_INFINITY
+
+/** What a replica says of its clients in REPLCONF ACK. Releases up to 0.5.0 take `none` for `some`. */
+export const Readers = { some: 0, waiting: 1, none: 2 } as const
+/** A server has readers for this long after it has shown data. */
+const READERS_MS = 60_000
 
 const UNFINISHED = clientState.blocked | clientState.replying
 
@@ -76,6 +83,8 @@ export class Commit {
   waits = 0
   waitedMs = 0
   givenUp = 0
+  /** For how long no client has been shown data, ms. */
+  unreadMs: number = READERS_MS
   private hasAdvanced = false
   /** For how long nothing has advanced, ms. */
   private idleMs = 0
@@ -98,6 +107,10 @@ export class Commit {
   /** Number of pieces that wait. */
   get waiting(): number {
     return this.pieces.length
+  }
+
+  get readers(): number {
+    return this.waiting > 0 ? Readers.waiting : this.unreadMs < READERS_MS ? Readers.some : Readers.none
   }
 
   /** Quorum writes are on. */
@@ -136,6 +149,7 @@ export class Commit {
   due(client: Client): number {
     const { rule } = this
     if (rule === null) return NOTHING
+    if (client.hasMessages && !isSentinel(client)) this.unreadMs = 0
     const awaited = client.hasMessages && rule.applies(client) ? EVERYTHING : client.awaited
     const isLogged = rule.isLogged()
     if (isLogged && !client.has(UNFINISHED)) {
@@ -225,6 +239,7 @@ export class Commit {
     const hasCaughtUp = offset >= 0 && offset >= Math.min(this.target, this.log.end)
     this.pace = Math.max(recentOffset < 0 ? 0 : offset - recentOffset, this.pace >>> 1)
     this.recentOffset = offset
+    this.unreadMs += elapsedMs
     this.hasAdvanced = false
     if (hasCaughtUp || this.target < 0) this.target = this.log.end
     this.idleMs = hasCaughtUp || hasAdvanced ? 0 : this.idleMs + elapsedMs

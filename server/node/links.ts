@@ -117,7 +117,11 @@ export class Links implements ReplicationWorld {
 
   later(ms: number): void {
     // One ms more, so that the clock has certainly reached the time.
-    this.turns.timers.after(ms + 1, this.wake)
+    this.after(ms + 1, this.wake)
+  }
+
+  after(ms: number, run: () => void): void {
+    this.turns.timers.after(ms, run)
   }
 
   private readonly wake = (): void => {

@@ -181,6 +181,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     if (client.has(OF_REPLICATION)) return null
     if ((flags & (flagBit.admin | flagBit.readonly)) !== 0 && !entry.keys.any) this.mayStall()
     if ((flags & DATA) === 0 && !showsData(client, entry)) return null
+    if ((flags & READS) !== 0) this.commit.unreadMs = 0
     const waits = this.applies(client)
     if (!waits && (flags & CHANGES) === 0) return null
     if (entry.name === 'publish' && isHelloChannel(args, 1)) return null
@@ -192,6 +193,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     }
     if (!this.leased) return 'postpone'
     if (mayWrite && this.isAhead(client, waits) && this.throttles(client, entry)) return 'throttle'
+    if (mayWrite && !waits) this.replication.primary.feeder.spares.interrupt()
     if (awaited > client.awaited) client.awaited = awaited
     return null
   }

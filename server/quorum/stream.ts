@@ -82,8 +82,8 @@ export class QuorumStream implements Consensus {
     if (term === null) return
     words.push('RECEIVED', this.reported)
     if (this.acknowledged < 0) return
-    const waiting = server.confirmation.commit.waiting > 0 ? 1 : 0
-    words.push('QUORUM', ctx.state.id, term.epoch, this.acknowledged, durability.level, waiting)
+    const { readers } = server.confirmation.commit
+    words.push('QUORUM', ctx.state.id, term.epoch, this.acknowledged, durability.level, readers)
   }
 
   roleChanged(): void {

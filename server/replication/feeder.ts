@@ -7,6 +7,7 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { clientState } from '../../shared/client/client.ts'
 import { BulkChunk, type ReplicaPeer } from './replica-peer.ts'
+import { Spares } from './spares.ts'
 import type { Wiring } from './wiring.ts'
 
 /** The most bytes passed to a socket at once. */
@@ -25,11 +26,13 @@ export interface Standbys {
 export class Feeder {
   /** Set before any peer `isStandby`. */
   standbys: Standbys | null = null
+  readonly spares: Spares
   private readonly wiring: Wiring
   private readonly peers: ReadonlySet<ReplicaPeer>
   private readonly drop: (peer: ReplicaPeer) => void
 
   constructor(wiring: Wiring, peers: ReadonlySet<ReplicaPeer>, drop: (peer: ReplicaPeer) => void) {
+    this.spares = new Spares(wiring)
     this.wiring = wiring
     this.peers = peers
     this.drop = drop
@@ -103,7 +106,7 @@ export class Feeder {
     const { transport } = peer.client
     const { offset, window } = peer
     peer.streaming = true
-    if (offset >= replicationLog.committed) return
+    if (offset >= replicationLog.committed || this.spares.holds(peer)) return
     const now = window.received < 0 ? 0 : this.wiring.monotonicMs()
     const end = Math.min(this.shownTo(peer), window.limit(now))
     // Only the last piece may wait in the socket: the log reuses the blocks before it (`CommandLog.read`).

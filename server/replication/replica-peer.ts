@@ -82,6 +82,9 @@ export class ReplicaPeer implements LogReader {
   /** Its stream has begun: the reply to its PSYNC has left, and the log may follow at any time. */
   streaming: boolean
   ackOffset: number
+  /** What it has last confirmed as a member of a sync set, and what `Spares` has made of that. */
+  confirmed = -1
+  isSpare = false
   /** The offset that it has synced to its append only file (FACK). */
   aofOffset: number
   /** Whether its last acknowledgement had one. */

@@ -61,6 +61,8 @@ export interface ReplicationWorld {
   soon(): void
   /** `soon`, but in `ms`. */
   later(ms: number): void
+  /** Calls `run` in `ms`, outside a turn. */
+  after(ms: number, run: () => void): void
 }
 
 /**

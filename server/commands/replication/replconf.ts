@@ -10,6 +10,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { Wait } from '../../engine/waiting/wait.ts'
 import { SAMPLE_BYTES_MAX } from '../../keyspace/eviction/read-sample.ts'
+import { Readers } from '../../log/commit.ts'
 import type { Level } from '../../quorum/core/member-state.ts'
 import { messageMax, readRequest } from '../../quorum/messages.ts'
 import { describeLog } from '../../replication/comparison.ts'
@@ -149,7 +150,7 @@ function answerWhenKnown(ctx: NodeContext, find: (answered: (status: string) => 
 }
 
 /**
- * `ACK offset [FACK offset] [RECEIVED offset] [DISK ms] [QUORUM id epoch offset level waiting]`.
+ * `ACK offset [FACK offset] [RECEIVED offset] [DISK ms] [QUORUM id epoch offset level readers]`.
  * It has no reply.
  */
 function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: number): void {
@@ -169,14 +170,17 @@ function acknowledge(replication: Replication, ctx: NodeContext, args: Args, i: 
   const { quorum } = ctx.node
   const at = args.argc - 6
   if (quorum.leader === null || at < i + 2 || !args.is(at, 'QUORUM') || !peer.knowsQuorum) return
+  const confirmed = args.integer(at + 3)
+  const readers = args.integer(at + 5)
+  replication.primary.feeder.spares.confirmed(peer, confirmed, readers !== Readers.none)
   quorum.handle({
     type: 'confirmation',
     id: args.text(at + 1, 40),
     feed: ctx.client.id,
     epoch: args.integer(at + 2),
-    offset: args.integer(at + 3),
+    offset: confirmed,
     level: args.integer(at + 4) as Level,
-    waiting: args.is(at + 5, '1'),
+    waiting: readers === Readers.waiting,
   })
 }
 
