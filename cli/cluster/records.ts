@@ -12,6 +12,7 @@ import {
   type Contact,
   entryOf,
   isAt,
+  isSyncing,
   type Place,
 } from '../deployment/model.ts'
 import { type ChangeOptions, changeMembers } from '../members/change.ts'
@@ -76,9 +77,8 @@ export async function inShard(op: Operation, { servers }: ClusterShard): Promise
 function refuseSilent(nodes: readonly ClusterNode[]): void {
   const silent = nodes.find(node => !isHeard(node))
   if (silent === undefined) return
-  throw new Mistake(
-    `${silent.where} does not serve, and may know of an earlier founding; start or remove it.`,
-  )
+  const way = isSyncing(silent) ? 'wait until it has loaded its data' : 'start or remove it'
+  throw new Mistake(`${silent.where} does not serve, and may know of an earlier founding; ${way}.`)
 }
 
 // Founding --------------------------------------------------------------------------------------------------

@@ -4,7 +4,14 @@
  */
 import { infosOf } from '../../shared/health/observation.ts'
 import { Displaced } from '../deployment/cluster.ts'
-import { answers, type Cluster, type ClusterNode, type ClusterShard, isAt } from '../deployment/model.ts'
+import {
+  answers,
+  type Cluster,
+  type ClusterNode,
+  type ClusterShard,
+  isAt,
+  isSyncing,
+} from '../deployment/model.ts'
 import { nowMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation, Step } from '../operation/operation.ts'
@@ -105,6 +112,8 @@ async function finish(op: Operation, before: Cluster, revived: readonly string[]
 function lackOfShard(cluster: Cluster): string | null {
   const stopped = stoppedShards(cluster)
   if (stopped.length === 0) return null
+  const loading = stopped.flatMap(({ servers }) => servers).find(isSyncing)
+  if (loading !== undefined) return `${loading.where} is loading data`
   const what = `the shard of ${stopped[0]!.primary.where} has stopped. Bring its nodes back with their data`
   const lack = `${what}. ${lastResort(cluster)}${ifAllMoved(cluster)}`
   if (stopped.some(shard => isHopeless(cluster, shard)))

@@ -49,6 +49,17 @@ test('a cluster does not take it for dead, and remove it with its data', () =>
     expect(stderr).toContain('cannot be reset yet')
   }))
 
+test('cluster fix does not advise to give up a shard that only loads', () =>
+  trial('shards', async (scene, operator) => {
+    const [seed, primary] = await scene.primaries()
+    const shardOf = ({ unit }: Member) => unit.machine.node.quorum.set.id
+    const shard = scene.members(scene.active, 'server').filter(each => shardOf(each) === shardOf(primary))
+    await Promise.all(shard.map(each => reload(scene, each, 5000)))
+    const { stderr } = await operator.type(['cluster', 'fix', seed.address, '--wait', '2'])
+    expect(stderr).toContain('is loading data')
+    await scene.bed.sleep(6000)
+  }))
+
 test('a minority is not promoted without it', () =>
   trial('', async (scene, operator) => {
     await follow(scene, operator)
