@@ -152,7 +152,8 @@ export class StreamApplier {
       entry.takes(args.argc)
     const queues = plain && client.state === IN_TRANSACTION && (entry.flags & flagBit.write) !== 0
     if (queues && this.queue.add(client.queue!, entry, args)) return
-    if (!plain || client.state !== clientState.master) return engine.execute(client, args)
+    const ends = client.state === IN_TRANSACTION && entry?.name === 'exec' && server.monitors.size === 0
+    if (!plain || !(ends || client.state === clientState.master)) return engine.execute(client, args)
     this.queue.clear()
     const before = reply.errors
     reply.mute()
