@@ -106,7 +106,11 @@ export async function startValkey(clients?: number, tls?: Certificates): Promise
 
 /** With so few descriptors, neither servers nor proxy use io_uring. Without `cli` it is Valkey's. */
 export function startWithoutRings(cli?: string): Promise<Deployment> {
-  return cli === undefined ? startValkey() : startWith(['prlimit', '--nofile=256', node, cli], [])
+  // Root could raise the limit again.
+  const confined = process.getuid!() === 0 ? ['setpriv', '--bounding-set=-sys_resource'] : []
+  return cli === undefined
+    ? startValkey()
+    : startWith([...confined, 'prlimit', '--nofile=256', node, cli], [])
 }
 
 /** The load speaks no TLS, so its ports are those of a tunnel, whose CPU time does not count. */

@@ -5,6 +5,8 @@ import { keyOf } from '../scheduled-load.ts'
 
 const PER_SECOND = 5000
 const CONNECTIONS = 50
+/** A proxy has accepted and attached the new connections by then. */
+const SETTLED_MS = 50
 
 /**
  * Blocks this thread, and returns the sorted times from when each request was due, in ms.
@@ -21,7 +23,7 @@ export async function pace(port: number, seconds: number, keys: number, valueByt
   const schedules = Array.from({ length: CONNECTIONS }, (_, connection): Schedule => {
     const number = (at: number) => at * CONNECTIONS + connection
     return {
-      dueMs: at => (number(at) < times.length ? (number(at) * 1000) / PER_SECOND : Infinity),
+      dueMs: at => (number(at) < times.length ? SETTLED_MS + (number(at) * 1000) / PER_SECOND : Infinity),
       request: at => requests[number(at) % keys]!,
       replyBytes: at => (writes(number(at) % keys) ? '+OK\r\n'.length : getBytes),
       answered: (at, ms) => void (times[number(at)] = ms),
