@@ -38,11 +38,11 @@ async function demandSamePrimary({ primaryPort }: Deployment): Promise<void> {
   if (!role.startsWith('master')) throw new Error('the primary has changed')
 }
 
-/** The warm-up lasts about as long as the measurement, and finds the number of requests for it. */
+/** Four processes compile during the warm-up. It also finds the number of requests for the measurement. */
 async function underLoad(deployment: Deployment, seconds: number, least: number, send: Send) {
   let rate = 0
   const lasting = (time: number) => least * Math.max(1, Math.round((rate * time) / least))
-  for (const end = performance.now() + seconds * 800; performance.now() < end; )
+  for (const end = performance.now() + seconds * 3000; performance.now() < end; )
     rate = await send(lasting(seconds / 3))
   const requests = lasting(seconds)
   const used = cpuMeter(deployment)
