@@ -199,6 +199,8 @@ test('A site that has lost data does not overwrite its standby', () => {
 test('A server that refuses clients still applies the stream', () => {
   const it = switchedUnheard()
   const { fullSyncs } = it
+  // Then the stream passes all checks.
+  for (const each of it.east) it.ask(each, 'CONFIG SET replica-ignore-maxmemory no')
   const client = it.connect(it.primary(it.west))
   for (const line of ['MULTI', 'INCR n', 'INCR n', 'EXEC']) client.ask(line)
   it.world.network.splitsPackets = false
