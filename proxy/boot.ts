@@ -146,7 +146,7 @@ function socketsOf(proxy: ProxyNode, store: ConfigStore, tls: Tls, log: ProcessL
     log.warning(`maxclients is reduced to ${room.capacity}; for more, raise 'ulimit -n'`)
   const limit = new ClientLimit(
     store,
-    { byId: proxy.sessions },
+    { byId: proxy.backend.sessions },
     descriptors,
     () => proxy.stats.closed.refused++,
   )

@@ -42,15 +42,16 @@ function answer(proxy: ProxyNode, path: string): [number, string] {
   return unreadiness === null ? [200, 'ready'] : [503, unreadiness]
 }
 
-function metricsOf({ primary, sentinels, sessions, stats, waiting }: ProxyNode): string {
+function metricsOf({ backend, stats }: ProxyNode): string {
+  const { sessions, waiting } = backend
   const { user, system } = process.cpuUsage()
   const buffered = [...sessions].reduce((sum, each) => sum + each.bufferedBytes, 0)
   const own: [string, string, number | object][] = [
     ['clients', 'Connected clients.', sessions.size],
     ['waiting_clients', 'Clients that wait for a primary.', waiting.size],
     ['buffered_bytes', 'Bytes of requests and replies that the proxy holds.', buffered],
-    ['primary_known', '1 once a sentinel has named a primary.', Number(primary !== null)],
-    ['sentinels_connected', 'Sentinels that answer.', sentinels.connected],
+    ['primary_known', '1 once a sentinel has named a primary.', Number(backend.isKnown)],
+    ['sentinels_connected', 'Sentinels that answer.', backend.connected],
     ['connections_total', 'Accepted connections.', stats.connections],
     ['requests_total', 'Requests of clients.', stats.requests],
     ['primary_changes_total', 'Changes of the primary.', stats.primaryChanges],

@@ -4,20 +4,11 @@
  * while no primary can refuse them.
  */
 import type { ConfigStore } from '../../shared/config/store.ts'
+import type { Backend } from './backend.ts'
 
 export const FULL = 'ERR max number of clients reached'
 /** So many may wait beyond the most that a primary has served at once. */
 const NEWCOMERS_MAX = 10_000
-
-interface Guest {
-  refused(error: string): void
-}
-
-interface Host {
-  readonly sessions: ReadonlySet<Guest>
-  readonly waiting: ReadonlySet<Guest>
-  readonly trunks: { readonly areUnknown: boolean }
-}
 
 export class Room {
   /** Those that are left for clients. */
@@ -25,29 +16,29 @@ export class Room {
   private mostServed = 0
   /** 0 for none. */
   private readonly maxclients: number
-  private readonly host: Host
+  private readonly backend: Backend
 
-  constructor(store: ConfigStore, host: Host) {
+  constructor(store: ConfigStore, backend: Backend) {
     this.maxclients = store.number('maxclients')
-    this.host = host
+    this.backend = backend
   }
 
   /** Before a server without trunks, each client takes two descriptors. */
   get capacity(): number {
-    const fitting = Math.floor(this.descriptors / (this.host.trunks.areUnknown ? 2 : 1))
+    const fitting = Math.floor(this.descriptors / (this.backend.lacksTrunks ? 2 : 1))
     return Math.min(this.maxclients || fitting, fitting)
   }
 
   /** The most clients at this moment. */
   places(): number {
-    const { sessions, waiting } = this.host
+    const { sessions, waiting } = this.backend
     this.mostServed = Math.max(this.mostServed, sessions.size - waiting.size)
     return Math.min(this.capacity, this.maxclients || this.mostServed + NEWCOMERS_MAX)
   }
 
   /** Those that came before the primary showed that it has no trunks would wait for descriptors in vain. */
   tick(): void {
-    const excess = this.host.sessions.size - this.places()
-    if (excess > 0) for (const session of [...this.host.waiting].slice(-excess)) session.refused(FULL)
+    const excess = this.backend.sessions.size - this.places()
+    if (excess > 0) for (const session of [...this.backend.waiting].slice(-excess)) session.refused(FULL)
   }
 }

@@ -64,7 +64,7 @@ export const rules: Rule[] = [
     'false',
   ]),
   ofProxies("a standby's proxy is not ready while the active site has no primary for long", /the readiness/, [
-    'proxy/core/proxy.ts',
+    'proxy/core/single-shard.ts',
     'this.sites.isPassive',
     'false',
   ]),

@@ -11,7 +11,8 @@ function startWithPassword(config = '') {
   it.world.run(2000)
   const sockets = () =>
     [...it.world.network.sockets].filter(
-      ({ life, remoteHost }) => life.host === it.proxy.node.primary.host && remoteHost === it.proxy.host,
+      ({ life, remoteHost }) =>
+        life.host === it.proxy.node.backend.shard.primary.host && remoteHost === it.proxy.host,
     ).length
   return { ...it, sockets }
 }

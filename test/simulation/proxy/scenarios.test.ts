@@ -196,7 +196,7 @@ test.each(['yes', 'no'])('the files know what has run (aof-use-rdb-preamble %s)'
   for (const server of it.servers) server.kill()
   for (const server of it.servers) server.boot()
   it.world.network.heal()
-  it.world.runUntil(() => late.replies.length > 0 && it.proxy.node.waiting.size === 0)
+  it.world.runUntil(() => late.replies.length > 0 && it.proxy.node.backend.waiting.size === 0)
   expect([late.replies.shift(), late.ask('GET n'), early.isClosed, it.reasons()]).toEqual([
     ':2',
     '$1\r\n2',
@@ -235,7 +235,7 @@ test('clients wait for a primary no longer than hold-timeout, in bounded memory'
   it.world.run(10)
   client.write('INCR n\r\n'.repeat(100_000))
   it.world.run(900)
-  expect([...it.proxy.node.sessions][0].bufferedBytes).toBeLessThan(300_000)
+  expect([...it.proxy.node.backend.sessions][0].bufferedBytes).toBeLessThan(300_000)
   expect(new VirtualClient(it.world, it.proxy.host).ask('PING')).toMatch(/^-MASTERDOWN .*Connection refused/)
   expect([client.isClosed, client.replies]).toEqual([true, []])
 })
@@ -272,7 +272,7 @@ test('a proxy without clients knows when it reaches nobody, and when the primary
     it.world.network.heal()
     for (const { host } of hosts) it.world.network.cut(it.proxy.host, host)
     it.world.run(8000)
-    return it.proxy.node.isCutOff
+    return it.proxy.node.backend.isCutOff
   }
   const { hosts, sentinels } = it.deployment
   expect([sentinels, hosts, sentinels].map(afterCutting)).toEqual([false, true, false])

@@ -31,7 +31,7 @@ test('WAIT does not vouch for a write whose reply has arrived without its note',
   for (const [at, client] of clients.entries()) for (const line of pasts[at].slice(0, -1)) client.ask(line)
   clients[3].send('BLPOP q 0')
   it.world.run(10)
-  const sessions = [...it.proxy.node.sessions]
+  const sessions = [...it.proxy.node.backend.sessions]
   for (const session of sessions) {
     const received = session.received.bind(session)
     session.received = (chunk, n) => {
@@ -59,7 +59,7 @@ test('no note reaches a client, within a reply or on a connection that is only p
   blocked.send('BLPOP q 0')
   expect(it.connect('MULTI', 'INCR m', `CLIENT UNBLOCK ${id}`).ask('EXEC')).toBe('*2\r\n:1\r\n:1')
   const opaque = it.connect('PROXY NOTHING')
-  const session = [...it.proxy.node.sessions].at(-1)
+  const session = [...it.proxy.node.backend.sessions].at(-1)
   const received = session.received.bind(session)
   session.received = (chunk, n) => {
     for (let at = 0; at < n; at++) received(Buffer.of(chunk[at]), 1)

@@ -35,7 +35,7 @@ function scenarios(mode: string): void {
     site.install(4, [4, 2, 3])
     for (const n of [2, 3]) site.world.network.cut(site.proxies[4].host, site.sentinels[n].host)
     site.world.run(2000)
-    expect(site.proxies[4].node.primary, "the proxy's primary").toBeNull()
+    expect(site.proxies[4].node.backend.shard.primary, "the proxy's primary").toBeNull()
     site.world.network.heal()
     expect(site.ask(site.proxies[4], 'GET k')).toBe('v')
     site.add(4)

@@ -17,10 +17,10 @@ test('a proxy outlives all the sentinels of its file, and restarts with the help
   client.ask('PING')
   for (const n of [1, 2, 3]) {
     site.replace(n, n + 3)
-    expect(proxy.node.primary.host, "the proxy's primary").toBe(site.servers[site.primary].host)
+    expect(proxy.node.backend.shard.primary.host, "the proxy's primary").toBe(site.servers[site.primary].host)
     expect(client.ask('INCR n')).toBe(`:${n}`)
   }
-  expect(proxy.node.sentinels.connected).toBe(3)
+  expect(proxy.node.backend.connected).toBe(3)
   proxy.kill()
   site.sentinels[4].kill()
   proxy.neighbour = site.sentinels[4]
@@ -65,11 +65,11 @@ test.each(['two', ''])("a proxy ignores a foreign sentinel with a higher epoch (
   const unbound = sidecar(site, 2, [other.sentinels[2], site.sentinels[1]])
   other.sentinels[2].pause(500)
   site.world.run(1500)
-  expect(unbound.node.primary.host).toBe('10.0.1.1')
-  expect(proxy.node.primary.host).toBe('10.0.1.1')
+  expect(unbound.node.backend.shard.primary.host).toBe('10.0.1.1')
+  expect(proxy.node.backend.shard.primary.host).toBe('10.0.1.1')
   site.lose(1, 2, 3)
   site.world.run(5000)
   // Without the directive, its file counts again when its deployment is gone.
-  expect(unbound.node.primary.host).toBe(other.master(2).ip)
-  expect(proxy.node.primary.host).toBe('10.0.1.1')
+  expect(unbound.node.backend.shard.primary.host).toBe(other.master(2).ip)
+  expect(proxy.node.backend.shard.primary.host).toBe('10.0.1.1')
 })

@@ -98,7 +98,7 @@ test('a proxy never goes back to an earlier site epoch', { tags: 'long' }, () =>
   world.run(2500)
   west.lose(...ALL)
   world.run(4500)
-  expect(east.proxies[1].node.primary.host, "the proxy's primary").toBe(host)
+  expect(east.proxies[1].node.backend.shard.primary.host, "the proxy's primary").toBe(host)
 })
 
 test('a proxy forgets a site epoch that all sentinels of both sites have lost', { tags: 'long' }, () => {
@@ -106,12 +106,12 @@ test('a proxy forgets a site epoch that all sentinels of both sites have lost', 
   const { node } = east.proxies[1]
   sever([...east.servers, ...east.sentinels].filter(Boolean), west.hosts)
   west.order('PROMOTE')
-  west.until(() => node.primary.host === west.leader?.host)
+  west.until(() => node.backend.shard.primary.host === west.leader?.host)
   west.lose(...ALL)
   world.network.heal()
   for (const n of ALL) west.install(n, ALL)
   world.run(8000)
-  expect(node.primary.host, "the proxy's primary").toBe(east.leader.host)
+  expect(node.backend.shard.primary.host, "the proxy's primary").toBe(east.leader.host)
 })
 
 test('a proxy finds the other site when its own is dead, also at its start', { tags: 'long' }, () => {
@@ -121,7 +121,7 @@ test('a proxy finds the other site when its own is dead, also at its start', { t
     (config, n) => new ProxyMachine(world, `10.2.3.${n + 1}`, both, config),
   )
   early.boot()
-  east.until(() => early.node.primary !== null)
+  east.until(() => early.node.backend.shard.primary !== null)
   const [, running, restarted] = east.proxies
   for (const host of east.hosts) if (host !== running) host.losePower()
   west.order('PROMOTE')
@@ -147,7 +147,7 @@ test('a proxy follows only a site that is paired with its own', { tags: 'long' }
   expect(west.named).toBe('none')
   west.order('PROMOTE')
   world.run(1500)
-  expect(east.proxies[1].node.primary.host, "the proxy's primary").toBe('10.0.1.1')
+  expect(east.proxies[1].node.backend.shard.primary.host, "the proxy's primary").toBe('10.0.1.1')
   expect([east, west].map(site => site.connect().ask('INCR n'))).toEqual([':1', ':1'])
 })
 

@@ -181,7 +181,7 @@ export class TwoSites extends Appliance {
       if (currentAddress(master).host !== primary.host) return `${host} names ${currentAddress(master).host}`
       if (master.odown || master.failoverState !== 'none') return `${host} is failing over`
     }
-    const astray = sides.find(({ proxy }) => proxy.node.primary?.host !== primary.host)
+    const astray = sides.find(({ proxy }) => proxy.node.backend.shard.primary?.host !== primary.host)
     return astray === undefined ? null : `the proxy of ${astray.id} goes elsewhere`
   }
 

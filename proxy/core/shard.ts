@@ -1,0 +1,151 @@
+/** The sessions with one primary, and when those without a server try again. */
+import type { Address } from '../config/directives.ts'
+import type { Budget } from './budget.ts'
+import { Departed } from './departed.ts'
+import type { ProxyPorts } from './ports.ts'
+import { Reach } from './reach.ts'
+import type { Hub, Session } from './session.ts'
+import type { Stats } from './stats.ts'
+import { Trunks } from './trunks.ts'
+
+const RETRY_MS = 10
+/** How long requests wait for other sessions' subscriptions and scripts, which they may need. */
+const PRECEDENCE_MS = 100
+
+/** What all shards have of their proxy. */
+export interface Common {
+  readonly ports: ProxyPorts
+  readonly stats: Stats
+  readonly budget: Budget
+  readonly usesTls: boolean
+  readonly deploymentId: string
+  readonly inOneTurn: (deliver: () => void) => void
+  /** Monotonic ms. */
+  now(): number
+  /** Calls `flush` when all that has arrived is handled. */
+  flushSoon(holder: { flush(): void }): void
+  /** Logs a warning, unless it has just done so. */
+  warn(text: string): void
+}
+
+export class Shard implements Hub {
+  readonly ports: ProxyPorts
+  readonly stats: Stats
+  readonly budget: Budget
+  readonly usesTls: boolean
+  readonly reach: Reach
+  readonly trunks: Trunks
+  readonly departed: Departed = new Departed()
+  readonly sessions: Set<Session> = new Set()
+  /** Those that are not live. */
+  readonly waiting: Set<Session> = new Set()
+  readonly parked: Set<Session> = new Set()
+  primary: Address | null = null
+  /** The primary has been out of reach for `hold-timeout`. */
+  isLost = false
+  /** When it was last taken for up. */
+  upAt: number
+  private readonly proxy: Common
+  private readonly restored = new Set<Session>()
+  /** Those that go first, and are not restored yet. */
+  private readonly preceding = new Set<Session>()
+  private isRetryDue = false
+  /** Whether the primary has taken a session since the last retry. */
+  private isServing = false
+
+  constructor(proxy: Common) {
+    this.proxy = proxy
+    this.ports = proxy.ports
+    this.stats = proxy.stats
+    this.budget = proxy.budget
+    this.usesTls = proxy.usesTls
+    this.reach = new Reach(proxy.ports)
+    this.trunks = new Trunks(proxy.ports, proxy.usesTls ? null : proxy.inOneTurn)
+    this.upAt = proxy.now()
+  }
+
+  get deploymentId(): string {
+    return this.proxy.deploymentId
+  }
+
+  now(): number {
+    return this.proxy.now()
+  }
+
+  flushSoon(session: Session): void {
+    this.proxy.flushSoon(session)
+  }
+
+  warn(text: string): void {
+    this.proxy.warn(text)
+  }
+
+  /** Takes a new session. */
+  begin(session: Session): void {
+    if (this.primary === null) this.changed(session)
+    else session.connect()
+  }
+
+  changed(session: Session): void {
+    const { phase } = session
+    const keep = (set: Set<Session>, isIn: boolean): unknown =>
+      isIn ? set.add(session) : set.delete(session)
+    const isWaiting = phase !== 'live' && phase !== 'closed'
+    keep(this.sessions, phase !== 'closed')
+    keep(this.waiting, isWaiting)
+    keep(this.parked, phase === 'parked')
+    keep(this.restored, phase === 'restored')
+    keep(this.preceding, isWaiting && phase !== 'restored' && session.goesFirst)
+    if (phase === 'parked') this.retrySoon()
+    if (phase !== 'restored') return
+    this.isServing = this.parked.size > 0
+    if (this.preceding.size === 0) this.release()
+    else if (this.restored.size === 1) this.ports.timers.after(PRECEDENCE_MS, () => this.release())
+  }
+
+  private release(): void {
+    for (const session of this.restored) if (session.goesFirst) session.goLive()
+    for (const session of this.restored) session.goLive()
+  }
+
+  /** One session at a time asks, so that a server in an election is not flooded. The others follow it. */
+  private retrySoon(): void {
+    if (this.isRetryDue || this.parked.size === 0) return
+    this.isRetryDue = true
+    this.ports.timers.after(RETRY_MS, () => {
+      for (const session of this.parked) {
+        session.connect()
+        if (!this.isServing) break
+      }
+      this.isRetryDue = this.isServing = false
+      this.retrySoon()
+    })
+  }
+
+  moveTo(primary: Address): void {
+    if (this.primary !== null) this.stats.primaryChanges++
+    this.primary = primary
+    this.reach.isHeard = true
+    this.upAt = this.now()
+    for (const session of this.sessions) session.moved()
+  }
+
+  /** The address is the same, but the process there may be another. */
+  nudge(): void {
+    for (const session of this.sessions) session.nudge()
+  }
+
+  /** Ten times a second, between those of `review`. */
+  tick(now: number, holdMs: number): void {
+    for (const session of this.waiting) session.tick(now, holdMs, false)
+  }
+
+  /** Every second. @param mustProbe the proxy needs to know whether it reaches the primary */
+  review(now: number, holdMs: number, mustProbe: boolean): void {
+    const isNeeded = mustProbe || this.sessions.values().some(({ needsPrimary }) => needsPrimary)
+    this.isLost = this.reach.isLost(isNeeded ? this.primary : null, now, holdMs)
+    this.trunks.tick()
+    if (this.primary !== null) this.departed.report(this.trunks, this.primary)
+    for (const session of this.sessions) session.tick(now, holdMs, this.isLost || now - this.upAt >= holdMs)
+  }
+}

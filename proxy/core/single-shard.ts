@@ -1,0 +1,88 @@
+/** A deployment with sentinels. It has one shard, so each client is a session, and bytes pass undecoded. */
+import type { ConfigStore } from '../../shared/config/store.ts'
+import type { Accepted } from '../../shared/ports/network.ts'
+import type { Backend, Host } from './backend.ts'
+import type { Sentinels } from './sentinels.ts'
+import { type Identity, Session } from './session.ts'
+import { Shard } from './shard.ts'
+import { DETACHED, Sites } from './sites.ts'
+
+export class SingleShard implements Backend {
+  readonly shard: Shard
+  readonly sessions: ReadonlySet<Session>
+  readonly waiting: ReadonlySet<Session>
+  /** The primary has been out of reach for `hold-timeout`. */
+  isCutOff = false
+  private readonly host: Host
+  private readonly sites: Sites
+  /** Those of its own site. */
+  private readonly sentinels: Sentinels
+
+  constructor(store: ConfigStore, host: Host) {
+    const shard = new Shard(host)
+    this.host = host
+    this.shard = shard
+    this.sessions = shard.sessions
+    this.waiting = shard.waiting
+    this.sites = new Sites(store, host.ports, {
+      details: () => host.details(),
+      report: () => host.report(),
+      moved: () => shard.moveTo(this.sites.primary!),
+      stuck: (tag, number) => {
+        for (const { suspects } of shard.sessions) if (suspects.tag === tag) suspects.name(number)
+      },
+      restarted: () => shard.nudge(),
+    })
+    this.sentinels = this.sites.own
+  }
+
+  get unreadiness(): string | null {
+    if (this.sentinels.membership.briefing?.drained) return 'drained'
+    const { halt } = this.sites
+    if (halt !== null) return halt
+    if (this.sentinels.refuseLogin) return 'the sentinels refuse its login; restart it with their password'
+    if (this.isCutOff) return 'the primary is out of reach'
+    return this.isKnown ? null : 'no sentinel has named a primary'
+  }
+
+  get deploymentId(): string {
+    return this.sentinels.membership.id
+  }
+
+  get isKnown(): boolean {
+    return this.shard.primary !== null
+  }
+
+  get connected(): number {
+    return this.sentinels.connected
+  }
+
+  get lacksTrunks(): boolean {
+    return this.shard.trunks.areUnknown
+  }
+
+  accept(client: Accepted, identity: Identity): void {
+    const session = new Session(this.shard, client, identity)
+    this.shard.sessions.add(session)
+    client.open(session)
+    if (this.host.isDraining) session.drain()
+    else this.shard.begin(session)
+  }
+
+  reportChange(): void {
+    this.sentinels.reportChange()
+  }
+
+  tick(now: number, holdMs: number, isReview: boolean): void {
+    const { shard } = this
+    this.sites.tick(shard.parked.size > 0)
+    if (!this.sites.isDown) shard.upAt = now
+    if (shard.waiting.size > 0 && this.sites.halt === DETACHED)
+      for (const session of shard.waiting)
+        session.close('hold-timeout', `MASTERDOWN The proxy has no primary (${DETACHED})`)
+    if (!isReview) return shard.tick(now, holdMs)
+    shard.review(now, holdMs, this.isCutOff || this.connected === 0)
+    // Another deployment may answer where the active site was.
+    this.isCutOff = shard.isLost || (this.sites.isPassive && now - shard.upAt >= holdMs)
+  }
+}
