@@ -25,7 +25,7 @@ import { Handshakes } from '../shared/io/tls/handshakes.ts'
 import { Tls } from '../shared/io/tls/tls.ts'
 import { ClientLimit } from '../shared/net/client-limit.ts'
 import { SendBatch } from '../shared/net/send-batch.ts'
-import { createStore } from './config/directives.ts'
+import { createStore, hasShards } from './config/directives.ts'
 import type { Logins } from './config/sentinel-file.ts'
 import { ProxyNode } from './core/proxy.ts'
 import { FULL } from './core/room.ts'
@@ -35,15 +35,17 @@ import { watchLogins } from './io/logins.ts'
 const READY = 'Ready to accept connections'
 /** Descriptors are set aside for this many besides the configured ones. */
 const LEARNED_SENTINELS = 9
+const LEARNED_NODES = 100
 /** The default `maxclients` of a server. */
 const USUAL_CLIENTS = 10_000
 const FULL_REPLY = Buffer.from(`-${FULL}\r\n`)
 const USAGE = `Usage: holdfast proxy [file] [--directive value ...] [-]
 
-One address for applications. It follows the primary through the sentinels, and keeps connections
-open through a failover.
+One address for applications. It follows the primary through the sentinels, or routes requests to the
+shards of a cluster, and keeps connections open through a failover.
 
-  --sentinels host:port ...   the sentinels (required)
+  --sentinels host:port ...   the sentinels; or
+  --shards host:port ...      some nodes of a cluster
   --primary-name name         the primary's name there, if they monitor several
   --port 6379, --bind ...     where to listen; TLS has the directives of a server
   --hold-timeout 30000        how long clients wait for a primary, in ms
@@ -134,7 +136,8 @@ async function run({ store, log, logins }: Loaded): Promise<void> {
 }
 
 function socketsOf(proxy: ProxyNode, store: ConfigStore, tls: Tls, log: ProcessLog): ListeningSockets {
-  const planned = 2 * (store.list('sentinels').length + LEARNED_SENTINELS + store.list('bind').length)
+  const peers = hasShards(store) ? LEARNED_NODES : store.list('sentinels').length + LEARNED_SENTINELS
+  const planned = 2 * (peers + store.list('bind').length)
   const descriptors = new Descriptors(planned, store.number('control-port') > 0, RING_DESCRIPTORS)
   const { room } = proxy
   const wanted = store.number('maxclients') || USUAL_CLIENTS

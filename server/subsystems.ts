@@ -8,6 +8,7 @@ import type { Args } from '../shared/resp/args.ts'
 import type { BackupStatus } from './backup/status.ts'
 import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
+import type { ProxyViews } from './cluster/routing/proxy-views.ts'
 import type { Routing } from './cluster/routing/routing.ts'
 import type { Deployment } from './deployment/deployment.ts'
 import type { ServerContext } from './engine/context.ts'
@@ -116,6 +117,7 @@ export interface Subsystems {
   /** Null without a cluster. */
   readonly routing: Routing | null
   readonly slotMigrations: SlotMigrations | null
+  readonly proxyViews: ProxyViews | null
   readonly cluster: Cluster | null
   readonly serving: Serving
   /** Turns the client's connection into a proxy's trunk, and tells the proxy so; false if it cannot. */

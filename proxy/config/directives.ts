@@ -12,10 +12,14 @@ export interface Address {
   readonly port: number
 }
 
-export const NO_CLUSTER = 'The proxy does not support cluster mode: a cluster client finds its nodes itself'
+export const NO_CLUSTER =
+  "For a cluster, name some of its nodes with 'shards host:port ...', without 'sentinels' or 'cluster-enabled'"
 
 /** It has no login, because the page shows it. */
 export const PLAIN_URL: RegExp = /^rediss?:\/\/([\w.-]{1,230}|\[[\w:.%]{2,64}\])(:[1-9]\d{0,4})?$/
+
+const USUAL_PORTS = { sentinels: '26379', shards: '6379' }
+type AddressList = keyof typeof USUAL_PORTS
 
 const addresses = list({
   word: 'addresses',
@@ -38,6 +42,9 @@ const SECRETS = ['masterauth', 'sentinel-pass']
 
 const directives: readonly Directive[] = [
   directive({ name: 'sentinels', kind: addresses, default: '' }),
+  directive({ name: 'shards', kind: addresses, default: '' }),
+  directive({ name: 'cross-shard-writes', kind: bool(), default: 'no' }),
+  directive({ name: 'pipeline-order', kind: oneOf(['connection', 'slot']), default: 'connection' }),
   ...TEXTS.map(name => directive({ name, kind: text(), default: '' })),
   ...SECRETS.map(name => directive({ name, kind: text(), default: '', flags: ['sensitive'] })),
   directive({ name: 'hold-timeout', kind: integer(1), default: '30000' }),
@@ -83,20 +90,38 @@ export function createStore(): ConfigStore {
     const url = store.text('announce-url')
     if (url !== '' && !PLAIN_URL.test(url))
       return 'announce-url must be redis://host:port or rediss://host:port, without a user or password'
-    const given = store.list('sentinels').filter(Boolean)
-    if (given.length === 0) return 'A proxy needs its sentinels: --sentinels host:port [host:port ...]'
-    const wrong = given.find(each => readAddress(each) === null)
-    return wrong === undefined ? null : `'${wrong}' among the sentinels is not host:port`
+    return hasShards(store) ? mistakeWithShards(store) : mistakeWithSentinels(store)
   })
   return store
 }
 
-export function sentinelsOf(store: ConfigStore): Address[] {
-  return store.list('sentinels').map(each => readAddress(each)!)
+function mistakeWithSentinels(store: ConfigStore): string | null {
+  if (!store.list('sentinels').some(Boolean))
+    return 'A proxy needs its sentinels: --sentinels host:port [host:port ...]; or for a cluster, --shards'
+  const idle = ['cross-shard-writes', 'pipeline-order'].find(name => store.given(name))
+  return idle === undefined ? wrongAddress(store, 'sentinels') : `'${idle}' applies only with 'shards'`
 }
 
-function readAddress(given: string): Address | null {
-  const [, inBrackets, host = inBrackets, digits = '26379'] =
+function mistakeWithShards(store: ConfigStore): string | null {
+  const idle = ['sentinels', 'primary-name', 'sentinel-user', 'sentinel-pass'].find(name => store.given(name))
+  return idle === undefined ? wrongAddress(store, 'shards') : `'${idle}' does not apply with 'shards'`
+}
+
+function wrongAddress(store: ConfigStore, name: AddressList): string | null {
+  const wrong = store.list(name).find(each => each !== '' && readAddress(each, name) === null)
+  return wrong === undefined ? null : `'${wrong}' among the ${name} is not host:port`
+}
+
+export function hasShards(store: ConfigStore): boolean {
+  return store.list('shards').some(Boolean)
+}
+
+export function addressesOf(store: ConfigStore, name: AddressList): Address[] {
+  return store.list(name).map(each => readAddress(each, name)!)
+}
+
+function readAddress(given: string, name: AddressList): Address | null {
+  const [, inBrackets, host = inBrackets, digits = USUAL_PORTS[name]] =
     /^(?:\[(.+)\]|([^:/@]+))(?::(\d+))?$/.exec(given) ?? []
   const port = Number(digits)
   return host === undefined || port < 1 || port > 65535 ? null : { host, port }

@@ -50,14 +50,15 @@ function metricsOf({ backend, stats }: ProxyNode): string {
     ['clients', 'Connected clients.', sessions.size],
     ['waiting_clients', 'Clients that wait for a primary.', waiting.size],
     ['buffered_bytes', 'Bytes of requests and replies that the proxy holds.', buffered],
-    ['primary_known', '1 once a sentinel has named a primary.', Number(backend.isKnown)],
-    ['sentinels_connected', 'Sentinels that answer.', backend.connected],
+    ['primary_known', '1 once it knows the primary, or the shards of its cluster.', Number(backend.isKnown)],
+    ['sentinels_connected', 'Sentinels, or nodes of its cluster, that answer.', backend.connected],
     ['connections_total', 'Accepted connections.', stats.connections],
     ['requests_total', 'Requests of clients.', stats.requests],
     ['primary_changes_total', 'Changes of the primary.', stats.primaryChanges],
     ['resumptions_total', 'Connections that were set up again.', stats.resumptions],
     ['recovered_replies_total', 'Replies that were taken from the log.', stats.recoveredReplies],
     ['resent_requests_total', 'Requests that were sent again.', stats.resentRequests],
+    ['redirects_total', 'Times that a shard has sent requests back to be routed anew.', stats.redirects],
     ['closed_total', 'Closed connections.', stats.closed],
   ]
   return [

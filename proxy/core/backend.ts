@@ -2,7 +2,7 @@
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import type { Holder } from './budget.ts'
-import type { Identity } from './session.ts'
+import type { Identity } from './hub.ts'
 import type { Common } from './shard.ts'
 
 /** The connection of one client. */

@@ -38,6 +38,10 @@ export class ClientState {
     this.holdings = new Holdings(now)
   }
 
+  get hasLogin(): boolean {
+    return this.login !== null
+  }
+
   get isTracking(): boolean {
     return this.tracking.size > 0
   }
@@ -62,6 +66,16 @@ export class ClientState {
       ...[...this.subscriptions].flatMap(([verb, names]) => [...names].map(name => [verb, name])),
       ...(this.caching?.number === answered ? [this.caching.words] : []),
     ]
+  }
+
+  /** Takes over what its client has set at other shards, but no subscription. */
+  inherit(other: ClientState, withTracking: boolean): void {
+    this.isResp3 = other.isResp3
+    this.hasOptedIn = other.hasOptedIn
+    this.hasOptedOut = other.hasOptedOut
+    this.login = other.login
+    for (const [name, words] of other.settings) this.settings.set(name, words)
+    if (withTracking) for (const [name, words] of other.tracking) this.tracking.set(name, words)
   }
 
   logins(): Words[] {

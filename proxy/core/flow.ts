@@ -21,6 +21,11 @@ interface Owner {
   flushSoon(): void
 }
 
+/** A session's client. One that `isFull` takes no more replies until it is `drained`, whatever is `pending`. */
+export interface Peer extends Transport {
+  readonly isFull?: boolean
+}
+
 export class Flow implements Holder {
   /** The bytes of its requests and replies. */
   counted = 0
@@ -37,11 +42,11 @@ export class Flow implements Holder {
   private isInLine = false
   private readonly budget: Budget
   private readonly owner: Owner
-  private readonly client: Transport
+  private readonly client: Peer
   private readonly requests: Requests
   private readonly replies: Replies
 
-  constructor(owner: Owner, client: Transport, requests: Requests, replies: Replies, budget: Budget) {
+  constructor(owner: Owner, client: Peer, requests: Requests, replies: Replies, budget: Budget) {
     this.owner = owner
     this.budget = budget
     this.client = client
@@ -103,7 +108,7 @@ export class Flow implements Holder {
     this.count()
     if (!this.budget.intake.isIdle) this.returnPermit()
     const most = this.budget.isTight ? 0 : WINDOW
-    if (source === null || source === this.pausedServer || client.pending() <= most) return
+    if (source === null || source === this.pausedServer || !(client.isFull ?? client.pending() > most)) return
     const isAwaited = this.pausedServer !== null
     this.pausedServer = source
     source.pause(true)

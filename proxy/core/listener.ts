@@ -22,10 +22,13 @@ export class Listener {
   /** The last request that an earlier server may have run. */
   private doubted = 0
   private hasMarks = false
+  /** False in a cluster. */
+  private readonly areLogged: boolean
   private readonly requests: Requests
   private readonly state: ClientState
 
-  constructor(requests: Requests, state: ClientState) {
+  constructor(requests: Requests, state: ClientState, areLogged: boolean) {
+    this.areLogged = areLogged
     this.requests = requests
     this.state = state
   }
@@ -51,7 +54,7 @@ export class Listener {
   /** A server of that version has taken the session, and the requests in flight are not rewound yet. */
   attached(version: number): void {
     this.isAside = false
-    this.hasMarks = version >= MARKS_VERSION
+    this.hasMarks = this.areLogged && version >= MARKS_VERSION
     this.doubted = Math.max(this.doubted, this.requests.sent)
     if (this.state.subscribed === 0) [this.mark, this.heard] = ['', 0]
     else if (this.mark === '') this.gap ??= 'its messages had no place in a log'

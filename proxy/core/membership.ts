@@ -74,7 +74,7 @@ export class Membership {
     return [this.store.text('announce-url'), own].find(each => PLAIN_URL.test(each))
   }
 
-  private ownAddress(laddr: string): Address {
+  ownAddress(laddr: string): Address {
     const { store } = this
     const host =
       store.text('announce-ip') ||

@@ -59,6 +59,8 @@ export function kindOf(args: Args): Kind | undefined {
   const name = args.keyword(0)
   if (name === 'CLIENT' && args.argc === 3 && args.is(1, 'REPLY') && !args.is(2, 'ON')) return 'opaque'
   if (name === 'SCRIPT' && args.argc === 3 && args.is(1, 'DEBUG') && !args.is(2, 'NO')) return 'opaque'
+  if (name === 'PROXY' && args.argc === 3 && args.is(1, 'SLOTS')) return 'setting'
+  if (name === 'PROXY' && args.argc === 3 && args.is(1, 'SCRIPT')) return undefined
   return KINDS.get(name)
 }
 

@@ -5,10 +5,12 @@ import { isLoopback } from '../../shared/client/local.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
+import { hasShards } from '../config/directives.ts'
 import type { Backend, Host } from './backend.ts'
 import { Budget } from './budget.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Room } from './room.ts'
+import { Cluster } from './shards/cluster.ts'
 import { SingleShard } from './single-shard.ts'
 import { Stats } from './stats.ts'
 
@@ -38,7 +40,7 @@ export class ProxyNode implements Host {
     this.budget = new Budget(store.number('client-buffer-budget'))
     this.usesTls = store.bool('tls-replication')
     this.runId = ports.random.hex(16)
-    this.backend = new SingleShard(store, this)
+    this.backend = hasShards(store) ? new Cluster(store, this) : new SingleShard(store, this)
     this.room = new Room(store, this.backend)
   }
 

@@ -8,6 +8,7 @@ import { latin1 } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { NOTES } from '../../shared/resp/proxy-messages.ts'
 import { FAREWELL, MAY_WRITE, READS_AFTER, WANTS_ACK, WROTE } from '../../shared/resp/proxy-protocol.ts'
+import { REDIRECT } from '../../shared/resp/proxy-shards.ts'
 import { ReplyFramer } from '../../shared/resp/reply-framer.ts'
 import type { ClientState } from './client-state.ts'
 import { Listener } from './listener.ts'
@@ -48,6 +49,8 @@ export class Replies {
   isAckWanted = false
   /** The client has a part of a reply. */
   isTorn = false
+  /** The error that the last farewell has named, or ''. */
+  redirect = ''
   /** Counted from the first of `bytes`: what may leave, the start of the current value, what is scanned. */
   private ready = 0
   private valueAt = 0
@@ -60,11 +63,14 @@ export class Replies {
   private framer = new ReplyFramer()
   private readonly requests: Requests
   private readonly state: ClientState
+  /** See `Relay`. */
+  private readonly cuts: number[] | null
 
-  constructor(requests: Requests, state: ClientState) {
+  constructor(requests: Requests, state: ClientState, cuts: number[] | null) {
+    this.cuts = cuts
     this.requests = requests
     this.state = state
-    this.listener = new Listener(requests, state)
+    this.listener = new Listener(requests, state, cuts === null)
   }
 
   /** @param room the most bytes of an incomplete value that are held back */
@@ -76,20 +82,29 @@ export class Replies {
         return this.passAll()
       this.scanned = framer.scan(bytes.buf, bytes.start + this.scanned, bytes.end) - bytes.start
       if (!framer.isComplete) break
+      const { answered } = requests
       const stop = this.take()
       if (stop !== null) return stop
       this.head = null
       this.valueAt = this.scanned
       if (this.confirmed > 0) continue
+      if (this.cuts !== null && this.scanned > this.ready)
+        this.cuts.push(requests.answered > answered ? this.scanned : -this.scanned)
       this.ready = this.scanned
       this.isTorn = false
     }
-    if (this.head !== null || this.scanned - this.valueAt > room) {
+    if (this.head !== null || (this.scanned - this.valueAt > room && this.mayTear)) {
       this.head ??= this.text(HEAD_BYTES)
       this.isTorn = true
       this.ready = this.valueAt = this.scanned
     }
     return null
+  }
+
+  /** A relay would take the beginning of a message for that of a reply. */
+  private get mayTear(): boolean {
+    const { buf, start } = this.bytes
+    return this.cuts === null || (this.state.subscribed === 0 && buf[start + this.valueAt] !== PUSH)
   }
 
   /** Nothing is matched or held back any more, but lines for the proxy are still taken out. */
@@ -173,6 +188,7 @@ export class Replies {
       return this.remove()
     }
     if (this.listener.takes(line)) return this.listener.gap === null ? this.remove() : 'gap'
+    this.redirect = line.startsWith(REDIRECT) ? line.slice(REDIRECT.length, -2) : ''
     if (!line.startsWith(READS_AFTER)) return 'farewell'
     const { next } = this.requests
     if (next !== undefined) next.after = line.slice(READS_AFTER.length, -2).split(' ')
@@ -234,8 +250,16 @@ export class Replies {
     bytes.buf.copyWithin(bytes.start + ready + push.length, bytes.start + ready, end)
     bytes.buf.set(push, bytes.start + ready)
     this.ready += push.length
+    this.cuts?.push(-this.ready)
     this.valueAt += push.length
     this.scanned += push.length
+  }
+
+  /** See `Requests.withdraw`. */
+  forgetTransaction(): void {
+    this.isDoomed = false
+    this.refusedInMulti = 0
+    this.queued.clear()
   }
 
   /** The server's connection has ended: forgets what is incomplete. */

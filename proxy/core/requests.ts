@@ -7,6 +7,7 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { ANY_COMMAND, REPLICATES } from '../../shared/resp/proxy-protocol.ts'
+import { encodeRequest } from '../../shared/resp/request.ts'
 import { BAD, REQUEST, RequestParser } from '../../shared/resp/request-parser.ts'
 import type { ClientState } from './client-state.ts'
 import { type Kind, kindOf, type Notable } from './notable.ts'
@@ -120,14 +121,29 @@ export class Requests {
         this.lastGapAt = -1
       }
       if (found !== REQUEST) break
-      if (this.count - this.answered === this.ends.length) this.grow()
-      this.ends[++this.count & (this.ends.length - 1)] = end - parser.unparsed()
-      const kind = kindOf(parser.args)
-      if (kind !== undefined && this.opaqueFrom > 0) this.note(kind, parser.args)
+      this.complete(parser.args, end - parser.unparsed())
       if (this.count >= this.opaqueFrom) this.lastGapAt = end - parser.unparsed()
     }
     parser.retain()
     this.isWhole = parser.heldBytes() === 0
+  }
+
+  /** In place of `add`, for an owner that parses the client's bytes itself. */
+  addWhole(args: Args): void {
+    const { bytes } = this
+    if (args.end > args.start) bytes.append(args.buf, args.start, args.end)
+    else {
+      const encoded = encodeRequest(Array.from({ length: args.argc }, (_, i) => args.view(i)))
+      bytes.append(encoded, 0, encoded.length)
+    }
+    this.complete(args, this.keptAt + bytes.length)
+  }
+
+  private complete(args: Args, end: number): void {
+    if (this.count - this.answered === this.ends.length) this.grow()
+    this.ends[++this.count & (this.ends.length - 1)] = end
+    const kind = kindOf(args)
+    if (kind !== undefined && this.opaqueFrom > 0) this.note(kind, args)
   }
 
   /** The replies can no longer be told apart. */
@@ -194,6 +210,24 @@ export class Requests {
     this.sent = this.answered
     this.sentAt = this.answeredAt
     this.isSentWhole = true
+  }
+
+  /** After `rewind`: returns those without a reply, and forgets them and an open transaction. */
+  withdraw(): Args[] {
+    assert(this.sent === this.answered && this.isWhole, 'only whole requests that have not run are withdrawn')
+    const parser = new RequestParser()
+    const bytes = this.between(this.answeredAt, this.keptAt + this.bytes.length)
+    const withdrawn: Args[] = []
+    parser.maxBulk = this.parser.maxBulk
+    parser.feed(bytes, bytes.length)
+    while (parser.next() === REQUEST) withdrawn.push(parser.args.clone())
+    this.bytes.drop(this.bytes.length)
+    this.keptAt = this.answeredAt
+    this.count = this.answered
+    this.lastWait = Math.min(this.lastWait, this.answered)
+    this.multi = this.notableBytes = 0
+    this.notables.clear()
+    return withdrawn
   }
 
   /** After `rewind`: the first one has been sent in other words. */

@@ -35,6 +35,14 @@ export class Restoration {
     this.blockingAt = this.clock.now()
   }
 
+  /** The first request without a reply goes elsewhere. Returns its words for that, if it has been blocked. */
+  withdrawn(): Words | null {
+    const { next } = this.requests
+    const isBlocked = next?.number === this.blocking
+    this.blocking = 0
+    return isBlocked ? resumed(next, this.clock.now() - this.blockingAt) : null
+  }
+
   restore(upstream: Upstream, usesTls: boolean, wasLive: boolean): void {
     const { replies, requests, state } = this
     const load = upstream.knowsProxies ? ['PROXY', 'SCRIPT'] : ['SCRIPT', 'LOAD']

@@ -8,21 +8,21 @@
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
-import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
-import { type Attachment, PROXY_VERSION, SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
+import type { ConnectionEvents } from '../../shared/ports/network.ts'
+import { Args } from '../../shared/resp/args.ts'
+import { PROXY_VERSION, SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
 import { invalidation, NO_KEYS } from '../../shared/tracking/messages.ts'
 import type { Address } from '../config/directives.ts'
-import type { Budget } from './budget.ts'
 import { ClientState } from './client-state.ts'
-import { Flow, WINDOW } from './flow.ts'
+import { Flow, type Peer, WINDOW } from './flow.ts'
+import { endClient, type Hub, type Identity, type Relay } from './hub.ts'
+import type { Notable } from './notable.ts'
 import { Outcomes } from './outcomes.ts'
-import type { ProxyPorts } from './ports.ts'
 import { Replies } from './replies.ts'
 import { Requests } from './requests.ts'
 import { Restoration } from './restoration.ts'
-import type { CloseReason, Stats } from './stats.ts'
+import type { CloseReason } from './stats.ts'
 import { Suspects } from './suspects.ts'
-import type { Trunks } from './trunks.ts'
 import { Upstream, type UpstreamEvents, type Welcome } from './upstream.ts'
 
 const CONNECT_MS = 3000
@@ -32,10 +32,9 @@ const FAREWELL_MS = 250
 const STABLE_MS = 1000
 /** So many bytes of replies leave at once, and their buffer serves the next session. */
 const PROMPT_BYTES = 8 * 1024
-const INVALIDATE_ALL = invalidation(NO_KEYS[3])
+export const INVALIDATE_ALL: Uint8Array = invalidation(NO_KEYS[3])
 const BLANK_LINE = latin1Bytes('\r\n')
 
-export type Identity = Pick<Attachment, 'addr' | 'names' | 'isRemote' | 'lacksCertificate'>
 type Phase = 'parked' | 'attaching' | 'restoring' | 'requeueing' | 'restored' | 'live' | 'closed'
 
 const NEXT: Readonly<Record<Phase, readonly Phase[]>> = {
@@ -48,39 +47,20 @@ const NEXT: Readonly<Record<Phase, readonly Phase[]>> = {
   closed: [],
 }
 
-/** What a session needs of its proxy. */
-export interface Hub {
-  readonly ports: ProxyPorts
-  readonly trunks: Trunks
-  readonly departed: { add(secret: string): void }
-  readonly stats: Stats
-  readonly deploymentId: string
-  readonly primary: Address | null
-  readonly usesTls: boolean
-  readonly budget: Budget
-  readonly reach: { isHeard: boolean }
-  /** Monotonic ms. */
-  now(): number
-  /** Calls `flush` when all that has arrived is handled. */
-  flushSoon(session: Session): void
-  /** Its phase has changed. */
-  changed(session: Session): void
-  /** Logs a warning, unless it has just done so. */
-  warn(text: string): void
-}
-
 export class Session implements ConnectionEvents, UpstreamEvents {
   phase: Phase = 'parked'
   readonly suspects: Suspects
   readonly flow: Flow
-  private readonly hub: Hub
-  private readonly client: Accepted
+  private readonly hub: Hub<Session>
+  private readonly client: Peer
+  /** Before shards, this is its `client`. */
+  private readonly relay: Relay | null
   private readonly identity: Identity
   private readonly secret: string
-  private readonly state = new ClientState(() => this.hub.now())
+  readonly state: ClientState = new ClientState(() => this.hub.now())
   private readonly requests = new Requests(this.state, () => this.hub.now())
-  private readonly replies = new Replies(this.requests, this.state)
-  private readonly outcomes = new Outcomes(this.requests, this.replies)
+  private readonly replies: Replies
+  private readonly outcomes: Outcomes
   private readonly restoration: Restoration
   private upstream: Upstream | null = null
   private wasLive = false
@@ -100,7 +80,10 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private mayHaveEntry = false
   private isFlushDue = false
 
-  constructor(hub: Hub, client: Accepted, identity: Identity) {
+  constructor(hub: Hub<Session>, client: Peer, identity: Identity, relay: Relay | null = null) {
+    this.relay = relay
+    this.replies = new Replies(this.requests, this.state, relay?.cuts ?? null)
+    this.outcomes = new Outcomes(this.requests, this.replies)
     this.hub = hub
     this.client = client
     this.identity = identity
@@ -131,6 +114,14 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     return this.phase === 'live' && this.awaitsReply && next?.kind !== 'blocking' && count < opaqueFrom
   }
 
+  get isBlocked(): boolean {
+    return this.requests.next?.kind === 'blocking'
+  }
+
+  get isInMulti(): boolean {
+    return this.requests.multi > 0 && this.phase !== 'closed'
+  }
+
   get needsPrimary(): boolean {
     return this.awaitsReply || this.state.listens
   }
@@ -147,6 +138,14 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     else this.flushSoon()
   }
 
+  /** A relay's `data`. */
+  submit(args: Args): void {
+    if (this.phase !== 'live' && !this.needsPrimary) this.heldAt = this.hub.now()
+    this.requests.addWhole(args)
+    if (this.requests.unsentBytes > WINDOW) this.flush()
+    else this.flushSoon()
+  }
+
   received(chunk: Uint8Array, n: number): void {
     const { replies, requests } = this
     const stop = replies.add(chunk, n, this.flow.room)
@@ -158,7 +157,9 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (stop !== null) {
       if (stop === 'farewell' || (stop === 'refusal' && requests.sent === requests.answered + 1))
         this.rewind()
-      return this.lost('it is no longer the primary')
+      if (stop !== 'farewell' || replies.redirect === '') return this.lost('it is no longer the primary')
+      this.giveBack(replies.redirect)
+      return this.lost(replies.redirect)
     }
     if (replies.own.length > 0 && replies.awaitedOwn === 0) this.checkRestored()
     if (replies.bytes.length > PROMPT_BYTES) this.flush()
@@ -175,6 +176,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const upstream = this.phase === 'live' ? this.upstream : null
     this.isFlushDue = false
     if (this.phase === 'closed') return
+    if (this.relay !== null && requests.count >= requests.opaqueFrom) return this.close('state')
     if (outcomes.waitsInVain) return this.close('unknown-outcome')
     this.restoration.noteBlocking()
     if (this.replies.bytes.length > 0) flow.toClient(upstream)
@@ -207,7 +209,8 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       ...this.identity,
       version: PROXY_VERSION,
       deployment: hub.deploymentId || undefined,
-      clientId: this.state.holdings.clientId,
+      shard: hub.id,
+      clientId: this.relay?.clientId ?? this.state.holdings.clientId,
       tag: this.suspects.tag,
       secret,
       user,
@@ -258,6 +261,32 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (hasServed) this.heldAt = hub.now()
     this.enter('parked')
     if (hasServed) this.connect()
+  }
+
+  /** Unless they may have run, gives the requests without a reply back to the relay. */
+  withdraw(): void {
+    if (this.phase === 'live' || this.requests.sent > this.requests.answered) return
+    this.giveBack('')
+    if (this.upstream !== null) this.lost('its requests go to another shard')
+  }
+
+  private giveBack(redirect: string): void {
+    const { replies, requests } = this
+    if (!requests.areKept || !this.isMovable) return
+    const first = this.restoration.withdrawn()
+    const withdrawn = requests.withdraw()
+    if (first !== null) withdrawn[0] = Args.ofList(first)
+    replies.forgetTransaction()
+    replies.sendTo(this.client)
+    this.suspects.withdrawn()
+    this.flow.pauseClient(false)
+    this.relay!.withdrawn(withdrawn, redirect)
+  }
+
+  /** While it has no request: its client has changed a setting at another shard. */
+  adopt(setting: Notable): void {
+    this.state.apply(setting)
+    if (this.upstream !== null && this.phase !== 'attaching') this.lost('its settings have changed')
   }
 
   private get isMovable(): boolean {
@@ -353,7 +382,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       this.trouble = 'the primary is down or out of reach'
       this.upstream!.close(true)
       this.close('hold-timeout')
-    } else if (now - this.heldAt >= holdMs) {
+    } else if (now - this.heldAt >= holdMs && (this.relay === null || this.needsPrimary)) {
       this.close('hold-timeout', `MASTERDOWN The proxy has no primary (${this.trouble})`)
     } else if (this.upstream?.isOpen === false && now - this.phaseAt > CONNECT_MS)
       this.lost('Connection timed out')
@@ -429,17 +458,14 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { client, hub } = this
     this.ending = reason
     this.replies.sendTo(client)
-    if (error !== undefined && !this.wasLive) client.send(latin1Bytes(`-${error}\r\n`), 0, error.length + 3)
     this.flow.end()
-    client.end()
     if (this.phase === 'live') this.endRecords()
     this.upstream?.close(this.phase !== 'live')
     this.upstream = null
     if (this.mayHaveEntry) hub.departed.add(this.secret)
-    hub.stats.closed[reason]++
-    hub.ports.log.verbose(`Closed ${this.identity.addr}: ${reason}`)
-    if (!/^(client|server|drain)$/.test(reason))
-      hub.warn(`Closing connections (${reason}) after: ${this.trouble}`)
     this.enter('closed')
+    const ending = { reason, trouble: this.trouble, error: this.wasLive ? undefined : error }
+    if (this.relay === null) endClient(hub, client, this.identity, ending)
+    else this.relay.left(ending)
   }
 }

@@ -2,9 +2,10 @@
 import type { Address } from '../config/directives.ts'
 import type { Budget } from './budget.ts'
 import { Departed } from './departed.ts'
+import type { Hub } from './hub.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Reach } from './reach.ts'
-import type { Hub, Session } from './session.ts'
+import type { Session } from './session.ts'
 import type { Stats } from './stats.ts'
 import { Trunks } from './trunks.ts'
 
@@ -28,7 +29,9 @@ export interface Common {
   warn(text: string): void
 }
 
-export class Shard implements Hub {
+export class Shard implements Hub<Session> {
+  /** Undefined outside a cluster. */
+  readonly id: string | undefined
   readonly ports: ProxyPorts
   readonly stats: Stats
   readonly budget: Budget
@@ -53,7 +56,8 @@ export class Shard implements Hub {
   /** Whether the primary has taken a session since the last retry. */
   private isServing = false
 
-  constructor(proxy: Common) {
+  constructor(proxy: Common, id?: string) {
+    this.id = id
     this.proxy = proxy
     this.ports = proxy.ports
     this.stats = proxy.stats

@@ -2,8 +2,9 @@
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { Backend, Host } from './backend.ts'
+import type { Identity } from './hub.ts'
 import type { Sentinels } from './sentinels.ts'
-import { type Identity, Session } from './session.ts'
+import { Session } from './session.ts'
 import { Shard } from './shard.ts'
 import { DETACHED, Sites } from './sites.ts'
 

@@ -5,7 +5,7 @@
  */
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { compareSites, type Partner, type SiteBriefing } from '../../shared/replication/briefing.ts'
-import { type Address, NO_CLUSTER, sentinelsOf } from '../config/directives.ts'
+import { type Address, addressesOf, NO_CLUSTER } from '../config/directives.ts'
 import { isSame, Membership } from './membership.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Sentinels, type SentinelsListener } from './sentinels.ts'
@@ -43,7 +43,7 @@ export class Sites {
       },
     })
     this.own.name = store.text('primary-name')
-    this.own.configured = sentinelsOf(store)
+    this.own.configured = addressesOf(store, 'sentinels')
   }
 
   /** Whether all that answer, and know our site epoch, take the primary for down. */

@@ -20,6 +20,7 @@ export class Stats {
   resumptions = 0
   recoveredReplies = 0
   resentRequests = 0
+  redirects = 0
   readonly closed: Record<CloseReason, number> = {
     client: 0,
     server: 0,

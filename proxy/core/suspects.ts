@@ -56,6 +56,12 @@ export class Suspects {
     this.brokenBy = ''
   }
 
+  /** The numbers after the last reply will be those of other requests. */
+  withdrawn(): void {
+    this.named = []
+    this.inFlight = this.struck = this.struckTwice = 0
+  }
+
   refusal(): Words {
     return ['PROXY', 'REFUSE', ...[this.struckTwice, this.inFlight, ...this.named].map(String)]
   }

@@ -69,6 +69,11 @@ export class Trunks {
     return now - this.latest.crowdedAt >= CROWDED_MAX_US
   }
 
+  /** Its shard has left the cluster. */
+  close(): void {
+    for (const each of this.all) each.close()
+  }
+
   /** Every second. */
   tick(): void {
     for (const each of this.all) if (!each.tick()) this.all.delete(each)
@@ -182,8 +187,12 @@ class DialledTrunk {
       for (const circuit of this.unheard.splice(0)) circuit.destroy('Connection timed out')
     }
     if (trunk.circuits.size > 0 || ++this.idleS < (this.state === 'retired' ? 2 : IDLE_MAX_S)) return true
+    this.close()
+    return false
+  }
+
+  close(): void {
     this.retire()
     this.transport.destroy()
-    return false
   }
 }

@@ -12,7 +12,7 @@ import { type Client, clientState, SILENCED } from '../../shared/client/client.t
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { CommandTable } from '../../shared/command/table.ts'
 import type { Args } from '../../shared/resp/args.ts'
-import { errors, wrongArity } from '../../shared/resp/errors.ts'
+import { errors, whileSubscribed, wrongArity } from '../../shared/resp/errors.ts'
 import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
 import type { Answer } from '../core/events.ts'
 import { replyAnswer } from './answer.ts'
@@ -183,10 +183,7 @@ export class SentinelEngine {
       : null
     if (denied !== null) return `NOPERM ${denialText(denied, client.user, entry)}`
     if (client.has(subscribed) && !client.resp3 && !WHILE_SUBSCRIBED.has(entry.name)) {
-      return (
-        `ERR Can't execute '${entry.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET ` +
-        'are allowed in this context'
-      )
+      return whileSubscribed(entry.name)
     }
     return null
   }

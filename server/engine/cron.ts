@@ -62,7 +62,9 @@ export class Cron {
     const idleMs = settings.timeoutSeconds * 1000
     for (const client of clients.byId.values()) {
       if (client.softLimitSince > 0) this.engine.closing.checkOutput(client)
-      if (idleMs > 0 && !client.has(NEVER_IDLE)) this.closeIfIdle(client, idleMs, now)
+      // Only its proxy knows whether a routed client uses other shards.
+      if (idleMs > 0 && !client.has(NEVER_IDLE) && !client.link?.isRouted)
+        this.closeIfIdle(client, idleMs, now)
     }
     this.server.buffers.weighAll()
     freeSpares()

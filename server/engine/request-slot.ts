@@ -46,3 +46,8 @@ export function declaredSlot(request: Args): number {
   const declares = request.argc > KEY_COUNT + 1 && request.integer(KEY_COUNT) > 0
   return declares ? slotOfArgument(request, KEY_COUNT + 1) : NO_SLOT
 }
+
+/** The cursor of SCAN behind a proxy before shards. One in an unusual form is none of ours, and begins again. */
+export function routedCursor(request: Args): number {
+  return Math.max(0, request.integer(1) || 0)
+}

@@ -13,6 +13,8 @@ export interface Router {
   serves(entry: CommandEntry, args: Args): boolean
   /** The error for a request, or null. EXEC is routed by its whole queue. `flags` are its demands. */
   route(client: Client, entry: CommandEntry, args: Args, flags: number): string | null
+  /** The first slot from this one on that is not ours and at rest; 16,384 if there is none. */
+  endOfRun(slot: number): number
   /** The error for a command that a script calls, without its code; or null. */
   routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null
 }

@@ -286,6 +286,7 @@ export function createNode(
     routing,
     cluster,
     slotMigrations: clusterMode?.migrations ?? null,
+    proxyViews: clusterMode?.proxyViews ?? null,
     serving: listeners,
     makeTrunk: client => ports.lazyCode.trunks().makeTrunk(sessions, client),
     lazyCode: ports.lazyCode,

@@ -105,6 +105,10 @@ export interface ProxiedClient {
   readonly isLocal: boolean
   /** Whether the proxy has shown a login that may run PROXY. */
   readonly isBelieved: boolean
+  /** Whether the proxy routes the client's requests among shards, so that this connection has only some. */
+  readonly isRouted: boolean
+  /** The slots that such a proxy takes for this shard's, as in PROXY SLOTS. */
+  expectedSlots: string
   /** When the client sent the running request, wall-clock ms; 0 unless it has waited for this server. */
   readonly sentAt: number
   /** Null behind a proxy of release 0.4.0. */
@@ -140,6 +144,8 @@ export interface ProxiedClient {
   answered(reply: Uint8Array): void
   /** The server turns to something else; with `mayShare`, to the next connection's requests. */
   endBatch(mayShare?: boolean): void
+  /** Ends the connection, but not the session. */
+  dismiss(): void
   /** It will be closed for a change of role; and its last reply has been sent. */
   moves(): void
   sayFarewell(): void

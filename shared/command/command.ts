@@ -5,6 +5,7 @@
  */
 import type { Args } from '../resp/args.ts'
 import type { FoundKeys, KeyFlag } from './found-keys.ts'
+import type { Route } from './route.ts'
 
 export type CommandGroup =
   | 'string'
@@ -103,6 +104,8 @@ export type Command<C> = {
   /** ACL categories besides those derived from flags and group, with the at sign: `@keyspace`. */
   categories?: string[]
   tips?: string[]
+  /** Needed without `keys`. The subcommands of a container with `node` have that unless they say otherwise. */
+  route?: Route
   history?: [version: string, change: string][]
   /** Not meant for users; COMMAND DOCS calls it `syscmd`. */
   system?: true

@@ -8,6 +8,7 @@ import { categories, categoryBit } from './categories.ts'
 import type { Command, CommandFlag } from './command.ts'
 import { KeyFinder } from './keys.ts'
 import type { LatencyHistogram } from './latency-histogram.ts'
+import type { Route } from './route.ts'
 
 /** One bit per flag, so that several flags are checked in one test. */
 export const flagBit: Record<CommandFlag, number> = {
@@ -57,6 +58,8 @@ export class CommandEntry {
   /** The journal wraps some. */
   run: Run | null
   readonly keys: KeyFinder
+  /** Null if its definition does not say. */
+  readonly route: Route | null
   // biome-ignore lint/suspicious/noExplicitAny: as above.
   readonly definition: Command<any>
   readonly parent: CommandEntry | null
@@ -89,6 +92,7 @@ export class CommandEntry {
     this.usesHeap = definition.usesHeap === true || (flags & flagBit.blocking) !== 0
     this.run = definition.run ?? null
     this.keys = new KeyFinder(definition.keys, definition.getKeys)
+    this.route = definition.route ?? (this.keys.any ? 'keys' : usualRoute(definition, parent))
     this.definition = definition
     this.parent = parent
     this.calls = 0
@@ -132,4 +136,10 @@ export class CommandEntry {
   takes(argc: number): boolean {
     return this.arity > 0 ? argc === this.arity : argc >= -this.arity
   }
+}
+
+/** Any shard can show the help, or say that a subcommand is missing. */
+function usualRoute({ name, run }: Command<never>, parent: CommandEntry | null): Route | null {
+  if (name === 'HELP' || run === undefined) return 'any'
+  return parent?.route === 'node' ? 'node' : null
 }

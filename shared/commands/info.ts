@@ -17,6 +17,7 @@ export function infoCommand<Context extends CommandContext, Subject>(
     complexity: 'O(N) for N connections, databases and known commands.',
     syntax: '[section...]',
     flags: ['loading', 'stale', 'sentinel'],
+    route: 'shards:info',
     categories: ['@dangerous'],
     tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
     history: [['7.0.0', 'Takes several sections.']],

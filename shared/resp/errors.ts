@@ -42,3 +42,9 @@ export const errors = {
 export function wrongArity(name: string): string {
   return `ERR wrong number of arguments for '${name}' command`
 }
+
+/** The error for a command that a subscriber may not send in RESP2. */
+export function whileSubscribed(name: string): string {
+  const allowed = '(P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET'
+  return `ERR Can't execute '${name}': only ${allowed} are allowed in this context`
+}

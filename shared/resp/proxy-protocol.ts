@@ -18,6 +18,8 @@ export interface Attachment {
   readonly version: number
   /** The proxy's `deployment-id`, if it has one. */
   readonly deployment?: string | undefined
+  /** In a cluster: the ID of the shard that the session belongs to. */
+  readonly shard?: string | undefined
   /** Whoever knows it owns the session. Logs and files have only its hash. */
   readonly secret: string
   /** Stands for the session in the busy signal; 0 for none. */

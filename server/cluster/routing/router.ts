@@ -2,15 +2,18 @@
  * Decides whether this node serves a request, or which error sends its client elsewhere. `serves` answers for
  * the engine's short path; `route` makes the whole decision, in Redis's order, on the long one.
  */
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { type Client, clientState, type Queued } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import {
   CROSS_SLOT,
   declaredSlot,
   hasShardChannels,
   NO_SLOT,
   routedArguments,
+  routedCursor,
   slotOfArgument,
   slotOfRequest,
 } from '../../engine/request-slot.ts'
@@ -25,6 +28,7 @@ import { SlotStats } from './slot-stats.ts'
 const clusterErrors = {
   crossSlot: "CROSSSLOT Keys in request don't hash to the same slot",
   tryAgain: 'TRYAGAIN Multiple keys request during rehashing of slot',
+  moving: 'TRYAGAIN Slots are moving',
   down: 'CLUSTERDOWN The cluster is down',
   downForWrites: 'CLUSTERDOWN The cluster is down and only accepts read commands',
   notServed: 'CLUSTERDOWN Hash slot not served',
@@ -63,12 +67,12 @@ export class SlotRouter implements Router {
     for (const request of requests) {
       const own = slotOfRequest(request.entry, request.args)
       if (own === NO_SLOT || own === slot) continue
-      if (slot !== NO_SLOT) return clusterErrors.crossSlot
+      if (slot !== NO_SLOT) return crossSlot(client, requests)
       slot = own === CROSS_SLOT ? firstSlot(request) : own
       if (topology.owner(slot) === null) return this.advised(clusterErrors.notServed)
-      if (own === CROSS_SLOT) return clusterErrors.crossSlot
+      if (own === CROSS_SLOT) return crossSlot(client, requests)
     }
-    if (slot === NO_SLOT) return null
+    if (slot === NO_SLOT) return client.link?.isRouted ? this.routeWithoutKeys(client, entry, args) : null
     this.slot = this.server.keyspace.slots.expected = slot
     if (topology.isUp && topology.settled[slot] === 1) return null
     const channels = requests.some(request => hasShardChannels(request.entry))
@@ -105,12 +109,40 @@ export class SlotRouter implements Router {
     return here ? null : this.redirect('MOVED', slot, owner, client)
   }
 
+  /** A proxy puts the replies of all shards together, and must neither miss a slot nor count one twice. */
+  private routeWithoutKeys(client: Client, { route }: CommandEntry, args: Args): string | null {
+    const { topology } = this
+    if (route !== 'cursor' && !route?.startsWith('slots:')) return null
+    if (!topology.isUp) return clusterErrors.down
+    if (route !== 'cursor') {
+      const own = topology.ranges().filter(({ owner }) => owner === topology.myself)
+      const isAsExpected = String(own.map(({ first, last }) => [first, last])) === client.link!.expectedSlots
+      const isAtRest = own.every(({ first, last }) => this.endOfRun(first) > last)
+      return isAsExpected && isAtRest && topology.importing.size === 0 ? null : clusterErrors.moving
+    }
+    const slot = routedCursor(args) % SLOT_COUNT
+    if (this.endOfRun(slot) > slot) return null
+    const owner = topology.owner(slot)
+    if (owner === null) return clusterErrors.notServed
+    return owner === topology.myself ? clusterErrors.moving : this.redirect('MOVED', slot, owner, client)
+  }
+
+  endOfRun(slot: number): number {
+    const unsettled = this.topology.settled.indexOf(0, slot)
+    let end = unsettled < 0 ? SLOT_COUNT : unsettled
+    for (const paused of this.server.migratingKeys.pausedSlots)
+      if (paused >= slot) end = Math.min(end, paused)
+    return end
+  }
+
   /**
    * The script itself was routed by its declared keys, and cannot follow a redirection: a command that this
    * node does not serve is an error.
    */
   routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null {
     if (client.has(master)) return null
+    if (client.link?.isRouted && (entry.route === 'cursor' || entry.route?.startsWith('slots:')))
+      return `Script attempted to run '${entry.name}', which would cover only one of the shards`
     const error = this.route(client, entry, args, entry.flags)
     if (error !== null) return inScript(error, entry)
     if (!script.oneSlot || this.slot === NO_SLOT) return null
@@ -146,6 +178,7 @@ export class SlotRouter implements Router {
   }
 
   private redirect(kind: 'MOVED' | 'ASK', slot: number, node: ClusterNode, client: Client): string {
+    if (client.link?.isRouted) return `${kind} ${slot} ${node.shardId}`
     const tls = usesTls(this.server.store, client)
     return `${kind} ${slot} ${this.topology.address(node, tls, usesIpv6(client))}`
   }
@@ -173,6 +206,19 @@ export class SlotRouter implements Router {
   }
 }
 
+/** The client of a proxy may not know of slots. */
+function crossSlot(client: Client, requests: readonly Queued[]): string {
+  if (!client.link?.isRouted) return clusterErrors.crossSlot
+  const bySlot = new Map<number, string>()
+  for (const { entry, args } of requests) {
+    const { at, count } = routedArguments(entry, args)
+    for (let i = 0; i < count && bySlot.size < 2; i++)
+      bySlot.getOrInsert(slotOfArgument(args, at[i]!), args.text(at[i]!))
+  }
+  const [a, b] = bySlot.values()
+  return crossSlotError([a!, b!])
+}
+
 function strayed(where: string): string {
   const remedy = `"holdfast cluster fix ${where}" gathers the keys of its slot`
   return `TRYAGAIN After an accepted loss the key may be in another shard; ${remedy}`
@@ -183,14 +229,14 @@ function firstSlot({ entry, args }: Queued): number {
 }
 
 function inScript(error: string, { name }: CommandEntry): string {
+  if (error.startsWith('CROSSSLOT'))
+    return `Command '${name}' in script attempted to access keys that don't hash to the same slot`
   // Without the advice.
   switch (error.split(':')[0]) {
     case clusterErrors.down:
       return 'Script attempted to execute a command while the cluster is down'
     case clusterErrors.downForWrites:
       return 'Script attempted to execute a write command while the cluster is down and readonly'
-    case clusterErrors.crossSlot:
-      return `Command '${name}' in script attempted to access keys that don't hash to the same slot`
     default:
       return 'Script attempted to access a non local key in a cluster node'
   }

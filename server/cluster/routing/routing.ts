@@ -36,11 +36,19 @@ export class Routing {
 function redirectMisplaced({ server, keyWaits }: Engine, router: SlotRouter): void {
   const { pubsub, clients } = server
   const { topology } = router
-  keyWaits.refuse((client, entry, key) => router.routeBlocked(client, entry, slotOfName(key)))
+  keyWaits.refuse((client, entry, key) => {
+    const error = router.routeBlocked(client, entry, slotOfName(key))
+    return error !== null && client.link?.turnsAway({ error }, false) ? null : error
+  })
   for (const [channel, subscribers] of pubsub.shardChannelNames()) {
     const slot = slotOfName(channel)
     if (topology.isOfOurShard(slot) || topology.importing.has(slot)) continue
     for (const client of subscribers) {
+      // A client of a proxy would not know to subscribe again.
+      if (client.link !== null) {
+        client.link.dismiss()
+        continue
+      }
       pubsub.sunsubscribe(client, channel)
       const head = `${client.resp3 ? '>' : '*'}3\r\n$12\r\nsunsubscribe\r\n`
       const left = client.shardChannels!.size

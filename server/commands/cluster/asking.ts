@@ -11,6 +11,7 @@ export const asking = command<ServerContext>({
   summary: 'Lets the next request use a slot that this node is still importing.',
   complexity: 'O(1)',
   flags: ['fast'],
+  route: 'node',
   categories: ['@connection'],
   run(ctx) {
     if (!ctx.server.inCluster) return clusterDisabled(ctx)

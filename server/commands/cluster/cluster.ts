@@ -37,5 +37,6 @@ export const cluster = command<NodeContext>({
   summary: 'Shows and changes the nodes of a cluster and the owners of its slots.',
   complexity: 'That of the subcommand.',
   flags: [],
+  route: 'node',
   subcommands: SUBCOMMANDS,
 })

@@ -12,6 +12,7 @@ export const keyslot = command<ServerContext>({
   complexity: 'O(N) for a name of N bytes.',
   syntax: 'key:string',
   flags: ['stale'],
+  route: 'any',
   run(ctx, args) {
     if (!ctx.server.inCluster) return clusterDisabled(ctx)
     ctx.reply.integer(slotOfArgument(args, 2))

@@ -10,6 +10,7 @@ export const readonly = command<ServerContext>({
   summary: 'Lets this connection read from a replica instead of being redirected.',
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'fast'],
+  route: 'any',
   categories: ['@connection'],
   run: ctx => readReplica(ctx, true),
 })

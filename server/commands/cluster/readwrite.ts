@@ -10,6 +10,7 @@ export const readwrite = command<ServerContext>({
   summary: "Undoes READONLY: a replica redirects this connection's reads again.",
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'fast'],
+  route: 'any',
   categories: ['@connection'],
   run: ctx => readReplica(ctx, false),
 })

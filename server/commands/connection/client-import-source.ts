@@ -16,6 +16,7 @@ export const clientImportSource = command<ServerContext>({
   complexity: 'O(1)',
   syntax: 'enabled=(ON|OFF)',
   flags: ['noscript', 'loading', 'stale'],
+  route: 'setting',
   run({ client, reply, server }, args) {
     if (!server.store.bool('import-mode') && !args.is(2, 'OFF')) {
       return reply.error('ERR Server is not in import mode')

@@ -22,11 +22,13 @@ import { followRecipe } from '../../log/recipe.ts'
 import { PART } from '../../log/reply-parts.ts'
 import { ID_BYTES, type SessionTable } from '../../log/session-table.ts'
 import type { NodeContext } from '../../subsystems.ts'
+import { answerAboutShards, SHARD_VERBS } from './proxy-shards.ts'
 
 const ATTACHMENT_MAX = 16_384
 /** Among the commands for administrators, and among the others: the exceptions in `mayRepeat`. */
-const ONLY_SHOWS = /^role$|\|(get|list|len)$/
+const HARMLESS = /^(role|proxy)$|\|(get|list|len)$/
 const UNLOGGED_EFFECT = /^migrate$|\|kill$/
+const UNLOGGED_IN_CLUSTER = /^s?publish$/
 
 export function runProxy(ctx: NodeContext, args: Args): void {
   const { client, node, reply, server } = ctx
@@ -40,6 +42,15 @@ export function runProxy(ctx: NodeContext, args: Args): void {
     if (client.commandsRun > 0 || !node.makeTrunk(client))
       reply.error('ERR PROXY TRUNK must be the first request of a TCP connection')
     return
+  }
+  if (args.argc === 3 && args.is(1, 'SLOTS') && client.link?.isRouted) {
+    client.link.expectedSlots = args.text(2)
+    return reply.ok()
+  }
+  if (SHARD_VERBS.includes(args.keyword(1)) && client.link === null) {
+    if (mayRun(ctx, 'proxy')) return answerAboutShards(ctx, args)
+    const isAnonymous = client.has(clientState.unauthenticated)
+    return reply.error(isAnonymous ? errors.noAuth : `NOPERM User ${client.user} may not run PROXY`)
   }
   if (args.argc === 3 && args.is(1, 'FORGET')) return forget(ctx, args.text(2, ATTACHMENT_MAX))
   const wish = args.argc === 3 && args.is(1, 'ATTACH') ? readAttachment(args.text(2, ATTACHMENT_MAX)) : null
@@ -64,7 +75,16 @@ function readAttachment(text: string): Attachment | null {
   try {
     const wish: Attachment = { version: 1, clientId: 0, tag: 0, wroteIn: '', wroteTo: 0, ...JSON.parse(text) }
     const names = Object.values(wish.names).flatMap(list => list.map(name => name))
-    const texts = [wish.secret, wish.user, wish.password, wish.addr, wish.ticket, wish.wroteIn, ...names]
+    const texts = [
+      wish.secret,
+      wish.user,
+      wish.password,
+      wish.addr,
+      wish.ticket,
+      wish.wroteIn,
+      wish.shard ?? '',
+      ...names,
+    ]
     const numbers = [
       wish.version,
       wish.clientId,
@@ -83,16 +103,20 @@ function readAttachment(text: string): Attachment | null {
 function refusal({ client, host, node, server }: NodeContext, wish: Attachment): string | null {
   const { store } = server
   if (client.commandsRun > 0) return 'ERR PROXY ATTACH must be the first request of a connection'
-  if (server.inCluster) return 'DENIED The proxy does not support cluster mode'
+  if (server.inCluster && wish.shard === undefined)
+    return "DENIED This server is a node of a cluster: start the proxy with 'shards' in place of 'sentinels'"
+  if (wish.shard !== node.cluster?.state.myself.shardId) return 'TRYAGAIN It belongs to another shard'
   const { id, state } = node.deployment
   const ours = [undefined, id, node.quorum.memberState.site?.record.standby?.id]
   if (id !== '' && !ours.includes(wish.deployment)) return 'TRYAGAIN It belongs to another deployment'
-  if (state === 'unfounded' || state === 'outsider') return "TRYAGAIN It lacks the deployment's data"
+  if (!server.inCluster && (state === 'unfounded' || state === 'outsider'))
+    return "TRYAGAIN It lacks the deployment's data"
   if (wish.isRemote && store.bool('protected-mode') && host.users.default.noPassword)
     return 'DENIED The server is in protected mode: without a password it accepts only clients on loopback'
   if (wish.lacksCertificate && store.text('tls-auth-clients') === 'yes')
     return 'DENIED The server demands a client certificate (tls-auth-clients)'
   if (server.loading || node.replication.isReplica()) return 'TRYAGAIN It is loading, or is no primary'
+  if (node.cluster?.topology.isUp === false) return 'TRYAGAIN The cluster is down'
   if (server.damage.withholdsData) return 'TRYAGAIN It has started on damaged files'
   if (node.pairing.site?.hold) return `TRYAGAIN Its site is not serving: ${node.pairing.site.hold}`
   if (server.busy !== null) return hasDoubts(wish) ? 'TRYAGAIN A script is running' : null
@@ -182,6 +206,7 @@ function recover(
     const [container, sub = ''] = name.split('|')
     const found = commands.find(Args.of(container!))
     if (last <= settled) return true
+    if (server.inCluster && UNLOGGED_IN_CLUSTER.test(name)) return false
     return found === null
       ? name !== ANY_COMMAND && isKnown
       : mayRepeat(found.subcommands?.get(sub) ?? found, isKnown)
@@ -215,7 +240,7 @@ function largeReplies(
 /** `isKnown`: that the request has left nothing in the log. */
 function mayRepeat({ flags, name, subcommands }: CommandEntry, isKnown: boolean): boolean {
   if (subcommands !== null) return [...subcommands.values()].every(each => mayRepeat(each, isKnown))
-  if ((flags & flagBit.admin) !== 0) return ONLY_SHOWS.test(name)
+  if ((flags & flagBit.admin) !== 0) return HARMLESS.test(name)
   return !UNLOGGED_EFFECT.test(name) && (isKnown || (flags & MAY_LOG) === 0)
 }
 

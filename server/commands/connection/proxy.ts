@@ -24,5 +24,6 @@ export const proxy = command<NodeContext>({
     'no_multi',
     'allow_busy',
   ],
+  route: 'node',
   run: (ctx, args) => ctx.node.lazyCode.proxy().runProxy(ctx, args),
 })

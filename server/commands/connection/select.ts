@@ -12,6 +12,7 @@ export const select = command<ServerContext>({
   complexity: 'O(1)',
   syntax: 'index:integer',
   flags: ['loading', 'stale', 'fast'],
+  route: 'setting',
   run({ client, reply, server }, args) {
     const index = args.integer(1)
     if (Number.isNaN(index)) reply.error(errors.notInteger)

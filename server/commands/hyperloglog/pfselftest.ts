@@ -23,6 +23,7 @@ export const pfselftest = command<ServerContext>({
   summary: 'Checks the registers and the accuracy of HyperLogLogs on made-up data. For tests.',
   complexity: 'O(1)',
   flags: ['admin'],
+  route: 'any',
   system: true,
   run(ctx) {
     const failure = testRegisters(ctx) ?? testEstimates(ctx)

@@ -9,6 +9,7 @@ export const dbsize = command<ServerContext>({
   summary: 'Counts the keys of this database.',
   complexity: 'O(1)',
   flags: ['readonly', 'fast'],
+  route: 'slots:sum',
   categories: ['@keyspace'],
   tips: ['request_policy:all_shards', 'response_policy:agg_sum'],
   run(ctx) {

@@ -11,6 +11,7 @@ export const exists = command<ServerContext>({
   complexity: 'O(N) for N keys.',
   syntax: 'key...',
   flags: ['readonly', 'fast'],
+  route: 'split:sum',
   categories: ['@keyspace'],
   tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
   history: [['3.0.3', 'Takes several keys.']],

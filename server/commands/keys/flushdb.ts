@@ -11,6 +11,7 @@ export const flushdb = command<NodeContext>({
   complexity: 'O(N) for N keys, which are freed in the background with either option.',
   syntax: 'async=[ASYNC@4.0.0|SYNC@6.2.0]',
   flags: ['write'],
+  route: 'slots:same',
   categories: ['@keyspace', '@dangerous'],
   tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
   history: [

@@ -16,6 +16,7 @@ export const keys = command<ServerContext>({
   complexity: 'O(N) for a database of N keys.',
   syntax: 'pattern',
   flags: ['readonly'],
+  route: 'slots:concat',
   categories: ['@keyspace', '@dangerous'],
   tips: ['request_policy:all_shards', 'nondeterministic_output_order'],
   run(ctx, args) {

@@ -10,6 +10,7 @@ export const randomkey = command<ServerContext>({
   summary: 'Picks one key of this database by chance.',
   complexity: 'O(1), plus the expired keys that it comes across.',
   flags: ['readonly'],
+  route: 'slots:random',
   categories: ['@keyspace'],
   tips: ['request_policy:all_shards', 'response_policy:special', 'nondeterministic_output'],
   run(ctx) {

@@ -60,6 +60,29 @@ export function gatherScan(
   return next === 0 ? 0 : cursors.give(positionAt(next, bySlot)) + (hasMoved ? PASS : 0)
 }
 
+/**
+ * `gatherScan` for a client of a proxy before shards. The low 14 bits of such a cursor are a slot, by which the
+ * proxy routes it, and the others a position in that slot. So only that slot begins again on another server.
+ */
+export function gatherSlots(
+  { db, server }: ServerContext,
+  cursor: number,
+  count: number,
+  found: Places,
+): number {
+  const { cursors } = server.keyspace.state
+  const first = cursor % SLOT_COUNT
+  const end = server.router!.endOfRun(first)
+  const emit = (place: number): void => found.add(place)
+  let next = tableCursorAt(cursors.positionOf(Math.floor(cursor / SLOT_COUNT)) * SLOT_COUNT + first, true)
+  for (let steps = count * 10; steps > 0 && found.count < count; steps--) {
+    next = db.table.scan(next, emit)
+    if (next === 0 || next >= end * TWO32) return end % SLOT_COUNT
+  }
+  const position = Math.floor(positionAt(next, true) / SLOT_COUNT)
+  return Math.floor(next / TWO32) + (position === 0 ? 0 : cursors.give(position) * SLOT_COUNT)
+}
+
 function positionAt(tableCursor: number, bySlot: boolean): number {
   const high = Math.floor(tableCursor / TWO32)
   const prefix = reversed(tableCursor & ~0xff)

@@ -1,13 +1,14 @@
 /** SCAN: `Table.scan` explains what a cursor is and why no key is missed. */
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { routedCursor } from '../../engine/request-slot.ts'
 import { keyMatches } from '../../keyspace/table/record-key.ts'
 import { typeName, valueType } from '../../rdb/types/all.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 import { type } from '../../values/type-numbers.ts'
 import { replyKeys } from './keys.ts'
 import { Places } from './places.ts'
-import { gatherScan, readCursor } from './scan-cursor.ts'
+import { gatherScan, gatherSlots, readCursor } from './scan-cursor.ts'
 import { readScanOptions } from './scan-options.ts'
 
 export const scan = command<ServerContext>({
@@ -19,6 +20,7 @@ export const scan = command<ServerContext>({
   complexity: 'O(N) for a COUNT of N.',
   syntax: 'cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type@6.0.0]',
   flags: ['readonly'],
+  route: 'cursor',
   categories: ['@keyspace'],
   tips: ['nondeterministic_output', 'request_policy:special', 'response_policy:special'],
   history: [['6.0.0', 'New filter: `TYPE`.']],
@@ -31,14 +33,9 @@ export const scan = command<ServerContext>({
     const options = readScanOptions(ctx, args, 2, 'TYPE')
     if (options === null) return
     const found = new Places()
-    const next = gatherScan(
-      ctx,
-      cursor,
-      options.count,
-      found,
-      (at, emit) => db.table.scan(at, emit),
-      state.bySlot,
-    )
+    const next = ctx.client.link?.isRouted
+      ? gatherSlots(ctx, routedCursor(args), options.count, found)
+      : gatherScan(ctx, cursor, options.count, found, (at, emit) => db.table.scan(at, emit), state.bySlot)
     const expired: number[] = []
     const { pattern } = options
     const off = args.off[pattern]!

@@ -12,6 +12,7 @@ export const swapdb = command<ServerContext>({
   complexity: 'O(N) for N keys that clients watch or wait for.',
   syntax: 'index1:integer index2:integer',
   flags: ['write', 'fast'],
+  route: 'any',
   categories: ['@keyspace', '@dangerous'],
   run(ctx, args) {
     const { keyspace } = ctx.server

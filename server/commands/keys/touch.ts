@@ -11,6 +11,7 @@ export const touch = command<ServerContext>({
   complexity: 'O(N) for N keys.',
   syntax: 'key...',
   flags: ['readonly', 'fast'],
+  route: 'split:sum',
   categories: ['@keyspace'],
   tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
   keys: manyKeys(1, 1, 'RO'),

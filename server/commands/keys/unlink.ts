@@ -11,6 +11,7 @@ export const unlink = command<ServerContext>({
   complexity: 'O(N) for N keys; large values are freed in the background.',
   syntax: 'key...',
   flags: ['write', 'fast'],
+  route: 'split:sum',
   categories: ['@keyspace'],
   tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
   keys: manyKeys(1, 1, 'RM', 'delete'),

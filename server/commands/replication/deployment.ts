@@ -109,5 +109,6 @@ export const deployment = command<NodeContext>({
   summary: 'Holds the journal, and the changes to the record of the members.',
   complexity: 'That of the subcommand.',
   flags: [],
+  route: 'node',
   subcommands: [events, found, helpCommand({ group: 'server', since: '7.2.4' }), recall, set, testWebhook],
 })

@@ -17,6 +17,7 @@ export const failover = command<NodeContext>({
   complexity: 'O(N) for N replicas.',
   syntax: '[target=TO (host port:integer [FORCE])] [ABORT] [TIMEOUT milliseconds:integer]',
   flags: ['admin', 'noscript', 'stale'],
+  route: 'node',
   run(ctx, args) {
     const { replication } = ctx.node
     if (ctx.server.inCluster) {

@@ -20,6 +20,7 @@ export const psync = command<NodeContext>({
   summary: 'Sent by a replica: asks for the command log from an offset, or else for a full copy.',
   syntax: 'replicationid offset:integer',
   flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
+  route: 'node',
   run(ctx, args) {
     const { replication } = ctx.node
     const { client, reply } = ctx
@@ -47,6 +48,7 @@ export const sync = command<NodeContext>({
   arity: 1,
   summary: 'Asks for a snapshot, followed by the command log. The forerunner of PSYNC.',
   flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
+  route: 'node',
   run(ctx) {
     const { replication } = ctx.node
     const { client } = ctx

@@ -78,6 +78,7 @@ export const quorum = command<NodeContext>({
   summary: 'Holds the decisions about a sync set that only an operator may take.',
   complexity: 'That of the subcommand.',
   flags: [],
+  route: 'node',
   subcommands: [acceptLoss, help, leave],
 })
 
@@ -90,6 +91,7 @@ export const clientQuorum = command<NodeContext>({
   complexity: 'O(1)',
   syntax: 'enabled=(ON|OFF|DEFAULT)',
   flags: ['noscript', 'loading', 'stale', 'no_multi'],
+  route: 'setting',
   run({ client, node, reply }, args) {
     const follows = args.is(2, 'DEFAULT')
     const on = follows ? null : onOffArg(args, 2, reply)

@@ -45,6 +45,7 @@ export const replconf = command<NodeContext>({
   summary: 'Carries what servers tell each other about replication. Not for clients.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript', 'loading', 'stale', 'allow_busy'],
+  route: 'node',
   system: true,
   run(ctx, args) {
     const { replication } = ctx.node

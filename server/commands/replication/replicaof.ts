@@ -17,6 +17,7 @@ export const replicaof = command<NodeContext>({
   complexity: 'O(1)',
   syntax: 'args=(host-port=(host port:integer)|no-one=(NO ONE))',
   flags: ['admin', 'noscript', 'stale', 'no_async_loading'],
+  route: 'node',
   run: (ctx, args) => run(ctx.node.replication, ctx, args),
 })
 
@@ -29,6 +30,7 @@ export const slaveof = command<NodeContext>({
   complexity: 'O(1)',
   syntax: 'args=(host-port=(host port:integer)|no-one=(NO ONE))',
   flags: ['admin', 'noscript', 'stale', 'no_async_loading'],
+  route: 'node',
   deprecated: { since: '5.0.0', replacedBy: '`REPLICAOF`' },
   run: (ctx, args) => run(ctx.node.replication, ctx, args),
 })

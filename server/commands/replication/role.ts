@@ -22,6 +22,7 @@ export const role = command<NodeContext>({
   summary: 'Tells whether this server is a primary or a replica, with its partners and offsets.',
   complexity: 'O(N) for N replicas.',
   flags: ['noscript', 'loading', 'stale', 'fast', 'sentinel'],
+  route: 'any',
   categories: ['@admin', '@dangerous'],
   run(ctx) {
     const { replication } = ctx.node

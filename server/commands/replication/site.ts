@@ -42,6 +42,7 @@ export const site = command<NodeContext>({
   summary: "Holds an operator's decisions about a standby in a second site.",
   complexity: 'That of the subcommand.',
   flags: [],
+  route: 'node',
   subcommands: [
     command<NodeContext>({
       ...KIND,

@@ -16,6 +16,7 @@ export const wait = command<NodeContext>({
   complexity: 'O(N) for N replicas.',
   syntax: 'numreplicas:integer timeout:integer',
   flags: [],
+  route: 'used:min',
   categories: ['@connection'],
   tips: ['request_policy:all_shards', 'response_policy:agg_min'],
   run(ctx, args) {
@@ -45,6 +46,7 @@ export const waitaof = command<NodeContext>({
   complexity: 'O(N) for N replicas.',
   syntax: 'numlocal:integer numreplicas:integer timeout:integer',
   flags: [],
+  route: 'used:min',
   categories: ['@connection'],
   tips: ['request_policy:all_shards', 'response_policy:agg_min'],
   run(ctx, args) {

@@ -24,6 +24,7 @@ const load = command<NodeContext>({
   complexity: 'O(N) for N bytes of source.',
   syntax: '[REPLACE] function-code',
   flags: ['write', 'denyoom', 'noscript'],
+  route: 'shards:same',
   usesHeap: true,
   tips: ALL_SHARDS,
   run(ctx, args) {
@@ -49,6 +50,7 @@ const remove = command<NodeContext>({
   complexity: 'O(N) for N functions in the library.',
   syntax: 'library-name',
   flags: ['write', 'noscript'],
+  route: 'shards:same',
   tips: ALL_SHARDS,
   run(ctx, args) {
     if (!ctx.node.scripting.functions.delete(args.text(2))) {
@@ -68,6 +70,7 @@ const flush = command<NodeContext>({
   complexity: 'O(N) for N functions.',
   syntax: 'async=[ASYNC|SYNC]',
   flags: ['write', 'noscript'],
+  route: 'shards:same',
   tips: ALL_SHARDS,
   run(ctx, args) {
     const { reply } = ctx
@@ -90,6 +93,7 @@ const list = command<NodeContext>({
   complexity: 'O(N) for N functions.',
   syntax: '[LIBRARYNAME library-name-pattern] [WITHCODE]',
   flags: ['noscript'],
+  route: 'any',
   tips: ['nondeterministic_output_order'],
   run({ reply, node }, args) {
     const options = readListOptions(args)
@@ -150,6 +154,7 @@ const stats = command<NodeContext>({
   summary: 'Tells which function is running and for how long, and counts libraries and functions.',
   complexity: 'O(1)',
   flags: ['noscript', 'allow_busy'],
+  route: 'node',
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   run({ reply, server, node }) {
     const { functions, runner } = node.scripting
@@ -188,6 +193,7 @@ const dump = command<NodeContext>({
   summary: 'Packs all libraries into a payload for FUNCTION RESTORE.',
   complexity: 'O(N) for N bytes of source.',
   flags: ['noscript'],
+  route: 'any',
   run({ reply, node }) {
     reply.bulkBytes(node.scripting.functions.dump())
   },
@@ -208,6 +214,7 @@ const restore = command<NodeContext>({
     'FLUSH drops all present libraries. After an error nothing has changed.',
   ],
   flags: ['write', 'denyoom', 'noscript'],
+  route: 'shards:same',
   usesHeap: true,
   tips: ALL_SHARDS,
   run(ctx, args) {
@@ -245,6 +252,7 @@ const kill = command<NodeContext>({
   summary: 'Stops the running function, provided that it has written nothing.',
   complexity: 'O(1)',
   flags: ['noscript', 'allow_busy'],
+  route: 'shards:one',
   tips: ['request_policy:all_shards', 'response_policy:one_succeeded'],
   run({ reply, node }) {
     const refusal = node.scripting.runner.slow.kill(true)

@@ -21,6 +21,7 @@ const load = command<NodeContext>({
   complexity: 'O(N) for N bytes of source.',
   syntax: 'script',
   flags: ['noscript', 'stale'],
+  route: 'shards:same',
   usesHeap: true,
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(ctx, args) {
@@ -42,6 +43,7 @@ const exists = command<NodeContext>({
   complexity: 'O(N) for N digests.',
   syntax: 'sha1...',
   flags: ['noscript'],
+  route: 'shards:min',
   tips: ['request_policy:all_shards', 'response_policy:agg_logical_and'],
   run(ctx, args) {
     const { node, reply } = ctx
@@ -61,6 +63,7 @@ const show = command<NodeContext>({
   complexity: 'O(N) for N bytes of source.',
   syntax: 'sha1',
   flags: ['noscript'],
+  route: 'shards:one',
   run({ reply, node }, args) {
     const script = node.scripting.cache.peek(lowerCase(args.text(2, 41)))
     if (script === undefined) reply.error('NOSCRIPT No matching script.')
@@ -77,6 +80,7 @@ const flush = command<NodeContext>({
   complexity: 'O(N) for N cached scripts.',
   syntax: 'async=[ASYNC|SYNC]@6.2.0',
   flags: ['noscript'],
+  route: 'shards:same',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   history: [['6.2.0', 'New options: `ASYNC`, `SYNC`.']],
   run({ reply, node }, args) {
@@ -100,6 +104,7 @@ const debug = command<NodeContext>({
   syntax: 'mode=(YES|SYNC|NO)',
   details: ['YES works on copies of the keys, SYNC on the real data. NO turns debugging off.'],
   flags: ['noscript'],
+  route: 'node',
   run({ reply, client, node, inTransaction }, args) {
     if (inTransaction) return reply.error('ERR SCRIPT DEBUG must be called outside a pipeline')
     const mode = lowerCase(args.keyword(2))
@@ -118,6 +123,7 @@ const kill = command<NodeContext>({
   summary: 'Stops the running script, provided that it has written nothing.',
   complexity: 'O(1)',
   flags: ['noscript', 'allow_busy'],
+  route: 'shards:one',
   tips: ['request_policy:all_shards', 'response_policy:one_succeeded'],
   run({ reply, node }) {
     const refusal = node.scripting.runner.slow.kill(false)

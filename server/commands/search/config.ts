@@ -30,6 +30,7 @@ const get = searchCommand({
   complexity: 'O(1)',
   syntax: 'option',
   flags: ['admin', 'noscript'],
+  route: 'any',
   run({ reply, server }, args) {
     const found = [...DIRECTIVES].filter(([option]) => args.is(2, option) || args.is(2, '*'))
     if (reply.resp3) reply.map(found.length)
@@ -50,6 +51,7 @@ const set = searchCommand({
   complexity: 'O(1)',
   syntax: 'option value',
   flags: ['admin', 'noscript'],
+  route: 'shards:same',
   run(ctx, args) {
     const directive = DIRECTIVES.get(upperCase(args.text(2, 64)))
     if (directive === undefined) throw new SearchError('Invalid option')

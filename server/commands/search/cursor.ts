@@ -20,6 +20,7 @@ const read = searchCommand({
   complexity: 'O(N) for the N documents that it takes to make the rows.',
   syntax: 'index cursor-id:integer [COUNT read-size:integer]',
   flags: ['readonly'],
+  route: 'first',
   tips: ['nondeterministic_output', 'request_policy:special'],
   run(ctx, args, search) {
     if (args.argc > 4 && !args.is(4, 'COUNT'))
@@ -40,6 +41,7 @@ const remove = searchCommand({
   complexity: 'O(1)',
   syntax: 'index cursor-id:integer',
   flags: ['readonly'],
+  route: 'first',
   tips: ['request_policy:special'],
   run({ client, reply }, args, { aggregations, indexes }) {
     aggregations.delete(indexes.get(args.text(2)), idOf(args), client.user)
@@ -54,6 +56,7 @@ const collect = searchCommand({
   complexity: 'O(N) for N cursors.',
   syntax: 'index [cursor-id:integer]',
   flags: ['readonly'],
+  route: 'first',
   tips: ['nondeterministic_output'],
   run: ({ reply }, _, { aggregations }) => reply.integer(aggregations.cron()),
 })

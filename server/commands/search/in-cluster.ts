@@ -16,7 +16,8 @@ const QUERIES = [
   'FT.TAGVALS',
 ]
 
-export function inCluster(command: Command<NodeContext>): Command<NodeContext> {
+export function inCluster(definition: Command<NodeContext>): Command<NodeContext> {
+  const command: Command<NodeContext> = definition.keys ? definition : { route: 'any', ...definition }
   const { name, run } = command
   const isQuery = QUERIES.includes(name)
   if (run === undefined || !(isQuery || changesDefinitions(command))) return command

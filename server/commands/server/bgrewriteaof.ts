@@ -10,6 +10,7 @@ export const bgrewriteaof = command<NodeContext>({
   summary: 'Starts replacing the append only file with a compact one, while requests go on.',
   complexity: 'O(1) to start; O(N) in the background for N bytes of data.',
   flags: ['admin', 'noscript', 'no_async_loading'],
+  route: 'shards:same',
   run({ inTransaction, reply, node }) {
     const answer = node.persistence.aof.rewriter.ask(inTransaction)
     if (answer === 'running') {

@@ -14,6 +14,7 @@ export const bgsave = command<NodeContext>({
   complexity: 'O(1) to start; O(N) in the background for N bytes of data.',
   syntax: 'operation=[SCHEDULE@3.2.2|CANCEL@8.1.0]',
   flags: ['admin', 'noscript', 'no_async_loading'],
+  route: 'shards:same',
   history: [
     ['3.2.2', 'With `SCHEDULE` it waits its turn behind another snapshot.'],
     ['8.1.0', '`CANCEL` calls off a running or scheduled save.'],

@@ -10,6 +10,7 @@ export const lastsave = command<ServerContext>({
   summary: 'Tells when a snapshot was last saved, in Unix seconds.',
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'fast'],
+  route: 'shards:min',
   categories: ['@admin', '@dangerous'],
   tips: ['nondeterministic_output'],
   run({ reply, server }) {

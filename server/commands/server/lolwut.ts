@@ -11,6 +11,7 @@ export const lolwut = command<ServerContext>({
   summary: 'Prints the version that this server reports to clients.',
   syntax: '[VERSION version:integer]',
   flags: ['readonly', 'fast'],
+  route: 'any',
   run({ reply, server }, args) {
     if (args.argc >= 3 && args.is(1, 'VERSION') && args.int64(2) === null)
       return reply.error(errors.notInteger)

@@ -11,6 +11,7 @@ export const monitor = command<ServerContext>({
   arity: 1,
   summary: 'Shows this connection every request that others send, except administrative ones.',
   flags: ['admin', 'noscript', 'loading', 'stale'],
+  route: 'node',
   run({ client, engine, inTransaction, reply }) {
     if (inTransaction) {
       reply.error("ERR MONITOR isn't allowed for DENY BLOCKING client")

@@ -11,6 +11,7 @@ export const save = command<NodeContext>({
   summary: 'Writes a snapshot to the RDB file. All clients wait until it is done.',
   complexity: 'O(N) for N bytes of data.',
   flags: ['admin', 'noscript', 'no_async_loading', 'no_multi'],
+  route: 'shards:same',
   run({ reply, node }) {
     const { persistence } = node
     if (persistence.busy) {

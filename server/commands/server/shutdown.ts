@@ -15,6 +15,7 @@ export const shutdown = command<NodeContext>({
   complexity: 'O(N) for N bytes of data to save.',
   syntax: 'nosave-save=[NOSAVE|SAVE] [NOW@7.0.0] [FORCE@7.0.0] [ABORT@7.0.0] [SAFE@9.0.0] [FAILOVER@9.0.0]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy', 'sentinel'],
+  route: 'node',
   history: [
     ['7.0.0', 'New options: `NOW`, `FORCE`, `ABORT`.'],
     ['9.0.0', 'New options: `SAFE`, `FAILOVER`.'],

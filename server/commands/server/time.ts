@@ -11,6 +11,7 @@ export const time = command<ServerContext>({
   summary: "Reads the server's clock, as Unix seconds and microseconds.",
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'fast'],
+  route: 'any',
   tips: ['nondeterministic_output'],
   run(ctx) {
     const { reply } = ctx

@@ -12,6 +12,7 @@ export const mget = command<ServerContext>({
   complexity: 'O(N) for N keys.',
   syntax: 'key...',
   flags: ['readonly', 'fast'],
+  route: 'split:order',
   tips: ['request_policy:multi_shard'],
   keys: manyKeys(1, 1, 'RO', 'access'),
   run(ctx, args) {

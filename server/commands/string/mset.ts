@@ -13,6 +13,7 @@ export const mset = command<ServerContext>({
   complexity: 'O(N) for N keys.',
   syntax: 'key-value=(key value)...',
   flags: ['write', 'denyoom'],
+  route: 'split-atomic:same',
   tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
   keys: manyKeys(1, 2, 'OW', 'update'),
   run(ctx, args) {

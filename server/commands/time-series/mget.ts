@@ -8,6 +8,7 @@ export const tsMget = seriesCommand({
   complexity: `${MATCHING_COMPLEXITY}.`,
   syntax: `[LATEST] ${SHOWN_SYNTAX} FILTER matcher...`,
   flags: ['readonly'],
+  route: 'any',
   run(ctx, args) {
     ctx.node.lazyCode.series().runByLabels(ctx, 'TS.MGET', args)
   },

@@ -8,6 +8,7 @@ export const tsMrange = seriesCommand({
   complexity: RANGES_COMPLEXITY,
   syntax: RANGES_SYNTAX,
   flags: ['readonly'],
+  route: 'any',
   run(ctx, args) {
     ctx.node.lazyCode.series().runByLabels(ctx, 'TS.MRANGE', args)
   },

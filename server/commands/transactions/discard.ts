@@ -13,6 +13,7 @@ export const discard = command<ServerContext>({
   summary: 'Drops the requests queued since MULTI, and stops watching keys.',
   complexity: 'O(N) for N watched keys.',
   flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
+  route: 'transaction',
   run({ client, reply, server }) {
     if (!client.has(clientState.multi)) {
       reply.error('ERR DISCARD without MULTI')

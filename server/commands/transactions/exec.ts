@@ -14,6 +14,7 @@ export const exec = command<ServerContext>({
   summary: 'Runs the requests queued since MULTI as one step, unless a watched key has changed.',
   complexity: 'The sum over the queued requests.',
   flags: ['noscript', 'loading', 'stale', 'skip_slowlog'],
+  route: 'transaction',
   run(ctx) {
     const { client, reply, server } = ctx
     if (!client.has(clientState.multi)) {

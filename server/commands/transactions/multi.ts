@@ -12,6 +12,7 @@ export const multi = command<ServerContext>({
   summary: 'Begins a transaction: further requests are queued until EXEC.',
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
+  route: 'transaction',
   run({ client, reply }) {
     if (client.has(clientState.multi)) {
       reply.error('ERR MULTI calls can not be nested')

@@ -12,6 +12,7 @@ export const unwatch = command<ServerContext>({
   summary: 'Undoes every WATCH of this connection.',
   complexity: 'O(N) for N watched keys.',
   flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
+  route: 'transaction',
   run({ client, reply, server }) {
     server.watches.drop(client)
     client.clear(clientState.dirtyCas)

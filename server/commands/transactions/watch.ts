@@ -13,6 +13,7 @@ export const watch = command<ServerContext>({
   complexity: 'O(N) for N keys.',
   syntax: 'key...',
   flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
+  route: 'transaction',
   usesHeap: true,
   keys: manyKeys(1, 1, 'RO'),
   run({ client, db, reply, server }, args) {

@@ -13,7 +13,7 @@ import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
 import { isHelloChannel } from '../../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { errors } from '../../../shared/resp/errors.ts'
+import { errors, whileSubscribed } from '../../../shared/resp/errors.ts'
 import { ARENA_FULL, leaves } from '../../memory/reserve.ts'
 import { WITHHELD } from '../damage.ts'
 import type { Server } from '../server.ts'
@@ -147,10 +147,7 @@ export class Checks {
   subscribed(client: Client, entry: CommandEntry): string | null {
     if (!client.has(clientState.subscribed) || client.resp3 || SUBSCRIBED_COMMANDS.has(entry.name))
       return null
-    return (
-      `ERR Can't execute '${entry.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET ` +
-      'are allowed in this context'
-    )
+    return whileSubscribed(entry.name)
   }
 
   /**

@@ -11,6 +11,7 @@ import {
   REPLICATES,
   WANTS_ACK,
 } from '../../../shared/resp/proxy-protocol.ts'
+import { REDIRECT } from '../../../shared/resp/proxy-shards.ts'
 import { NOTHING } from '../../log/commit.ts'
 import type { Server } from '../server.ts'
 import { HeldRequests } from './held-requests.ts'
@@ -26,6 +27,8 @@ const { admin } = flagBit
 const ACK_NOTE = latin1Bytes(WANTS_ACK)
 /** Another server will not say these, nor will this one for long. */
 const PASSING_ERROR = /^(LOADING|NOREPLICAS No (quorum|active site))/
+/** Another shard serves the request, or this one will soon. */
+const REDIRECTING_ERROR = /^(MOVED |ASK |CLUSTERDOWN |TRYAGAIN (Multiple|Slots))/
 /** The parts of replies have six bytes for a request's number. */
 const START_MAX = 2 ** 47
 /** While requests take the whole budget for clients, no connection holds more than this part of it. */
@@ -36,6 +39,8 @@ export class ProxyLink implements ProxiedClient {
   readonly client: Client
   readonly secret: string
   readonly isLocal: boolean
+  readonly isRouted: boolean
+  expectedSlots = ''
   isBelieved = false
   sentAt = 0
   private nextSentAt = 0
@@ -58,6 +63,8 @@ export class ProxyLink implements ProxiedClient {
   private isStarted = false
   /** It closes because of the server's role, which does not end the session. */
   private isMoved = false
+  /** The error for which it closes, with a routed request left to the proxy. */
+  private redirect = ''
   /** The proxy passes its bytes on unread. */
   private isRaw = false
 
@@ -65,7 +72,7 @@ export class ProxyLink implements ProxiedClient {
     links: ProxyLinks,
     client: Client,
     id: string,
-    { attempt, secret, tag, version, wroteTo }: Attachment,
+    { attempt, secret, shard, tag, version, wroteTo }: Attachment,
     isLocal: boolean,
   ) {
     this.attempt = attempt
@@ -74,7 +81,9 @@ export class ProxyLink implements ProxiedClient {
     this.tag = tag
     this.lastWrite = version > 1 ? new LastWrite(links, client, wroteTo, version) : null
     this.isLocal = isLocal
-    this.feed = version >= MARKS_VERSION ? new Feed(links, client) : null
+    this.isRouted = shard !== undefined
+    // A cluster's messages are in no log.
+    this.feed = version >= MARKS_VERSION && !this.isRouted ? new Feed(links, client) : null
     this.links = links
     this.server = links.server
     this.client = client
@@ -186,10 +195,13 @@ export class ProxyLink implements ProxiedClient {
   }
 
   turnsAway(verdict: string | { error: string }, isWaiting: boolean): boolean {
-    if (!this.isStale() && (typeof verdict === 'string' || !PASSING_ERROR.test(verdict.error)))
+    const isRedirect = this.isRouted && typeof verdict !== 'string' && REDIRECTING_ERROR.test(verdict.error)
+    if (!isRedirect && !this.isStale() && (typeof verdict === 'string' || !PASSING_ERROR.test(verdict.error)))
       return !isWaiting && this.feed?.holdsRequest === true
     // A wait is ended by its owner, and the request comes here again.
-    if (!isWaiting) this.dismiss()
+    if (isWaiting) return true
+    if (isRedirect && !this.isStale()) this.redirect = verdict.error
+    this.dismiss()
     return true
   }
 
@@ -257,7 +269,10 @@ export class ProxyLink implements ProxiedClient {
     if (!this.isMoved || isAtWork(this.client)) return
     this.feed?.markAtFarewell()
     this.client.awaited = NOTHING
-    this.client.transport.send(latin1Bytes(FAREWELL), 0, FAREWELL.length)
+    // The deletion of the keys that have left could still be undone.
+    if (this.redirect.startsWith('ASK')) this.server.confirmation.commit.showsAll(this.client)
+    const farewell = this.redirect === '' ? FAREWELL : `${REDIRECT}${this.redirect}\r\n`
+    this.client.transport.send(latin1Bytes(farewell), 0, farewell.length)
   }
 
   supersede(): void {

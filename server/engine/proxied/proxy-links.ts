@@ -30,7 +30,6 @@ interface Reign {
 interface Link extends ProxiedClient, OpenSession {
   readonly attempt: number
   isStale(): boolean
-  dismiss(): void
   tidy(): void
   /** Nothing more of it runs. */
   supersede(): void

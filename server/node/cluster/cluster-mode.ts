@@ -17,6 +17,8 @@ import {
   type NodesFile,
   parseNodesFile,
 } from '../../cluster/nodes-file.ts'
+import { watchForLostMessages } from '../../cluster/routing/lost-messages.ts'
+import { ProxyViews } from '../../cluster/routing/proxy-views.ts'
 import type { SlotRouter } from '../../cluster/routing/router.ts'
 import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
@@ -46,6 +48,7 @@ const START_BLANK =
 export class ClusterMode implements BusPort {
   readonly cluster: Cluster
   readonly migrations: SlotMigrations
+  readonly proxyViews: ProxyViews
   readonly port: number
   readonly shutdownStep: ShutdownStep
   readonly handOver: HandOver
@@ -91,6 +94,8 @@ export class ClusterMode implements BusPort {
     this.migrations = createSlotMigrations(parts, cluster, this.shard)
     this.role.migrations = this.migrations
     hideMovingSlots(server, cluster.topology, replication)
+    this.proxyViews = new ProxyViews(server, cluster, () => parts.deployment.id)
+    parts.cron.listeners.push(watchForLostMessages(server, cluster))
     this.handOver = handOverInCluster(cluster, replication, turns)
     const leave = leaveCluster(cluster, replication, turns)
     this.shutdownStep = (options, abandoned) => {

@@ -13,6 +13,7 @@ export const auth = command<CommandContext>({
   complexity: 'O(N) for a user with N passwords.',
   syntax: '[username@6.0.0] password',
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy', 'sentinel'],
+  route: 'setting',
   history: [['6.0.0', 'A user name may precede the password.']],
   run(ctx, args) {
     const { reply, host } = ctx

@@ -13,6 +13,7 @@ export const clientCaching = command<CommandContext>({
   complexity: 'O(1)',
   syntax: 'mode=(YES|NO)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'setting',
   run({ client, reply }, args) {
     const { tracking } = client
     if (tracking === null) {

@@ -13,6 +13,7 @@ export const clientCapa = command<CommandContext>({
   syntax: 'capability...',
   details: ['REDIRECT: it goes to the primary when a replica says so. Other words are ignored.'],
   flags: ['noscript', 'loading', 'stale', 'fast'],
+  route: 'setting',
   run({ client, reply }, args) {
     for (let i = 2; i < args.argc; i++) if (args.is(i, 'REDIRECT')) client.set(clientState.redirects)
     reply.ok()

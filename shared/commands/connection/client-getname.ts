@@ -10,6 +10,7 @@ export const clientGetname = command<CommandContext>({
   summary: 'Tells what this connection was named, or null.',
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ client, reply }) {
     if (client.name === '') reply.null()
     else reply.bulkText(client.name)

@@ -13,6 +13,7 @@ export const clientGetredir = command<CommandContext>({
   summary: "Tells which connection gets this one's invalidations: 0 itself, -1 without tracking.",
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ client, reply }) {
     reply.integer(client.tracking?.redirect ?? -1)
   },

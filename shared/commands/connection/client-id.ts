@@ -10,6 +10,7 @@ export const clientId = command<CommandContext>({
   summary: "Tells this connection's number, which the process never gives out again.",
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ client, reply }) {
     reply.integer(client.id)
   },

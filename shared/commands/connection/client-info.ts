@@ -12,6 +12,7 @@ export const clientInfo = command<CommandContext>({
   summary: "Gives this connection's line of CLIENT LIST.",
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   tips: ['nondeterministic_output'],
   run({ client, reply, now }, args) {
     reply.verbatim('txt', `${describeClient(client, now, argvBytes(args))}\n`)

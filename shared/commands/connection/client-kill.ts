@@ -22,6 +22,7 @@ export const clientKill = command<CommandContext>({
   usage: '(<ip:port>|<filter> [<filter> ...])',
   details: ['The filters are those of LIST, but SKIPME is YES by default.'],
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:max',
   history: [
     ['2.8.12', 'Filters can take the place of the address.'],
     ['2.8.12', 'New filter: `ID`.'],

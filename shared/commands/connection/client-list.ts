@@ -31,6 +31,7 @@ export const clientList = command<CommandContext>({
     'SKIPME (YES|NO): YES leaves out the connection that asks.',
   ],
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:clients',
   tips: ['nondeterministic_output'],
   history: [
     ['2.8.12', 'Lines have `id`.'],

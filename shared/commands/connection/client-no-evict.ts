@@ -13,6 +13,7 @@ export const clientNoEvict = command<CommandContext>({
   complexity: 'O(1)',
   syntax: 'enabled=(ON|OFF)',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'setting',
   run({ client, reply }, args) {
     const on = onOffArg(args, 2, reply)
     if (on === null) return

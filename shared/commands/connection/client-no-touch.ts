@@ -13,6 +13,7 @@ export const clientNoTouch = command<CommandContext>({
   complexity: 'O(1)',
   syntax: 'enabled=(ON|OFF)',
   flags: ['noscript', 'loading', 'stale'],
+  route: 'setting',
   run({ client, reply }, args) {
     const on = onOffArg(args, 2, reply)
     if (on === null) return

@@ -13,6 +13,7 @@ export const clientPause = command<CommandContext>({
   complexity: 'O(1)',
   syntax: 'timeout:integer mode=[WRITE|ALL]@6.2.0',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:same',
   history: [['6.2.0', 'A pause can be limited to writes.']],
   run(ctx, args) {
     const { reply, host, now } = ctx

@@ -13,6 +13,7 @@ export const clientReply = command<CommandContext>({
   complexity: 'O(1)',
   syntax: 'on-off-skip=(ON|OFF|SKIP)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'setting',
   run({ client, reply }, args) {
     if (args.is(2, 'ON')) {
       client.clear(clientState.replyOff | clientState.replySkip)

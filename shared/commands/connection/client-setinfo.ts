@@ -15,6 +15,7 @@ export const clientSetinfo = command<CommandContext>({
   complexity: 'O(1)',
   syntax: 'attr=(LIB-NAME libname|LIB-VER libver)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'setting',
   usesHeap: true,
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ client, reply }, args) {

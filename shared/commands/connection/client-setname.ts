@@ -12,6 +12,7 @@ export const clientSetname = command<CommandContext>({
   complexity: 'O(1)',
   syntax: 'connection-name',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'setting',
   usesHeap: true,
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ client, reply }, args) {

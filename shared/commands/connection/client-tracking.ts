@@ -21,6 +21,7 @@ export const clientTracking = command<CommandContext>({
     'NOLOOP: not for its own writes.',
   ],
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'setting',
   usesHeap: true,
   run(ctx, args) {
     const { client, reply, host } = ctx

@@ -11,6 +11,7 @@ export const clientTrackinginfo = command<CommandContext>({
   summary: 'Shows how CLIENT TRACKING is set for this connection.',
   complexity: 'O(N*log(N)) for N prefixes.',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ client, reply }) {
     const { tracking } = client
     reply.map(3)

@@ -14,6 +14,7 @@ export const clientUnblock = command<CommandContext>({
   complexity: 'O(N) for N keys that it waits for.',
   syntax: 'client-id:integer timeout-error=[TIMEOUT|ERROR]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:max',
   run({ clients, reply, host }, args) {
     if (args.argc > 4) {
       reply.error(subcommandSyntax(args, 'CLIENT'))

@@ -10,6 +10,7 @@ export const clientUnpause = command<CommandContext>({
   summary: 'Ends a CLIENT PAUSE early.',
   complexity: 'O(N) for N connections held back.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:same',
   run({ reply, host }) {
     host.unpause()
     reply.ok()

@@ -11,6 +11,7 @@ export const echo = command<CommandContext>({
   complexity: 'O(1)',
   syntax: 'message',
   flags: ['loading', 'stale', 'fast'],
+  route: 'any',
   run({ reply }, args) {
     reply.bulk(args.buf, args.off[1]!, args.len[1]!)
   },

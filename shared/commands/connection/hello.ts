@@ -21,6 +21,7 @@ export const hello = command<CommandContext>({
   complexity: 'O(1)',
   syntax: 'arguments=[protover:integer [username-password=AUTH (username password)] [SETNAME clientname]]',
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy', 'sentinel'],
+  route: 'setting',
   history: [['6.2.0', 'The protocol version is optional.']],
   run(ctx, args) {
     const { client, reply } = ctx
@@ -97,7 +98,7 @@ function replyServerInfo({ client, reply, host }: CommandContext): void {
   reply.bulkText('id')
   reply.integer(client.id)
   reply.bulkText('mode')
-  reply.bulkText(host.mode)
+  reply.bulkText(client.link?.isRouted ? 'standalone' : host.mode)
   if (role !== '') {
     reply.bulkText('role')
     reply.bulkText(role)

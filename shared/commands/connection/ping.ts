@@ -13,6 +13,7 @@ export const ping = command<CommandContext>({
   complexity: 'O(1)',
   syntax: '[message]',
   flags: ['fast', 'sentinel'],
+  route: 'any',
   tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
   run({ client, reply }, args) {
     if (args.argc > 2) {

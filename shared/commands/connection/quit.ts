@@ -10,6 +10,7 @@ export const quit = command<CommandContext>({
   summary: 'Answers OK, then hangs up.',
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
+  route: 'quit',
   run({ client, reply, host }) {
     reply.ok()
     host.close(client, false)

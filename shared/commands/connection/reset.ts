@@ -12,6 +12,7 @@ export const reset = command<CommandContext>({
   summary: 'Makes this connection like a new one: no login, name, transaction or subscription.',
   complexity: 'O(N) for N subscriptions and watched keys.',
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
+  route: 'setting',
   run(ctx) {
     const { client, reply, host } = ctx
     if (client.has(clientState.monitor)) client.clear(clientState.monitor | clientState.replica)

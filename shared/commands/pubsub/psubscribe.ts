@@ -12,6 +12,7 @@ export const psubscribe = command<CommandContext>({
   complexity: 'O(N) for N patterns given.',
   syntax: 'pattern=(pattern)...',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'subscription',
   usesHeap: true,
   run(ctx, args) {
     const { client, pubsub } = ctx

@@ -17,6 +17,7 @@ export const publish = command<CommandContext>({
   complexity: 'O(R+P) for R receivers and P patterns that anybody subscribes to.',
   syntax: 'channel message',
   flags: ['pubsub', 'loading', 'stale', 'fast', 'sentinel', 'may_replicate'],
+  route: 'first',
   run(ctx, args) {
     const hello = isHelloChannel(args, 1)
     if (hello) ctx.pubsub.hellos++

@@ -13,6 +13,7 @@ export const pubsubChannels = command<CommandContext>({
   complexity: 'O(N) for N channels with subscribers.',
   syntax: '[pattern]',
   flags: ['pubsub', 'loading', 'stale'],
+  route: 'first',
   run(ctx, args) {
     if (args.argc > 3) ctx.reply.error(subcommandSyntax(args, 'PUBSUB'))
     else replyChannels(ctx.reply, ctx.pubsub.channelNames().keys(), args.argc === 3 ? args.view(2) : null)

@@ -10,6 +10,7 @@ export const pubsubNumpat = command<CommandContext>({
   summary: 'Counts the different patterns that have a subscriber.',
   complexity: 'O(1)',
   flags: ['pubsub', 'loading', 'stale'],
+  route: 'first',
   run({ reply, pubsub }) {
     reply.integer(pubsub.numpat())
   },

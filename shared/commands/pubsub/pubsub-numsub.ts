@@ -11,6 +11,7 @@ export const pubsubNumsub = command<CommandContext>({
   complexity: 'O(N) for N channels given.',
   syntax: '[channel...]',
   flags: ['pubsub', 'loading', 'stale'],
+  route: 'first',
   run({ reply, pubsub }, args) {
     reply.array((args.argc - 2) * 2)
     for (let i = 2; i < args.argc; i++) {

@@ -13,6 +13,7 @@ export const pubsubShardchannels = command<CommandContext>({
   complexity: 'O(N) for N shard channels with subscribers.',
   syntax: '[pattern]',
   flags: ['pubsub', 'loading', 'stale'],
+  route: 'shards:concat',
   run(ctx, args) {
     if (args.argc > 3) ctx.reply.error(subcommandSyntax(args, 'PUBSUB'))
     else

@@ -11,6 +11,7 @@ export const pubsubShardnumsub = command<CommandContext>({
   complexity: 'O(N) for N shard channels given.',
   syntax: '[shardchannel...]',
   flags: ['pubsub', 'loading', 'stale'],
+  route: 'shards:sum',
   run({ reply, pubsub }, args) {
     reply.array((args.argc - 2) * 2)
     for (let i = 2; i < args.argc; i++) {

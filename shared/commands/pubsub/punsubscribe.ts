@@ -12,6 +12,7 @@ export const punsubscribe = command<CommandContext>({
   complexity: 'O(N) for N subscriptions ended.',
   syntax: '[pattern...]',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'subscription',
   run(ctx, args) {
     const { client, pubsub } = ctx
     const names: string[] = args.argc > 1 ? [] : [...(client.patterns ?? [])]

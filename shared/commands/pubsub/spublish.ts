@@ -11,6 +11,7 @@ export const spublish = command<CommandContext>({
   complexity: 'O(N) for N receivers.',
   syntax: 'shardchannel message',
   flags: ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'],
+  route: 'channel',
   keys: oneKey('not_key'),
   run(ctx, args) {
     const isNumbered = ctx.host.keepMessage?.(args, true) === true

@@ -15,6 +15,7 @@ export const ssubscribe = command<CommandContext>({
   complexity: 'O(N) for N shard channels given.',
   syntax: 'shardchannel...',
   flags: ['pubsub', 'noscript', 'loading', 'stale'],
+  route: 'subscription',
   usesHeap: true,
   keys: manyKeys(1, 1, 'not_key'),
   run(ctx, args) {

@@ -15,6 +15,7 @@ export const subscribe = command<CommandContext>({
   complexity: 'O(N) for N channels given.',
   syntax: 'channel...',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'subscription',
   usesHeap: true,
   run(ctx, args) {
     const { client, pubsub } = ctx

@@ -12,6 +12,7 @@ export const sunsubscribe = command<CommandContext>({
   complexity: 'O(N) for N subscriptions ended.',
   syntax: '[shardchannel...]',
   flags: ['pubsub', 'noscript', 'loading', 'stale'],
+  route: 'subscription',
   keys: manyKeys(1, 1, 'not_key'),
   run(ctx, args) {
     const { client, pubsub } = ctx

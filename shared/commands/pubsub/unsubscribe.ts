@@ -15,6 +15,7 @@ export const unsubscribe = command<CommandContext>({
   complexity: 'O(N) for N subscriptions ended.',
   syntax: '[channel...]',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'subscription',
   run(ctx, args) {
     const { client, pubsub } = ctx
     const names: string[] = args.argc > 1 ? [] : [...(client.channels ?? [])]

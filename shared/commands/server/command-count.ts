@@ -10,6 +10,7 @@ export const commandCount = command<CommandContext>({
   summary: 'Counts the known commands, not including subcommands.',
   complexity: 'O(1)',
   flags: ['loading', 'stale', 'sentinel'],
+  route: 'any',
   categories: ['@connection'],
   run({ commands, reply }) {
     reply.integer(commands.byName.size)

@@ -14,6 +14,7 @@ export const commandDocs = command<CommandContext>({
   complexity: 'O(N) for N commands described.',
   syntax: '[command-name...]',
   flags: ['loading', 'stale', 'sentinel'],
+  route: 'any',
   categories: ['@connection'],
   tips: ['nondeterministic_output_order'],
   run({ commands, reply }, args) {

@@ -12,6 +12,7 @@ export const commandGetkeys = command<CommandContext>({
   complexity: 'O(N) for a request of N words.',
   usage: '<command> [<arg> ...]',
   flags: ['loading', 'stale', 'sentinel'],
+  route: 'any',
   categories: ['@connection'],
   run(ctx, args) {
     const request = args.from(2)

@@ -14,6 +14,7 @@ export const commandGetkeysandflags = command<CommandContext>({
   complexity: 'O(N) for a request of N words.',
   usage: '<command> [<arg> ...]',
   flags: ['loading', 'stale', 'sentinel'],
+  route: 'any',
   categories: ['@connection'],
   run(ctx, args) {
     const { reply } = ctx

@@ -13,6 +13,7 @@ export const commandInfo = command<CommandContext>({
   complexity: 'O(N) for N commands described.',
   syntax: '[command-name...]',
   flags: ['loading', 'stale', 'sentinel'],
+  route: 'any',
   categories: ['@connection'],
   tips: ['nondeterministic_output_order'],
   history: [['7.0.0', 'The names are optional.']],

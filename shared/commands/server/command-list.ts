@@ -20,6 +20,7 @@ export const commandList = command<CommandContext>({
   complexity: 'O(N) for N known commands.',
   syntax: '[FILTERBY (MODULE module-name|ACLCAT category|PATTERN pattern)]',
   flags: ['loading', 'stale', 'sentinel'],
+  route: 'any',
   categories: ['@connection'],
   tips: ['nondeterministic_output_order'],
   run({ commands, reply }, args) {

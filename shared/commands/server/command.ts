@@ -18,6 +18,7 @@ export const command = define<CommandContext>({
   summary: 'Describes every command for client libraries: arity, flags, keys and categories.',
   complexity: 'O(N) for N known commands.',
   flags: ['loading', 'stale', 'sentinel'],
+  route: 'any',
   categories: ['@connection'],
   tips: ['nondeterministic_output_order'],
   subcommands: [

@@ -19,7 +19,7 @@ export class ProxyMachine extends Host {
 
   constructor(world: Surroundings, host: string, sentinels: readonly Pick<Host, 'host'>[], config = '') {
     super(world, host)
-    const named = `sentinels ${sentinels.map(each => each.host).join(' ')}`
+    const named = sentinels.length === 0 ? '' : `sentinels ${sentinels.map(each => each.host).join(' ')}`
     this.config = [...(world.written?.proxy ?? []), named, config, ''].join('\n')
     if (this.config.includes('logins-from')) this.neighbour = sentinels[0]
   }

@@ -14,6 +14,7 @@ export const commandlogGet = command<ServerContext>({
   syntax: `count:integer ${LOG_TYPES}`,
   details: ["An entry: ID, Unix time, microseconds or bytes, the request, the client's address, its name."],
   flags: ['admin', 'loading', 'stale'],
+  route: 'shards:concat',
   tips: ['request_policy:all_nodes', 'nondeterministic_output'],
   run(ctx, args) {
     const count = readAtLeast(ctx, args, 2, -1, 'ERR count should be greater than or equal to -1')

@@ -11,6 +11,7 @@ export const commandlogLen = command<ServerContext>({
   complexity: 'O(1)',
   syntax: LOG_TYPES,
   flags: ['admin', 'loading', 'stale'],
+  route: 'shards:sum',
   tips: ['request_policy:all_nodes', 'response_policy:agg_sum', 'nondeterministic_output'],
   run(ctx, args) {
     const log = callLogArgument(ctx, args, 2)

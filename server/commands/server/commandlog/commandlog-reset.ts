@@ -12,6 +12,7 @@ export const commandlogReset = command<ServerContext>({
   complexity: 'O(1)',
   syntax: LOG_TYPES,
   flags: ['admin', 'loading', 'stale'],
+  route: 'shards:same',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(ctx, args) {
     const log = callLogArgument(ctx, args, 2)

@@ -12,6 +12,7 @@ export const configGet = command<ServerContext>({
   complexity: 'O(P*N) for P patterns and N directives.',
   syntax: 'parameter=(parameter)...',
   flags: ['admin', 'noscript', 'loading', 'stale'],
+  route: 'any',
   history: [['7.0.0', 'Takes several patterns.']],
   run({ reply, server }, args) {
     const patterns: string[] = []

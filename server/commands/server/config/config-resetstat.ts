@@ -11,6 +11,7 @@ export const configResetstat = command<ServerContext>({
   summary: 'Sets the counters of INFO back to zero.',
   complexity: 'O(N) for N known commands.',
   flags: ['admin', 'noscript', 'loading', 'stale'],
+  route: 'shards:same',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ commands, reply, server }) {
     server.resetStats(commands)

@@ -13,6 +13,7 @@ export const configRewrite = command<NodeContext>({
   summary: 'Brings the configuration file in line with the directives in force.',
   complexity: 'O(N) for N lines and directives.',
   flags: ['admin', 'noscript', 'loading', 'stale'],
+  route: 'shards:same',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(ctx) {
     const { reply, server, node, engine } = ctx

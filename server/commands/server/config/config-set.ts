@@ -18,6 +18,7 @@ export const configSet = command<NodeContext>({
   complexity: 'O(N) for N directives, plus whatever a change sets off.',
   syntax: 'parameter-value=(parameter value)...',
   flags: ['admin', 'noscript', 'loading', 'stale'],
+  route: 'shards:same',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   history: [['7.0.0', 'Takes several directives.']],
   run(ctx, args) {

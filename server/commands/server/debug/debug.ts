@@ -10,6 +10,7 @@ export const debug = command<NodeContext>({
   summary: 'Inspects and disturbs the server, for tests. Needs `enable-debug-command`.',
   complexity: 'That of the subcommand.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'protected'],
+  route: 'node',
   system: true,
   run: (ctx, args) => ctx.node.lazyCode.debug().runDebug(ctx, args),
 })

@@ -18,6 +18,7 @@ export const hotkeys = command<ServerContext>({
   summary: 'Finds the keys that cost the most processor time or traffic.',
   complexity: 'That of the subcommand.',
   flags: [],
+  route: 'node',
   subcommands: [
     hotkeysGet,
     helpCommand({ group: 'server', since: '8.6.0' }),

@@ -11,6 +11,7 @@ export const latencyReset = command<ServerContext>({
   complexity: 'O(1)',
   syntax: '[event...]',
   flags: ['admin', 'noscript', 'loading', 'stale'],
+  route: 'shards:sum',
   tips: ['request_policy:all_nodes', 'response_policy:agg_sum'],
   run({ reply, server }, args) {
     const { events } = server.latency

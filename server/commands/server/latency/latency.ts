@@ -17,6 +17,7 @@ export const latency = command<ServerContext>({
   summary: 'Shows when the server was slow, and at what.',
   complexity: 'That of the subcommand.',
   flags: [],
+  route: 'node',
   subcommands: [
     helpCommand({ group: 'server', since: '2.8.13' }),
     latencyLatest,

@@ -16,6 +16,7 @@ export const memoryPurge = command<ServerContext>({
   summary: 'Compacts the arena and hands its free pages back to the system.',
   complexity: 'O(N) for N blocks; all but a bounded part runs in the background.',
   flags: [],
+  route: 'shards:same',
   tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
   run({ reply, server }) {
     const { arena, compaction } = server.keyspace

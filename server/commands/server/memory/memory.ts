@@ -17,6 +17,7 @@ export const memory = command<NodeContext>({
   summary: 'Shows what memory is used for, and gives back what is free.',
   complexity: 'That of the subcommand.',
   flags: [],
+  route: 'node',
   subcommands: [
     memoryMallocStats,
     memoryDoctor,

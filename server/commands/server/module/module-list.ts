@@ -10,6 +10,7 @@ export const moduleList = command<ServerContext>({
   summary: 'Names the modules of Redis whose commands are built in.',
   complexity: 'O(1)',
   flags: ['admin', 'noscript'],
+  route: 'any',
   tips: ['nondeterministic_output_order'],
   run({ reply }) {
     reply.array(BUILT_IN_MODULES.length)

@@ -15,6 +15,7 @@ export const module = command<ServerContext>({
   summary: 'Exists for clients that ask about modules; Holdfast runs none.',
   complexity: 'That of the subcommand.',
   flags: [],
+  route: 'node',
   subcommands: [
     helpCommand({ group: 'server', since: '5.0.0' }),
     moduleList,

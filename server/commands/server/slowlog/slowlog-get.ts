@@ -17,6 +17,7 @@ export const slowlogGet = command<ServerContext>({
     'COSTLY after the count: the requests that were slow by their own work, with its microseconds.',
   ],
   flags: ['admin', 'loading', 'stale'],
+  route: 'shards:concat',
   tips: ['request_policy:all_nodes', 'nondeterministic_output'],
   history: [['4.0.0', "Entries tell the client's address and name."]],
   run({ reply, server }, args) {

@@ -10,6 +10,7 @@ export const slowlogLen = command<ServerContext>({
   summary: 'Counts the slow requests on record.',
   complexity: 'O(1)',
   flags: ['admin', 'loading', 'stale'],
+  route: 'shards:sum',
   tips: ['request_policy:all_nodes', 'response_policy:agg_sum', 'nondeterministic_output'],
   run({ reply, server }) {
     reply.integer(server.callLogs.slow.entries.length)

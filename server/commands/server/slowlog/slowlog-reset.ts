@@ -10,6 +10,7 @@ export const slowlogReset = command<ServerContext>({
   summary: 'Forgets the slow requests recorded so far.',
   complexity: 'O(1)',
   flags: ['admin', 'loading', 'stale'],
+  route: 'shards:same',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ reply, server }) {
     server.callLogs.slow.reset()

@@ -15,6 +15,7 @@ export const aclCat = command<CommandContext>({
   complexity: 'O(1), or with a category O(N) for N known commands.',
   syntax: '[categoryname]',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ commands, reply }, args) {
     if (args.argc > 3) {
       reply.error(subcommandSyntax(args, 'ACL'))

@@ -13,6 +13,7 @@ export const aclDeluser = command<CommandContext>({
   complexity: 'O(U+C) for U users and C connections.',
   syntax: 'username...',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:max',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(ctx, args) {
     const { reply, host } = ctx

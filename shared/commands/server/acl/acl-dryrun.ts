@@ -16,6 +16,7 @@ export const aclDryrun = command<CommandContext>({
   complexity: 'O(K*R) for K keys in the request and R rules of the user.',
   syntax: 'username command [arg...]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ client, commands, reply, host }, args) {
     const name = args.text(2)
     const user = host.users.get(name)

@@ -16,6 +16,7 @@ export const aclGenpass = command<CommandContext>({
   complexity: 'O(1)',
   syntax: '[bits:integer]',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ reply, random }, args) {
     if (args.argc > 3) return reply.error(subcommandSyntax(args, 'ACL'))
     const given = args.argc === 3 ? args.int64(2) : BigInt(BITS)

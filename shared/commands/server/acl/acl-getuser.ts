@@ -13,6 +13,7 @@ export const aclGetuser = command<CommandContext>({
   complexity: 'O(N) for a user with N rules.',
   syntax: 'username',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   history: [
     ['6.2.0', 'The reply has `channels`.'],
     ['7.0.0', 'The reply has `selectors`; `keys` and `channels` are written as rules.'],

@@ -10,6 +10,7 @@ export const aclList = command<CommandContext>({
   summary: 'Describes every user, each as a line of an ACL file.',
   complexity: 'O(N) for N rules of all users.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ reply, host }) {
     const users = host.users.all()
     reply.array(users.length)

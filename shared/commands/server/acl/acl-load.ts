@@ -12,6 +12,7 @@ export const aclLoad = command<CommandContext>({
   summary: 'Replaces all users with those in `aclfile`, unless that has an error.',
   complexity: 'O(N+C) for N rules in the file and C connections.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:same',
   run(ctx) {
     const { reply, host } = ctx
     const file = host.userFile()

@@ -17,6 +17,7 @@ export const aclLog = command<CommandContext>({
   complexity: 'O(N) for N entries.',
   syntax: 'operation=[count:integer|RESET]',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:concat',
   history: [['7.2.0', 'Each entry has an ID and the times of its first and last occurrence.']],
   run({ reply, host, now }, args) {
     const { log } = host.users

@@ -11,6 +11,7 @@ export const aclSave = command<CommandContext>({
   summary: 'Writes all users to `aclfile`.',
   complexity: 'O(N) for N rules of all users.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:same',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ reply, host }) {
     const file = host.userFile()

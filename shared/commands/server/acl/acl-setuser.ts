@@ -14,6 +14,7 @@ export const aclSetuser = command<CommandContext>({
   complexity: 'O(R+U+C) for R rules, U users and C connections.',
   syntax: 'username [rule]...',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'shards:same',
   usesHeap: true,
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   history: [

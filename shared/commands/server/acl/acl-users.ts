@@ -10,6 +10,7 @@ export const aclUsers = command<CommandContext>({
   summary: 'Lists the names of the users.',
   complexity: 'O(N) for N users.',
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ reply, host }) {
     const users = host.users.all()
     reply.array(users.length)

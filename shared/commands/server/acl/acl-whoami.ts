@@ -10,6 +10,7 @@ export const aclWhoami = command<CommandContext>({
   summary: 'Tells which user this connection acts as.',
   complexity: 'O(1)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
+  route: 'any',
   run({ client, reply }) {
     reply.bulkText(client.user)
   },

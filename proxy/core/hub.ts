@@ -1,0 +1,66 @@
+/** What a session needs of its proxy and of its client, and how a client's connection ends. */
+import { latin1Bytes } from '../../shared/bytes/text.ts'
+import type { Transport } from '../../shared/ports/transport.ts'
+import type { Args } from '../../shared/resp/args.ts'
+import type { Attachment } from '../../shared/resp/proxy-protocol.ts'
+import type { Address } from '../config/directives.ts'
+import type { Budget } from './budget.ts'
+import type { ProxyPorts } from './ports.ts'
+import type { CloseReason, Stats } from './stats.ts'
+import type { Trunks } from './trunks.ts'
+
+export type Identity = Pick<Attachment, 'addr' | 'names' | 'isRemote' | 'lacksCertificate'>
+
+export interface Hub<Session> {
+  /** That of its shard in a cluster. */
+  readonly id: string | undefined
+  readonly ports: ProxyPorts
+  readonly trunks: Trunks
+  readonly departed: { add(secret: string): void }
+  readonly stats: Stats
+  readonly deploymentId: string
+  readonly primary: Address | null
+  readonly usesTls: boolean
+  readonly budget: Budget
+  readonly reach: { isHeard: boolean }
+  /** Monotonic ms. */
+  now(): number
+  /** Calls `flush` when all that has arrived is handled. */
+  flushSoon(session: Session): void
+  /** Its phase has changed. */
+  changed(session: Session): void
+  /** Logs a warning, unless it has just done so. */
+  warn(text: string): void
+}
+
+export interface Ending {
+  readonly reason: CloseReason
+  /** What has led to it, for the log. */
+  readonly trouble: string
+  /** For a client of which nothing is in doubt; it takes this for the reply to its next request. */
+  readonly error?: string | undefined
+}
+
+/** The client of a session that carries only one shard's part of a connection. */
+export interface Relay {
+  /** Before each `send`: where its values end, counted from its first byte. That of a push is negative. */
+  readonly cuts: number[]
+  /** For CLIENT ID, which is the same at all shards; 0 for any. */
+  readonly clientId: number
+  /** These have not run, and nor will an open transaction. @param redirect the server's error, or '' */
+  withdrawn(requests: Args[], redirect: string): void
+  left(ending: Ending): void
+}
+
+export function endClient(
+  proxy: Pick<Hub<never>, 'ports' | 'stats' | 'warn'>,
+  client: Transport,
+  { addr }: Identity,
+  { error, reason, trouble }: Ending,
+): void {
+  if (error !== undefined) client.send(latin1Bytes(`-${error}\r\n`), 0, error.length + 3)
+  client.end()
+  proxy.stats.closed[reason]++
+  proxy.ports.log.verbose(`Closed ${addr}: ${reason}`)
+  if (!/^(client|server|drain)$/.test(reason)) proxy.warn(`Closing connections (${reason}) after: ${trouble}`)
+}

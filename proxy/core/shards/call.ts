@@ -1,0 +1,37 @@
+/** One request to one shard, from when it is routed until its reply is used. */
+import { copyOf } from '../../../shared/bytes/text.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+
+/** In place of a slot: it is meant for the shard to which it was sent. */
+export const THIS_SHARD = -2
+
+export class Call {
+  /** Or `ANY_SLOT`, or `THIS_SHARD`. */
+  slot: number
+  /** No request of its client runs at another shard at the same time. */
+  isOrdered = true
+  /** Its reply goes to the client as it is. */
+  isShown = false
+  isAnswered = false
+  /** Those of its reply that are kept. */
+  pieces: Uint8Array[] | null = null
+  /** Set if it has not run, and has to be routed anew. */
+  withdrawn: Args | null = null
+  /** The shard that a server has then named with ASK, or ''. */
+  askAt = ''
+  onAnswer: (() => void) | null = null
+
+  constructor(slot: number = THIS_SHARD) {
+    this.slot = slot
+  }
+
+  get reply(): Uint8Array {
+    const pieces = this.pieces!
+    return pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces)
+  }
+
+  keep(buf: Uint8Array, from: number, to: number): void {
+    this.pieces ??= []
+    this.pieces.push(copyOf(buf, from, to - from))
+  }
+}

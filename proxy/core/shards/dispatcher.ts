@@ -1,0 +1,303 @@
+/**
+ * One client's connection before shards: reads its requests as far as they can be routed, sends its replies, and
+ * ends it when one of its legs ends.
+ */
+import type { Accepted, ConnectionEvents } from '../../../shared/ports/network.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { Guest } from '../backend.ts'
+import { ClientState } from '../client-state.ts'
+import { WINDOW } from '../flow.ts'
+import { type Ending, endClient, type Identity } from '../hub.ts'
+import { INVALIDATE_ALL } from '../session.ts'
+import type { CloseReason } from '../stats.ts'
+import { type Call, THIS_SHARD } from './call.ts'
+import type { Conversation } from './errand.ts'
+import { Input } from './input.ts'
+import type { Leg, LegEvents } from './leg.ts'
+import { Legs, type Shards } from './legs.ts'
+import { Output } from './output.ts'
+import { Traffic } from './traffic.ts'
+import { Valve } from './valve.ts'
+
+/** Beyond so many bytes of replies that wait for an earlier one, only that one's shard is read. */
+const HELD_MAX = 4 * WINDOW
+const STRANGER_BYTES_MAX = 1 << 20
+/** The longest pause after redirects that follow each other. */
+const REST_MAX_MS = 64
+
+export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEvents {
+  readonly shards: Shards
+  readonly state: ClientState
+  readonly legs: Legs
+  readonly input: Input = new Input()
+  readonly output: Output = new Output()
+  readonly flow: Valve
+  caching: Args | null = null
+  private readonly traffic: Traffic
+  private readonly client: Accepted
+  private readonly identity: Identity
+  private readonly onClose: () => void
+  /** Set when no more requests are read. */
+  private ending: CloseReason | null = null
+  private isClosed = false
+  private isFlushDue = false
+  /** The redirects since a request was last taken, the last in this second, and for how long they go on. */
+  private redirects = 0
+  private redirect = ''
+  private stuckS = 0
+  private isResting = false
+  private idleS = 0
+  private endedS = 0
+
+  constructor(shards: Shards, client: Accepted, identity: Identity, clientId: number, onClose: () => void) {
+    this.shards = shards
+    this.client = client
+    this.identity = identity
+    this.onClose = onClose
+    this.state = new ClientState(() => shards.host.now())
+    this.legs = new Legs(shards, identity, clientId, this.state, this)
+    this.traffic = new Traffic(this)
+    this.flow = new Valve(this, client, shards.host.budget)
+  }
+
+  get isLoggedIn(): boolean {
+    if (!this.shards.view!.needsLogin || this.state.hasLogin) return true
+    return Object.values(this.identity.names).some(names => names.length > 0)
+  }
+
+  get isBusy(): boolean {
+    return this.traffic.isBusy
+  }
+
+  get queuedBytes(): number {
+    return this.traffic.transaction.bytes
+  }
+
+  get bufferedBytes(): number {
+    return this.legs.all().reduce((sum, { session }) => sum + session.bufferedBytes, this.flow.counted)
+  }
+
+  get isWaiting(): boolean {
+    return !this.shards.isKnown || this.legs.all().some(({ calls, isLive }) => calls.length > 0 && !isLive)
+  }
+
+  get willAnswer(): boolean {
+    return this.legs.inFlight > 0 && this.legs.all().some(({ session }) => session.willAnswer)
+  }
+
+  // The flow of bytes ---------------------------------------------------------------------------------------
+
+  data(chunk: Uint8Array, n: number): void {
+    if (this.ending !== null) return
+    const { stats } = this.shards.host
+    const { requests } = stats
+    this.idleS = 0
+    this.input.feed(chunk, n)
+    this.pump()
+    if (this.isClosed) return
+    this.flow.received(stats.requests > requests)
+    if (this.input.bytes > 0 || this.output.bytes.length > 0 || this.input.isBad) this.flushSoon()
+  }
+
+  private pump(): void {
+    const { input, shards, traffic } = this
+    if (shards.isKnown) {
+      input.parser.maxBulk = shards.view!.bulkMax
+      while (!this.isResting && traffic.resume() && !this.isClosed && !this.flow.isClosed && input.hasMore) {
+        input.parser.authenticated = this.isLoggedIn
+        const args = input.peek()
+        if (args === null || !traffic.take(args)) break
+        shards.host.stats.requests++
+        this.redirects = 0
+      }
+    }
+    input.retain()
+  }
+
+  flushSoon(): void {
+    if (!this.isFlushDue) this.shards.host.flushSoon(this)
+    this.isFlushDue = true
+  }
+
+  flush(): void {
+    const { flow, input, output } = this
+    this.isFlushDue = false
+    if (!this.isClosed) this.pump()
+    if (this.isClosed) return
+    const wasClosed = flow.isClosed
+    output.sendTo(this.client)
+    flow.adjust()
+    if (wasClosed && !flow.isClosed) this.flushSoon()
+    this.legs.review()
+    if (input.bytes > 0 && this.exceedsLimit) this.close({ reason: 'server', trouble: '' })
+    else if (input.isBad && !this.isBusy)
+      this.close({ reason: 'server', trouble: '', error: `ERR ${input.parser.error}` })
+    else if (this.ending !== null) this.finish()
+  }
+
+  /** `client-query-buffer-limit`. */
+  private get exceedsLimit(): boolean {
+    if (!this.shards.isKnown) return false
+    return (
+      this.input.bytes + this.queuedBytes >
+      (this.isLoggedIn ? this.shards.view!.inputMax : STRANGER_BYTES_MAX)
+    )
+  }
+
+  // What its legs tell --------------------------------------------------------------------------------------
+
+  replied(call: Call, buf: Uint8Array, from: number, to: number): void {
+    if (call.isAnswered) this.legs.landed(call)
+    if (call.isShown) this.output.add(call, buf, from, to)
+    else call.keep(buf, from, to)
+    if (call.isAnswered) call.onAnswer?.()
+  }
+
+  pushed(leg: Leg, buf: Uint8Array, from: number, to: number): void {
+    if (this.traffic.subscriptions.admits(leg, buf, from, to)) this.output.push(buf, from, to)
+  }
+
+  withdrawn(calls: readonly Call[], redirect: string): void {
+    const { host } = this.shards
+    const [first] = calls
+    const [kind, slot, shardId] = redirect.split(' ')
+    for (const call of calls) this.legs.landed(call)
+    if (first !== undefined && first.slot !== THIS_SHARD && (kind === 'MOVED' || kind === 'ASK')) {
+      first.slot = Number(slot)
+      first.askAt = kind === 'ASK' ? shardId! : ''
+      first.isOrdered ||= kind === 'ASK'
+    }
+    this.traffic.withdrawn()
+    this.flushSoon()
+    if (redirect === '') return
+    host.stats.redirects++
+    this.redirect = redirect
+    // The nodes tell the proxy of a change themselves, but not before they act on it.
+    if (++this.redirects === 1 || this.isResting) return
+    this.isResting = true
+    host.ports.timers.after(Math.min(REST_MAX_MS, 2 ** (this.redirects - 2)), () => {
+      this.isResting = false
+      this.flushSoon()
+    })
+  }
+
+  left(ending: Ending): void {
+    const { legs, output } = this
+    // The client takes an error for the reply to its first request without one, which must not have run.
+    const isAlone = legs.all().every(({ calls, session }) => calls.length === 0 || session.phase === 'closed')
+    const isFirst = isAlone && output.heldBytes === 0 && !output.isTorn
+    const isOfRequest = this.isBusy && isFirst && (output.queue.length > 0 || legs.all().length === 1)
+    this.close({
+      ...ending,
+      reason: this.ending ?? ending.reason,
+      error: isOfRequest ? ending.error : undefined,
+    })
+  }
+
+  stopped(leg: Leg): void {
+    this.legs.stopped.add(leg)
+  }
+
+  isFull(leg: Leg): boolean {
+    const { heldBytes, queue } = this.output
+    if (this.flow.isClosed) return true
+    if (heldBytes <= HELD_MAX) return false
+    const head = queue[0]!
+    return leg.calls.length === 0 || (head.isShown && head.withdrawn === null && !leg.calls.includes(head))
+  }
+
+  // What its cluster tells ----------------------------------------------------------------------------------
+
+  /** A view of the cluster has changed. */
+  remap(haveSlotsMoved: boolean): void {
+    const { legs, shards, state } = this
+    legs.mustSettle ||= haveSlotsMoved
+    legs.rescue()
+    const gap = haveSlotsMoved ? this.traffic.subscriptions.gap : null
+    if (gap !== null) return this.close({ reason: 'missed-messages', trouble: gap })
+    for (const leg of legs.all()) {
+      const isGone = !shards.map.shards.has(leg.shard.id)
+      if (isGone && leg.calls.length > 0)
+        return this.close({ reason: 'unknown-outcome', trouble: 'a shard has left the cluster' })
+      if (isGone || (leg.shard.slots.length === 0 && haveSlotsMoved && !this.isBusy)) legs.drop(leg)
+    }
+    if (haveSlotsMoved && state.isTracking && !this.isClosed) {
+      for (const shard of shards.map.owners) legs.at(shard)
+      if (state.isResp3) this.output.push(INVALIDATE_ALL, 0, INVALIDATE_ALL.length)
+    }
+    if (this.isBusy || this.input.hasMore || state.isTracking) this.flushSoon()
+  }
+
+  /** Every second. */
+  review(holdMs: number): void {
+    const { shards } = this
+    this.flow.review()
+    this.input.tidy()
+    this.output.bytes.shrink()
+    if (this.legs.inFlight > 0) this.legs.rescue()
+    this.stuckS = (this.redirects > 1 && this.redirect !== '') || !shards.isKnown ? this.stuckS + 1 : 0
+    this.idleS = this.isBusy || this.traffic.subscriptions.leg !== null ? 0 : this.idleS + 1
+    // Nobody waits for these requests any more, so they must not run much later.
+    if (this.ending === 'client' && ++this.endedS > 1 && (this.isWaiting || this.stuckS > 0))
+      this.close({ reason: 'client', trouble: '' })
+    else if (this.stuckS * 1000 >= holdMs) this.giveUp()
+    else if (shards.isKnown && shards.view!.idleS > 0 && this.idleS > shards.view!.idleS)
+      this.close({ reason: 'server', trouble: '' })
+    else if (this.ending === 'drain' || this.endedS > 1) this.endWaits()
+    this.redirect = ''
+  }
+
+  private giveUp(): void {
+    const { isKnown, unreadiness } = this.shards
+    const error = isKnown ? undefined : `MASTERDOWN The proxy knows no shards (${unreadiness})`
+    this.close({ reason: 'hold-timeout', trouble: isKnown ? this.redirect : unreadiness!, error })
+  }
+
+  // The end -------------------------------------------------------------------------------------------------
+
+  /** The client has closed its side. As on a server, it gets the replies that need no waiting. */
+  ended(): boolean {
+    this.ending = 'client'
+    this.flushSoon()
+    return true
+  }
+
+  drain(): void {
+    this.ending ??= 'drain'
+    this.flush()
+  }
+
+  private finish(): void {
+    if (this.input.hasMore) return
+    if (this.isBusy) this.endWaits()
+    else this.close({ reason: this.ending!, trouble: '' })
+  }
+
+  /** An element that the server has popped meanwhile still arrives. */
+  private endWaits(): void {
+    for (const { session } of this.legs.all()) if (session.isBlocked) session.drain()
+  }
+
+  readonly closed = (): void => this.close({ reason: 'client', trouble: '' })
+
+  refused(error: string): void {
+    this.close({ reason: 'refused', trouble: error, error: this.isBusy ? undefined : error })
+  }
+
+  evict(): void {
+    const trouble = `${this.identity.addr} does not read its replies, and client-buffer-budget is used up`
+    this.close({ reason: 'slow-client', trouble })
+    this.client.destroy()
+  }
+
+  close(ending: Ending): void {
+    if (this.isClosed) return
+    this.isClosed = true
+    this.ending = ending.reason
+    this.legs.dropAll()
+    this.output.sendTo(this.client)
+    this.flow.end()
+    this.onClose()
+    endClient(this.shards.host, this.client, this.identity, ending)
+  }
+}

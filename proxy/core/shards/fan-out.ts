@@ -1,0 +1,69 @@
+/** The errands for requests that concern several shards. Their parts run at once, and are not atomic. */
+import type { CommandEntry } from '../../../shared/command/entry.ts'
+import type { Merge } from '../../../shared/command/route.ts'
+import { Args } from '../../../shared/resp/args.ts'
+import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
+import type { Call } from './call.ts'
+import { askAll, type Conversation, type Errand, refuse } from './errand.ts'
+import { mergeInfo } from './info.ts'
+import { failureOf, merged, mergeTexts } from './merge.ts'
+import { keysOf, type Part, splitBySlot } from './routes.ts'
+import type { ClusterShard } from './slot-map.ts'
+
+export const SPAN_REMEDY = ", or give the proxy 'cross-shard-writes yes'"
+
+export function mergeOf({ route }: CommandEntry): Merge {
+  return route!.slice(route!.indexOf(':') + 1) as Merge
+}
+
+export function* split(talk: Conversation, entry: CommandEntry, args: Args): Errand {
+  const parts = splitBySlot(entry, args)
+  if (parts.length > 1 && entry.route!.startsWith('split-atomic') && !talk.shards.spansShards) {
+    const keys = keysOf(entry, args)
+    const nameOf = ({ places }: Part): string => args.text(keys[places[0]!]!)
+    return yield* refuse(talk, crossSlotError([nameOf(parts[0]!), nameOf(parts[1]!)]) + SPAN_REMEDY)
+  }
+  talk.output.reply(merged(mergeOf(entry), yield* askAll(talk, parts), parts))
+}
+
+/**
+ * Ends when each shard of the present map has answered. If the request is about keys, a shard runs it only if
+ * it has exactly the slots that the map says, and is asked again if they have changed since.
+ */
+export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args): Errand {
+  const { legs, output, shards } = talk
+  const isAboutKeys = entry.route!.startsWith('slots')
+  const asked = new Map<ClusterShard, { readonly slots: string; readonly call: Call }>()
+  const slotsOf = ({ slots }: ClusterShard): string => (isAboutKeys ? String(slots) : '')
+  const isDue = (shard: ClusterShard): boolean =>
+    !asked.get(shard)?.call.isAnswered || asked.get(shard)!.slots !== slotsOf(shard)
+  if (entry.name === 'script|flush' && talk.isLoggedIn) shards.scripts.clear()
+  if (entry.name === 'script|load' && talk.isLoggedIn) shards.scripts.note(args, 2)
+  while (shards.map.owners.some(isDue)) {
+    for (const shard of shards.map.owners.filter(isDue)) {
+      const leg = legs.at(shard)
+      if (isAboutKeys) legs.send(leg, Args.of('PROXY', 'SLOTS', slotsOf(shard)))
+      if (entry.name === 'script|exists') for (let i = 2; i < args.argc; i++) legs.supply(leg, args, i)
+      asked.set(shard, { slots: slotsOf(shard), call: legs.send(leg, args) })
+    }
+    yield
+  }
+  const { owners } = shards.map
+  const replies = owners.map(shard => asked.get(shard)!.call.reply)
+  const merge = mergeOf(entry)
+  if (merge === 'random') replies.push(...replies.splice(0, shards.host.ports.random.below(replies.length)))
+  if (merge !== 'info') output.reply(merged(merge, replies))
+  else output.reply(failureOf(merge, replies) ?? mergeTexts(replies, texts => mergeInfo(texts, owners)))
+}
+
+/** WAIT and WAITAOF. The writes to a shard that has given up its slots were safe before they moved. */
+export function* whereUsed(talk: Conversation, entry: CommandEntry, args: Args): Errand {
+  const { legs, output } = talk
+  for (;;) {
+    const used = [...legs.main.values()].filter(({ shard }) => shard.slots.length > 0)
+    const calls = (used.length > 0 ? used : [legs.home()]).map(leg => legs.send(leg, args))
+    yield
+    const replies = calls.filter(({ isAnswered }) => isAnswered).map(({ reply }) => reply)
+    if (replies.length === calls.length) return output.reply(merged(mergeOf(entry), replies))
+  }
+}

@@ -1,0 +1,88 @@
+/**
+ * INFO of all shards as that of one server. Amounts are added, a state is the worst of all, and whatever is about
+ * one process is that of the first shard. Clients look here to find out whether they have to route requests.
+ */
+import type { ClusterShard } from './slot-map.ts'
+
+const SUMMED = new RegExp(
+  '^(used_memory|used_cpu|mem_(?!.*ratio|allocator)|total_(?!system)|instantaneous_|expired_[a-z]*keys|evicted_|' +
+    'keyspace_|pubsub|tracking_|lazyfree|sync_|acl_access|maxmemory$|blocked_clients|watching_clients|' +
+    'rejected_connections|rdb_changes|rdb_saves|aof_(current|base)_size|aof_rewrites|client_.*disconnections)',
+)
+/** Clients are at every shard that they use, so their number is at least the greatest. */
+const GREATEST = /^(connected_clients|loading|async_loading)$|_in_progress$/
+const LEAST = /^(connected_slaves|rdb_last_save_time)$/
+/** Lines of `name=number` pairs. */
+const TALLY = /^(db\d+|cmdstat_.*|errorstat_.*)$/
+const AVERAGED: Readonly<Record<string, string>> = { avg_ttl: 'expires', usec_per_call: 'calls' }
+const FIXED: Readonly<Record<string, string>> = {
+  redis_mode: 'standalone',
+  server_mode: 'standalone',
+  cluster_enabled: '0',
+}
+const UNITS = 'BKMGTP'
+
+type Sections = Map<string, Map<string, string[]>>
+
+export function mergeInfo(texts: readonly string[], shards: readonly ClusterShard[]): string {
+  const sections: Sections = new Map()
+  for (const text of texts) {
+    let fields = new Map<string, string[]>()
+    for (const line of text.split('\r\n')) {
+      const colon = line.indexOf(':')
+      if (line.startsWith('#')) fields = sections.getOrInsert(line, new Map())
+      else if (colon > 0) fields.getOrInsert(line.slice(0, colon), []).push(line.slice(colon + 1))
+    }
+  }
+  const cluster = sections.get('# Cluster')?.set('holdfast_shards', [String(shards.length)])
+  for (const [i, { id, primary, slots }] of shards.entries()) {
+    const count = slots.reduce((sum, [first, last]) => sum + last - first + 1, 0)
+    cluster?.set(`holdfast_shard${i}`, [`id=${id},ip=${primary?.host},port=${primary?.port},slots=${count}`])
+  }
+  return [...sections]
+    .map(([title, fields]) => {
+      const lines = [...fields.keys()].map(name => `${name}:${mergedValue(name, fields)}\r\n`)
+      return `${title}\r\n${lines.join('')}`
+    })
+    .join('\r\n')
+}
+
+function mergedValue(name: string, fields: ReadonlyMap<string, readonly string[]>): string {
+  const values = fields.get(name)!
+  const numbers = values.map(Number)
+  if (Object.hasOwn(FIXED, name)) return FIXED[name]!
+  if (TALLY.test(name)) return tally(values)
+  if (name.endsWith('_status')) return values.find(each => each !== 'ok') ?? 'ok'
+  const plain = name.replace(/_human$/, '')
+  if (plain !== name && SUMMED.test(plain) && fields.has(plain))
+    return human(Number(mergedValue(plain, fields)))
+  if (numbers.some(Number.isNaN)) return values[0]!
+  if (GREATEST.test(name)) return String(Math.max(...numbers))
+  if (LEAST.test(name)) return String(Math.min(...numbers))
+  return SUMMED.test(name) ? inFormOf(values[0]!, sumOf(numbers)) : values[0]!
+}
+
+function tally(values: readonly string[]): string {
+  const rows = values.map(value => new Map(value.split(',').map(pair => pair.split('=') as [string, string])))
+  const column = (name: string): number[] => rows.map(row => Number(row.get(name) ?? 0))
+  const total = (name: string): number => {
+    if (!Object.hasOwn(AVERAGED, name)) return sumOf(column(name))
+    const weights = column(AVERAGED[name]!)
+    return sumOf(column(name).map((each, i) => each * weights[i]!)) / (sumOf(weights) || 1)
+  }
+  return [...rows[0]!].map(([name, value]) => `${name}=${inFormOf(value, total(name))}`).join(',')
+}
+
+function sumOf(numbers: readonly number[]): number {
+  return numbers.reduce((a, b) => a + b, 0)
+}
+
+/** With as many decimals as the model. */
+function inFormOf(model: string, value: number): string {
+  return value.toFixed(model.split('.')[1]?.length ?? 0)
+}
+
+function human(bytes: number): string {
+  const power = Math.max(0, Math.floor(Math.log2(bytes) / 10))
+  return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 2)}${UNITS[power]}`
+}

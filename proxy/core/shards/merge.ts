@@ -1,0 +1,102 @@
+/** Makes one reply of those of several shards, in RESP. */
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import type { Merge } from '../../../shared/command/route.ts'
+import { ReplyFramer } from '../../../shared/resp/reply-framer.ts'
+import { isErrorReply, textOf } from './errand.ts'
+import type { Part } from './routes.ts'
+
+const [ARRAY, INTEGER, VERBATIM, NEWLINE] = Buffer.from('*:=\n')
+
+/** The elements of a list. */
+export function elementsOf(reply: Uint8Array): Uint8Array[] {
+  const framer = new ReplyFramer()
+  const elements: Uint8Array[] = []
+  for (let at = reply.indexOf(NEWLINE!) + 1; at < reply.length; )
+    elements.push(reply.subarray(at, (at = framer.scan(reply, at, reply.length))))
+  return elements
+}
+
+export function listOf(elements: readonly Uint8Array[]): Uint8Array {
+  return Buffer.concat([latin1Bytes(`*${elements.length}\r\n`), ...elements])
+}
+
+export function isNull(reply: Uint8Array): boolean {
+  return reply.length <= 5 && /^(_|[$*]-1)/.test(textOf(reply))
+}
+
+/** Changes the texts of bulk or verbatim strings into one of the same kind. */
+export function mergeTexts(replies: readonly Uint8Array[], merge: (texts: string[]) => string): Uint8Array {
+  const format = replies[0]![0] === VERBATIM ? 'txt:' : ''
+  const texts = replies.map(reply => textOf(reply.subarray(reply.indexOf(NEWLINE!) + 1 + format.length, -2)))
+  const text = format + merge(texts)
+  return latin1Bytes(`${format === '' ? '$' : '='}${text.length}\r\n${text}\r\n`)
+}
+
+/** The error among the replies that stands for all, if one does. */
+export function failureOf(merge: Merge, replies: readonly Uint8Array[]): Uint8Array | undefined {
+  if (merge !== 'one' && merge !== 'max') return replies.find(isErrorReply)
+  if (!replies.every(isErrorReply)) return undefined
+  return replies.find(reply => !textOf(reply).startsWith('-NOTBUSY')) ?? replies[0]
+}
+
+/** @param parts for `order`: those that the replies answer */
+export function merged(merge: Merge, all: readonly Uint8Array[], parts: readonly Part[] = []): Uint8Array {
+  const failure = failureOf(merge, all)
+  if (failure !== undefined) return failure
+  const replies = all.filter(reply => !isErrorReply(reply))
+  const first = replies[0]!
+  if (replies.length === 1) return first
+  switch (merge) {
+    case 'sum':
+      return combined(replies, (a, b) => a + b)
+    case 'min':
+    case 'max':
+      return combined(replies, Math[merge])
+    case 'random':
+      return replies.find(reply => !isNull(reply)) ?? first
+    case 'concat':
+      return first[0] === ARRAY ? concatenated(replies) : first
+    case 'order':
+      return ordered(replies, parts)
+    case 'clients':
+      return mergeTexts(replies, oneLineForEach)
+    default:
+      return first
+  }
+}
+
+function combined(replies: readonly Uint8Array[], combine: (a: number, b: number) => number): Uint8Array {
+  const first = replies[0]!
+  if (first[0] === INTEGER) {
+    const numbers = replies.map(reply => Number(textOf(reply).slice(1)))
+    return latin1Bytes(`:${numbers.reduce((a, b) => combine(a, b))}\r\n`)
+  }
+  if (first[0] !== ARRAY) return first
+  const lists = replies.map(elementsOf)
+  const column = (i: number): Uint8Array[] => lists.map(list => list[i]!)
+  return listOf(lists[0]!.map((_, i) => combined(column(i), combine)))
+}
+
+function concatenated(replies: readonly Uint8Array[]): Uint8Array {
+  const starts = replies.map(reply => reply.indexOf(NEWLINE!) + 1)
+  const count = replies.reduce((sum, reply, i) => sum + Number(textOf(reply.subarray(1, starts[i]))), 0)
+  return Buffer.concat([
+    latin1Bytes(`*${count}\r\n`),
+    ...replies.map((reply, i) => reply.subarray(starts[i])),
+  ])
+}
+
+function ordered(replies: readonly Uint8Array[], parts: readonly Part[]): Uint8Array {
+  const elements: Uint8Array[] = new Array(parts.reduce((sum, { places }) => sum + places.length, 0))
+  for (const [i, { places }] of parts.entries())
+    for (const [k, element] of elementsOf(replies[i]!).entries()) elements[places[k]!] = element
+  return listOf(elements)
+}
+
+/** A client of the proxy has the same ID at every shard. The line of its latest request is shown. */
+function oneLineForEach(texts: string[]): string {
+  const idleS = (line: string): number => Number(/ idle=(\d+)/.exec(line)?.[1])
+  const lines = texts.flatMap(text => text.split('\n')).filter(Boolean)
+  const byId = Map.groupBy(lines, line => line.slice(0, line.indexOf(' ')))
+  return [...byId.values()].map(same => `${same.sort((a, b) => idleS(a) - idleS(b))[0]}\n`).join('')
+}

@@ -1,0 +1,80 @@
+/**
+ * Puts the replies of all shards into the order of a client's requests. A push never overtakes a reply that
+ * arrived before it: an invalidation that came first would leave the old value in the client's cache.
+ */
+import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
+import { copyOf, latin1Bytes } from '../../../shared/bytes/text.ts'
+import type { Transport } from '../../../shared/ports/transport.ts'
+import { Call } from './call.ts'
+
+export class Output {
+  readonly bytes: ByteQueue = new ByteQueue(true)
+  /** The calls whose replies have not left yet, and pushes that wait among them. */
+  readonly queue: Call[] = []
+  /** The bytes that these have. */
+  heldBytes = 0
+  /** The client has a part of a reply. */
+  isTorn = false
+  /** An errand will add its reply before the pushes that arrive meanwhile. */
+  private isHolding = false
+
+  /** A piece of the reply to a call in the queue. */
+  add(call: Call, buf: Uint8Array, from: number, to: number): void {
+    if (call !== this.queue[0]) {
+      this.heldBytes += to - from
+      return call.keep(buf, from, to)
+    }
+    this.bytes.append(buf, from, to)
+    this.isTorn = !call.isAnswered
+    if (this.isTorn) return
+    this.queue.shift()
+    if (this.heldBytes > 0) this.advance()
+  }
+
+  push(buf: Uint8Array, from: number, to: number): void {
+    if (this.heldBytes === 0 && !this.isTorn && !this.isHolding) return this.bytes.append(buf, from, to)
+    const call = new Call()
+    call.isAnswered = true
+    call.pieces = [copyOf(buf, from, to - from)]
+    this.heldBytes += to - from
+    this.queue.push(call)
+  }
+
+  /** Only while no reply is due. */
+  hold(): void {
+    this.isHolding = true
+  }
+
+  /** The reply of an errand. */
+  reply(reply: Uint8Array | string): void {
+    const bytes = typeof reply === 'string' ? latin1Bytes(reply) : reply
+    this.bytes.append(bytes, 0, bytes.length)
+  }
+
+  release(): void {
+    this.isHolding = false
+    this.advance()
+  }
+
+  private advance(): void {
+    const { queue } = this
+    for (let call = queue[0]; call?.pieces; call = queue[0]) {
+      for (const piece of call.pieces) {
+        this.bytes.append(piece, 0, piece.length)
+        this.heldBytes -= piece.length
+      }
+      call.pieces = null
+      this.isTorn = !call.isAnswered
+      if (call.isAnswered) queue.shift()
+    }
+  }
+
+  sendTo(client: Transport): void {
+    const { bytes } = this
+    if (bytes.length === 0) return
+    const isFree = client.send(bytes.buf, bytes.start, bytes.end)
+    bytes.drop(bytes.length)
+    if (isFree) bytes.release()
+    else bytes.renew()
+  }
+}

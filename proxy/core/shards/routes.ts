@@ -1,0 +1,76 @@
+/** The servers' command table, as far as routing needs it, and the slots of requests. */
+import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import { FoundKeys } from '../../../shared/command/found-keys.ts'
+import { CommandTable } from '../../../shared/command/table.ts'
+import { Args } from '../../../shared/resp/args.ts'
+
+/** In place of a slot: any shard will do. */
+export const ANY_SLOT = -1
+
+const found = new FoundKeys()
+
+export class Routes {
+  private table: CommandTable | null = null
+
+  get isKnown(): boolean {
+    return this.table !== null
+  }
+
+  /** Takes the reply to PROXY ROUTES. */
+  learn(json: string): void {
+    try {
+      this.table ??= new CommandTable(JSON.parse(json))
+    } catch {
+      // The next node is asked.
+    }
+  }
+
+  /** Null if a server will refuse the request for its form, or has a command that is newer than the table. */
+  find(args: Args): CommandEntry | null {
+    const entry = this.table!.find(args)?.resolve(args)
+    return entry?.takes(args.argc) ? entry : null
+  }
+}
+
+export function slotOfArgument(args: Args, i: number): number {
+  return keySlot(args.buf, args.off[i]!, args.len[i]!)
+}
+
+/** That of the first key. The server refuses other slots, and names the right one if the specs mislead. */
+export function slotOfKeys({ keys }: CommandEntry, args: Args): number {
+  if (keys.only > 0) return slotOfArgument(args, keys.only)
+  keys.find(args, found)
+  return found.count === 0 ? ANY_SLOT : slotOfArgument(args, found.at[0]!)
+}
+
+/** The arguments that are certainly keys or shard channels. */
+export function keysOf({ flags, keys, route }: CommandEntry, args: Args): number[] {
+  if (route === 'channel') return [1]
+  keys.find(args, found)
+  return [
+    ...found.at.subarray(0, (flags & flagBit.movablekeys) === 0 ? found.count : Math.min(found.count, 1)),
+  ]
+}
+
+/** A request for some of the keys of another. */
+export interface Part {
+  readonly slot: number
+  readonly request: Args
+  /** The places of its keys among all. */
+  readonly places: readonly number[]
+}
+
+/** For a command whose arguments are all keys, or pairs of a key and a value. One part if it is malformed. */
+export function splitBySlot(entry: CommandEntry, args: Args): Part[] {
+  const keys = keysOf(entry, args)
+  const step = (keys[1] ?? args.argc) - 1
+  const bySlot = Map.groupBy(keys.keys(), place => slotOfArgument(args, keys[place]!))
+  if (bySlot.size < 2 || keys.length * step !== args.argc - 1)
+    return [{ slot: slotOfKeys(entry, args), request: args, places: [...keys.keys()] }]
+  return [...bySlot].map(([slot, places]) => {
+    const words = [args.view(0)]
+    for (const place of places) for (let i = 0; i < step; i++) words.push(args.view(keys[place]! + i))
+    return { slot, request: Args.ofList(words), places }
+  })
+}

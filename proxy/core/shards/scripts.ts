@@ -1,0 +1,63 @@
+/**
+ * The scripts that clients have sent. A client that has run one with EVAL takes it for cached, but its next
+ * EVALSHA may go to another shard, or to one that was added since.
+ */
+import { lowerCase } from '../../../shared/bytes/ascii.ts'
+import { sha1Into } from '../../../shared/bytes/sha1.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+
+/** As many as a server keeps for a failover. */
+const SCRIPTS_MAX = 1000
+const BYTES_MAX = 8 << 20
+
+export interface Script {
+  readonly source: string
+  readonly sha: string
+  /** The IDs of the shards that have got it from the proxy. */
+  readonly loadedAt: Set<string>
+}
+
+export class Scripts {
+  private readonly bySource = new Map<string, Script>()
+  /** The least recently used comes first. */
+  private readonly bySha = new Map<string, Script>()
+  private bytes = 0
+
+  /** A client sends the source in argument i. It may do so because a shard has lost the script. */
+  note(args: Args, i: number): void {
+    if (args.len[i]! > BYTES_MAX / 8) return
+    const source = args.text(i)
+    const known = this.bySource.get(source)
+    if (known !== undefined) return known.loadedAt.clear()
+    const digest = Buffer.alloc(20)
+    sha1Into(digest, 0, args.view(i))
+    const script = { source, sha: digest.toString('hex'), loadedAt: new Set<string>() }
+    this.bySource.set(source, script)
+    this.bytes += source.length
+    for (const oldest of this.bySha.set(script.sha, script).values()) {
+      if (this.bySha.size <= SCRIPTS_MAX && this.bytes <= BYTES_MAX) break
+      this.bySha.delete(oldest.sha)
+      this.bySource.delete(oldest.source)
+      this.bytes -= oldest.source.length
+    }
+  }
+
+  /** The script whose digest is argument i, if that shard may lack it. */
+  lacking(args: Args, i: number, shardId: string): Script | undefined {
+    const { bySha } = this
+    const sha = args.text(i, 41)
+    const script = bySha.get(sha) ?? bySha.get(lowerCase(sha))
+    if (script === undefined) return undefined
+    if (bySha.size > SCRIPTS_MAX / 2 || this.bytes > BYTES_MAX / 2) {
+      bySha.delete(script.sha)
+      bySha.set(script.sha, script)
+    }
+    return script.loadedAt.has(shardId) ? undefined : script
+  }
+
+  clear(): void {
+    this.bySource.clear()
+    this.bySha.clear()
+    this.bytes = 0
+  }
+}

@@ -1,0 +1,57 @@
+/** Requests that change a client's connection. One shard judges them, and the client's other legs follow. */
+import { upperCase } from '../../../shared/bytes/ascii.ts'
+import type { CommandEntry } from '../../../shared/command/entry.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { Notable } from '../notable.ts'
+import {
+  ask,
+  type Conversation,
+  type Errand,
+  isErrorReply,
+  PING,
+  refuse,
+  repeatAt,
+  wordsOf,
+} from './errand.ts'
+import { ANY_SLOT } from './routes.ts'
+
+const NO_REDIRECT = 'ERR With shards, tracking has no REDIRECT: use RESP3, in which invalidations are pushed'
+const NO_SILENCE = 'ERR With shards, the proxy cannot switch replies off'
+
+export function settingOf(args: Args): Notable {
+  return { number: -1, kind: 'setting', name: args.keyword(0), words: wordsOf(args), at: 0 }
+}
+
+export function* changeSetting(talk: Conversation, { name }: CommandEntry, args: Args): Errand {
+  const { legs, output, state } = talk
+  const setting = settingOf(args)
+  const isTracking = name === 'client|tracking'
+  // An error alone would be taken for the reply to a later request.
+  if (name === 'client|reply' && (args.is(2, 'OFF') || args.is(2, 'SKIP')))
+    return talk.close({ reason: 'state', trouble: NO_SILENCE, error: NO_SILENCE })
+  if (isTracking && setting.words.map(upperCase).includes('REDIRECT')) return yield* refuse(talk, NO_REDIRECT)
+  const { leg, reply } = yield* ask(talk, args, ANY_SLOT)
+  if (isErrorReply(reply)) return output.reply(reply)
+  if (name === 'client|caching') {
+    // The next request may go elsewhere, so this one uses it up.
+    legs.send(leg, PING)
+    yield
+    talk.caching = args
+    return output.reply(reply)
+  }
+  if (isTracking && args.is(2, 'ON')) yield* openEverywhere(talk)
+  state.apply(setting)
+  const others = (isTracking ? [...legs.main.values()] : legs.all()).filter(each => each !== leg)
+  const live = others.filter(({ isReady }) => isReady)
+  for (const each of others) if (!live.includes(each)) each.session.adopt(setting)
+  if (yield* repeatAt(talk, live, args)) output.reply(reply)
+}
+
+/** A leg that is opened with tracking has to invalidate all, and with BCAST every shard has to track. */
+function* openEverywhere({ legs, shards }: Conversation): Errand {
+  for (const shard of shards.map.owners) {
+    const leg = legs.at(shard)
+    if (shard.isWell && !leg.isLive) legs.send(leg, PING)
+  }
+  yield
+}

@@ -1,0 +1,80 @@
+/** With `cross-shard-writes`: a transaction of several slots, which runs as one transaction for each. */
+import type { CommandEntry } from '../../../shared/command/entry.ts'
+import { Args } from '../../../shared/resp/args.ts'
+import { Call } from './call.ts'
+import { type Conversation, type Errand, isErrorReply } from './errand.ts'
+import { mergeOf } from './fan-out.ts'
+import type { Leg } from './leg.ts'
+import { elementsOf, listOf, merged } from './merge.ts'
+import { ANY_SLOT, keysOf, type Part, slotOfArgument, splitBySlot } from './routes.ts'
+
+export const MULTI: Args = Args.of('MULTI')
+const EXEC = Args.of('EXEC')
+
+export interface Queued {
+  readonly entry: CommandEntry | null
+  readonly args: Args
+}
+
+interface Piece extends Part, Queued {
+  reply: Uint8Array | null
+}
+
+/** A script cannot be loaded inside a transaction, so it goes by the leg beside. */
+export function* supplyScripts(
+  { legs, shards }: Conversation,
+  { shard }: Leg,
+  queued: readonly Queued[],
+): Errand {
+  for (const { args, entry } of queued) {
+    if (entry?.name.startsWith('evalsha') && shards.scripts.lacking(args, 1, shard.id))
+      legs.supply(legs.beside(shard), args, 1)
+  }
+  if (legs.inFlight > 0) yield
+}
+
+/** Returns the reply to EXEC. Requests without keys run last, so that a message follows the writes. */
+export function* runSpanning(talk: Conversation, queued: readonly Queued[]): Errand<Uint8Array> {
+  const pieces = queued.map(piecesOf)
+  const groups = Map.groupBy(pieces.flat(), ({ slot }) => slot)
+  const keyless = groups.get(ANY_SLOT)
+  groups.delete(ANY_SLOT)
+  yield* runGroups(talk, [...groups])
+  if (keyless !== undefined) yield* runGroups(talk, [[0, keyless]])
+  const replyOf = (parts: readonly Piece[]): Uint8Array => {
+    const replies = parts.map(({ reply }) => reply!)
+    return parts.length === 1 ? replies[0]! : merged(mergeOf(parts[0]!.entry!), replies, parts)
+  }
+  return listOf(pieces.map(replyOf))
+}
+
+function piecesOf({ args, entry }: Queued): Piece[] {
+  const [key] = entry === null ? [] : keysOf(entry, args)
+  const whole = { slot: key === undefined ? ANY_SLOT : slotOfArgument(args, key), request: args, places: [] }
+  const parts = entry?.route?.startsWith('split') ? splitBySlot(entry, args) : [whole]
+  return parts.map(part => ({ ...part, args, entry, reply: null }))
+}
+
+function* runGroups(talk: Conversation, groups: readonly [number, Piece[]][]): Errand {
+  const { legs } = talk
+  let open = groups.map(([slot, pieces]) => ({ route: new Call(slot), pieces }))
+  while (open.length > 0) {
+    for (const { pieces, route } of open) yield* supplyScripts(talk, legs.legFor(route), pieces)
+    const sent = open.map(({ pieces, route }) => {
+      const leg = legs.legFor(route)
+      const rest = [...pieces.map(({ request }) => request), EXEC]
+      return [legs.send(leg, MULTI, route), ...rest.map(each => legs.send(leg, each, new Call(route.slot)))]
+    })
+    yield
+    open = open.flatMap(({ pieces }, i) => {
+      const calls = sent[i]!
+      const withdrawn = calls.find(({ isAnswered }) => !isAnswered)
+      if (withdrawn !== undefined) return [{ route: withdrawn, pieces }]
+      // The group was refused, and its requests get the cause.
+      const error = calls.map(({ reply }) => reply).find(isErrorReply)
+      const replies = error === undefined ? elementsOf(calls.at(-1)!.reply) : []
+      for (const [k, piece] of pieces.entries()) piece.reply = error ?? replies[k]!
+      return []
+    })
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * The memory of one client before shards. While it does not read its replies, its requests are not routed but
+ * still read: it may write a whole pipeline first. If it reads nothing for a second they run all the same, as on a
+ * server, until the budget closes it.
+ */
+import { FREE_INPUT } from '../../../shared/net/intake.ts'
+import type { Transport } from '../../../shared/ports/transport.ts'
+import type { Budget, Holder } from '../budget.ts'
+import { WINDOW } from '../flow.ts'
+import type { Input } from './input.ts'
+import type { Output } from './output.ts'
+
+interface Owner {
+  readonly input: Input
+  readonly output: Output
+  /** Those of an open transaction. */
+  readonly queuedBytes: number
+  /** Whether it waits for a server. */
+  readonly isBusy: boolean
+  flushSoon(): void
+}
+
+export class Valve implements Holder {
+  counted = 0
+  blockedS = 0
+  private pending = 0
+  private progress = -1
+  private isPaused = false
+  private isInLine = false
+  private isDrainAwaited = false
+  private readonly owner: Owner
+  private readonly client: Transport
+  private readonly budget: Budget
+
+  constructor(owner: Owner, client: Transport, budget: Budget) {
+    this.owner = owner
+    this.client = client
+    this.budget = budget
+  }
+
+  private get isBehind(): boolean {
+    return this.pending > (this.budget.isTight ? 0 : WINDOW)
+  }
+
+  /** Whether no further reply or message should be fetched. */
+  get isClosed(): boolean {
+    if (this.pending === 0 || !this.isBehind) return false
+    return this.blockedS === 0 || this.budget.isTight || !(this.owner.isBusy || this.owner.input.hasMore)
+  }
+
+  get isDelayed(): boolean {
+    return this.owner.isBusy && !this.isBehind
+  }
+
+  /** After a read from the client. @param hasCompleted it has ended a request */
+  received(hasCompleted: boolean): void {
+    const { parser } = this.owner.input
+    const expected = parser.heldBytes() + parser.missingBytes()
+    if (expected > FREE_INPUT && !this.owner.input.hasMore)
+      this.budget.intake.received(this, expected, hasCompleted && this.owner.queuedBytes === 0)
+  }
+
+  pauseForIntake(paused: boolean): void {
+    this.isInLine = paused
+    if (!this.isPaused) this.client.pause(paused)
+  }
+
+  /** After bytes have been read or sent. */
+  adjust(): void {
+    const { budget, client, owner } = this
+    const { input, output } = owner
+    this.pending = client.pending()
+    this.count(input.bytes + owner.queuedBytes + output.heldBytes + this.pending)
+    if (this.pending === 0) this.blockedS = 0
+    else this.awaitDrain()
+    const mayWriteAhead = this.isBehind && (!budget.isTight || this.blockedS > 0)
+    this.pause(input.hasMore && input.bytes > WINDOW && !mayWriteAhead)
+    if (budget.intake.isIdle || owner.isBusy) return
+    if (input.bytes + input.parser.missingBytes() <= FREE_INPUT) budget.intake.remove(this)
+    else if (this.isInLine) budget.intake.served(this)
+  }
+
+  private awaitDrain(): void {
+    if (this.isDrainAwaited) return
+    this.isDrainAwaited = true
+    this.client.drained(() => {
+      this.isDrainAwaited = false
+      this.pending = 0
+      this.owner.flushSoon()
+    })
+  }
+
+  /** Every second. */
+  review(): void {
+    const progress = this.client.progress?.() ?? this.client.pending()
+    this.blockedS = this.pending > 0 && progress === this.progress ? this.blockedS + 1 : 0
+    this.progress = progress
+    if (this.pending > 0) this.owner.flushSoon()
+  }
+
+  private count(bytes: number): void {
+    this.budget.bytes += bytes - this.counted
+    this.counted = bytes
+  }
+
+  private pause(paused: boolean): void {
+    if (paused !== this.isPaused && !this.isInLine) this.client.pause(paused)
+    this.isPaused = paused
+  }
+
+  /** Unread bytes would make the system reset the connection, and lose the last replies. */
+  end(): void {
+    this.budget.intake.remove(this)
+    this.pause(false)
+    this.count(0)
+  }
+}

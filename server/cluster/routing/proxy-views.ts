@@ -1,0 +1,95 @@
+/**
+ * The proxies that watch this node. Each asks every second, and gets the node's view of the cluster if that has
+ * changed. A change of a primary or of a slot's owner is sent without waiting for the question.
+ */
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { type Client, clientState } from '../../../shared/client/client.ts'
+import type { ClusterView, NodeView, ShardView } from '../../../shared/resp/proxy-shards.ts'
+import type { Server } from '../../engine/server.ts'
+import type { Cluster } from '../cluster.ts'
+import { NodeFlag } from '../cluster-node.ts'
+import type { Member } from '../core/state.ts'
+
+interface Watcher {
+  /** The last view that it has got. */
+  told: string
+  /** What it has last said of itself, as JSON. */
+  details: string
+}
+
+export class ProxyViews {
+  private readonly watchers = new Map<Client, Watcher>()
+  private readonly server: Server
+  private readonly cluster: Cluster
+  private readonly deploymentId: () => string
+
+  constructor(server: Server, cluster: Cluster, deploymentId: () => string) {
+    this.server = server
+    this.cluster = cluster
+    this.deploymentId = deploymentId
+    cluster.topology.onChange.push(() => this.tell())
+  }
+
+  /** The view as JSON, or '' if that proxy has it. */
+  ask(client: Client, details: string): string {
+    const watcher = this.watchers.getOrInsert(client, { told: '', details })
+    const view = this.view()
+    const isKnown = view === watcher.told
+    this.forgetClosed()
+    watcher.details = details
+    watcher.told = view
+    return isKnown ? '' : view
+  }
+
+  /** What each proxy has last said of itself. */
+  details(): string[] {
+    this.forgetClosed()
+    return [...this.watchers.values()].map(({ details }) => details)
+  }
+
+  private forgetClosed(): void {
+    for (const client of this.watchers.keys())
+      if (client.has(clientState.closed)) this.watchers.delete(client)
+  }
+
+  private tell(): void {
+    this.forgetClosed()
+    if (this.watchers.size === 0) return
+    const view = this.view()
+    const bytes = latin1Bytes(`$${view.length}\r\n${view}\r\n`)
+    for (const [client, watcher] of this.watchers) {
+      if (watcher.told !== view) this.server.clients.queue(client, bytes)
+      watcher.told = view
+    }
+  }
+
+  private view(): string {
+    const { host, runId, settings, store } = this.server
+    const { members, myself, options } = this.cluster.state
+    const ranges = Map.groupBy(this.cluster.ranges(), ({ owner }) => owner)
+    const isKnown = (node: Member): boolean => node.isPrimary && !node.has(NodeFlag.handshake)
+    const shardOf = (primary: Member): ShardView => ({
+      id: primary.shardId,
+      term: Number(primary.term < 0n ? primary.configEpoch : primary.term),
+      isDown: primary.isFailing,
+      slots: ranges.get(primary)?.map(({ first, last }) => [first, last]) ?? [],
+      nodes: [primary, ...primary.replicas].map(nodeOf),
+    })
+    return JSON.stringify({
+      deployment: this.deploymentId(),
+      id: myself.id,
+      runId,
+      shards: [...members.values()].filter(isKnown).map(shardOf),
+      needsLogin: host.users.passwordNeeded,
+      idleS: settings.timeoutSeconds,
+      bulkMax: Math.min(settings.protoMaxBulkLen, Number.MAX_SAFE_INTEGER),
+      inputMax: Math.min(store.number('client-query-buffer-limit'), Number.MAX_SAFE_INTEGER),
+      requiresFullCoverage: options.requiresFullCoverage,
+    } satisfies ClusterView)
+  }
+}
+
+/** At the address where the other nodes reach it. */
+function nodeOf({ id, ip, tcpPort, tlsPort }: Member): NodeView {
+  return { id, host: ip, port: tcpPort, tlsPort }
+}

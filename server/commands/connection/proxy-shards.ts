@@ -1,0 +1,37 @@
+/** What a proxy asks the nodes of a cluster (docs/internals/shards.md). */
+import type { CommandEntry } from '../../../shared/command/entry.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import type { NodeContext } from '../../subsystems.ts'
+
+const DETAILS_MAX = 2048
+
+export const SHARD_VERBS: readonly string[] = ['SHARDS', 'ROUTES', 'LIST']
+
+/** `PROXY SHARDS <details>`, `PROXY ROUTES` and `PROXY LIST`, for a client that may run PROXY. */
+export function answerAboutShards({ client, commands, node, reply }: NodeContext, args: Args): void {
+  const views = node.proxyViews
+  if (views === null) return reply.error('ERR This instance has cluster support disabled')
+  if (args.is(1, 'SHARDS'))
+    return reply.bulkText(views.ask(client, args.argc > 2 ? args.text(2, DETAILS_MAX) : ''))
+  if (args.is(1, 'ROUTES'))
+    return reply.bulkText(JSON.stringify([...commands.byName].map(([name, entry]) => routeOf(entry, name))))
+  const all = views.details()
+  reply.array(all.length)
+  for (const details of all) reply.bulkText(details)
+}
+
+/** As much of its definition as a proxy needs. With `movablekeys`, the specs may name other arguments too. */
+function routeOf(entry: CommandEntry, name: string): object {
+  const { arity, flags, getKeys, keys } = entry.definition
+  return {
+    name,
+    arity,
+    flags: [...flags.filter(flag => flag !== 'movablekeys'), ...(getKeys ? ['movablekeys' as const] : [])],
+    keys: keys?.map(({ flags, begin, find }) => ({ flags, begin, find })),
+    route: entry.route ?? 'node',
+    subcommands: entry.subcommands
+      ?.entries()
+      .map(([name, sub]) => routeOf(sub, name))
+      .toArray(),
+  }
+}

@@ -1,0 +1,190 @@
+/* What a client of a cluster's URL sees while shards fail over and slots move. */
+import { expect, test } from 'vitest'
+import { idOf, slotOf } from '../cluster/shards.ts'
+import { A, B, C, start, stringsOf } from './start.ts'
+
+test('writes in flight count once through a failover, and other shards serve meanwhile', () => {
+  const { connect, proxy, reasons, scene, world } = start()
+  const [client, other] = [connect(`INCR ${B}`), connect(`INCR ${C}`, `GET ${B}`)]
+  const primary = scene.owner(B)!
+  world.network.cut(primary.host, proxy.host)
+  client.sendAtOnce([`INCR ${B}`, `INCR ${B}`, `INCR ${A}`, `INCR ${B}`])
+  world.run(30)
+  primary.losePower()
+  expect([other.ask(`INCR ${C}`), client.replies]).toEqual([':2', []])
+  world.runUntil(() => client.replies.length === 4)
+  expect([client.replies, proxy.node.stats.recoveredReplies, reasons()]).toEqual([
+    [':2', ':3', ':1', ':4'],
+    2,
+    [],
+  ])
+})
+
+test('a shard that stays down closes only the connections that wait for it', () => {
+  const { connect, reasons, scene, world } = start('hold-timeout 3000')
+  const [waiting, idle] = [connect(`GET ${B}`), connect(`GET ${A}`, `GET ${B}`)]
+  for (const server of scene.nodesOf(1)) server.losePower()
+  waiting.send(`GET ${B}`)
+  world.run(10_000)
+  expect([waiting.isClosed, reasons()]).toEqual([true, ['hold-timeout']])
+  expect(['PING', 'CLIENT SETNAME x', `INCR ${A}`].map(line => idle.ask(line))).toEqual([
+    '+PONG',
+    '+OK',
+    ':1',
+  ])
+})
+
+test('a write does not begin before an earlier one to another shard is confirmed', () => {
+  const { connect, proxy, scene, world } = start()
+  const client = connect(`GET ${A}`, `GET ${B}`)
+  const primary = scene.owner(A)!
+  world.network.cut(proxy.host, primary.host)
+  client.sendAtOnce([`SET ${A} job`, `LPUSH ${B} job`])
+  world.run(200)
+  expect(scene.ask(scene.owner(B)!, `LLEN ${B}`)).toBe(':0')
+  world.network.heal()
+  world.runUntil(() => client.replies.length === 2)
+})
+
+test('with pipeline-order slot it does', () => {
+  const { connect, proxy, scene, world } = start('pipeline-order slot')
+  const client = connect(`GET ${A}`, `GET ${B}`)
+  world.network.cut(proxy.host, scene.owner(A)!.host)
+  client.sendAtOnce([`SET ${A} job`, `LPUSH ${B} job`])
+  world.run(200)
+  expect([scene.ask(scene.owner(B)!, `LLEN ${B}`), client.replies]).toEqual([':1', []])
+})
+
+test('after MOVED, later requests do not overtake', () => {
+  const { connect, freezeMap, move, proxy, scene, world } = start()
+  const client = connect(`SET ${A} 1`)
+  const [source, stays] = [scene.owner(A)!, scene.keys[0]!]
+  const thaw = freezeMap()
+  move(A, scene.owner(B)!)
+  client.sendAtOnce([`INCR ${A}`, `INCR ${stays}`])
+  world.run(200)
+  expect([scene.ask(source, `GET ${stays}`), proxy.node.stats.redirects > 0]).toEqual(['$-1', true])
+  thaw()
+  world.runUntil(() => client.replies.length === 2)
+  expect(client.replies).toEqual([':2', ':1'])
+})
+
+test('a blocked pop, an open transaction and a script follow their slot', () => {
+  const { connect, move, reasons, scene, world } = start()
+  const sha = stringsOf(connect().ask("SCRIPT LOAD return(redis.call('INCR',KEYS[1]))"))[0]
+  const [popper, reader, watcher] = [connect(), connect(), connect(`WATCH {${A}}w`)]
+  const writer = connect('MULTI', `EVALSHA ${sha} 1 ${A}`)
+  popper.send(`BLPOP {${A}}list 0`)
+  reader.send(`XREAD BLOCK 0 STREAMS {${A}}stream $`)
+  world.run(20)
+  move(A, scene.owner(B)!)
+  expect([writer.ask(`INCR ${A}`), writer.ask('EXEC')]).toEqual(['+QUEUED', '*2\r\n:1\r\n:2'])
+  for (const line of [`RPUSH {${A}}list x`, `XADD {${A}}stream 1-1 f v`]) writer.ask(line)
+  world.run(20)
+  expect([...popper.replies, ...reader.replies].map(each => stringsOf(each).at(-1))).toEqual(['x', 'v'])
+  expect(['MULTI', `INCR ${A}`, 'EXEC'].map(line => watcher.ask(line)).at(-1)).toBe('*-1')
+  expect(reasons()).toEqual([])
+})
+
+test('a scan misses no key of a slot that moves behind it, and its cursors have 14 digits at most', () => {
+  const { all, connect, move, scene } = start()
+  const client = connect()
+  const keys = [A, B, C].flatMap(tag => Array.from({ length: 300 }, (_, i) => `{${tag}}${i}`))
+  all(client, ...keys.map(key => `SET ${key} 1`))
+  const found = new Set<string>()
+  let [cursor, calls] = ['0', 0]
+  do {
+    const [next, ...batch] = stringsOf(client.ask(`SCAN ${cursor} COUNT 20`))
+    for (const key of batch) found.add(key)
+    if (found.size > 400 && scene.shardOf(scene.owner(B)!) === 1)
+      for (const key of [B, C]) move(key, scene.owner(A)!)
+    cursor = next!
+    expect(cursor.length).toBeLessThanOrEqual(14)
+  } while (cursor !== '0' && ++calls < 200)
+  expect([cursor, found.size]).toEqual(['0', keys.length])
+})
+
+test('DBSIZE and FLUSHALL wait for a map that is right', () => {
+  const { connect, freezeMap, move, scene, world } = start()
+  const client = connect(`SET ${A} 1`, `SET ${B} 1`)
+  const thaw = freezeMap()
+  move(A, scene.owner(C)!)
+  client.sendAtOnce(['DBSIZE', 'FLUSHALL', `EXISTS ${A} ${B}`])
+  world.run(200)
+  expect(client.replies).toEqual([])
+  thaw()
+  world.runUntil(() => client.replies.length === 3)
+  expect(client.replies).toEqual([':2', '+OK', ':0'])
+})
+
+test('requests follow ASK while a slot is moved key by key', () => {
+  const { all, connect, scene } = start()
+  const client = connect(`SET {${A}}gone 1`, `SET {${A}}here 1`)
+  const [source, target] = [scene.owner(A)!, scene.owner(B)!]
+  scene.openSlot()
+  expect(scene.ask(source, `MIGRATE ${target.host} 6379 {${A}}gone 0 1000`)).toBe('+OK')
+  const lines = ['gone', 'here', 'new', 'gone'].map(name => `INCR {${A}}${name}`)
+  expect(all(client, ...lines, 'MULTI', lines[0]!, 'EXEC')).toEqual([
+    ':2',
+    ':2',
+    ':1',
+    ':3',
+    '+OK',
+    '+QUEUED',
+    '*1\r\n:4',
+  ])
+  client.send(`MGET {${A}}gone {${A}}here`)
+  scene.ask(source, `MIGRATE ${target.host} 6379 {${A}}here 0 1000`)
+  for (const node of [target, source]) scene.demand(node, `CLUSTER SETSLOT ${slotOf(A)} NODE ${idOf(target)}`)
+  scene.until(() => client.replies.length > 0)
+  expect(stringsOf(client.replies[0]!)).toEqual(['4', '2'])
+})
+
+test.each([
+  ['its shard fails over', 'SUBSCRIBE news', A],
+  ['another primary, whose messages may be lost, fails', 'SUBSCRIBE news', C],
+  ['the shard of its channel fails over', `SSUBSCRIBE ${B}`, B],
+])('a subscriber is closed when %s', (_, line, key) => {
+  const { connect, reasons, scene, world } = start()
+  const subscriber = connect(line)
+  world.run(200)
+  scene.owner(key)!.losePower()
+  world.runUntil(() => subscriber.isClosed)
+  expect(reasons()).toEqual(['missed-messages'])
+})
+
+test('a subscriber stays while other slots move, but not if that of its shard channel does', () => {
+  const { connect, move, scene, world } = start()
+  const [plain, sharded] = [connect('SUBSCRIBE news'), connect(`SSUBSCRIBE ${A}`)]
+  move(A, scene.owner(B)!)
+  expect(connect().ask('PUBLISH news 1')).toBe(':1')
+  world.run(50)
+  expect([plain.isClosed, plain.replies.length, sharded.isClosed, sharded.replies]).toEqual([
+    false,
+    1,
+    true,
+    [],
+  ])
+})
+
+test('a PUBLISH whose outcome is unknown is not sent again', () => {
+  const { connect, proxy, reasons, scene, world } = start()
+  const client = connect('PUBLISH news 1')
+  world.network.cut(scene.owner(A)!.host, proxy.host)
+  client.send('PUBLISH news 2')
+  world.run(30)
+  scene.owner(A)!.losePower()
+  world.runUntil(() => client.isClosed)
+  expect(reasons()).toEqual(['unknown-outcome'])
+})
+
+test('a client is idle only if it uses no shard', () => {
+  const { connect, reasons, world } = start('', ['timeout 2'])
+  const client = connect(`GET ${A}`)
+  for (let i = 0; i < 5; i++) {
+    world.run(1000)
+    expect(client.ask(`GET ${B}`)).toBe('$-1')
+  }
+  world.run(4000)
+  expect([client.isClosed, reasons()]).toEqual([true, ['server']])
+})
