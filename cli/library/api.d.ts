@@ -133,6 +133,8 @@ export interface ClusterOptions
   shards: number
   /** Of each shard; may be 0. Default: 2. */
   replicas?: number | undefined
+  /** For every server, but `cross-shard-writes` and `pipeline-order` are for the proxy. */
+  config?: Directives | undefined
 }
 
 /** A primary of a cluster and its replicas. */
@@ -151,8 +153,11 @@ export interface Shard {
   kill(): Promise<Server>
 }
 
-/** A cluster with even shards. Nodes that end are not started again unless you say so. */
+/** A cluster with even shards, and a proxy. Nodes that end are not started again unless you say so. */
 export interface ClusterAppliance extends AsyncDisposable {
+  /** That of the proxy, with the password: a plain client reaches all shards there, also through failovers. */
+  readonly url: string
+  readonly proxy: Server
   /** In the order of their slots. */
   readonly shards: Shard[]
   readonly servers: Server[]

@@ -11,6 +11,7 @@ import { type Cluster, isAt, type NodeTable } from '../deployment/model.ts'
 import { askTable } from '../deployment/question.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
+import { isOfShardProxy, PARTIAL_COVERAGE, SPANNING_WRITES } from '../shard-proxy.ts'
 import type * as api from './api.d.ts'
 import { DOWN_AFTER_MS, hasQuorumWrites, REPLICAS, serverDirectives } from './defaults.ts'
 import { activeAmong, addressOf, Fleet } from './fleet.ts'
@@ -33,20 +34,23 @@ export class ClusterAppliance extends Fleet<api.ClusterOptions> implements api.C
   }
 
   async start(): Promise<void> {
-    const { shards, replicas = REPLICAS, password, downAfterMs = DOWN_AFTER_MS } = this.given
+    const { shards, replicas = REPLICAS, password, downAfterMs = DOWN_AFTER_MS, config = {} } = this.given
+    const ofProxy = Object.entries(config).filter(([name]) => isOfShardProxy(name))
+    const ofServers = Object.fromEntries(Object.entries(config).filter(([name]) => !isOfShardProxy(name)))
+    const given = { ...this.given, config: { ...Object.fromEntries([PARTIAL_COVERAGE]), ...ofServers } }
     for (const slots of evenSlots(shards)) {
       const servers: TestNode[] = []
       while (servers.length <= replicas) {
-        const config = {
+        const directives = {
           'cluster-enabled': true,
           'cluster-port': (await this.reserve()).port,
           // A node that meets no other does not learn its address.
           'cluster-announce-ip': host,
           'cluster-node-timeout': downAfterMs,
           'cluster-allow-replica-migration': false,
-          ...serverDirectives(this.given, this.deploymentId),
+          ...serverDirectives(given, this.deploymentId),
         }
-        servers.push(await this.add('server', password, config))
+        servers.push(await this.add('server', password, directives))
       }
       this.shards.push({
         servers,
@@ -60,7 +64,14 @@ export class ClusterAppliance extends Fleet<api.ClusterOptions> implements api.C
     await this.startAll()
     const groups = this.shards.map(({ servers }) => servers.map(addressOf))
     await this.until('The cluster did not form', op => create(op, groups))
-    await this.healthy()
+    await this.add('proxy', password, {
+      shards: this.servers.map(({ port }) => `${host}:${port}`),
+      'deployment-id': this.deploymentId,
+      masteruser: 'default',
+      masterauth: password,
+      ...Object.fromEntries([...(this.given.cache ? [SPANNING_WRITES] : []), ...ofProxy]),
+    })
+    await Promise.all([this.startAll(), this.healthy()])
   }
 
   shardOf(key: string | Uint8Array): api.Shard {

@@ -38,6 +38,14 @@ export abstract class Fleet<Options extends api.ApplianceOptions> {
     return this.#given
   }
 
+  get proxy(): TestNode {
+    return this.proxies[0]!
+  }
+
+  get url(): string {
+    return this.proxy.url
+  }
+
   abstract healthy(): Promise<void>
   protected abstract primaryAmong(servers: readonly TestNode[]): Promise<TestNode>
   /** @param heir may be passed over */

@@ -4,6 +4,7 @@
 import { inspect } from 'node:util'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { fromUtf8, quoteIfNeeded } from '../../shared/config/split-args.ts'
+import { isOfShardProxy } from '../shard-proxy.ts'
 import type { Directives } from './api.d.ts'
 
 export const TIMEOUT_MS = 60_000
@@ -66,6 +67,8 @@ const TAKEN_IN_CLUSTER = new Map([
 /** Refuses directives that would make `port`, `url` or `dir` of a server untrue. */
 export function checkDirectives(config: Directives, isCluster = false): void {
   for (const name of Object.keys(config)) {
+    if (!isCluster && isOfShardProxy(name))
+      throw new TypeError(`The directive ${name} needs the option shards of startAppliance().`)
     const instead = (isCluster ? TAKEN_IN_CLUSTER : TAKEN).get(lowerCase(name))
     if (instead !== undefined) throw new TypeError(`The directive ${name} cannot be in config: ${instead}.`)
   }

@@ -42,14 +42,6 @@ export class SentinelAppliance extends Fleet<api.ApplianceOptions> implements ap
     return all
   }
 
-  get proxy(): TestNode {
-    return this.proxies[0]!
-  }
-
-  get url(): string {
-    return this.proxy.url
-  }
-
   get options(): api.Appliance['options'] {
     const { password, sentinelPassword } = this.given
     return {

@@ -72,6 +72,7 @@ test.each([
   [startServer, { config: { save: null } }, 'The directive save takes strings, numbers and booleans'],
   [startAppliance, { replicas: 0 }, 'The option replicas must be an integer from 1 to 16, not 0.'],
   [startAppliance, { replicas: 1, quorumWrites: 'receipt' }, 'quorumWrites needs two replicas'],
+  [startAppliance, { config: { 'pipeline-order': 'slot' } }, 'pipeline-order needs the option shards'],
   [startAppliance, { shards: 0 }, 'The option shards must be an integer from 1 to 16, not 0.'],
   [startAppliance, { shards: 3, sentinels: 3 }, 'The option sentinels does not go with shards'],
   [startAppliance, { shards: 1, replicas: 0, quorumWrites: 'fsync' }, 'quorumWrites needs two replicas'],
@@ -189,10 +190,17 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
 test('a cluster hands a shard over, replaces its dead primary, and takes it back', {
   tags: 'long',
 }, async () => {
-  await using cluster = await startAppliance({ shards: 3, replicas: 1, password: 'one two', config })
+  const spanning = { ...config, 'cross-shard-writes': true }
+  await using cluster = await startAppliance({
+    shards: 3,
+    replicas: 1,
+    password: 'one two',
+    config: spanning,
+  })
   const redis = new Cluster(cluster.seeds, cluster.options).on('error', () => {})
-  onTestFinished(() => redis.disconnect())
-  await redis.set('{é}1', 'value')
+  const plain = new Redis(cluster.url, { retryStrategy: null })
+  onTestFinished(() => [redis, plain].forEach(client => void client.disconnect()))
+  await plain.mset('{é}1', 'value', 'a', 1, 'b', 2, 'c', 3)
   const shard = cluster.shardOf(Buffer.from('é'))
   const [first, second] = shard.servers
   expect(await ask(first.url, 'GET', '{é}1')).toBe('value')
@@ -204,4 +212,5 @@ test('a cluster hands a shard over, replaces its dead primary, and takes it back
   expect(await shard.replicas()).toEqual([second])
   expect(await cluster.primaries()).toEqual(cluster.shards.map(({ servers }) => servers[0]))
   expect(await redis.get('{é}1')).toBe('value')
+  expect(await plain.mget('{é}1', 'a', 'b', 'c')).toEqual(['value', '1', '2', '3'])
 })
