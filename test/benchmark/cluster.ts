@@ -3,7 +3,7 @@
  * a node of Valkey; and the atomic migration of 1,000 slots with a million keys beside Valkey's, while a client writes to them.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { keySlot } from '../../shared/bytes/key-slot.ts'
+import { keySlot, SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { freePort } from '../support/free-port.ts'
 import { hasOracles } from '../support/oracles.ts'
 import { plain } from '../support/reply.ts'
@@ -24,15 +24,22 @@ async function until(server: ServerProcess, subcommand: string, text: RegExp): P
   }
 }
 
-/** A cluster in which the first node has all slots. */
-async function startCluster(maker: Maker, count: number): Promise<ServerProcess[]> {
+/** A cluster in which the first nodes share the slots. */
+export async function startCluster(
+  maker: Maker,
+  count: number,
+  owners = 1,
+  more: string[] = [],
+): Promise<ServerProcess[]> {
   const nodes: ServerProcess[] = []
+  const firstSlot = (at: number) => Math.floor((at * SLOT_COUNT) / owners)
   while (nodes.length < count) {
     const busPort = await freePort()
-    const args = [...DEBUG, '--cluster-enabled', 'yes', '--cluster-port', String(busPort)]
+    const args = [...DEBUG, ...more, '--cluster-enabled', 'yes', '--cluster-port', String(busPort)]
     const node = await startServer(maker, { args })
-    if (nodes.push(node) === 1) await ask(node, 'CLUSTER', 'ADDSLOTSRANGE', 0, 16383)
-    else await ask(nodes[0]!, 'CLUSTER', 'MEET', '127.0.0.1', node.port, busPort)
+    const at = nodes.push(node) - 1
+    if (at < owners) await ask(node, 'CLUSTER', 'ADDSLOTSRANGE', firstSlot(at), firstSlot(at + 1) - 1)
+    if (at > 0) await ask(nodes[0]!, 'CLUSTER', 'MEET', '127.0.0.1', node.port, busPort)
   }
   for (const node of nodes) await until(node, 'INFO', /cluster_state:ok/)
   return nodes

@@ -27,6 +27,7 @@ import { report } from './report.ts'
 import { saving } from './saving.ts'
 import { scraping } from './scraping.ts'
 import { search } from './search.ts'
+import { shards } from './shards.ts'
 import { slicing } from './slicing.ts'
 import { stall } from './stall.ts'
 import { storm } from './storm.ts'
@@ -60,6 +61,7 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   failover,
   handover,
   proxy,
+  shards,
 }
 
 async function compare(comparison: Comparison): Promise<void> {

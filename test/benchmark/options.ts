@@ -38,6 +38,7 @@ export const parts = [
   'failover',
   'handover',
   'proxy',
+  'shards',
 ] as const
 export type Part = (typeof parts)[number]
 
