@@ -1,5 +1,5 @@
 /** One request to one shard, from when it is routed until its reply is used. */
-import { copyOf } from '../../../shared/bytes/text.ts'
+import { copyBytes } from '../../../shared/bytes/copy.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 
 /** In place of a slot: it is meant for the shard to which it was sent. */
@@ -31,7 +31,10 @@ export class Call {
   }
 
   keep(buf: Uint8Array, from: number, to: number): void {
-    this.pieces ??= []
-    this.pieces.push(copyOf(buf, from, to - from))
+    // From Node's pool: memory of its own for each small reply would double the cost of a pipeline.
+    const piece = Buffer.allocUnsafe(to - from)
+    copyBytes(buf, from, piece, 0, piece.length)
+    if (this.pieces === null) this.pieces = [piece]
+    else this.pieces.push(piece)
   }
 }

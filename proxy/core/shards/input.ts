@@ -1,11 +1,13 @@
 /** What a client has sent, parsed only as far as its requests can be routed. */
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
-import { withView } from '../../../shared/bytes/view.ts'
-import type { Args } from '../../../shared/resp/args.ts'
+import { viewedBuffer, withView } from '../../../shared/bytes/view.ts'
+import { Args } from '../../../shared/resp/args.ts'
 import { BAD, REQUEST, RequestParser } from '../../../shared/resp/request-parser.ts'
 
 /** The parser moves what it has not read each time that the requests have to wait. */
 const PIECE_BYTES = 16 * 1024
+/** A request that waits and has up to so many bytes is copied into memory that the next one uses again. */
+const REUSED_BYTES = 1024
 
 export class Input {
   readonly parser: RequestParser = new RequestParser()
@@ -14,6 +16,7 @@ export class Input {
   /** What has arrived while earlier requests waited. */
   private readonly backlog = new ByteQueue()
   private first: Args | null = null
+  private reused: Args | null = null
   /** The parser has no whole request. */
   private isHungry = true
 
@@ -59,12 +62,18 @@ export class Input {
   take(): Args {
     const { first, parser } = this
     this.drop()
-    return first === parser.args ? first.clone() : first!
+    return first === parser.args || first === this.reused ? first!.clone() : first!
   }
 
   retain(): void {
-    if (this.first === this.parser.args) this.first = this.first.clone()
+    if (this.first === this.parser.args) this.first = this.copyOf(this.first)
     this.parser.retain()
+  }
+
+  private copyOf(args: Args): Args {
+    if (args.end === 0 || args.extent() > REUSED_BYTES) return args.clone()
+    this.reused ??= Object.assign(new Args(), { buf: viewedBuffer(REUSED_BYTES) })
+    return args.copyTo(this.reused)
   }
 
   tidy(): void {

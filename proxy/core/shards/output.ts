@@ -3,7 +3,7 @@
  * arrived before it: an invalidation that came first would leave the old value in the client's cache.
  */
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
-import { copyOf, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import { Call } from './call.ts'
 
@@ -35,7 +35,7 @@ export class Output {
     if (this.heldBytes === 0 && !this.isTorn && !this.isHolding) return this.bytes.append(buf, from, to)
     const call = new Call()
     call.isAnswered = true
-    call.pieces = [copyOf(buf, from, to - from)]
+    call.keep(buf, from, to)
     this.heldBytes += to - from
     this.queue.push(call)
   }
