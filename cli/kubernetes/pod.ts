@@ -95,7 +95,7 @@ export function readOwnPod(env: NodeJS.ProcessEnv): OwnPod {
   }
 }
 
-function readCredentials(env: NodeJS.ProcessEnv): Credentials {
+export function readCredentials(env: NodeJS.ProcessEnv): Credentials {
   const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
   return { password, serverUser: env.HOLDFAST_SERVER_USER ?? '', secure: readSecure(env) }
 }

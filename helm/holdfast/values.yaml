@@ -265,7 +265,7 @@ sentinel:
   podSpec: {}
 
 proxy:
-  # -- Whether proxies keep the connections of applications open through failovers. Not in cluster mode.
+  # -- Whether proxies keep the connections of applications open through failovers, and give a cluster one URL for plain clients.
   # `auto`: true for [a new release](#what-a-release-gets); an upgrade keeps what it has.
   enabled: auto
   # -- Number of proxies.
@@ -276,6 +276,10 @@ proxy:
   controlPort: 9379
   # -- How many clients each proxy takes; 0 for as many as the `maxclients` of the servers allows.
   maxclients: 0
+  # -- In a cluster: whether `MSET` and transactions without `WATCH` may [span shards](../../docs/shards.md#directives), and so are not atomic. `auto`: true with `cache`.
+  crossShardWrites: auto
+  # -- In a cluster: `connection` keeps the order of a connection's writes; `slot` keeps it only within a slot, and is faster for pipelines.
+  pipelineOrder: connection
   # -- How long requests wait for a primary, seconds.
   holdSeconds: 30
   # -- How long a pod that is terminated still takes connections, seconds. Load balancers must have dropped it by then.

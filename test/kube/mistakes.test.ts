@@ -12,7 +12,7 @@ describe.each([
   ['resources', tooLarge, 'Unschedulable', { 'server.replicas': 2 }, { quorumWrites: 'no', proxies: 2 }],
   ['secret', { 'auth.usersSecret': 'missing' }, 'ContainerCreating', {}, { quorumWrites: 'receipt' }],
   ['directive', { 'server.config.loglevel': 'loud' }, '"exitCode": 1', {}, { quorumWrites: 'receipt' }],
-  ['cluster', { ...cluster, ...image }, 'ErrImageNeverPull', cluster, { proxies: 0 }],
+  ['cluster', { ...cluster, ...image }, 'ErrImageNeverPull', cluster, { proxies: 2 }],
 ])('%s', (name, wrong, sign, right, modes) => {
   const release = useRelease(`wrong-${name}`, wrong)
 

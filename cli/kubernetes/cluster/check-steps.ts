@@ -6,7 +6,8 @@ import { clusterProblems } from '../../cluster/problems.ts'
 import type { Cluster } from '../../deployment/model.ts'
 import { type Operation, operate } from '../../operation/operation.ts'
 import { targetOf } from '../access.ts'
-import { peerOf, required, requiredNumber } from '../pod.ts'
+import { ANSWER_MS, contact } from '../contact.ts'
+import { peerOf, readCredentials, required, requiredNumber } from '../pod.ts'
 
 /** Returns null on success, else what is wrong. */
 type Judge = (cluster: Cluster, op: Operation) => Promise<string | null>
@@ -45,6 +46,8 @@ export function clusterSteps(
     ['all slots are served, and can fail over', isHealthy],
   ]
   if (writes) judges.push(['every shard takes a write', takeWrites])
+  if (writes && env.HOLDFAST_PROXY_SERVICE)
+    judges.push(['the proxy Service takes a write for every shard', cluster => writeByProxy(cluster, env)])
   if (mode) judges.push([`every primary leads a sync set in the mode ${mode}`, hasLeaders])
   return judges.map(([what, judge]) => [
     what,
@@ -59,6 +62,19 @@ async function takeWrites({ shards }: Cluster, op: Operation): Promise<string | 
     await op.ask(primary, 'SET', key, value, 'EX', 60)
     const found = await op.ask(primary, 'GET', key)
     if (found !== value) return `${primary.where} answered ${found}, not ${value}`
+  }
+  return null
+}
+
+async function writeByProxy({ shards }: Cluster, env: NodeJS.ProcessEnv): Promise<string | null> {
+  const service = peerOf(required(env, 'HOLDFAST_PROXY_SERVICE'), 'HOLDFAST_PROXY_SERVICE')
+  using proxy = await contact(readCredentials(env), 'server', service, ANSWER_MS.patient)
+  const value = `by-proxy-${Date.now()}-${process.pid}`
+  for (const { slots } of shards.filter(hasSlots)) {
+    const key = keyIn(new Set(slots))
+    await proxy.ask('SET', key, value, 'EX', '60')
+    const found = await proxy.ask('GET', key)
+    if (found !== value) return `${key} is ${found}, not ${value}`
   }
   return null
 }

@@ -2,6 +2,7 @@
 import type { DashboardSpec } from '../dashboard.ts'
 import { series, stat, words } from '../panels.ts'
 import { by, of, rate } from '../selectors.ts'
+import { proxies } from './proxy.ts'
 import { serviceLevels } from './slo.ts'
 
 const owners = `${of('holdfast_cluster_slots_owned')} > 0`
@@ -159,5 +160,6 @@ export const clusterDashboard: DashboardSpec = {
     { title: 'Shards', panels: shards },
     { title: 'Resharding', panels: resharding },
     { title: 'The bus', panels: bus },
+    proxies,
   ],
 }

@@ -5,7 +5,7 @@ import { by, of, rate } from '../selectors.ts'
 const panels = [
   series({
     title: 'Clients of the proxies',
-    description: 'Open connections, and those that wait for a primary. They wait only during a failover.',
+    description: 'Open connections, and those that wait for a primary. They wait only while one is missing.',
     unit: 'short',
     queries: [
       [of('holdfast_proxy_clients'), '{{instance}} open'],
@@ -14,12 +14,15 @@ const panels = [
   }),
   series({
     title: 'Requests through the proxies',
-    description: 'All requests, and those in flight at a failover: answered from the log, or sent again.',
+    description:
+      'All requests, and those in flight at a failover: answered from the log, or sent again. ' +
+      'In a cluster, shards send requests back while slots move.',
     unit: 'ops',
     queries: [
       [rate('holdfast_proxy_requests_total'), '{{instance}} all'],
       [rate('holdfast_proxy_recovered_replies_total'), '{{instance}} recovered'],
       [rate('holdfast_proxy_resent_requests_total'), '{{instance}} sent again'],
+      [rate('holdfast_proxy_redirects_total'), '{{instance}} redirects'],
     ],
   }),
   series({
@@ -34,8 +37,9 @@ const panels = [
     ],
   }),
   series({
-    title: 'Sentinels of each proxy',
-    description: 'How many it is connected to. With none it cannot follow a failover.',
+    title: 'Sentinels or nodes of each proxy',
+    description:
+      'The sentinels, or the nodes of its cluster, that answer it. With none it cannot follow a failover.',
     unit: 'short',
     queries: [[of('holdfast_proxy_sentinels_connected'), '{{instance}}']],
   }),

@@ -13,11 +13,16 @@ const before = (code: Code, expr: string): string =>
 const clockAhead = '(holdfast_time_seconds - timestamp(holdfast_time_seconds))'
 const ofNodes = `${clockAhead} and on (${target}) holdfast_cluster_node_info`
 
+/** A cluster has no sentinels to observe its proxies, so their own series stand for the condition. */
+const byProxy = (code: Code, expr: string): string => `label_replace(${expr}, "code", "${code}", "", "")`
+
 /** By default an alert is of `availability`, and waits for 1 minute if it is critical, or else for 5. */
 const PARTICULARS: Record<string, Partial<Pick<Alert, 'for' | 'severity' | 'component' | 'or'>>> = {
   HoldfastCertificateExpired: { for: '0m' },
   HoldfastWritesPaused: { for: '1m', severity: 'warning' },
   HoldfastHostDown: { for: '1m', severity: 'warning' },
+  HoldfastNoProxy: { or: byProxy('no-proxy', 'max by (namespace, job) (holdfast_proxy_primary_known) == 0') },
+  HoldfastProxyDown: { or: byProxy('proxy-unready', 'holdfast_proxy_sentinels_connected == 0') },
   HoldfastClientsNearLimit: { or: before('clients-near-limit', 'instance:holdfast_clients:ratio > 0.85') },
   HoldfastDiskStalled: { component: 'persistence' },
   HoldfastDiskFull: { component: 'persistence' },

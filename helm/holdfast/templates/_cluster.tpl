@@ -44,7 +44,7 @@ look for it, while an uninstallation looks at the manifest and so still removes 
 {{- end -}}
 {{- end -}}
 
-{{- /* The Service that applications are given. */ -}}
+{{- /* The Service that leads applications to the servers themselves. */ -}}
 {{- define "holdfast.entryHost" -}}
 {{ include "holdfast.fullname" . }}-{{ include "holdfast.isCluster" . | empty | ternary "primary" "cluster" }}.{{ include "holdfast.namespaceName" . }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
@@ -85,7 +85,7 @@ look for it, while an uninstallation looks at the manifest and so still removes 
 {{- end -}}
 {{- range $name := list "primary" "replica" "sentinel" -}}
 {{- if ne (get $.Values.services $name).type "ClusterIP" -}}
-{{- include "holdfast.refuse" (printf "services.%s.type: a cluster has no such Service, and redirects its clients to the addresses of pods, so they must be able to reach those" $name) -}}
+{{- include "holdfast.refuse" (printf "services.%s.type: a cluster has no such Service, and redirects its clients to the addresses of pods, so they must be able to reach those. For clients outside, set services.proxy.type" $name) -}}
 {{- end -}}
 {{- end -}}
 cluster-enabled yes
@@ -94,6 +94,9 @@ cluster-node-timeout 5000
 cluster-preferred-endpoint-type {{ include "holdfast.endpointType" . }}
 # A pod belongs to the shard of its StatefulSet.
 cluster-allow-replica-migration no
+{{- if and (include "holdfast.hasProxy" .) (not (hasKey (default dict $server.config) "cluster-require-full-coverage")) }}
+cluster-require-full-coverage no
+{{- end }}
 {{- end -}}
 
 {{- define "holdfast.busSecret" -}}

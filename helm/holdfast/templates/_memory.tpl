@@ -49,7 +49,7 @@ gets proxies unasked gives up as much as half of it for them. Either amount stay
 {{- $less := div (mul .room 100) 115 | mul 1048576 | max (div .usual 2) -}}
 {{- if and (lt $less .usual) (gt .room 0) -}}
 {{- $before := include "holdfast.runningConfig" $root | regexFind "(?m)^maxmemory \\w+" | trimPrefix "maxmemory " -}}
-{{- $isUnasked := and (eq (toString ($root.Values.proxy).enabled) "auto") (include "holdfast.hasProxy" $root) -}}
+{{- $isUnasked := and (eq (toString ($root.Values.proxy).enabled) "auto") (include "holdfast.keepsMessages" $root) -}}
 {{- if $isUnasked }}{{ $before = $before | default (get (include "holdfast.earlier" $root | fromJson) "maxmemory") }}{{ end -}}
 {{- $before = include "holdfast.bytes" (lower $before) | int64 -}}
 {{- if or (eq $before $less) (and $isUnasked (or (lt $before $less) (gt $before .usual))) }}{{ $amount = $less }}{{ end -}}

@@ -15,11 +15,14 @@ true
 {{- end -}}
 {{- end -}}
 
+{{- /* "true" if the servers keep messages for subscribers behind the proxies. The nodes of a cluster do not. */ -}}
+{{- define "holdfast.keepsMessages" -}}
+{{- if not (include "holdfast.isCluster" .) }}{{ include "holdfast.hasProxy" . }}{{ end -}}
+{{- end -}}
+
 {{- /* Why proxies cannot work, or nothing. */ -}}
 {{- define "holdfast.proxyConflict" -}}
-{{- if include "holdfast.isCluster" . -}}
-proxy.enabled: the proxy follows one primary through its sentinels, so it does not go with cluster.enabled
-{{- else if (.Values.follow).host -}}
+{{- if (.Values.follow).host -}}
 follow.host does not go with proxy.enabled: proxies need the sentinels, which start at the takeover. Afterwards, empty follow.host and enable them
 {{- else if not (and (.Values.proxy).port .Values.services.proxy) -}}
 proxy.enabled: the proxy's other values are missing; upgrade with --reset-then-reuse-values instead of --reuse-values
@@ -66,11 +69,32 @@ Templates cannot parse a certificate, but its names are plain text in DER.
 {{ include "holdfast.fullname" . }}-proxy.{{ include "holdfast.namespaceName" . }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
+{{- /*
+Where a proxy asks for the nodes of a cluster, as host:port, joined by commas. No scaling removes these pods, and so none
+replaces the proxies. The pods answer before they are ready, and the Service leads to another node while they are down.
+*/ -}}
+{{- define "holdfast.seeds" -}}
+{{- range until (include "holdfast.shardsMin" . | atoi) -}}
+{{ include "holdfast.serverSet" (dict "root" $ "shard" (toString .)) }}-0.{{ include "holdfast.dataDomain" $ }}:{{ int $.Values.server.port }},
+{{- end -}}
+{{ include "holdfast.entryHost" . }}:{{ include "holdfast.entryPort" . }}
+{{- end -}}
+
 {{- /* The directives of a proxy, as YAML. */ -}}
 {{- define "holdfast.proxyDirectives" -}}
 {{- $proxy := .Values.proxy -}}
+{{- $isGiven := kindIs "bool" $proxy.crossShardWrites -}}
+{{- $order := default "connection" $proxy.pipelineOrder -}}
+{{- if include "holdfast.isCluster" . -}}
+shards: {{ include "holdfast.seeds" . | quote }}
+cross-shard-writes: "{{ if ternary $proxy.crossShardWrites .Values.cache $isGiven }}yes{{ else }}no{{ end }}"
+pipeline-order: {{ $order }}
+{{- else if or $isGiven (ne $order "connection") -}}
+{{- include "holdfast.refuse" (printf "proxy.%s: this applies only with cluster.enabled" (ternary "crossShardWrites" "pipelineOrder" $isGiven)) -}}
+{{- else -}}
 sentinels: {{ include "holdfast.sentinels" . | quote }}
 primary-name: {{ quote .Values.primaryName }}
+{{- end }}
 bind: {{ quote .Values.listen }}
 control-bind: {{ quote .Values.listen }}
 control-port: "{{ int $proxy.controlPort }}"

@@ -1,11 +1,13 @@
 {{- /* What applications need to connect, as YAML whose values are all strings. */ -}}
 {{- define "holdfast.binding" -}}
+{{- $entry := printf "%s:%s" (include "holdfast.entryHost" .) (include "holdfast.entryPort" .) }}
 {{- $host := include "holdfast.entryHost" . }}
 {{- $port := include "holdfast.entryPort" . }}
 {{- if include "holdfast.hasProxy" . }}
 {{- $host = include "holdfast.proxyHost" . }}
 {{- $port = int .Values.services.proxy.port | toString }}
 {{- end }}
+{{- $uris := dict "uri" (printf "%s:%s" $host $port) }}
 {{- $sentinel := printf "%s-sentinel.%s.svc.%s" (include "holdfast.fullname" .) (include "holdfast.namespaceName" .) .Values.clusterDomain }}
 {{- $password := .Values.auth.enabled | ternary (include "holdfast.password64" . | b64dec) "" }}
 {{- $scheme := ternary "rediss" "redis" .Values.tls.enabled }}
@@ -14,7 +16,10 @@ provider: holdfast
 host: {{ $host }}
 port: {{ quote $port }}
 {{- if include "holdfast.isCluster" . }}
-cluster.nodes: {{ $host }}:{{ $port }}
+{{- $_ := set $uris "clusterUri" $entry }}
+cluster.nodes: {{ $entry }}
+clusterHost: {{ include "holdfast.entryHost" . }}
+clusterPort: {{ include "holdfast.entryPort" . | quote }}
 {{- else }}
 {{- if .Values.services.replica.enabled }}
 replicaHost: {{ include "holdfast.fullname" . }}-replica.{{ include "holdfast.namespaceName" . }}.svc.{{ .Values.clusterDomain }}
@@ -34,14 +39,18 @@ caData: {{ . | b64dec | quote }}
 {{- if $password }}
 username: default
 password: {{ $password | quote }}
-uri: {{ printf "%s://default:%s@%s:%s" $scheme ($password | urlquery | replace "+" "%20") $host $port | quote }}
+{{- range $key, $address := $uris }}
+{{ $key }}: {{ printf "%s://default:%s@%s" $scheme ($password | urlquery | replace "+" "%20") $address | quote }}
+{{- end }}
 {{- else if .Values.auth.enabled }}
 # The password is in this Secret, which could not be read at rendering.
 username: default
 passwordSecret: {{ include "holdfast.authSecret" . | quote }}
 passwordSecretKey: {{ .Values.auth.secretKey | quote }}
 {{- else }}
-uri: {{ printf "%s://%s:%s" $scheme $host $port | quote }}
+{{- range $key, $address := $uris }}
+{{ $key }}: {{ printf "%s://%s" $scheme $address | quote }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- if .Values.binding.enabled }}

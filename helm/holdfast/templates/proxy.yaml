@@ -3,7 +3,7 @@
 {{- $proxy := .Values.proxy }}
 {{- /* Values that do not mention proxies may still say which nodes take the release's pods. */}}
 {{- if and (eq (toString $proxy.enabled) "auto") (not (or $proxy.nodeSelector $proxy.tolerations $proxy.affinity)) }}
-{{- $proxy = merge (pick .Values.sentinel "nodeSelector" "tolerations") (omit $proxy "nodeSelector" "tolerations") }}
+{{- $proxy = merge (pick (include "holdfast.taskValues" . | fromJson) "nodeSelector" "tolerations") (omit $proxy "nodeSelector" "tolerations") }}
 {{- end }}
 {{- $service := .Values.services.proxy }}
 {{- $reader := include "holdfast.readerAccount" . }}

@@ -52,6 +52,7 @@ const matrix: Record<string, Values> = {
   TLS: { 'tls.enabled': true, 'server.quorumWrites': 'fsync', 'proxy.enabled': true },
   cluster: {
     'cluster.enabled': true,
+    'proxy.enabled': true,
     'cluster.manager.tolerations': [{ key: 'data', operator: 'Exists' }],
     'services.cluster.spec': { ipFamilyPolicy: 'PreferDualStack' },
     'tls.enabled': true,

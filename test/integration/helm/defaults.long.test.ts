@@ -87,7 +87,7 @@ describe('a new release', () => {
     [{ 'server.config.quorum-min-servers': 5 }, 'no proxy', 'cannot have 5'],
     [{ 'server.persistence.enabled': false }, 'no proxy', 'on a volume'],
     [{ 'server.persistence.appendonly': false }, 'no proxy', 'on a volume'],
-    [{ 'cluster.enabled': true }, 'receipt', 'URL: redis://holdfast-cluster.'],
+    [{ 'cluster.enabled': true }, 'receipt proxy', 'Give those clusterUri'],
     [{ 'follow.host': 'redis', 'auth.enabled': false }, 'receipt', 'URL: redis://holdfast-primary.'],
     [{ 'proxy.port': 9379 }, 'receipt', 'the port of clients'],
     [{ proxy: null, 'services.proxy': null, 'server.resources': null }, 'receipt', 'are missing'],
@@ -286,7 +286,25 @@ test("a release of another name takes over a cluster's volumes and mode", async 
   claim('holdfast-shard-0-0')
   await helm('uninstall')
   await api.helm('install', 'other', NEW, '--disable-openapi-validation', ...valueArgs(values))
-  expect(modes()).toBe('fsync')
+  expect(modes()).toBe('fsync proxy')
+})
+
+test('a running cluster gets the proxy only when it asks, and then keeps it and its maxmemory', async () => {
+  const nodeSelector = { pool: 'data' }
+  const values = {
+    cluster: { enabled: true, manager: { nodeSelector } },
+    'server.resources.limits.memory': '512Mi',
+  }
+  const state = () => [modes(), maxmemory(), JSON.stringify(api.objects).includes('full-coverage no')]
+  await install(values, OLD)
+  expect(await upgrade(values)).toContain('proxy.enabled=true switches it on')
+  expect(state()).toEqual(['no', 288, false])
+  expect(await upgrade({ 'proxy.enabled': true }, '--reset-then-reuse-values')).not.toContain(
+    'behind the proxy',
+  )
+  await upgrade(values)
+  expect(state()).toEqual(['no proxy', 288, true])
+  expect(find(api.objects, 'Deployment', 'holdfast-proxy').spec.template.spec).toMatchObject({ nodeSelector })
 })
 
 test('no other value switches a mode on or off', async () => {

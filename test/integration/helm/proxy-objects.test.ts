@@ -47,11 +47,48 @@ test('switching it on restarts no pod', () => {
 })
 
 test.each<[Values, string]>([
-  [{ 'cluster.enabled': true }, 'does not go with cluster.enabled'],
+  [{ 'proxy.crossShardWrites': false }, 'proxy.crossShardWrites: this applies only with cluster.enabled'],
+  [{ 'proxy.pipelineOrder': 'slot' }, 'proxy.pipelineOrder: this applies only with cluster.enabled'],
   [{ 'proxy.controlPort': 6379 }, 'proxy.controlPort: 6379 is the port of clients, too'],
   [{ 'services.proxy': null }, 'upgrade with --reset-then-reuse-values'],
 ])('the proxy refuses %j', (values, reason) => {
   expect(() => render({ 'proxy.enabled': true, ...values })).toThrow(reason)
+})
+
+const cluster: Values = { ...secure, 'cluster.enabled': true, 'proxy.enabled': true }
+const proxyPod = (objects: typeof manifest) => find(objects, 'Deployment', 'holdfast-proxy').spec.template
+
+test("a cluster's binding has both the proxy and the nodes; scaling replaces no proxy", () => {
+  const objects = render(cluster)
+  const [proxy, nodes] = ['proxy', 'cluster'].map(name => `holdfast-${name}.default.svc.cluster.local`)
+  expect(binding(objects)).toMatchObject({
+    host: proxy,
+    uri: `rediss://default:of-the-test@${proxy}:6379`,
+    clusterHost: nodes,
+    clusterPort: '6379',
+    clusterUri: `rediss://default:of-the-test@${nodes}:6379`,
+    'cluster.nodes': `${nodes}:6379`,
+  })
+  expect(proxyPod(render({ ...cluster, 'cluster.shards': 5, 'server.replicas': 1 }))).toEqual(
+    proxyPod(objects),
+  )
+})
+
+test.each<[Values, string, string]>([
+  [{ 'proxy.crossShardWrites': null, 'proxy.pipelineOrder': null }, 'no --pipeline-order connection', 'no'],
+  [{ cache: true, 'proxy.pipelineOrder': 'slot' }, 'yes --pipeline-order slot', 'no'],
+  [{ cache: true, 'proxy.crossShardWrites': false }, 'no --pipeline-order connection', 'no'],
+  [
+    { 'proxy.crossShardWrites': true, 'server.config.cluster-require-full-coverage': true },
+    'yes --pipeline-order connection',
+    'yes',
+  ],
+])('a cluster with %j has cross-shard-writes %s, and full coverage: %s', (values, args, coverage) => {
+  const objects = render({ ...cluster, ...values })
+  const line = proxyPod(objects).spec.containers[0].args.join(' ')
+  expect(/--cross-shard-writes (\w+).*( --pipeline-order \w+)/.exec(line)!.slice(1).join('')).toBe(args)
+  const config = find(objects, 'ConfigMap', 'holdfast-node').data['server.conf']
+  expect(config.match(/(?<=^cluster-require-full-coverage ).*/gm)).toEqual([coverage])
 })
 
 test('templates in extraObjects see what auto stands for', () => {

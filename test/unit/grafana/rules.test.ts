@@ -165,6 +165,38 @@ test('a healthy cluster has no alert, and one shard without a leader is named', 
   ])
 })
 
+test('without sentinels, the series of the proxies fire their alerts', () => {
+  const proxy = (instance: string, nodes: number): Texts => ({
+    [`holdfast_proxy_sentinels_connected{namespace="n",job="JOB",instance="${instance}"}`]: flat(nodes),
+    [`holdfast_proxy_primary_known{namespace="n",job="JOB",instance="${instance}"}`]: flat(Math.sign(nodes)),
+  })
+  const said = (name: string, code: 'no-proxy' | 'proxy-unready', job: string, more = {}) => {
+    const { labels, annotations } = alertRule(alerts.find(alert => alert.name === name)!)
+    const { cause, remedy } = CONDITIONS[code]
+    return {
+      exp_labels: { ...labels, namespace: 'n', job, code, ...more },
+      exp_annotations: { ...annotations, summary: `${cause}: ${job}`, description: remedy },
+    }
+  }
+  const fired = {
+    HoldfastNoProxy: [said('HoldfastNoProxy', 'no-proxy', 'x')],
+    HoldfastProxyDown: ['x', 'y'].map(job =>
+      said('HoldfastProxyDown', 'proxy-unready', job, { instance: 'a' }),
+    ),
+  }
+  expectToPass([
+    {
+      interval: '15s',
+      input_series: [...inputs('x', proxy('a', 0)), ...inputs('y', { ...proxy('a', 0), ...proxy('b', 9) })],
+      alert_rule_test: Object.entries(fired).map(([alertname, exp_alerts]) => ({
+        eval_time: '6m',
+        alertname,
+        exp_alerts,
+      })),
+    },
+  ])
+})
+
 test('a deployment that vanishes is missed beside its namesake', () => {
   const given = { ...alertCases.HoldfastAbsent, only: { namespace: 'n', job: 'x' } }
   const summary = `${given.summary} of x`

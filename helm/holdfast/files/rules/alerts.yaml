@@ -346,7 +346,9 @@ groups:
           description: "At least one voter must be reachable, have the data, and have a replica-priority above 0."
           runbook_url: "docs/runbook.md#holdfastnobodypromotable"
       - alert: "HoldfastNoProxy"
-        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=\"no-proxy\"}) >= 0.5"
+        expr: |-
+          avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code="no-proxy"}) >= 0.5
+          or label_replace(max by (namespace, job) (holdfast_proxy_primary_known) == 0, "code", "no-proxy", "", "")
         for: "1m"
         labels:
           severity: "critical"
@@ -379,7 +381,9 @@ groups:
           description: "Synchronize the clocks of all hosts before the next failover; timedatectl shows whether NTP works."
           runbook_url: "docs/runbook.md#holdfastclockskew"
       - alert: "HoldfastProxyDown"
-        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=~\"proxy-down|proxy-unready|proxy-password\"}) >= 0.5"
+        expr: |-
+          avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=~"proxy-down|proxy-unready|proxy-password"}) >= 0.5
+          or label_replace(holdfast_proxy_sentinels_connected == 0, "code", "proxy-unready", "", "")
         for: "5m"
         labels:
           severity: "warning"
