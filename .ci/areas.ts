@@ -68,7 +68,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['server/warm-up/', '**/warm-up'],
   ['sentinel/', '*/sentinel'],
   ['sentinel/core/', 'simulation/seeds'],
-  ['{proxy,server/engine/proxied,shared/net/trunk}/', '*/proxy/'],
+  ['{proxy,server/engine/proxied,shared/net/trunk}/', '*/{proxy,shard-proxy}/'],
   ['shared/acl/', 'unit/acl/', 'differential/{conversations,peers/}', 'integration/security/commands'],
   ['shared/bytes/', '*/bytes/'],
   ['shared/resp/', 'unit/resp/', 'differential/protocol'],

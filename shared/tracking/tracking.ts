@@ -155,7 +155,10 @@ export class Tracking {
    * waits, or to the transaction that it begins.
    */
   begins(client: Client): void {
-    if (client.has(clientState.multi) || client.lastCommand?.name === 'client|caching') return
+    const last = client.lastCommand?.name
+    if (client.has(clientState.multi) || last === 'client|caching') return
+    // That was the proxy's request, not the client's.
+    if (last === 'asking' && client.link !== null) return
     client.tracking!.caching = false
   }
 

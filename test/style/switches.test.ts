@@ -45,12 +45,15 @@ test('a switch changes only its own edits, and only while its rule is off', asyn
   expect(() => withSwitches('f', source, new Map([[a, rule(1)]]))).toThrow('outside the body')
 })
 
-test.each(['quorum', 'proxy', 'members'])('each numbered rule of docs/internals/%s.md has a switch', area => {
-  const sentences = [...read(`docs/internals/${area}.md`).matchAll(/^\d+\. \*\*(.)([^*]+?)\.?\*\*/gm)]
-  const ids = sentences.map(([, first, rest]) => `${first!.toLowerCase()}${rest!.replace(/\s+/g, ' ')}`)
-  expect(ids.length).toBeGreaterThan(0)
-  expect(ids.filter(id => !RULES.values().some(({ name }) => name === id))).toEqual([])
-})
+test.each(['quorum', 'proxy', 'members', 'shards'])(
+  'each numbered rule of docs/internals/%s.md has a switch',
+  area => {
+    const sentences = [...read(`docs/internals/${area}.md`).matchAll(/^\d+\. \*\*(.)([^*]+?)\.?\*\*/gm)]
+    const ids = sentences.map(([, first, rest]) => `${first!.toLowerCase()}${rest!.replace(/\s+/g, ' ')}`)
+    expect(ids.length).toBeGreaterThan(0)
+    expect(ids.filter(id => !RULES.values().some(({ name }) => name === id))).toEqual([])
+  },
+)
 
 test('each pinned find has a switch of its name, or a reason in test/rules/unswitched.ts', () => {
   const names = [...RULES.values()].map(({ name }) => name)

@@ -129,7 +129,7 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     flow.adjust()
     if (wasClosed && !flow.isClosed) this.flushSoon()
     this.legs.review()
-    if (input.bytes > 0 && this.exceedsLimit) this.close({ reason: 'server', trouble: '' })
+    if (this.exceedsLimit) this.close({ reason: 'server', trouble: '' })
     else if (input.isBad && !this.isBusy)
       this.close({ reason: 'server', trouble: '', error: `ERR ${input.parser.error}` })
     else if (this.ending !== null) this.finish()
@@ -137,11 +137,9 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
 
   /** `client-query-buffer-limit`. */
   private get exceedsLimit(): boolean {
-    if (!this.shards.isKnown) return false
-    return (
-      this.input.bytes + this.queuedBytes >
-      (this.isLoggedIn ? this.shards.view!.inputMax : STRANGER_BYTES_MAX)
-    )
+    const bytes = this.input.bytes + this.queuedBytes
+    if (bytes === 0 || !this.shards.isKnown) return false
+    return bytes > (this.isLoggedIn ? this.shards.view!.inputMax : STRANGER_BYTES_MAX)
   }
 
   // What its legs tell --------------------------------------------------------------------------------------
@@ -150,7 +148,15 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     if (call.isAnswered) this.legs.landed(call)
     if (call.isShown) this.output.add(call, buf, from, to)
     else call.keep(buf, from, to)
-    if (call.isAnswered) call.onAnswer?.()
+    if (!call.isAnswered) return
+    call.onAnswer?.()
+    // The shard may have given the key away since, and would never report a change of it.
+    if (this.legs.mustSettle) this.invalidate()
+  }
+
+  private invalidate(): void {
+    if (this.state.isTracking && this.state.isResp3)
+      this.output.push(INVALIDATE_ALL, 0, INVALIDATE_ALL.length)
   }
 
   pushed(leg: Leg, buf: Uint8Array, from: number, to: number): void {
@@ -212,6 +218,7 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   remap(haveSlotsMoved: boolean): void {
     const { legs, shards, state } = this
     legs.mustSettle ||= haveSlotsMoved
+    if (haveSlotsMoved) this.traffic.transaction.remap()
     legs.rescue()
     const gap = haveSlotsMoved ? this.traffic.subscriptions.gap : null
     if (gap !== null) return this.close({ reason: 'missed-messages', trouble: gap })
@@ -223,7 +230,7 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     }
     if (haveSlotsMoved && state.isTracking && !this.isClosed) {
       for (const shard of shards.map.owners) legs.at(shard)
-      if (state.isResp3) this.output.push(INVALIDATE_ALL, 0, INVALIDATE_ALL.length)
+      this.invalidate()
     }
     if (this.isBusy || this.input.hasMore || state.isTracking) this.flushSoon()
   }

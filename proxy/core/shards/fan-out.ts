@@ -4,7 +4,7 @@ import type { Merge } from '../../../shared/command/route.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import type { Call } from './call.ts'
-import { askAll, type Conversation, type Errand, refuse } from './errand.ts'
+import { askAll, type Conversation, type Errand, isErrorReply, refuse } from './errand.ts'
 import { mergeInfo } from './info.ts'
 import { failureOf, merged, mergeTexts } from './merge.ts'
 import { keysOf, type Part, splitBySlot } from './routes.ts'
@@ -37,7 +37,6 @@ export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args)
   const slotsOf = ({ slots }: ClusterShard): string => (isAboutKeys ? String(slots) : '')
   const isDue = (shard: ClusterShard): boolean =>
     !asked.get(shard)?.call.isAnswered || asked.get(shard)!.slots !== slotsOf(shard)
-  if (entry.name === 'script|flush' && talk.isLoggedIn) shards.scripts.clear()
   if (entry.name === 'script|load' && talk.isLoggedIn) shards.scripts.note(args, 2)
   while (shards.map.owners.some(isDue)) {
     for (const shard of shards.map.owners.filter(isDue)) {
@@ -50,6 +49,7 @@ export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args)
   }
   const { owners } = shards.map
   const replies = owners.map(shard => asked.get(shard)!.call.reply)
+  if (entry.name === 'script|flush' && !replies.every(isErrorReply)) shards.scripts.clear()
   const merge = mergeOf(entry)
   if (merge === 'random') replies.push(...replies.splice(0, shards.host.ports.random.below(replies.length)))
   if (merge !== 'info') output.reply(merged(merge, replies))

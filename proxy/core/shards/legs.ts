@@ -8,6 +8,7 @@ import type { Host } from '../backend.ts'
 import type { ClientState } from '../client-state.ts'
 import type { Identity } from '../hub.ts'
 import { Call, THIS_SHARD } from './call.ts'
+import { isErrorReply } from './errand.ts'
 import { Leg, type LegEvents } from './leg.ts'
 import { ANY_SLOT, type Routes } from './routes.ts'
 import type { Scripts } from './scripts.ts'
@@ -98,12 +99,12 @@ export class Legs {
 
   /** Whether a further request may go to that leg now. */
   admits(leg: Leg, isOrdered: boolean): boolean {
-    if (this.inFlight === 0) this.mustSettle = false
-    if (this.mustSettle || leg.isPaused) return false
+    if ((this.mustSettle && this.inFlight > 0) || leg.isPaused) return false
     return leg.calls.length === this.inFlight || (!isOrdered && this.ordered === 0)
   }
 
   send(leg: Leg, request: Args, call: Call = new Call()): Call {
+    if (this.inFlight === 0) this.mustSettle = false
     if (call.askAt !== '') this.send(leg, ASKING)
     call.askAt = ''
     call.withdrawn = null
@@ -125,9 +126,10 @@ export class Legs {
     const script = this.shards.scripts.lacking(args, i, leg.shard.id)
     if (script === undefined || script.sha === leg.loading) return
     leg.loading = script.sha
-    this.send(leg, Args.of('PROXY', 'SCRIPT', script.source)).onAnswer = () => {
+    const call = this.send(leg, Args.of('PROXY', 'SCRIPT', script.source))
+    call.onAnswer = () => {
       leg.loading = ''
-      script.loadedAt.add(leg.shard.id)
+      if (!isErrorReply(call.reply)) script.loadedAt.add(leg.shard.id)
     }
   }
 
@@ -154,6 +156,7 @@ export class Legs {
     for (const legs of [this.main, this.side]) if (legs.get(leg.shard) === leg) legs.delete(leg.shard)
     if (leg === this.last) this.last = null
     this.stopped.delete(leg)
+    for (const call of leg.calls.splice(0)) this.landed(call)
     leg.close()
   }
 

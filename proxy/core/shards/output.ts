@@ -37,7 +37,12 @@ export class Output {
     call.isAnswered = true
     call.keep(buf, from, to)
     this.heldBytes += to - from
-    this.queue.push(call)
+    // A request that is still without a reply may be blocked for ever.
+    const after = Math.max(
+      this.queue.findLastIndex(({ pieces }) => pieces !== null),
+      this.isTorn ? 0 : -1,
+    )
+    this.queue.splice(after + 1, 0, call)
   }
 
   /** Only while no reply is due. */

@@ -43,6 +43,8 @@ export class Transaction {
   private isSpanning = false
   /** Where keys are watched; null after their slot has moved. */
   private watch: { readonly place: Place; leg: Leg | null } | null = null
+  /** Not noted in `watch` at once, because EXEC may be in flight. */
+  private hasWatchMoved = false
   private readonly talk: Conversation
 
   constructor(talk: Conversation) {
@@ -56,8 +58,16 @@ export class Transaction {
     this.bytes = 0
   }
 
+  /** Slots have moved. If the watched one comes back, its server knows nothing of the changes meanwhile. */
+  remap(): void {
+    const { talk, watch } = this
+    this.hasWatchMoved ||= watch !== null && talk.shards.map.owner(watch.place.slot) !== watch.leg?.shard
+  }
+
   /** For a command of this group, and for every request while it `isOpen`. */
   serve(entry: CommandEntry | null, args: Args): Errand {
+    if (this.hasWatchMoved && this.watch !== null) this.watch.leg = null
+    this.hasWatchMoved = false
     if (this.isOpen || entry!.name === 'multi') return this.advance(entry, args)
     return entry!.name === 'watch' ? this.watchKeys(args) : this.answerOutside(entry!, args)
   }

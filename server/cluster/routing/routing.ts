@@ -36,10 +36,7 @@ export class Routing {
 function redirectMisplaced({ server, keyWaits }: Engine, router: SlotRouter): void {
   const { pubsub, clients } = server
   const { topology } = router
-  keyWaits.refuse((client, entry, key) => {
-    const error = router.routeBlocked(client, entry, slotOfName(key))
-    return error !== null && client.link?.turnsAway({ error }, false) ? null : error
-  })
+  keyWaits.refuse((client, entry, key) => router.routeBlocked(client, entry, slotOfName(key)))
   for (const [channel, subscribers] of pubsub.shardChannelNames()) {
     const slot = slotOfName(channel)
     if (topology.isOfOurShard(slot) || topology.importing.has(slot)) continue

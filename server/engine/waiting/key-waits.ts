@@ -271,7 +271,7 @@ export class KeyWaits implements KeyWaiters {
     for (const [name, waits] of this.byKey) {
       for (const wait of waits) {
         const error = errorOf(wait.client, wait.entry, name.slice(name.indexOf(':') + 1))
-        if (error === null) continue
+        if (error === null || wait.client.link?.turnsAway({ error }, false)) continue
         // The replies that the client got earlier in this turn are sent first.
         this.server.reply.spill()
         this.waiting.fail(wait, error)

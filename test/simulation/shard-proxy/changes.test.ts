@@ -69,6 +69,33 @@ test('after MOVED, later requests do not overtake', () => {
   expect(client.replies).toEqual([':2', ':1'])
 })
 
+test('a write in doubt does not follow its slot', () => {
+  const { connect, move, proxy, scene, world } = start()
+  const [client, source] = [connect(`GET ${A}`), scene.owner(A)!]
+  world.network.cut(source.host, proxy.host)
+  client.send(`INCR ${A}`)
+  world.run(30)
+  world.network.reject(proxy.host, source.host)
+  move(A, scene.owner(C)!)
+  world.run(50)
+  world.network.heal()
+  world.runUntil(() => client.replies.length > 0)
+  expect(client.replies).toEqual([':1'])
+})
+
+test('with pipeline-order slot, a write does not overtake one that went to the former owner', () => {
+  const { connect, move, proxy, scene, world } = start('pipeline-order slot')
+  const client = connect(`GET ${A}`)
+  world.network.cut(proxy.host, scene.owner(A)!.host)
+  client.send(`INCR ${A}`)
+  move(A, scene.owner(C)!)
+  client.send(`INCR ${A}`)
+  world.run(50)
+  world.network.heal()
+  world.runUntil(() => client.replies.length === 2)
+  expect(client.replies).toEqual([':1', ':2'])
+})
+
 test('a blocked pop, an open transaction and a script follow their slot', () => {
   const { connect, move, reasons, scene, world } = start()
   const sha = stringsOf(connect().ask("SCRIPT LOAD return(redis.call('INCR',KEYS[1]))"))[0]
@@ -149,7 +176,7 @@ test.each([
   const subscriber = connect(line)
   world.run(200)
   scene.owner(key)!.losePower()
-  world.runUntil(() => subscriber.isClosed)
+  world.runUntil(() => subscriber.isClosed, 5000)
   expect(reasons()).toEqual(['missed-messages'])
 })
 

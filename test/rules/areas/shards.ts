@@ -1,0 +1,123 @@
+/* The rules of docs/internals/shards.md in their order, and then the mends of the proxy before shards. */
+import { rowsIn } from '../rows.ts'
+import type { Edit, Rule } from '../rules.ts'
+
+const DISPATCHER = 'proxy/core/shards/dispatcher.ts'
+const LEGS = 'proxy/core/shards/legs.ts'
+const OUTPUT = 'proxy/core/shards/output.ts'
+const TRANSACTION = 'proxy/core/shards/transaction.ts'
+
+const CHANGES = 'simulation/shard-proxy/changes.test.ts'
+const MENDS = 'simulation/shard-proxy/mends.test.ts'
+const IN_ORDER = 'an invalidation waits for the replies that arrived before it, and for no others'
+const FOLLOW = 'a blocked pop, an open transaction and a script follow their slot'
+
+const rule = (name: string, scenario: Rule['scenario'], fails: RegExp, ...off: Edit[]): Rule => ({
+  name,
+  off,
+  scenario,
+  fails,
+})
+const mend = rowsIn(MENDS)
+
+export const rules: Rule[] = [
+  rule(
+    'a redirect is a farewell',
+    [CHANGES, 'after MOVED, later requests do not overtake'],
+    /expected \[ '\$1/,
+    [
+      'server/engine/proxied/proxy-link.ts',
+      'const isRedirect = this.isRouted &&',
+      'const isRedirect = false &&',
+    ],
+  ),
+  rule(
+    'a doubt is settled where it arose',
+    [CHANGES, 'a write in doubt does not follow its slot'],
+    /expected \[ ':2' \]/,
+    [
+      'proxy/core/session.ts',
+      "|| this.requests.sent > this.requests.answered) return this.giveBack('')",
+      ") return; this.rewind(); this.giveBack('')",
+    ],
+  ),
+  rule(
+    'a write is in flight only with requests to its own shard',
+    [CHANGES, 'a write does not begin before an earlier one to another shard is confirmed'],
+    /expected ':1' to be ':0'/,
+    [LEGS, '(!isOrdered && this.ordered === 0)', 'true'],
+  ),
+  rule(
+    'after a withdrawal or a new map, nothing is sent until all calls have landed',
+    [CHANGES, 'a write does not overtake one that went to the former owner'],
+    /expected \[ ':2', ':1' \]/,
+    [LEGS, '(this.mustSettle && this.inFlight > 0)', 'false'],
+  ),
+  rule('a push does not overtake a reply that arrived before it', [MENDS, IN_ORDER], /expected '! _ old'/, [
+    OUTPUT,
+    'this.heldBytes === 0 &&',
+    '',
+  ]),
+  rule(
+    'each slot is covered once',
+    [CHANGES, 'DBSIZE and FLUSHALL wait for a map that is right'],
+    /to deeply equal \[\]/,
+    ['server/cluster/routing/router.ts', 'return isAsExpected &&', 'return'],
+  ),
+  rule('a transaction is begun anew where its slot is', [CHANGES, FOLLOW], /expected \[ '\+QUEUED', '\*1/, [
+    TRANSACTION,
+    'this.queued.map(({ args }) => args)',
+    '[]',
+  ]),
+  rule(
+    'a subscriber is closed if it may have missed a message',
+    [CHANGES, 'another primary, whose messages may be lost, fails'],
+    /not within 5000 ms/,
+    ['server/cluster/routing/lost-messages.ts', 'isLost ||= hasFailed', ''],
+  ),
+  mend('a value that was read before its slot moved does not stay in a cache', /expected '! _' to be/, [
+    DISPATCHER,
+    'if (this.legs.mustSettle) this.invalidate()',
+    '',
+  ]),
+  mend(IN_ORDER, /expected '_ old' to be/, [
+    OUTPUT,
+    'this.queue.splice(after + 1, 0, call)',
+    'this.queue.push(call)',
+  ]),
+  mend('CLIENT CACHING holds for a key that has moved ahead of its slot', /expected '' to be '!'/, [
+    'shared/tracking/tracking.ts',
+    "last === 'asking'",
+    'false',
+  ]),
+  mend('EXEC aborts if the watched slot has been elsewhere', /to be '\*-1'/, [
+    DISPATCHER,
+    'if (haveSlotsMoved) this.traffic.transaction.remap()',
+    '',
+  ]),
+  mend('a connection goes on if a shard loses its slots before it has answered UNWATCH', /expected \[\] to/, [
+    LEGS,
+    'for (const call of leg.calls.splice(0)) this.landed(call)',
+    '',
+  ]),
+  mend('a refused EVALSHA takes no script from others', /NOSCRIPT/, [
+    LEGS,
+    'if (!isErrorReply(call.reply))',
+    '',
+  ]),
+  mend('a refused SCRIPT FLUSH takes no script from others', /NOSCRIPT/, [
+    'proxy/core/shards/fan-out.ts',
+    '&& !replies.every(isErrorReply)',
+    '',
+  ]),
+  mend(
+    'a transaction that the proxy keeps alone counts against client-query-buffer-limit',
+    /expected false/,
+    [DISPATCHER, 'bytes === 0 || !this.shards.isKnown', 'this.input.bytes === 0'],
+  ),
+  mend('a blocked pop waits on when its primary hands over', /MOVED/, [
+    'server/engine/waiting/key-waits.ts',
+    '|| wait.client.link?.turnsAway({ error }, false)',
+    '',
+  ]),
+]
