@@ -76,6 +76,7 @@ export function attemptsOf(plan: AnyPlan, trace: readonly string[]): Map<string,
     attempts.set(`trial: ${plan.trial}`, shows('TRIAL') && !shows(`TRIAL ${NOT_APPLIED}`))
   if ('quorum' in plan && plan.quorum.ambush !== undefined)
     attempts.set('struck founding', shows('FAULT in the founding'))
+  if (plan.routed?.grows) attempts.set('passing shard', shows('the new shard has left'))
   // The trace does not say which harm was done.
   const [harm, other] = new Set(plan.faults.flatMap(fault => ('harm' in fault ? [fault.harm] : [])))
   if (harm !== undefined && other === undefined) attempts.set(`harm: ${harm}`, shows(HARMED))

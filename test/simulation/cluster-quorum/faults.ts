@@ -58,7 +58,7 @@ const STRIKES = {
   },
 } satisfies Record<string, Strike>
 
-function strike(scene: Scene, server: Machine): string {
+export function strike(scene: Scene, server: Machine): string {
   const name = scene.dice.pick(Object.keys(STRIKES) as (keyof typeof STRIKES)[])
   STRIKES[name](scene, server)
   return `${name} at ${server.host}`

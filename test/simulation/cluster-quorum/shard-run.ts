@@ -46,16 +46,16 @@ const CLIENTS: Record<string, Habits> = {
 export class ShardRun extends Run<ShardPlan> {
   protected override stepMs = 250
   protected override healingMaxMs = 60_000
-  private readonly shards: QuorumShards
-  private readonly lists: string[]
-  private readonly journal = new Journal()
-  private readonly operator: Operator
-  private readonly losses: Losses
+  protected readonly shards: QuorumShards
+  protected readonly lists: string[]
+  protected readonly journal = new Journal()
+  protected readonly operator: Operator
+  protected readonly losses: Losses
   /** By shard. */
-  private readonly damage: Damage[]
+  protected readonly damage: Damage[]
   /** By list. */
   private readonly verdicts: VerdictChecker[]
-  private clients: SlotClient[] = []
+  protected clients: SlotClient[] = []
 
   constructor(plan: ShardPlan, hooks: Hooks) {
     const directives = [
@@ -77,11 +77,7 @@ export class ShardRun extends Run<ShardPlan> {
           each => each.list === list || each.list === largeListOf(list),
         ),
     )
-    const syncedSince = () => (plan.shardMode === 'fsync' ? Number.NEGATIVE_INFINITY : null)
-    this.damage = shards.keys.map(
-      (_, shard) =>
-        new Damage({ servers: () => shards.nodesOf(shard), syncedSince }, shards.world.time, this.losses),
-    )
+    this.damage = shards.keys.map((_, shard) => this.damageOf(shard))
     this.operator = new Operator(shards, this.grounds(), this.tally)
     shards.onRequest = (server, [, subcommand, id]) => {
       if (subcommand === 'REPLICATE') shards.rehome(server, String(id), this.operator.blank)
@@ -92,7 +88,13 @@ export class ShardRun extends Run<ShardPlan> {
     this.audit([...this.lists, ...this.lists.map(largeListOf)], this.journal.operations)
   }
 
-  private supervise(server: Machine): void {
+  protected damageOf(shard: number): Damage {
+    const { losses, plan, shards } = this
+    const syncedSince = () => (plan.shardMode === 'fsync' ? Number.NEGATIVE_INFINITY : null)
+    return new Damage({ servers: () => shards.nodesOf(shard), syncedSince }, shards.world.time, losses)
+  }
+
+  protected supervise(server: Machine): void {
     server.commands = commandsWith('list', this.plan)
     server.onCreate = node => this.hooks.created?.(node, server)
     server.onExit = () => this.shards.bootIn(server, RESTART_MS)
@@ -147,6 +149,7 @@ export class ShardRun extends Run<ShardPlan> {
         ([name, habits]) => new SlotClient(shards, `${list}${name}`, list, habits, journal),
       ),
     )
+    await this.prepare?.()
     const scene = { shards, journal, lists: lists.slice(0, -1), keyList: KEY_LIST, operator }
     const lastEnd = this.schedule(plan.faults, (kind, dice, ms) =>
       kind === 'replace node'
@@ -180,8 +183,11 @@ export class ShardRun extends Run<ShardPlan> {
     ]
   }
 
+  /** Between the start of the clients and the first fault. */
+  protected prepare?(): Promise<void>
+
   /** Without faults a migration succeeds, whatever earlier ones have left. */
-  private async migrateInPeace(): Promise<void> {
+  protected async migrateInPeace(): Promise<void> {
     const { shards } = this
     const list = this.lists[0]!
     const source = shards.owner(list)!
@@ -209,7 +215,7 @@ export class ShardRun extends Run<ShardPlan> {
     this.operator.attend(waitedMs)
   }
 
-  private unrest(): string | null {
+  protected unrest(): string | null {
     const { shards, operator } = this
     return shards.setIllness() ?? shards.shortage() ?? operator.unfinished ?? movementAmong(shards.servers)
   }
@@ -222,7 +228,7 @@ export class ShardRun extends Run<ShardPlan> {
     return silent === undefined ? null : `no write to ${silent} is acknowledged`
   }
 
-  private strayKeys(): string | null {
+  protected strayKeys(): string | null {
     const { shards } = this
     for (const server of shards.servers) {
       const own = this.allLists.filter(list => {

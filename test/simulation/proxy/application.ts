@@ -12,13 +12,13 @@ import type { World } from '../world/world.ts'
 const SCRIPT = "redis.call('INCR',KEYS[1]);return(redis.call('INCR',KEYS[1]))"
 const SHA = createHash('sha1').update(SCRIPT).digest('hex')
 /** A direct client gets these too, from a primary without memory, disk or `min-replicas-to-write`. */
-const REFUSAL = /^-(OOM|MISCONF|EXECABORT|NOREPLICAS Not enough)/
+export const REFUSAL = /^-(OOM|MISCONF|EXECABORT|NOREPLICAS Not enough)/
 const IN_FLIGHT_MAX = 12
 /** The lengths of elements and texts. Replies of the last two are not logged as they are. */
 const LENGTHS = [1, 1, 1, 1, 300, 700]
 
 /** A request, and its reply if it is not refused. */
-type Step = readonly [line: string, expected: () => string]
+export type Step = readonly [line: string, expected: (reply: string) => string]
 
 export interface Complaint {
   readonly text: string
@@ -42,9 +42,9 @@ export class Application {
   private readonly planned: Step[] = []
   private readonly inFlight: [Step, number][] = []
   private popSentAt = 0
-  private readonly world: World
-  private readonly name: string
-  private readonly life: Life
+  protected readonly world: World
+  protected readonly name: string
+  protected readonly life: Life
   private readonly onComplaint: (complaint: Complaint) => void
 
   constructor(world: World, proxy: string, name: string, onComplaint: (complaint: Complaint) => void) {
@@ -52,7 +52,7 @@ export class Application {
     this.name = name
     this.life = new Life(world.time, `10.0.4.${world.random.between(1, 9)}`)
     this.onComplaint = onComplaint
-    const select = `SELECT ${world.random.below(2) + 1}`
+    const select = `SELECT ${this.database()}`
     const pop = `BLPOP ${name}:queue ${world.random.pick([0, 0.1])}`
     this.planned.push([select, () => '+OK'])
     this.connect(
@@ -89,7 +89,11 @@ export class Application {
     this.planned.push(this.read())
   }
 
-  private connect(
+  protected database(): number {
+    return this.world.random.below(2) + 1
+  }
+
+  protected connect(
     proxy: string,
     begin: (send: Send) => void,
     take: (reply: string, send: Send) => void,
@@ -130,7 +134,7 @@ export class Application {
     return [`GET ${this.name}`, () => (this.counter === 0 ? '$-1' : bulk(`${this.counter}`))]
   }
 
-  private plan(): Step[] {
+  protected plan(): Step[] {
     const { name } = this
     const add = (n: number): string => `:${(this.counter += n)}`
     const queued: Step = [`INCR ${name}`, () => '+QUEUED']
@@ -167,7 +171,7 @@ export class Application {
   private check(reply: string): void {
     const [line, expected] = this.inFlight.shift()?.[0] ?? ['nothing', () => 'nothing']
     if (REFUSAL.test(reply)) return
-    const wanted = expected()
+    const wanted = expected(reply)
     // The length of the queue depends on the other connection.
     if (wanted !== reply && wanted !== reply[0])
       this.complain(`${line} gets ${JSON.stringify(reply)}, not ${JSON.stringify(wanted)}`)
@@ -191,6 +195,6 @@ export class Application {
   }
 }
 
-const bulk = (text: string): string => `$${text.length}\r\n${text}`
+export const bulk = (text: string): string => `$${text.length}\r\n${text}`
 
 type Send = (lines: readonly string[]) => void

@@ -1,7 +1,7 @@
 /* Which complaints of the applications behind a proxy have an excuse. */
 import { count, type Tally } from '../checkers/excuses.ts'
 import { demand } from '../checkers/violation.ts'
-import type { Appliance } from '../scenarios/appliance.ts'
+import type { Subject } from '../scenarios/strains.ts'
 import type { ProxyMachine } from '../world/proxy-machine.ts'
 import type { Complaint } from './application.ts'
 
@@ -13,10 +13,10 @@ export class Complaints {
   /** When the latest snapshot began; and the latest before some server has loaded one. */
   private snapshotAt = -1
   private loadedSnapshotAt = -1
-  private readonly appliance: Appliance
+  private readonly appliance: Subject
   private readonly tally: Tally
 
-  constructor(appliance: Appliance, tally: Tally) {
+  constructor(appliance: Subject, tally: Tally) {
     const { onNote, time } = appliance.world
     this.appliance = appliance
     this.tally = tally

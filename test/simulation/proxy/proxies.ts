@@ -4,13 +4,14 @@
  */
 import { count, type Excuse, type Tally } from '../checkers/excuses.ts'
 import type { Appliance } from '../scenarios/appliance.ts'
+import type { Subject } from '../scenarios/strains.ts'
 import { ProxyMachine } from '../world/proxy-machine.ts'
 import { Application, type Complaint } from './application.ts'
 import { Complaints } from './complaints.ts'
 import { Subscriber } from './subscriber.ts'
 
 /** Longer than a run may take to heal. */
-const CONFIG = 'hold-timeout 200000'
+export const CONFIG = 'hold-timeout 200000'
 /** The time that the applications have for their last replies, when the appliance has healed. */
 const LAST_REPLIES_MS = 10_000
 const LONG_PAUSES_MS = [1, 20, 100, 300]
@@ -24,15 +25,20 @@ export interface ProxyPlan {
 /** What the faults of a run excuse. `isUnsure`: a proxy has closed the connection for what it may have lost. */
 type Grounds = (isUnsure: boolean, reason: string) => Excuse | false
 
+type Site = Subject & Pick<Appliance, 'proxies' | 'sentinels'>
+
 export class Proxies {
-  private readonly appliance: Appliance
+  /** What connects to each proxy, and whether subscribers do too. */
+  Application = Application
+  hasSubscribers = true
+  private readonly appliance: Site
   private readonly applications: (Application | Subscriber)[] = []
   private readonly complaints: Complaints
   private readonly grounds: Grounds
   private readonly tally: Tally
   private readonly areBusy: boolean
 
-  constructor(appliance: Appliance, plan: ProxyPlan, tally: Tally, grounds: Grounds) {
+  constructor(appliance: Site, plan: ProxyPlan, tally: Tally, grounds: Grounds) {
     const { proxies, sentinels, world } = appliance
     this.appliance = appliance
     this.complaints = new Complaints(appliance, tally)
@@ -57,6 +63,7 @@ export class Proxies {
       proxy.boot()
       this.launch([proxy])
     }
+    if (!this.hasSubscribers) return
     this.launch(proxies, Subscriber)
     if (this.areBusy) this.launch(proxies.toReversed(), Subscriber)
   }
@@ -76,7 +83,7 @@ export class Proxies {
   }
 
   /** Another one takes its place after a complaint. */
-  launch(proxies: ProxyMachine[], Kind: typeof Application | typeof Subscriber = Application): void {
+  launch(proxies: ProxyMachine[], Kind: typeof Application | typeof Subscriber = this.Application): void {
     const { world } = this.appliance
     const name = `${Kind === Subscriber ? 'sub' : 'app'}${this.applications.length}`
     const hosts = proxies.map(({ host }) => host)

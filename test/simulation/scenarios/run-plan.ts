@@ -13,6 +13,8 @@ import { MembersRun } from '../membership/members-run.ts'
 import { type MembersPlan, membersPlanOf } from '../membership/plan.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import { QuorumRun } from '../quorum/quorum-run.ts'
+import { type RoutedPlan, routedPlanOf } from '../shard-proxy/plan.ts'
+import { RoutedRun } from '../shard-proxy/routed-run.ts'
 import { type SitesPlan, sitesPlanOf } from '../standby/plan.ts'
 import { SitesRun } from '../standby/sites-run.ts'
 import { likeUp } from '../up/plan.ts'
@@ -23,7 +25,7 @@ import type { Hooks, Outcome } from './run.ts'
 import { harmedDisks } from './strains.ts'
 
 export type AnyPlan = (Plan | QuorumPlan | ClusterPlan | ShardPlan | DamagePlan | MembersPlan | SitesPlan) &
-  Partial<Pick<BackupPlan, 'backups'>> & {
+  Partial<Pick<BackupPlan, 'backups'> & Pick<RoutedPlan, 'routed'>> & {
     /** Its directives follow those that `holdfast up` writes, like those of `--set`. */
     readonly up?: true
   }
@@ -39,6 +41,7 @@ const BARE: Record<string, (seed: number) => AnyPlan> = {
   backup: backupPlanOf,
   busy: busyPlanOf,
   proxy: seed => ({ ...withAll(quorumPlanOf(seed)), proxies: true }),
+  'shard-proxy': routedPlanOf,
   damage: seed => damagePlanOf(seed, 'sentinels'),
   'cluster-damage': seed => damagePlanOf(seed, 'cluster'),
   members: membersPlanOf,
@@ -74,6 +77,7 @@ function outcomeOf(plan: AnyPlan, hooks: Hooks): Promise<Outcome> {
   if ('damage' in plan) return new DamageRun(plan, hooks).outcome()
   if ('sites' in plan) return new SitesRun(plan, hooks).outcome()
   if ('voters' in plan) return new MembersRun(plan, hooks).outcome()
+  if ('routed' in plan) return new RoutedRun(plan, hooks).outcome()
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()
   return ('quorum' in plan ? new QuorumRun(plan, hooks) : new AsyncRun(plan, hooks)).outcome()
