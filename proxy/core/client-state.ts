@@ -107,7 +107,11 @@ export class ClientState {
       this.scriptBytes = 0
     }
     if (args.argc < 3 || (at === 2 && !args.is(1, 'LOAD')) || args.len[at]! > SCRIPT_BYTES_MAX) return
-    const source = args.text(at)
+    this.keepScript(args.text(at))
+  }
+
+  keepScript(source: string): void {
+    const { scripts } = this
     if (scripts.has(source)) return
     this.scriptBytes += source.length
     for (const oldest of scripts.add(source)) {

@@ -8,6 +8,7 @@ import type { Peer } from '../flow.ts'
 import type { Ending, Identity, Relay } from '../hub.ts'
 import { Session } from '../session.ts'
 import type { Call } from './call.ts'
+import type { Script } from './scripts.ts'
 import type { ClusterShard } from './slot-map.ts'
 
 /** None of these may call the leg's session. */
@@ -32,8 +33,8 @@ export class Leg implements Peer, Relay {
   readonly calls: Call[] = []
   /** It should get no further requests yet. */
   isPaused = false
-  /** The digest of the last script that it was told to load. */
-  loading = ''
+  /** The scripts that its server has got, each with its `repeats` at that time. */
+  supplied: WeakMap<Script, number> | null = null
   private resume = (): void => {}
   private isClosed = false
   private readonly events: LegEvents
@@ -93,7 +94,7 @@ export class Leg implements Peer, Relay {
     const calls = this.calls.splice(0)
     assert(calls.length === requests.length, 'each request of a leg has a call')
     for (const [i, call] of calls.entries()) call.withdrawn = requests[i]!
-    this.loading = ''
+    this.supplied = null
     this.events.withdrawn(calls, redirect)
   }
 

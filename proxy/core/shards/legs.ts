@@ -121,16 +121,18 @@ export class Legs {
     if (call.isOrdered) this.ordered--
   }
 
-  /** Loads the script whose digest is argument i, if that leg's shard may lack it. */
+  /**
+   * Loads the script whose digest is argument i, unless that leg has. What another client has loaded would not
+   * do, because only this leg's session can load it again before it repeats a request at the next primary.
+   */
   supply(leg: Leg, args: Args, i: number): void {
-    const script = this.shards.scripts.lacking(args, i, leg.shard.id)
-    if (script === undefined || script.sha === leg.loading) return
-    leg.loading = script.sha
-    const call = this.send(leg, Args.of('PROXY', 'SCRIPT', script.source))
-    call.onAnswer = () => {
-      leg.loading = ''
-      if (!isErrorReply(call.reply)) script.loadedAt.add(leg.shard.id)
-    }
+    const script = this.shards.scripts.find(args, i)
+    if (script === undefined || leg.supplied?.get(script) === script.repeats) return
+    const supplied = (leg.supplied ??= new WeakMap()).set(script, script.repeats)
+    const carrier = leg.session.isInMulti ? this.beside(leg.shard) : leg
+    const call = this.send(carrier, Args.of('PROXY', 'SCRIPT', script.source))
+    call.onAnswer = () => isErrorReply(call.reply) && supplied.delete(script)
+    leg.session.state.keepScript(script.source)
   }
 
   /** Lets those read on that have stopped for the client. */

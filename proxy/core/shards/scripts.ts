@@ -13,8 +13,8 @@ const BYTES_MAX = 8 << 20
 export interface Script {
   readonly source: string
   readonly sha: string
-  /** The IDs of the shards that have got it from the proxy. */
-  readonly loadedAt: Set<string>
+  /** How often clients have sent it again, perhaps because a shard had lost it. */
+  repeats: number
 }
 
 export class Scripts {
@@ -23,15 +23,15 @@ export class Scripts {
   private readonly bySha = new Map<string, Script>()
   private bytes = 0
 
-  /** A client sends the source in argument i. It may do so because a shard has lost the script. */
+  /** A client sends the source in argument i. */
   note(args: Args, i: number): void {
     if (args.len[i]! > BYTES_MAX / 8) return
     const source = args.text(i)
     const known = this.bySource.get(source)
-    if (known !== undefined) return known.loadedAt.clear()
+    if (known !== undefined) return void known.repeats++
     const digest = Buffer.alloc(20)
     sha1Into(digest, 0, args.view(i))
-    const script = { source, sha: digest.toString('hex'), loadedAt: new Set<string>() }
+    const script = { source, sha: digest.toString('hex'), repeats: 0 }
     this.bySource.set(source, script)
     this.bytes += source.length
     for (const oldest of this.bySha.set(script.sha, script).values()) {
@@ -42,8 +42,8 @@ export class Scripts {
     }
   }
 
-  /** The script whose digest is argument i, if that shard may lack it. */
-  lacking(args: Args, i: number, shardId: string): Script | undefined {
+  /** The script whose digest is argument i. */
+  find(args: Args, i: number): Script | undefined {
     const { bySha } = this
     const sha = args.text(i, 41)
     const script = bySha.get(sha) ?? bySha.get(lowerCase(sha))
@@ -52,7 +52,7 @@ export class Scripts {
       bySha.delete(script.sha)
       bySha.set(script.sha, script)
     }
-    return script.loadedAt.has(shardId) ? undefined : script
+    return script
   }
 
   clear(): void {

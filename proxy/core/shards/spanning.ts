@@ -20,17 +20,15 @@ interface Piece extends Part, Queued {
   reply: Uint8Array | null
 }
 
-/** A script cannot be loaded inside a transaction, so it goes by the leg beside. */
+/** A script cannot be loaded inside a transaction, so then the leg beside loads it first. */
 export function* supplyScripts(
-  { legs, shards }: Conversation,
-  { shard }: Leg,
+  { isLoggedIn, legs }: Conversation,
+  leg: Leg,
   queued: readonly Queued[],
 ): Errand {
-  for (const { args, entry } of queued) {
-    if (entry?.name.startsWith('evalsha') && shards.scripts.lacking(args, 1, shard.id))
-      legs.supply(legs.beside(shard), args, 1)
-  }
-  if (legs.inFlight > 0) yield
+  for (const { args, entry } of queued)
+    if (isLoggedIn && entry?.name.startsWith('evalsha')) legs.supply(leg, args, 1)
+  if (legs.side.get(leg.shard)?.calls.length) yield
 }
 
 /** Returns the reply to EXEC. Requests without keys run last, so that a message follows the writes. */

@@ -99,8 +99,9 @@ export class Traffic {
 
   private prepareScript(leg: Leg, { name }: CommandEntry, args: Args): void {
     const { isLoggedIn, legs, shards } = this.talk
+    if (!isLoggedIn) return
     if (name.startsWith('evalsha')) legs.supply(leg, args, 1)
-    else if (name.startsWith('eval') && isLoggedIn) shards.scripts.note(args, 1)
+    else if (name.startsWith('eval')) shards.scripts.note(args, 1)
   }
 
   /** In RESP2 a subscriber may send only a few commands, and PING has another reply. */

@@ -36,7 +36,6 @@ export function runProxy(ctx: NodeContext, args: Args): void {
     if (server.busy !== null) return reply.error(server.busy)
     if (['eval', 'eval_ro', 'script|load'].some(name => mayRun(ctx, name)))
       node.scripting.load(args.buf, args.off[2]!, args.len[2]!, false)
-    else if (client.link.isRouted) return reply.error('NOPERM This user may not load a script')
     return reply.ok()
   }
   if (args.argc === 2 && args.is(1, 'TRUNK')) {

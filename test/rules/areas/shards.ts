@@ -100,9 +100,9 @@ export const rules: Rule[] = [
     'for (const call of leg.calls.splice(0)) this.landed(call)',
     '',
   ]),
-  mend('a refused EVALSHA takes no script from others', /NOSCRIPT/, [
+  mend('a script from another shard is known at the next primary', /NOSCRIPT/, [
     LEGS,
-    'if (!isErrorReply(call.reply))',
+    'leg.session.state.keepScript(script.source)',
     '',
   ]),
   mend('a refused SCRIPT FLUSH takes no script from others', /NOSCRIPT/, [

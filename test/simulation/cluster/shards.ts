@@ -87,7 +87,8 @@ export class Shards {
 
   addServer(...more: string[]): Machine {
     const { nodeTimeoutMs, hasNames, directives } = this.setup
-    const number = this.servers.length + 1
+    let number = this.servers.length + 1
+    while (this.servers.some(({ host }) => host === `10.0.1.${number}`)) number++
     const lines = ['cluster-enabled yes', `cluster-node-timeout ${nodeTimeoutMs}`, ...directives, ...more]
     if (hasNames) lines.push(`cluster-announce-hostname node-${number}`)
     const server = new Machine(this.world, `10.0.1.${number}`, lines.join('\n'))

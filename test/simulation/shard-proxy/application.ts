@@ -73,6 +73,14 @@ class RoutedApplication extends Application {
       () => [[`MGET ${one} ${other} ${third}`, () => ['*3', ...[one, other, third].map(shown)].join('\r\n')]],
       () => [this.timedWrite(one), this.timedWrite(other)],
       () => this.setAndDelete(),
+      // A failover or a move may abort it, and then it must not have run.
+      () => [
+        [`WATCH ${one}`, () => '+OK'],
+        [`GET ${other}`, () => shown(other)],
+        ['MULTI', () => '+OK'],
+        queued(one),
+        ['EXEC', reply => (reply === '*-1' ? reply : `*1\r\n${this.add(one)}`)],
+      ],
       () => [
         ['MULTI', () => '+OK'],
         queued(one),

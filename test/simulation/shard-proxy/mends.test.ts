@@ -89,14 +89,23 @@ test('a connection goes on if a shard loses its slots before it has answered UNW
   expect(client.replies).toEqual([':1'])
 })
 
-test.each([
-  ['EVALSHA', `EVALSHA ${SHA} 1 ${B}`],
-  ['SCRIPT FLUSH', 'SCRIPT FLUSH'],
-])('a refused %s takes no script from others', (_, line) => {
+test('a refused SCRIPT FLUSH takes no script from others', () => {
   const { connect } = start()
   const client = connect('ACL SETUSER reader on nopass +get', `EVAL ${SCRIPT} 1 ${A}`)
-  expect(connect('AUTH reader x').ask(line)).toMatch(/^-NOPERM/)
+  expect(connect('AUTH reader x').ask('SCRIPT FLUSH')).toMatch(/^-NOPERM/)
   expect(client.ask(`EVALSHA ${SHA} 1 ${B}`)).toBe(':1')
+})
+
+test('a script from another shard is known at the next primary', () => {
+  const { connect, scene, world } = start()
+  const client = connect(`GET ${B}`, `EVAL ${SCRIPT} 1 ${A}`)
+  const [primary, ...replicas] = scene.b
+  scene.cut([primary], replicas)
+  client.send(`EVALSHA ${SHA} 1 ${B}`)
+  world.run(20)
+  primary.kill()
+  world.runUntil(() => client.replies.length > 0)
+  expect(client.replies[0]).toBe(':1')
 })
 
 test('a transaction that the proxy keeps alone counts against client-query-buffer-limit', () => {
