@@ -2,6 +2,9 @@
 
 type Line = readonly [name: string, value: string]
 
+/** From the first node's port. The place of the proxy beside sentinels belongs to the bus, so it is one less. */
+export const SHARD_PROXY_OFFSET = 9999
+
 /** For the nodes of a new cluster with a proxy. Otherwise one shard that is down stops the clients of all. */
 export const PARTIAL_COVERAGE: Line = ['cluster-require-full-coverage', 'no']
 

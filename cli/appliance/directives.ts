@@ -23,6 +23,7 @@ import { Access, type Line, sharedKeyOf, topicOf } from './access.ts'
 import { markEdited, PRIVATE, writeLines } from './edit-config.ts'
 import { BACKUPS, type Layout, type Node } from './layout.ts'
 import { OF_PASSWORDS } from './passwords.ts'
+import { isProxyWish } from './proxy-wishes.ts'
 import { setStaleLogAside } from './stale-log.ts'
 
 export interface DirectiveFlags {
@@ -61,7 +62,7 @@ const RESERVED: readonly [topics: RegExp, why: string][] = [
   [/^(include|primary-port|sentinel .*)$/, "edit the nodes' files instead"],
 ]
 
-/** @throws Mistake unless a server would take them */
+/** @throws Mistake unless a server would take those that are not for the proxy */
 export async function givenDirectives({ maxmemory, set = [] }: DirectiveFlags): Promise<Line[]> {
   const lines = [
     ...set.map(parseLine),
@@ -69,7 +70,9 @@ export async function givenDirectives({ maxmemory, set = [] }: DirectiveFlags): 
   ].map(([name = '', ...args]) => [name, ...plainArguments(name, args)])
   if (lines.length === 0) return lines
   const { defaultConfig, loadConfig } = await import('../../server/node/config.ts')
-  const placed = lines.map(line => ({ argv: [...line], place: { file: '', line: 0, text: line[0]! } }))
+  const placed = lines
+    .filter(line => !isProxyWish(line))
+    .map(line => ({ argv: [...line], place: { file: '', line: 0, text: line[0]! } }))
   try {
     loadConfig(defaultConfig(), placed, new SystemFiles())
   } catch (error) {

@@ -141,7 +141,15 @@ export function keptConfigProblem(
     `or remove ${dataDirectory} to start afresh.`
   const kindOf = (n: number) =>
     n === 0 ? 'an appliance with sentinels' : `a cluster of ${count(n, 'shard')}`
-  if (had !== shards) return `${data} holds ${kindOf(had)}, not ${kindOf(shards)}: ${ways}`
+  const mismatch = `${data} holds ${kindOf(had)}, not ${kindOf(shards)}`
+  if (had === 0 && shards > 0) {
+    return (
+      `${mismatch}. To move its data to shards, ${again}, see with "holdfast check --shards" what would be ` +
+      `refused, start a cluster with another ${flagName(words, 'data')} and ${flagName(words, 'port')}, ` +
+      'and fill it with "holdfast import". docs/to-shards.md has the steps.'
+    )
+  }
+  if (had !== shards) return `${mismatch}: ${ways}`
   for (const node of nodes) {
     for (const [directive, wanted] of [
       ['port', node.port],

@@ -24,12 +24,15 @@ export function addAppliance(program: Command): void {
   const firstOf = (what: string, port: number) =>
     `the first of the ${what}' ports (default: that of the last run, else ${port})`
 
-  declare('up', 'run a primary, two replicas, three sentinels and a proxy on loopback, or a cluster')
+  declare(
+    'up',
+    'run a primary, two replicas, three sentinels and a proxy on loopback, or a cluster and a proxy',
+  )
     .option('-p, --port <port>', firstOf('servers', USUAL.port))
     .option('-s, --sentinel-port <port>', firstOf('sentinels', USUAL.sentinelPort))
     .option(
       '--proxy-port <port>',
-      "the proxy's port; 0 for none (default: as in the last run, else 10000 above --port)",
+      "the proxy's port; 0 for none (default: as in the last run, else 10000 above --port; 9999 for a new cluster)",
     )
     .option('--shards <number>', 'run a cluster, with three servers a shard (default: as in the last run)')
     .option(

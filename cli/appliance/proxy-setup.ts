@@ -5,13 +5,16 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { get } from 'node:http'
-import { relative } from 'node:path'
+import { basename, relative } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { Mistake } from '../mistake.ts'
 import { until } from '../operation/patience.ts'
+import { SHARD_PROXY_OFFSET, SPANNING_WRITES } from '../shard-proxy.ts'
 import { attempt } from '../tools/failure.ts'
+import type { Line } from './access.ts'
 import { isFree } from './busy-ports.ts'
-import { keptProxyPort } from './directory.ts'
+import { holdsCache } from './cache.ts'
+import { keptProxyPort, keptServers } from './directory.ts'
 import { stopOrphans } from './down.ts'
 import { writeLines } from './edit-config.ts'
 import { identifyProxy } from './identity.ts'
@@ -26,9 +29,8 @@ const HIGHEST_PORT = 65535 - controlOffset
 const READY_WITHIN_MS = 30_000
 
 /** @throws Mistake unless the flag is absent, 0 or a port */
-export function checkProxyFlag(given: string | undefined, { shards }: Layout, words: Words): void {
+export function checkProxyFlag(given: string | undefined, words: Words): void {
   if (given === undefined) return
-  if (shards > 0) throw new Mistake(`A cluster has no proxy: leave out ${flagName(words, 'proxyPort')}.`)
   if (!/^\d+$/.test(given) || Number(given) > HIGHEST_PORT)
     throw new Mistake(
       `${flagName(words, 'proxyPort')} must be a number from 1 to ${HIGHEST_PORT}, or 0 for no proxy.`,
@@ -44,8 +46,7 @@ export async function chooseProxyPort(
   plan: Layout,
   words: Words,
 ): Promise<number | string> {
-  if (plan.shards > 0) return 0
-  const port = Number(given ?? keptProxyPort(plan) ?? plan.nodes[0]!.port + proxyOffset)
+  const port = Number(given ?? keptProxyPort(plan) ?? usualPort(plan))
   const problem = port === 0 ? undefined : await problemOf(port, plan)
   if (problem === undefined) return port
   const why = `${problem}; choose another with ${flagName(words, 'proxyPort')}.`
@@ -53,26 +54,39 @@ export async function chooseProxyPort(
   return `There is no proxy, because its ${why}`
 }
 
+/** A cluster that has run without a proxy opens no further port unasked. */
+function usualPort(plan: Layout): number {
+  const { port } = plan.nodes[0]!
+  if (plan.shards === 0) return port + proxyOffset
+  return keptServers(plan).length > 0 ? 0 : port + SHARD_PROXY_OFFSET
+}
+
 async function problemOf(port: number, { nodes }: Layout): Promise<string | undefined> {
   if (port > HIGHEST_PORT) return `port ${port} is above ${HIGHEST_PORT}`
   for (const [what, wanted] of Object.entries({ port, 'control port': port + controlOffset })) {
-    const owner = nodes.find(node => node.port === wanted || node.controlPort === wanted)
+    const owner = nodes.find(node => [node.port, node.controlPort, node.busPort].includes(wanted))
     if (owner !== undefined) return `${what} ${wanted} belongs to ${owner.name}`
     if (!(await isFree(wanted))) return `${what} ${wanted} is already in use on ${host}`
   }
   return undefined
 }
 
-/** Also for the port 0, which the next run then keeps. */
-export function writeProxyConfig(plan: Layout, port: number): void {
-  const sentinels = plan.nodes.filter(({ kind }) => kind === 'sentinel')
-  if (sentinels.length === 0) return
+/**
+ * Also for the port 0, which the next run then keeps.
+ * @param wishes the user's directives
+ */
+export function writeProxyConfig(plan: Layout, port: number, wishes: readonly Line[] = []): void {
+  const isCluster = plan.shards > 0
+  const peers = plan.nodes.filter(({ kind }) => isCluster || kind === 'sentinel')
   const proxy = proxyIn(plan.dataDirectory)
+  const written = isCluster ? 'the shards, logins-from' : 'the sentinels'
   const first = [
-    '# Each `holdfast up` writes the ports, the sentinels and TLS; the other lines stay.',
+    `# Each \`holdfast up\` writes the ports, ${written} and TLS; the other lines stay.`,
     `bind ${host}`,
-    `primary-name ${masterName}`,
-    `logins-from ${relative(proxy.directory, sentinels[0]!.configPath)}`,
+    ...(isCluster
+      ? []
+      : [`primary-name ${masterName}`, `logins-from ${relative(proxy.directory, peers[0]!.configPath)}`]),
+    ...(isCluster && holdsCache(plan) ? [SPANNING_WRITES.join(' ')] : []),
     'tcp-backlog 4096',
     'drain-timeout 1000',
   ]
@@ -82,8 +96,15 @@ export function writeProxyConfig(plan: Layout, port: number): void {
     // Whether a client needs a certificate is up to the servers.
     ...(authorityOf(plan) === undefined ? [['port', `${port}`]] : tlsLines(port, 'optional')),
     ['control-port', `${port && port + controlOffset}`],
-    ['sentinels', ...sentinels.map(each => `${host}:${each.port}`)],
+    [isCluster ? 'shards' : 'sentinels', ...peers.map(each => `${host}:${each.port}`)],
+    ...wishes,
   ])
+}
+
+/** A spare has missed the rotations since it left, and `up` may have written its file last. */
+function lendLogin({ plan, observer }: Supervisor, proxy: Program): void {
+  const names = plan.nodes.filter(node => !observer.isSpare(node)).map(({ name }) => name)
+  writeLines(proxy, [['logins-from', `../@(${names.join('|')})/${basename(plan.nodes[0]!.configPath)}`]])
 }
 
 /** A proxy that has outlived its supervisor and all nodes would keep the port from its successor. */
@@ -108,6 +129,7 @@ export function hasStarted(controlUrl: string, needsPrimary = true): Promise<boo
 export async function startProxy(supervisor: Supervisor, proxy: Program): Promise<string> {
   let failure: string | null = `has found no primary within ${READY_WITHIN_MS / 1000} s`
   identifyProxy(supervisor.plan)
+  if (supervisor.plan.shards > 0) lendLogin(supervisor, proxy)
   const process = supervisor.start(proxy, why => {
     failure &&= why
     return failure === null

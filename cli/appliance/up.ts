@@ -9,10 +9,11 @@ import { hasOwnPrimary } from '../../shared/replication/sites.ts'
 import { describeCache } from '../cache.ts'
 import { aimHintsAt, programWords, shellWord, spelled } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
+import { PARTIAL_COVERAGE } from '../shard-proxy.ts'
 import { STANDING, WAITING } from '../site/words.ts'
 import { attempt } from '../tools/failure.ts'
 import { count, print, table, warn } from '../tools/output.ts'
-import { Access, type Line } from './access.ts'
+import { Access, accessOf, type Line } from './access.ts'
 import { busyPorts } from './busy-ports.ts'
 import { holdsCache, Spares, storeStartsEmpty, wantsCache } from './cache.ts'
 import { applyDirectives, type DirectiveFlags, givenDirectives, statementsOf } from './directives.ts'
@@ -36,6 +37,7 @@ import {
   supervisorPid,
   writeFirstConfigs,
 } from './directory.ts'
+import { writeLines } from './edit-config.ts'
 import { applyIdentity } from './identity.ts'
 import { LastFlags } from './last-flags.ts'
 import {
@@ -58,6 +60,7 @@ import {
 } from './logins.ts'
 import { inheritAccess } from './passwords.ts'
 import { checkProxyFlag, chooseProxyPort, endLeftProxy, startProxy, writeProxyConfig } from './proxy-setup.ts'
+import { checkProxyWishes, isProxyWish } from './proxy-wishes.ts'
 import { describeMode } from './quorum-writes.ts'
 import { modelOf, resemble, type StandbyFlags } from './standby.ts'
 import { Startup } from './startup.ts'
@@ -93,18 +96,23 @@ export async function up(given: Given, words: Words): Promise<void> {
   }
   const primaryPort = keptPrimary(layout(settings, dataDirectory))
   const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode, primaryPort, cache)
-  const wishes = { lines: await givenDirectives(given), pems: wishedTls(given, model ?? plan), model }
-  checkProxyFlag(given.proxyPort, plan, words)
+  const directives = await givenDirectives(given)
+  const pems = wishedTls(given, model ?? plan)
+  checkProxyFlag(given.proxyPort, words)
   const problem = await obstacle(plan, settings, words, { ...given, cache })
   if (problem !== undefined) throw new Mistake(problem)
   await endLeftProxy(plan)
   const proxyPort = await chooseProxyPort(given.proxyPort, plan, words)
   const proxy = typeof proxyPort === 'number' && proxyPort > 0 ? proxyIn(dataDirectory, proxyPort) : undefined
   const formerProxyPort = keptProxyPort(plan)
+  const hasShardProxy = plan.shards > 0 && proxy !== undefined
+  // A port that is taken keeps only the proxy from starting, also with the usual flags.
+  checkProxyWishes(directives, plan.shards > 0 && proxyPort !== 0)
+  const wishes = { lines: directives.filter(line => !isProxyWish(line)), pems, model, hasShardProxy }
 
   const logins = givenLogins(given)
   const last = await writeNodeFiles(plan, { ...given, cache }, wishes, words)
-  if (typeof proxyPort === 'number') writeProxyConfig(plan, proxyPort)
+  if (typeof proxyPort === 'number') writeProxyConfig(plan, proxyPort, directives.filter(isProxyWish))
   becomeSupervisor(plan)
   const supervisor = new Supervisor(plan, logins)
   let stopped: Promise<void> | undefined
@@ -150,6 +158,7 @@ export async function up(given: Given, words: Words): Promise<void> {
     if (last.repeats('quorum-writes') && startup.mode !== mode)
       print(last.keeping(`quorum-writes ${startup.mode}`))
     if (typeof ofProxy === 'string') print('', ...ofProxy.split('\n'))
+    if (hasShardProxy && !formerProxyPort) print(...adviceOnCoverage(plan))
     welcome(supervisor, startup, settings, words)
     await supervisor.watch()
   }
@@ -161,7 +170,7 @@ export async function up(given: Given, words: Words): Promise<void> {
 export async function writeNodeFiles(
   plan: Layout,
   given: Given,
-  wishes: { lines: Line[]; pems: Pems | null; model: Layout | undefined },
+  wishes: { lines: Line[]; pems: Pems | null; model: Layout | undefined; hasShardProxy?: boolean },
   words: Words,
 ): Promise<LastFlags> {
   const fresh = plan.nodes.filter(node => !existsSync(node.configPath))
@@ -171,6 +180,8 @@ export async function writeNodeFiles(
       ? { lines: [], notes: [] }
       : (await import('./changes.ts')).changesOf(plan, wishes.lines, last, given)
   writeFirstConfigs(plan)
+  if (wishes.hasShardProxy && fresh.length === plan.nodes.length)
+    for (const node of fresh) writeLines(node, [PARTIAL_COVERAGE])
   applyIdentity(plan, fresh)
   if (wishes.pems !== null) applyTls(plan, fresh, wishes.pems)
   inheritAccess(fresh, plan.nodes)
@@ -268,6 +279,17 @@ function stopWithStarter(stop: () => Promise<void>, fromMake: boolean): void {
   look.unref()
 }
 
+/** A cluster that gets its proxy later keeps its settings, on which its clients may rely. */
+function adviceOnCoverage(plan: Layout): string[] {
+  const [name, value] = PARTIAL_COVERAGE
+  if (new StoredSetup(accessOf(keptServers(plan))).setup.text(name) === value) return []
+  return [
+    spelled(
+      `A shard that is down stops the clients of all; "holdfast config set ${name} ${value}" ends that.`,
+    ),
+  ]
+}
+
 function welcome(supervisor: Supervisor, startup: Startup, settings: Settings, words: Words): void {
   const { plan, observer } = supervisor
   const down = commandFor(words, 'down', { ...settings, data: plan.dataDirectory })
@@ -311,7 +333,11 @@ function welcome(supervisor: Supervisor, startup: Startup, settings: Settings, w
       `\nTry it: ${tool('cli')} set greeting hello, then kill -9 ${primary && supervisor.pidOf(primary)} ` +
         `and watch here how ${promotion} and the dead node returns as one.`,
     )
-  if (proxies.length === 0) console.log(`${clients}.`)
+  if (proxies.length === 0 || plan.shards > 0) console.log(`${clients}.`)
+  if (proxies.length === 0 && plan.shards > 0)
+    console.log(
+      `For other clients, ${flagName(words, 'proxyPort')} starts a proxy with one URL for all shards.`,
+    )
   console.log(`Ctrl-C here, or ${down} elsewhere, stops everything.\n`)
 }
 
@@ -325,7 +351,7 @@ function tableOf(programs: readonly Program[], supervisor: Supervisor, { absent 
     return observer.primaries.has(node) ? 'primary' : 'replica'
   }
   const rows = programs.map(node => [
-    `${node.shard}`,
+    `${node.shard ?? 'all'}`,
     roleOf(node),
     `${host}:${node.port}`,
     `${supervisor.pidOf(node) ?? '-'}`,

@@ -1,7 +1,7 @@
 /*
  * `logins-from`: the proxy logs in as a sentinel on its machine does, and finds the sentinels that this one
  * knows. A copy would be wrong after `holdfast rotate-password` or a change of hosts, while a sentinel saves
- * both in its file.
+ * both in its file. Before a cluster, the file is that of a node, and gives only its login to the others.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { ConfigLine } from '../../shared/config/parse.ts'
@@ -29,10 +29,12 @@ export function readSentinelFile(lines: Iterable<ConfigLine>, name: string, uses
   for (const { argv } of lines) {
     const [topic = '', ...args] = argv?.slice(argv[0] === 'sentinel' ? 1 : 0) ?? []
     if (args.length !== 1 && name !== '' && args[0] !== name) continue
-    values.set(lowerCase(topic), args.at(-1) ?? '')
+    values.set(lowerCase(topic).replace(/^primary(?=auth|user)/, 'master'), args.at(-1) ?? '')
     if (topic === 'known-sentinel') sentinels.push({ host: args[1] ?? '', port: Number(args[2]) })
   }
   const value = (topic: string): string => values.get(topic) ?? ''
+  if (lowerCase(value('cluster-enabled')) === 'yes')
+    return { server: [value('masteruser'), value('masterauth')], sentinel: ['', ''] }
   const port = Number(value('announce-port')) || Number(value(usesTls ? 'tls-port' : 'port') || 26379)
   sentinels.push({ host: value('announce-ip') || '127.0.0.1', port })
   const sites = readSiteRecord(values.get('known-site'))

@@ -1,9 +1,11 @@
-/** The proxy's own logins: those of a sentinel beside it, else from its directives or the environment. */
+/** The proxy's own logins: those of a sentinel or node beside it, else from its directives or the environment. */
 
+import { statSync } from 'node:fs'
 import { readConfig } from '../../shared/config/parse.ts'
-import { fromUtf8 } from '../../shared/config/split-args.ts'
+import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { configFiles } from '../../shared/io/disk/config-files.ts'
+import { hasShards } from '../config/directives.ts'
 import { type Logins, readSentinelFile } from '../config/sentinel-file.ts'
 
 const FRESH_MS = 1000
@@ -12,7 +14,8 @@ const FRESH_MS = 1000
 export function watchLogins(store: ConfigStore): () => Logins {
   const path = store.text('logins-from')
   const read = (): Logins => {
-    const lines = readConfig({ file: path, stdin: null, options: null }, configFiles)
+    const file = hasShards(store) ? latestOf(path) : path
+    const lines = readConfig({ file, stdin: null, options: null }, configFiles)
     return readSentinelFile(lines, store.text('primary-name'), store.bool('tls-replication'))
   }
   let logins: Logins = path === '' ? givenLogins(store) : read()
@@ -25,6 +28,12 @@ export function watchLogins(store: ConfigStore): () => Logins {
     } catch {}
     return logins
   }
+}
+
+/** A rotation rewrites the files of all nodes, except those that have left the cluster. */
+function latestOf(pattern: string): string {
+  const changedMs = (file: string): number => statSync(utf8(file)).mtimeMs
+  return configFiles.glob(pattern).toSorted((a, b) => changedMs(b) - changedMs(a))[0] ?? pattern
 }
 
 function givenLogins(store: ConfigStore): Logins {

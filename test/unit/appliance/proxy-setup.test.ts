@@ -7,6 +7,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
 import { layout } from '../../../cli/appliance/layout.ts'
 import { proxyUrl } from '../../../cli/appliance/local.ts'
 import {
@@ -15,6 +16,7 @@ import {
   hasStarted,
   writeProxyConfig,
 } from '../../../cli/appliance/proxy-setup.ts'
+import { checkProxyWishes } from '../../../cli/appliance/proxy-wishes.ts'
 import { USUAL } from '../../../cli/appliance/wording.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'holdfast-test-proxy-setup-'))
@@ -47,12 +49,33 @@ test('a directory keeps the wish for no proxy', async () => {
   expect([proxyUrl(plan), await chooseProxyPort(undefined, plan, 'holdfast')]).toEqual([undefined, 0])
 })
 
-test('a cluster has none, and the flag takes only ports', async () => {
-  const cluster = planOf({ shards: 3 })
-  expect(await chooseProxyPort(undefined, cluster, 'holdfast')).toBe(0)
-  expect(() => checkProxyFlag('7000', cluster, 'holdfast')).toThrow('A cluster has no proxy')
+test('a cluster that has run without one gets it only on request, and then keeps it', async () => {
+  const cluster = planOf({ shards: 3, port: 60_000 })
+  const choose = (given?: string) => chooseProxyPort(given, cluster, 'holdfast')
+  expect(await choose()).toContain('port 69999 is above')
+  writeFirstConfigs(cluster)
+  expect(await choose()).toBe(0)
+  writeProxyConfig(cluster, 60_001)
+  expect(await choose()).toContain('port 60001 belongs to node-2')
+})
+
+test("the proxy's directives need the proxy of a cluster, and values that it takes", () => {
+  const check = (value: string, hasProxy: boolean) => () =>
+    checkProxyWishes(
+      [
+        ['hz', '20'],
+        ['pipeline-order', value],
+      ],
+      hasProxy,
+    )
+  expect(check('slot', true)).not.toThrow()
+  expect(check('slot', false)).toThrow('for the proxy of a cluster')
+  expect(check('any', true)).toThrow(/^Cannot set pipeline-order: .*connection, slot/)
+})
+
+test('the flag takes only ports', () => {
   for (const given of ['', '-1', 'no', '65535'])
-    expect(() => checkProxyFlag(given, planOf(), 'holdfast')).toThrow('must be a number')
+    expect(() => checkProxyFlag(given, 'holdfast')).toThrow('must be a number')
 })
 
 test.each([

@@ -1,0 +1,26 @@
+/* The lines of `--set` that `up` and `init` give to the proxy of a cluster. */
+import { createStore } from '../../proxy/config/directives.ts'
+import { ConfigError } from '../../shared/config/error.ts'
+import { Mistake } from '../mistake.ts'
+import { isOfShardProxy } from '../shard-proxy.ts'
+import { sentence } from '../tools/failure.ts'
+import type { Line } from './access.ts'
+
+export function isProxyWish([name = '']: Line): boolean {
+  return isOfShardProxy(name)
+}
+
+/** @throws Mistake unless there is such a proxy, and it would take those of the lines that are meant for it */
+export function checkProxyWishes(lines: readonly Line[], hasShardProxy: boolean): void {
+  for (const line of lines.filter(isProxyWish)) {
+    if (!hasShardProxy)
+      throw new Mistake(`Cannot set ${line[0]}: it is for the proxy of a cluster, and there is none.`)
+    try {
+      const place = { file: '', line: 0, text: '' }
+      createStore().load([['shards', 'localhost'], [...line]].map(argv => ({ argv, place })))
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error
+      throw new Mistake(sentence(`Cannot set ${line[0]}: ${error.reason}`))
+    }
+  }
+}
