@@ -5,7 +5,7 @@
 import { quoteIfNeeded } from '../../shared/config/split-args.ts'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
 import type { LastRun } from './last-run.ts'
-import { inShards, type Plan, type Service } from './plan.ts'
+import { inShards, type Plan, type Service, serversIn } from './plan.ts'
 
 interface FirstMembers {
   /** The programs whose files end with the text. */
@@ -35,10 +35,10 @@ function recordLine({ name, services }: Plan, id: string): string {
 }
 
 /** Neighbours in the plan have different hosts. The one whose host has the fewest primaries comes first. */
-function shardsLine({ services }: Plan): string {
+function shardsLine(plan: Plan): string {
   const leading: string[] = []
   const load = ({ host }: Service): number => leading.filter(each => each === host).length
-  const shards = inShards(services).map(nodes => {
+  const shards = inShards(serversIn(plan)).map(nodes => {
     nodes.sort((a, b) => load(a) - load(b))
     leading.push(nodes[0]!.host)
     return nodes.map(({ host, port, busPort }) => `${host}:${port}@${busPort}`).join()

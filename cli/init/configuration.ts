@@ -7,9 +7,18 @@
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
 import { storageLines } from '../appliance/layout.ts'
+import { PARTIAL_COVERAGE, SPANNING_WRITES } from '../shard-proxy.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { needsNoSaves } from '../tools/settings/save-points.ts'
-import { CONFIG_DIRECTORY, isLoopback, type Plan, type Service, TLS_FILES } from './plan.ts'
+import {
+  CONFIG_DIRECTORY,
+  hasShardProxies,
+  isLoopback,
+  type Plan,
+  type Service,
+  serversIn,
+  TLS_FILES,
+} from './plan.ts'
 import type { Secrets } from './secrets.ts'
 import { isWishOf } from './wishes.ts'
 
@@ -71,7 +80,8 @@ function replicaLines({ services: [primary] }: Plan, service: Service): string[]
   return service === primary ? [] : [`replicaof ${primary!.host} ${primary!.port}`]
 }
 
-function clusterLines({ hasNames, tls }: Plan, { host, busPort }: Service, secret: Secrets): string[] {
+function clusterLines(plan: Plan, { host, busPort }: Service, secret: Secrets): string[] {
+  const { hasNames, tls } = plan
   return [
     'cluster-enabled yes',
     `cluster-port ${busPort}`,
@@ -83,6 +93,7 @@ function clusterLines({ hasNames, tls }: Plan, { host, busPort }: Service, secre
     'cluster-node-timeout 5000',
     '# The nodes of a shard stay on different hosts.',
     'cluster-allow-replica-migration no',
+    ...(hasShardProxies(plan) ? [PARTIAL_COVERAGE.join(' ')] : []),
   ]
 }
 
@@ -107,11 +118,8 @@ export function nodeUserLine(nodeSecret: string): string {
   return `user ${NODE_USER} on ${quoteIfNeeded(`>${nodeSecret}`)} ~* &* +@all`
 }
 
-function proxyLines(
-  { services, hasNames, tls, name }: Plan,
-  { host, port, controlPort }: Service,
-  secret: Secrets,
-): string[] {
+function proxyLines(plan: Plan, { host, port, controlPort }: Service, secret: Secrets): string[] {
+  const { services, hasNames, tls, name, shards } = plan
   const sentinels = services.filter(({ kind }) => kind === 'sentinel')
   const addresses = addressesOf(host, hasNames)
   return [
@@ -123,12 +131,20 @@ function proxyLines(
     '# Probes and metrics, by plain HTTP and without a token.',
     `control-bind ${addresses}`,
     `control-port ${controlPort}`,
-    `sentinels ${sentinels.map(addressText).join(' ')}`,
-    `primary-name ${name}`,
+    ...(shards > 0
+      ? shardLines(plan)
+      : [`sentinels ${sentinels.map(addressText).join(' ')}`, `primary-name ${name}`]),
     `deployment-id ${secret('deployment-id')}`,
     `announce-ip ${host}`,
-    `logins-from ${CONFIG_DIRECTORY}/${sentinels[0]!.configFile}`,
+    `logins-from ${CONFIG_DIRECTORY}/${sentinels[0]?.configFile ?? 'redis-*.conf'}`,
   ]
+}
+
+/** The first node of each host, which is the last to leave it. */
+function shardLines(plan: Plan): string[] {
+  const nodes = serversIn(plan).sort((a, b) => a.port - b.port)
+  const seeds = plan.hosts.flatMap(host => nodes.find(node => node.host === host) ?? [])
+  return [`shards ${seeds.map(addressText).join(' ')}`, ...(plan.cache ? [SPANNING_WRITES.join(' ')] : [])]
 }
 
 /** On many hosts their own name stands for a loopback address. */

@@ -29,7 +29,11 @@ export function addInit(program: Command): void {
       wholeNumber,
     )
     .option('-s, --sentinel-port <port>', `the sentinels' port (default: ${SENTINEL_PORT})`, wholeNumber)
-    .option('--proxy-port <port>', "the proxies' port; 0 for none (default: 10000 above --port)", wholeNumber)
+    .option(
+      '--proxy-port <port>',
+      "the proxies' port; 0 for none (default: 10000 above --port; 9999 for a new cluster)",
+      wholeNumber,
+    )
     .option('--name <name>', "the primary's name among the sentinels (default: mymaster)")
     .option('-a, --password <password>', 'instead of a random one (HOLDFAST_PASSWORD)')
     .option('--quorum-writes <mode>', 'receipt, fsync, optional or no (default: receipt)')

@@ -12,7 +12,7 @@ import { configurationOf } from './configuration.ts'
 import { lastRunIn, noteHosts } from './last-run.ts'
 import { nextSteps } from './next-steps.ts'
 import { Output } from './output.ts'
-import { COPIES, type InitFlags, planOf } from './plan.ts'
+import { COPIES, hasShardProxies, type InitFlags, planOf } from './plan.ts'
 import { changedTopics, configurationIn, describeReplacement } from './replacement.ts'
 import { ROTATION_FILE, SECRETS, secretsIn } from './secrets.ts'
 import { changeOfNodes } from './shards.ts'
@@ -32,17 +32,22 @@ export function init(given: InitFlags): string[] {
         'lose. Name another directory with --output.',
     )
   }
-  const flags = { ...given, cache: given.cache === true || last.isCache === true }
+  // A cluster keeps its proxies, and opens no further port unasked.
+  const proxyPort = given.proxyPort ?? (given.shards === undefined ? undefined : last.proxyPort)
+  const flags = { ...given, proxyPort, cache: given.cache === true || last.isCache === true }
   const nodes = changeOfNodes(output, last, planOf(flags))
   const plan = planOf(flags, nodes?.to.flat())
   const clash = plan.hosts.find(host => [SECRETS, CA_FILE, UPDATER].includes(host))
   if (clash !== undefined) throw new Mistake(`The output has its own ${clash}; give that host another name.`)
-  const wishes = wishesOf(flags, (plan.shards > 0 ? COPIES : plan.hosts.length) - 1)
+  const wishes = wishesOf(flags, (plan.shards > 0 ? COPIES : plan.hosts.length) - 1, hasShardProxies(plan))
   const active = shareSecrets(output, plan, flags)
-  // The ports of a node that comes or goes are no change of settings.
+  // The ports of a process that comes or goes are no change of settings.
   const lasting =
-    nodes &&
-    plan.services.map(each => `${each.host}/${each.configFile}`).filter(file => last.files?.includes(file))
+    nodes !== undefined || (plan.shards > 0 && last.proxyPort === 0)
+      ? plan.services
+          .map(each => `${each.host}/${each.configFile}`)
+          .filter(file => last.files?.includes(file))
+      : undefined
   const before = configurationIn(output, plan, lasting)
   const former = serverIn(output, last.hosts)
   const origin = noteHosts(output, last, plan.hosts, nodes)

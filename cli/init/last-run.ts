@@ -1,7 +1,7 @@
 /* What an earlier run of `holdfast init` has left in the output. */
 import type { Layout, LayoutChange } from '../cluster/layout.ts'
 import type { Output } from './output.ts'
-import { COPIES, inShards } from './plan.ts'
+import { COPIES, inShards, PROXY_FILE } from './plan.ts'
 import { installedConfigs } from './systemd.ts'
 
 /** The directories of former hosts stay, so they do not tell. */
@@ -23,6 +23,8 @@ export interface LastRun {
   readonly files?: readonly string[]
   readonly text?: string
   readonly isCache?: boolean
+  /** Only of a cluster; 0 if it has no proxies. */
+  readonly proxyPort?: number | undefined
   /** The steps from these hosts were printed before. */
   readonly isRepeated?: boolean
   /** In a cluster, how the nodes have changed since. */
@@ -34,13 +36,20 @@ export function lastRunIn(output: Output): LastRun {
   const hosts = output.read(HOSTS_FILE)?.match(HOST) ?? output.entries().filter(installerOf)
   const files = hosts.flatMap(host => installedConfigs(installerOf(host)).map(name => `${host}/${name}`))
   const text = files.map(file => output.read(file)).join('\n')
+  const [proxy = ''] = files.filter(isOfProxy).map(file => output.read(file))
+  const proxyPort = Number(/^(?:tls-)?port ([1-9]\d*)$/m.exec(proxy)?.[1] ?? 0)
   return {
     hosts,
     files,
     text,
+    proxyPort: /^cluster-enabled yes$/m.test(text) ? proxyPort : undefined,
     isCache: /^cache-mode yes$/m.test(text),
     deploymentId: /^deployment-id (.+)$/m.exec(text)?.[1],
   }
+}
+
+function isOfProxy(file: string): boolean {
+  return file.endsWith(`/${PROXY_FILE}`)
 }
 
 /** Returns the run from which the next steps lead. Nothing here tells whether a change was carried out. */
@@ -52,7 +61,8 @@ export function noteHosts(
 ): LastRun {
   output.put(HOSTS_FILE, `${hosts.join('\n')}\n`, true)
   if (last.hosts.length === 0) return last
-  const hasOtherShards = nodes !== undefined && nodes.to.flat().length !== last.files?.length
+  const ofNodes = last.files?.filter(file => !isOfProxy(file))
+  const hasOtherShards = nodes !== undefined && nodes.to.flat().length !== ofNodes?.length
   if (hasOtherShards || last.hosts.toSorted().join() !== hosts.toSorted().join()) {
     const layouts = nodes === undefined ? [] : [nodes.from, nodes.to].map(layoutText)
     output.put(FORMER_FILE, [last.hosts.join(' '), last.deploymentId ?? '', ...layouts, ''].join('\n'), true)

@@ -4,7 +4,7 @@ import { addressText } from '../tools/connect/address.ts'
 import { CA_FILE } from './certificates.ts'
 import { FORMER_FILE, type LastRun } from './last-run.ts'
 import type { Output } from './output.ts'
-import { COPIES, clusterNode, type Plan, portsOf, type Service } from './plan.ts'
+import { COPIES, clusterNode, type Plan, portsOf, type Service, serversIn } from './plan.ts'
 import { SECRETS } from './secrets.ts'
 import { commandsFor, except } from './shards.ts'
 
@@ -38,7 +38,7 @@ export function nextSteps(
       ],
     ),
     '',
-    ...(shards > 0 ? [] : [describeProxies(plan)]),
+    describeProxies(plan),
     shards > 0
       ? 'Cluster clients start from any of these nodes, with that password.'
       : `Clients ask these sentinels for ${name}, with that password for sentinels and servers.`,
@@ -48,7 +48,7 @@ export function nextSteps(
 
 /** Where tools and clients begin. A former host is taken to be like the first one. */
 function entryOf({ services, shards }: Plan, host: string): Service {
-  const entries = services.filter(({ kind }) => shards > 0 || kind === 'sentinel')
+  const entries = services.filter(({ kind }) => kind === (shards > 0 ? 'server' : 'sentinel'))
   return entries.find(each => each.host === host) ?? entries[0]!
 }
 
@@ -115,7 +115,7 @@ function stepsOf(
     ]
     return [...installation(plan, hosts, 'host', path), check]
   }
-  const nodes = shellWord(services.map(addressText).join())
+  const nodes = shellWord(serversIn(plan).map(addressText).join())
   const proxyPort = services.find(({ kind }) => kind === 'proxy')?.port ?? 0
   const founding: Step =
     shards > 0

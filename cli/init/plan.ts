@@ -10,12 +10,14 @@ import type { Program } from '../become.ts'
 import { cacheConflict } from '../cache.ts'
 import type { Place } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
+import { SHARD_PROXY_OFFSET } from '../shard-proxy.ts'
 import { SENTINEL_PORT, SERVER_PORT } from '../tools/connect/address.ts'
 import { count } from '../tools/output.ts'
 
 /** On the hosts, as in examples/deploy. */
 export const CONFIG_DIRECTORY = '/etc/holdfast'
 export const USER = 'redis'
+export const PROXY_FILE = 'proxy.conf'
 /** Below CONFIG_DIRECTORY, and below a host's directory in the output. */
 export const TLS_FILES = { ca: 'tls/ca.crt', cert: 'tls/tls.crt', key: 'tls/tls.key' } as const
 
@@ -31,7 +33,7 @@ export interface InitFlags {
   readonly tls?: boolean
   readonly port?: number
   readonly sentinelPort?: number
-  readonly proxyPort?: number
+  readonly proxyPort?: number | undefined
   readonly name?: string
   readonly password?: string | undefined
   readonly quorumWrites?: string
@@ -92,8 +94,8 @@ export function planOf(flags: InitFlags, nodes?: readonly Place[]): Plan {
     throw new Mistake('--program must be an absolute path of letters, digits and . @ + - _ only.')
   }
   const first = flags.shards === undefined ? withSentinels(hosts, flags) : asCluster(hosts, shards, flags)
-  const services = nodes?.map(clusterNode) ?? first
-  const problem = [...Map.groupBy(services, ({ host }) => host).values()].map(portProblem).find(Boolean)
+  const services = withProxies(nodes?.map(clusterNode) ?? first, hosts, flags)
+  const problem = firstPortProblem(services)
   if (problem !== undefined) throw new Mistake(problem)
   return { hosts, hasNames: isIP(hosts[0]!) === 0, services, shards, tls, name, quorumWrites, cache, program }
 }
@@ -141,17 +143,35 @@ function service(kind: Program, host: string, port: number, unit: string, config
 function withSentinels(hosts: readonly string[], flags: InitFlags): Service[] {
   const { port = SERVER_PORT, sentinelPort = SENTINEL_PORT } = flags
   if (hosts.length > MEMBERS_MAX) throw new Mistake(`More than ${MEMBERS_MAX} hosts need --shards.`)
-  const { proxyPort = port + proxyOffset } = flags
-  return hosts.flatMap(host => {
-    const nodes = [
-      service('server', host, port, 'holdfast', 'redis.conf'),
-      service('sentinel', host, sentinelPort, 'holdfast-sentinel', 'sentinel.conf'),
-    ]
-    const all = [...nodes, service('proxy', host, proxyPort, 'holdfast-proxy', 'proxy.conf')]
-    // A port that nobody has asked for is no reason to refuse the others.
-    const hasProxy = flags.proxyPort === undefined ? portProblem(all) === undefined : proxyPort > 0
-    return hasProxy ? all : nodes
-  })
+  return hosts.flatMap(host => [
+    service('server', host, port, 'holdfast', 'redis.conf'),
+    service('sentinel', host, sentinelPort, 'holdfast-sentinel', 'sentinel.conf'),
+  ])
+}
+
+function withProxies(
+  nodes: readonly Service[],
+  hosts: readonly string[],
+  flags: InitFlags,
+): readonly Service[] {
+  const { port = SERVER_PORT, shards } = flags
+  const { proxyPort = port + (shards === undefined ? proxyOffset : SHARD_PROXY_OFFSET) } = flags
+  const all = [
+    ...nodes,
+    ...hosts.map(host => service('proxy', host, proxyPort, 'holdfast-proxy', PROXY_FILE)),
+  ]
+  // A cache's files list the members in this order, and a later run must not change them.
+  if (shards === undefined) all.sort((a, b) => hosts.indexOf(a.host) - hosts.indexOf(b.host))
+  // A port that nobody has asked for is no reason to refuse the others.
+  return (flags.proxyPort === undefined ? firstPortProblem(all) === undefined : proxyPort > 0) ? all : nodes
+}
+
+export function hasShardProxies({ shards, services }: Plan): boolean {
+  return shards > 0 && services.some(({ kind }) => kind === 'proxy')
+}
+
+export function serversIn({ services }: Plan): Service[] {
+  return services.filter(({ kind }) => kind === 'server')
 }
 
 /** No host gets more nodes than there are shards, so `cluster create` can keep those of one apart. */
@@ -161,7 +181,6 @@ function asCluster(hosts: readonly string[], shards: number, flags: InitFlags): 
   if ((flags.sentinelPort ?? flags.name) !== undefined) {
     throw new Mistake('A cluster has no sentinels, so --shards goes with neither --sentinel-port nor --name.')
   }
-  if (flags.proxyPort !== undefined) throw new Mistake('A cluster has no proxy: leave out --proxy-port.')
   if (hosts.length > shards * COPIES) {
     throw new Mistake(
       `The ${shards * COPIES} servers of ${count(shards, 'shard')} are too few for ${hosts.length} hosts.`,
@@ -184,6 +203,10 @@ export function clusterNode({ host, port }: Place): Service {
 /** Neighbours form a shard. */
 export function inShards<Node>(nodes: readonly Node[]): Node[][] {
   return [...Map.groupBy(nodes, (_, at) => Math.floor(at / COPIES)).values()]
+}
+
+function firstPortProblem(services: readonly Service[]): string | undefined {
+  return [...Map.groupBy(services, ({ host }) => host).values()].map(portProblem).find(Boolean)
 }
 
 /** The units may not open a port below 1024. */

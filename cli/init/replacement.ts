@@ -30,7 +30,8 @@ export function configurationIn(
       .filter(name => only?.includes(`${host}/${name}`) ?? true)
       .flatMap(name => output.read(`${host}/${name}`)?.split('\n') ?? [])
       .map(trimLine)
-      .filter(line => /^\w/.test(line))
+      // Where a proxy first looks for its cluster is no setting.
+      .filter(line => /^(?!shards )\w/.test(line))
       .map(line => splitArgs(line.replace(/^[\w-]+/, lowerCase)) ?? [])
     return Map.groupBy(lines, topicOf)
   })

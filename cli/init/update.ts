@@ -4,6 +4,7 @@
  */
 import { utf8 } from '../../shared/config/split-args.ts'
 import { programWords, shellWord } from '../hints.ts'
+import { isOfShardProxy } from '../shard-proxy.ts'
 import { Setup } from '../tools/settings/setup.ts'
 import { isSecret } from '../tools/settings/values.ts'
 import { CA_FILE } from './certificates.ts'
@@ -89,6 +90,8 @@ export function describeUpdate(plan: Plan, output: Output, topics: string[], now
   const target = `-u ${targetOf(plan)}${plan.tls ? ` --cacert ${shellWord(output.path(CA_FILE))}` : ''}`
   const waysOf = (topic: string): string[] => {
     const [name = ''] = topic.split(' ')
+    const updating = `sh ${shellWord(output.path(UPDATER))}`
+    if (isOfShardProxy(name)) return [updating]
     const value = shellWord(isSecret(name) ? '<the secret>' : utf8(now.shown(name)))
     if (name === 'user')
       return [`${programWords()} user set (or delete) ${target} ${shellWord(utf8(topic.slice(5)))} <rules>`]
@@ -99,7 +102,7 @@ export function describeUpdate(plan: Plan, output: Output, topics: string[], now
       ...(needsStart('server', name)
         ? []
         : [`${programWords()} config set --each ${name} ${value} ${target}`]),
-      ...(restarts ? [`sh ${shellWord(output.path(UPDATER))}`] : []),
+      ...(restarts ? [updating] : []),
     ]
   }
   const changed = topics.filter(topic => !OF_MEMBERS.test(topic))

@@ -6,7 +6,9 @@ import { ConfigError } from '../../shared/config/error.ts'
 import { isOfJournal } from '../../shared/config/journal.ts'
 import { fromUtf8, quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
 import { readReceiver } from '../../shared/config/webhook-url.ts'
+import { checkProxyWishes, isProxyWish } from '../appliance/proxy-wishes.ts'
 import { Mistake } from '../mistake.ts'
+import { isOfShardProxy } from '../shard-proxy.ts'
 import { commandsOf } from '../tools/check/configuration.ts'
 import { sentence } from '../tools/failure.ts'
 import { warn } from '../tools/output.ts'
@@ -30,18 +32,25 @@ const TAKEN: readonly [names: RegExp, instead: string][] = [
 
 /** Whether `--set` gives that directive to such a process. */
 export function isWishOf(kind: Service['kind'], name: string): boolean {
+  if (isOfShardProxy(name)) return kind === 'proxy'
   if (kind === 'server') return !TAKEN.some(([names]) => names.test(name))
   return OF_ALL_KINDS.test(name) || (kind === 'sentinel' && isOfJournal(name))
 }
 
 /** Lines of a configuration file. No error repeats a value, which may be a password. */
-export function wishesOf({ cache, maxmemory, set = [], force }: InitFlags, replicas: number): string[] {
+export function wishesOf(
+  { cache, maxmemory, set = [], force }: InitFlags,
+  replicas: number,
+  hasShardProxies: boolean,
+): string[] {
   const lines = [
     ...(maxmemory === undefined ? [] : [['maxmemory', fromUtf8(maxmemory)]]),
     ...set.map(wordsOf),
   ].map(([name = '', ...args]) => [name, ...plainArguments(name, args)])
   const { store } = createServerConfig()
-  for (const argv of lines) {
+  const ofServers = lines.filter(line => !isProxyWish(line))
+  checkProxyWishes(lines, hasShardProxies)
+  for (const argv of ofServers) {
     const [name = '', ...values] = argv
     const instead = TAKEN.find(([names]) => names.test(name))?.[1]
     if (instead !== undefined) throw new Mistake(`--set cannot change ${name}: ${instead}.`)
@@ -59,7 +68,7 @@ export function wishesOf({ cache, maxmemory, set = [], force }: InitFlags, repli
     }
     if (name === 'journal-webhook' && values[0]) readReceiver(values[0]).warnings.forEach(warn)
   }
-  refuseHazards(firstHazards(lines, replicas, cache), force)
+  refuseHazards(firstHazards(ofServers, replicas, cache), force)
   return lines.map(argv => argv.map(quoteIfNeeded).join(' '))
 }
 

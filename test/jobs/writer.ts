@@ -95,7 +95,7 @@ export class Writer {
   }
 }
 
-/** A cluster has no proxy, so its clients follow redirects, and some of their requests fail in a failover. */
+/** A cluster client follows redirects, and some of its requests fail in a failover. */
 export class ClusterWriter extends Writer {
   override wake(): void {
     if (!this.peer.unit.isRunning) this.turnTo('')

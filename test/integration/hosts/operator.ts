@@ -61,7 +61,7 @@ for (const machine of [b, c]) {
   await healthy()
 }
 const proxy = /such as (rediss?:[^,]+)/.exec(steps)?.[1]
-counts.push(await (isCluster ? cli(b, 'incr b') : insist(`holdfast cli -u ${proxy} ${tls} incr b`)))
+counts.push(await insist(`holdfast cli -u ${proxy} ${tls} incr b`))
 
 // Unlike the tools, fetch checks the name in a certificate.
 const url = `${/page is (.*)\/ui\//.exec(steps)![1]}/api/v1/series`

@@ -12,7 +12,9 @@ const SHARDS = { least: 2, most: 3 }
 export async function failover(scene: Scene, operator: Operator, site: Site): Promise<void> {
   const primaries = async (): Promise<string[]> => (await scene.primaries()).map(({ address }) => address)
   const former = await primaries()
-  const { address } = scene.random.pick(scene.members(site).filter(each => !former.includes(each.address)))
+  const { address } = scene.random.pick(
+    scene.members(site, 'server').filter(each => !former.includes(each.address)),
+  )
   await operator.change(operator.at(site, 'cluster', 'failover', address))
   demand((await primaries()).includes(address), 'job', () => `after the failover ${address} is no primary`)
 }

@@ -59,9 +59,13 @@ class SimulatedUnit implements Unit {
     await host.bed.sleep(START_MS)
     if (machine instanceof ProxyMachine) {
       machine.port = portOf(this)
-      machine.neighbour = /^logins-from/m.test(this.config)
-        ? (host.units[0].machine as SentinelMachine)
-        : null
+      // The first unit is the sentinel, or a node that is still in the cluster.
+      const neighbour = {
+        get file() {
+          return host.units[0].config
+        },
+      }
+      machine.neighbour = /^logins-from/m.test(this.config) ? neighbour : null
     }
     if (machine instanceof Machine) machine.disk.syncMs = host.bed.syncMs
     machine.boot()

@@ -11,7 +11,7 @@ export class ProxyMachine extends Host {
   /** Why it has closed each connection, by the client's address. */
   readonly reasons = new Map<string, string>()
   /** The sentinel whose file `logins-from` names. */
-  neighbour: SentinelMachine | null = null
+  neighbour: Pick<SentinelMachine, 'file'> | null = null
   config: string
   port = 6379
   private lastRead: { file: string; logins: Logins } | undefined

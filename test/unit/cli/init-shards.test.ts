@@ -1,5 +1,5 @@
 /** Later runs of `holdfast init` for a cluster. test/jobs carries their commands out. */
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, globSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { changeLayout, type Layout } from '../../../cli/cluster/layout.ts'
@@ -42,6 +42,21 @@ test('a change whose files were reverted is forgotten', () => {
   stepsTo('a,b,c', 2)
   cpSync(join(output, '.replaced/1'), output, { recursive: true })
   expect(stepsTo('a,b,c', 1)).toEqual(first)
+})
+
+test('a cluster without proxies gets them on request, and keeps them', () => {
+  const run = (flags = {}) => init({ hosts: ['a,b,c'], shards: 3, output, force: true, ...flags }).join('\n')
+  run({ proxyPort: 0 })
+  expect(run()).toContain('is up to date')
+  expect(run({ proxyPort: 7000 }).match(/(?<=They need:\n).*?(?=\n\n)/s)[0]).toMatch(
+    /^ +cluster-require-full-coverage: .* config set --each cluster-require-full-coverage no .*$/,
+  )
+  expect(run({ set: ['cross-shard-writes=yes'] })).toMatch(/cross-shard-writes: +sh .*redis:\/\/a:7000/s)
+  expect(
+    globSync('a/*', { cwd: output })
+      .filter(file => /^cross/m.test(readFileSync(join(output, file), 'utf8')))
+      .sort(),
+  ).toEqual(['a/proxy.conf', 'a/proxy.conf.set'])
 })
 
 test('after any changes each shard has three hosts, and the hosts have even loads', () => {

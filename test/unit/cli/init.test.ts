@@ -15,7 +15,7 @@ import { join } from 'node:path'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
 import { placeNodes } from '../../../cli/cluster/plan.ts'
 import { init } from '../../../cli/init/init.ts'
-import { planOf } from '../../../cli/init/plan.ts'
+import { planOf, serversIn } from '../../../cli/init/plan.ts'
 import { replaceSecrets } from '../../../cli/init/rotation.ts'
 import { memberLines } from '../../../cli/members/listing.ts'
 import { checkConfigFile } from '../../../cli/tools/check/configuration.ts'
@@ -56,8 +56,8 @@ test("the sentinels take the servers' own login", () => {
 
 test.each([
   [{}, 3, 'redis://a:16379'],
+  [{ shards: 2 }, 3, 'redis://a:16378'],
   [{ proxyPort: 0 }, 0, 'no proxies'],
-  [{ port: 16_379 }, 0, 'no proxies'],
   [{ port: 60_000 }, 0, 'no proxies'],
 ])('with %j there are %i proxies', (flags, proxies, words) => {
   expect(run(flags)).toContain(words)
@@ -120,7 +120,7 @@ test.each(['holdfast.service', 'holdfast-sentinel.service'])('%s has the setting
 test('"cluster create" puts the nodes of every shard on three hosts', () => {
   for (let shards = 1; shards <= 8; shards++) {
     for (let length = 3; length <= 3 * shards; length++) {
-      const { services } = planOf({ hosts: Array.from({ length }, (_, n) => `h${n}`), output, shards })
+      const services = serversIn(planOf({ hosts: Array.from({ length }, (_, n) => `h${n}`), output, shards }))
       const placed = placeNodes(
         services.map(({ host }) => ({ host, zone: '' })),
         2,
@@ -144,7 +144,8 @@ test.each([
   [{ shards: 3, port: 55_534 }, 'needs the port 65536'],
   [{ sentinelPort: 9379 }, 'share a port'],
   [{ proxyPort: 29_379 }, '--sentinel-port and --proxy-port share a port'],
-  [{ shards: 3, proxyPort: 7000 }, 'has no proxy'],
+  [{ shards: 3, proxyPort: 16_380 }, 'share a port'],
+  [{ set: ['pipeline-order slot'] }, 'for the proxy of a cluster'],
   [{ quorumWrites: 'yes' }, '--quorum-writes must be'],
   [{ program: 'bin/holdfast' }, 'absolute path'],
   [{ password: '' }, 'The password must be'],
