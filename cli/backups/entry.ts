@@ -1,5 +1,6 @@
 /** Where the tools begin that need all keys of a target. */
 import { NotASentinel } from '../deployment/seeds.ts'
+import { BeforeShards } from '../deployment/shard-proxies.ts'
 import { Mistake } from '../mistake.ts'
 import { parsePairs } from '../tools/connect/fields.ts'
 import { type Located, locate } from '../tools/connect/locate.ts'
@@ -7,11 +8,12 @@ import { Session } from '../tools/connect/session.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 
-/** Like `locate`, but several addresses may also be nodes of a cluster, of which some may be down. */
+/** Like `locate`, but the target may also be the proxy of a cluster, or nodes of which some are down. */
 export async function locateEntry(target: Target): Promise<Located> {
   const located = await attempt(locate(target))
   if (!(located instanceof Mistake)) return located
-  for (const address of located instanceof NotASentinel && !target.sentinels ? target.addresses : []) {
+  const named = located instanceof NotASentinel && !target.sentinels ? target.addresses : []
+  for (const address of located instanceof BeforeShards ? located.primaries : named) {
     const hello = await attempt(Session.with(address, 'server', target, each => each.request(['HELLO'])))
     if (parsePairs(hello).mode === 'cluster') return { address, through: null }
   }

@@ -77,7 +77,8 @@ export function clusterReport(cluster: Cluster, problems: readonly Problem[]): C
   return { shards, problems }
 }
 
-export function describeCluster({ shards, problems }: ClusterReport): string[] {
+/** @param more lines to put before the problems */
+export function describeCluster({ shards, problems }: ClusterReport, more: readonly string[] = []): string[] {
   const cells = (role: string, row: ShardRow['primary']) => [...serverCells(role, row), row.id.slice(0, 8)]
   const rows = table(
     shards.flatMap(({ primary, replicas }) => [
@@ -98,6 +99,7 @@ export function describeCluster({ shards, problems }: ClusterReport): string[] {
     ]),
     ...(isOff ? describeMode(null).map(line => `  ${line}`) : []),
     ...describeCacheMode(shards.map(({ primary }) => primary)).map(line => `  ${line}`),
+    ...more,
     ...describeProblems(problems),
   ]
 }

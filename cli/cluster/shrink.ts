@@ -1,9 +1,13 @@
 /** Takes nodes out of a cluster, without the loss of a slot or a write. */
 
 import { answers, type Cluster, type ClusterNode, type ClusterShard } from '../deployment/model.ts'
+import { isWatched, proxiesAt } from '../deployment/shard-proxies.ts'
+import { sleep } from '../io/ports.ts'
 import { isVoter } from '../members/steps.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
+import { refuseAborted } from '../operation/patience.ts'
+import { addressText } from '../tools/connect/address.ts'
 import { keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { failOver } from './failover.ts'
@@ -28,6 +32,10 @@ import { lastResort } from './stops.ts'
 import { refuseSmallShard, untilSpared } from './sync-sets.ts'
 
 type Leaves = (node: ClusterNode) => boolean
+
+const PROXY_WAIT_MS = 10_000
+/** The connections of a proxy's clients come back after the one that `PROXY LIST` shows. */
+const SESSIONS_MS = 1000
 
 /**
  * Removes nodes, which end blank and with new IDs. A shard of which all nodes leave gives its slots to the
@@ -58,7 +66,36 @@ export async function removeNodes(op: Operation, ids: readonly string[], moving:
     steps.push({ ...move, take: () => pin(op, emptied).then(move.take) })
   }
   const what = `Take ${nodesText(cluster.nodes.filter(leaves))} out of the cluster.`
-  await op.perform([...steps, { what, take: () => dismiss(op, leaves) }])
+  const take = async (): Promise<void> => {
+    if (emptied.length > 0 && cluster.nodes.some(isWatched)) await awaitProxies(op, leaves)
+    await dismiss(op, leaves)
+  }
+  await op.perform([...steps, { what, take }])
+}
+
+/**
+ * Only a shard knows whether the requests have run that were in flight when a proxy lost it. So one that has
+ * given up its slots waits a while for the proxies that reach other nodes, but not its primary.
+ */
+async function awaitProxies(op: Operation, leaves: Leaves): Promise<void> {
+  let hasWaited = false
+  const look = async (): Promise<string | null> => {
+    const { nodes, shards } = await op.cluster()
+    const all = await proxiesAt(op.connections, nodes)
+    for (const { primary } of shards.filter(shard => leaves(shard.primary) && answers(shard.primary))) {
+      const back = await proxiesAt(op.connections, [primary])
+      const away = all.find(({ runId }) => !back.some(each => each.runId === runId))
+      hasWaited ||= away !== undefined
+      if (away !== undefined) return `the proxy ${addressText(away)} does not reach ${primary.where}`
+    }
+    return null
+  }
+  const gaveUp = (lack: string): string => `${lack} Its clients with requests in flight there may be closed.`
+  const failure = await attempt(op.until(look, { waitMs: PROXY_WAIT_MS, gaveUp }))
+  refuseAborted(op.options.signal)
+  if (failure instanceof Mistake) op.warn(failure.message)
+  else if (hasWaited) await sleep(SESSIONS_MS)
+  op.renew()
 }
 
 /** A change of the shard's record has done this already. */

@@ -23,6 +23,7 @@ import {
   Unasked,
   unheard,
 } from './model.ts'
+import { beforeShards } from './shard-proxies.ts'
 import { authorityIn } from './site.ts'
 
 /** The server has no cluster mode. */
@@ -41,16 +42,23 @@ export function whyNoNode(server: Server): Mistake | undefined {
   const { where, fields } = server
   if (fields === null || fields.cluster_enabled === '1') return failureOf(server)
   if (isSentinel(fields)) return new Mistake(`${where} is a sentinel, not a node of a cluster.`)
-  return new Standalone(`${where} is not in cluster mode; start it with "cluster-enabled yes".`)
+  const remedy = 'start it with "cluster-enabled yes"'
+  return beforeShards(where, fields) ?? new Standalone(`${where} is not in cluster mode; ${remedy}.`)
 }
 
-/** Begins with the seed that knows most, and has every node that any node names. Blank seeds do no harm. */
+/**
+ * Begins with the seed that knows most, and has every node that any node names. Blank seeds do no harm,
+ * and a proxy stands for the primaries.
+ */
 export function assembleCluster(
   hear: Hear,
   contacts: readonly Contact[],
   also: readonly Contact[],
 ): Cluster | Mistake {
-  const asked = contacts.map(contact => hear({ ...contact, kind: 'server' }))
+  const hearAt = (place: Place): Server => hear({ ...place, kind: 'server' })
+  const asked = contacts
+    .map(hearAt)
+    .flatMap(server => beforeShards(server.where, server.fields)?.primaries.map(hearAt) ?? server)
   const aliases = also.map(hear)
   const seeds = asked.flatMap((server): ClusterNode[] => {
     const line = ownLine(server)

@@ -30,6 +30,7 @@ import {
 } from './model.ts'
 import { question, type Subject } from './question.ts'
 import { askSeeds, NotASentinel, namesOf, onlyName, type Seed } from './seeds.ts'
+import { beforeShards } from './shard-proxies.ts'
 import { assembleSite, type Leads } from './site.ts'
 
 /** With `seeds` the target's addresses do not count, and a site is returned even if nobody answers. */
@@ -179,14 +180,16 @@ class Crawl {
   }
 
   async deployment(): Promise<Deployment> {
-    return (await this.named()).some(({ fields }) => fields?.cluster_enabled === '1')
-      ? this.cluster()
-      : this.site()
+    const isOfCluster = ({ where, fields }: Member) =>
+      fields?.cluster_enabled === '1' || beforeShards(where, fields)
+    return (await this.named()).some(isOfCluster) ? this.cluster() : this.site()
   }
 
   /** A job must not reach a deployment whose record its target merely has. */
   async site(): Promise<Site> {
     const [site, named] = [await this.assembled(), await this.named()]
+    const [proxy] = named.flatMap(({ where, fields }) => beforeShards(where, fields) ?? [])
+    if (proxy !== undefined) throw proxy
     // A job that gives the servers itself, such as a founding, must hear of any other holder of the record.
     const areGiven = this.scope.seeds?.some(({ kind }) => kind === 'server')
     if (areGiven || !named.some(answers) || !named.filter(answers).every(seed => isApart(site, seed)))

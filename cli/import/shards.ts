@@ -8,6 +8,7 @@ import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { addressOf } from '../../shared/io/net/look-up.ts'
 import { Connections } from '../deployment/connections.ts'
 import { askSeeds, NotASentinel } from '../deployment/seeds.ts'
+import { BeforeShards } from '../deployment/shard-proxies.ts'
 import { Mistake } from '../mistake.ts'
 import { expectOwnPrimary } from '../site/refusal.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
@@ -72,6 +73,7 @@ export class ShardFinder {
     if (this.known.length > 0) return this.known
     const located = await attempt(locate(this.target))
     if (located instanceof NotASentinel && !this.target.sentinels) return this.target.addresses
+    if (located instanceof BeforeShards) return located.primaries
     if (located instanceof Mistake) throw located
     if (this.mustBeActive) expectOwnPrimary(located.through?.row['site-role'], 'Loading data')
     this.mustBeActive = false

@@ -120,6 +120,8 @@ export const CLUSTER: readonly InfoField<Subject>[] = [
     s => s.server.store.bool('cluster-enabled'),
     gauge('redis_cluster_enabled', '1 on a node of a cluster.'),
   ),
+  // The tools send PROXY LIST only to a node that has this.
+  field('cluster_proxy_connections', ({ context: { node } }) => node.proxyViews?.details().length || null),
   metricOnly(
     ofTopology(({ isUp }) => isUp),
     gauge('redis_cluster_state', '1 while the cluster is up for this node; else it answers CLUSTERDOWN.'),

@@ -3,6 +3,7 @@
 import type { LocalAppliance } from '../../appliance/local.ts'
 import { Connections } from '../../deployment/connections.ts'
 import { askSeeds, onlyName, primariesAt, type Seed } from '../../deployment/seeds.ts'
+import { beforeShards } from '../../deployment/shard-proxies.ts'
 import { Mistake } from '../../mistake.ts'
 import { attempt } from '../failure.ts'
 import { type Address, addressText, SERVER_PORT } from './address.ts'
@@ -40,6 +41,7 @@ async function askForPrimary(target: Target): Promise<Located> {
  * The server that the target means. A sentinel stands for its primary, unless `direct`. Without an address it
  * is a primary of the appliance; without that, the primary that sentinels on the usual ports name on this
  * machine, or else the usual port.
+ * @throws BeforeShards unless `direct`
  */
 export async function locate(target: Target, direct = false): Promise<Located> {
   const [first, ...others] = target.addresses
@@ -76,8 +78,11 @@ async function localMember(appliance: LocalAppliance, target: Target): Promise<A
 
 /** A user who may only replicate cannot run INFO, and is on a server. */
 async function askIfSentinel(session: Session): Promise<Seed | null> {
-  const info = await attempt(session.info('server'))
-  return info instanceof Mistake || !isSentinel(info) ? null : askSentinel(session)
+  const info = await attempt(session.info())
+  if (info instanceof Mistake) return null
+  const proxy = beforeShards(session.where, info)
+  if (proxy !== undefined) throw proxy
+  return isSentinel(info) ? askSentinel(session) : null
 }
 
 /** The replicas that a sentinel sees up and linked, the most advanced first. */

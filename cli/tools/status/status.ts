@@ -32,6 +32,7 @@ import {
   serverCells,
 } from './lines.ts'
 import { describeOutlook } from './outlook.ts'
+import { describeProxies, type ProxyRow, problemsOfProxy, proxyRows } from './proxies.ts'
 
 interface StatusFlags extends TargetFlags, LagLimits {
   readonly json?: boolean
@@ -47,7 +48,7 @@ interface Status {
   /** Why nobody could be asked. */
   readonly error: string | null
   readonly deployments: readonly Judged[]
-  readonly cluster?: ClusterReport & Judgement
+  readonly cluster?: ClusterReport & Judgement & { readonly proxies: readonly ProxyRow[] }
   /** That of `holdfast up`. */
   readonly proxy?: { readonly url: string; readonly running: boolean }
 }
@@ -104,10 +105,13 @@ async function statusOf(connections: Connections, limits: LagLimits, find: Find)
   const found = await attempt(find(connections))
   const time = new Date(wallMs()).toISOString()
   if (found instanceof Mistake) return { ok: false, time, error: found.message, deployments: [] }
+  const proxy = connections.target.appliance?.proxy
   if (!Array.isArray(found)) {
     const judged = await judge(connections, found, limits)
-    const cluster = { ...clusterReport(found, judged.problems), ...judged }
-    return { ok: judged.problems.length === 0, time, error: null, deployments: [], cluster }
+    const proxies = await proxyRows(connections, found, judged.problems.length === 0)
+    const problems = [...judged.problems, ...proxies.flatMap(problemsOfProxy)]
+    const cluster = { ...judged, ...clusterReport(found, problems), proxies }
+    return { ok: problems.length === 0, time, error: null, deployments: [], cluster, ...(proxy && { proxy }) }
   }
   const deployments = await Promise.all(
     found.map(async site => {
@@ -117,7 +121,6 @@ async function statusOf(connections: Connections, limits: LagLimits, find: Find)
     }),
   )
   const ok = deployments.every(({ problems }) => problems.length === 0)
-  const proxy = connections.target.appliance?.proxy
   return { ok, time, error: null, deployments, ...(proxy && { proxy }) }
 }
 
@@ -141,17 +144,14 @@ function withHints(found: Status): Status {
 }
 
 function linesOf({ error, deployments, cluster, proxy }: Status): string[] {
+  const own = proxy ? [`proxy ${proxy.url}: ${proxy.running ? 'running' : 'not running'}`] : []
   if (cluster !== undefined) {
-    const lines = describeCluster(cluster)
-    return lines
-      .toSpliced(lines.length - cluster.problems.length, 0, ...describeOutlook(cluster, cluster.problems))
-      .concat(describeProblems(cluster.notes))
+    const { notes, problems, proxies } = cluster
+    const more = [...describeProxies(proxies), ...describeOutlook(cluster, problems)]
+    return [...describeCluster(cluster, more), ...describeProblems(notes), ...own]
   }
   if (error !== null) return [spelled(error)]
-  return [
-    ...deployments.flatMap(each => ['', ...describe(each)]).slice(1),
-    ...(proxy ? [`proxy ${proxy.url}: ${proxy.running ? 'running' : 'not running'}`] : []),
-  ]
+  return [...deployments.flatMap(each => ['', ...describe(each)]).slice(1), ...own]
 }
 
 function describe(judged: Judged): string[] {

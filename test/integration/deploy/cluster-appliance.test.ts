@@ -12,6 +12,8 @@ const root = join(import.meta.dirname, '../../..')
 const PATIENCE = { timeout: 120_000, interval: 1000 }
 const port = await freePorts(6)
 const busPort = await freePorts(6)
+const proxyPort = await freePorts(1)
+const url = `redis://127.0.0.1:${proxyPort}`
 /** The default directory of the tools. */
 const data = join(directory, 'data')
 
@@ -26,6 +28,7 @@ async function up(child: ChildProcess): Promise<void> {
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', chunk => (output += chunk))
   await expect.poll(() => output.includes('stops everything') || child.exitCode !== null, PATIENCE).toBe(true)
   expect(output).toContain('Cluster clients start from any node')
+  expect(output).toContain(`Applications connect to ${url}`)
 }
 
 async function down(): Promise<void> {
@@ -50,12 +53,20 @@ test('mistakes are named before anything starts', async () => {
   expect(said[0]).toBe('--shards must be a number from 1 to 16.\n')
   expect(said[1]).toContain('share ports')
   expect(said[2]).toContain('other holds an appliance with sentinels, not a cluster of 3 shards')
+  expect(said[2]).toContain('docs/to-shards.md')
+  expect(said[2]).not.toContain('remove')
 })
 
 test('a cluster starts, heals itself, and goes on after nodes have lost their files', {
   tags: 'long',
 }, async () => {
-  const settings = ['SHARDS=2', `PORT=${port}`, `BUS_PORT=${busPort}`, `DATA=${data}`]
+  const settings = [
+    'SHARDS=2',
+    `PORT=${port}`,
+    `BUS_PORT=${busPort}`,
+    `PROXY_PORT=${proxyPort}`,
+    `DATA=${data}`,
+  ]
   await up(spawn('make', ['up', ...settings], { cwd: root }))
   expect(
     table()
@@ -74,6 +85,17 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
   expect(all).toEqual({ code: 0, out: 'b\na\n', err: '' })
   expect(some.err).toContain('only the keys of the shard')
   expect(moved).toMatchObject({ code: 1, err: expect.stringContaining('add -c') })
+
+  const [both, status, saved, one] = await Promise.all([
+    holdfast('cli', url, 'mget', 'a', 'b'),
+    holdfast('status', url),
+    holdfast('backup', 'whole.rdb', url),
+    mistake('backup', 'part.rdb', url, '--one-shard'),
+  ])
+  expect(both.out).toBe('hello\nhello\n')
+  expect(status.out.match(/^ +(primary|proxy) /gm)).toHaveLength(3)
+  expect(saved.out).toMatch(/whole\.0-8191\.rdb.*whole\.8192-16383\.rdb/s)
+  expect(one).toContain('is the proxy of a cluster')
 
   const browser = await openBrowser()
   onTestFinished(() => browser.close())
