@@ -2,7 +2,7 @@
 
 type Line = readonly [name: string, value: string]
 
-/** From the first node's port. The place of the proxy beside sentinels belongs to the bus, so it is one less. */
+/** From the first node's port. It is one less than with sentinels, because the bus has that place. */
 export const SHARD_PROXY_OFFSET = 9999
 
 /** For the nodes of a new cluster with a proxy. Otherwise one shard that is down stops the clients of all. */

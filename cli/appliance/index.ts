@@ -32,7 +32,8 @@ export function addAppliance(program: Command): void {
     .option('-s, --sentinel-port <port>', firstOf('sentinels', USUAL.sentinelPort))
     .option(
       '--proxy-port <port>',
-      "the proxy's port; 0 for none (default: as in the last run, else 10000 above --port; 9999 for a new cluster)",
+      "the proxy's port; 0 for none (default: as in the last run, else 10000 above --port; " +
+        '9999 for a new cluster)',
     )
     .option('--shards <number>', 'run a cluster, with three servers a shard (default: as in the last run)')
     .option(

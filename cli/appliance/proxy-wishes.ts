@@ -10,7 +10,7 @@ export function isProxyWish([name = '']: Line): boolean {
   return isOfShardProxy(name)
 }
 
-/** @throws Mistake unless there is such a proxy, and it would take those of the lines that are meant for it */
+/** @throws Mistake unless there is such a proxy, and it would take the lines that are meant for it */
 export function checkProxyWishes(lines: readonly Line[], hasShardProxy: boolean): void {
   for (const line of lines.filter(isProxyWish)) {
     if (!hasShardProxy)

@@ -16,7 +16,7 @@ import { attempt } from '../tools/failure.ts'
 import type { Connections } from './connections.ts'
 import type { Place, Server } from './model.ts'
 
-export interface ShardProxy extends ProxyDetails, Place {
+interface ShardProxy extends ProxyDetails, Place {
   readonly state: ProxyReport
 }
 

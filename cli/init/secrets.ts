@@ -32,6 +32,7 @@ export function secretsIn(
   earlierId: string | undefined,
 ): Secrets {
   const earlier = services
+    .filter(({ kind }) => kind !== 'proxy')
     .map(({ host, configFile }) => `${host}/${configFile}`)
     .find(name => output.read(name))
   return name => {

@@ -155,7 +155,7 @@ export interface Shard {
 
 /** A cluster with even shards, and a proxy. Nodes that end are not started again unless you say so. */
 export interface ClusterAppliance extends AsyncDisposable {
-  /** That of the proxy, with the password: a plain client reaches all shards there, also through failovers. */
+  /** That of the proxy, with the password: a plain client reaches all shards there, through failovers. */
   readonly url: string
   readonly proxy: Server
   /** In the order of their slots. */

@@ -1,4 +1,4 @@
-/** The proxy's own logins: those of a sentinel or node beside it, else from its directives or the environment. */
+/** The proxy's own logins: a sentinel's or node's beside it, else from its directives or the environment. */
 
 import { statSync } from 'node:fs'
 import { readConfig } from '../../shared/config/parse.ts'

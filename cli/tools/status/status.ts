@@ -108,7 +108,7 @@ async function statusOf(connections: Connections, limits: LagLimits, find: Find)
   const proxy = connections.target.appliance?.proxy
   if (!Array.isArray(found)) {
     const judged = await judge(connections, found, limits)
-    const proxies = await proxyRows(connections, found, judged.problems.length === 0)
+    const proxies = await proxyRows(connections, found)
     const problems = [...judged.problems, ...proxies.flatMap(problemsOfProxy)]
     const cluster = { ...judged, ...clusterReport(found, problems), proxies }
     return { ok: problems.length === 0, time, error: null, deployments: [], cluster, ...(proxy && { proxy }) }

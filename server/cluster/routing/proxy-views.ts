@@ -15,7 +15,11 @@ interface Watcher {
   told: string
   /** What it has last said of itself, as JSON. */
   details: string
+  askedAt: number
 }
+
+/** A host that has lost power closes no connection. */
+const SILENCE_MS = 5000
 
 export class ProxyViews {
   private readonly watchers = new Map<Client, Watcher>()
@@ -32,19 +36,21 @@ export class ProxyViews {
 
   /** The view as JSON, or '' if that proxy has it. */
   ask(client: Client, details: string): string {
-    const watcher = this.watchers.getOrInsert(client, { told: '', details })
+    const watcher = this.watchers.getOrInsert(client, { told: '', details, askedAt: 0 })
     const view = this.view()
     const isKnown = view === watcher.told
     this.forgetClosed()
     watcher.details = details
+    watcher.askedAt = this.server.keyspace.state.steadyNow
     watcher.told = view
     return isKnown ? '' : view
   }
 
-  /** What each proxy has last said of itself. */
+  /** What each proxy that still asks has last said of itself. */
   details(): string[] {
     this.forgetClosed()
-    return [...this.watchers.values()].map(({ details }) => details)
+    const since = this.server.keyspace.state.steadyNow - SILENCE_MS
+    return [...this.watchers.values()].filter(({ askedAt }) => askedAt > since).map(({ details }) => details)
   }
 
   private forgetClosed(): void {

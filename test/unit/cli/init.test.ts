@@ -189,7 +189,7 @@ test.each([{}, { shards: 3 }])('all processes get one deployment-id, which stays
   rmSync(path('secrets/deployment-id'))
   run({ ...flags, hosts: ['d,b,c'], force: true })
   const ids = names('*/*.conf').map(name => /deployment-id (?:mymaster )?(.*\n)/.exec(read(name))?.[1])
-  expect(ids).toEqual(Array(12).fill(id))
+  expect(ids).toEqual(Array(flags.shards ? 16 : 12).fill(id))
 })
 
 test('each run prints the commands that lead from the hosts of the last one', () => {
