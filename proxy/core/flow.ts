@@ -21,7 +21,9 @@ interface Owner {
   flushSoon(): void
 }
 
-/** A session's client. One that `isFull` takes no more replies until it is `drained`, whatever is `pending`. */
+/**
+ * A session's client. One that `isFull` takes no more replies until it is `drained`, whatever is `pending`.
+ */
 export interface Peer extends Transport {
   readonly isFull?: boolean
 }

@@ -47,7 +47,9 @@ export function declaredSlot(request: Args): number {
   return declares ? slotOfArgument(request, KEY_COUNT + 1) : NO_SLOT
 }
 
-/** The cursor of SCAN behind a proxy before shards. One in an unusual form is none of ours, and begins again. */
+/**
+ * The cursor of SCAN behind a proxy before shards. One in an unusual form is none of ours, and begins again.
+ */
 export function routedCursor(request: Args): number {
   return Math.max(0, request.integer(1) || 0)
 }

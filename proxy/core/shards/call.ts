@@ -5,6 +5,12 @@ import type { Args } from '../../../shared/resp/args.ts'
 /** In place of a slot: it is meant for the shard to which it was sent. */
 export const THIS_SHARD = -2
 
+const ERROR = 45
+
+export function isErrorReply(reply: Uint8Array): boolean {
+  return reply[0] === ERROR
+}
+
 export class Call {
   /** Or `ANY_SLOT`, or `THIS_SHARD`. */
   slot: number

@@ -1,6 +1,6 @@
 /**
- * One client's connection before shards: reads its requests as far as they can be routed, sends its replies, and
- * ends it when one of its legs ends.
+ * One client's connection before shards: reads its requests as far as they can be routed, sends its replies,
+ * and ends it when one of its legs ends.
  */
 import type { Accepted, ConnectionEvents } from '../../../shared/ports/network.ts'
 import type { Args } from '../../../shared/resp/args.ts'

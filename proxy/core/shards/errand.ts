@@ -1,13 +1,13 @@
 /**
- * An errand serves a request that takes several calls. It has the connection to itself: it begins when nothing
- * is in flight, and at each `yield` it waits until all its calls are answered or withdrawn.
+ * An errand serves a request that takes several calls. It has the connection to itself: it begins when
+ * nothing is in flight, and at each `yield` it waits until all its calls are answered or withdrawn.
  */
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ClientState } from '../client-state.ts'
 import type { Ending } from '../hub.ts'
-import { Call } from './call.ts'
+import { Call, isErrorReply } from './call.ts'
 import type { Input } from './input.ts'
 import type { Leg } from './leg.ts'
 import type { Legs, Shards } from './legs.ts'
@@ -28,12 +28,6 @@ export interface Conversation {
   caching: Args | null
   /** Nothing of the errand may follow. */
   close(ending: Ending): void
-}
-
-const ERROR = 45
-
-export function isErrorReply(reply: Uint8Array): boolean {
-  return reply[0] === ERROR
 }
 
 export function textOf(reply: Uint8Array): string {

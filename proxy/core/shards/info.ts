@@ -1,13 +1,15 @@
 /**
- * INFO of all shards as that of one server. Amounts are added, a state is the worst of all, and whatever is about
- * one process is that of the first shard. Clients look here to find out whether they have to route requests.
+ * INFO of all shards as that of one server. Amounts are added, a state is the worst of all, and whatever is
+ * about one process is that of the first shard. Clients look here to find out whether they have to route
+ * requests.
  */
 import type { ClusterShard } from './slot-map.ts'
 
 const SUMMED = new RegExp(
-  '^(used_memory|used_cpu|mem_(?!.*ratio|allocator)|total_(?!system)|instantaneous_|expired_[a-z]*keys|evicted_|' +
-    'keyspace_|pubsub|tracking_|lazyfree|sync_|acl_access|maxmemory$|blocked_clients|watching_clients|' +
-    'rejected_connections|rdb_changes|rdb_saves|aof_(current|base)_size|aof_rewrites|client_.*disconnections)',
+  '^(used_memory|used_cpu|mem_(?!.*ratio|allocator)|total_(?!system)|instantaneous_|expired_[a-z]*keys|' +
+    'evicted_|keyspace_|pubsub|tracking_|lazyfree|sync_|acl_access|maxmemory$|blocked_clients|' +
+    'watching_clients|rejected_connections|rdb_changes|rdb_saves|aof_(current|base)_size|aof_rewrites|' +
+    'client_.*disconnections)',
 )
 /** Clients are at every shard that they use, so their number is at least the greatest. */
 const GREATEST = /^(connected_clients|loading|async_loading)$|_in_progress$/

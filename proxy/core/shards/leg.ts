@@ -1,6 +1,6 @@
 /**
- * A client's session with one shard. To the session it is the client, so a failover of the shard is handled as
- * behind sentinels.
+ * A client's session with one shard. To the session it is the client, so a failover of the shard is handled
+ * as behind sentinels.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { Args } from '../../../shared/resp/args.ts'

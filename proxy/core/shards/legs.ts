@@ -7,8 +7,7 @@ import type { ClusterView } from '../../../shared/resp/proxy-shards.ts'
 import type { Host } from '../backend.ts'
 import type { ClientState } from '../client-state.ts'
 import type { Identity } from '../hub.ts'
-import { Call, THIS_SHARD } from './call.ts'
-import { isErrorReply } from './errand.ts'
+import { Call, isErrorReply, THIS_SHARD } from './call.ts'
 import { Leg, type LegEvents } from './leg.ts'
 import { ANY_SLOT, type Routes } from './routes.ts'
 import type { Scripts } from './scripts.ts'
@@ -122,8 +121,8 @@ export class Legs {
   }
 
   /**
-   * Loads the script whose digest is argument i, unless that leg has. What another client has loaded would not
-   * do, because only this leg's session can load it again before it repeats a request at the next primary.
+   * Loads the script whose digest is argument i, unless that leg has. It does not help if another client
+   * has, because only this leg's session can load it again before it repeats a request at the next primary.
    */
   supply(leg: Leg, args: Args, i: number): void {
     const script = this.shards.scripts.find(args, i)

@@ -2,7 +2,8 @@
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Merge } from '../../../shared/command/route.ts'
 import { ReplyFramer } from '../../../shared/resp/reply-framer.ts'
-import { isErrorReply, textOf } from './errand.ts'
+import { isErrorReply } from './call.ts'
+import { textOf } from './errand.ts'
 import type { Part } from './routes.ts'
 
 const [ARRAY, INTEGER, VERBATIM, NEWLINE] = Buffer.from('*:=\n')

@@ -3,16 +3,8 @@ import { upperCase } from '../../../shared/bytes/ascii.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Notable } from '../notable.ts'
-import {
-  ask,
-  type Conversation,
-  type Errand,
-  isErrorReply,
-  PING,
-  refuse,
-  repeatAt,
-  wordsOf,
-} from './errand.ts'
+import { isErrorReply } from './call.ts'
+import { ask, type Conversation, type Errand, PING, refuse, repeatAt, wordsOf } from './errand.ts'
 import { ANY_SLOT } from './routes.ts'
 
 const NO_REDIRECT = 'ERR With shards, tracking has no REDIRECT: use RESP3, in which invalidations are pushed'

@@ -1,6 +1,6 @@
 /**
- * Which shard has which slot, and who leads it, by the views of the nodes that answer. The servers check every
- * request, so a wrong map costs time and nothing else.
+ * Which shard has which slot, and who leads it, by the views of the nodes that answer. The servers check
+ * every request, so a wrong map costs time and nothing else.
  */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import type { NodeView, Ranges, ShardView } from '../../../shared/resp/proxy-shards.ts'

@@ -1,8 +1,8 @@
 /** With `cross-shard-writes`: a transaction of several slots, which runs as one transaction for each. */
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
-import { Call } from './call.ts'
-import { type Conversation, type Errand, isErrorReply } from './errand.ts'
+import { Call, isErrorReply } from './call.ts'
+import type { Conversation, Errand } from './errand.ts'
 import { mergeOf } from './fan-out.ts'
 import type { Leg } from './leg.ts'
 import { elementsOf, listOf, merged } from './merge.ts'

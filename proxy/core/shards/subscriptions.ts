@@ -1,24 +1,15 @@
 /**
- * A client's subscriptions. Publishers and subscribers meet at the shard of slot 0, which keeps messages in order
- * and counts them as one server does. What may be a keyspace notification is also subscribed to at the other
- * shards, the *mirrors*. A shard channel belongs to its slot.
+ * A client's subscriptions. Publishers and subscribers meet at the shard of slot 0, which keeps messages in
+ * order and counts them as one server does. What may be a keyspace notification is also subscribed to at the
+ * other shards, the *mirrors*. A shard channel belongs to its slot.
  */
 import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
-import { THIS_SHARD } from './call.ts'
-import {
-  ask,
-  type Conversation,
-  type Errand,
-  isErrorReply,
-  refuse,
-  repeatAt,
-  textOf,
-  wordsOf,
-} from './errand.ts'
+import { isErrorReply, THIS_SHARD } from './call.ts'
+import { ask, type Conversation, type Errand, refuse, repeatAt, textOf, wordsOf } from './errand.ts'
 import type { Leg } from './leg.ts'
 import { elementsOf } from './merge.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Routes one client's requests in their order. A request for one shard is sent as soon as `Legs.admits` it, and
- * its reply passes unchanged. Any other is an errand.
+ * Routes one client's requests in their order. A request for one shard is sent as soon as `Legs.admits` it,
+ * and its reply passes unchanged. Any other is an errand.
  */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'

@@ -1,13 +1,13 @@
 /**
- * WATCH, MULTI and EXEC. A transaction's slot is not known before its first key, and may move until EXEC. So the
- * proxy keeps the queued requests, and begins the transaction anew wherever it belongs by now. The client gets
- * the replies of a server, and one that pipelines a transaction waits for one round trip.
+ * WATCH, MULTI and EXEC. A transaction's slot is not known before its first key, and may move until EXEC. So
+ * the proxy keeps the queued requests, and begins the transaction anew wherever it belongs by now. The client
+ * gets the replies of a server, and one that pipelines a transaction waits for one round trip.
  */
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
-import { Call } from './call.ts'
-import { ask, type Conversation, type Errand, isErrorReply, refusal, refuse, wordsOf } from './errand.ts'
+import { Call, isErrorReply } from './call.ts'
+import { ask, type Conversation, type Errand, refusal, refuse, wordsOf } from './errand.ts'
 import { SPAN_REMEDY } from './fan-out.ts'
 import type { Leg } from './leg.ts'
 import { ANY_SLOT, keysOf, slotOfArgument } from './routes.ts'

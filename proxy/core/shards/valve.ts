@@ -1,7 +1,7 @@
 /**
  * The memory of one client before shards. While it does not read its replies, its requests are not routed but
- * still read: it may write a whole pipeline first. If it reads nothing for a second they run all the same, as on a
- * server, until the budget closes it.
+ * still read: it may write a whole pipeline first. If it reads nothing for a second they run all the same, as
+ * on a server, until the budget closes it.
  */
 import { FREE_INPUT } from '../../../shared/net/intake.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'

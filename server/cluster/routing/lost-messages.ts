@@ -1,6 +1,6 @@
 /**
- * Messages cross the bus without acknowledgement, so some may be missing whenever another primary has failed, or
- * its link has ended. A client of a proxy takes an open connection to mean that it has missed nothing.
+ * Messages cross the bus without acknowledgement, so some may be missing whenever another primary has failed,
+ * or its link has ended. A client of a proxy takes an open connection to mean that it has missed nothing.
  */
 import type { Server } from '../../engine/server.ts'
 import type { Cluster } from '../cluster.ts'

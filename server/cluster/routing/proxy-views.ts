@@ -1,6 +1,6 @@
 /**
- * The proxies that watch this node. Each asks every second, and gets the node's view of the cluster if that has
- * changed. A change of a primary or of a slot's owner is sent without waiting for the question.
+ * The proxies that watch this node. Each asks every second, and gets the node's view of the cluster if that
+ * has changed. A change of a primary or of a slot's owner is sent without waiting for the question.
  */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'

@@ -61,8 +61,9 @@ export function gatherScan(
 }
 
 /**
- * `gatherScan` for a client of a proxy before shards. The low 14 bits of such a cursor are a slot, by which the
- * proxy routes it, and the others a position in that slot. So only that slot begins again on another server.
+ * `gatherScan` for a client of a proxy before shards. The low 14 bits of such a cursor are a slot, by which
+ * the proxy routes it, and the others a position in that slot. So only that slot begins again on another
+ * server.
  */
 export function gatherSlots(
   { db, server }: ServerContext,
