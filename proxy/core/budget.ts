@@ -32,6 +32,10 @@ export class Budget {
     return this.bytes > this.most / 2
   }
 
+  get isUsedUp(): boolean {
+    return this.bytes > this.most
+  }
+
   /** Every second. Yields the sessions to close, each of which has to give its bytes back. */
   *excess<Session extends { readonly flow: Holder }>(sessions: Iterable<Session>): Generator<Session> {
     if (this.bytes <= this.most) return

@@ -21,6 +21,7 @@ import { Valve } from './valve.ts'
 
 /** Beyond so many bytes of replies that wait for an earlier one, only that one's shard is read. */
 const HELD_MAX = 4 * WINDOW
+const HOARDS = 'replies wait behind a redirected request, and client-buffer-budget is used up'
 const STRANGER_BYTES_MAX = 1 << 20
 /** The longest pause after redirects that follow each other. */
 const REST_MAX_MS = 64
@@ -130,9 +131,16 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     if (wasClosed && !flow.isClosed) this.flushSoon()
     this.legs.review()
     if (this.exceedsLimit) this.close({ reason: 'server', trouble: '' })
+    else if (this.hoards) this.close({ reason: 'slow-client', trouble: HOARDS })
     else if (input.isBad && !this.isBusy)
       this.close({ reason: 'server', trouble: '', error: `ERR ${input.parser.error}` })
     else if (this.ending !== null) this.finish()
+  }
+
+  /** Before a redirected request goes on, the replies to all later ones have to be read. */
+  private get hoards(): boolean {
+    const { heldBytes, queue } = this.output
+    return heldBytes > HELD_MAX && queue[0]!.withdrawn !== null && this.shards.host.budget.isUsedUp
   }
 
   /** `client-query-buffer-limit`. */

@@ -115,6 +115,11 @@ export const rules: Rule[] = [
     /expected false/,
     [DISPATCHER, 'bytes === 0 || !this.shards.isKnown', 'this.input.bytes === 0'],
   ),
+  rowsIn('simulation/shard-proxy/buffers.test.ts')(
+    'replies behind a redirected request do not grow beyond the budget',
+    /to be less than/,
+    [DISPATCHER, 'else if (this.hoards)', 'else if (false)'],
+  ),
   mend('a blocked pop waits on when its primary hands over', /MOVED/, [
     'server/engine/waiting/key-waits.ts',
     '|| wait.client.link?.turnsAway({ error }, false)',

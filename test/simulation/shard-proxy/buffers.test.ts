@@ -69,6 +69,17 @@ test('clients that never read are closed at the budget, and another is served', 
   ])
 })
 
+test('replies behind a redirected request do not grow beyond the budget', () => {
+  const { connect, freezeMap, move, reasons, scene, until } = startWith(100 * KIB, 'client-buffer-budget 2mb')
+  const client = connect(...reads(3))
+  const thaw = freezeMap()
+  move(A, scene.owner(B)!)
+  client.sendAtOnce(reads(90))
+  scene.world.time.after(500, thaw)
+  expect(until(() => client.isClosed || client.replies.length === 90)).toBeLessThan(2500 * KIB)
+  expect(reasons()).toEqual(['slow-client'])
+})
+
 test('a reply that is passed on in pieces is not mixed with others', () => {
   const { all, connect } = startWith(700 * KIB, 'client-buffer-budget 1mb')
   const replies = all(connect(), ...reads(4), `MGET ${KEYS.join(' ')}`, 'PING')
