@@ -1,5 +1,6 @@
 /** The servers' command table, as far as routing needs it, and the slots of requests. */
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import type { Command } from '../../../shared/command/command.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { FoundKeys } from '../../../shared/command/found-keys.ts'
 import { CommandTable } from '../../../shared/command/table.ts'
@@ -12,15 +13,21 @@ const found = new FoundKeys()
 
 export class Routes {
   private table: CommandTable | null = null
+  private learnt = ''
+  private readonly definitions = new Map<string, Command<never>>()
 
   get isKnown(): boolean {
     return this.table !== null
   }
 
-  /** Takes the reply to PROXY ROUTES. */
+  /** Takes the reply to PROXY ROUTES. While nodes are upgraded or reconfigured, all their commands count. */
   learn(json: string): void {
+    if (json === this.learnt) return
     try {
-      this.table ??= new CommandTable(JSON.parse(json))
+      const { byName } = new CommandTable(JSON.parse(json))
+      for (const [name, { definition }] of byName) this.definitions.set(name, definition)
+      this.table = new CommandTable(this.definitions.values())
+      this.learnt = json
     } catch {
       // The next node is asked.
     }

@@ -20,6 +20,8 @@ export class ClusterShard extends Shard {
   isDown = false
   /** That of the primary's process, when it has last answered. */
   runId = ''
+  /** The ID of the node that has last said so itself. */
+  confirmedBy = ''
 
   /** Whether a request would probably not have to wait. */
   get isWell(): boolean {
@@ -96,15 +98,18 @@ export class SlotMap {
       return 2 * Number(isOwn(claim)) + Number(shard.primary !== null && isSame(place, shard.primary))
     }
     const best = claims.toSorted((a, b) => b.shard.term - a.shard.term || weight(b) - weight(a))[0]!
-    const place = placeOf(best)
+    // Others may remember an earlier address of it. At a later one it will answer itself.
+    const place = !isOwn(best) && best.shard.nodes[0]!.id === shard.confirmedBy ? null : placeOf(best)
     shard.isConfirmed = isOwn(best)
     shard.isDown = claims.every(claim => claim.shard.isDown)
     if (place !== null && (shard.primary === null || !isSame(place, shard.primary))) {
       this.proxy.ports.log.notice(`The primary of the shard ${id.slice(0, 8)} is ${place.host}:${place.port}`)
+      shard.confirmedBy = ''
       shard.moveTo(place)
     } else if (isOwn(best) && best.view.runId !== shard.runId) shard.nudge()
     if (!isOwn(best)) return undefined
     shard.runId = best.view.runId
+    shard.confirmedBy = best.view.id
     return best
   }
 

@@ -16,6 +16,8 @@ const LIMITS = { replyBytes: 4 << 20, requests: 8 }
 const ASK_MS = 1000
 /** After this long without an answer a node's view no longer counts, and it is dialled again. */
 const SILENCE_MS = 3000
+/** To connect to a name may take a slow resolver's time. */
+const LOOKUP_MS = 15_000
 const NOT_HOLDFAST =
   "it is Redis, Valkey or a Holdfast before 0.6.0, and the proxy serves only Holdfast's clusters"
 const NO_CLUSTER =
@@ -40,7 +42,7 @@ interface Watch {
 }
 
 interface Listener {
-  /** Filled from the first node that answers. */
+  /** Learnt anew on each connection. */
   readonly routes: Routes
   /** What a node is told of this proxy. */
   details(laddr: string): string
@@ -102,7 +104,8 @@ export class Watches {
         if (isUrgent || waitedMs >= ASK_MS) this.connect(watch)
       } else if (watch.client.isOpen && watch.client.pending === 0) {
         if (waitedMs >= ASK_MS) this.ask(watch)
-      } else if (waitedMs > SILENCE_MS) this.drop(watch, 'it does not answer')
+      } else if (waitedMs > (watch.client.isOpen || isIp(watch.address) ? SILENCE_MS : LOOKUP_MS))
+        this.drop(watch, 'it does not answer')
     }
   }
 
@@ -134,7 +137,7 @@ export class Watches {
       watch.client!.ask(authRequest(user, password), reply => this.hear(watch, isError(reply) ? '' : reply))
     watch.login = login
     const { routes } = this.listener
-    if (!routes.isKnown && watch.view === null)
+    if (watch.view === null)
       watch.client!.ask(['PROXY', 'ROUTES'], reply => isError(reply) || routes.learn(String(reply)))
     watch.askedAt = this.listener.now()
     watch.client!.ask(['PROXY', 'SHARDS', this.listener.details(watch.laddr)], reply =>
@@ -162,6 +165,10 @@ export class Watches {
     watch.problem = problem
     if (view !== null) this.listener.heard()
   }
+}
+
+function isIp({ host }: Address): boolean {
+  return /^[\d.]+$|:/.test(host)
 }
 
 function explained(error: string): string {

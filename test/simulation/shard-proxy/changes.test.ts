@@ -215,3 +215,29 @@ test('a client is idle only if it uses no shard', () => {
   world.run(4000)
   expect([client.isClosed, reasons()]).toEqual([true, ['server']])
 })
+
+test('a subscriber that came while another primary was cut off is closed when that is back', () => {
+  const { connect, reasons, scene, world } = start()
+  const [home, other] = [scene.owner(A)!, scene.owner(C)!]
+  scene.cut([home], [other])
+  world.run(3000)
+  const subscriber = connect('SUBSCRIBE news')
+  connect(`EVAL return(redis.call('PUBLISH','news',1)) 1 ${C}`)
+  world.run(500)
+  expect([subscriber.isClosed, subscriber.replies]).toEqual([false, []])
+  world.network.heal()
+  world.runUntil(() => subscriber.isClosed)
+  expect(reasons()).toEqual(['missed-messages'])
+})
+
+test('a command that the nodes get after the start of the proxy is routed by its own rule', () => {
+  const { connect, proxy, scene, world } = start()
+  const client = connect(`SET ${A} 1`, `SET ${B} 1`, 'DBSIZE')
+  for (const { node } of scene.servers) node.replication.wiring.engine.commands.rename('FLUSHALL', 'WIPE')
+  const [replica] = scene.nodesOf(0).toReversed()
+  scene.cut([replica], [proxy])
+  world.run(5000)
+  world.network.heal()
+  world.run(5000)
+  expect([client.ask('WIPE'), client.ask('DBSIZE')]).toEqual(['+OK', ':0'])
+})
