@@ -205,6 +205,9 @@ function addCheck(program: Command): void {
         'a sentinel.conf or an ACL file',
     )
     .option('--no-keys', "do not scan a server's keys for their types")
+    .option('--shards', 'instead, watch the requests, and name those that the URL of shards would refuse')
+    .option('--for <time>', 'how long --shards watches, unless Ctrl-C ends it (default: 60s)', seconds)
+    .option('--cross-shard-writes', 'with --shards: accept what that directive of the proxy allows')
     .option('--json', 'print JSON')
     .action((source, flags) => run(async () => (await import('./check/check.ts')).check(source, flags)))
   addTargetFlags(command)

@@ -15,8 +15,10 @@ import { checkConfigFile, checkUserFile } from './configuration.ts'
 import { beginsWithRdb, checkDataFile, checkManifest } from './data-files.ts'
 import { Findings } from './findings.ts'
 import { checkLive } from './live.ts'
+import { checkForShards, type WatchFlags } from './shards/watch.ts'
 
-interface CheckFlags extends TargetFlags {
+interface CheckFlags extends TargetFlags, WatchFlags {
+  readonly shards?: boolean
   readonly keys: boolean
   readonly json?: boolean
 }
@@ -28,7 +30,13 @@ const COMMANDS = /^(\xef\xbb\xbf)?(#[A-Z][^ \n]*:[^\n]*\n)*\*\d+\r?\n\$/
 
 export async function check(source: string | undefined, flags: CheckFlags): Promise<number> {
   const findings = new Findings()
-  if (source !== undefined && isPath(source)) {
+  if (!flags.shards && (flags.for !== undefined || flags.crossShardWrites))
+    throw new Mistake('--for and --cross-shard-writes need --shards.')
+  if (flags.shards) {
+    if (source !== undefined && isPath(source))
+      throw new Mistake(`--shards watches a running deployment, and ${source} is a file.`)
+    await checkForShards(readTarget(source, flags, 'server'), flags, findings)
+  } else if (source !== undefined && isPath(source)) {
     for (const path of dataFilesAt(source)) await checkFile(path, findings)
   } else await checkLive(readTarget(source, flags, 'server'), flags.keys, findings)
   const { checked, all } = findings
@@ -39,10 +47,9 @@ export async function check(source: string | undefined, flags: CheckFlags): Prom
   if (flags.json) printJson({ ok, checked, findings: all })
   else {
     const lines = all.map(({ severity, message, places }) => `${severity}: ${message} [${places.join(', ')}]`)
-    const verdict = blockers
-      ? `${count(blockers, 'thing')} would not come over.`
-      : 'Not everything could be checked.'
-    print(...checked, ...lines, ok ? 'Nothing was found that would not come over.' : verdict)
+    const fate = flags.shards ? 'would be refused with shards' : 'would not come over'
+    const verdict = blockers ? `${count(blockers, 'thing')} ${fate}.` : 'Not everything could be checked.'
+    print(...checked, ...lines, ok ? `Nothing was found that ${fate}.` : verdict)
   }
   return ok ? exitCodes.ok : exitCodes.problems
 }

@@ -1,0 +1,198 @@
+/**
+ * Which requests of a connection the URL of shards would refuse, by the routes of the command table and the
+ * tests of the proxy and the nodes. MONITOR shows a transaction's commands when EXEC runs them, and a
+ * script's commands after the request that runs it. No argument but a key leaves this file.
+ */
+import {
+  isPlaced,
+  isPlaceless,
+  redirectsTracking,
+  silencesReplies,
+} from '../../../../proxy/core/shards/refusals.ts'
+import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
+import { routedArguments, slotOfArgument } from '../../../../server/engine/request-slot.ts'
+import { upperCase, wordsOf } from '../../../../shared/bytes/ascii.ts'
+import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
+import type { Args } from '../../../../shared/resp/args.ts'
+
+const TAG = 'Give the keys one hash tag, as in {user:1}:name and {user:1}:cart'
+const PREFIX = 'Use database 0, with a prefix for the keys.'
+
+/** What is wrong, and the remedy. */
+export const REASONS = {
+  slots: ['has keys of several slots', `${TAG}.`],
+  spans: [
+    'has keys of several slots',
+    `${TAG}. If it need not be atomic, give the proxy 'cross-shard-writes yes'.`,
+  ],
+  undeclared: [
+    'uses a key outside the slot of the keys that it declares',
+    `${TAG}, and declare at least one of them.`,
+  ],
+  pattern: ['has a BY or GET pattern that may leave the slot of its key', `${TAG}, also in the pattern.`],
+  inScript: ['in a script would cover only one shard', 'Send it by itself.'],
+  noCluster: ['has a script with the flag no-cluster', 'Rewrite the script for one slot.'],
+  inTransaction: ['cannot be part of a transaction', 'Send it by itself.'],
+  node: ['is about one node', 'Send it to each node instead of the URL.'],
+  database: ['needs a database other than 0', PREFIX],
+  redirect: ['has REDIRECT', 'Use RESP3, in which invalidations are pushed on the same connection.'],
+  silence: ['switches replies off, which closes the connection', 'Leave them on, and pipeline the requests.'],
+} as const
+
+export interface Objection {
+  readonly reason: keyof typeof REASONS
+  /** Begins a sentence. */
+  readonly subject: string
+  readonly keys: readonly string[]
+}
+
+interface Place {
+  readonly slot: number
+  readonly key: string
+}
+
+/** The members and `holdfast doctor` send these. Those of cluster mode fail on one server too. */
+const OF_DEPLOYMENT = new Set(
+  wordsOf(`cluster asking replconf sync psync proxy quorum deployment site replicaof slaveof failover hotkeys
+    memory|scan`),
+)
+const NO_CLUSTER = /^#!.*[=,]no-cluster\b/
+
+export function spelling({ name }: Pick<CommandEntry, 'name'>): string {
+  return upperCase(name.replace('|', ' '))
+}
+
+export function isAboutOneNode({ name, parent, route }: CommandEntry): boolean {
+  return route === 'node' && !OF_DEPLOYMENT.has(name) && !OF_DEPLOYMENT.has(parent?.name ?? '')
+}
+
+/** Whether some request of this command is refused, outside a transaction. */
+export function mayBeRefused(entry: CommandEntry): boolean {
+  const { keys, name, route } = entry
+  const hasSeveralKeys = keys.any && keys.only === 0 && !route?.startsWith('split:')
+  const others = /^(exec|ssubscribe|swapdb|move|client\|(reply|tracking))$/
+  return hasSeveralKeys || isAboutOneNode(entry) || others.test(name)
+}
+
+export class Judge {
+  private watched: Place | undefined
+  /** The first key of the open transaction, and the first of another slot. */
+  private transaction: Place[] | null = null
+  /** The last script that it has run. Each run is objected to once. */
+  private script: { readonly subject: string; readonly place: Place | undefined } | null = null
+  private readonly object: (objection: Objection) => void
+
+  constructor(object: (objection: Objection) => void) {
+    this.object = object
+  }
+
+  request(entry: CommandEntry, args: Args): void {
+    const { flags, name, route } = entry
+    const places = placesOf(entry, args)
+    if ((flags & flagBit.no_mandatory_keys) !== 0)
+      this.script = { subject: spelling(entry), place: places[0] }
+    if (route === 'transaction' || name === 'reset') return this.step(name, places)
+    const reason = this.reasonAgainst(entry, args, places)
+    if (reason !== null) this.object({ reason, subject: spelling(entry), keys: keysOf(places) })
+    else if (this.transaction !== null) this.transaction = apart([...this.transaction, ...places])
+  }
+
+  /** A command that its script has called. */
+  call(entry: CommandEntry, args: Args): void {
+    const { script } = this
+    if (script === null) return
+    const { place } = script
+    const places = placesOf(entry, args)
+    const stray = places.find(({ slot }) => slot !== place?.slot)
+    const coversAll = entry.route === 'cursor' || entry.route?.startsWith('slots:')
+    const reason = coversAll ? 'inScript' : reasonOfNode(entry, args)
+    if (reason !== null) this.object({ reason, subject: spelling(entry), keys: keysOf(places) })
+    else if (stray === undefined) return
+    else this.object({ reason: 'undeclared', subject: script.subject, keys: keysOf([place, stray]) })
+    this.script = null
+  }
+
+  private reasonAgainst(entry: CommandEntry, args: Args, places: Place[]): Objection['reason'] | null {
+    const { name, route } = entry
+    const isQueued = this.transaction !== null
+    if (route === 'node') return isAboutOneNode(entry) ? 'node' : null
+    if (isQueued && !isPlaceless(entry) && !isPlaced(entry)) return 'inTransaction'
+    if (silencesReplies(name, args)) return 'silence'
+    if (redirectsTracking(name, args)) return 'redirect'
+    const reason = reasonOfNode(entry, args)
+    if (reason !== null || places.length < 2) return reason
+    if (!route?.startsWith('split')) return 'slots'
+    return route.startsWith('split-atomic') && !isQueued ? 'spans' : null
+  }
+
+  private step(name: string, places: Place[]): void {
+    const { transaction, watched } = this
+    if (name === 'multi') this.transaction = watched === undefined ? [] : [watched]
+    else if (name === 'watch') {
+      const all = apart(watched === undefined ? places : [watched, ...places])
+      if (all.length > 1) this.object({ reason: 'slots', subject: 'WATCH', keys: keysOf(all) })
+      this.watched = all[0]
+    } else if (name !== 'unwatch' || transaction === null) {
+      this.transaction = null
+      this.watched = undefined
+      if (name !== 'exec' || transaction === null || transaction.length < 2) return
+      const subject = `A transaction ${watched === undefined ? 'without' : 'with'} WATCH`
+      this.object({ reason: watched === undefined ? 'spans' : 'slots', subject, keys: keysOf(transaction) })
+    }
+  }
+}
+
+/** What a node of a cluster refuses, whoever sends it. */
+function reasonOfNode({ name }: CommandEntry, args: Args): Objection['reason'] | null {
+  switch (name) {
+    case 'select':
+      return args.integer(1) > 0 ? 'database' : null
+    case 'move':
+    case 'swapdb':
+      return 'database'
+    case 'copy':
+      for (let i = 3; i + 1 < args.argc; i++)
+        if (args.is(i, 'DB') && args.integer(i + 1) > 0) return 'database'
+      return null
+    case 'sort':
+    case 'sort_ro':
+      return sortLeavesSlot(args) ? 'pattern' : null
+    case 'eval':
+    case 'eval_ro':
+    case 'script|load':
+      return NO_CLUSTER.test(args.text(name === 'script|load' ? 2 : 1, 200)) ? 'noCluster' : null
+    default:
+      return null
+  }
+}
+
+function sortLeavesSlot(args: Args): boolean {
+  for (let i = 2; i + 1 < args.argc; i++) {
+    const isGet = args.is(i, 'GET')
+    if (isGet || args.is(i, 'BY')) {
+      const pattern = new SortPattern(args.view(++i))
+      if ((isGet || pattern.hasStar) && !pattern.staysIn(slotOfArgument(args, 1))) return true
+    } else if (args.is(i, 'STORE')) i++
+  }
+  return false
+}
+
+/** The request's first key or shard channel, and its first of another slot. */
+function placesOf(entry: CommandEntry, args: Args): Place[] {
+  const { at, count } = routedArguments(entry, args)
+  const places: Place[] = []
+  for (let i = 0; i < count && places.length < 2; i++) {
+    const slot = slotOfArgument(args, at[i]!)
+    if (slot !== places[0]?.slot) places.push({ slot, key: args.text(at[i]!) })
+  }
+  return places
+}
+
+function apart(places: Place[]): Place[] {
+  const other = places.find(({ slot }) => slot !== places[0]!.slot)
+  return other === undefined ? places.slice(0, 1) : [places[0]!, other]
+}
+
+function keysOf(places: readonly (Place | undefined)[]): string[] {
+  return places.flatMap(place => place?.key ?? [])
+}

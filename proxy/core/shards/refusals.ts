@@ -1,0 +1,23 @@
+/** What is refused before shards although its route does not say so. `holdfast check` judges by it too. */
+import { upperCase } from '../../../shared/bytes/ascii.ts'
+import type { CommandEntry } from '../../../shared/command/entry.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { wordsOf } from './errand.ts'
+
+/** It may be in a transaction of any slot. */
+export function isPlaceless({ name, route }: CommandEntry): boolean {
+  return /^(transaction|any|first|used)/.test(route!) || name === 'select'
+}
+
+/** Its keys give a transaction its slot. A command that is neither this nor placeless cannot be in one. */
+export function isPlaced({ route }: CommandEntry): boolean {
+  return /^(keys|channel|split)/.test(route!)
+}
+
+export function silencesReplies(name: string, args: Args): boolean {
+  return name === 'client|reply' && (args.is(2, 'OFF') || args.is(2, 'SKIP'))
+}
+
+export function redirectsTracking(name: string, args: Args): boolean {
+  return name === 'client|tracking' && wordsOf(args).map(upperCase).includes('REDIRECT')
+}
