@@ -12,6 +12,8 @@ export interface ImportFlags extends TargetFlags {
   readonly method?: (typeof METHODS)[number]
   readonly rate?: number
   readonly bandwidth?: number
+  /** False with `--no-users`. */
+  readonly users?: boolean
   readonly quiet?: boolean
   readonly sourceCacert?: string
   readonly sourceCert?: string

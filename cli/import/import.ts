@@ -14,6 +14,7 @@ import { readCertainTarget } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
 import { count, print, warn } from '../tools/output.ts'
 import { Announcement, tellUndo } from '../tools/restore/announcement.ts'
+import { Belongings } from './belongings.ts'
 import { Changes } from './changes.ts'
 import { claim, expectAnnounced, Unsafe } from './claim.ts'
 import { Definitions, indexesOf, recipesIn, UNTOLD } from './definitions.ts'
@@ -171,7 +172,8 @@ class Import {
     else if (!flags.follow) await this.copy(route, null)
     await listenForWrites(route)
     // Even these questions may make a full source evict, so they precede the comparison.
-    const behind = await leftBehind(route)
+    const belongings = await Belongings.of(route)
+    const behind = await leftBehind(route, belongings)
     for (let round = 1; ; round++) {
       const startMs = wallMs()
       const outcome = await reconcile(route, this.definitions, round === 1)
@@ -183,9 +185,19 @@ class Import {
         !outcome.isEvicting && !(outcome.wasWritten ?? (round === 1 || outcome.mended + outcome.deleted > 0))
       const isDoubtful = outcome.isBlurred || outcome.unseen > 0 || outcome.lacked > 0
       if ((!isSettled || isDoubtful) && round < COMPARISONS_MAX) continue
+      const refusals = await this.bring(route, belongings, isSettled)
       for (const line of behind) warn(line)
-      return this.conclude(route, outcome, isSettled, wasWritten === null ? startMs : null)
+      return this.conclude(route, outcome, isSettled, wasWritten === null ? startMs : null, refusals)
     }
+  }
+
+  /** Only with the last comparison, because a later run would not change a user that the target has. */
+  private async bring(route: Route, belongings: Belongings, isSettled: boolean): Promise<string[]> {
+    if (belongings.isEmpty) return []
+    if (!isSettled) return [`The run that finishes the import brings ${belongings.text}.`]
+    const refusals = await belongings.bring(route.target)
+    if (!belongings.isEmpty) this.tell(`Brought ${belongings.text}.`)
+    return refusals
   }
 
   /** Fills an empty target. With replication, `changes` gets all that follows the snapshots. */
@@ -225,7 +237,11 @@ class Import {
     const { name, changes } = source.feed!
     this.isFresh = false
     if (!copiesAll) this.deleted += await catchUp(route)
-    if (!this.hasFollowed) for (const line of await leftBehind(route)) this.tell(line)
+    if (!this.hasFollowed) {
+      const belongings = await Belongings.of(route)
+      if (!belongings.isEmpty) this.tell(`The cut-over will bring ${belongings.text}.`)
+      for (const line of await leftBehind(route, belongings)) this.tell(line)
+    }
     warn(`Following by ${name}.`)
     if (!this.hasFollowed) explainFollowing(replicates)
     this.hasFollowed = true
@@ -242,6 +258,7 @@ class Import {
     outcome: Outcome,
     isSettled: boolean,
     asOfMs: number | null,
+    refusals: readonly string[],
   ): Promise<number> {
     const { keys, kept, faults, unseen, lacked } = outcome
     const { definitions, flags } = this
@@ -268,6 +285,7 @@ class Import {
       lines.push(`The source counts at least ${count(unseen, 'key')} more than its SCAN names.`)
     else if (lacked > 0)
       lines.push(`The target lacks at least ${count(lacked, 'key')} after the comparison; stop its clients.`)
+    lines.push(...refusals)
     const sides = `${source.where} and ${target.where}`
     if (lines.length > 0)
       print(...lines, `Not equal: compared ${contentsText(keys, definitions)} on ${sides}.`)

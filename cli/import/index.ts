@@ -17,7 +17,8 @@ function positive(read: (text: string) => number): (text: string) => number {
 }
 
 export function addImport(program: Command): void {
-  const summary = 'copy the data of a running Redis or Valkey, also of a managed one, and compare both sides'
+  const summary =
+    'copy the data of a running Redis, Valkey or Holdfast, also a managed one, and compare both sides'
   const command = tool(program, 'import', summary, '0 both sides are equal, 2 they are not, 1 it has stopped')
     .argument('<source>', 'a server, its sentinels, or a node of a cluster; it is only read')
     .argument('[target]', 'the proxy, a primary, its sentinels, or a node of a cluster')
@@ -25,6 +26,7 @@ export function addImport(program: Command): void {
     .addOption(new Option('--replace', 'delete what only the target has').conflicts('merge'))
     .option('--merge', 'keep what only the target has; overwrite what has the same name')
     .option('--dry-run', 'say what would be copied and what would not, and change nothing')
+    .option('--no-users', "from Holdfast: leave the target's users and settings as they are")
     .addOption(new Option('--method <method>', 'the first way to try').choices(METHODS))
     .option('--rate <keys>', 'the most keys a second', positive(wholeNumber))
     .option('--bandwidth <size>', 'the most bytes a second from the source', positive(bytes))

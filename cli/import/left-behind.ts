@@ -3,6 +3,7 @@ import { readable } from '../../shared/bytes/text.ts'
 import { isOurs } from '../tools/connect/fields.ts'
 import { listIn } from '../tools/connect/values.ts'
 import { count, size } from '../tools/output.ts'
+import type { Belongings } from './belongings.ts'
 import type { Route } from './route.ts'
 import type { Side } from './side.ts'
 
@@ -10,13 +11,14 @@ const NAMED_MAX = 20
 const EVENTS = 'notify-keyspace-events'
 
 /** In sentences. What a side does not tell is named as unknown. */
-export async function leftBehind(route: Route): Promise<string[]> {
+export async function leftBehind(route: Route, belongings: Belongings): Promise<string[]> {
   const { source, target } = route
   const [from, to] = [await source.info(0, 'memory'), await target.info(0)]
   const [lines, unknown]: [string[], string[]] = [[], []]
   const usersOf = async (side: Side) => listIn(await side.probe(0, 'ACL', 'USERS'))
   const [users, present] = [await usersOf(source), await usersOf(target)]
-  const lacked = users.filter(name => ![...present, 'default', 'holdfast-node'].includes(name))
+  const given = [...present, ...belongings.users.keys(), 'default', 'holdfast-node']
+  const lacked = users.filter(name => !given.includes(name))
   const names = readable(lacked.slice(0, NAMED_MAX).join(', ')) + (lacked.length > NAMED_MAX ? ', ...' : '')
   if (users.length === 0) unknown.push('users')
   if (lacked.length > 0) {
@@ -26,6 +28,7 @@ export async function leftBehind(route: Route): Promise<string[]> {
   }
   const compare = (name: string, there: string | undefined, here: string | undefined): void => {
     const letters = (text: string): string => (name === EVENTS ? [...text].sort().join('') : text)
+    if (belongings.names(name)) return
     if (there === undefined) unknown.push(name)
     else if (there !== '' && letters(there) !== letters(here ?? ''))
       lines.push(
@@ -39,5 +42,5 @@ export async function leftBehind(route: Route): Promise<string[]> {
   if (Number(from.maxmemory) > 0 && to.maxmemory === '0')
     lines.push(`maxmemory is ${size(Number(from.maxmemory))} at the source, and the target has no limit.`)
   if (unknown.length > 0) lines.push(`Unknown, so check them at the source: ${unknown.join(', ')}.`)
-  return ['Users, passwords, settings and cached scripts stay behind.', ...lines.map(line => `  ${line}`)]
+  return [belongings.heading, ...[...belongings.notes, ...lines].map(line => `  ${line}`)]
 }

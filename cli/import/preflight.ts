@@ -6,6 +6,7 @@ import { errorIn } from '../tools/connect/values.ts'
 import { attempt, exitCodes, sentence } from '../tools/failure.ts'
 import { count, print, size, warn } from '../tools/output.ts'
 import { whyNoReplication } from '../tools/snapshot.ts'
+import { Belongings } from './belongings.ts'
 import { Unsafe } from './claim.ts'
 import { SKEW_MS } from './comparison.ts'
 import { commandsFor, costLines, memoryWarnings } from './cost.ts'
@@ -152,7 +153,9 @@ export async function dryRun(route: Route, replicates: boolean): Promise<number>
   if (shared > 0) losses.unshift(`overwrite up to ${count(shared, 'key')} of the same name`)
   if (!flags.quiet) print(...losses.map(loss => `Would ${loss}.`))
   if (!flags.quiet) print(...costLines(route, replicates, keys, commands))
-  for (const line of await leftBehind(route)) warn(line)
+  const belongings = await Belongings.of(route)
+  if (!flags.quiet && !belongings.isEmpty) print(`Would bring ${belongings.text}.`)
+  for (const line of await leftBehind(route, belongings)) warn(line)
   print(...lines)
   return lines.length > 0 ? exitCodes.problems : exitCodes.ok
 }

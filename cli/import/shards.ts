@@ -12,7 +12,7 @@ import { BeforeShards } from '../deployment/shard-proxies.ts'
 import { Mistake } from '../mistake.ts'
 import { expectOwnPrimary } from '../site/refusal.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
-import { addressIn, parseInfo, parsePairs } from '../tools/connect/fields.ts'
+import { addressIn, type Fields, linesOf, parseInfo, parsePairs } from '../tools/connect/fields.ts'
 import { choosePrimary, locate } from '../tools/connect/locate.ts'
 import { Declined } from '../tools/connect/questioner.ts'
 import { Session } from '../tools/connect/session.ts'
@@ -73,7 +73,7 @@ export class ShardFinder {
     if (this.known.length > 0) return this.known
     const located = await attempt(locate(this.target))
     if (located instanceof NotASentinel && !this.target.sentinels) return this.target.addresses
-    if (located instanceof BeforeShards) return located.primaries
+    if (located instanceof BeforeShards) return this.target.addresses
     if (located instanceof Mistake) throw located
     if (this.mustBeActive) expectOwnPrimary(located.through?.row['site-role'], 'Loading data')
     this.mustBeActive = false
@@ -84,11 +84,29 @@ export class ShardFinder {
 
   private async ask(session: Session): Promise<Shard[]> {
     const { address, where } = session
-    if (await isNode(session)) return this.askNode(session)
+    const info = parseInfo(await session.textOf('INFO', 'cluster'))
+    if (info.holdfast_shards !== undefined) return this.askBehind(where, info)
+    if (await isNode(session, info)) return this.askNode(session)
     const { addresses } = this.target
     if (addresses.length > 1 && addresses.includes(address))
       throw new Mistake(`${where} is neither a sentinel nor a node of a cluster; name one server.`)
     return [{ address, slots: null }]
+  }
+
+  /** The URL of shards hides the slots, and refuses what is about one node. Its INFO lists the primaries. */
+  private async askBehind(where: string, info: Fields): Promise<Shard[]> {
+    let why = 'It knows no primary.'
+    for (const [, primary] of linesOf(info, /^holdfast_shard(\d+)$/)) {
+      const ask = async (node: Session): Promise<Shard[]> => {
+        const id = await node.request(['CLUSTER', 'MYSHARDID'])
+        if (id instanceof Declined || id === primary.id) return this.askNode(node)
+        throw new Mistake(`From here, ${node.where} is a node of another cluster.`)
+      }
+      const shards = await attempt(Session.with(addressIn(primary), 'server', this.target, ask))
+      if (!(shards instanceof Mistake)) return shards
+      why = shards.message
+    }
+    throw new Mistake(`${where} is the URL of shards, and an import must reach their primaries. ${why}`)
   }
 
   private async askNode(session: Session): Promise<Shard[]> {
@@ -112,8 +130,7 @@ export class ShardFinder {
   }
 }
 
-async function isNode(session: Session): Promise<boolean> {
-  const { cluster_enabled } = parseInfo(await session.textOf('INFO', 'cluster'))
+async function isNode(session: Session, { cluster_enabled }: Fields): Promise<boolean> {
   if (cluster_enabled !== undefined) return cluster_enabled === '1'
   if (!((await session.request(['CLUSTER', 'SLOTS'])) instanceof Declined)) return true
   const { mode } = parsePairs(await session.request(['HELLO']))
