@@ -1,6 +1,5 @@
 /** The servers' command table, as far as routing needs it, and the slots of requests. */
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
-import type { Command } from '../../../shared/command/command.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { FoundKeys } from '../../../shared/command/found-keys.ts'
 import { CommandTable } from '../../../shared/command/table.ts'
@@ -14,7 +13,7 @@ const found = new FoundKeys()
 export class Routes {
   private table: CommandTable | null = null
   private learnt = ''
-  private readonly definitions = new Map<string, Command<never>>()
+  private readonly definitions = new Map<string, CommandEntry['definition']>()
 
   get isKnown(): boolean {
     return this.table !== null
