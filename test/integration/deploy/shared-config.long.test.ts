@@ -121,8 +121,10 @@ describe('an interrupted rotation fails no request', () => {
 })
 
 async function useToolsWithTls(data: string, shards = 0): Promise<void> {
+  const proxyPort = await freePorts(1)
   const kind =
     shards > 0 ? ['--shards', shards, '--bus-port', await freePorts(6)] : ['-s', await freePorts(3)]
+  kind.push('--proxy-port', proxyPort)
   const port = await freePorts(6)
   const stop = await up(data, ['-p', port, ...kind, '--tls', ...QUICK], { HOLDFAST_PASSWORD: 'old' })
   const made = await holdfast(
@@ -159,6 +161,7 @@ async function useToolsWithTls(data: string, shards = 0): Promise<void> {
     /all +1073741824/,
   )
   expect((await holdfast('cli', '--data', data, 'set', 'k', 'v')).out).toBe('OK\n')
+  expect((await holdfast('cli', '-p', proxyPort, ...login, 'ping')).out).toBe('PONG\n')
   expect(await mistake('cli', '-p', port, 'ping')).toContain('TLS')
 }
 
