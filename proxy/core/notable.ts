@@ -57,11 +57,16 @@ function sketch(buf: Uint8Array, at: number, length: number): number {
 export function kindOf(args: Args): Kind | undefined {
   if (CANDIDATES[sketch(args.buf, args.off[0]!, args.len[0]!)] === 0) return undefined
   const name = args.keyword(0)
-  if (name === 'CLIENT' && args.argc === 3 && args.is(1, 'REPLY') && !args.is(2, 'ON')) return 'opaque'
+  if (name === 'CLIENT' && silencesReplies(args)) return 'opaque'
   if (name === 'SCRIPT' && args.argc === 3 && args.is(1, 'DEBUG') && !args.is(2, 'NO')) return 'opaque'
   if (name === 'PROXY' && args.argc === 3 && args.is(1, 'SLOTS')) return 'setting'
   if (name === 'PROXY' && args.argc === 3 && args.is(1, 'SCRIPT')) return undefined
   return KINDS.get(name)
+}
+
+/** For a request of CLIENT. */
+export function silencesReplies(args: Args): boolean {
+  return args.argc === 3 && args.is(1, 'REPLY') && (args.is(2, 'OFF') || args.is(2, 'SKIP'))
 }
 
 /** Whether it would begin at another entry if it were sent again. */

@@ -2,7 +2,7 @@
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import type { Notable } from '../notable.ts'
+import { type Notable, silencesReplies } from '../notable.ts'
 import { isErrorReply } from './call.ts'
 import { ask, type Conversation, type Errand, PING, refuse, repeatAt, wordsOf } from './errand.ts'
 import { ANY_SLOT } from './routes.ts'
@@ -19,7 +19,7 @@ export function* changeSetting(talk: Conversation, { name }: CommandEntry, args:
   const setting = settingOf(args)
   const isTracking = name === 'client|tracking'
   // An error alone would be taken for the reply to a later request.
-  if (name === 'client|reply' && (args.is(2, 'OFF') || args.is(2, 'SKIP')))
+  if (name === 'client|reply' && silencesReplies(args))
     return talk.close({ reason: 'state', trouble: NO_SILENCE, error: NO_SILENCE })
   if (isTracking && setting.words.map(upperCase).includes('REDIRECT')) return yield* refuse(talk, NO_REDIRECT)
   const { leg, reply } = yield* ask(talk, args, ANY_SLOT)
