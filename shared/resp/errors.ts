@@ -17,6 +17,7 @@ export const errors = {
   stringTooLong: 'ERR string exceeds maximum allowed size (proto-max-bulk-len)',
   dbIndex: 'ERR DB index is out of range',
   invalidCursor: 'ERR invalid cursor',
+  watchInMulti: 'ERR WATCH inside MULTI is not allowed',
   noAuth: 'NOAUTH Authentication required.',
   wrongPass: 'WRONGPASS invalid username-password pair or user is disabled.',
   readOnly: "READONLY You can't write against a read only replica.",

@@ -5,6 +5,7 @@
  */
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
+import { errors } from '../../../shared/resp/errors.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import { Call, isErrorReply } from './call.ts'
 import { ask, type Conversation, type Errand, refusal, refuse, wordsOf } from './errand.ts'
@@ -163,19 +164,23 @@ export class Transaction {
   }
 
   private judge(entry: CommandEntry | null, args: Args): Step {
+    // A server would route it by its keys before it refuses it.
+    if (entry?.name === 'watch') return { entry, args, own: refusal(this.talk, errors.watchInMulti) }
     const error = entry === null ? null : this.objection(entry, args)
     this.bytes += args.extent()
     this.isDoomed ||= error !== null
     if (error !== null) return { entry, args, own: refusal(this.talk, error) }
     if (entry?.name.match(/^eval(_ro)?$/)) this.talk.shards.scripts.note(args, 1)
-    const isQueuedHere = this.isSpanning && entry !== null && !/^(multi|exec|discard|watch)$/.test(entry.name)
+    const isQueuedHere = this.isSpanning && entry !== null && !/^(multi|exec|discard)$/.test(entry.name)
     return { entry, args, own: isQueuedHere ? '+QUEUED\r\n' : null }
   }
 
   /** Takes note of the request's slots, unless it cannot be a part of this transaction. */
   private objection(entry: CommandEntry, args: Args): string | null {
     const { name, route } = entry
-    if (/^(transaction|any|first|used)/.test(route!) || name === 'select') return null
+    // A server would refuse another database only at EXEC, and run the rest in database 0.
+    if (/^(transaction|any|first|used)/.test(route!) || (name === 'select' && args.integer(1) === 0))
+      return null
     if (!/^(keys|channel|split)/.test(route!))
       return `ERR '${name}' cannot be part of a transaction, which runs on one of the shards`
     const places = keysOf(entry, args).map(i => ({ slot: slotOfArgument(args, i), key: args.text(i) }))

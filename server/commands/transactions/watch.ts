@@ -2,6 +2,7 @@
 
 import { clientState } from '../../../shared/client/client.ts'
 import { command, manyKeys } from '../../../shared/command/command.ts'
+import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 
 export const watch = command<ServerContext>({
@@ -18,7 +19,7 @@ export const watch = command<ServerContext>({
   keys: manyKeys(1, 1, 'RO'),
   run({ client, db, reply, server }, args) {
     if (client.has(clientState.multi)) {
-      reply.error('ERR WATCH inside MULTI is not allowed')
+      reply.error(errors.watchInMulti)
       return
     }
     if (!client.has(clientState.dirtyCas)) {
