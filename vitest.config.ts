@@ -56,7 +56,7 @@ const seededComputations = [
 ]
 const seededComparisons = [
   'test/differential/{across-types,collection,geo,key,stream,string}-commands.test.ts',
-  'test/differential/{stream-replicas,sync-under-load}.test.ts',
+  'test/differential/{shards,stream-replicas,sync-under-load}.test.ts',
 ]
 /** In CI these have fewer rounds, or use the checkout's packages. */
 const abridged = ['test/integration/{clients/job-queues,helm/image}.test.ts']

@@ -28,7 +28,7 @@ export const withoutQuorum = files({
 export const withoutProxy = files({
   'they send no request to a Holdfast server':
     'config damaged-files incrbyfloat oracles rdb-file sentinel-commands sentinel-events',
-  'the proxy refuses cluster mode': 'cluster-routing own-words',
+  'they start clusters': 'cluster-routing own-words shards',
   'Holdfast is a replica, or the client is':
     'boundaries.long dialects every-write file-exchange replicas replication-stream',
   "they look at the server's own sockets, or count their bytes": 'info-fields push-order tls-directives',

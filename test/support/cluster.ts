@@ -127,3 +127,12 @@ export async function formCluster(servers: readonly ClusterServer[], shards: num
   for (const replica of servers.slice(shards)) await replica.follow(last)
   await untilAgreed(servers, last, servers[shards])
 }
+
+/** A cluster of three primaries of Holdfast, as a proxy wants it. */
+export async function startShards(args: readonly string[] = []): Promise<ClusterServer[]> {
+  const all = ['--cluster-require-full-coverage', 'no', ...args]
+  const nodes = await Promise.all(SHARD_KEYS.map(() => ClusterServer.start('holdfast', all)))
+  await formCluster(nodes, nodes.length)
+  for (const node of nodes) await untilAgreed(nodes, node)
+  return nodes
+}

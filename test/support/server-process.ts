@@ -338,6 +338,15 @@ export function startProxy(
   return launch('holdfast', false, { program: program('proxy'), ...options, args })
 }
 
+/** @param nodePorts of some nodes of a cluster */
+export function startShardProxy(
+  nodePorts: readonly number[],
+  options: ProcessOptions = {},
+): Promise<ServerProcess> {
+  const args = ['--shards', ...nodePorts.map(port => `127.0.0.1:${port}`), ...(options.args ?? [])]
+  return launch('holdfast', false, { program: program('proxy'), ...options, args })
+}
+
 export function startRedis(options: ProcessOptions = {}): Promise<ServerProcess> {
   return launch('redis', false, options)
 }

@@ -14,6 +14,7 @@ export {
   startRedis,
   startSentinel,
   startServer,
+  startShardProxy,
 } from './server-process.ts'
 
 const leaveOut = (): void => {}

@@ -129,7 +129,8 @@ const byName: Record<string, Same> = {
   HKEYS: sameItems(1),
   HVALS: sameItems(1),
   HRANDFIELD: sameForm,
-  HSCAN: sameScan(2, sameItems(2)),
+  HSCAN: (argv, theirs, ours) =>
+    sameScan(2, sameItems(argv.some(arg => /^NOVALUES$/i.test(arg)) ? 1 : 2))(argv, theirs, ours),
   ZRANDMEMBER: sameForm,
   ZSCAN: sameScan(2, sameItems(2)),
   SORT: sameSorting,

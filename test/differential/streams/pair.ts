@@ -155,7 +155,7 @@ function describe(found: Difference, stream: readonly Request[], seed: number, a
   ].join('\n')
 }
 
-function line(argv: Request): string {
+export function line(argv: Request): string {
   return clip(argv.map(arg => (/^[\w:.*-]+$/.test(arg) ? arg : quoted(arg))).join(' '))
 }
 
