@@ -69,7 +69,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private heldAt: number
   private answeredBefore = 0
   /** Why the last server was lost. */
-  private trouble = 'no sentinel has named a primary'
+  private trouble: string
   /** A server without PROXY that has closed the connection. If it is still the primary, it has meant it. */
   private closedBy: Address | null = null
   /** Set when no more requests are taken; and whether the server has been told. */
@@ -82,6 +82,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
 
   constructor(hub: Hub<Session>, client: Peer, identity: Identity, relay: Relay | null = null) {
     this.relay = relay
+    this.trouble = `no ${relay === null ? 'sentinel' : 'node'} has named a primary`
     this.replies = new Replies(this.requests, this.state, relay?.cuts ?? null)
     this.outcomes = new Outcomes(this.requests, this.replies)
     this.hub = hub
@@ -112,6 +113,11 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   get willAnswer(): boolean {
     const { count, next, opaqueFrom } = this.requests
     return this.phase === 'live' && this.awaitsReply && next?.kind !== 'blocking' && count < opaqueFrom
+  }
+
+  /** Its requests wait only for its first connection. */
+  get isArriving(): boolean {
+    return this.outcomes.attempt === 1 && this.phase !== 'parked' && this.requests.count > 0
   }
 
   get isBlocked(): boolean {
@@ -393,8 +399,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   /** The client has closed its side. As on a server, it gets the replies that need no waiting. */
   ended(): boolean {
     this.ending = 'client'
-    const isArriving = this.outcomes.attempt === 1 && this.phase !== 'parked' && this.requests.count > 0
-    if (this.phase === 'live' || isArriving) this.flush()
+    if (this.phase === 'live' || this.isArriving) this.flush()
     else this.close('client')
     return true
   }

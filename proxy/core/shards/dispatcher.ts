@@ -252,8 +252,10 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     if (this.legs.inFlight > 0) this.legs.rescue()
     this.stuckS = (this.redirects > 1 && this.redirect !== '') || !shards.isKnown ? this.stuckS + 1 : 0
     this.idleS = this.isBusy || this.traffic.subscriptions.leg !== null ? 0 : this.idleS + 1
+    const isHeld = ({ calls, isLive, session }: Leg): boolean =>
+      calls.length > 0 && !isLive && !session.isArriving
     // Nobody waits for these requests any more, so they must not run much later.
-    if (this.ending === 'client' && ++this.endedS > 1 && (this.isWaiting || this.stuckS > 0))
+    if (this.ending === 'client' && ++this.endedS > 1 && (this.legs.all().some(isHeld) || this.stuckS > 0))
       this.close({ reason: 'client', trouble: '' })
     else if (this.stuckS * 1000 >= holdMs) this.giveUp()
     else if (shards.isKnown && shards.view!.idleS > 0 && this.idleS > shards.view!.idleS)
