@@ -13,6 +13,7 @@ import { Scripts } from './scripts.ts'
 import { type ClusterShard, SlotMap } from './slot-map.ts'
 import { Watches } from './watches.ts'
 
+const NOT_FORMED = 'the nodes have no slots; "holdfast cluster create" forms a cluster'
 const FULL_COVERAGE =
   "The nodes have 'cluster-require-full-coverage yes', so one shard that is down stops the clients of all"
 
@@ -76,6 +77,7 @@ export class Cluster implements Backend, Shards {
 
   get unreadiness(): string | null {
     const { problem } = this.watches
+    if (this.view === null && this.watches.sightings().length > 0) return NOT_FORMED
     if (!this.isKnown) return problem || 'no node has named the shards'
     return this.map.owners.every(({ isLost }) => isLost) ? 'the shards are out of reach' : null
   }

@@ -22,6 +22,7 @@ const NOT_HOLDFAST =
   "it is Redis, Valkey or a Holdfast before 0.6.0, and the proxy serves only Holdfast's clusters"
 const NO_CLUSTER =
   "it is not in cluster mode; for a primary with sentinels, use 'sentinels' in place of 'shards'"
+const NO_LOGIN = "NOAUTH The proxy's own login is missing or wrong; see HOLDFAST_USER and HOLDFAST_PASSWORD"
 
 /** A view, and where it comes from. */
 export interface Sighting {
@@ -173,5 +174,6 @@ function isIp({ host }: Address): boolean {
 
 function explained(error: string): string {
   if (/^ERR (unknown command|syntax error)/.test(error)) return NOT_HOLDFAST
+  if (error.startsWith('NOAUTH')) return NO_LOGIN
   return error.includes('cluster support disabled') ? NO_CLUSTER : error
 }
