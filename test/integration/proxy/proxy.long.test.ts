@@ -224,11 +224,11 @@ test('it says why it cannot start', async () => {
   for (const [args, why] of [
     ['--loglevel notice', 'needs its sentinels'],
     [`--sentinels ${host}:x`, 'is not host:port'],
-    ['--cluster-enabled yes', 'cluster mode'],
+    ['--cluster-enabled yes', "with 'shards host:port"],
     [`--sentinel ${host}:1`, "use 'sentinels'"],
     ['--user default off', "does not apply 'user'"],
     ['--rename-command FLUSHALL x', "does not apply 'rename-command'"],
-    [`--sentinels ${host}:${cluster.port}`, 'cluster mode'],
+    [`--sentinels ${host}:${cluster.port}`, "with 'shards host:port"],
   ]) {
     const words = [program('cli'), 'proxy', '--bind', host, '--port', port, ...args.split(' ')]
     const { status, stdout, stderr } = spawnSync(node, words, { encoding: 'utf8', timeout: 120_000 })
