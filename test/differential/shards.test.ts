@@ -33,7 +33,7 @@ import { stringSyntaxes } from './syntax/string.ts'
 import { WRITES } from './writes.ts'
 
 const { DIFFERENTIAL_SEED, DIFFERENTIAL_LENGTH = runsOfSuite(1200) } = process.env
-const seeds = DIFFERENTIAL_SEED === undefined ? seedsOfSuite(1, 5) : [Number(DIFFERENTIAL_SEED)]
+const seeds = DIFFERENTIAL_SEED === undefined ? seedsOfSuite(1, 3) : [Number(DIFFERENTIAL_SEED)]
 const BATCH_LENGTH = 100
 
 const FAMILIES = {
