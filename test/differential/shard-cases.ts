@@ -14,8 +14,9 @@ MULTI; EVALSHA ${SHA} 1 c 1; EVAL_RO "return redis.call('GET', KEYS[1])" 1 c; EX
 SCRIPT FLUSH nonsense; EVALSHA ${SHA} 1 b 1; SCRIPT KILL; SCRIPT LOAD "return ("; EVAL "return (" 1 b; EVAL "error('x')" 1 c
 EVAL "return {KEYS, ARGV}" 2 {a}1 {a}2 b c; EVAL "return 1" 0; EVAL "return 1" 3 a; EVAL "return 1" -1; EVAL "return 1" x
 EVAL "return redis.call('SET', '{b}' .. ARGV[1], 1)" 1 b other; EVAL "redis.setresp(3) return redis.call('HGETALL', KEYS[1])" 1 {c}h`,
-  'mistakes that leave the connection as it is': `
-CLIENT REPLY nonsense; MULTI; SET a 1; WATCH b; WATCH b c; MULTI; INCR a; EXEC; EXEC; DISCARD`,
+  'mistakes in transactions and settings': `
+CLIENT REPLY nonsense; MULTI; SET a 1; WATCH b; WATCH b c; MULTI; INCR a; EXEC; EXEC; DISCARD
+MULTI; INCR a; EXEC now; INCR b; WATCH a; INCR a; EXEC now; MULTI; INCR b; EXEC`,
   functions: `
 FCALL put 1 a; FUNCTION LOAD ${LIBRARY}; FUNCTION LOAD ${LIBRARY}; FCALL put 1 a; FCALL put 1 b; FCALL_RO put 1 c
 FUNCTION LIST WITHCODE; FUNCTION DUMP; FUNCTION KILL; MULTI; FCALL put 2 c {c}1; EXEC; FUNCTION LOAD REPLACE ${LIBRARY}

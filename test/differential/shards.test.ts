@@ -53,7 +53,7 @@ const KEY_WORDS =
 
 /** Each refusal of docs/shards.md, and the requests that may get it. */
 const REFUSALS: readonly [error: RegExp, request: RegExp][] = [
-  [/is about one node/, /^(DEBUG|REPLCONF) /i],
+  [/is about one node/, /^(DEBUG|REPLCONF)\b/i],
   [/not allowed in cluster mode/, /^(SELECT|MOVE|SWAPDB|COPY) /i],
   [/option of SORT denied in Cluster mode/, /^SORT/i],
   [/cannot be part of a transaction/, /^(KEYS|RANDOMKEY|FLUSHALL|HELLO|SELECT)/i],
@@ -117,7 +117,8 @@ class Referee {
       return REFUSALS.some(([text, form]) => text.test(error) && form.test(line(request)))
     const words = [...this.earlier, ...request]
     const isAlone = !this.isInMulti || (this.spans && !this.isWatching)
-    if (isAlone && (ALWAYS_SPAN.test(request[0]) || (this.spans && /^MSET$/i.test(request[0])))) return false
+    const isMset = /^MSET$/i.test(request[0]) && request.length % 2 === 1
+    if (isAlone && (ALWAYS_SPAN.test(request[0]) || (this.spans && isMset))) return false
     // Long and binary keys are not shown as they are.
     if (named.some(key => !/^[\w{}:]{1,40}$/.test(key))) return new Set(words.map(slotOfName)).size > 1
     return named.every(key => words.includes(key)) && slotOfName(named[0]) !== slotOfName(named[1])

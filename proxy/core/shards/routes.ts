@@ -35,7 +35,8 @@ export class Routes {
   /** Null if a server will refuse the request for its form, or has a command that is newer than the table. */
   find(args: Args): CommandEntry | null {
     const entry = this.table!.find(args)?.resolve(args)
-    return entry?.takes(args.argc) ? entry : null
+    // Even a malformed EXEC ends a transaction.
+    return entry?.takes(args.argc) || entry?.name === 'exec' ? entry : null
   }
 }
 

@@ -88,7 +88,7 @@ export class Transaction {
 
   private *answerOutside({ name }: CommandEntry, args: Args): Errand {
     const { reply } = yield* ask(this.talk, args, ANY_SLOT)
-    if (name === 'unwatch' && !isErrorReply(reply)) {
+    if (name === 'unwatch' ? !isErrorReply(reply) : name === 'exec' && args.argc > 1) {
       this.unwatch(null)
       this.watch = null
     }
@@ -110,7 +110,8 @@ export class Transaction {
     const steps = this.gather(first, args)
     const last = steps.at(-1)!
     const ends = last.entry?.name === 'exec' || last.entry?.name === 'discard'
-    const isOwnExec = (): boolean => last.entry?.name === 'exec' && this.ownResult !== null
+    const isExec = last.entry?.name === 'exec' && last.args.argc === 1
+    const isOwnExec = (): boolean => isExec && this.ownResult !== null
     const replies = yield* this.send(steps, begins, isOwnExec)
     if (replies === null) return
     const isLeftOpen = (leg: Leg): boolean => leg.session.isInMulti && (leg !== this.leg || isOwnExec())
