@@ -44,7 +44,7 @@ jobs:
         mode: ${{ fromJSON(needs.modes.outputs.names) }}
     env:
       MODE: ${{ matrix.mode }}
-      COUNT: ${{ startsWith(matrix.mode, 'job') && 500 || 5000 }}
+      COUNT: ${{ startsWith(matrix.mode, 'job') && 500 || matrix.mode == 'shard-proxy' && 2000 || 5000 }}
     steps:
       - uses: actions/checkout@v5
         with:

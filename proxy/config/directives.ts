@@ -13,7 +13,7 @@ export interface Address {
 }
 
 export const NO_CLUSTER =
-  "For a cluster, name some of its nodes with 'shards host:port ...', without 'sentinels' or 'cluster-enabled'"
+  "For a cluster, name some nodes with 'shards host:port ...', without 'sentinels' or 'cluster-enabled'"
 
 /** It has no login, because the page shows it. */
 export const PLAIN_URL: RegExp = /^rediss?:\/\/([\w.-]{1,230}|\[[\w:.%]{2,64}\])(:[1-9]\d{0,4})?$/

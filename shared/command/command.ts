@@ -104,7 +104,7 @@ export type Command<C> = {
   /** ACL categories besides those derived from flags and group, with the at sign: `@keyspace`. */
   categories?: string[]
   tips?: string[]
-  /** Needed without `keys`. The subcommands of a container with `node` have that unless they say otherwise. */
+  /** Needed without `keys`. Subcommands take `node` from their container unless they say otherwise. */
   route?: Route
   history?: [version: string, change: string][]
   /** Not meant for users; COMMAND DOCS calls it `syscmd`. */

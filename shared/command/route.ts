@@ -1,6 +1,6 @@
 /**
- * How a proxy before shards routes a command (docs/internals/shards.md). A command with keys goes to the shard
- * of their slot unless it says otherwise. Every other command has to say.
+ * How a proxy before shards routes a command (docs/internals/shards.md). A command with keys goes to the
+ * shard of their slot unless it says otherwise. Every other command has to say.
  */
 
 /**

@@ -65,8 +65,8 @@ export function readClusterView(json: string): ClusterView | null {
 }
 
 /**
- * Begins a farewell, of which the rest is the error that the next request would have got. MOVED and ASK name a
- * shard's ID in place of an address.
+ * Begins a farewell, of which the rest is the error that the next request would have got. MOVED and ASK name
+ * a shard's ID in place of an address.
  */
 export const REDIRECT = '@redirect '
 

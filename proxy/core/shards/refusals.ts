@@ -5,17 +5,14 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { wordsOf } from './errand.ts'
 
 /** It may be in a transaction of any slot. */
-export function isPlaceless({ name, route }: CommandEntry): boolean {
-  return /^(transaction|any|first|used)/.test(route!) || name === 'select'
+export function isPlaceless({ name, route }: CommandEntry, args: Args): boolean {
+  // A server would refuse another database only at EXEC, and run the rest in database 0.
+  return /^(transaction|any|first|used)/.test(route!) || (name === 'select' && args.integer(1) === 0)
 }
 
 /** Its keys give a transaction its slot. A command that is neither this nor placeless cannot be in one. */
 export function isPlaced({ route }: CommandEntry): boolean {
   return /^(keys|channel|split)/.test(route!)
-}
-
-export function silencesReplies(name: string, args: Args): boolean {
-  return name === 'client|reply' && (args.is(2, 'OFF') || args.is(2, 'SKIP'))
 }
 
 export function redirectsTracking(name: string, args: Args): boolean {

@@ -1,10 +1,10 @@
 /** Requests that change a client's connection. One shard judges them, and the client's other legs follow. */
-import { upperCase } from '../../../shared/bytes/ascii.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { type Notable, silencesReplies } from '../notable.ts'
 import { isErrorReply } from './call.ts'
 import { ask, type Conversation, type Errand, PING, refuse, repeatAt, wordsOf } from './errand.ts'
+import { redirectsTracking } from './refusals.ts'
 import { ANY_SLOT } from './routes.ts'
 
 const NO_REDIRECT = 'ERR With shards, tracking has no REDIRECT: use RESP3, in which invalidations are pushed'
@@ -21,7 +21,7 @@ export function* changeSetting(talk: Conversation, { name }: CommandEntry, args:
   // An error alone would be taken for the reply to a later request.
   if (name === 'client|reply' && silencesReplies(args))
     return talk.close({ reason: 'state', trouble: NO_SILENCE, error: NO_SILENCE })
-  if (isTracking && setting.words.map(upperCase).includes('REDIRECT')) return yield* refuse(talk, NO_REDIRECT)
+  if (redirectsTracking(name, args)) return yield* refuse(talk, NO_REDIRECT)
   const { leg, reply } = yield* ask(talk, args, ANY_SLOT)
   if (isErrorReply(reply)) return output.reply(reply)
   if (name === 'client|caching') {

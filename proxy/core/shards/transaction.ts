@@ -11,6 +11,7 @@ import { Call, isErrorReply } from './call.ts'
 import { ask, type Conversation, type Errand, refusal, refuse, wordsOf } from './errand.ts'
 import { SPAN_REMEDY } from './fan-out.ts'
 import type { Leg } from './leg.ts'
+import { isPlaced, isPlaceless } from './refusals.ts'
 import { ANY_SLOT, keysOf, slotOfArgument } from './routes.ts'
 import { MULTI, type Queued, runSpanning, supplyScripts } from './spanning.ts'
 
@@ -179,10 +180,8 @@ export class Transaction {
   /** Takes note of the request's slots, unless it cannot be a part of this transaction. */
   private objection(entry: CommandEntry, args: Args): string | null {
     const { name, route } = entry
-    // A server would refuse another database only at EXEC, and run the rest in database 0.
-    if (/^(transaction|any|first|used)/.test(route!) || (name === 'select' && args.integer(1) === 0))
-      return null
-    if (!/^(keys|channel|split)/.test(route!))
+    if (isPlaceless(entry, args)) return null
+    if (!isPlaced(entry))
       return `ERR '${name}' cannot be part of a transaction, which runs on one of the shards`
     const places = keysOf(entry, args).map(i => ({ slot: slotOfArgument(args, i), key: args.text(i) }))
     const [first] = places

@@ -32,7 +32,7 @@ export const HOLDINGS = {
   refused: names('FT.AGGREGATE FT.CURSOR|READ FT.CURSOR|DEL MEMORY|SCAN'),
   /** The connection closes. */
   closes: names('MONITOR SYNC PSYNC REPLCONF PROXY CLIENT|REPLY CLIENT|PAUSE SCRIPT|DEBUG'),
-  /** Nothing is held: it shows or administers the server that answers. The proxy refuses cluster mode. */
+  /** Nothing is held: it shows or administers the server that answers. */
   server: names(`
     ACL|CAT ACL|DELUSER ACL|DRYRUN ACL|GENPASS ACL|GETUSER ACL|LIST ACL|LOAD ACL|LOG ACL|SAVE ACL|SETUSER
     ACL|USERS ACL|WHOAMI ASKING BGREWRITEAOF BGSAVE CLIENT|GETNAME CLIENT|GETREDIR CLIENT|TRACKINGINFO

@@ -3,12 +3,8 @@
  * tests of the proxy and the nodes. MONITOR shows a transaction's commands when EXEC runs them, and a
  * script's commands after the request that runs it. No argument but a key leaves this file.
  */
-import {
-  isPlaced,
-  isPlaceless,
-  redirectsTracking,
-  silencesReplies,
-} from '../../../../proxy/core/shards/refusals.ts'
+import { silencesReplies } from '../../../../proxy/core/notable.ts'
+import { isPlaced, isPlaceless, redirectsTracking } from '../../../../proxy/core/shards/refusals.ts'
 import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
 import { routedArguments, slotOfArgument } from '../../../../server/engine/request-slot.ts'
 import { upperCase, wordsOf } from '../../../../shared/bytes/ascii.ts'
@@ -116,8 +112,8 @@ export class Judge {
     const { name, route } = entry
     const isQueued = this.transaction !== null
     if (route === 'node') return isAboutOneNode(entry) ? 'node' : null
-    if (isQueued && !isPlaceless(entry) && !isPlaced(entry)) return 'inTransaction'
-    if (silencesReplies(name, args)) return 'silence'
+    if (isQueued && !isPlaceless(entry, args) && !isPlaced(entry)) return 'inTransaction'
+    if (name === 'client|reply' && silencesReplies(args)) return 'silence'
     if (redirectsTracking(name, args)) return 'redirect'
     const reason = reasonOfNode(entry, args)
     if (reason !== null || places.length < 2) return reason
