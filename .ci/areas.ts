@@ -69,6 +69,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['sentinel/', '*/sentinel'],
   ['sentinel/core/', 'simulation/seeds'],
   ['{proxy,server/engine/proxied,shared/net/trunk}/', '*/{proxy,shard-proxy}/'],
+  ['proxy/core/shards/', 'differential/shards'],
   ['shared/acl/', 'unit/acl/', 'differential/{conversations,peers/}', 'integration/security/commands'],
   ['shared/bytes/', '*/bytes/'],
   ['shared/resp/', 'unit/resp/', 'differential/protocol'],

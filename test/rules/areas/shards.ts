@@ -73,7 +73,7 @@ export const rules: Rule[] = [
     'a subscriber is closed if it may have missed a message',
     [CHANGES, 'another primary, whose messages may be lost, fails'],
     /not within 5000 ms/,
-    ['server/cluster/routing/lost-messages.ts', 'isLost ||= hasFailed', ''],
+    ['server/cluster/routing/lost-messages.ts', 'isLost ||= hasChanged', ''],
   ),
   mend('a value that was read before its slot moved does not stay in a cache', /expected '! _' to be/, [
     DISPATCHER,
