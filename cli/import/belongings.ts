@@ -49,7 +49,7 @@ export class Belongings {
       )
     else {
       chosen.heading = "Cached scripts, and the settings that are each server's own, stay behind."
-      chosen.chooseUsers(users as Values, present as Values)
+      chosen.chooseUsers(users as Values, present as Values, flags.merge === true)
       await chosen.chooseSettings(there as Values, here as Values, route)
     }
     return chosen
@@ -84,23 +84,35 @@ export class Belongings {
         refusals.push(sentence(readable(`The target refused the ${kind} ${name}: ${brief(error)}`)))
       }
     }
+    // The copy may have taken hours.
+    const present = this.users.size === 0 ? new Map() : await usersOf(target)
+    if (typeof present === 'string') refusals.push(present)
+    for (const name of this.users.keys())
+      if (typeof present === 'string' || present.has(name)) this.users.delete(name)
     await send('user', this.users, (name, rules) => ['ACL', 'SETUSER', name, 'reset', ...rules.split(' ')])
     await send('setting', this.settings, (name, value) => ['CONFIG', 'SET', name, value])
     return refusals
   }
 
-  private chooseUsers(users: Values, present: Values): void {
+  /** No login is added to a target that serves others, nor one without a password to a target with one. */
+  private chooseUsers(users: Values, present: Values, isMerge: boolean): void {
+    const isOpen = (all: Values, name = DEFAULT_USER): boolean =>
+      /^on (.* )?nopass( |$)/.test(all.get(name) ?? '')
     const differing: string[] = []
+    const withheld: string[] = []
     for (const [name, rules] of users) {
       if (name === NODE_USER) continue
-      if (!present.has(name)) this.users.set(name, rules)
-      else if (present.get(name) !== rules) differing.push(name)
+      if (present.has(name)) {
+        if (present.get(name) !== rules) differing.push(name)
+      } else if (isMerge || (isOpen(users, name) && !isOpen(present))) withheld.push(name)
+      else this.users.set(name, rules)
     }
+    const why = isMerge ? 'with --merge' : 'without a password'
+    if (withheld.length > 0) this.notes.push(`Users do not come ${why}: ${listText(withheld)}.`)
     if (differing.length > 0)
       this.notes.push(
         `These users have other passwords or rules at the target, and keep them: ${listText(differing)}.`,
       )
-    const isOpen = (all: Values): boolean => /^on (.* )?nopass /.test(all.get(DEFAULT_USER) ?? '')
     if (isOpen(present) && !isOpen(users))
       this.notes.push('The target admits clients without a password, and the source does not.')
   }

@@ -28,14 +28,17 @@ test('nobody loses a login, and whatever does not come is named', async () => {
     code: 0,
     err: expect.stringContaining('(shop)'),
   })
-  expect(await run(`redis://op:b@${at(target)}`, '--merge')).toMatchObject({
+  const merged = await run(at(target), '--merge')
+  expect(merged.err).toContain('Users do not come with --merge: shop.')
+  expect(merged.err).toMatch(/and keep them: op\.\n.*allkeys-lru, timeout 600, and the target keeps its own/)
+  expect(await state()).toEqual(before)
+  await ask(source, 'ACL SETUSER open on nopass ~* +@all')
+  await ask(target, 'CONFIG SET masterauth secret', 'ACL SETUSER default resetpass >secret')
+  expect(await run(`redis://op:b@${at(target)}`, '--replace')).toMatchObject({
     code: 2,
     out: expect.stringContaining('The target refused the user shop: NOPERM'),
-    err: expect.stringMatching(
-      /and keep them: op\.\n.*allkeys-lru, timeout 600, and the target keeps its own/,
-    ),
+    err: expect.stringContaining('Users do not come without a password: open.'),
   })
-  expect(await state()).toEqual(before)
-  const { err } = await holdfast('import', at(target), at(source), '--replace', '--dry-run')
+  const { err } = await holdfast('import', `redis://op:b@${at(target)}`, at(source), '--replace', '--dry-run')
   expect(err).toContain("They would come with 'shared-config yes' at the target")
 })
