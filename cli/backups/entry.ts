@@ -1,6 +1,6 @@
 /** Where the tools begin that need all keys of a target. */
 import { NotASentinel } from '../deployment/seeds.ts'
-import { BeforeShards } from '../deployment/shard-proxies.ts'
+import { BeforeShards, reachPrimary } from '../deployment/shard-proxies.ts'
 import { Mistake } from '../mistake.ts'
 import { parsePairs } from '../tools/connect/fields.ts'
 import { type Located, locate } from '../tools/connect/locate.ts'
@@ -12,8 +12,10 @@ import { attempt } from '../tools/failure.ts'
 export async function locateEntry(target: Target): Promise<Located> {
   const located = await attempt(locate(target))
   if (!(located instanceof Mistake)) return located
+  if (located instanceof BeforeShards)
+    return reachPrimary(located, target, async ({ address }) => ({ address, through: null }))
   const named = located instanceof NotASentinel && !target.sentinels ? target.addresses : []
-  for (const address of located instanceof BeforeShards ? located.primaries : named) {
+  for (const address of named) {
     const hello = await attempt(Session.with(address, 'server', target, each => each.request(['HELLO'])))
     if (parsePairs(hello).mode === 'cluster') return { address, through: null }
   }

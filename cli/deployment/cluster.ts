@@ -23,7 +23,7 @@ import {
   Unasked,
   unheard,
 } from './model.ts'
-import { beforeShards } from './shard-proxies.ts'
+import { beforeShards, notListed } from './shard-proxies.ts'
 import { authorityIn } from './site.ts'
 
 /** The server has no cluster mode. */
@@ -56,9 +56,16 @@ export function assembleCluster(
   also: readonly Contact[],
 ): Cluster | Mistake {
   const hearAt = (place: Place): Server => hear({ ...place, kind: 'server' })
-  const asked = contacts
-    .map(hearAt)
-    .flatMap(server => beforeShards(server.where, server.fields)?.primaries.map(hearAt) ?? server)
+  const asked: Server[] = []
+  for (const server of contacts.map(hearAt)) {
+    const primaries = beforeShards(server.where, server.fields)?.primaries
+    if (primaries === undefined) asked.push(server)
+    for (const { host, nodeId, port } of primaries ?? []) {
+      const primary = hearAt({ host, port })
+      if ((ownLine(primary)?.id ?? nodeId) !== nodeId) return notListed(primary.where)
+      asked.push(primary)
+    }
+  }
   const aliases = also.map(hear)
   const seeds = asked.flatMap((server): ClusterNode[] => {
     const line = ownLine(server)

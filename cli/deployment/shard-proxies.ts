@@ -12,6 +12,8 @@ import {
 import { oneOf, parsed, port, record, word } from '../../shared/replication/schema.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
+import { Session } from '../tools/connect/session.ts'
+import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 import type { Connections } from './connections.ts'
 import type { Place, Server } from './model.ts'
@@ -38,11 +40,39 @@ export async function proxiesAt(connections: Connections, nodes: readonly Server
   return [...new Map(proxies.map(proxy => [proxy.runId, proxy])).values()]
 }
 
+/** From here its address may lead to another server, as behind a tunnel to the proxy. */
+interface ListedPrimary extends Place {
+  readonly nodeId: string
+}
+
+export function notListed(where: string): Mistake {
+  return new Mistake(`From here, ${where} is a node of another cluster than the proxy's.`)
+}
+
+/** Uses the first primary that answers, and is the node that the proxy has named. */
+export async function reachPrimary<Result>(
+  { message, primaries }: BeforeShards,
+  target: Target,
+  use: (session: Session) => Promise<Result>,
+): Promise<Result> {
+  let why = ''
+  for (const { host, nodeId, port } of primaries) {
+    const checked = async (session: Session): Promise<Result> => {
+      if ((await session.ask('CLUSTER', 'MYID')) !== nodeId) throw notListed(session.where)
+      return use(session)
+    }
+    const result = await attempt(Session.with({ host, port }, 'server', target, checked))
+    if (!(result instanceof Mistake)) return result
+    why = result.message
+  }
+  throw new Mistake(`${message} ${why}`)
+}
+
 /** What was taken for a server is the proxy of a cluster. */
 export class BeforeShards extends Mistake {
-  readonly primaries: readonly Place[]
+  readonly primaries: readonly ListedPrimary[]
 
-  constructor(where: string, primaries: readonly Place[]) {
+  constructor(where: string, primaries: readonly ListedPrimary[]) {
     super(`${where} is the proxy of a cluster; name a node, such as ${addressText(primaries[0]!)}.`)
     this.primaries = primaries
   }
@@ -50,7 +80,8 @@ export class BeforeShards extends Mistake {
 
 /** Undefined unless that is the INFO of such a proxy. */
 export function beforeShards(where: string, info: Fields | null): BeforeShards | undefined {
-  const primaries = linesOf(info ?? {}, /^holdfast_shard(\d+)$/).map(([, { ip = '', port }]) => ({
+  const primaries = linesOf(info ?? {}, /^holdfast_shard(\d+)$/).map(([, { ip = '', node = '', port }]) => ({
+    nodeId: node,
     host: ip,
     port: Number(port) & 0xffff,
   }))

@@ -8,11 +8,11 @@ import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { addressOf } from '../../shared/io/net/look-up.ts'
 import { Connections } from '../deployment/connections.ts'
 import { askSeeds, NotASentinel } from '../deployment/seeds.ts'
-import { BeforeShards } from '../deployment/shard-proxies.ts'
+import { BeforeShards, beforeShards, reachPrimary } from '../deployment/shard-proxies.ts'
 import { Mistake } from '../mistake.ts'
 import { expectOwnPrimary } from '../site/refusal.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
-import { addressIn, type Fields, linesOf, parseInfo, parsePairs } from '../tools/connect/fields.ts'
+import { addressIn, type Fields, parseInfo, parsePairs } from '../tools/connect/fields.ts'
 import { choosePrimary, locate } from '../tools/connect/locate.ts'
 import { Declined } from '../tools/connect/questioner.ts'
 import { Session } from '../tools/connect/session.ts'
@@ -85,28 +85,13 @@ export class ShardFinder {
   private async ask(session: Session): Promise<Shard[]> {
     const { address, where } = session
     const info = parseInfo(await session.textOf('INFO', 'cluster'))
-    if (info.holdfast_shards !== undefined) return this.askBehind(where, info)
+    const proxy = beforeShards(where, info)
+    if (proxy !== undefined) return reachPrimary(proxy, this.target, node => this.askNode(node))
     if (await isNode(session, info)) return this.askNode(session)
     const { addresses } = this.target
     if (addresses.length > 1 && addresses.includes(address))
       throw new Mistake(`${where} is neither a sentinel nor a node of a cluster; name one server.`)
     return [{ address, slots: null }]
-  }
-
-  /** The URL of shards hides the slots, and refuses what is about one node. Its INFO lists the primaries. */
-  private async askBehind(where: string, info: Fields): Promise<Shard[]> {
-    let why = 'It knows no primary.'
-    for (const [, primary] of linesOf(info, /^holdfast_shard(\d+)$/)) {
-      const ask = async (node: Session): Promise<Shard[]> => {
-        const id = await node.request(['CLUSTER', 'MYSHARDID'])
-        if (id instanceof Declined || id === primary.id) return this.askNode(node)
-        throw new Mistake(`From here, ${node.where} is a node of another cluster.`)
-      }
-      const shards = await attempt(Session.with(addressIn(primary), 'server', this.target, ask))
-      if (!(shards instanceof Mistake)) return shards
-      why = shards.message
-    }
-    throw new Mistake(`${where} is the URL of shards, and an import must reach their primaries. ${why}`)
   }
 
   private async askNode(session: Session): Promise<Shard[]> {

@@ -37,9 +37,10 @@ export function mergeInfo(texts: readonly string[], shards: readonly ClusterShar
     }
   }
   const cluster = sections.get('# Cluster')?.set('holdfast_shards', [String(shards.length)])
-  for (const [i, { id, primary, slots }] of shards.entries()) {
+  for (const [i, { id, primary, primaryId, slots }] of shards.entries()) {
     const count = slots.reduce((sum, [first, last]) => sum + last - first + 1, 0)
-    cluster?.set(`holdfast_shard${i}`, [`id=${id},ip=${primary?.host},port=${primary?.port},slots=${count}`])
+    const place = `ip=${primary?.host},port=${primary?.port}`
+    cluster?.set(`holdfast_shard${i}`, [`id=${id},${place},slots=${count},node=${primaryId}`])
   }
   return [...sections]
     .map(([title, fields]) => {

@@ -20,7 +20,8 @@ export class ClusterShard extends Shard {
   isDown = false
   /** That of the primary's process, when it has last answered. */
   runId = ''
-  /** The ID of the node that has last said so itself. */
+  /** The ID of its primary, and that of the node that has last said so itself. */
+  primaryId = ''
   confirmedBy = ''
 
   /** Whether a request would probably not have to wait. */
@@ -100,6 +101,7 @@ export class SlotMap {
     const best = claims.toSorted((a, b) => b.shard.term - a.shard.term || weight(b) - weight(a))[0]!
     // Others may remember an earlier address of it. At a later one it will answer itself.
     const place = !isOwn(best) && best.shard.nodes[0]!.id === shard.confirmedBy ? null : placeOf(best)
+    shard.primaryId = best.shard.nodes[0]!.id
     shard.isConfirmed = isOwn(best)
     shard.isDown = claims.every(claim => claim.shard.isDown)
     if (place !== null && (shard.primary === null || !isSame(place, shard.primary))) {

@@ -1,6 +1,6 @@
 /* The proxy before shards, with real sockets. test/simulation/shard-proxy has the cases that need exact moments. */
 import { once } from 'node:events'
-import { connect } from 'node:net'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { buffer, text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
@@ -17,6 +17,7 @@ import {
   startHoldfast,
   startShardProxy,
 } from '../../support/servers.ts'
+import { at, directory, mistake } from '../cli/tool.ts'
 
 const host = '127.0.0.1'
 const [A, B, C] = SHARD_KEYS
@@ -44,6 +45,30 @@ test.skipIf(!hasOracles).each(['redis', 'valkey-9.1'] as const)('a cluster of %s
 
 test('a server without cluster mode is refused', async () => {
   await expectRefusal((await startHoldfast()).port, "use 'sentinels' in place of 'shards'")
+})
+
+test('behind a tunnel to the proxy, the tools take no other cluster for its own', async () => {
+  const [far, near] = await Promise.all([ClusterServer.start('holdfast'), ClusterServer.start('holdfast')])
+  await Promise.all([formCluster([far], 1), formCluster([near], 1)])
+  const { proxy } = await startWatched(far.port)
+  // From the tunnel's end, the address of the far node leads to the near one.
+  const tunnel = createServer(client => {
+    const onward = connect(proxy.port, host)
+      .setEncoding('latin1')
+      .on('error', () => {})
+    client.on('error', () => {}).pipe(onward)
+    onward.on('data', text =>
+      client.write(text.replace(`,port=${far.port},`, `,port=${near.port},`), 'latin1'),
+    )
+  })
+  await once(tunnel.unref().listen(0, host), 'listening')
+  const url = at(tunnel.address() as AddressInfo)
+  const lines = [
+    ['cluster', 'rebalance', url],
+    ['backup', `${directory}/tunnel.rdb`, url],
+    ['import', at(far), url, '--replace'],
+  ]
+  for (const line of lines) expect(await mistake(...line), line[0]).toContain('a node of another cluster')
 })
 
 test('a cluster that is not formed is refused', async () => {
