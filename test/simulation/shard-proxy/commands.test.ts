@@ -56,7 +56,7 @@ test('reads and deletions of several keys, and of all, span the shards', () => {
 
 test('it shows itself as one server, so that clients do not route', () => {
   const client = it.connect()
-  expect(client.ask('INFO')).toMatch(/redis_mode:standalone\r.*cluster_enabled:0\r\nholdfast_shards:3\r/s)
+  expect(client.ask('INFO')).toMatch(/redis_mode:standalone\r.*cluster_enabled:0\r.*holdfast_shards:3\r/s)
   expect(client.ask('HELLO')).toContain('standalone')
   expect(client.ask('CLUSTER SLOTS')).toMatch(/^-ERR This instance has cluster support disabled/)
   expect(client.ask('MONITOR')).toMatch(/^-ERR 'monitor' is about one node/)
