@@ -108,7 +108,7 @@ export class AofReader {
     if (this.at === this.fed || this.taker.done || this.limit < this.fed) return
     const end = this.unfinished()
     if (end === null) this.refuse(NAMELESS)
-    const damage = damageOf(end)
+    const damage = damageOf(end, this.fed < this.frameEnd)
     if (damage !== null) throw this.errorOf(damage)
   }
 

@@ -5,7 +5,8 @@
  *
  * Departs from Redis, which takes every read past the end of the file for a torn end. One case cannot be
  * decided: a length that is too large looks like a torn value that contains commands. It counts as damage if
- * commands begin in the middle of the value and continue to the end of the file.
+ * commands begin in the middle of the value and continue to the end of the file. Inside a frame that the file
+ * does not complete, the tear is known, so there only a line of ours counts.
  */
 import { CRC } from '../../log/frame.ts'
 import { PLACE } from './place-line.ts'
@@ -48,12 +49,12 @@ const MARKED: Damage = {
 }
 
 /** What is wrong with the bytes after the last complete entry of a file; null if they are a torn end. */
-export function damageOf(end: Buffer): Damage | null {
+export function damageOf(end: Buffer, isInFrame: boolean): Damage | null {
   const { kind, at } = readEntry(end, 0)
   if (kind !== 'torn') return editOf(end) ?? { what: 'bytes that begin no command', remedy: null }
   const value = end.subarray(at)
   // A value may itself be a stream of commands.
-  if (readEntries(value, 0).kind === 'torn' || !endsInEntries(value)) return null
+  if (readEntries(value, 0).kind === 'torn' || !endsInEntries(value, isInFrame)) return null
   return { what: 'a length that reaches past the end of the file, over the commands after it', remedy: null }
 }
 
@@ -65,7 +66,7 @@ export function damageOf(end: Buffer): Damage | null {
 export function isTornFrame(bytes: Buffer, isReplicated: boolean): boolean {
   for (let at = 0; ; ) {
     const entry = readEntry(bytes, at)
-    if (entry.kind !== 'whole') return damageOf(bytes.subarray(at)) === null
+    if (entry.kind !== 'whole') return damageOf(bytes.subarray(at), true) === null
     if (bytes[at] === HASH || (!isReplicated && textAt(bytes, at, SELECT.length) === SELECT)) return false
     at = entry.at
   }
@@ -78,11 +79,11 @@ export function editOf(bytes: Buffer): Damage | null {
 }
 
 /** Whether a complete command, a checksum or an orderly close follows a line end, and then only entries. */
-function endsInEntries(bytes: Buffer): boolean {
+function endsInEntries(bytes: Buffer, isInFrame: boolean): boolean {
   for (let at = bytes.indexOf('\r\n'); at >= 0; at = bytes.indexOf('\r\n', at)) {
     at += 2
     const isOurLine = bytes[at] === HASH && [CRC, PLACE].some(name => textAt(bytes, at, name.length) === name)
-    if (bytes[at] !== STAR && !isOurLine) continue
+    if ((isInFrame || bytes[at] !== STAR) && !isOurLine) continue
     const first = readEntry(bytes, at)
     const rest = first.kind === 'whole' ? readEntries(bytes, first.at) : first
     if (first.kind === 'whole' && rest.kind === 'torn') return true

@@ -5,6 +5,7 @@
 import { expect, test } from 'vitest'
 import { replicationCommands } from '../../../../server/commands/replication/index.ts'
 import { dataDigest } from '../../../../server/keyspace/digest.ts'
+import { FRAME_MAX } from '../../../../server/log/frame.ts'
 import { AofError } from '../../../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../../../server/persistence/aof/aof-loader.ts'
 import { placeLine } from '../../../../server/persistence/aof/place-line.ts'
@@ -265,6 +266,17 @@ test('a torn value may hold line ends, zeros and commands', () => {
     for (let length = 1; length < last.length; length++) {
       expect(load(set + last.slice(0, length))).toMatchObject({ valid: 27, torn: true })
     }
+  }
+})
+
+test('in a torn frame, a value may end in what looks like commands, but not in a checksum', () => {
+  const set = commands('SET a 1')
+  for (const padding of ['', 'x'.repeat(FRAME_MAX + 99)]) {
+    const last = commands(`SET key reply:\r\n${set}${set}${padding}`)
+    const head = `${set}#W:${last.length}\r\n`
+    for (let length = 1; length < 90; length++)
+      expect(load(head + last.slice(0, length))).toMatchObject({ valid: 27, torn: true })
+    expect(refusal(`${head}${last.slice(0, 40)}\r\n#CRC:00000000\r\n`)).toMatch(/a length that reaches past/)
   }
 })
 
