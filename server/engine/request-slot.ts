@@ -1,5 +1,5 @@
 /** What decides the slot of a request: its keys, or its shard channels. */
-import { keySlot } from '../../shared/bytes/key-slot.ts'
+import { slotOfArgument } from '../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import { FoundKeys } from '../../shared/command/found-keys.ts'
 import type { Args } from '../../shared/resp/args.ts'
@@ -24,10 +24,6 @@ export function routedArguments(entry: CommandEntry, args: Args): FoundKeys {
   return found
 }
 
-export function slotOfArgument(args: Args, i: number): number {
-  return keySlot(args.buf, args.off[i]!, args.len[i]!)
-}
-
 /** The slot of a request with a valid arity, `NO_SLOT` or `CROSS_SLOT`. */
 export function slotOfRequest(entry: CommandEntry, args: Args): number {
   const { only } = entry.keys
@@ -45,11 +41,4 @@ const KEY_COUNT = 2
 export function declaredSlot(request: Args): number {
   const declares = request.argc > KEY_COUNT + 1 && request.integer(KEY_COUNT) > 0
   return declares ? slotOfArgument(request, KEY_COUNT + 1) : NO_SLOT
-}
-
-/**
- * The cursor of SCAN behind a proxy before shards. One in an unusual form is none of ours, and begins again.
- */
-export function routedCursor(request: Args): number {
-  return Math.max(0, request.integer(1) || 0)
 }

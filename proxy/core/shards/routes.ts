@@ -1,5 +1,5 @@
 /** The servers' command table, as far as routing needs it, and the slots of requests. */
-import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { FoundKeys } from '../../../shared/command/found-keys.ts'
 import { CommandTable } from '../../../shared/command/table.ts'
@@ -38,10 +38,6 @@ export class Routes {
     // Even a malformed EXEC ends a transaction.
     return entry?.takes(args.argc) || entry?.name === 'exec' ? entry : null
   }
-}
-
-export function slotOfArgument(args: Args, i: number): number {
-  return keySlot(args.buf, args.off[i]!, args.len[i]!)
 }
 
 /** That of the first key. The server refuses other slots, and names the right one if the specs mislead. */

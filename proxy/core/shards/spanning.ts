@@ -1,4 +1,5 @@
 /** With `cross-shard-writes`: a transaction of several slots, which runs as one transaction for each. */
+import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { Call, isErrorReply } from './call.ts'
@@ -6,7 +7,7 @@ import type { Conversation, Errand } from './errand.ts'
 import { mergeOf } from './fan-out.ts'
 import type { Leg } from './leg.ts'
 import { elementsOf, listOf, merged } from './merge.ts'
-import { ANY_SLOT, keysOf, type Part, slotOfArgument, splitBySlot } from './routes.ts'
+import { ANY_SLOT, keysOf, type Part, splitBySlot } from './routes.ts'
 
 export const MULTI: Args = Args.of('MULTI')
 const EXEC = Args.of('EXEC')

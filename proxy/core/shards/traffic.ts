@@ -2,7 +2,9 @@
  * Routes one client's requests in their order. A request for one shard is sent as soon as `Legs.admits` it,
  * and its reply passes unchanged. Any other is an errand.
  */
+
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { routedCursor, slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { whileSubscribed } from '../../../shared/resp/errors.ts'
@@ -10,7 +12,7 @@ import { Call, THIS_SHARD } from './call.ts'
 import { ask, askAll, type Conversation, type Errand, refuse } from './errand.ts'
 import { everywhere, split, whereUsed } from './fan-out.ts'
 import type { Leg } from './leg.ts'
-import { ANY_SLOT, slotOfArgument, slotOfKeys } from './routes.ts'
+import { ANY_SLOT, slotOfKeys } from './routes.ts'
 import { changeSetting, settingOf } from './settings.ts'
 import { Subscriptions } from './subscriptions.ts'
 import { Transaction } from './transaction.ts'
@@ -184,7 +186,7 @@ function plainSlotOf(entry: CommandEntry | null, args: Args): number {
     case 'channel':
       return slotOfArgument(args, 1)
     case 'cursor':
-      return Math.max(0, args.integer(1) || 0) % SLOT_COUNT
+      return routedCursor(args) % SLOT_COUNT
     default:
       return args.argc === 2 && entry!.route!.startsWith('split') ? slotOfArgument(args, 1) : ERRAND
   }

@@ -3,6 +3,7 @@
  * the proxy keeps the queued requests, and begins the transaction anew wherever it belongs by now. The client
  * gets the replies of a server, and one that pipelines a transaction waits for one round trip.
  */
+import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
@@ -12,7 +13,7 @@ import { ask, type Conversation, type Errand, refusal, refuse, wordsOf } from '.
 import { SPAN_REMEDY } from './fan-out.ts'
 import type { Leg } from './leg.ts'
 import { isPlaced, isPlaceless } from './refusals.ts'
-import { ANY_SLOT, keysOf, slotOfArgument } from './routes.ts'
+import { ANY_SLOT, keysOf } from './routes.ts'
 import { MULTI, type Queued, runSpanning, supplyScripts } from './spanning.ts'
 
 const DISCARD = Args.of('DISCARD')

@@ -2,8 +2,10 @@
  * Decides whether this node serves a request, or which error sends its client elsewhere. `serves` answers for
  * the engine's short path; `route` makes the whole decision, in Redis's order, on the long one.
  */
+
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { type Client, clientState, type Queued } from '../../../shared/client/client.ts'
+import { routedCursor, slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
@@ -13,8 +15,6 @@ import {
   hasShardChannels,
   NO_SLOT,
   routedArguments,
-  routedCursor,
-  slotOfArgument,
   slotOfRequest,
 } from '../../engine/request-slot.ts'
 import type { RoutedScript, Router } from '../../engine/router.ts'

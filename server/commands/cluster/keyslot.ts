@@ -1,6 +1,6 @@
+import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { slotOfArgument } from '../../engine/request-slot.ts'
 import { clusterDisabled } from './disabled.ts'
 
 export const keyslot = command<ServerContext>({

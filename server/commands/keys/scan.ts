@@ -1,7 +1,7 @@
 /** SCAN: `Table.scan` explains what a cursor is and why no key is missed. */
+import { routedCursor } from '../../../shared/command/argument-slot.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { routedCursor } from '../../engine/request-slot.ts'
 import { keyMatches } from '../../keyspace/table/record-key.ts'
 import { typeName, valueType } from '../../rdb/types/all.ts'
 import { hasPassed } from '../../values/has-passed.ts'

@@ -2,11 +2,12 @@
  * The options of SORT and SORT_RO, parsed from left to right; if an option is repeated, the last one counts,
  * except for GET.
  */
+
 import { clientState } from '../../../shared/client/client.ts'
+import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { slotOfArgument } from '../../engine/request-slot.ts'
 import { SortPattern } from './sort-pattern.ts'
 
 export type SortOptions = {

@@ -3,11 +3,13 @@
  * tests of the proxy and the nodes. MONITOR shows a transaction's commands when EXEC runs them, and a
  * script's commands after the request that runs it. No argument but a key leaves this file.
  */
+
 import { silencesReplies } from '../../../../proxy/core/notable.ts'
 import { isPlaced, isPlaceless, redirectsTracking } from '../../../../proxy/core/shards/refusals.ts'
 import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
-import { routedArguments, slotOfArgument } from '../../../../server/engine/request-slot.ts'
+import { routedArguments } from '../../../../server/engine/request-slot.ts'
 import { upperCase, wordsOf } from '../../../../shared/bytes/ascii.ts'
+import { slotOfArgument } from '../../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 

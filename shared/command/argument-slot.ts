@@ -1,0 +1,14 @@
+/** The slots that a request's arguments name. A proxy and the nodes behind it have to agree on them. */
+import { keySlot } from '../bytes/key-slot.ts'
+import type { Args } from '../resp/args.ts'
+
+export function slotOfArgument(args: Args, i: number): number {
+  return keySlot(args.buf, args.off[i]!, args.len[i]!)
+}
+
+/**
+ * The cursor of SCAN behind a proxy before shards. One in an unusual form is none of ours, and begins again.
+ */
+export function routedCursor(request: Args): number {
+  return Math.max(0, request.integer(1) || 0)
+}
