@@ -203,6 +203,23 @@ describe.each([2, 3])('RESP%i', protocol => {
   })
 })
 
+test('a client that has closed its side pops no later element, and gets the replies that need no waiting', async () => {
+  const [a, b, c] = SHARD_KEYS
+  const outcomeAt = async (at: ServerProcess): Promise<unknown[]> => {
+    const [other, client] = await Promise.all([at.connect(), at.connect()])
+    await other.pipeline(requestsOf(`FLUSHALL; RPUSH ${a} x`))
+    client.socket.end(`BLPOP ${a} 0\r\nINCR ${b}\r\nBLPOP ${a} 0\r\nINCR ${c}\r\n`)
+    const replies = [await client.next(), await client.next()]
+    // With these round trips, the end of its input reaches every shard.
+    for (let i = 0; i < 20; i++) await other.send('DBSIZE')
+    replies.push(...(await other.pipeline(requestsOf(`RPUSH ${a} y; LLEN ${a}; EXISTS ${c}`))))
+    await client.untilClosed()
+    other.close()
+    return replies.map(plain)
+  }
+  expect(await outcomeAt(url)).toEqual(await outcomeAt(server))
+})
+
 /** What each connection receives after each line of a case of `PUSHES`. */
 async function hear(at: ServerProcess, text: string, resp3: boolean): Promise<string[]> {
   await at.send('FLUSHALL')

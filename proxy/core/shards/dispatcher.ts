@@ -195,8 +195,13 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     })
   }
 
-  left(ending: Ending): void {
+  left(leg: Leg, ending: Ending): void {
     const { legs, output } = this
+    if (ending.reason === 'drain' && leg.calls.length === 0) {
+      // Its request did not have to wait, so the next ones still run.
+      legs.drop(leg)
+      return this.flushSoon()
+    }
     // The client takes an error for the reply to its first request without one, which must not have run.
     const isAlone = legs.all().every(({ calls, session }) => calls.length === 0 || session.phase === 'closed')
     const isFirst = isAlone && output.heldBytes === 0 && !output.isTorn
@@ -260,7 +265,6 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     else if (this.stuckS * 1000 >= holdMs) this.giveUp()
     else if (shards.isKnown && shards.view!.idleS > 0 && this.idleS > shards.view!.idleS)
       this.close({ reason: 'server', trouble: '' })
-    else if (this.ending === 'drain' || this.endedS > 1) this.endWaits()
     this.redirect = ''
   }
 
@@ -285,9 +289,8 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   }
 
   private finish(): void {
-    if (this.input.hasMore) return
     if (this.isBusy) this.endWaits()
-    else this.close({ reason: this.ending!, trouble: '' })
+    else if (!this.input.hasMore) this.close({ reason: this.ending!, trouble: '' })
   }
 
   /** An element that the server has popped meanwhile still arrives. */

@@ -17,7 +17,7 @@ export interface LegEvents {
   replied(call: Call, buf: Uint8Array, from: number, to: number): void
   pushed(leg: Leg, buf: Uint8Array, from: number, to: number): void
   withdrawn(calls: readonly Call[], redirect: string): void
-  left(ending: Ending): void
+  left(leg: Leg, ending: Ending): void
   /** Whether it has to stop reading from its server. */
   isFull(leg: Leg): boolean
   stopped(leg: Leg): void
@@ -101,7 +101,7 @@ export class Leg implements Peer, Relay {
   left(ending: Ending): void {
     if (this.isClosed) return
     this.isClosed = true
-    this.events.left(ending)
+    this.events.left(this, ending)
   }
 
   get isFull(): boolean {
