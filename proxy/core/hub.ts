@@ -58,7 +58,8 @@ export function endClient(
   { addr }: Identity,
   { error, reason, trouble }: Ending,
 ): void {
-  if (error !== undefined) client.send(latin1Bytes(`-${error}\r\n`), 0, error.length + 3)
+  if (error !== undefined)
+    client.send(latin1Bytes(`-${error.replace(/[\r\n]/g, ' ')}\r\n`), 0, error.length + 3)
   client.end()
   proxy.stats.closed[reason]++
   proxy.ports.log.verbose(`Closed ${addr}: ${reason}`)

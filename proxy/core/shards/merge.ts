@@ -97,7 +97,8 @@ function ordered(replies: readonly Uint8Array[], parts: readonly Part[]): Uint8A
 /** A client of the proxy has the same ID at every shard. The line of its latest request is shown. */
 function oneLineForEach(texts: string[]): string {
   const idleS = (line: string): number => Number(/ idle=(\d+)/.exec(line)?.[1])
+  const rank = (line: string): number => (/ flags=\w*b/.test(line) ? -1 : idleS(line))
   const lines = texts.flatMap(text => text.split('\n')).filter(Boolean)
   const byId = Map.groupBy(lines, line => line.slice(0, line.indexOf(' ')))
-  return [...byId.values()].map(same => `${same.sort((a, b) => idleS(a) - idleS(b))[0]}\n`).join('')
+  return [...byId.values()].map(same => `${same.sort((a, b) => rank(a) - rank(b))[0]}\n`).join('')
 }

@@ -15,6 +15,8 @@ export class Output {
   heldBytes = 0
   /** The client has a part of a reply. */
   isTorn = false
+  /** How many replies CLIENT REPLY still switches off. Only errands heed that. */
+  muted = 0
   /** An errand will add its reply before the pushes that arrive meanwhile. */
   private isHolding = false
 
@@ -52,6 +54,13 @@ export class Output {
 
   /** The reply of an errand. */
   reply(reply: Uint8Array | string): void {
+    if (this.muted === 0) this.confirm(reply)
+    else this.muted--
+  }
+
+  /** The reply to a change of subscriptions, which cannot be switched off. */
+  confirm(reply: Uint8Array | string): void {
+    this.muted = Math.max(0, this.muted - 1)
     const bytes = typeof reply === 'string' ? latin1Bytes(reply) : reply
     this.bytes.append(bytes, 0, bytes.length)
   }

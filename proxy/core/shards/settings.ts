@@ -1,6 +1,6 @@
 /** Requests that change a client's connection. One shard judges them, and the client's other legs follow. */
 import type { CommandEntry } from '../../../shared/command/entry.ts'
-import type { Args } from '../../../shared/resp/args.ts'
+import { Args } from '../../../shared/resp/args.ts'
 import { type Notable, silencesReplies } from '../notable.ts'
 import { isErrorReply } from './call.ts'
 import { ask, type Conversation, type Errand, PING, refuse, repeatAt, wordsOf } from './errand.ts'
@@ -8,7 +8,7 @@ import { redirectsTracking } from './refusals.ts'
 import { ANY_SLOT } from './routes.ts'
 
 const NO_REDIRECT = 'ERR With shards, tracking has no REDIRECT: use RESP3, in which invalidations are pushed'
-const NO_SILENCE = 'ERR With shards, the proxy cannot switch replies off'
+const REPLY_ON = Args.of('CLIENT', 'REPLY', 'ON')
 
 export function settingOf(args: Args): Notable {
   return { number: -1, kind: 'setting', name: args.keyword(0), words: wordsOf(args), at: 0 }
@@ -18,9 +18,7 @@ export function* changeSetting(talk: Conversation, { name }: CommandEntry, args:
   const { legs, output, state } = talk
   const setting = settingOf(args)
   const isTracking = name === 'client|tracking'
-  // An error alone would be taken for the reply to a later request.
-  if (name === 'client|reply' && silencesReplies(args))
-    return talk.close({ reason: 'state', trouble: NO_SILENCE, error: NO_SILENCE })
+  if (name === 'client|reply') return yield* switchReplies(talk, args)
   if (redirectsTracking(name, args)) return yield* refuse(talk, NO_REDIRECT)
   const { leg, reply } = yield* ask(talk, args, ANY_SLOT)
   if (isErrorReply(reply)) return output.reply(reply)
@@ -37,6 +35,19 @@ export function* changeSetting(talk: Conversation, { name }: CommandEntry, args:
   const live = others.filter(({ isReady }) => isReady)
   for (const each of others) if (!live.includes(each)) each.session.adopt(setting)
   if (yield* repeatAt(talk, live, args)) output.reply(reply)
+}
+
+/** The shards go on replying, or their sessions could not count requests. One judges the client's right. */
+function* switchReplies(talk: Conversation, args: Args): Errand {
+  const { output } = talk
+  const { reply } = yield* ask(talk, silencesReplies(args) ? REPLY_ON : args, ANY_SLOT)
+  if (isErrorReply(reply)) output.reply(reply)
+  else if (silencesReplies(args))
+    output.muted = Math.max(output.muted, args.is(2, 'OFF') ? Number.POSITIVE_INFINITY : 1)
+  else {
+    output.muted = 0
+    output.reply(reply)
+  }
 }
 
 /** A leg that is opened with tracking has to invalidate all, and with BCAST every shard has to track. */

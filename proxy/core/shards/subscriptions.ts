@@ -95,7 +95,7 @@ export class Subscriptions {
     // The client expects no message of a channel after its end.
     if (isLeaving) output.release()
     if (textOf(reply).endsWith(':0\r\n')) this.home = null
-    output.reply(reply)
+    output.confirm(reply)
   }
 
   private *joinShardChannels(args: Args): Errand {
@@ -121,7 +121,8 @@ export class Subscriptions {
       THIS_SHARD,
       () => first ?? talk.legs.beside(talk.legs.ownerOf(0)),
     )
-    if (isErrorReply(reply) || names.length === 0) return talk.output.reply(reply)
+    if (isErrorReply(reply)) return talk.output.reply(reply)
+    if (names.length === 0) return talk.output.confirm(reply)
     if (!(yield* repeatAt(talk, others, args))) return
     talk.output.release()
     for (const name of names) {
@@ -134,7 +135,7 @@ export class Subscriptions {
   private confirm(kind: string, name: string, count: number): void {
     const { output, state } = this.talk
     const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`
-    output.reply(`${state.isResp3 ? '>' : '*'}3\r\n${bulk(kind)}${bulk(name)}:${count}\r\n`)
+    output.confirm(`${state.isResp3 ? '>' : '*'}3\r\n${bulk(kind)}${bulk(name)}:${count}\r\n`)
   }
 }
 

@@ -112,7 +112,8 @@ export class Traffic {
   }
 
   private slotOf(entry: CommandEntry | null, args: Args): number {
-    if (this.transaction.isOpen || this.talk.caching !== null || this.isListening) return ERRAND
+    const { caching, output } = this.talk
+    if (this.transaction.isOpen || caching !== null || output.muted > 0 || this.isListening) return ERRAND
     return plainSlotOf(entry, args)
   }
 
@@ -162,6 +163,7 @@ export class Traffic {
   private startOver({ name }: CommandEntry, args: Args): void {
     const { legs, output, state } = this.talk
     output.release()
+    if (name === 'reset' && output.muted > 1) output.muted = 0
     output.reply(name === 'quit' ? '+OK\r\n' : '+RESET\r\n')
     if (name === 'quit') return this.talk.close({ reason: 'client', trouble: '' })
     legs.dropAll()

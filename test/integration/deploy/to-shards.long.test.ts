@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { freePort, freePorts } from '../../support/free-port.ts'
-import { encodeRequest, RawClient } from '../../support/raw-client.ts'
+import { RawClient } from '../../support/raw-client.ts'
 import { launch } from '../cli/tool.ts'
 import { up } from './running-up.ts'
 
@@ -35,7 +35,6 @@ const CASES = {
     select: 'SELECT 3; GET a',
     copy: 'COPY {x}1 {x}2 DB 1',
     node: 'MEMORY STATS',
-    silent: 'CLIENT REPLY SKIP; PING',
   },
   taken: {
     tagged: 'MSET {\xff"\n}1 1 {\xff"\n}2 2; RENAME {\xff"\n}1 {\xff"\n}3',
@@ -54,8 +53,7 @@ async function failing(port: number): Promise<string[]> {
     const client = await RawClient.connect({ port })
     await client.send('HELLO', 2, 'AUTH', 'default', PASSWORD, 'SETNAME', name)
     const requests = text.split('; ').map(each => each.split(' ').map(word => Buffer.from(word, 'latin1')))
-    if (name === 'silent') client.write(Buffer.concat(requests.map(encodeRequest)))
-    const replies = await client.pipeline(name === 'silent' ? [['PING']] : requests)
+    const replies = await client.pipeline(requests)
     if (replies.some(({ kind }) => kind === 'error')) names.push(name)
     client.close()
   }

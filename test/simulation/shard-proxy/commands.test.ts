@@ -231,3 +231,25 @@ test('with cross-shard-writes, MSET and a transaction without WATCH span the sha
   expect(all(client, `WATCH ${A}`, 'MULTI', `SET ${A} 1`, `SET ${B} 1`, 'EXEC').at(-1)).toMatch(/^-EXECABORT/)
   expect(client.ask('DBSIZE')).toBe(':1')
 })
+
+test('replies are switched off at the proxy, and each write counts once through a failover', () => {
+  const { connect, scene, world } = start()
+  const client = connect()
+  client.sendAtOnce(['CLIENT REPLY SKIP', 'MULTI', `INCR ${A}`, 'EXEC', 'CLIENT REPLY OFF', `INCR ${B}`])
+  client.sendAtOnce(['CLIENT REPLY SKIP', 'NOSUCH', `INCR ${A}`, `DEL ${C} ${C}2`, `INCR ${A}`])
+  scene.owner(A)!.kill()
+  client.sendAtOnce(['CLIENT REPLY ON', `INCR ${A}`, `INCR ${B}`])
+  world.runUntil(() => client.replies.length === 5 || client.isClosed)
+  expect(client.replies).toEqual(['+QUEUED', '*1\r\n:1', '+OK', ':4', ':2'])
+  connect('ACL SETUSER reader on nopass +get ~*')
+  expect(connect('AUTH reader x').ask('CLIENT REPLY OFF')).toMatch(/^-NOPERM/)
+})
+
+test('a byte of a bad request does not end the line of its error', () => {
+  const { connect, world } = it
+  const client = connect()
+  client.keepsBytes = true
+  client.write('*1\r\n\r\n')
+  world.runUntil(() => client.isClosed)
+  expect(client.received).toBe("-ERR Protocol error: expected '$', got ' '\r\n")
+})

@@ -4,7 +4,6 @@
  * script's commands after the request that runs it. No argument but a key leaves this file.
  */
 
-import { silencesReplies } from '../../../../proxy/core/notable.ts'
 import { isPlaced, isPlaceless, redirectsTracking } from '../../../../proxy/core/shards/refusals.ts'
 import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
 import { routedArguments } from '../../../../server/engine/request-slot.ts'
@@ -34,7 +33,6 @@ export const REASONS = {
   node: ['is about one node', 'Send it to each node instead of the URL.'],
   database: ['needs a database other than 0', PREFIX],
   redirect: ['has REDIRECT', 'Use RESP3, in which invalidations are pushed on the same connection.'],
-  silence: ['switches replies off, which closes the connection', 'Leave them on, and pipeline the requests.'],
 } as const
 
 export interface Objection {
@@ -115,7 +113,6 @@ export class Judge {
     const isQueued = this.transaction !== null
     if (route === 'node') return isAboutOneNode(entry) ? 'node' : null
     if (isQueued && !isPlaceless(entry, args) && !isPlaced(entry)) return 'inTransaction'
-    if (name === 'client|reply' && silencesReplies(args)) return 'silence'
     if (redirectsTracking(name, args)) return 'redirect'
     const reason = reasonOfNode(entry, args)
     if (reason !== null || places.length < 2) return reason
