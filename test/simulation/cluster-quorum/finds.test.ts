@@ -6,7 +6,7 @@ keepFinds([
     'keys that an accepted loss brings back to the source of a migration are not left there',
     'I have keys for 1 slots of other nodes',
     {
-      seed: 99,
+      seed: 112,
       setup: {
         shards: 3,
         servers: 9,
@@ -37,7 +37,7 @@ keepFinds([
     'fix finds the latest data at a former primary that has not become a replica',
     '10.0.1.3 QUORUM ACCEPT-LOSS: +OK',
     {
-      seed: 2748,
+      seed: 2749,
       setup: {
         shards: 3,
         servers: 9,
@@ -149,7 +149,7 @@ keepFinds([
     'two candidates do not split the votes again and again',
     'standing for election in epoch 4',
     {
-      seed: 700280,
+      seed: 700285,
       setup: {
         shards: 3,
         servers: 9,
@@ -227,7 +227,7 @@ keepFinds([
     'a slot whose move fails after a failover of its source is still served',
     'It stays open, and is served by both',
     {
-      seed: 900747,
+      seed: 900762,
       setup: {
         shards: 3,
         servers: 9,
