@@ -12,6 +12,9 @@ async function status(target: string, ...flags: string[]) {
   return { code, ...deployment, found: deployment.problems.map(({ code, address }) => `${code} ${address}`) }
 }
 
+/** Each look starts a process. */
+const SPARINGLY = { interval: 1000 }
+
 describe('Holdfast', () => {
   let servers: ServerProcess[]
   let sentinels: ServerProcess[]
@@ -121,7 +124,7 @@ describe('Holdfast', () => {
 
   test('status names what is wrong', async () => {
     const [primary, first, second] = servers
-    await expect.poll(async () => (await status(at(sentinels[0]))).found).toEqual([])
+    await expect.poll(async () => (await status(at(sentinels[0]))).found, SPARINGLY).toEqual([])
     // Without their rights the sentinels cannot repair what follows.
     for (const replica of [first, second]) await ask(replica, 'ACL SETUSER default -slaveof')
     await ask(first, 'REPLICAOF NO ONE')
@@ -179,7 +182,7 @@ test.skipIf(!hasOracles)("Redis's sentinels: a plain failover, with a warning; l
   expect(JSON.parse(out)).toMatchObject({ primary: at(servers[1]), coordinated: false })
   expect(code).toBe(0)
   expect(await ask(servers[0], 'ROLE')).toContain('slave')
-  await expect.poll(async () => (await status(target)).found).toEqual([])
+  await expect.poll(async () => (await status(target)).found, SPARINGLY).toEqual([])
   await ask(servers[0], 'CLIENT PAUSE 60000 WRITE')
   await ask(servers[1], ['SET', 'big', 'x'.repeat(5000)])
   const behind = await status(target, '--max-lag-bytes', '4000')
@@ -191,7 +194,9 @@ test.skipIf(!hasOracles)("Redis's sentinels: a plain failover, with a warning; l
   await expect.poll(() => ask(ours, 'INFO')).toContain('master_link_status:up')
   // No full sync can repair it.
   await ask(servers[1], 'ACL SETUSER default -psync -sync', 'DEBUG REPLICATE MY.DO key')
-  await expect.poll(async () => (await status(target)).found).toContain(`replica-diverged ${at(ours)}`)
+  await expect
+    .poll(async () => (await status(target)).found, SPARINGLY)
+    .toContain(`replica-diverged ${at(ours)}`)
 })
 
 test.skipIf(!hasOracles)("Valkey's sentinels: a coordinated failover", async () => {

@@ -21,6 +21,9 @@ const bin = join(directory, '.bin')
 mkdirSync(bin)
 symlinkSync(program('cli'), join(bin, 'holdfast'))
 
+/** Saves each start a sixth of its time. */
+const NODE_COMPILE_CACHE = join(import.meta.dirname, '../../../node_modules/.cache/tools-compile-cache')
+
 const PATIENCE = { timeout: 60_000 }
 
 interface Options {
@@ -40,7 +43,7 @@ export function launch(args: readonly (string | number)[], options: Options = {}
   const [file, ...rest] = terminal ? onTerminal : words
   const child = spawn(file, rest, {
     cwd: directory,
-    env: { PATH: `${bin}:${process.env.PATH}`, HOLDFAST_TIMEOUT: '60', ...env },
+    env: { PATH: `${bin}:${process.env.PATH}`, HOLDFAST_TIMEOUT: '60', NODE_COMPILE_CACHE, ...env },
     timeout: timeoutMs,
   })
   const said = { out: '', err: '' }
