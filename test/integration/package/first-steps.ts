@@ -33,11 +33,17 @@ assert.deepEqual(others, [])
 
 const table = await start(up, /stops everything/)
 assert.match(table, /redis:\/\/127.0.0.1:16379/)
+for (const verb of ['down', 'status'])
+  assert(table.includes(`npx holdfast ${verb} --data '${process.cwd()}/data'`), table)
 assert.equal(type(set), 'OK\n')
 assert.equal(type(kill.replace(/ \d+/, ` ${/^primary +127.0.0.1:6379 +(\d+)/m.exec(table)[1]}`)), '')
 for (let looks = 0; !/primary +127.0.0.1:638[01]/.test(type(status)); await sleep(500))
   assert(++looks < 100, 'No replica was promoted.')
 assert.equal(type(get), 'hello\n')
+assert.equal(
+  type('mkdir elsewhere && cd elsewhere && ../node_modules/.bin/holdfast down'),
+  `No appliance is running in ${process.cwd()}/elsewhere/data; name another directory with --data.\n`,
+)
 assert.equal(type('npx holdfast down'), 'Stopped.\n')
 
 writeFileSync('redis.conf', '')

@@ -8,7 +8,7 @@ import { root } from './processes.ts'
 /** Runs the README's first command, with install scripts switched off. */
 export async function installAsTold(major) {
   const settings = { npm_config_ignore_scripts: 'true', npm_config_audit: 'false', CLONE: root }
-  const { cwd, here } = project(`as told with npm ${major}`, major, settings)
+  const { cwd, here } = await project(`as told with npm ${major}`, major, settings)
   const changedMs = name => statSync(join(root, name)).mtimeMs
   // Otherwise the command would replace the node_modules of the running tests.
   expect(changedMs('node_modules/.package-lock.json'), 'run make').toBeGreaterThan(

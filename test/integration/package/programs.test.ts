@@ -163,13 +163,18 @@ test.each([
   expect(await outputOf(unfit, [...flags, program, 'server', '-v'], nothing)).toMatch(/^Redis server v=/)
 })
 
-test("a run keeps the package's Node from the project's scripts, if no install script has", async () => {
+const { postinstall } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).scripts
+
+test.each([
+  ['the install script', (_, cwd) => outputOf('sh', ['-c', postinstall], { cwd })],
+  ['without it, a run', async program => expect(await outputOf(program, ['-v'])).toMatch(/^holdfast \d/)],
+])("%s keeps the package's Node from the project's scripts", async (_, hide) => {
   const program = installed('node_modules/holdfast', 'node_modules')
   const project = join(program, '../..')
   cpSync(join(root, 'package.json'), join(project, 'node_modules/holdfast/package.json'))
   writeFileSync(join(project, 'package.json'), '{}')
   const linked = link(`../${nodePackage.split('/').at(-1)}/bin/node`, join(project, 'node_modules/.bin/node'))
-  expect(await outputOf(program, ['-v'])).toMatch(/^holdfast \d/)
+  await hide(program, join(project, 'node_modules/holdfast'))
   expect(readFileSync(linked, 'latin1').slice(0, 24)).toBe('Holdfast keeps npm from ')
 })
 

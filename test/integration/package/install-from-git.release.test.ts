@@ -29,7 +29,7 @@ async function repository() {
 test(
   'from git: holdfast up replaces a dead primary, holdfast down stops it, and it keeps its ports',
   async ({ onTestFinished }) => {
-    const { cwd, options, here } = project('from-git', 11)
+    const { cwd, options, here } = await project('from-git', 11)
     await here('npm', 'install', '--no-audit', '--no-fund', `git+file://${await repository()}`)
     const packages = readdirSync(join(cwd, 'node_modules')).filter(each => !each.startsWith('.'))
     expect(packages).toEqual(['holdfast', expect.stringMatching(/^node-.*64$/)])
