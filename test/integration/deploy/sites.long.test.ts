@@ -39,7 +39,7 @@ function startWriter(port: number): () => Promise<void> {
   }
 }
 
-test('the drill of the manual, and then a first password', async () => {
+test('the drill of the manual, then a first password, and a start of the active site alone', async () => {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/sites.md'), 'utf8')
   const drill = /## A drill(.*?)\n## /s.exec(page)![1]!
   const [start, toAndFro, ...disaster] = [...drill.matchAll(/```sh\n(.*?)\n```/gs)].map(match => match[1]!)
@@ -81,9 +81,16 @@ test('the drill of the manual, and then a first password', async () => {
     )
   for (const port of [ports[17001], ports[17101]])
     expect(await connect(`redis://:first@127.0.0.1:${port}`).get('order')).toBe('42')
+
+  for (const data of ['west', 'east']) await succeed(`down --data ${data}`)
+  expect((await up('east', PATIENT)).said.out).toContain('This site was the active one')
+  expect(await mistake('site', 'detach', '--data=east')).toContain('may have been promoted')
+  expect(await succeed('site promote --force --data east')).toContain('is now the active one')
 })
 
-test('a standby gets TLS, passwords, users, settings, functions and indexes, and tools know its role', async () => {
+test('a standby gets TLS, passwords, users, settings, functions and indexes, and tools know its role', {
+  tags: 'release',
+}, async () => {
   const flags = async () => ['-p', await freePorts(3), '-s', await freePorts(3), ...PATIENT]
   const own = ['--proxy-port=0', '--tls', '--maxmemory=64mb', '--set=user filed on >f ~* +@all']
   const stopA = await up('a', [...(await flags()), ...own], { HOLDFAST_PASSWORD: 'old' })
