@@ -42,6 +42,12 @@ const ofGranule = [
   'test/property/values/{hash,set,sorted-set,rdb-values}.test.ts',
 ]
 
+/** The costliest of them, which get both changes of the arena at once only in the release suite. */
+const costlyOfGranule = [
+  'test/unit/keyspace/collection-claim.test.ts',
+  'test/property/{memory/compaction,values/hash}.test.ts',
+]
+
 /** These limit the arena to a few segments, which leaves no room above 16 GiB. */
 const ofFullArena = 'test/unit/engine/{every-write-room,full-arena}.test.ts'
 
@@ -145,10 +151,10 @@ function computing(name: string, options: Options) {
   })
 }
 
-function inArena(name: string, kinds: string[], include: string[]) {
+function inArena(name: string, kinds: string[], include: string[], exclude: string[] = []) {
   return computing(name, {
     include,
-    exclude: ['test/unit/commands/work-limit.test.ts'],
+    exclude: ['test/unit/commands/work-limit.test.ts', ...exclude],
     setupFiles: ['property-seed', ...kinds].map(file => `test/support/${file}.ts`),
   })
 }
@@ -188,7 +194,7 @@ export const variants: Record<Suite, Projects> = {
         env: { PROXY: 'yes' },
       }),
     ],
-    computing: [inArena('largest-arena', ['large-granule', 'high-references'], ofGranule)],
+    computing: [inArena('largest-arena', ['large-granule', 'high-references'], ofGranule, costlyOfGranule)],
   },
   release: {
     waiting: [
@@ -214,6 +220,7 @@ export const variants: Record<Suite, Projects> = {
       }),
       inArena('high-references', ['high-references'], ofArena),
       inArena('large-granule', ['large-granule'], [...ofGranule, ofFullArena]),
+      inArena('further-largest-arena', ['large-granule', 'high-references'], costlyOfGranule),
     ],
   },
 }

@@ -21,17 +21,19 @@ export const LISTED: Partial<Record<Suite, readonly string[]>> = {
     'integration/{persistence/debug-persistence,security/commands,sentinel/sentinel-damage}',
     'released/backups',
     'simulation/{all-types,attempts,clock-skew,excuses,mends,seeds}',
-    'simulation/{backup/spool,restore/choices,damage/double-damage,disks/rewrite,full-sync/base}',
-    'simulation/cluster/{bus,mends,tools}',
+    'simulation/{restore/choices,damage/double-damage,disks/rewrite,full-sync/base}',
+    'simulation/cluster/{mends,tools}',
     'simulation/{proxy/safety,quorum/safety,sentinel-core/scenarios}',
-    'simulation/{sharing/shard,membership/pinned,sites/silent-proxy,standby/lost-writes,verify/commands}',
+    'simulation/{sites/silent-proxy,verify/commands}',
   ],
   long: [
     // These need openssl, Redis or Prometheus.
     'unit/{cli/init,grafana/rules,health/renewal,io/handshake-pace,log/log}',
-    // These take more than four seconds of CPU time, or gigabytes.
+    // These take about four seconds of CPU time or more, or gigabytes.
     'property/{keyspace/database,memory/compaction,scripting/suspension,search/model}',
     'property/values/{array-data,json,sketches-data,stream,time-series,time-series-data,vector-set-data}',
+    'property/{scripting/conversions,values/member-table,values/sketches,values/sorted-tree}',
+    'unit/{commands/json/limits,commands/search/slices,keyspace/snapshot,node/damage}',
     'unit/commands/{search/large-documents,search/memory,stream/payloads,time-series/keys,work-limit}',
     'unit/engine/{defrag,draws,every-write-room,full-arena,large-replies,too-long}',
     'unit/{control/cluster-metrics,digest/digests,health/server,support/supervise}',

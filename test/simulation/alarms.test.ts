@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { SimulatedTestbed } from '../jobs/simulated/testbed.ts'
 import { boot, type Host, shutDown } from '../jobs/testbed.ts'
+import { withRepeats } from '../support/suite.ts'
 import { VirtualClient } from './world/client.ts'
 
 /** Every condition that lasts is recorded within this time. */
@@ -70,10 +71,11 @@ async function kill(host: Host): Promise<void> {
   for (const each of host.units) await each.stop('SIGKILL')
 }
 
-test.each([
-  ['killed', kill],
-  ['without power', (host: Host) => host.losePower()],
-])("the primary's host, %s, is one alarm that ends once", async (_, fault) => {
+withRepeats(
+  test,
+  [['without power', (host: Host) => host.losePower()]],
+  [['killed', kill]],
+)("the primary's host, %s, is one alarm that ends once", async (_, fault) => {
   using it = await Hosts.founded()
   await fault(it.hosts[0])
   expect(await it.news()).toEqual(['failover warning', 'warning host-down 10.0.1.2'])

@@ -9,6 +9,10 @@ import { report } from './scenarios/shrink.ts'
 const LAST_SEEDS = { async: 200, quorum: 100, proxy: 40, damage: 60, members: 60 }
 /** So many plans have even the rarest kind often. Only those run that have one which has not applied yet. */
 const PLANS = 2000
+/** These combine other modes, so `make test` leaves them to the long suite. */
+const COMBINED = ['busy', 'cluster-damage', 'cluster-quorum']
+/** CI replays a mode with sentinels and one with a cluster. */
+const REPLAYED = ['quorum', 'cluster']
 
 describe.each([...FAMILIES])('the %s runs keep all rules', (mode, family) => {
   const attempts = new Attempts()
@@ -25,9 +29,11 @@ describe.each([...FAMILIES])('the %s runs keep all rules', (mode, family) => {
   }
 
   // Runs with documents take longer, and have their own test.
-  test('seed 1', () => run(1, { documents: undefined }))
+  test('seed 1', COMBINED.includes(mode) ? { tags: 'long' } : {}, () => run(1, { documents: undefined }))
 
-  test('seed 2 replays exactly after seed 3', { tags: 'long' }, async () => {
+  test('seed 2 replays exactly after seed 3', {
+    tags: REPLAYED.includes(mode) ? 'long' : 'release',
+  }, async () => {
     const changes = { documents: mode === 'quorum' ? 'slow' : undefined }
     const first = await run(2, changes)
     expect((await run(3, changes)).trace).not.toEqual(first.trace)

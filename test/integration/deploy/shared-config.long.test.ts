@@ -21,7 +21,9 @@ async function ask(port: number, password: string, ...words: string[]): Promise<
   return opened.then(talk => talk.ask(...words).finally(() => talk.close())).then(String, String)
 }
 
-test('a user, a limit and a password outlast a failover, a restart and a lost directory', async () => {
+test('a user, a limit and a password outlast a failover, a restart and a lost directory', {
+  tags: 'release',
+}, async () => {
   const port = await freePorts(3)
   const cli = async (...words: (string | number)[]) => (await holdfast('cli', '--data', 'shop', ...words)).out
   let stop = await up('shop', ['-p', port, '-s', await freePorts(3), '--maxmemory', '100mb', ...QUICK])
@@ -115,9 +117,9 @@ async function interruptRotation(mode: string): Promise<void> {
   await untilHealthy('--data', data)
 }
 
-describe('an interrupted rotation fails no request', () => {
+describe('an interrupted rotation fails no request', { tags: 'release' }, () => {
   test('with shared-config yes', () => interruptRotation('yes'))
-  test('with shared-config no', { tags: 'release' }, () => interruptRotation('no'))
+  test('with shared-config no', () => interruptRotation('no'))
 })
 
 async function useToolsWithTls(data: string, shards = 0): Promise<void> {

@@ -57,7 +57,9 @@ test('it runs the first example, returns after its death, and is left out if its
   expect((await holdfast('cli', '--data', 'plain', 'get', 'visits')).out).toContain('2')
 })
 
-test('with TLS, it follows a failover after the passwords have changed and the sentinels restarted', async () => {
+test('with TLS, it follows a failover after the passwords have changed and the sentinels restarted', {
+  tags: 'release',
+}, async () => {
   const port = await freePort()
   const { said } = await up('closed', [...(await flags(port)), '--tls'], { HOLDFAST_PASSWORD: 'old' })
   const open = (password?: string) => {

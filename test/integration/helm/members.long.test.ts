@@ -241,9 +241,9 @@ async function rollToAndFro(mode: string): Promise<void> {
   await expectRecord(1)
 }
 
-describe('the last release is adopted, and rolls back', () => {
+describe('the last release is adopted, and rolls back', { tags: 'release' }, () => {
   test('with quorum-writes receipt', () => rollToAndFro('receipt'))
-  test('with quorum-writes no', { tags: 'release' }, () => rollToAndFro('no'))
+  test('with quorum-writes no', () => rollToAndFro('no'))
 })
 
 test('a cache comes back by itself when its servers, or all pods, are replaced', {

@@ -67,7 +67,9 @@ test("a flush's entry outlives its primary and undoes it; sentinels tell of an o
   expect((await holdfast('events', at(appliance.sentinels[0]!))).out).toContain('The primary is down')
 })
 
-test('every node of a cluster knows the flush of each shard, and their commands undo them', async () => {
+test('every node of a cluster knows the flush of each shard, and their commands undo them', {
+  tags: 'release',
+}, async () => {
   using receiver = await startReceiver()
   await using cluster = await startAppliance({
     ...options(receiver.url),

@@ -125,7 +125,7 @@ describe('kills and restarts', () => {
     }
   })
 
-  test('rewrites under load, then a kill: the same data', async () => {
+  test('rewrites under load, then a kill: the same data', { tags: 'release' }, async () => {
     const server = await startHoldfast({ directory, args: ON })
     await fill(server)
     const load = await new Counting(4).start(server)

@@ -88,7 +88,9 @@ test('a flipped bit in the file of a replica is not served after its promotion',
   await expectMended(appliance, b)
 })
 
-test('a flipped bit in the file of a running primary does not reach a replica that catches up', async () => {
+test('a flipped bit in the file of a running primary does not reach a replica that catches up', {
+  tags: 'release',
+}, async () => {
   const { appliance, a, c } = await startTrio('receipt')
   await ask(a, 'SET first 1', 'WAITAOF 1 2 0')
   await c.kill9()

@@ -247,7 +247,7 @@ describe('while a large file loads', () => {
   })
 })
 
-test('a save under load holds one moment, here and in redis-server', { tags: 'long' }, async () => {
+test('a save under load holds one moment, here and in redis-server', { tags: 'release' }, async () => {
   const server = await start()
   await populate(server, 200_000)
   let wanted = true

@@ -39,7 +39,9 @@ test('a job of 16 MiB whose pop is committed reaches its worker after kill -9', 
   expect([(await popped)![1].equals(job), it.closed()]).toEqual([true, 0])
 })
 
-test('handlers that read a large value and then count are exact through kill -9', async () => {
+test('handlers that read a large value and then count are exact through kill -9', {
+  tags: 'release',
+}, async () => {
   const it = await start()
   const client = it.connect()
   const sizes = [20_000, 100_000, 1 << 20]

@@ -166,7 +166,7 @@ function testPairing(first: Kind, second: Kind): void {
 }
 
 describe.each([['holdfast', 'holdfast']])('%s with %s as its replica', testPairing)
-describe.each(mixedPairings)('%s with %s as its replica', testPairing)
+describe.each(mixedPairings)('%s with %s as its replica', { tags: 'release' }, testPairing)
 
 withRepeats<Kind[]>(
   describe,

@@ -84,17 +84,26 @@ test('a shared maxmemory beyond the capacity asks for a restart, which is enough
   await expect.poll(() => after.output).toContain('the next start has room for only 32')
 })
 
-test('a tool has the room of its target, or of HOLDFAST_MAXMEMORY', async () => {
+function largeFile(): string {
   const file = join(directory, 'large.aof')
   const requests = [...sketches(33), ['FLUSHALL'], ['SET', 'k', 'v']]
   writeFileSync(file, Buffer.concat(requests.map(words => encodeRequest(words))))
-  const words = [...COLLECTOR, program('server'), '--check-aof', file]
-  const refused = spawnSync(node, words, { env: {}, encoding: 'latin1', timeout: timeoutMs })
-  expect(refused).toMatchObject({ status: 1, stdout: expect.stringContaining('HOLDFAST_MAXMEMORY=') })
+  return file
+}
+
+test('a tool has the room of HOLDFAST_MAXMEMORY', async () => {
+  const file = largeFile()
   const check = (size: string) =>
     launch(['check-aof', file], { env: { HOLDFAST_MAXMEMORY: size }, timeoutMs }).ended
   expect(await check('much')).toMatchObject({ code: 1, out: expect.stringContaining('must be a size') })
   expect(await check('40gb')).toMatchObject({ code: 0 })
+})
+
+test('without it, a tool asks for it, or has the room of its target', { tags: 'release' }, async () => {
+  const file = largeFile()
+  const words = [...COLLECTOR, program('server'), '--check-aof', file]
+  const refused = spawnSync(node, words, { env: {}, encoding: 'latin1', timeout: timeoutMs })
+  expect(refused).toMatchObject({ status: 1, stdout: expect.stringContaining('HOLDFAST_MAXMEMORY=') })
 
   const large = await start({ args: ['--maxmemory', '100gb'] })
   expect(await launch(['restore', file, at(large)], { timeoutMs }).ended).toMatchObject({ code: 0 })

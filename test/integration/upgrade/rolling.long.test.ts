@@ -192,7 +192,7 @@ async function upgradeCluster(released: string): Promise<void> {
 }
 
 test('a cluster, from 0.5.0', { tags: 'release' }, () => upgradeCluster(built(V0_5)))
-test('a cluster, from 0.4.0', () => upgradeCluster(V0_4))
+test('a cluster, from 0.4.0', { tags: 'release' }, () => upgradeCluster(V0_4))
 test('a cluster, from 0.3.0', { tags: 'release' }, () => upgradeCluster(built(V0_3)))
 
 withRepeats(

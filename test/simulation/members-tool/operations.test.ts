@@ -37,11 +37,13 @@ async function byFits(it: Estate, run: () => Promise<unknown>): Promise<number> 
 }
 
 describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
+  const once = mode === 'no' ? { tags: 'release' } : {}
+
   test.each([
     [1, 'alive'],
     [1, 'dead'],
     [3, 'dead'],
-  ])('host %i, which is %s, is replaced by runs that are interrupted', async (old, state) => {
+  ])('host %i, which is %s, is replaced by runs that are interrupted', once, async (old, state) => {
     const it = await Estate.founded(mode)
     if (state === 'dead') it.kill(old)
     it.start(4)
@@ -94,7 +96,7 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     expectWhole(it, 1, 2, 3)
   })
 
-  test('all hosts change at once, and two dead ones of five leave', async () => {
+  test('all hosts change at once, and two dead ones of five leave', once, async () => {
     const it = await Estate.founded(mode)
     for (const n of [4, 5, 6, 7, 8]) it.start(n, 4)
     await it.change(hosts(4, 5, 6, 7, 8))

@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Context } from '../../../server/quorum/core/context.ts'
 import { Election } from '../../../server/quorum/core/election.ts'
+import { withRepeats } from '../../support/suite.ts'
 import { Cores } from './cores.ts'
 
 const SEEDS = Array.from({ length: 60 }, (_, i) => i + 1)
@@ -24,10 +25,15 @@ function run(seed: number): number {
   return cores.epochs.size
 }
 
-test('an epoch has one leader, and nothing that is committed is lost', () => {
+withRepeats(
+  test,
+  [[1, 20]],
+  [[21, 60]],
+)('an epoch has one leader, and nothing that is committed is lost (seeds %i to %i)', (first, last) => {
+  const seeds = SEEDS.slice(first - 1, last)
   let leaders = 0
-  for (const seed of SEEDS) expect(() => (leaders += run(seed)), `seed ${seed}`).not.toThrow()
-  expect(leaders).toBeGreaterThan(3 * SEEDS.length)
+  for (const seed of seeds) expect(() => (leaders += run(seed)), `seed ${seed}`).not.toThrow()
+  expect(leaders).toBeGreaterThan(3 * seeds.length)
 })
 
 function notWaiting(event) {

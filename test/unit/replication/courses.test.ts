@@ -88,17 +88,19 @@ function course(seed: number): { partial: number; full: number } {
   return { partial: sum(stats => stats.syncPartialOk), full: sum(stats => stats.syncFull) }
 }
 
-test('many courses all end well', { tags: 'long' }, () => {
+function expectGoodEnds(first: number, count: number): void {
   let partial = 0
   let full = 0
-  for (let seed = 1; seed <= 40; seed++) {
+  for (let seed = first; seed < first + count; seed++) {
     const seen = course(seed)
     partial += seen.partial
     full += seen.full
   }
-  expect(partial).toBeGreaterThan(100)
-  expect(full).toBeGreaterThan(100)
-})
+  expect(Math.min(partial, full)).toBeGreaterThan(2.5 * count)
+}
+
+test('many courses all end well', { tags: 'long' }, () => expectGoodEnds(1, 12))
+test('so do further ones', { tags: 'release' }, () => expectGoodEnds(13, 28))
 
 test('a seed replays exactly', () => {
   expect(course(7)).toEqual(course(7))

@@ -6,6 +6,7 @@ import { ClusterServer, eventually, formCluster } from '../../../support/cluster
 import { hasOracles } from '../../../support/oracles.ts'
 import type { Arg } from '../../../support/raw-client.ts'
 import { startServer } from '../../../support/servers.ts'
+import { withRepeats } from '../../../support/suite.ts'
 import { ask, at, holdfast, launch, mistake } from '../tool.ts'
 import {
   answers,
@@ -56,13 +57,18 @@ const QUESTIONS = [
 describe.skipIf(!hasOracles)('an import', () => {
   useServers()
 
-  test.each([
-    ['redis-8.8', 'replication', 'by replication'],
-    ['redis-8.8', 'dump', 'by SCAN and DUMP'],
-    ['redis-8.8', 'commands', 'by SCAN and the read commands'],
-    ['valkey-9.1', 'dump', 'by SCAN and DUMP'],
-    ['redis', 'commands', 'by SCAN and the read commands'],
-  ] as const)('the classic types come from %s with %s', async (maker, user, way) => {
+  withRepeats(
+    test,
+    [
+      ['redis-8.8', 'replication', 'by replication'],
+      ['valkey-9.1', 'dump', 'by SCAN and DUMP'],
+      ['redis', 'commands', 'by SCAN and the read commands'],
+    ],
+    [
+      ['redis-8.8', 'dump', 'by SCAN and DUMP'],
+      ['redis-8.8', 'commands', 'by SCAN and the read commands'],
+    ],
+  )('the classic types come from %s with %s', async (maker, user, way) => {
     const source = maker === 'redis-8.8' ? redis : await withUsers(await startServer(maker))
     await ask(source, ...CLASSIC)
     const result = await holdfast('import', url(source, user), at(ours))
