@@ -272,7 +272,7 @@ keepFinds([
     'a promotion is not repeated to another process at the address of the chosen replica',
     '-failover-abort-slave-timeout',
     {
-      seed: 22766,
+      seed: 22772,
       setup: {
         servers: 3,
         sentinels: 5,
@@ -320,7 +320,7 @@ keepFinds([
     'a replica that has missed two handovers does not take its primary for one that has lost data',
     'does not hand over',
     {
-      seed: 29122,
+      seed: 29134,
       setup: {
         servers: 3,
         sentinels: 3,

@@ -73,7 +73,7 @@ keepFinds([
     'a replica of an unfinished founding follows its restarted primary',
     'MASTER is not the leader',
     {
-      seed: 410506,
+      seed: 410509,
       setup: {
         servers: 3,
         sentinels: 3,
@@ -215,7 +215,7 @@ keepFinds([
     'a founder that was promoted before it heard of the finished set does not stop the others',
     'MASTER MODE enabled',
     {
-      seed: 800642,
+      seed: 800652,
       setup: {
         servers: 3,
         sentinels: 3,
