@@ -3,7 +3,7 @@
  * have other results on a target that expires keys itself or has other shards, and cannot be sent twice.
  */
 import { upperCase } from '../../shared/bytes/ascii.ts'
-import type { Session } from '../tools/connect/session.ts'
+import { IDLE_MS_MAX, type Session } from '../tools/connect/session.ts'
 import { listIn, type Value } from '../tools/connect/values.ts'
 import { keysOfRequest } from '../tools/request-keys.ts'
 import { setting } from '../tools/restore/destination.ts'
@@ -39,6 +39,7 @@ export const BY_COMPARING = 'slow comparisons alone, because the source refuses 
 
 /** Returns what it follows by, in words. It changes no setting of the source. */
 export async function followNotifications(session: Session, changes: Changes): Promise<string> {
+  session.letIdle()
   const id = await session.textOf('CLIENT', 'ID')
   const tracks =
     (await session.errorOf('CLIENT', 'TRACKING', 'ON', 'REDIRECT', id, 'BCAST')) === null &&
@@ -49,7 +50,9 @@ export async function followNotifications(session: Session, changes: Changes): P
     changes.add(db, key)
     changes.noteWrite(key.length + FRAME_BYTES.write)
   }
-  listen(session, changes, ['PING'], BEAT_MS.notifications, ([kind, echo, subject, detail]) => {
+  // A `timeout` spares only a connection with a subscription.
+  const beatMs = isSubscribed ? BEAT_MS.notifications : IDLE_MS_MAX
+  listen(session, changes, ['PING'], beatMs, ([kind, echo, subject, detail]) => {
     if (kind === 'pong' && echo) changes.echoes++
     else if (kind === 'message') {
       if (subject === null) changes.wasFlushed = true

@@ -53,6 +53,7 @@ export class ShutdownWatch {
 /** To a file, so that a slow target does not prolong the source's save. */
 export async function download({ flags, origin }: Route, session: Session): Promise<OpenFile> {
   return temporaryFile(`The snapshot of ${session.where}`, async sink => {
+    session.letIdle()
     await announce(session, flags.follow === true)
     session.send(['PSYNC', '?', '-1'])
     await receiveSnapshot(session, flags.quiet === true, bytes => {

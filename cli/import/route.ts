@@ -51,6 +51,7 @@ export class Route implements Disposable {
     for (const { address, slots } of to) {
       const destination = await Destination.open(address, finder.target, slots)
       destinations.push(destination)
+      destination.session.keepAlive()
       destination.dbs = origin.db === null ? null : [origin.db]
     }
     this.target = new Side(

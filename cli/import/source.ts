@@ -183,6 +183,7 @@ export class Source {
     const { target } = this.finder
     const session = await Session.open(address, 'server', target).catch(reword)
     session.patienceMs = target.patienceMs
+    session.keepAlive()
     return session
   }
 }

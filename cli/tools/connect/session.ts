@@ -9,7 +9,7 @@
  */
 import { encodeRequest } from '../../../shared/resp/request.ts'
 import type { Stream } from '../../io/ports.ts'
-import { deadline, ports } from '../../io/ports.ts'
+import { deadline, nowMs, ports } from '../../io/ports.ts'
 import { lost, notResp, silent } from '../../io/socket.ts'
 import { Mistake } from '../../mistake.ts'
 import { type Address, addressText } from './address.ts'
@@ -40,6 +40,8 @@ export type Reply =
 const NOTHING: Buffer = Buffer.alloc(0)
 const MAX_LINE = 16 * 1024 * 1024
 const MAX_DEPTH = 1024
+/** The least `timeout` of a server is a second. */
+export const IDLE_MS_MAX = 900
 
 /** The text of a reply that is no aggregate, one character per byte. */
 export function textOf(reply: Reply | undefined): string {
@@ -69,6 +71,9 @@ export class Session extends Questioner {
   /** The timeout that the request being read has named, which may exceed the patience. */
   private grantedMs = 0
   private lastTurn: Promise<unknown> = Promise.resolve()
+  private turns = 0
+  private lastTurnMs = 0
+  private cancelPing = () => {}
 
   private constructor(address: Address, socket: Stream, patienceMs: number) {
     super()
@@ -131,6 +136,20 @@ export class Session extends Questioner {
   /** Resolves when the bytes have left, or the connection has ended. */
   writeAll(bytes: Uint8Array): Promise<void> {
     return new Promise(resolve => this.socket.write(bytes, () => resolve()))
+  }
+
+  /** Sends PING when it is idle, which counts as a question. A server with a `timeout` would close it. */
+  keepAlive(): void {
+    this.letIdle()
+    if (!this.isOpen) return
+    const leftMs = this.turns > 0 ? IDLE_MS_MAX : this.lastTurnMs + IDLE_MS_MAX - nowMs()
+    if (leftMs <= 0) this.request(['PING']).catch(() => {})
+    this.cancelPing = deadline(leftMs > 0 ? leftMs : IDLE_MS_MAX, () => this.keepAlive())
+  }
+
+  /** Ends `keepAlive`. The reply to the next question comes after those to all its PINGs. */
+  letIdle(): void {
+    this.cancelPing()
   }
 
   /** Also for a wait that has begun. */
@@ -250,7 +269,9 @@ export class Session extends Questioner {
 
   /** Replies come in the order of their requests. A failure is that of all later turns too. */
   private inTurn<T>(read: () => Promise<T>): Promise<T> {
-    const turn = this.lastTurn.then(read)
+    this.turns++
+    this.lastTurnMs = nowMs()
+    const turn = this.lastTurn.then(read).finally(() => this.turns--)
     this.lastTurn = turn
     return turn
   }
@@ -283,6 +304,7 @@ export class Session extends Questioner {
 
   private fail(failure: Mistake): void {
     this.failure ??= failure
+    this.letIdle()
     this.socket.destroy()
   }
 }

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { startServer } from '../../../support/servers.ts'
 import { ask, at, holdfast } from '../tool.ts'
+import { follow } from './sides.ts'
 
 test('nobody loses a login, and whatever does not come is named', async () => {
   const [source, target] = await Promise.all([
@@ -41,4 +42,20 @@ test('nobody loses a login, and whatever does not come is named', async () => {
   })
   const { err } = await holdfast('import', `redis://op:b@${at(target)}`, at(source), '--replace', '--dry-run')
   expect(err).toContain("They would come with 'shared-config yes' at the target")
+})
+
+test('a user comes that is created while it follows, and both sides close idle connections', async () => {
+  const args = ['--shared-config', 'yes', '--repl-diskless-sync-delay', '0']
+  const [source, target] = await Promise.all([
+    startServer('holdfast', { args }),
+    startServer('holdfast', { args }),
+  ])
+  const run = await follow(at(source), at(target))
+  await ask(source, 'ACL SETUSER late on >a ~* +get', 'SET k v')
+  for (const server of [source, target]) await ask(server, 'CONFIG SET timeout 1')
+  expect(await run.cutOver()).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('Brought 1 user (late).'),
+  })
+  expect(await ask(target, 'CONFIG SET timeout 0', 'AUTH late a', 'GET k')).toBe('v')
 })
