@@ -38,20 +38,20 @@ export function checkProxyFlag(given: string | undefined, words: Words): void {
 }
 
 /**
- * @returns the port, which is 0 if no proxy is wanted; or why there can be none
+ * @returns the port, which is 0 if no proxy is wanted, and why there can be none in this run
  * @throws Mistake if the given port cannot be used
  */
 export async function chooseProxyPort(
   given: string | undefined,
   plan: Layout,
   words: Words,
-): Promise<number | string> {
+): Promise<{ port: number; lack?: string }> {
   const port = Number(given ?? keptProxyPort(plan) ?? usualPort(plan))
   const problem = port === 0 ? undefined : await problemOf(port, plan)
-  if (problem === undefined) return port
+  if (problem === undefined) return { port }
   const why = `${problem}; choose another with ${flagName(words, 'proxyPort')}.`
   if (given !== undefined) throw new Mistake(`Nothing was started, because the proxy's ${why}`)
-  return `There is no proxy, because its ${why}`
+  return { port, lack: `There is no proxy, because its ${why}` }
 }
 
 /** A cluster that has run without a proxy opens no further port unasked. */

@@ -102,17 +102,17 @@ export async function up(given: Given, words: Words): Promise<void> {
   const problem = await obstacle(plan, settings, words, { ...given, cache })
   if (problem !== undefined) throw new Mistake(problem)
   await endLeftProxy(plan)
-  const proxyPort = await chooseProxyPort(given.proxyPort, plan, words)
-  const proxy = typeof proxyPort === 'number' && proxyPort > 0 ? proxyIn(dataDirectory, proxyPort) : undefined
+  const { port: proxyPort, lack } = await chooseProxyPort(given.proxyPort, plan, words)
+  const proxy = lack === undefined && proxyPort > 0 ? proxyIn(dataDirectory, proxyPort) : undefined
   const formerProxyPort = keptProxyPort(plan)
-  const hasShardProxy = plan.shards > 0 && proxy !== undefined
-  // A port that is taken keeps only the proxy from starting, also with the usual flags.
-  checkProxyWishes(directives, plan.shards > 0 && proxyPort !== 0)
+  // A port that is taken keeps the proxy from starting only in this run, so a cluster is still set up for it.
+  const hasShardProxy = plan.shards > 0 && proxyPort > 0
+  checkProxyWishes(directives, hasShardProxy)
   const wishes = { lines: directives.filter(line => !isProxyWish(line)), pems, model, hasShardProxy }
 
   const logins = givenLogins(given)
   const last = await writeNodeFiles(plan, { ...given, cache }, wishes, words)
-  if (typeof proxyPort === 'number') writeProxyConfig(plan, proxyPort, directives.filter(isProxyWish))
+  if (lack === undefined || hasShardProxy) writeProxyConfig(plan, proxyPort, directives.filter(isProxyWish))
   becomeSupervisor(plan)
   const supervisor = new Supervisor(plan, logins)
   let stopped: Promise<void> | undefined
@@ -150,14 +150,14 @@ export async function up(given: Given, words: Words): Promise<void> {
     await stop()
     throw failure
   }
-  const ofProxy = proxy && !stopped ? await startProxy(supervisor, proxy) : proxyPort
+  const ofProxy = proxy && !stopped ? await startProxy(supervisor, proxy) : lack
   if (!stopped) await startup.awaitIndexes()
   if (!stopped) await startup.awaitHistory()
   if (!stopped) {
     last.save(startup.takesWrites || startup.mode === mode ? [] : ['quorum-writes'])
     if (last.repeats('quorum-writes') && startup.mode !== mode)
       print(last.keeping(`quorum-writes ${startup.mode}`))
-    if (typeof ofProxy === 'string') print('', ...ofProxy.split('\n'))
+    if (ofProxy !== undefined) print('', ...ofProxy.split('\n'))
     if (hasShardProxy && !formerProxyPort) print(...adviceOnCoverage(plan))
     welcome(supervisor, startup, settings, words)
     await supervisor.watch()
