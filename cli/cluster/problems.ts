@@ -9,6 +9,7 @@ import {
   type Verdict,
   verdictOf,
 } from '../../shared/health/verdict.ts'
+import type { HeardProxy } from '../../shared/replication/briefing.ts'
 import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
@@ -31,9 +32,9 @@ export function clusterProblems(cluster: Cluster): readonly Problem[] {
   return verdictOn(cluster, LAG_LIMITS).problems
 }
 
-export function verdictOn(cluster: Cluster, limits: LagLimits): Verdict {
+export function verdictOn(cluster: Cluster, limits: LagLimits, proxies: readonly HeardProxy[] = []): Verdict {
   return verdictOf([
-    ...ofCluster(seenIn(cluster), `the slots ${slotsText(cluster.unassigned)}`, limits),
+    ...ofCluster({ ...seenIn(cluster), proxies }, `the slots ${slotsText(cluster.unassigned)}`, limits),
     ...ofOpenSlots(cluster),
     ...cluster.shards.flatMap(shard => (shard.slots.length === 0 ? [...ofIdle(cluster, shard)] : [])),
     ...ofMembers(cluster),

@@ -1,7 +1,8 @@
 /** Takes nodes out of a cluster, without the loss of a slot or a write. */
 
+import type { HeardProxy } from '../../shared/replication/briefing.ts'
 import { answers, type Cluster, type ClusterNode, type ClusterShard } from '../deployment/model.ts'
-import { isWatched, proxiesAt } from '../deployment/shard-proxies.ts'
+import { knowsProxies, proxiesAt } from '../deployment/shard-proxies.ts'
 import { sleep } from '../io/ports.ts'
 import { isVoter } from '../members/steps.ts'
 import { Mistake } from '../mistake.ts'
@@ -67,7 +68,7 @@ export async function removeNodes(op: Operation, ids: readonly string[], moving:
   }
   const what = `Take ${nodesText(cluster.nodes.filter(leaves))} out of the cluster.`
   const take = async (): Promise<void> => {
-    if (emptied.length > 0 && cluster.nodes.some(isWatched)) await awaitProxies(op, leaves)
+    if (emptied.length > 0 && cluster.nodes.some(knowsProxies)) await awaitProxies(op, leaves)
     await dismiss(op, leaves)
   }
   await op.perform([...steps, { what, take }])
@@ -79,11 +80,13 @@ export async function removeNodes(op: Operation, ids: readonly string[], moving:
  */
 async function awaitProxies(op: Operation, leaves: Leaves): Promise<void> {
   let hasWaited = false
+  const watching = async (nodes: readonly ClusterNode[]): Promise<HeardProxy[]> =>
+    (await proxiesAt(op.connections, nodes)).filter(({ isWatching }) => isWatching)
   const look = async (): Promise<string | null> => {
     const { nodes, shards } = await op.cluster()
-    const all = await proxiesAt(op.connections, nodes)
+    const all = await watching(nodes)
     for (const { primary } of shards.filter(shard => leaves(shard.primary) && answers(shard.primary))) {
-      const back = await proxiesAt(op.connections, [primary])
+      const back = await watching([primary])
       const away = all.find(({ runId }) => !back.some(each => each.runId === runId))
       hasWaited ||= away !== undefined
       if (away !== undefined) return `the proxy ${addressText(away)} does not reach ${primary.where}`

@@ -9,24 +9,34 @@ import { LAG_LIMITS, type LagLimits } from '../../shared/health/observation.ts'
 import { type Outlook, outlookOf } from '../../shared/health/roster.ts'
 import { ownServers } from '../../shared/health/site.ts'
 import type { Problem, Verdict } from '../../shared/health/verdict.ts'
+import type { HeardProxy } from '../../shared/replication/briefing.ts'
 import { verdictOn } from '../cluster/problems.ts'
 import { shardRow } from '../cluster/report.ts'
 import { driftProblems } from '../tools/settings/holdings.ts'
 import type { Connections } from './connections.ts'
 import { type Deployment, serversOf } from './model.ts'
 import { withProxiesTried } from './proxies.ts'
+import { proxiesAt } from './shard-proxies.ts'
 
 export type Judgement = Pick<Verdict, 'problems' | 'notes'> & Pick<Outlook, 'members' | 'resilience'>
 
-/** @param deployment a cluster, or a site with sentinels */
+/**
+ * @param deployment a cluster, or a site with sentinels
+ * @param known the proxies of that cluster, if the caller has asked for them
+ */
 export async function judge(
   connections: Connections,
   deployment: Deployment,
   limits: LagLimits = LAG_LIMITS,
+  known?: readonly HeardProxy[],
 ): Promise<Judgement> {
   if (deployment.isCluster) {
     const shards = deployment.shards.map(shard => ({ ...shard, ...shardRow(deployment, shard) }))
-    const verdict = { ...verdictOn(deployment, limits), ...outlookOf(clusterRoster(shards)) }
+    const proxies = known ?? (await proxiesAt(connections, deployment.nodes))
+    const verdict = {
+      ...verdictOn(deployment, limits, proxies),
+      ...outlookOf(clusterRoster(shards, proxies)),
+    }
     return joined(verdict, await driftProblems(serversOf(deployment), connections))
   }
   if (deployment.watch === null) throw deployment.sentinels[0]!.answer

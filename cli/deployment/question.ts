@@ -9,6 +9,7 @@ import { lacksDirective, MIN_REPLICAS } from '../../shared/health/process.ts'
 import { readRecord } from '../../shared/replication/deployment.ts'
 import { nowMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
+import { addressText } from '../tools/connect/address.ts'
 import type { Questioner } from '../tools/connect/questioner.ts'
 import { attempt, Refused } from '../tools/failure.ts'
 import { has } from './cluster.ts'
@@ -22,6 +23,7 @@ import {
   type Server,
   unheard,
 } from './model.ts'
+import { infoOfProxy } from './shard-proxies.ts'
 
 export interface Subject {
   /** The primary's name among the sentinels; by default the target's. */
@@ -39,15 +41,22 @@ export async function question<K extends Kind>(
   { name = connections.target.name, deployment, sections }: Subject = {},
 ): Promise<MemberOf<K>> {
   if (contact.kind === 'proxy') return unheard(contact)
+  const isNamed = connections.target.addresses.some(each => addressText(each) === unheard(contact).where)
   const ask = async (session: Questioner): Promise<MemberOf<K>> => ({
     ...unheard(contact),
     ip: session.remoteIp,
     ...(contact.kind === 'server'
-      ? await askServer(session, sections)
+      ? (isNamed && (await askProxy(session))) || (await askServer(session, sections))
       : await askSentinel(session, name ?? (await nameAt(session, deployment)))),
   })
   const member = await attempt(connections.session(contact).then(ask))
   return member instanceof Mistake ? unheard(contact, member) : member
+}
+
+/** What the user has named may be the proxy of a cluster. */
+async function askProxy(session: Questioner): Promise<Partial<Server> | null> {
+  const fields = await infoOfProxy(session)
+  return fields && { answer: fields, fields }
 }
 
 async function askServer(session: Questioner, sections?: readonly string[]): Promise<Partial<Server>> {

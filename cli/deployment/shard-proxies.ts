@@ -1,43 +1,38 @@
 /**
- * The proxies of a cluster. No record lists them: they are known while they watch its nodes. And a target may
+ * The proxies of a cluster. No record lists them: the nodes tell of them. And a target may
  * be one of them, whose INFO passes for that of a single server, so that clients do not route by themselves.
  */
-import { type Fields, linesOf } from '../../shared/health/fields.ts'
-import {
-  PROXY_REPORTS,
-  type ProxyDetails,
-  type ProxyReport,
-  readProxyDetails,
-} from '../../shared/replication/briefing.ts'
-import { oneOf, parsed, port, record, word } from '../../shared/replication/schema.ts'
+import { type Fields, linesOf, parseInfo } from '../../shared/health/fields.ts'
+import { distinctProxies } from '../../shared/health/shard-proxies.ts'
+import { type HeardProxy, readHeardProxy } from '../../shared/replication/briefing.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
+import type { Questioner } from '../tools/connect/questioner.ts'
 import { Session } from '../tools/connect/session.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 import type { Connections } from './connections.ts'
-import type { Place, Server } from './model.ts'
+import { type Cluster, type Place, type ProxyMember, type Server, unheard } from './model.ts'
 
-interface ShardProxy extends ProxyDetails, Place {
-  readonly state: ProxyReport
-}
-
-const placed = record({ host: word, port, state: oneOf(PROXY_REPORTS) })
-
-export function isWatched({ fields }: Server): boolean {
-  return Number(fields?.cluster_proxy_connections) > 0
+export function knowsProxies({ fields }: Server): boolean {
+  return Number(fields?.cluster_known_proxies) > 0
 }
 
 /** Each once. A user who may not run PROXY hears of none. */
-export async function proxiesAt(connections: Connections, nodes: readonly Server[]): Promise<ShardProxy[]> {
-  const watched = nodes.filter(isWatched)
+export async function proxiesAt(connections: Connections, nodes: readonly Server[]): Promise<HeardProxy[]> {
   const lists = await Promise.all(
-    watched.map(node => attempt(connections.ask<string[]>(node, 'PROXY', 'LIST'))),
+    nodes.filter(knowsProxies).map(node => attempt(connections.ask<string[]>(node, 'PROXY', 'LIST'))),
   )
-  const proxies = lists
-    .flatMap(list => (list instanceof Mistake ? [] : list))
-    .flatMap(json => (readProxyDetails(json) && parsed<ShardProxy>(json, placed)) ?? [])
-  return [...new Map(proxies.map(proxy => [proxy.runId, proxy])).values()]
+  const rows = lists.flatMap(list => (list instanceof Mistake ? [] : list))
+  return distinctProxies(rows.flatMap(json => readHeardProxy(json) ?? []))
+}
+
+/** With the field `login`, as sentinels tell of theirs, unless it is down. */
+export async function proxyMembersOf(connections: Connections, { nodes }: Cluster): Promise<ProxyMember[]> {
+  return (await proxiesAt(connections, nodes)).map(({ host, isWatching, login, port }) => {
+    const member = unheard({ kind: 'proxy', host, port })
+    return isWatching ? { ...member, answer: { login }, fields: { login } } : member
+  })
 }
 
 /** From here its address may lead to another server, as behind a tunnel to the proxy. */
@@ -76,6 +71,12 @@ export class BeforeShards extends Mistake {
     super(`${where} is the proxy of a cluster; name a node, such as ${addressText(primaries[0]!)}.`)
     this.primaries = primaries
   }
+}
+
+/** Null unless it is such a proxy. Its whole INFO would wait for a shard that is down. */
+export async function infoOfProxy(session: Questioner): Promise<Fields | null> {
+  const info = parseInfo(await session.textOf('INFO', 'cluster'))
+  return beforeShards(session.where, info) === undefined ? null : info
 }
 
 /** Undefined unless that is the INFO of such a proxy. */

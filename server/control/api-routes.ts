@@ -156,12 +156,13 @@ export function serverRoutes(app: FastifyInstance, api: ServerApi): void {
   first('/clients', like('client|list'), 'Connections, with the fields of CLIENT LIST.', object, clientViews)
   first('/slowlog', like('slowlog|get'), 'The slow log, the newest first.', SLOW_CALL, slowLogView)
   bigKeysRoute(app, look)
-  const { cluster } = look().context.node
+  const { cluster, proxyViews } = look().context.node
   if (cluster !== null) {
     clusterRoute(app, cluster, look)
     clusterEventsRoute(app, api.clusterEvents!)
     const { journal, store } = look().server
-    peerRoutes(app, { access, cluster, store, journal, internalClient, secure: api.peerTls })
+    const proxies = proxyViews!.roll
+    peerRoutes(app, { access, cluster, proxies, store, journal, internalClient, secure: api.peerTls })
   }
   journalRoute(app, ({ raw }) => ({
     kept: look().server.journal?.kept,

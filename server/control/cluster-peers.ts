@@ -22,6 +22,7 @@ import { httpActor } from '../../shared/journal/entry.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import type { Member } from '../cluster/core/state.ts'
+import type { ProxyRoll } from '../cluster/routing/proxy-roll.ts'
 import { nameOf } from '../cluster/shown-names.ts'
 import type { ServerJournal } from '../engine/journal.ts'
 import { clusterVerdict } from './cluster-verdict.ts'
@@ -32,6 +33,7 @@ const ACTION_MS = 3000
 interface Peers {
   readonly access: Access
   readonly cluster: Cluster
+  readonly proxies: ProxyRoll
   readonly store: ConfigStore
   readonly journal: ServerJournal | null
   readonly internalClient: InternalClient
@@ -53,7 +55,7 @@ export function peerRoutes(app: FastifyInstance, peers: Peers): void {
   seriesRoute(app, sampler)
   const verdict = async () => {
     await sampler.refresh()
-    return clusterVerdict(peers.cluster, node => sampler.answer(nameOf(node)))
+    return clusterVerdict(peers.cluster, node => sampler.answer(nameOf(node)), peers.proxies.list())
   }
   diagnosisRoute(
     app,

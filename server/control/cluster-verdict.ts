@@ -7,8 +7,10 @@ import { type Heard, LAG_LIMITS } from '../../shared/health/observation.ts'
 import { reports } from '../../shared/health/process.ts'
 import { replicaRow, type Seen, serverRow } from '../../shared/health/report.ts'
 import { type Outlook, outlookOf } from '../../shared/health/roster.ts'
+import { distinctProxies } from '../../shared/health/shard-proxies.ts'
 import { type Problem, problem, type Verdict, verdictOf } from '../../shared/health/verdict.ts'
 import { count } from '../../shared/health/words.ts'
+import type { HeardProxy } from '../../shared/replication/briefing.ts'
 import { giveUpShards, hostAndPort } from '../../shared/replication/remedies.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
@@ -20,6 +22,7 @@ import { nameOf } from '../cluster/shown-names.ts'
 export function clusterVerdict(
   { state, topology }: Cluster,
   infoOf: (node: Member) => Fields | Error,
+  heardProxies: readonly HeardProxy[] = [],
 ): Verdict & Outlook {
   const { myself } = topology
   const nodes = [...state.members.values()].filter(node => !node.has(NodeFlag.handshake))
@@ -51,7 +54,8 @@ export function clusterVerdict(
   const open = nodes.filter(node => says(node, 'open-slots')).map(nameOf)
   const primaries = nodes.filter(node => node.isPrimary)
   const unassigned = SLOT_COUNT - primaries.reduce((sum, { slotCount }) => sum + slotCount, 0)
-  const cluster = { shards: primaries.map(shardOf), down: nodes.filter(isDown).map(nameOf) }
+  const proxies = distinctProxies(heardProxies)
+  const cluster = { shards: primaries.map(shardOf), down: nodes.filter(isDown).map(nameOf), proxies }
   const idle = (node: Member): Problem =>
     seen(node).isDown
       ? problem('replica-down', nameOf(node), `${nameOf(node)} is down, and has no slots.`)
@@ -61,5 +65,5 @@ export function clusterVerdict(
     ...(open.length > 0 ? [problem('open-slots', null, `Slots are open at ${listed(open)}.`)] : []),
     ...primaries.filter(node => node.slotCount === 0).map(idle),
   ])
-  return { ...verdict, ...outlookOf(clusterRoster(cluster.shards)) }
+  return { ...verdict, ...outlookOf(clusterRoster(cluster.shards, proxies)) }
 }

@@ -2,6 +2,7 @@
  * INFO cluster, and the metrics of a cluster node: the fields of CLUSTER INFO under the names of the common
  * Redis exporter, and what only the node itself knows. Without cluster mode they have no samples.
  */
+import { distinctProxies, ofShardProxies } from '../../shared/health/shard-proxies.ts'
 import {
   counter,
   field,
@@ -114,6 +115,35 @@ const migrations: readonly InfoField<Subject>[] = [
   }),
 ]
 
+const PROXY_CODES = [
+  'no-proxy',
+  'proxy-down',
+  'proxy-unready',
+  'proxy-password',
+  'proxy-full',
+  'proxy-near-limit',
+]
+
+/** The nodes observe the proxies as sentinels do, so the same alerts hold. */
+const proxyConditions = rows<Subject, [code: string, holds: boolean]>({
+  read(subject) {
+    const heard = subject.context.node.proxyViews?.roll.list()
+    if (heard === undefined) return []
+    const found = [
+      ...ofShardProxies(distinctProxies(heard), ofTopology(({ isUp }) => isUp)(subject) === true),
+    ]
+    return PROXY_CODES.map(code => [code, found.some(each => each.code === code)])
+  },
+  labels: ([code]) => ({ code }),
+  metrics: [
+    gauge(
+      'holdfast_deployment_condition',
+      '1 while this node sees the condition among the proxies of its cluster.',
+      ([, holds]) => Number(holds),
+    ),
+  ],
+})
+
 export const CLUSTER: readonly InfoField<Subject>[] = [
   field(
     'cluster_enabled',
@@ -121,7 +151,8 @@ export const CLUSTER: readonly InfoField<Subject>[] = [
     gauge('redis_cluster_enabled', '1 on a node of a cluster.'),
   ),
   // The tools send PROXY LIST only to a node that has this.
-  field('cluster_proxy_connections', ({ context: { node } }) => node.proxyViews?.details().length || null),
+  field('cluster_known_proxies', ({ context: { node } }) => node.proxyViews?.roll.list().length || null),
+  proxyConditions,
   metricOnly(
     ofTopology(({ isUp }) => isUp),
     gauge('redis_cluster_state', '1 while the cluster is up for this node; else it answers CLUSTERDOWN.'),

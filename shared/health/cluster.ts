@@ -1,6 +1,7 @@
 /** What is wrong with the slots and shards of a cluster, for `holdfast status` and for the page of a node. */
 
 import { SLOT_COUNT } from '../bytes/key-slot.ts'
+import type { HeardProxy } from '../replication/briefing.ts'
 import { IF_GONE } from '../replication/remedies.ts'
 import { summarizeSyncSet } from '../replication/sync-set-summary.ts'
 import { ofReplica } from './deployment.ts'
@@ -11,6 +12,7 @@ import { ofLongCommand, ofProcess, ofSilence, withStops } from './process.ts'
 import { isUnseen } from './report.ts'
 import { lossesIn, resilienceOf } from './resilience.ts'
 import { joined, needOfPrimaries, type Roster, type SeenServers, serverRoster } from './roster.ts'
+import { ofShardProxies, proxyMembers } from './shard-proxies.ts'
 import { ofSinglePoints } from './single-points.ts'
 import { ofQuorumWrites } from './sync-set.ts'
 import { ofVersions } from './upgrade.ts'
@@ -35,6 +37,7 @@ export interface SeenShard extends ShardServers {
 
 export interface SeenCluster {
   readonly shards: readonly SeenShard[]
+  readonly proxies?: readonly HeardProxy[]
   /** The nodes that answer CLUSTERDOWN. */
   readonly down: readonly string[]
   /** More exact than those of the table. */
@@ -48,7 +51,7 @@ export function listed(names: readonly string[]): string {
 
 /** @param unassigned the slots without an owner, in words */
 export function* ofCluster(cluster: SeenCluster, unassigned: string, limits: LagLimits): Problems {
-  const { shards, down, remedies } = cluster
+  const { shards, down, proxies = [], remedies } = cluster
   const owned = shards.reduce((sum, { slotCount }) => sum + slotCount, 0)
   if (owned < SLOT_COUNT) {
     const create = 'Name a node of the cluster, or run "holdfast cluster create <nodes>".'
@@ -65,23 +68,28 @@ export function* ofCluster(cluster: SeenCluster, unassigned: string, limits: Lag
     const facts = `An automatic failover needs ${SHARDS_FOR_FAILOVER} shards, or quorum writes.`
     yield problem('too-few-shards', null, facts, { remedy: '' })
   }
-  const roster = clusterRoster(shards)
   const ofShards = shards.flatMap(shard => {
     const found = [...ofShard(shard, limits)]
     const all = shard.slotCount > 0 ? withStops(shard.servers[0]!, found) : found
     return all.map(each => ({ ...each, shard: shard.primary.address }))
   })
-  yield* ofHosts(roster, ofShards)
+  yield* ofHosts(clusterRoster(shards, proxies), ofShards)
   yield* ofShards
-  yield* ofMachines(roster)
+  yield* ofShardProxies(
+    proxies,
+    owned === SLOT_COUNT && !ofShards.some(({ code }) => code === 'primary-down'),
+  )
+  yield* ofMachines(clusterRoster(shards))
   const stages = { replica: shards.flatMap(each => each.replicas), primary: shards.map(each => each.primary) }
   yield* ofVersions(stages, 'holdfast cluster failover <replica>')
 }
 
-export function clusterRoster(shards: readonly ShardServers[]): Roster {
+/** Cluster clients need no proxy, so the proxies have no part in what can fail. */
+export function clusterRoster(shards: readonly ShardServers[], proxies: readonly HeardProxy[] = []): Roster {
   const rosters = shards.filter(({ slotCount }) => slotCount > 0).map(shard => serverRoster(shard))
   const needsVotes = rosters.some(({ needs }) => !needs?.some(need => need.of === 'voters'))
-  return joined([...rosters, { members: [], needs: needsVotes ? [needOfPrimaries(rosters)] : [] }])
+  const members = proxyMembers(proxies, joined(rosters).members)
+  return joined([...rosters, { members, needs: needsVotes ? [needOfPrimaries(rosters)] : [] }])
 }
 
 function* ofMachines({ members, needs }: Roster): Problems {

@@ -95,8 +95,16 @@ export function* ofUnlisted(
   }
 }
 
+/** Whom the proxies report to. */
+type Observers = 'sentinels' | 'nodes'
+
+const FORGETTING: Record<Observers, string> = {
+  sentinels: 'If it is gone for good, the sentinels will forget it.',
+  nodes: 'The nodes forget one that stops in good order, or whose host has left the cluster.',
+}
+
 /** @param takesWrites without a primary no proxy is ready, which is no fault of theirs */
-export function* ofProxies({ members }: Roster, takesWrites: boolean): Problems {
+export function* ofProxies({ members }: Roster, takesWrites: boolean, by: Observers = 'sentinels'): Problems {
   const proxies = members.filter(({ kind }) => kind === 'proxy')
   const failed = proxies.filter(({ state }) => state === 'down' || (state === 'unready' && takesWrites))
   if (proxies.length > 0 && proxies.every(row => row.drained || failed.includes(row))) {
@@ -106,8 +114,8 @@ export function* ofProxies({ members }: Roster, takesWrites: boolean): Problems 
   }
   for (const row of failed) {
     const { address, listed, state } = row
-    const otherwise = listed ? ifGone(row, members) : 'If it is gone for good, the sentinels will forget it.'
-    const remedy = `Start it; if it runs, its /readyz says whether the sentinels refuse it. ${otherwise}`
+    const otherwise = listed ? ifGone(row, members) : FORGETTING[by]
+    const remedy = `Start it; if it runs, its /readyz says whether the ${by} refuse it. ${otherwise}`
     yield state === 'down'
       ? problem('proxy-down', address, `The proxy ${address} is down or hangs.`, { remedy })
       : problem('proxy-unready', address, `The proxy ${address} is not ready.`)
@@ -117,20 +125,26 @@ export function* ofProxies({ members }: Roster, takesWrites: boolean): Problems 
 /** The primary tells of its own limit, which holds for the clients of proxies too. */
 export function* ofFullProxies({ sentinels }: Observation): Problems {
   const rows = sentinels.flatMap(each => answerOf(each)?.proxies ?? []).filter(row => row.capacity)
-  for (const [where, { clients, capacity }] of new Map(rows.map(row => [whereIn(row), row]))) {
-    const share = Number(clients) / Number(capacity)
-    const facts = `The proxy ${where} has ${clients} of the ${capacity} clients that it can take.`
-    if (share >= CLIENTS_SHARE) yield problem(share >= 1 ? 'proxy-full' : 'proxy-near-limit', where, facts)
-  }
+  for (const [where, { clients, capacity }] of new Map(rows.map(row => [whereIn(row), row])))
+    yield* ofLoad(where, Number(clients), Number(capacity))
+}
+
+export function* ofLoad(where: string, clients: number, capacity: number): Problems {
+  const share = clients / capacity
+  const facts = `The proxy ${where} has ${clients} of the ${capacity} clients that it can take.`
+  if (share >= CLIENTS_SHARE) yield problem(share >= 1 ? 'proxy-full' : 'proxy-near-limit', where, facts)
 }
 
 /** A connection outlives the password that it has logged in with. */
 export function* ofProxyLogins({ sentinels }: Observation): Problems {
   const rows = sentinels.flatMap(each => answerOf(each)?.proxies ?? [])
-  for (const where of new Set(rows.filter(({ login }) => login === 'refused').map(whereIn))) {
-    const facts = `The password of the proxy ${where} is no longer valid, so it loses sentinels that restart.`
-    yield problem('proxy-password', where, facts)
-  }
+  for (const where of new Set(rows.filter(({ login }) => login === 'refused').map(whereIn)))
+    yield ofRefusedLogin(where, 'sentinels')
+}
+
+export function ofRefusedLogin(where: string, by: Observers): Problem {
+  const facts = `The password of the proxy ${where} is no longer valid, so it loses ${by} that restart.`
+  return problem('proxy-password', where, facts)
 }
 
 /** What the loss of a host can cause, and is critical. */

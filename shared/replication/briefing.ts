@@ -1,14 +1,30 @@
-/** What a proxy and a sentinel with a `deployment-id` tell each other in SENTINEL PROXY. */
+/**
+ * What a proxy and a sentinel with a `deployment-id` tell each other in SENTINEL PROXY, and what a proxy
+ * tells the nodes of a cluster.
+ */
 
 import { membersOf } from './deployment.ts'
-import { address, count, flag, listOf, optional, port, readerOf, record, word } from './schema.ts'
+import {
+  address,
+  count,
+  flag,
+  listOf,
+  oneOf,
+  optional,
+  parsed,
+  port,
+  readerOf,
+  record,
+  word,
+} from './schema.ts'
 import type { SiteRecord } from './sites.ts'
 
 export const PROXY_REPORTS = ['ok', 'unready', 'gone'] as const
 export type ProxyReport = (typeof PROXY_REPORTS)[number]
 
 /** `old` is valid until a rotation is finished; `refused` lasts only as long as the connection. */
-export type ProxyLogin = 'current' | 'old' | 'refused'
+const PROXY_LOGINS = ['current', 'old', 'refused'] as const
+export type ProxyLogin = (typeof PROXY_LOGINS)[number]
 
 /** The last argument of a report, as JSON, for a sentinel that `takesDetails`. */
 export interface ProxyDetails {
@@ -33,6 +49,35 @@ const details = record({
 })
 
 export const readProxyDetails: (json: string) => ProxyDetails | null = readerOf(details)
+
+/** The argument of PROXY SHARDS. */
+export interface ShardProxy extends ProxyDetails {
+  readonly host: string
+  readonly port: number
+  readonly state: ProxyReport
+  /** It has `logins-from`. */
+  readonly borrowsLogin: boolean
+}
+
+/** A row of PROXY LIST. */
+export interface HeardProxy extends ShardProxy {
+  /** It is connected, and still asks. */
+  readonly isWatching: boolean
+  /** Of its last word. */
+  readonly ageMs: number
+  readonly login: ProxyLogin
+}
+
+const placed = record({ host: word, port, state: oneOf(PROXY_REPORTS), borrowsLogin: flag })
+const heard = record({ isWatching: flag, ageMs: count, login: oneOf(PROXY_LOGINS) })
+
+export function readShardProxy(json: string): ShardProxy | null {
+  return parsed(json, value => details(value) && placed(value))
+}
+
+export function readHeardProxy(json: string): HeardProxy | null {
+  return parsed(json, value => details(value) && placed(value) && heard(value))
+}
 
 /** The other site of a pair. */
 export interface Partner {

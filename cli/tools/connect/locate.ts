@@ -3,7 +3,7 @@
 import type { LocalAppliance } from '../../appliance/local.ts'
 import { Connections } from '../../deployment/connections.ts'
 import { askSeeds, onlyName, primariesAt, type Seed } from '../../deployment/seeds.ts'
-import { beforeShards } from '../../deployment/shard-proxies.ts'
+import { beforeShards, infoOfProxy } from '../../deployment/shard-proxies.ts'
 import { Mistake } from '../../mistake.ts'
 import { attempt } from '../failure.ts'
 import { type Address, addressText, SERVER_PORT } from './address.ts'
@@ -78,7 +78,7 @@ async function localMember(appliance: LocalAppliance, target: Target): Promise<A
 
 /** A user who may only replicate cannot run INFO, and is on a server. */
 async function askIfSentinel(session: Session): Promise<Seed | null> {
-  const info = await attempt(session.info())
+  const info = await attempt(infoOfProxy(session).then(info => info ?? session.info()))
   if (info instanceof Mistake) return null
   const proxy = beforeShards(session.where, info)
   if (proxy !== undefined) throw proxy

@@ -13,6 +13,7 @@ import { parsePairs } from '../../../shared/health/fields.ts'
 import { readSiteRecord } from '../../../shared/replication/sites.ts'
 import { hashRule } from '../../appliance/access.ts'
 import { answers, type Member, processesOf } from '../../deployment/model.ts'
+import { proxyMembersOf } from '../../deployment/shard-proxies.ts'
 import { spelled } from '../../hints.ts'
 import { outputsOf, replaceSecrets } from '../../init/rotation.ts'
 import { shell, sleep } from '../../io/ports.ts'
@@ -45,6 +46,8 @@ interface RotateFlags extends JobFlags {
 interface Process {
   readonly session: Questioner
   readonly isServer: boolean
+  /** Whether proxies report to it: it is a sentinel, or a node of a cluster. */
+  readonly hearsProxies: boolean
   /** Those of each user that has any. */
   readonly hashes: ReadonlyMap<string, string[]>
   /** As whom it logs in to servers, and a sentinel to the other sentinels. */
@@ -87,7 +90,7 @@ export async function rotatePassword(argument: string | undefined, flags: Rotate
       { what: 'Let the nodes log in with them.', take: () => usePasswords(plan) },
     ]
     if (finishes && !flags.force) {
-      // A proxy with `logins-from` has the login of its sentinel, which may get the new one only in this run.
+      // A proxy with `logins-from` has the login of a node, which may get the new one only in this run.
       if (await isInUse(plan)) await expectProxies(op, plan)
       steps.push({ what: 'Check that no proxy has an old one.', take: () => expectProxies(op, plan) })
     }
@@ -106,7 +109,8 @@ export async function rotatePassword(argument: string | undefined, flags: Rotate
 async function membersOf(op: Operation): Promise<Member[]> {
   const deployment = await op.survey()
   expectOwnPrimary(roleOf(deployment), 'A rotation')
-  return [...processesOf(deployment), ...(await standbyOf(op, deployment))]
+  const proxies = deployment.isCluster ? await proxyMembersOf(op.connections, deployment) : []
+  return [...processesOf(deployment), ...proxies, ...(await standbyOf(op, deployment))]
 }
 
 /** A node that has missed a rotation refuses the password, but takes the nodes' secret. */
@@ -143,13 +147,18 @@ function takesNew(plan: Plan, process: Process): boolean {
   return process.hashes.get(DEFAULT_USER)?.includes(ruleFor(plan, process)) !== false
 }
 
-/** Whether all nodes take the new password, and each sentinel logs in with the last that it takes. */
+/** Whether all nodes take the new password, and those that lend a login have the last that they take. */
 async function isInUse(plan: Plan): Promise<boolean> {
-  for (const { hashes, isServer, sentinelUser, session } of plan.processes) {
-    if (isServer || !hashes.has(sentinelUser)) continue
-    const [, given = ''] = await session.ask<string[]>('SENTINEL', 'CONFIG', 'GET', 'sentinel-pass')
-    const { passwords = '' } = parsePairs(await session.request(['ACL', 'GETUSER', sentinelUser]))
+  for (const { hashes, hearsProxies, isServer, sentinelUser, serverUser, session } of plan.processes) {
+    const user = isServer ? serverUser : sentinelUser
+    if (!hearsProxies || !hashes.has(user)) continue
+    const question = isServer
+      ? ['CONFIG', 'GET', 'masterauth']
+      : ['SENTINEL', 'CONFIG', 'GET', 'sentinel-pass']
+    const [, given = ''] = await session.ask<string[]>(...question)
+    const { passwords = '' } = parsePairs(await session.request(['ACL', 'GETUSER', user]))
     if (!passwords.endsWith(hashRule(given).slice(1))) return false
+    if (isServer) continue
     // A proxy that was refused once has changed to the nodes' secret, which each run replaces.
     const listeners = await session.ask<string>('CLIENT', 'LIST', 'TYPE', 'pubsub')
     if (sentinelUser !== NODE_USER && listeners.includes(` user=${NODE_USER} `)) return false
@@ -170,11 +179,12 @@ function expectValid(plan: Plan): void {
 
 /** A proxy stores nothing, so one without `logins-from` needs the password as an application does. */
 async function expectProxies(op: Operation, { absent, isFirst, members, processes }: Plan): Promise<void> {
-  const areClosed = isFirst || processes.some(({ isServer, hashes }) => !isServer && hashes.has(DEFAULT_USER))
+  const areClosed = isFirst || processes.some(each => each.hearsProxies && each.hashes.has(DEFAULT_USER))
   if (!areClosed || !members.some(({ kind }) => kind === 'proxy')) return
+  const peers = processes.every(({ isServer }) => isServer) ? 'nodes' : 'sentinels'
   const look = async (): Promise<string | null> => {
     const old = (await membersOf(op)).filter(each => hasOldLogin(each, absent))
-    return old.length === 0 ? null : `These proxies would lose the sentinels: ${listed(old)}`
+    return old.length === 0 ? null : `These proxies would lose the ${peers}: ${listed(old)}`
   }
   const way = 'Restart them with the new password, or add --force.'
   await op.until(look, { waitMs: PROXY_WAIT_MS, gaveUp: lack => `The old password stays. ${lack} ${way}` })
@@ -288,7 +298,9 @@ async function inspect(op: Operation, members: readonly Member[]): Promise<Proce
         if (found.length > 0) hashes.set(name, found)
       }
       const [serverUser, sentinelUser] = await loginsOf(member, session)
-      return { session, isServer: member.kind === 'server', hashes, serverUser, sentinelUser }
+      const isServer = member.kind === 'server'
+      const hearsProxies = !isServer || member.fields!.cluster_enabled === '1'
+      return { session, isServer, hearsProxies, hashes, serverUser, sentinelUser }
     }),
   )
 }
@@ -324,17 +336,17 @@ function planOf(
   }
 }
 
-/** The password ends up as the user's last, which is how a sentinel tells it from the old ones. */
+/** The password ends up as the user's last, which is how a proxy's login is told from an old one. */
 function setUsers(
   { onServers, onSentinels }: Plan,
-  { isServer, hashes }: Process,
+  { hearsProxies, isServer, hashes }: Process,
   isOnly: boolean,
 ): string[][] {
   return [...(isServer ? onServers : onSentinels)]
     .filter(([user]) => hashes.has(user))
     .map(([user, password]) => {
       const rule = hashRule(password)
-      const first = isOnly ? ['resetpass'] : isServer ? [] : [rule, rule.replace('#', '!')]
+      const first = isOnly ? ['resetpass'] : hearsProxies ? [rule, rule.replace('#', '!')] : []
       return ['ACL', 'SETUSER', user, ...first, rule]
     })
 }

@@ -13,6 +13,7 @@ import { Connections } from '../../deployment/connections.ts'
 import { type Judgement, judge } from '../../deployment/judge.ts'
 import type { Cluster, Site } from '../../deployment/model.ts'
 import { NotASentinel } from '../../deployment/seeds.ts'
+import { proxiesAt } from '../../deployment/shard-proxies.ts'
 import { surveyCluster, surveySites } from '../../deployment/survey.ts'
 import { spelled } from '../../hints.ts'
 import { shell, sleep, wallMs } from '../../io/ports.ts'
@@ -32,7 +33,7 @@ import {
   serverCells,
 } from './lines.ts'
 import { describeOutlook } from './outlook.ts'
-import { describeProxies, type ProxyRow, problemsOfProxy, proxyRows } from './proxies.ts'
+import { describeProxies, type ProxyRow, proxyRow } from './proxies.ts'
 
 interface StatusFlags extends TargetFlags, LagLimits {
   readonly json?: boolean
@@ -107,10 +108,10 @@ async function statusOf(connections: Connections, limits: LagLimits, find: Find)
   if (found instanceof Mistake) return { ok: false, time, error: found.message, deployments: [] }
   const proxy = connections.target.appliance?.proxy
   if (!Array.isArray(found)) {
-    const judged = await judge(connections, found, limits)
-    const proxies = await proxyRows(connections, found)
-    const problems = [...judged.problems, ...proxies.flatMap(problemsOfProxy)]
-    const cluster = { ...judged, ...clusterReport(found, problems), proxies }
+    const proxies = await proxiesAt(connections, found.nodes)
+    const judged = await judge(connections, found, limits, proxies)
+    const { problems } = judged
+    const cluster = { ...judged, ...clusterReport(found, problems), proxies: proxies.map(proxyRow) }
     return { ok: problems.length === 0, time, error: null, deployments: [], cluster, ...(proxy && { proxy }) }
   }
   const deployments = await Promise.all(

@@ -13,7 +13,7 @@ const before = (code: Code, expr: string): string =>
 const clockAhead = '(holdfast_time_seconds - timestamp(holdfast_time_seconds))'
 const ofNodes = `${clockAhead} and on (${target}) holdfast_cluster_node_info`
 
-/** A cluster has no sentinels to observe its proxies, so their own series stand for the condition. */
+/** The nodes of a cluster know only the proxies that have reached them, so the proxies' own series count too. */
 const byProxy = (code: Code, expr: string): string => `label_replace(${expr}, "code", "${code}", "", "")`
 
 /** By default an alert is of `availability`, and waits for 1 minute if it is critical, or else for 5. */

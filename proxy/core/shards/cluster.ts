@@ -1,6 +1,7 @@
 /** The shards of a cluster behind one address (docs/internals/shards.md). Each client has a dispatcher. */
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Accepted } from '../../../shared/ports/network.ts'
+import type { ShardProxy } from '../../../shared/replication/briefing.ts'
 import type { ClusterView } from '../../../shared/resp/proxy-shards.ts'
 import { type Address, addressesOf } from '../../config/directives.ts'
 import type { Backend, Host } from '../backend.ts'
@@ -53,7 +54,8 @@ export class Cluster implements Backend, Shards {
           ...membership.ownAddress(laddr),
           url: membership.url(laddr),
           state: host.report(),
-        }),
+          borrowsLogin: store.text('logins-from') !== '',
+        } satisfies ShardProxy),
       objection: ({ deployment }) =>
         membership.id === '' || deployment === '' || deployment === membership.id
           ? null
@@ -85,8 +87,9 @@ export class Cluster implements Backend, Shards {
   /** For a request that any shard can answer. */
   anyShard(): ClusterShard {
     const { owners } = this.map
-    const well = owners.filter(({ isWell }) => isWell)
-    const choice = well.length > 0 ? well : owners
+    const answering = owners.filter(({ isConfirmed }) => isConfirmed)
+    const well = answering.filter(({ isWell }) => isWell)
+    const choice = well.length > 0 ? well : answering.length > 0 ? answering : owners
     return choice[this.turn++ % choice.length]!
   }
 

@@ -4,10 +4,11 @@ import type { Merge } from '../../../shared/command/route.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import { type Call, isErrorReply } from './call.ts'
-import { askAll, type Conversation, type Errand, refuse } from './errand.ts'
+import { ask, askAll, type Conversation, type Errand, refuse } from './errand.ts'
 import { mergeInfo } from './info.ts'
+import type { Leg } from './leg.ts'
 import { failureOf, merged, mergeTexts } from './merge.ts'
-import { keysOf, type Part, splitBySlot } from './routes.ts'
+import { ANY_SLOT, keysOf, type Part, splitBySlot } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
 
 export const SPAN_REMEDY = ", or give the proxy 'cross-shard-writes yes'"
@@ -53,7 +54,23 @@ export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args)
   const merge = mergeOf(entry)
   if (merge === 'random') replies.push(...replies.splice(0, shards.host.ports.random.below(replies.length)))
   if (merge !== 'info') output.reply(merged(merge, replies))
-  else output.reply(failureOf(merge, replies) ?? mergeTexts(replies, texts => mergeInfo(texts, owners)))
+  else replyWithInfo(talk, replies)
+}
+
+/**
+ * The INFO by which clients and tools learn what this is, and where the nodes are. It waits for no shard that
+ * is down. The first that is well is asked, so that the user's rights count.
+ */
+export function* introduce(talk: Conversation, args: Args): Errand {
+  const { legs, shards } = talk
+  const choose = (): Leg => legs.at(shards.map.owners.find(({ isWell }) => isWell) ?? shards.anyShard())
+  replyWithInfo(talk, [(yield* ask(talk, args, ANY_SLOT, choose)).reply])
+}
+
+function replyWithInfo({ output, shards }: Conversation, replies: Uint8Array[]): void {
+  output.reply(
+    failureOf('info', replies) ?? mergeTexts(replies, texts => mergeInfo(texts, shards.map.owners)),
+  )
 }
 
 /** WAIT and WAITAOF. The writes to a shard that has given up its slots were safe before they moved. */

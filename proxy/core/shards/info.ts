@@ -3,6 +3,8 @@
  * about one process is that of the first shard. Clients look here to find out whether they have to route
  * requests.
  */
+import type { CommandEntry } from '../../../shared/command/entry.ts'
+import type { Args } from '../../../shared/resp/args.ts'
 import type { ClusterShard } from './slot-map.ts'
 
 const SUMMED = new RegExp(
@@ -25,6 +27,13 @@ const FIXED: Readonly<Record<string, string>> = {
 const UNITS = 'BKMGTP'
 
 type Sections = Map<string, Map<string, string[]>>
+
+/** Whether it is an INFO of only the sections `server` and `cluster`, for which one shard is enough. */
+export function isAboutNoAmounts({ name }: CommandEntry, args: Args): boolean {
+  if (name !== 'info') return false
+  for (let i = 1; i < args.argc; i++) if (!args.is(i, 'SERVER') && !args.is(i, 'CLUSTER')) return false
+  return args.argc > 1
+}
 
 export function mergeInfo(texts: readonly string[], shards: readonly ClusterShard[]): string {
   const sections: Sections = new Map()

@@ -10,7 +10,8 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { whileSubscribed } from '../../../shared/resp/errors.ts'
 import { Call, THIS_SHARD } from './call.ts'
 import { ask, askAll, type Conversation, type Errand, refuse } from './errand.ts'
-import { everywhere, split, whereUsed } from './fan-out.ts'
+import { everywhere, introduce, split, whereUsed } from './fan-out.ts'
+import { isAboutNoAmounts } from './info.ts'
 import type { Leg } from './leg.ts'
 import { ANY_SLOT, slotOfKeys } from './routes.ts'
 import { changeSetting, settingOf } from './settings.ts'
@@ -151,7 +152,7 @@ export class Traffic {
         return split(talk, entry, args)
       case 'shards':
       case 'slots':
-        return everywhere(talk, entry, args)
+        return isAboutNoAmounts(entry, args) ? introduce(talk, args) : everywhere(talk, entry, args)
       case 'used':
         return whereUsed(talk, entry, args)
       default:

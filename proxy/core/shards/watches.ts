@@ -2,6 +2,7 @@
  * The proxy's connections to all nodes of a cluster, on which it gets their views. Each node is asked every
  * second, and sends a change of a primary or of a slot's owner at once.
  */
+import { DEFAULT_USER } from '../../../shared/acl/users.ts'
 import type { Dial } from '../../../shared/ports/dial.ts'
 import { RespClient } from '../../../shared/resp/client.ts'
 import { type ClusterView, readClusterView } from '../../../shared/resp/proxy-shards.ts'
@@ -133,9 +134,11 @@ export class Watches {
   private ask(watch: Watch): void {
     const [user, password] = this.ports.logins().server
     const login = JSON.stringify([user, password])
+    // With the name it also succeeds while a first password is not demanded yet.
+    const request = authRequest(user || DEFAULT_USER, password)
     // The reply may be a view that the node has sent meanwhile.
     if (password !== '' && login !== watch.login)
-      watch.client!.ask(authRequest(user, password), reply => this.hear(watch, isError(reply) ? '' : reply))
+      watch.client!.ask(request, reply => this.hear(watch, isError(reply) ? '' : reply))
     watch.login = login
     const { routes } = this.listener
     if (watch.view === null)

@@ -12,6 +12,7 @@ import {
   SLOT_COUNT,
   toldOf,
 } from './cluster.ts'
+import { Connect } from './connect.tsx'
 import { Details, useDiagnosis } from './diagnosis.tsx'
 import { AskToken } from './dialogs.tsx'
 import type { Told } from './event-words.ts'
@@ -82,6 +83,7 @@ function View({ cluster, reports, verdict, plotted, latest, events, stale }: Vie
         usual={usualOf(cluster)}
         diagnosis={examination.diagnosis}
       />
+      <Connect name="cluster" verdict={verdict} />
       <Slots cluster={cluster} latest={latest} />
       {refusing > 0 && (
         <p class="panel refused">

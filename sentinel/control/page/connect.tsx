@@ -11,7 +11,7 @@ export function Connect({ name, verdict: { members = [] } }: { name: string; ver
     .sort((a, b) => Number(b.listed) - Number(a.listed))
   const urls = [...new Set(proxies.map(({ url, address }) => url ?? address))].slice(0, SHOWN_MAX)
   const sentinels = members.filter(({ kind }) => kind === 'sentinel').map(({ address }) => address)
-  if (members.length === 0) return null
+  if (urls.length === 0 && sentinels.length === 0) return null
   return (
     <section class="panel connect" aria-label="For applications">
       <b>{urls.length > 0 ? 'Applications connect to' : `Applications ask these sentinels for ${name}`}</b>

@@ -9,25 +9,18 @@ import type { Server } from '../../engine/server.ts'
 import type { Cluster } from '../cluster.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import type { Member } from '../core/state.ts'
-
-interface Watcher {
-  /** The last view that it has got. */
-  told: string
-  /** What it has last said of itself, as JSON. */
-  details: string
-  askedAt: number
-}
-
-/** A host that has lost power closes no connection. */
-const SILENCE_MS = 5000
+import { ProxyRoll } from './proxy-roll.ts'
 
 export class ProxyViews {
-  private readonly watchers = new Map<Client, Watcher>()
+  readonly roll: ProxyRoll
+  /** The last view that each has got. */
+  private readonly watchers = new Map<Client, string>()
   private readonly server: Server
   private readonly cluster: Cluster
   private readonly deploymentId: () => string
 
   constructor(server: Server, cluster: Cluster, deploymentId: () => string) {
+    this.roll = new ProxyRoll(server, cluster)
     this.server = server
     this.cluster = cluster
     this.deploymentId = deploymentId
@@ -36,21 +29,12 @@ export class ProxyViews {
 
   /** The view as JSON, or '' if that proxy has it. */
   ask(client: Client, details: string): string {
-    const watcher = this.watchers.getOrInsert(client, { told: '', details, askedAt: 0 })
     const view = this.view()
-    const isKnown = view === watcher.told
+    const isKnown = view === this.watchers.get(client)
     this.forgetClosed()
-    watcher.details = details
-    watcher.askedAt = this.server.keyspace.state.steadyNow
-    watcher.told = view
+    this.watchers.set(client, view)
+    this.roll.note(client, details)
     return isKnown ? '' : view
-  }
-
-  /** What each proxy that still asks has last said of itself. */
-  details(): string[] {
-    this.forgetClosed()
-    const since = this.server.keyspace.state.steadyNow - SILENCE_MS
-    return [...this.watchers.values()].filter(({ askedAt }) => askedAt > since).map(({ details }) => details)
   }
 
   private forgetClosed(): void {
@@ -63,9 +47,9 @@ export class ProxyViews {
     if (this.watchers.size === 0) return
     const view = this.view()
     const bytes = latin1Bytes(`$${view.length}\r\n${view}\r\n`)
-    for (const [client, watcher] of this.watchers) {
-      if (watcher.told !== view) this.server.clients.queue(client, bytes)
-      watcher.told = view
+    for (const [client, told] of this.watchers) {
+      if (told !== view) this.server.clients.queue(client, bytes)
+      this.watchers.set(client, view)
     }
   }
 

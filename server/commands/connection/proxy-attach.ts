@@ -116,7 +116,8 @@ function refusal({ client, host, node, server }: NodeContext, wish: Attachment):
   if (wish.lacksCertificate && store.text('tls-auth-clients') === 'yes')
     return 'DENIED The server demands a client certificate (tls-auth-clients)'
   if (server.loading || node.replication.isReplica()) return 'TRYAGAIN It is loading, or is no primary'
-  if (node.cluster?.topology.isUp === false) return 'TRYAGAIN The cluster is down'
+  // A new session may only want to log in, and ask for the nodes. After a request with a key, it waits here.
+  if (node.cluster?.topology.isUp === false && wish.attempt > 1) return 'TRYAGAIN The cluster is down'
   if (server.damage.withholdsData) return 'TRYAGAIN It has started on damaged files'
   if (node.pairing.site?.hold) return `TRYAGAIN Its site is not serving: ${node.pairing.site.hold}`
   if (server.busy !== null) return hasDoubts(wish) ? 'TRYAGAIN A script is running' : null

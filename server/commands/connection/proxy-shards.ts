@@ -15,9 +15,9 @@ export function answerAboutShards({ client, commands, node, reply }: NodeContext
     return reply.bulkText(views.ask(client, args.argc > 2 ? args.text(2, DETAILS_MAX) : ''))
   if (args.is(1, 'ROUTES'))
     return reply.bulkText(JSON.stringify([...commands.byName].map(([name, entry]) => routeOf(entry, name))))
-  const all = views.details()
+  const all = views.roll.list()
   reply.array(all.length)
-  for (const details of all) reply.bulkText(details)
+  for (const proxy of all) reply.bulkText(JSON.stringify(proxy))
 }
 
 /** As much of its definition as a proxy needs. With `movablekeys`, the specs may name other arguments too. */

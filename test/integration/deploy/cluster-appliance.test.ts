@@ -1,12 +1,15 @@
 /* `make up SHARDS=2` as a new user runs it, with its page in a real browser. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { SHARD_PROXY_OFFSET } from '../../../cli/shard-proxy.ts'
 import { openBrowser } from '../../support/browser.ts'
 import { freePorts } from '../../support/free-port.ts'
 import { directory, holdfast, launch, mistake } from '../cli/tool.ts'
+import { up as upIn } from './running-up.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const PATIENCE = { timeout: 120_000, interval: 1000 }
@@ -106,6 +109,8 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
   await page.goto(/^Open the dashboard: (.*)$/m.exec(output)![1]!)
   await untilShown('.summary', '2 shards and 6 nodes serve all slots')
   await untilShown('.shard:first-child h2', '8,192 slots 0–8191')
+  await untilShown('.connect', url)
+  await untilShown('.machines', `127.0.0.1:${proxyPort} proxy`)
 
   // A busy machine may have changed the roles since the table was printed.
   const address = await page.locator('.shard:first-child li').first().getAttribute('data-address')
@@ -153,4 +158,24 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
   expect((await holdfast('cluster', 'remove-node', at, at)).code).toBe(0)
   await expect.poll(async () => (await holdfast('cli', '-c', 'get', 'a')).out, PATIENCE).toBe('hello\n')
   await down()
+})
+
+test("a cluster is set up for its proxy also if that one's usual port is taken", {
+  tags: 'long',
+}, async () => {
+  const first = await freePorts(3)
+  // If this fails, the port is taken too.
+  const holder = createServer(socket => socket.destroy()).on('error', () => {})
+  onTestFinished(() => void holder.close())
+  holder.listen(first + SHARD_PROXY_OFFSET, '127.0.0.1')
+  const ports = ['--port', first, '--bus-port', await freePorts(3)]
+  const flags = ['--shards', 1, ...ports, '--set=cross-shard-writes=yes', '--set=warm-up=no']
+  for (let run = 1; run <= 2; run++) {
+    const stop = await upIn('taken', flags)
+    expect(stop.said.out).toContain('There is no proxy, because its port')
+    await stop()
+  }
+  const read = (path: string): string => readFileSync(join(directory, 'taken', path), 'utf8')
+  expect(read('proxy/proxy.conf')).toContain('cross-shard-writes yes')
+  expect(read('node-1/redis.conf')).toContain('cluster-require-full-coverage no')
 })
