@@ -46,9 +46,13 @@ export class Operator {
     this.scene = scene
   }
 
-  /** The command with a site as its target. */
+  /** The command with a site as its target. Half of the time, a cluster goes by the URL of a proxy. */
   at(site: Site, ...words: string[]): string[] {
-    const entries = site.hosts.map(host => `${host.name}:${portOf(host.units[0])}`)
+    const { random, variant } = this.scene
+    const entries =
+      variant.shards > 0 && random.chance(0.5)
+        ? [`redis${variant.tls ? 's' : ''}://${random.pick(this.scene.reachable('proxy')).address}`]
+        : site.hosts.map(host => `${host.name}:${portOf(host.units[0])}`)
     const tls = this.scene.variant.tls ? ['--cacert', join(site.output, 'ca.crt')] : []
     if (words[0] !== 'cluster') return withFlags(words, '-u', entries.join(), ...tls)
     return [...words, ...(words[1] === 'failover' ? [] : [entries.join()]), ...tls]

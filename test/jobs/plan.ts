@@ -78,9 +78,7 @@ function planAround(
   variants: readonly string[],
   jobs: readonly string[],
 ): Plan {
-  const faults = Object.keys(FAULTS).filter(
-    name => !variants.includes('shards') || !/sentinels|proxies/.test(name),
-  )
+  const faults = Object.keys(FAULTS).filter(name => !variants.includes('shards') || !/sentinels/.test(name))
   const words = jobs.flatMap(job => [
     `${job}:${random.pick(MANNERS)}`.replace(':plain', ''),
     ...(random.chance(0.3) ? [random.pick(faults)] : []),

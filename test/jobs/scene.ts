@@ -131,16 +131,11 @@ export class Scene {
     return isPrimary ? (await this.primary()).host : this.random.pick(site.hosts)
   }
 
-  /** Sends a request as an application does: to a proxy, or to each shard that has a part in it. */
+  /** Sends a request as an application does: to a proxy. */
   async request(...words: string[]): Promise<unknown> {
-    const peers =
-      this.variant.shards > 0 ? await this.primaries() : [this.reachable('proxy', [this.active])[0]]
-    const replies: unknown[] = []
-    for (const peer of peers) replies.push(...(await this.ask(peer, words)))
-    const served = replies.filter(reply => !(reply instanceof Error && reply.message.startsWith('MOVED')))
-    const isServed = served.length > 0 && !served.some(reply => reply instanceof Error)
-    demand(isServed, 'writers', () => `${words.join(' ')}: ${replies}`)
-    return served[0]
+    const [reply] = await this.ask(this.reachable('proxy', [this.active])[0], words)
+    demand(!(reply instanceof Error), 'writers', () => `${words.join(' ')}: ${reply}`)
+    return reply
   }
 
   /** Breaks the rule unless `lack` returns null in time. */
@@ -158,8 +153,13 @@ export class Scene {
   }
 
   startWriter(host: Host): void {
-    const peer = this.reachable(this.variant.shards > 0 ? 'server' : 'proxy').find(each => each.host === host)
-    this.writers.push(this.variant.shards > 0 ? new ClusterWriter(this, peer) : new Writer(this, peer))
+    const proxy = this.reachable('proxy').find(each => each.host === host)
+    this.writers.push(new Writer(this, proxy))
+    this.writers.at(-1).wake()
+  }
+
+  startClusterWriter(): void {
+    this.writers.push(new ClusterWriter(this, this.reachable('server')[0]))
     this.writers.at(-1).wake()
   }
 

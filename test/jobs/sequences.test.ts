@@ -24,9 +24,11 @@ test('a cluster takes an emptied host back before its nodes have missed it, and 
     reinstall: (scene, operator, site) =>
       inTrouble(scene, operator, async () => {
         const host = site.hosts[2]
+        scene.retireWriter(host)
         await host.losePower()
         host.format()
         await install(site, host)
+        scene.startWriter(host)
         expect(await operator.run(operator.at(site, 'cluster', 'fix'))).toMatch(/(a replica of.*){2}/s)
       }),
   }))

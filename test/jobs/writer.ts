@@ -1,5 +1,5 @@
 /*
- * An application that appends numbers to a list, and never repeats a request. Through a proxy it accepts no
+ * An application that appends numbers to lists, and never repeats a request. Through a proxy it accepts no
  * error, and a closed connection only if that proxy was stopped or the manual allows a loss.
  */
 import { CLOSED, type Connection } from './connection.ts'
@@ -9,11 +9,15 @@ import type { Host } from './testbed.ts'
 /** Writes are frequent only while something happens, because they are much of a run's cost. */
 const BRISK_MS = 15
 const IDLE_MS = 1000
+/** Their slots are about 2,000 apart, so every shard has some. */
+const TAGS = ['bq', 'fi', 'rk', 'wk', 'ci', 'gq', 'ss', 'vs']
 
 export class Writer {
   /** Where it runs, if that is beside a proxy. */
   readonly host: Host | null
   readonly key: string
+  /** The numbers go to these in turn. */
+  readonly lists: readonly string[]
   /** When each number was confirmed. */
   readonly confirmed = new Map<number, number>()
   complaint: string | null = null
@@ -32,6 +36,12 @@ export class Writer {
     this.peer = peer
     this.host = peer.unit.kind === 'proxy' ? peer.host : null
     this.key = `list:${scene.writers.length}`
+    const spreads = this.host !== null && scene.variant.shards > 0
+    this.lists = spreads ? TAGS.map(tag => `${this.key}{${tag}}`) : [this.key]
+  }
+
+  listOf(number: number): string {
+    return this.lists[number % this.lists.length]
   }
 
   /** Writes at once, unless a write is under way. */
@@ -46,7 +56,9 @@ export class Writer {
       this.send(['AUTH', scene.password], () => {})
     } else {
       const number = this.next++
-      this.send(['RPUSH', this.key, String(number)], () => this.confirmed.set(number, scene.bed.nowMs()))
+      this.send(['RPUSH', this.listOf(number), String(number)], () =>
+        this.confirmed.set(number, scene.bed.nowMs()),
+      )
     }
   }
 

@@ -2,11 +2,11 @@
 import { demand } from '../../simulation/checkers/violation.ts'
 import type { Member, Scene } from '../scene.ts'
 
-/** Each writer whose host is not lost gets a new write confirmed. */
+/** Each writer whose host is not lost gets a new write to each of its lists confirmed. */
 export async function checkWriters(scene: Scene, rule: string): Promise<void> {
   const writers = scene.writers.filter(({ isRetired, host }) => !isRetired && !scene.lost.has(host))
   // The first may have been under way.
-  const goals = writers.map(({ confirmed }) => confirmed.size + 2)
+  const goals = writers.map(({ confirmed, lists }) => confirmed.size + 1 + lists.length)
   await scene.until(rule, () => {
     for (const { complaint } of scene.writers) demand(complaint === null, 'writers', () => complaint)
     const late = writers.filter(({ confirmed }, at) => confirmed.size < goals[at])
@@ -18,8 +18,8 @@ export async function checkWriters(scene: Scene, rule: string): Promise<void> {
 }
 
 export async function checkData(scene: Scene): Promise<void> {
-  for (const { key, confirmed } of scene.writers) {
-    const due = new Set(confirmed.keys())
+  for (const [writer, key] of scene.writers.flatMap(each => each.lists.map(key => [each, key] as const))) {
+    const due = new Set(writer.confirmed.keys().filter(number => writer.listOf(number) === key))
     const list = ((await scene.request('LRANGE', key, '0', '-1')) as string[]).map(Number)
     const present = new Set(list)
     demand(present.size === list.length, 'exactly once', () => `${key} has a write twice`)

@@ -30,25 +30,12 @@ async function untruthOf(scene: Scene, operator: Operator, site: Site): Promise<
   const copies = cluster ? 3 : site.hosts.length
   const spare = Math.floor((copies - 1) / 2) - (hasLoss ? 1 : 0)
   const rows = members.map(row => `${row.kind} ${named(row)} ${row.state}${row.drained ? ' drained' : ''}`)
-  const proxies = scene.members(site, 'proxy')
   const known = scene
-    .members(site, cluster && 'server')
+    .members(site)
     .map(each => `${each.unit.kind} ${each.address} ${scene.isUp(each) ? 'up' : 'down'}`)
   const facts = [
     ['the members', rows.filter(row => !known.includes(row)), known.filter(row => !rows.includes(row))],
-    [
-      'the proxies that are up',
-      cluster?.proxies
-        .filter(row => row.state === 'up')
-        .map(named)
-        .sort(),
-      cluster &&
-        proxies
-          .filter(each => scene.isUp(each))
-          .map(named)
-          .sort(),
-    ],
-    ['the unlisted', members.filter(row => !row.listed).map(row => row.address), []],
+    ['the unlisted', members.filter(row => !row.listed && !(cluster && row.kind === 'proxy')).map(named), []],
     [
       'the primaries',
       shards.map(({ primary }) => named(primary)).sort(),

@@ -1,4 +1,5 @@
 /* The jobs on data: "backup", "restore" and "verify" in docs/cli.md, and docs/backups.md. */
+import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { demand } from '../../simulation/checkers/violation.ts'
 import { commandsIn, type Operator } from '../operator.ts'
@@ -32,6 +33,19 @@ export async function restoreFile(scene: Scene, operator: Operator): Promise<voi
     }
     await operator.overcome(restore, flag)
     if (flag === '--replace') scene.strings.set(later, null)
+  })
+}
+
+/** A cluster has a file for each shard. */
+export async function restoreShards(scene: Scene, operator: Operator): Promise<void> {
+  const directory = join(scene.bed.directory, scene.newName('backup'))
+  const key = await newKey(scene)
+  mkdirSync(directory)
+  await scene.withoutWriters(async () => {
+    await operator.run(operator.at(scene.active, 'backup', join(directory, 'all.rdb')))
+    await scene.request('SET', key, 'wrong')
+    for (const file of readdirSync(directory).sort())
+      await operator.change(operator.at(scene.active, 'restore', join(directory, file), '--merge'))
   })
 }
 

@@ -160,7 +160,7 @@ export function loginLine(password: string): string {
   return `masterauth "${Buffer.from(password).toString('hex').replace(/../g, '\\x$&')}"`
 }
 
-/** A recorded proxy beside an application, as in docs/proxy.md. It takes the place of an earlier one. */
+/** A proxy beside an application, as in docs/proxy.md, in place of an earlier one. Sentinels record it. */
 export async function addProxy(scene: Scene, operator: Operator, site: Site): Promise<void> {
   const host = await scene.bed.addHost(scene.variant.names)
   const [model] = site.hosts
@@ -170,19 +170,23 @@ export async function addProxy(scene: Scene, operator: Operator, site: Site): Pr
     if (!/proxy|install|tls/.test(file)) rmSync(join(directory, file))
   const edit = (file: string, change: (text: string) => string): void =>
     writeFileSync(join(directory, file), change(readFileSync(join(directory, file), 'utf8')))
-  edit('install.sh', text => text.replace(/\b(holdfast(-sentinel)?\.service|(redis|sentinel)\.conf) /g, ''))
+  edit('install.sh', text =>
+    text.replace(/\b(holdfast(-sentinel|-\d+)?\.service|(redis(-\d+)?|sentinel)\.conf) /g, ''),
+  )
   edit('proxy.conf', text =>
     text
       .replace(/^(bind|control-bind|announce-ip) .*/gm, line => line.replace(model.name, host.name))
       .replace(/^logins-from .*/m, () => loginLine(scene.password)),
   )
   await host.install(directory)
-  await operator.change(operator.at(site, 'members', 'add', `proxy=${host.name}:16379`))
+  const record = async (verb: string, { name }: Host): Promise<unknown> =>
+    scene.variant.shards > 0 || operator.change(operator.at(site, 'members', verb, `proxy=${name}:16379`))
+  await record('add', host)
   const formers = site.applications.splice(0, 1, host)
   scene.startWriter(host)
   for (const former of formers) {
     scene.retireWriter(former)
-    await operator.change(operator.at(site, 'members', 'remove', `proxy=${former.name}:16379`))
+    await record('remove', former)
     await switchOff(scene, former)
   }
 }

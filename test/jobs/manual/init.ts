@@ -85,4 +85,5 @@ export async function foundSite(scene: Scene, operator: Operator): Promise<void>
   const { site, printed } = await installSite(scene, operator)
   await followSteps(operator, site, printed)
   for (const host of site.hosts) scene.startWriter(host)
+  if (scene.variant.shards > 0) scene.startClusterWriter()
 }

@@ -57,6 +57,8 @@ const WITH_SHARDS: Jobs = {
   'remove-dead': shards.removeDeadHost,
   'add-shard': shards.addShard,
   'remove-shard': shards.removeShard,
+  'add-proxy': hosts.addProxy,
+  'restore-file': data.restoreShards,
   'drain-too-many': shards.drainTooMany,
 }
 

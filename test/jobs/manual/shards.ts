@@ -42,6 +42,7 @@ async function reshape(
   moreShards = 0,
 ): Promise<void> {
   const hostOf = (name: string): Host => hosts.find(host => host.name === name)
+  const fresh = hosts.filter(host => !site.hosts.includes(host))
   const going = site.hosts.filter(host => !hosts.includes(host))
   scene.variant = { ...scene.variant, shards: scene.variant.shards + moreShards }
   const printed = await init(scene, operator, site, hosts, '--force')
@@ -50,8 +51,10 @@ async function reshape(
   // Sometimes for longer than a process keeps quiet after its start.
   await scene.bed.sleep(scene.random.pick([0, 0, 0, 0, 3000, 3000, 3000, 45_000]))
   site.hosts = [...hosts, ...going]
+  for (const host of going) scene.retireWriter(host)
   await followSteps(operator, site, printed)
   site.hosts = hosts
+  for (const host of fresh) scene.startWriter(host)
   await scene.bed.sleep(scene.random.pick([0, 0, 0, 3000, 20_000]))
   for (const [, name, port] of printed.matchAll(/ssh -t (\S+) .* disable --now holdfast-(\d+)/g))
     await hostOf(name).disable(hostOf(name).units.find(unit => portOf(unit) === Number(port)))
