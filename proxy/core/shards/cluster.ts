@@ -8,6 +8,7 @@ import type { Backend, Host } from '../backend.ts'
 import type { Identity } from '../hub.ts'
 import { Membership } from '../membership.ts'
 import { Dispatcher } from './dispatcher.ts'
+import { Gatherings } from './gatherings.ts'
 import type { Shards } from './legs.ts'
 import { Routes } from './routes.ts'
 import { Scripts } from './scripts.ts'
@@ -21,6 +22,7 @@ const FULL_COVERAGE =
 export class Cluster implements Backend, Shards {
   readonly host: Host
   readonly map: SlotMap
+  readonly gatherings: Gatherings
   readonly routes: Routes = new Routes()
   readonly scripts: Scripts = new Scripts()
   readonly sessions: Set<Dispatcher> = new Set()
@@ -40,6 +42,7 @@ export class Cluster implements Backend, Shards {
     const membership = new Membership(store, store.text('deployment-id'))
     this.host = host
     this.map = new SlotMap(host)
+    this.gatherings = new Gatherings(host.budget)
     this.seeds = addressesOf(store, 'shards')
     this.spansShards = store.bool('cross-shard-writes')
     this.ordersConnection = store.text('pipeline-order') === 'connection'
@@ -115,6 +118,7 @@ export class Cluster implements Backend, Shards {
       if (isReview) shard.review(now, holdMs, shard.isLost || this.connected === 0)
       else shard.tick(now, holdMs)
     }
+    this.gatherings.tick(isReview)
     if (isReview) for (const dispatcher of this.sessions) dispatcher.review(holdMs)
   }
 

@@ -82,6 +82,10 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     return !this.shards.isKnown || this.legs.all().some(({ calls, isLive }) => calls.length > 0 && !isLive)
   }
 
+  get isStalled(): boolean {
+    return this.flow.isClosed || this.legs.all().some(({ calls, shard }) => calls.length > 0 && !shard.isWell)
+  }
+
   get willAnswer(): boolean {
     return this.legs.inFlight > 0 && this.legs.all().some(({ session }) => session.willAnswer)
   }
@@ -155,7 +159,7 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   replied(call: Call, buf: Uint8Array, from: number, to: number): void {
     if (call.isAnswered) this.legs.landed(call)
     if (call.isShown) this.output.add(call, buf, from, to)
-    else call.keep(buf, from, to)
+    else this.output.gather(call, buf, from, to)
     if (!call.isAnswered) return
     call.onAnswer?.()
     // The shard may have given the key away since, and would never report a change of it.
@@ -317,6 +321,7 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     this.legs.dropAll()
     this.output.sendTo(this.client)
     this.flow.end()
+    this.shards.gatherings.end(this)
     this.onClose()
     endClient(this.shards.host, this.client, this.identity, ending)
   }

@@ -8,6 +8,7 @@ import { errors } from '../../../shared/resp/errors.ts'
 import type { ClientState } from '../client-state.ts'
 import type { Ending } from '../hub.ts'
 import { Call, isErrorReply } from './call.ts'
+import type { Gatherer } from './gatherings.ts'
 import type { Input } from './input.ts'
 import type { Leg } from './leg.ts'
 import type { Legs, Shards } from './legs.ts'
@@ -16,7 +17,7 @@ import type { Output } from './output.ts'
 export type Errand<Result = void> = Generator<void, Result>
 
 /** What an errand needs of its client's connection. */
-export interface Conversation {
+export interface Conversation extends Gatherer {
   readonly shards: Shards
   readonly state: ClientState
   readonly legs: Legs

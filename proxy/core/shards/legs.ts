@@ -8,6 +8,7 @@ import type { Host } from '../backend.ts'
 import type { ClientState } from '../client-state.ts'
 import type { Identity } from '../hub.ts'
 import { Call, isErrorReply, THIS_SHARD } from './call.ts'
+import type { Gatherings } from './gatherings.ts'
 import { Leg, type LegEvents } from './leg.ts'
 import { ANY_SLOT, type Routes } from './routes.ts'
 import type { Scripts } from './scripts.ts'
@@ -19,6 +20,7 @@ const ASKING = Args.of('ASKING')
 export interface Shards {
   readonly host: Host
   readonly map: SlotMap
+  readonly gatherings: Gatherings
   readonly routes: Routes
   readonly scripts: Scripts
   /** That of any node; null until `isKnown`. */

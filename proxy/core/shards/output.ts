@@ -13,6 +13,8 @@ export class Output {
   readonly queue: Call[] = []
   /** The bytes that these have. */
   heldBytes = 0
+  /** Those of the replies that the running errand has got. */
+  gatheredBytes = 0
   /** The client has a part of a reply. */
   isTorn = false
   /** How many replies CLIENT REPLY still switches off. Only errands heed that. */
@@ -31,6 +33,12 @@ export class Output {
     if (this.isTorn) return
     this.queue.shift()
     if (this.heldBytes > 0) this.advance()
+  }
+
+  /** A piece of the reply to any other call. */
+  gather(call: Call, buf: Uint8Array, from: number, to: number): void {
+    if (this.isHolding) this.gatheredBytes += to - from
+    call.keep(buf, from, to)
   }
 
   push(buf: Uint8Array, from: number, to: number): void {
@@ -67,6 +75,7 @@ export class Output {
 
   release(): void {
     this.isHolding = false
+    this.gatheredBytes = 0
     this.advance()
   }
 

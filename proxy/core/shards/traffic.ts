@@ -45,12 +45,13 @@ export class Traffic {
 
   /** Goes on with what has been taken. False if that has to wait. */
   resume(): boolean {
-    const { legs, output } = this.talk
+    const { legs, output, shards } = this.talk
     if (this.errand !== null) {
-      if (legs.inFlight > 0) return false
+      if (legs.inFlight > 0 || shards.gatherings.holdsBack(this.talk)) return false
       if (!this.errand.next().done) return this.resume()
       this.errand = null
       output.release()
+      shards.gatherings.end(this.talk)
     }
     if (!this.hasWithdrawn) return true
     for (const call of output.queue) {
@@ -74,6 +75,8 @@ export class Traffic {
     const slot = this.slotOf(entry, args)
     if (slot === ERRAND) {
       if (legs.inFlight > 0 || output.queue.length > 0) return false
+      const keys = this.transaction.isOpen ? 0 : gatheredKeys(entry, args)
+      if (keys > 0) shards.gatherings.enter(this.talk, keys)
       output.hold()
       this.errand = this.errandFor(entry, input.take())
     } else {
@@ -176,6 +179,12 @@ export class Traffic {
 
 function isFinal(entry: CommandEntry | null): boolean {
   return entry?.route === 'quit' || entry?.name === 'reset'
+}
+
+/** For how many keys the shards would send lists. */
+function gatheredKeys(entry: CommandEntry | null, { argc }: Args): number {
+  if (entry?.route === 'split:order') return argc - 1
+  return entry?.route === 'slots:concat' ? Number.POSITIVE_INFINITY : 0
 }
 
 function plainSlotOf(entry: CommandEntry | null, args: Args): number {

@@ -70,7 +70,7 @@ export class Valve implements Holder {
     const { budget, client, owner } = this
     const { input, output } = owner
     this.pending = client.pending()
-    this.count(input.bytes + owner.queuedBytes + output.heldBytes + this.pending)
+    this.count(input.bytes + owner.queuedBytes + output.heldBytes + output.gatheredBytes + this.pending)
     if (this.pending === 0) this.blockedS = 0
     else this.awaitDrain()
     const mayWriteAhead = this.isBehind && (!budget.isTight || this.blockedS > 0)

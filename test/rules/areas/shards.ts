@@ -19,6 +19,7 @@ const rule = (name: string, scenario: Rule['scenario'], fails: RegExp, ...off: E
   fails,
 })
 const mend = rowsIn(MENDS)
+const gathering = rowsIn('simulation/shard-proxy/gatherings.test.ts')
 
 export const rules: Rule[] = [
   rule(
@@ -120,6 +121,16 @@ export const rules: Rule[] = [
     /to be less than/,
     [DISPATCHER, 'else if (this.hoards)', 'else if (false)'],
   ),
+  gathering('the parts of MGET count against the budget, and few clients gather them at a time', /to be 8/, [
+    'proxy/core/shards/traffic.ts',
+    'if (keys > 0) shards',
+    'if (false) shards',
+  ]),
+  gathering('those that gather from a shard that is down keep no others waiting', /expected \[\]/, [
+    'proxy/core/shards/gatherings.ts',
+    '!gatherer.isStalled',
+    'true',
+  ]),
   mend('a blocked pop waits on when its primary hands over', /MOVED/, [
     'server/engine/waiting/key-waits.ts',
     '|| wait.client.link?.turnsAway({ error }, false)',
