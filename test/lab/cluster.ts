@@ -27,7 +27,7 @@ export class LabCluster implements Deployment {
   readonly allServers: Daemon[]
   readonly sentinels = []
   primary: Daemon
-  private readonly shards: Daemon[][]
+  readonly shards: Daemon[][]
   private readonly live: Operation
   private kills = 0
 
@@ -95,8 +95,7 @@ export class LabCluster implements Deployment {
   }
 
   handOver(): Promise<unknown> {
-    const replicas = this.servers.filter(server => server !== this.primary)
-    return replicas[Math.floor(Math.random() * replicas.length)]!.connection.ask('CLUSTER', 'FAILOVER')
+    return failOver(this)
   }
 
   /** Kills the primary of the next shard, and returns the ms until a replica of it acknowledges a write. */
@@ -136,7 +135,12 @@ export class LabCluster implements Deployment {
   }
 }
 
-function untilAnswers(node: Daemon): Promise<void> {
+export function failOver({ primary, servers }: Deployment): Promise<unknown> {
+  const replicas = servers.filter(server => server !== primary)
+  return replicas[Math.floor(Math.random() * replicas.length)]!.connection.ask('CLUSTER', 'FAILOVER')
+}
+
+export function untilAnswers(node: Daemon): Promise<void> {
   return until(async () => {
     const reply = await node.connection.ask('PING')
     return reply === 'PONG' ? undefined : `${node.host.address}:${node.port} does not answer: ${reply}`

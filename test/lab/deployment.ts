@@ -37,7 +37,10 @@ export function expectRunning(daemons: readonly Daemon[]): void {
 }
 
 /** @returns the primary if the other two servers follow it, or else what is wrong */
-export async function findPrimary({ system, servers }: Deployment): Promise<Daemon | string> {
+export async function findPrimary({
+  system,
+  servers,
+}: Pick<Deployment, 'system' | 'servers'>): Promise<Daemon | string> {
   const infos = await Promise.all(servers.map(server => server.connection.info()))
   const roles = infos.map(info => info.role ?? 'unknown')
   if (roles.toSorted().join() !== 'master,slave,slave') return `the servers' roles are ${roles.join(', ')}`

@@ -61,6 +61,7 @@ function missingProgram(options: Options): string | undefined {
   }
   if (
     options.part === 'proxy' &&
+    options.deployment === 'sentinels' &&
     spawnSync('sh', ['-c', `command -v sidekiq && ${python} -c 'import celery'`]).status !== 0
   ) {
     return 'The lab needs job queues: install the packages python3-celery and ruby-sidekiq.'

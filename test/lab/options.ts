@@ -73,19 +73,23 @@ const systemNames = Object.keys(systems) as SystemName[]
 const shapeNames = Object.keys(shapes) as ShapeName[]
 
 /** What a part takes, and its kinds of faults by default. */
-function choicesOf(part: Options['part']) {
+function choicesOf(part: Options['part'], isCluster: boolean) {
   if (part === 'damage') return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
   if (part === 'damage-up' || part === 'soak' || part === 'sites' || part === 'jobs')
     return { systems: ['quorum'], deployments: ['sentinels'], kinds: [], usualKinds: [] } as const
-  if (part === 'buffers')
-    return { systems: systemNames, deployments: ['sentinels'], kinds: [], usualKinds: shapeNames } as const
+  if (part === 'buffers') {
+    // A cluster's URL refuses MONITOR.
+    const usualKinds = shapeNames.filter(name => name !== (isCluster ? 'unread-monitor' : 'many-values'))
+    const compared: readonly SystemName[] = isCluster ? ['quorum'] : systemNames
+    return { systems: compared, deployments, kinds: [], usualKinds } as const
+  }
   if (part !== 'proxy')
     return { systems: systemNames, deployments, kinds: faultNames, usualKinds: faultNames }
   return {
     systems: ['quorum'],
-    deployments: ['sentinels'],
+    deployments,
     kinds: Object.keys(faults) as FaultName[],
-    usualKinds: ['kill', 'freeze', 'partition', 'handover'],
+    usualKinds: isCluster ? Object.keys(faults) : ['kill', 'freeze', 'partition', 'handover'],
   } as const
 }
 
@@ -139,7 +143,7 @@ export function parseOptions(args: string[]): Options {
   const options = Object.fromEntries(names.map(name => [name, { type: 'string' as const }]))
   const given = parseArgs({ args, options }).values
   const part = oneOf('PART', given.part || 'faults', parts)
-  const choices = choicesOf(part)
+  const choices = choicesOf(part, given.deployment === 'cluster')
   const damage = damageParts[part]
   const kinds = words(given.kinds, damage?.harms ?? choices.usualKinds)
   const each = integer('FAULTS', given.faults || `${2 * faultNames.length}`, 0, 100_000)

@@ -56,8 +56,8 @@ const calls = {
   },
   damage: (...round: Parameters<Rounds['run']>) => rounds.run(...round),
   finishDamage: () => rounds.finish(),
-  async startProxy(settings: Settings) {
-    proxy = await ProxyExperiment.start(network, settings)
+  async startProxy(settings: Settings, deployment: DeploymentName = 'sentinels') {
+    proxy = await ProxyExperiment.start(network, settings, deployment)
   },
   runFaultBehindProxy: (fault: keyof typeof faults) => proxy.run(fault),
   finishProxy: () => proxy.finish(),

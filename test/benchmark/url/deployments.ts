@@ -36,8 +36,11 @@ export function startUp(cli: string, ...flags: string[]): Promise<Deployment> {
 
 async function startWith([command, ...before]: string[], flags: string[]): Promise<Deployment> {
   const data = mkdtempSync(join(tmpdir(), 'holdfast-bench-up-'))
-  const first = await freePorts(7)
-  const ports = ['--port', first, '--sentinel-port', first + 3, '--proxy-port', first + 6].map(String)
+  const shards = flags.includes('--shards') ? Number(flags[flags.indexOf('--shards') + 1]) : 0
+  const nodes = 3 * shards || 6
+  const first = await freePorts(nodes + 1)
+  const sentinels = shards > 0 ? [] : ['--sentinel-port', first + 3]
+  const ports = ['--port', first, ...sentinels, '--proxy-port', first + nodes].map(String)
   const child = spawn(command!, [...before, 'up', '--data', data, ...ports, ...flags])
   let said = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => (said += chunk))
@@ -55,10 +58,12 @@ async function startWith([command, ...before]: string[], flags: string[]): Promi
     destroy()
     throw error
   }
-  const listed = (role: string) => [...said.matchAll(new RegExp(`^${role} +\\S+:(\\d+) +(\\d+)`, 'gm'))]
+  const listed = (role: string) => [
+    ...said.matchAll(new RegExp(`^(?:\\w+ +)?${role} +\\S+:(\\d+) +(\\d+)`, 'gm')),
+  ]
   const pids = (role: string) => listed(role).map(row => Number(row[2]))
   return {
-    port: first + 6,
+    port: first + nodes,
     primaryPort: Number(listed('primary')[0]![1]),
     pids: {
       proxy: pids('proxy'),

@@ -1,6 +1,7 @@
 // The part `buffers` of the lab: shapes of load against a cache that is two thirds full. It returns its complaints.
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { privateBytes } from '../../benchmark/process-usage.ts'
 import { type Deployment, startUp, startValkey } from '../../benchmark/url/deployments.ts'
 import { Connection } from '../appliance/connection.ts'
@@ -8,7 +9,7 @@ import type { Options } from '../options.ts'
 import { startTable } from '../recovery/parts.ts'
 import { whole } from '../report.ts'
 import { type Outcome, sendLoad } from './crowd.ts'
-import { type Shape, shapes } from './shapes.ts'
+import { hotKeys, type Shape, shapes, spread } from './shapes.ts'
 
 const cli = join(import.meta.dirname, '../../../dist/cli/main.js')
 const VALUE = Buffer.alloc(10_000, 'k')
@@ -23,12 +24,26 @@ interface Result extends Outcome {
   proxyMiB: number
 }
 
-async function measure(deployment: Deployment, port: number, shape: Shape, count: number): Promise<Result> {
+async function measure(
+  deployment: Deployment,
+  port: number,
+  shape: Shape,
+  perShard: number,
+): Promise<Result> {
   const { pids, primaryPort } = deployment
-  const admin = new Connection('127.0.0.1', primaryPort, 60_000)
-  const keys = Array.from({ length: count }, (_, i) => `key:${i}`)
+  const isCluster = pids.primary.length > 1
+  const [count, hot] = [perShard * pids.primary.length, isCluster ? hotKeys : ['hot']]
+  const admin = new Connection('127.0.0.1', isCluster ? port : primaryPort, 60_000)
+  // A write to another shard would wait for the one before it.
+  const keys = Array.from({ length: count }, (_, i) => `key:${i}`).sort(
+    (a, b) => slotOfName(a) - slotOfName(b),
+  )
   const kept = async () => Number(await admin.demand('EXISTS', ...keys))
-  await admin.askAll([['DEL', 'hot'], ['SET', 'short', 1], shape.setup ?? ['PING']])
+  await admin.askAll([
+    ['DEL', ...hot],
+    ['SET', 'short', 1],
+    ...hot.map(key => shape.setup?.with(1, key) ?? ['PING']),
+  ])
   // If the buffers of the last load still displace keys, those count as evicted.
   for (let tries = 0; tries < 3 && (await kept()) < count; tries++) {
     for (const some of Object.values(Object.groupBy(keys, (_, i) => i >> 6)))
@@ -43,10 +58,12 @@ async function measure(deployment: Deployment, port: number, shape: Shape, count
     peaks.proxyMiB = Math.max(peaks.proxyMiB, ...pids.proxy.map(mebibytes))
   }
   const timer = setInterval(sample, 20)
-  const outcome = await sendLoad(port, shape.crowds).finally(() => clearInterval(timer))
+  const outcome = await sendLoad(port, isCluster ? spread(shape) : shape.crowds).finally(() =>
+    clearInterval(timer),
+  )
   sample()
   const keptPercent = (100 * (await kept())) / count
-  const isWhole = shape.setup === undefined || (await admin.demand('EXISTS', 'hot')) === 1
+  const isWhole = shape.setup === undefined || (await admin.demand('EXISTS', ...hot)) === hot.length
   admin.close()
   return { ...outcome, ...peaks, isWhole, keptPercent }
 }
@@ -66,7 +83,9 @@ function summary(results: Result[]): Result {
   }
 }
 
-export async function runBuffers({ counts, megabytes, rounds, shapeNames }: Options): Promise<string[]> {
+export async function runBuffers(options: Options): Promise<string[]> {
+  const { counts, megabytes, rounds, shapeNames } = options
+  const isCluster = options.deployment === 'cluster'
   const [maxmemory, policy] = [`${megabytes}mb`, 'allkeys-lru']
   // As the chart computes them, with a proxy and backups.
   const backupMiB = Math.min(128, Math.max(8, megabytes >> 3))
@@ -80,12 +99,11 @@ export async function runBuffers({ counts, megabytes, rounds, shapeNames }: Opti
     `maxmemory-policy=${policy}`,
     ...['--set', `backup-buffer-size=${backupMiB}mb`],
     ...mode,
+    ...(isCluster ? ['--shards', '3'] : []),
   )
   await using theirs = counts.has('valkey') ? await startValkey(4000) : undefined
-  const ways: [string, Deployment, number][] = [
-    ['direct', ours, ours.primaryPort],
-    ['URL', ours, ours.port],
-  ]
+  const ways: [string, Deployment, number][] = [['URL', ours, ours.port]]
+  if (!isCluster) ways.unshift(['direct', ours, ours.primaryPort])
   if (theirs !== undefined) {
     const admin = new Connection('127.0.0.1', theirs.primaryPort)
     await admin.demand(

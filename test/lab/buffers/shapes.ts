@@ -41,6 +41,7 @@ export const shapes = {
   'large-value': times => readers(500, 100 * times, [GET]),
   'small-pipelines': times => readers(100 * times, 10, repeat(30, GET)),
   transactions: times => readers(100 * times, 200, [['MULTI'], GET, ['EXPIRE', 'hot', 999], ['EXEC']]),
+  'many-values': times => readers(100 * times, 100, [['MGET', ...Array(18).fill('hot')]]),
   collection: times => ({
     setup: ['RPUSH', 'hot', ...Array(2000).fill(kilobytes(1))],
     crowds: [{ clients: 20 * times, requests: [['LRANGE', 'hot', 0, -1]] }],
@@ -67,3 +68,27 @@ export const shapes = {
 } satisfies Record<string, (times: number) => Shape>
 
 export type ShapeName = keyof typeof shapes
+
+/** The names of `hot` in the first, second and third shard. */
+export const hotKeys: string[] = ['{b}hot', '{c}hot', '{a}hot']
+
+/**
+ * The shape for three shards. A third of the clients begins at each. Reads go from shard to shard, and so do
+ * the keys of a request. A write would wait for the shard before, so other pipelines move on after 1,000.
+ */
+export function spread({ crowds }: Shape): Crowd[] {
+  return crowds.flatMap(crowd => {
+    const stride = crowd.requests.every(request => request === GET) ? 1 : 1000
+    return hotKeys
+      .map((_, first) => ({
+        ...crowd,
+        clients: Math.floor((crowd.clients + 2 - first) / 3),
+        requests: crowd.requests.map((request, i) =>
+          request.map((arg, at) =>
+            arg === 'hot' ? hotKeys[(first + Math.floor(i / stride) + at) % 3] : arg,
+          ),
+        ),
+      }))
+      .filter(({ clients }) => clients > 0)
+  })
+}

@@ -2,15 +2,17 @@
 import { appendFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'
+import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { now } from '../clock.ts'
 
 const name = process.argv[2]!
 const urls = [process.env.REDIS_URL!, process.env.OTHER_URL!]
-const [counter, list] = [`${name}:count`, `${name}:list`]
+const [counter, list] = [`{${name}}:count`, `{${name}}:list`]
 const SCRIPT = "redis.call('RPUSH', KEYS[2], ARGV[1]) return redis.call('INCR', KEYS[1])"
 /** One in 25 has the largest. */
 const SIZES = [2 ** 20, ...[1, 2, 3, 4].flatMap(() => [10, 100, 1000, 20_000, 70_000, 100_000])]
 const SCANNED = 2000
+const COUNTERS = 1000
 
 const note = (...words: unknown[]) => appendFileSync(process.env.JOURNAL!, `${words.join(' ')}\n`)
 const noteError = (error: unknown) => note('error', error)
@@ -30,7 +32,7 @@ async function produce(pauseMs: number, submit: (n: number) => Promise<unknown>)
   for (;;) {
     const [n, sent] = [++jobs, now()]
     await submit(n).then(count => note('accepted', n, count ?? '-', sent, now()), noteError)
-    await sleep(pauseMs)
+    await sleep(pauseMs * Number(process.env.SLOWNESS))
   }
 }
 
@@ -84,7 +86,7 @@ const applications: Record<string, () => Promise<unknown>> = {
   },
   async BullMQ() {
     const { Queue, Worker } = await import('bullmq')
-    const [own, other] = urls.map(url => ({ connection: { url } }))
+    const [own, other] = urls.map(url => ({ connection: { url }, prefix: '{jobs}' }))
     new Worker(name, async job => note('ran', job.data.n), other).on('error', noteError)
     const queue = new Queue(name, own).on('error', noteError)
     await produce(50, async n => (await queue.add('job', { n }, { removeOnComplete: true })).id)
@@ -109,10 +111,19 @@ const applications: Record<string, () => Promise<unknown>> = {
     const clients = connect()
     const members = Array.from({ length: SCANNED }, (_, i) => `member:${i}`)
     const pairs = members.flatMap(member => [member, '0'])
-    await clients[0].multi().mset(pairs).sadd('set', members).hset('hash', pairs).exec()
+    // A write to another shard would wait for the one before it.
+    members.sort((a, b) => slotOfName(a) - slotOfName(b))
+    await Promise.all(members.map(member => clients[0].set(member, 0)))
+    await clients[0].sadd('set', members)
+    await clients[0].hset('hash', pairs)
     await clients[0].zadd('zset', ...pairs.toReversed())
     for (const words of ['SCAN', 'SSCAN set', 'HSCAN hash', 'ZSCAN zset'])
       void keepScanning(clients, words.split(' '), members)
+    await produce(500, async n => {
+      const { length } = await clients[n % 2].keys('member:*')
+      if (length === SCANNED) note('ran', n)
+      else noteError(`KEYS has found ${length}`)
+    })
   },
   async messages() {
     const [redis, subscriber] = connect()
@@ -132,6 +143,55 @@ const applications: Record<string, () => Promise<unknown>> = {
       const message = n % 49 === 0 ? payload(n) : `${n}`
       await redis.call(n % 3 === 0 ? 'SPUBLISH' : 'PUBLISH', ['shard', 'plain', 'pattern'][n % 3], message)
     })
+  },
+  /** Each job raises counters in many slots, and reads them through the other proxy. */
+  async counters() {
+    const [redis, reader] = connect()
+    const counts: number[] = Array(COUNTERS).fill(0)
+    const keyOf = (at: number) => `{${at}}:count`
+    const raises = [
+      (key: string) => redis.incr(key),
+      (key: string) => redis.eval("return redis.call('INCR', KEYS[1])", 1, key),
+      async (key: string) => (await redis.multi().incr(key).set(`${key}:other`, 1).exec())![0][1],
+    ]
+    await produce(10, async n => {
+      const chosen = Array.from({ length: 6 }, () => Math.floor(Math.random() * COUNTERS))
+      const replies = await Promise.all(chosen.map((at, i) => raises[(n + i) % 3](keyOf(at))))
+      for (const [i, at] of chosen.entries()) {
+        if (replies[i] !== counts[at] + 1) noteError(`${keyOf(at)} went from ${counts[at]} to ${replies[i]}`)
+        counts[at] = Number(replies[i])
+      }
+      const read = n % 50 === 0 ? [...counts.keys()] : chosen
+      const values = await reader.mget(read.map(keyOf))
+      for (const [i, at] of read.entries())
+        if (Number(values[i]) !== counts[at])
+          noteError(`MGET has ${values[i]} for ${counts[at]} in ${keyOf(at)}`)
+      note('ran', n)
+    })
+  },
+  /** Its connections may close, but between two messages on one of them no confirmed message may be missing. */
+  async subscriber() {
+    const [redis, subscriber] = urls.map(url =>
+      new Redis(url, { maxRetriesPerRequest: 0 }).on('error', () => {}),
+    )
+    const doubtful = new Set<number>()
+    let last = Number.NaN
+    subscriber.on('close', () => (last = Number.NaN))
+    subscriber.on('message', (_channel, message) => {
+      const n = Number(message)
+      // A primary that was frozen may publish it much later.
+      if (doubtful.has(n)) return
+      while (last + 1 < n && doubtful.has(last + 1)) last++
+      if (n <= last || n > last + 1) noteError(`message ${n} follows ${last}`)
+      last = n
+      note('accepted', n, '-', now(), now())
+      note('ran', n)
+    })
+    await subscriber.subscribe('plain')
+    for (let n = 1; ; await sleep(100, n++))
+      await redis
+        .publish('plain', `${n}`)
+        .catch(error => (error.name === 'ReplyError' ? noteError(error) : doubtful.add(n)))
   },
 }
 

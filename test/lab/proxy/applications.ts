@@ -12,6 +12,7 @@ import { openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { python } from '../clients/client.ts'
 import { now } from '../clock.ts'
+import type { DeploymentName } from '../deployment.ts'
 import type { Write } from '../history.ts'
 import type { Host } from '../network.ts'
 
@@ -35,9 +36,18 @@ const programs = {
   'large-values': [inNode('large-values')],
   scans: [inNode('scans')],
   messages: [inNode('messages')],
+  counters: [inNode('counters')],
+  subscriber: [inNode('subscriber')],
 }
 
-export const applicationNames = Object.keys(programs) as (keyof typeof programs)[]
+type Name = keyof typeof programs
+const forShards: Name[] = ['counters', 'subscriber']
+
+/** Nine nodes and their operator leave less of the processors. */
+export const applicationNames: Record<DeploymentName, Name[]> = {
+  sentinels: (Object.keys(programs) as Name[]).filter(name => !forShards.includes(name)),
+  cluster: ['ioredis', 'BullMQ', 'scans', ...forShards],
+}
 
 export interface Account {
   name: string
@@ -66,14 +76,23 @@ export class Application {
   private ranAfter = 0
   private unfinishedLine = ''
 
-  /** @param host has no other connections */
-  constructor(name: keyof typeof programs, host: Host, urls: string[], directory: string) {
+  /**
+   * @param host has no other connections
+   * @param slowness multiplies the pauses between the jobs of those in Node
+   */
+  constructor(name: Name, host: Host, urls: string[], directory: string, slowness: number) {
     const [path, log] = [join(directory, `${name}.journal`), openSync(join(directory, `${name}.log`), 'a')]
     this.account = { name, jobs: 0, errors: [], reconnects: 0, miscounted: 0, lost: 0, repeated: 0 }
     this.host = host
     this.journal = openSync(path, 'w+')
     this.children = programs[name].map((command, at) => {
-      const env = { ...process.env, REDIS_URL: urls[at], OTHER_URL: urls[1 - at], JOURNAL: path }
+      const env = {
+        ...process.env,
+        REDIS_URL: urls[at],
+        OTHER_URL: urls[1 - at],
+        JOURNAL: path,
+        SLOWNESS: `${slowness}`,
+      }
       return host.spawn(command, { cwd: import.meta.dirname, env, stdio: ['ignore', log, log] })
     })
   }
@@ -91,6 +110,8 @@ export class Application {
   }
 
   countReconnects(): void {
+    // Before shards it is closed whenever it may have missed a message.
+    if (this.account.name === 'subscriber') return
     const open = this.host.connections()
     this.account.reconnects += this.connections.difference(open).size
     this.connections = open

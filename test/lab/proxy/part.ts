@@ -13,29 +13,39 @@ const allowanceMs = 300
 type Pauses = Map<string, number[][]>
 
 export async function runProxy(options: Options, directory: string, step: () => void): Promise<string[]> {
-  const { kinds, counts, downAfterMs, directives } = options
+  const { kinds, counts, deployment, downAfterMs, directives } = options
   const pauses: Pauses = new Map()
   const complaints: string[] = []
   await using sandbox = new Sandbox()
-  await sandbox.call('startProxy', { directory, downAfterMs, directives })
-  for (let n = 0; n < counts.get('quorum')! && complaints.length === 0; n++) {
+  await sandbox.call('startProxy', { directory, downAfterMs, directives }, deployment)
+  let [n, misses] = [0, 0]
+  while (n < counts.get('quorum')! && complaints.length === 0) {
     const kind = kinds[n % kinds.length] as keyof typeof faults
-    await sandbox.call('runFaultBehindProxy', kind).then(
-      ms => pauses.set(kind, [...(pauses.get(kind) ?? []), ms]),
-      error => complaints.push(`Fault ${n + 1}, ${kind}: ${error.message}`),
-    )
-    step()
+    try {
+      const { pausesMs, isMiss } = await sandbox.call('runFaultBehindProxy', kind)
+      if (isMiss && ++misses > 20 + 3 * n)
+        throw new Error('too few faults strike before their move has ended')
+      if (isMiss) continue
+      pauses.set(kind, [...(pauses.get(kind) ?? []), pausesMs])
+      n++
+      step()
+    } catch (error) {
+      complaints.push(`Fault ${n + 1}, ${kind}: ${(error as Error).message}`)
+    }
   }
   console.log(
-    `\nWrites stopped, in ms (median / most), with down-after ${downAfterMs} ms\n\n${pauseTable(pauses)}`,
+    `\nWrites stopped, in ms (median / most), with down-after ${downAfterMs} ms\n\n${pauseTable(pauses, applicationNames[deployment])}`,
   )
+  if (deployment === 'cluster')
+    console.log(`\n${n} faults struck during a move, and ${misses} more just after one.`)
   const boundMs = downAfterMs + allowanceMs
   const partitions = pauses.get('partition') ?? []
   const late = partitions.filter(each => Math.max(...each) > boundMs).length
-  if (late > 0)
+  if (late > 0 && deployment === 'sentinels')
     complaints.push(`${late} of ${partitions.length} partitions stopped writes for more than ${boundMs} ms`)
   try {
-    const { accounts, counters } = await sandbox.call('finishProxy')
+    const { accounts, counters, moves } = await sandbox.call('finishProxy')
+    if (moves !== '') console.log(moves)
     console.log(`\n${accountTable(accounts)}\n`)
     for (const [at, text] of counters.entries()) console.log(`Proxy ${at + 1}: ${text}`)
     return [...complaints, ...accounts.flatMap(complaintsOf)]
@@ -44,14 +54,14 @@ export async function runProxy(options: Options, directory: string, step: () => 
   }
 }
 
-function pauseTable(pauses: Pauses): string {
+function pauseTable(pauses: Pauses, names: readonly string[]): string {
   const cell = (ms: number[]) => `${whole(median(ms))} / ${whole(Math.max(...ms))}`
   const rows = [...pauses].map(([kind, all]) => [
     kind,
     whole(all.length),
-    ...applicationNames.map((_, at) => cell(all.map(each => each[at]!))),
+    ...names.map((_, at) => cell(all.map(each => each[at]!))),
   ])
-  return markdownTable(['fault', 'times', ...applicationNames], rows)
+  return markdownTable(['fault', 'times', ...names], rows)
 }
 
 function harmOf({ errors, reconnects, miscounted, lost, repeated }: Account): Record<string, number> {
